@@ -31,12 +31,10 @@ list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
 include(strata_flags)
 include(strata_dependencies)
 include(strata_precompiled)
-include(strata_room)
+include(strata_library)
 include(strata_units)
 
-add_subdirectory(common)
-add_subdirectory(objstore)
-add_subdirectory(blockdev)
+strata_add_libraries(common objstore blockdev)
 add_subdirectory(strata program)  # the program itself is built as "strata" beside it
 include(strata_install)
 

@@ -1,4 +1,4 @@
-# Looks for every library once, so that one message names all that are missing. The rooms ask for theirs again.
+# Looks for every library once, so that one message names all that are missing. The folders ask for theirs again.
 set(missing "")
 macro(strata_need found what)
   if(NOT ${found})

@@ -5,30 +5,35 @@
 # Units are linked in this order, and the linker keeps the first copy of a template. So the most optimised come first.
 
 # Reads and writes pass through these.
-strata_unit(runtime HOT common_base common_io common_ring common_async common_worker common_metrics common_crypto
-  common_digest common_tls common_http)
-strata_unit(drive objstore_drive objstore_replica)
-strata_unit(object common_codec objstore_object objstore_object_records objstore_encryption objstore_rules)
-strata_unit(s3 common_front common_sigv4 common_access objstore_wire objstore_s3 objstore_s3_call objstore_s3_object
-  objstore_s3_request)
-strata_unit(block blockdev_device blockdev_layers blockdev_cipher blockdev_nbd blockdev_ublk blockdev_vhost_user)
+strata_unit(runtime HOT common_base common_runtime_io common_runtime_ring common_runtime_async common_runtime_worker
+  common_base_metrics common_base_crypto common_base_digest common_net_tls common_net_http)
+strata_unit(drive objstore_store objstore_store_local_drive objstore_store_local)
+strata_unit(object common_base_codec objstore_object objstore_object_records objstore_object_encryption
+  objstore_object_bucket_config_cache)
+strata_unit(s3 common_gateway common_auth_sigv4 common_auth_access objstore_api_shared objstore_api_s3
+  objstore_api_s3_call objstore_api_s3_object objstore_api_s3_request)
+strata_unit(block blockdev_device blockdev_device_file blockdev_device_memory blockdev_device_layers
+  blockdev_device_cipher blockdev_export_nbd blockdev_export_ublk blockdev_export_vhost_user)
 
 # These take a small part of a request's time, or wait for a disk or a network.
-strata_unit(gcs_azure OPTIMISE -O1 objstore_gcs objstore_gcs_call objstore_gcs_object objstore_gcs_request
-  objstore_gcs_xml objstore_azure objstore_azure_blob objstore_azure_call objstore_azure_request
-  objstore_azure_container objstore_azure_lake)
-strata_unit(store OPTIMISE -O1 objstore_replica_members objstore_replica_scrub common_ceph objstore_cluster blockdev_rbd)
-strata_unit(volume OPTIMISE -O1 blockdev_volume blockdev_snapshot blockdev_chunks blockdev_crash blockdev_image
-  blockdev_host)
-strata_unit(services OPTIMISE -O1 common_cost common_emulation objstore_iam objstore_events objstore_queues
-  objstore_queues_aws objstore_durability)
+strata_unit(gcs_azure OPTIMISE -O1 objstore_api_gcs objstore_api_gcs_call objstore_api_gcs_object
+  objstore_api_gcs_request objstore_api_gcs_xml objstore_api_azure objstore_api_azure_blob objstore_api_azure_call
+  objstore_api_azure_request objstore_api_azure_container objstore_api_azure_lake)
+strata_unit(store OPTIMISE -O1 objstore_store_local_members objstore_store_local_scrub common_net_ceph
+  objstore_store_ceph blockdev_volume_rbd)
+strata_unit(volume OPTIMISE -O1 blockdev_volume blockdev_volume_snapshot blockdev_volume_snapshot_repository
+  blockdev_crash_test blockdev_device_image blockdev_export_host)
+strata_unit(services OPTIMISE -O1 common_gateway_cost common_gateway_faults objstore_services_iam
+  objstore_services_events objstore_services_queues objstore_api_sqs_sns objstore_store_loss_model)
 
 # Configuration and control.
-strata_unit(object_control OPTIMISE -Og common_post common_zip objstore_s3_bucket objstore_gcs_bucket objstore_settings
-  objstore_sessions objstore_lifecycle objstore_hooks objstore_doors objstore_forms objstore_website objstore_salvage
-  objstore_transfer)
-strata_unit(block_control OPTIMISE -Og blockdev_cloud_disks blockdev_cloud_ebs blockdev_cloud_ec2 blockdev_cloud_gce
-  blockdev_cloud_images blockdev_cloud_wire blockdev_transfer blockdev_exports blockdev_outside)
-strata_unit(server OPTIMISE -Og strata_options strata_places strata_control strata_move strata_console strata_init
-  strata_serve)
+strata_unit(object_control OPTIMISE -Og common_net_http_client common_base_zip objstore_api_s3_bucket
+  objstore_api_gcs_bucket objstore_object_bucket_config objstore_services_sessions objstore_services_lifecycle
+  objstore_services_notifications objstore_api_test_api objstore_api_form_upload objstore_api_website
+  objstore_services_salvage objstore_services_migration)
+strata_unit(block_control OPTIMISE -Og blockdev_api_resources blockdev_api_ebs blockdev_api_ec2 blockdev_api_gce
+  blockdev_api_image_tasks blockdev_api_shared blockdev_volume_migration blockdev_export_registry
+  blockdev_volume_snapshot_s3_backend)
+strata_unit(server OPTIMISE -Og strata_options strata_snapshot_backend strata_control strata_move strata_console
+  strata_init strata_serve)
 strata_unit(commands OPTIMISE -Og strata_base strata_attach strata_cli strata_offline strata_program)

@@ -4,12 +4,12 @@ configure_file(base/version.h.in ${CMAKE_CURRENT_BINARY_DIR}/include/strata/base
 add_library(strata_version INTERFACE)
 target_include_directories(strata_version INTERFACE ${CMAKE_CURRENT_BINARY_DIR}/include)
 
-foreach(room options base attach places control move console cli init offline serve)
-  add_subdirectory(${room})
+foreach(library options base attach snapshot_backend control move console cli init offline serve)
+  add_subdirectory(${library})
 endforeach()
 
 # main.cc is the program; tests link the command line and bring their own main.
-strata_room(strata_program WITHOUT main.cc DEPS strata_cli strata_offline strata_serve strata_base strata_version
+strata_library(strata_program WITHOUT main.cc DEPS strata_cli strata_offline strata_serve strata_base strata_version
   CLI11::CLI11)
 
 # The units are linked in their own order, which an archive would not keep.

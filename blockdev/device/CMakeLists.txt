@@ -1,1 +1,1 @@
-strata_room(blockdev_device DEPS common_ring common_io common_metrics common_base)
+strata_library(blockdev_device DEPS common_runtime_ring common_runtime_io common_base_metrics common_base)

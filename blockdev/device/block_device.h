@@ -20,7 +20,7 @@
 
 #include "common/base/bytes.h"
 #include "common/base/result.h"
-#include "common/ring/ring.h"
+#include "common/runtime/ring/ring.h"
 
 namespace strata::device {
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "blockdev/device/block_device.h"
-#include "common/metrics/metrics.h"
+#include "common/base/metrics/metrics.h"
 
 namespace strata::device {
 

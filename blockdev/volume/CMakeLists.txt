@@ -1,1 +1,2 @@
-strata_room(blockdev_volume DEPS blockdev_cipher blockdev_layers blockdev_device common_crypto common_metrics common_io common_digest common_codec common_base)
+strata_library(blockdev_volume DEPS blockdev_device_file blockdev_device_cipher blockdev_device_layers blockdev_device
+  common_base_crypto common_base_metrics common_runtime_io common_base_digest common_base_codec common_base)

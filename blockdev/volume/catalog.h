@@ -29,22 +29,22 @@
 #include <vector>
 
 #include "blockdev/device/export_table.h"
-#include "blockdev/layers/meter_layer.h"
-#include "blockdev/layers/time_source.h"
+#include "blockdev/device/layers/meter_layer.h"
+#include "blockdev/device/layers/time_source.h"
 #include "blockdev/volume/cluster_volumes.h"
 #include "blockdev/volume/fsck.h"
 #include "blockdev/volume/host_device.h"
 #include "blockdev/volume/provision.h"
 #include "blockdev/volume/range_set.h"
 #include "blockdev/volume/volume_hooks.h"
+#include "common/base/crypto/sealed_key.h"
 #include "common/base/deadline.h"
+#include "common/base/metrics/metrics.h"
 #include "common/base/random.h"
 #include "common/base/result.h"
-#include "common/crypto/sealed_key.h"
-#include "common/io/clock.h"
-#include "common/io/file_system.h"
-#include "common/io/space_ledger.h"
-#include "common/metrics/metrics.h"
+#include "common/runtime/io/clock.h"
+#include "common/runtime/io/file_system.h"
+#include "common/runtime/io/space_ledger.h"
 
 namespace strata::volume {
 

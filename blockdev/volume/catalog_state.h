@@ -5,9 +5,9 @@
 #include <map>
 #include <set>
 
-#include "blockdev/device/file_device.h"
-#include "blockdev/layers/layer_stack.h"
-#include "blockdev/layers/read_only_device.h"
+#include "blockdev/device/file/file_device.h"
+#include "blockdev/device/layers/layer_stack.h"
+#include "blockdev/device/layers/read_only_device.h"
 #include "blockdev/volume/catalog.h"
 #include "blockdev/volume/coalescing_runner.h"
 #include "blockdev/volume/image_file.h"

@@ -1,5 +1,5 @@
 // ClusterVolumes: the interface to volumes whose data and metadata are in a cluster, shared with
-// peers. blockdev/rbd implements it on Ceph.
+// peers. blockdev/volume/rbd implements it on Ceph.
 //
 // Thread rule: from any thread. Everything but `pool` and `address` waits for the cluster.
 #pragma once
@@ -32,7 +32,7 @@ struct ClusterVolume {
 // Error reason: a peer has changed the volume since it was listed.
 inline constexpr std::string_view kChangedReason = "volume_changed";
 
-// A snapshot kept by the cluster itself, as opposed to those of blockdev/snapshot.
+// A snapshot kept by the cluster itself, as opposed to those of blockdev/volume/snapshot.
 struct ClusterSnapshot {
   std::string name;
   uint64_t size_bytes = 0;

@@ -1,4 +1,5 @@
-// Catalog: the wait for the last writes of a server that was killed (device/writer_lock.h).
+// Catalog: the wait for the last writes of a server that was killed
+// (blockdev/device/file/writer_lock.h).
 //
 // No mutex is held meanwhile, so the volume can be listed and examined. Its clients share one
 // deadline: with one each, those that try again would keep all threads that open volumes busy.
@@ -6,7 +7,7 @@
 
 #include <thread>
 
-#include "blockdev/device/writer_lock.h"
+#include "blockdev/device/file/writer_lock.h"
 #include "blockdev/volume/catalog_state.h"
 
 namespace strata::volume {

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "blockdev/cipher/cipher_device.h"
-#include "blockdev/cipher/sector_cipher.h"
+#include "blockdev/device/cipher/cipher_device.h"
+#include "blockdev/device/cipher/sector_cipher.h"
 #include "blockdev/volume/catalog_state.h"
 #include "common/base/aligned_memory.h"
 

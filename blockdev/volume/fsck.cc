@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <array>
 
-#include "blockdev/device/extent_scanner.h"
+#include "blockdev/device/file/extent_scanner.h"
 #include "blockdev/volume/catalog.h"
 #include "blockdev/volume/image_file.h"
 #include "blockdev/volume/metadata.h"

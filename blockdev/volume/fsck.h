@@ -7,7 +7,7 @@
 #include "blockdev/volume/host_device.h"
 #include "blockdev/volume/metadata.h"
 #include "common/base/result.h"
-#include "common/io/file_system.h"
+#include "common/runtime/io/file_system.h"
 
 namespace strata::volume {
 

@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "common/base/result.h"
-#include "common/io/file_system.h"
+#include "common/runtime/io/file_system.h"
 
 namespace strata::volume {
 

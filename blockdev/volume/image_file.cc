@@ -10,7 +10,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "blockdev/device/byte_lock.h"
+#include "blockdev/device/file/byte_lock.h"
 #include "blockdev/volume/catalog.h"
 
 namespace strata::volume {

@@ -5,7 +5,7 @@
 
 #include "common/base/bytes.h"
 #include "common/base/description.h"
-#include "common/io/file_system.h"
+#include "common/runtime/io/file_system.h"
 
 namespace strata::volume {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "blockdev/volume/metadata.h"
-#include "common/io/file_system.h"
+#include "common/runtime/io/file_system.h"
 
 namespace strata::volume {
 

@@ -9,8 +9,8 @@
 #include "blockdev/volume/catalog.h"
 #include "blockdev/volume/image_file.h"
 #include "blockdev/volume/record_text.h"
+#include "common/base/codec/text.h"
 #include "common/base/parse.h"
-#include "common/codec/text.h"
 
 namespace strata::volume {
 namespace {

@@ -9,8 +9,8 @@
 #include "blockdev/volume/host_device.h"
 #include "blockdev/volume/provision.h"
 #include "common/base/bytes.h"
+#include "common/base/crypto/sealed_key.h"
 #include "common/base/result.h"
-#include "common/crypto/sealed_key.h"
 
 namespace strata::volume {
 

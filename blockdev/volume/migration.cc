@@ -1,4 +1,4 @@
-// Catalog: support for volume migration (blockdev/transfer).
+// Catalog: support for volume migration (blockdev/volume/migration).
 #include <fmt/format.h>
 
 #include <algorithm>

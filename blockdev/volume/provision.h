@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "blockdev/layers/layer_spec.h"
+#include "blockdev/device/layers/layer_spec.h"
 #include "common/base/result.h"
 
 namespace strata::volume {

@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
-#include "common/codec/text.h"
-#include "common/digest/checksum.h"
+#include "common/base/codec/text.h"
+#include "common/base/digest/checksum.h"
 
 namespace strata::volume {
 namespace {

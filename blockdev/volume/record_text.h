@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/crypto/sealed_key.h"
+#include "common/base/crypto/sealed_key.h"
 
 namespace strata::volume {
 

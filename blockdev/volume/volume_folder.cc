@@ -7,7 +7,7 @@
 
 #include "blockdev/volume/catalog.h"
 #include "common/base/log.h"
-#include "common/io/file_size.h"
+#include "common/runtime/io/file_size.h"
 
 namespace strata::volume {
 namespace {

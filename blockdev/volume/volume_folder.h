@@ -18,7 +18,7 @@
 
 #include "blockdev/volume/metadata.h"
 #include "blockdev/volume/volume_hooks.h"
-#include "common/io/file_system.h"
+#include "common/runtime/io/file_system.h"
 
 namespace strata::volume {
 

@@ -1,5 +1,5 @@
-// VolumeHooks: lets another library, such as blockdev/snapshot, put layers over every volume's
-// image and run background work on it without being a client.
+// VolumeHooks: lets another library, such as blockdev/volume/snapshot, put layers over every
+// volume's image and run background work on it without being a client.
 //
 // Thread rule: from any thread; never called with the catalogue's own locks held, but wrap() is
 // called while the volume is being opened: it does not lease or hold volumes.
@@ -12,8 +12,8 @@
 
 #include "blockdev/device/block_device.h"
 #include "common/base/bytes.h"
+#include "common/base/crypto/sealed_key.h"
 #include "common/base/result.h"
-#include "common/crypto/sealed_key.h"
 
 namespace strata::volume {
 

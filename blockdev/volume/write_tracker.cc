@@ -5,7 +5,7 @@
 #include <cerrno>
 #include <utility>
 
-#include "blockdev/layers/layer.h"
+#include "blockdev/device/layers/layer.h"
 
 namespace strata::volume {
 

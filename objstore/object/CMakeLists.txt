@@ -1,5 +1,3 @@
-foreach(room records)
-  add_subdirectory(${room})
-endforeach()
-strata_room(objstore_object DEPS objstore_object_records objstore_encryption common_worker common_digest common_crypto
-  common_codec common_async common_io common_base objstore_replica)
+strata_library(objstore_object DEPS objstore_store objstore_object_records objstore_object_encryption
+  common_runtime_worker common_base_digest common_base_crypto common_base_codec common_runtime_async common_runtime_io
+  common_base)

@@ -5,7 +5,7 @@
 #include <map>
 #include <utility>
 
-#include "common/codec/text.h"
+#include "common/base/codec/text.h"
 #include "objstore/object/body_ingest.h"
 #include "objstore/object/checksums.h"
 #include "objstore/object/composed_objects.h"

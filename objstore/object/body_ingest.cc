@@ -3,8 +3,8 @@
 
 #include <fmt/format.h>
 
-#include "common/async/completion.h"
 #include "common/base/parse.h"
+#include "common/runtime/async/completion.h"
 
 namespace strata::object {
 namespace {

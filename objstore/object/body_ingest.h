@@ -6,14 +6,14 @@
 #include <string>
 #include <vector>
 
-#include "common/async/byte_source.h"
-#include "common/async/task.h"
-#include "common/digest/checksum.h"
-#include "objstore/encryption/segments.h"
-#include "objstore/encryption/vault.h"
+#include "common/base/digest/checksum.h"
+#include "common/runtime/async/byte_source.h"
+#include "common/runtime/async/task.h"
+#include "objstore/object/encryption/segments.h"
+#include "objstore/object/encryption/vault.h"
 #include "objstore/object/md5_batcher.h"
 #include "objstore/object/records/types.h"
-#include "objstore/replica/store.h"
+#include "objstore/store/store.h"
 
 namespace strata::object {
 

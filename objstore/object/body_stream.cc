@@ -5,8 +5,8 @@
 #include <array>
 
 #include "common/base/check.h"
-#include "objstore/encryption/segments.h"
-#include "objstore/replica/narrowing_pin.h"
+#include "objstore/object/encryption/segments.h"
+#include "objstore/store/narrowing_pin.h"
 
 namespace strata::object {
 

@@ -5,11 +5,11 @@
 #include <string>
 #include <vector>
 
-#include "common/async/byte_source.h"
-#include "common/crypto/secret.h"
+#include "common/base/crypto/secret.h"
+#include "common/runtime/async/byte_source.h"
 #include "objstore/object/ranges.h"
 #include "objstore/object/records/record_format.h"
-#include "objstore/replica/store.h"
+#include "objstore/store/store.h"
 
 namespace strata::object {
 

@@ -6,11 +6,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/async/event_loop.h"
 #include "common/base/log.h"
+#include "common/runtime/async/event_loop.h"
 #include "objstore/object/object_change.h"
 #include "objstore/object/records/row_keys.h"
-#include "objstore/replica/lease_wait.h"
+#include "objstore/store/lease_wait.h"
 
 namespace strata::object {
 namespace {

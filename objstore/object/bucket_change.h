@@ -9,10 +9,10 @@
 #include <memory>
 #include <string>
 
-#include "common/async/task.h"
 #include "common/base/deadline.h"
 #include "common/base/result.h"
-#include "objstore/replica/store.h"
+#include "common/runtime/async/task.h"
+#include "objstore/store/store.h"
 
 namespace strata::object {
 

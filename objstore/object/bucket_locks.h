@@ -11,8 +11,8 @@
 #include <cstdint>
 #include <string_view>
 
-#include "common/async/event_loop.h"
 #include "common/base/mutex.h"
+#include "common/runtime/async/event_loop.h"
 
 namespace strata::object {
 

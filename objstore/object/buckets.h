@@ -6,15 +6,15 @@
 #include <unordered_map>
 #include <vector>
 
-#include "common/async/task.h"
 #include "common/base/mutex.h"
-#include "common/io/clock.h"
+#include "common/runtime/async/task.h"
+#include "common/runtime/io/clock.h"
 #include "objstore/object/bucket_change.h"
 #include "objstore/object/bucket_locks.h"
 #include "objstore/object/object_store.h"
 #include "objstore/object/outbox.h"
 #include "objstore/object/records/types.h"
-#include "objstore/replica/store.h"
+#include "objstore/store/store.h"
 
 namespace strata::object {
 

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
+#include "common/base/codec/text.h"
 #include "common/base/parse.h"
-#include "common/codec/text.h"
 #include "objstore/object/checksums.h"
 #include "objstore/object/completion.h"
 #include "objstore/object/object_lock.h"

@@ -3,8 +3,8 @@
 
 #include <fmt/format.h>
 
+#include "common/base/codec/text.h"
 #include "common/base/parse.h"
-#include "common/codec/text.h"
 #include "objstore/object/body_ingest.h"
 #include "objstore/object/checksums.h"
 #include "objstore/object/parts.h"

@@ -10,9 +10,9 @@
 #include <string_view>
 #include <vector>
 
-#include "common/async/task.h"
+#include "common/runtime/async/task.h"
 #include "objstore/object/records/types.h"
-#include "objstore/replica/store.h"
+#include "objstore/store/store.h"
 
 namespace strata::object {
 

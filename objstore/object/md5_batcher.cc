@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/async/lockstep.h"
+#include "common/base/digest/md5_lanes.h"
 #include "common/base/thread.h"
-#include "common/digest/md5_lanes.h"
+#include "common/runtime/async/lockstep.h"
 
 namespace strata::object {
 namespace {

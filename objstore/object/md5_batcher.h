@@ -13,10 +13,10 @@
 #include <thread>
 #include <vector>
 
-#include "common/async/task.h"
+#include "common/base/digest/md5.h"
 #include "common/base/mutex.h"
-#include "common/digest/md5.h"
-#include "objstore/replica/store.h"
+#include "common/runtime/async/task.h"
+#include "objstore/store/store.h"
 
 namespace strata::object {
 

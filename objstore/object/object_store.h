@@ -13,12 +13,12 @@
 #include <string>
 #include <vector>
 
-#include "common/async/byte_source.h"
-#include "common/async/task.h"
 #include "common/base/random.h"
 #include "common/base/result.h"
-#include "common/io/clock.h"
-#include "objstore/encryption/vault.h"
+#include "common/runtime/async/byte_source.h"
+#include "common/runtime/async/task.h"
+#include "common/runtime/io/clock.h"
+#include "objstore/object/encryption/vault.h"
 #include "objstore/object/records/archive.h"
 #include "objstore/object/records/event.h"
 #include "objstore/object/records/listed_object.h"
@@ -27,7 +27,7 @@
 #include "objstore/object/records/types.h"
 #include "objstore/object/records/versioning.h"
 #include "objstore/object/soft_deleted.h"
-#include "objstore/replica/store.h"
+#include "objstore/store/store.h"
 
 namespace strata::object {
 

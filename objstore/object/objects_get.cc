@@ -1,7 +1,7 @@
 // ObjectStore::get and head: open one consistent version, whole or in part.
 #include <fmt/format.h>
 
-#include "common/async/lockstep.h"
+#include "common/runtime/async/lockstep.h"
 #include "objstore/object/body_stream.h"
 #include "objstore/object/conditions.h"
 #include "objstore/object/ranges.h"

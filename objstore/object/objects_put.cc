@@ -1,5 +1,5 @@
 // ObjectStore::put: stores a single-request upload in one commit.
-#include "common/codec/text.h"
+#include "common/base/codec/text.h"
 #include "objstore/object/body_ingest.h"
 #include "objstore/object/checksums.h"
 #include "objstore/object/object_lock.h"

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/codec/text.h"
+#include "common/base/codec/text.h"
 #include "objstore/object/body_ingest.h"
 #include "objstore/object/body_stream.h"
 #include "objstore/object/checksums.h"

@@ -2,10 +2,10 @@
 // rows that an operation read, the commit fails and the operation starts over.
 #pragma once
 
-#include "common/async/event_loop.h"
-#include "common/async/task.h"
 #include "common/base/result.h"
-#include "objstore/replica/store.h"
+#include "common/runtime/async/event_loop.h"
+#include "common/runtime/async/task.h"
+#include "objstore/store/store.h"
 
 namespace strata::object {
 

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "common/digest/checksum.h"
+#include "common/base/digest/checksum.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/record_format.h"
 #include "objstore/object/records/row_keys.h"

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "common/base/result.h"
-#include "objstore/replica/inspector.h"
+#include "objstore/store/inspector.h"
 
 namespace strata::object {
 

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "common/codec/text.h"
+#include "common/base/codec/text.h"
 #include "objstore/object/body_stream.h"
 #include "objstore/object/completion.h"
 #include "objstore/object/composed_objects.h"

@@ -3,7 +3,7 @@
 
 #include "common/base/log.h"
 #include "objstore/object/outbox.h"
-#include "objstore/replica/lease_wait.h"
+#include "objstore/store/lease_wait.h"
 
 namespace strata::object {
 namespace {

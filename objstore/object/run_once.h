@@ -8,7 +8,7 @@
 #include <functional>
 #include <string>
 
-#include "common/async/loop_threads.h"
+#include "common/runtime/async/loop_threads.h"
 #include "objstore/object/object_store.h"
 
 namespace strata::object {

@@ -1,5 +1,5 @@
 // Creates and lists object snapshots: read-only versions that share the object's blobs.
-#include "common/codec/text.h"
+#include "common/base/codec/text.h"
 #include "objstore/object/composed_objects.h"
 #include "objstore/object/race_retry.h"
 #include "objstore/object/records/names.h"

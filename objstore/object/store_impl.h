@@ -6,15 +6,15 @@
 #include <optional>
 #include <string>
 
-#include "common/async/key_mutex.h"
 #include "common/base/mutex.h"
-#include "objstore/encryption/vault.h"
+#include "common/runtime/async/key_mutex.h"
 #include "objstore/object/buckets.h"
 #include "objstore/object/conditions.h"
+#include "objstore/object/encryption/vault.h"
 #include "objstore/object/md5_batcher.h"
 #include "objstore/object/object_store.h"
 #include "objstore/object/records/record_format.h"
-#include "objstore/replica/absence_hint.h"
+#include "objstore/store/absence_hint.h"
 
 namespace strata::object {
 

@@ -1,8 +1,8 @@
 // Stores the master keys in a row or file, and broadcasts key changes to peers.
 #include "objstore/object/store_keys.h"
 
+#include "common/base/crypto/secret.h"
 #include "common/base/log.h"
-#include "common/crypto/secret.h"
 #include "objstore/object/object_store.h"
 
 namespace strata::object {

@@ -6,9 +6,9 @@
 #include <memory>
 #include <string>
 
-#include "common/async/loop_threads.h"
-#include "objstore/encryption/key_ring.h"
-#include "objstore/replica/store.h"
+#include "common/runtime/async/loop_threads.h"
+#include "objstore/object/encryption/key_ring.h"
+#include "objstore/store/store.h"
 
 namespace strata::object {
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "common/async/task.h"
-#include "objstore/replica/store.h"
+#include "common/runtime/async/task.h"
+#include "objstore/store/store.h"
 
 namespace strata::object {
 

@@ -9,7 +9,7 @@
 
 #include "common/base/deadline.h"
 #include "common/base/mutex.h"
-#include "common/worker/worker.h"
+#include "common/runtime/worker/worker.h"
 #include "objstore/object/object_store.h"
 
 namespace strata::object {

@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "common/async/task.h"
+#include "common/runtime/async/task.h"
 #include "objstore/object/records/row_keys.h"
-#include "objstore/replica/store.h"
+#include "objstore/store/store.h"
 
 namespace strata::object {
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "common/base/bytes.h"
-#include "common/codec/text.h"
+#include "common/base/codec/text.h"
 
 namespace strata::object {
 namespace {

@@ -7,9 +7,9 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
-#include "blockdev/host/blank.h"
-#include "blockdev/host/command.h"
-#include "blockdev/host/device_use.h"
+#include "blockdev/export/host/blank.h"
+#include "blockdev/export/host/command.h"
+#include "blockdev/export/host/device_use.h"
 #include "blockdev/volume/export_name.h"
 #include "common/base/random.h"
 #include "strata/attach/attach_job.h"

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "blockdev/host/attachment.h"
+#include "blockdev/export/host/attachment.h"
 #include "blockdev/volume/catalog.h"
 #include "common/base/result.h"
 #include "strata/attach/attach_ublk.h"

@@ -10,13 +10,13 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "blockdev/host/command.h"
-#include "blockdev/host/device_content.h"
-#include "blockdev/host/device_use.h"
+#include "blockdev/export/host/command.h"
+#include "blockdev/export/host/device_content.h"
+#include "blockdev/export/host/device_use.h"
 #include "blockdev/volume/export_name.h"
 #include "common/base/unique_fd.h"
 #include "common/base/wait_until.h"
-#include "common/io/posix_file_system.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "strata/base/comparison_package.h"
 #include "strata/base/control_client.h"
 

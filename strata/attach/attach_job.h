@@ -11,9 +11,9 @@
 #include <optional>
 #include <string>
 
-#include "blockdev/host/attachment.h"
+#include "blockdev/export/host/attachment.h"
 #include "common/base/result.h"
-#include "common/io/file_system.h"
+#include "common/runtime/io/file_system.h"
 #include "strata/attach/attach_ublk.h"
 #include "strata/base/nbd_address.h"
 

@@ -3,7 +3,7 @@
 
 #include <filesystem>
 
-#include "blockdev/host/command.h"
+#include "blockdev/export/host/command.h"
 #include "strata/attach/attach.h"
 
 namespace strata::roof {

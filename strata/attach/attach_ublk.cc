@@ -8,9 +8,9 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
-#include "blockdev/exports/ublk_list.h"
-#include "blockdev/ublk/device.h"
-#include "common/codec/json.h"
+#include "blockdev/export/registry/ublk_list.h"
+#include "blockdev/export/ublk/device.h"
+#include "common/base/codec/json.h"
 #include "strata/base/control_client.h"
 
 namespace strata::roof {

@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <string>
 
-#include "blockdev/host/attachment.h"
+#include "blockdev/export/host/attachment.h"
 #include "common/base/result.h"
-#include "common/io/file_system.h"
+#include "common/runtime/io/file_system.h"
 
 namespace strata::roof {
 

@@ -11,11 +11,11 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
-#include "blockdev/host/command.h"
-#include "blockdev/host/device_use.h"
+#include "blockdev/export/host/command.h"
+#include "blockdev/export/host/device_use.h"
+#include "common/base/codec/json.h"
 #include "common/base/unique_fd.h"
 #include "common/base/wait_until.h"
-#include "common/codec/json.h"
 #include "strata/base/control_client.h"
 #include "strata/base/control_paths.h"
 

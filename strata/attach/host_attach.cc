@@ -5,10 +5,10 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "blockdev/cloud/disks/cloud_errors.h"
-#include "blockdev/host/command.h"
+#include "blockdev/api/resources/cloud_errors.h"
+#include "blockdev/export/host/command.h"
+#include "common/base/codec/json.h"
 #include "common/base/log.h"
-#include "common/codec/json.h"
 #include "strata/base/comparison_package.h"
 
 namespace strata::roof {

@@ -9,8 +9,8 @@
 #include <cerrno>
 #include <nlohmann/json.hpp>
 
-#include "common/codec/json.h"
-#include "common/http/server.h"
+#include "common/base/codec/json.h"
+#include "common/net/http/server.h"
 #include "strata/base/data_folder.h"
 #include "strata/base/terminal.h"
 #include "strata/options/options.h"

@@ -6,14 +6,14 @@
 //   volumes/        the volume catalogue
 //   volumes.known/  a copy of each volume's metadata (blockdev/volume/known_volumes.h)
 //   keys            master keys of encrypted objects, unless --kms-key-file names another file
-//   snapshot-uploads/ of older releases; moved into the store (blockdev/snapshot/uploads.h)
+//   snapshot-uploads/ of older releases; moved into the store (blockdev/volume/snapshot/uploads.h)
 //   vhost-user.json volumes that are virtual machines' disks (vhost_exports.h)
-//   instances.json  other machines that volumes are attached to (exports/instances.h)
-//   image-tasks.json of older releases; moved into the store (images/image_tasks.h)
-//   workers         the operator's worker settings (common/worker/settings.h)
-//   testing         only ever used with --testing (strata/serve/testing_mark.h)
-//   reset.begun     a reset has not ended; the next start finishes it
-//   clock           how far the clock was advanced (common/io/movable_clock.h)
+//   instances.json  other machines that volumes are attached to
+//   (blockdev/export/registry/instances.h) image-tasks.json of older releases; moved into the store
+//   (blockdev/api/image_tasks/image_tasks.h) workers         the operator's worker settings
+//   (common/runtime/worker/settings.h) testing         only ever used with --testing
+//   (strata/serve/testing_mark.h) reset.begun     a reset has not ended; the next start finishes it
+//   clock           how far the clock was advanced (common/runtime/io/movable_clock.h)
 //   compare/        reports of comparisons that were started in the web console
 //   drive1/ ...     the drives, unless --drive names others
 #pragma once
@@ -22,7 +22,7 @@
 #include <string>
 
 #include "common/base/result.h"
-#include "common/io/file_system.h"
+#include "common/runtime/io/file_system.h"
 
 namespace strata::roof {
 

@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "common/base/log.h"
-#include "common/io/posix_file_system.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "strata/options/normalize.h"
 #include "strata/options/options.h"
 

@@ -9,7 +9,7 @@
 
 #include "common/base/log.h"
 #include "common/base/user_input.h"
-#include "common/io/quarantine.h"
+#include "common/runtime/io/quarantine.h"
 
 namespace strata::roof {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "common/io/file_system.h"
+#include "common/runtime/io/file_system.h"
 
 namespace strata::roof {
 

@@ -13,9 +13,9 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
-#include "common/async/socket.h"
-#include "common/codec/text.h"
-#include "common/io/file_system.h"
+#include "common/base/codec/text.h"
+#include "common/runtime/async/socket.h"
+#include "common/runtime/io/file_system.h"
 #include "strata/base/control_client.h"
 
 namespace strata::roof {

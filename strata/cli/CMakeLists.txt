@@ -1,4 +1,5 @@
-strata_room(strata_cli DEPS strata_control strata_attach strata_offline strata_base objstore_object_records common_worker common_front common_cost
-  blockdev_exports blockdev_volume blockdev_vhost_user blockdev_ublk common_io common_base common_codec blockdev_host strata_version
-  common_emulation objstore_hooks objstore_events
-  CLI11::CLI11 nlohmann_json::nlohmann_json fmt::fmt)
+strata_library(strata_cli DEPS strata_control strata_attach strata_offline strata_base objstore_object_records
+  common_runtime_worker common_gateway common_gateway_cost blockdev_export_registry blockdev_volume
+  blockdev_export_vhost_user blockdev_export_ublk common_runtime_io common_base common_base_codec blockdev_export_host
+  strata_version common_gateway_faults objstore_services_notifications objstore_services_events CLI11::CLI11
+  nlohmann_json::nlohmann_json fmt::fmt)

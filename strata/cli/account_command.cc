@@ -5,9 +5,9 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
-#include "common/codec/json.h"
-#include "common/io/posix_file_system.h"
-#include "common/io/text_file.h"
+#include "common/base/codec/json.h"
+#include "common/runtime/io/posix_file_system.h"
+#include "common/runtime/io/text_file.h"
 #include "strata/base/control_paths.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"

@@ -4,11 +4,11 @@
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
-#include "blockdev/host/fuse_file.h"
-#include "blockdev/ublk/protocol.h"
+#include "blockdev/export/host/fuse_file.h"
+#include "blockdev/export/ublk/protocol.h"
+#include "common/base/codec/json.h"
 #include "common/base/user_input.h"
-#include "common/codec/json.h"
-#include "common/io/posix_file_system.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "strata/attach/attach.h"
 #include "strata/base/control_client.h"
 #include "strata/base/nbd_address.h"

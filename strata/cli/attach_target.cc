@@ -7,10 +7,10 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "blockdev/host/attachment.h"
+#include "blockdev/export/host/attachment.h"
 #include "blockdev/volume/catalog.h"
 #include "common/base/user_input.h"
-#include "common/io/posix_file_system.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "strata/base/control_client.h"
 #include "strata/base/control_paths.h"
 

@@ -4,7 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
-#include "common/codec/json.h"
+#include "common/base/codec/json.h"
 #include "objstore/object/records/names.h"
 #include "strata/base/control_client.h"
 #include "strata/base/control_paths.h"

@@ -3,7 +3,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "common/codec/json.h"
+#include "common/base/codec/json.h"
 #include "strata/base/control_client.h"
 #include "strata/base/find_server.h"
 #include "strata/base/terminal.h"

@@ -1,7 +1,7 @@
 // strata cost: estimate what the server's usage would cost in a cloud.
 #include <nlohmann/json.hpp>
 
-#include "common/cost/bill.h"
+#include "common/gateway/cost/bill.h"
 #include "strata/base/control_client.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"

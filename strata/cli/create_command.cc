@@ -4,11 +4,11 @@
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
-#include "blockdev/host/attachment.h"
-#include "blockdev/host/image_source.h"
+#include "blockdev/export/host/attachment.h"
+#include "blockdev/export/host/image_source.h"
+#include "common/base/codec/json.h"
 #include "common/base/parse.h"
 #include "common/base/user_input.h"
-#include "common/codec/json.h"
 #include "strata/base/control_client.h"
 #include "strata/base/control_paths.h"
 #include "strata/base/terminal.h"

@@ -5,8 +5,8 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "common/base/codec/json.h"
 #include "common/base/parse.h"
-#include "common/codec/json.h"
 #include "strata/base/control_paths.h"
 #include "strata/base/drive_list.h"
 #include "strata/base/terminal.h"

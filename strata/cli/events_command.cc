@@ -3,8 +3,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "common/codec/json.h"
-#include "objstore/events/report.h"
+#include "common/base/codec/json.h"
+#include "objstore/services/events/report.h"
 #include "strata/cli/client_command.h"
 
 namespace strata::roof {

@@ -5,8 +5,8 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "blockdev/vhost_user/server.h"
-#include "common/codec/json.h"
+#include "blockdev/export/vhost_user/server.h"
+#include "common/base/codec/json.h"
 #include "strata/base/control_client.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"

@@ -4,9 +4,9 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
-#include "common/codec/json.h"
-#include "common/codec/text.h"
-#include "common/emulation/routes.h"
+#include "common/base/codec/json.h"
+#include "common/base/codec/text.h"
+#include "common/gateway/faults/routes.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
 

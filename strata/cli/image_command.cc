@@ -9,15 +9,15 @@
 #include <nlohmann/json.hpp>
 #include <span>
 
-#include "blockdev/host/command.h"
-#include "blockdev/host/image_source.h"
-#include "blockdev/host/unnamed_file.h"
+#include "blockdev/export/host/command.h"
+#include "blockdev/export/host/image_source.h"
+#include "blockdev/export/host/unnamed_file.h"
 #include "blockdev/volume/catalog.h"
 #include "blockdev/volume/volume_folder.h"
 #include "common/base/bytes.h"
+#include "common/base/codec/json.h"
 #include "common/base/parse.h"
 #include "common/base/random.h"
-#include "common/codec/json.h"
 #include "strata/attach/volume_writer.h"
 #include "strata/base/control_client.h"
 #include "strata/base/control_paths.h"

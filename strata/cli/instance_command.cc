@@ -5,7 +5,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
-#include "common/codec/json.h"
+#include "common/base/codec/json.h"
 #include "strata/base/control_paths.h"
 #include "strata/cli/client_command.h"
 

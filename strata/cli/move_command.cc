@@ -9,8 +9,8 @@
 #include <nlohmann/json.hpp>
 #include <thread>
 
+#include "common/base/codec/json.h"
 #include "common/base/parse.h"
-#include "common/codec/json.h"
 #include "strata/base/control_client.h"
 #include "strata/base/control_paths.h"
 #include "strata/base/drive_list.h"

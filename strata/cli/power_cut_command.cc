@@ -4,11 +4,11 @@
 
 #include <nlohmann/json.hpp>
 
-#include "blockdev/exports/power_cut_json.h"
-#include "blockdev/host/cut_off.h"
+#include "blockdev/export/host/cut_off.h"
+#include "blockdev/export/registry/power_cut_json.h"
 #include "blockdev/volume/catalog.h"
-#include "common/codec/json.h"
-#include "common/io/posix_file_system.h"
+#include "common/base/codec/json.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
 #include "strata/cli/volume_command.h"

@@ -4,8 +4,8 @@
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
+#include "common/base/codec/json.h"
 #include "common/base/parse.h"
-#include "common/codec/json.h"
 #include "strata/base/control_client.h"
 #include "strata/base/terminal.h"
 #include "strata/base/time_text.h"

@@ -2,8 +2,8 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/parse.h"
-#include "common/front/journal_route.h"
-#include "common/front/trace.h"
+#include "common/gateway/journal_route.h"
+#include "common/gateway/trace.h"
 #include "strata/base/control_client.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"

@@ -8,8 +8,8 @@
 #include <nlohmann/json.hpp>
 
 #include "blockdev/volume/catalog.h"
+#include "common/base/codec/json.h"
 #include "common/base/parse.h"
-#include "common/codec/json.h"
 #include "strata/base/control_client.h"
 #include "strata/base/terminal.h"
 #include "strata/base/time_text.h"

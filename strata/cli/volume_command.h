@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "blockdev/vhost_user/server.h"
+#include "blockdev/export/vhost_user/server.h"
 #include "common/base/result.h"
 #include "strata/base/commands.h"
 

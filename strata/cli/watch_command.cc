@@ -2,7 +2,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/parse.h"
-#include "objstore/hooks/watch.h"
+#include "objstore/services/notifications/watch.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
 

@@ -5,9 +5,9 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "common/base/codec/json.h"
 #include "common/base/parse.h"
-#include "common/codec/json.h"
-#include "common/worker/settings.h"
+#include "common/runtime/worker/settings.h"
 #include "strata/base/control_paths.h"
 #include "strata/base/terminal.h"
 #include "strata/base/time_text.h"

@@ -1,3 +1,4 @@
 include(console_page)
-strata_room(strata_console DEPS strata_control strata_base objstore_sessions common_http common_sigv4 common_digest common_zip common_codec
-  common_async common_io common_base common_front blockdev_host console_page nlohmann_json::nlohmann_json fmt::fmt)
+strata_library(strata_console DEPS strata_control strata_base objstore_services_sessions common_net_http
+  common_auth_sigv4 common_base_digest common_base_zip common_base_codec common_runtime_async common_runtime_io
+  common_base common_gateway blockdev_export_host console_page nlohmann_json::nlohmann_json fmt::fmt)

@@ -9,10 +9,10 @@
 #include <string_view>
 #include <vector>
 
-#include "blockdev/host/child_program.h"
+#include "blockdev/export/host/child_program.h"
 #include "common/base/mutex.h"
-#include "common/io/clock.h"
-#include "common/io/file_system.h"
+#include "common/runtime/io/clock.h"
+#include "common/runtime/io/file_system.h"
 
 namespace strata::roof {
 

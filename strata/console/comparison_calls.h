@@ -6,8 +6,8 @@
 //   GET    /console/compare/reports/ID/[FILE]     a file of a run; the report itself without FILE
 #pragma once
 
-#include "common/async/blocking_pool.h"
-#include "common/front/protocol.h"
+#include "common/gateway/protocol.h"
+#include "common/runtime/async/blocking_pool.h"
 #include "strata/console/comparison.h"
 
 namespace strata::roof {

@@ -6,8 +6,8 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
-#include "common/codec/json.h"
-#include "common/front/parameters.h"
+#include "common/base/codec/json.h"
+#include "common/gateway/parameters.h"
 #include "strata/base/control_paths.h"
 #include "strata/console/comparison_calls.h"
 #include "strata/console/console_response.h"

@@ -22,8 +22,8 @@
 #include <string>
 
 #include "common/base/parse.h"
-#include "common/front/journal.h"
-#include "common/http/server.h"
+#include "common/gateway/journal.h"
+#include "common/net/http/server.h"
 #include "strata/console/comparison.h"
 #include "strata/console/image_jobs.h"
 #include "strata/console/page.h"

@@ -4,8 +4,8 @@
 #include <nlohmann/json.hpp>
 #include <string_view>
 
-#include "common/codec/json.h"
-#include "common/front/response.h"
+#include "common/base/codec/json.h"
+#include "common/gateway/response.h"
 
 namespace strata::roof {
 

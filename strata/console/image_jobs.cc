@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "blockdev/host/command.h"
-#include "common/codec/json.h"
+#include "blockdev/export/host/command.h"
+#include "common/base/codec/json.h"
 #include "strata/base/comparison_package.h"
 #include "strata/control/control_volumes.h"
 

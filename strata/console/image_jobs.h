@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "blockdev/host/child_program.h"
+#include "blockdev/export/host/child_program.h"
 #include "common/base/mutex.h"
-#include "common/io/file_system.h"
-#include "objstore/sessions/job_list.h"
+#include "common/runtime/io/file_system.h"
+#include "objstore/services/sessions/job_list.h"
 
 namespace strata::roof {
 

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/front/response.h"
+#include "common/gateway/response.h"
 #include "strata/console/page_files.h"
 
 namespace strata::roof {

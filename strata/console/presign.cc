@@ -5,8 +5,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "common/codec/json.h"
-#include "common/codec/text.h"
+#include "common/base/codec/json.h"
+#include "common/base/codec/text.h"
 
 namespace strata::roof {
 namespace {

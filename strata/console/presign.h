@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/sigv4/client.h"
+#include "common/auth/sigv4/client.h"
 
 namespace strata::roof {
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <array>
 
-#include "common/codec/text.h"
+#include "common/base/codec/text.h"
 
 namespace strata::roof {
 namespace {

@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "common/base/result.h"
-#include "common/http/message.h"
+#include "common/net/http/message.h"
 
 namespace strata::roof {
 

@@ -5,9 +5,9 @@
 
 #include <nlohmann/json.hpp>
 
+#include "common/base/codec/json.h"
+#include "common/base/codec/xml.h"
 #include "common/base/log.h"
-#include "common/codec/json.h"
-#include "common/codec/xml.h"
 #include "strata/console/console_response.h"
 #include "strata/console/web_origin.h"
 

@@ -12,9 +12,9 @@
 #include <memory>
 #include <string>
 
-#include "common/http/server.h"
-#include "objstore/sessions/sessions.h"
-#include "objstore/sessions/sign_in_throttle.h"
+#include "common/net/http/server.h"
+#include "objstore/services/sessions/sessions.h"
+#include "objstore/services/sessions/sign_in_throttle.h"
 #include "strata/console/signed_calls.h"
 
 namespace strata::roof {

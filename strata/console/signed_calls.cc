@@ -1,9 +1,9 @@
 // Builds signed requests for a console session, and passes them through the S3 pipeline.
 #include "strata/console/signed_calls.h"
 
-#include "common/codec/text.h"
-#include "common/digest/checksum.h"
-#include "common/front/parameters.h"
+#include "common/base/codec/text.h"
+#include "common/base/digest/checksum.h"
+#include "common/gateway/parameters.h"
 #include "strata/console/console_response.h"
 #include "strata/console/s3_target.h"
 

@@ -7,10 +7,10 @@
 #include <string>
 #include <string_view>
 
-#include "common/front/pipeline.h"
-#include "common/http/server.h"
-#include "common/io/clock.h"
-#include "common/sigv4/client.h"
+#include "common/auth/sigv4/client.h"
+#include "common/gateway/pipeline.h"
+#include "common/net/http/server.h"
+#include "common/runtime/io/clock.h"
 
 namespace strata::roof {
 

@@ -5,9 +5,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "blockdev/host/unnamed_file.h"
-#include "common/codec/json.h"
-#include "common/io/space_ledger.h"
+#include "blockdev/export/host/unnamed_file.h"
+#include "common/base/codec/json.h"
+#include "common/runtime/io/space_ledger.h"
 #include "strata/base/control_paths.h"
 #include "strata/base/data_folder.h"
 #include "strata/console/console_response.h"

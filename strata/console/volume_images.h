@@ -11,7 +11,7 @@
 #include <memory>
 #include <string>
 
-#include "common/async/blocking_pool.h"
+#include "common/runtime/async/blocking_pool.h"
 #include "strata/console/image_jobs.h"
 #include "strata/control/control_api.h"
 

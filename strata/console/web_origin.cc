@@ -2,7 +2,7 @@
 #include "strata/console/web_origin.h"
 
 #include "common/base/parse.h"
-#include "common/http/site.h"
+#include "common/net/http/site.h"
 
 namespace strata::roof {
 namespace {

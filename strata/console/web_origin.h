@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/http/message.h"
+#include "common/net/http/message.h"
 
 namespace strata::roof {
 

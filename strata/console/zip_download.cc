@@ -5,11 +5,11 @@
 
 #include <algorithm>
 
+#include "common/base/codec/http_date.h"
+#include "common/base/codec/text.h"
+#include "common/base/codec/xml.h"
 #include "common/base/log.h"
-#include "common/codec/http_date.h"
-#include "common/codec/text.h"
-#include "common/codec/xml.h"
-#include "common/zip/zip_writer.h"
+#include "common/base/zip/zip_writer.h"
 #include "strata/console/s3_target.h"
 
 namespace strata::roof {

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/http/server.h"
+#include "common/net/http/server.h"
 #include "strata/console/signed_calls.h"
 
 namespace strata::roof {

@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
-#include "common/front/protocol.h"
-#include "common/metrics/metrics.h"
+#include "common/base/metrics/metrics.h"
+#include "common/gateway/protocol.h"
 
 namespace strata::roof {
 

@@ -1,9 +1,9 @@
 // Evaluates strata:Administer for an access key.
 #include "strata/control/administrators.h"
 
-#include "common/access/authorize.h"
-#include "common/access/global_context.h"
-#include "common/front/protocol.h"
+#include "common/auth/access/authorize.h"
+#include "common/auth/access/global_context.h"
+#include "common/gateway/protocol.h"
 
 namespace strata::roof {
 

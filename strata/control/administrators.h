@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "common/http/message.h"
+#include "common/net/http/message.h"
 #include "strata/control/control_access.h"
 
 namespace strata::roof {

@@ -4,11 +4,11 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
-#include "common/access/authorize.h"
+#include "common/auth/access/authorize.h"
+#include "common/base/codec/json.h"
 #include "common/base/parse.h"
-#include "common/codec/json.h"
-#include "objstore/iam/principals.h"
-#include "objstore/wire/permission.h"
+#include "objstore/api/shared/permission.h"
+#include "objstore/services/iam/principals.h"
 #include "strata/control/control_accounts.h"
 
 namespace strata::roof {

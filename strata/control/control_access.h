@@ -18,11 +18,11 @@
 // "-": the account of the server's own keys.
 #pragma once
 
-#include "common/async/loop_threads.h"
 #include "common/base/random.h"
-#include "common/io/clock.h"
-#include "objstore/iam/directory.h"
+#include "common/runtime/async/loop_threads.h"
+#include "common/runtime/io/clock.h"
 #include "objstore/object/object_store.h"
+#include "objstore/services/iam/directory.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 

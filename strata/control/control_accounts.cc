@@ -5,9 +5,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "common/codec/json.h"
-#include "objstore/iam/accounts.h"
-#include "objstore/iam/user_admin.h"
+#include "common/base/codec/json.h"
+#include "objstore/services/iam/accounts.h"
+#include "objstore/services/iam/user_admin.h"
 #include "strata/control/control_access.h"
 
 namespace strata::roof {

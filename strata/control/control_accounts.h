@@ -4,7 +4,7 @@
 #include <string>
 
 #include "common/base/result.h"
-#include "objstore/iam/directory.h"
+#include "objstore/services/iam/directory.h"
 
 namespace strata::roof {
 

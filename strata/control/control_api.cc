@@ -5,7 +5,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "common/codec/json.h"
+#include "common/base/codec/json.h"
 
 namespace strata::roof {
 namespace {

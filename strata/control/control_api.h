@@ -13,10 +13,10 @@
 #include <utility>
 #include <vector>
 
-#include "common/async/blocking_pool.h"
-#include "common/front/control_route.h"
-#include "common/front/journal_route.h"
-#include "common/front/protocol.h"
+#include "common/gateway/control_route.h"
+#include "common/gateway/journal_route.h"
+#include "common/gateway/protocol.h"
+#include "common/runtime/async/blocking_pool.h"
 
 namespace strata::roof {
 

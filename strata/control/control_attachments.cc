@@ -6,8 +6,8 @@
 
 #include "blockdev/volume/export_name.h"
 #include "blockdev/volume/metadata.h"
+#include "common/base/codec/json.h"
 #include "common/base/wait_until.h"
-#include "common/codec/json.h"
 
 namespace strata::roof {
 namespace {

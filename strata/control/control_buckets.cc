@@ -7,10 +7,10 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
-#include "common/async/when_all.h"
-#include "common/codec/json.h"
+#include "common/base/codec/json.h"
+#include "common/runtime/async/when_all.h"
 #include "strata/control/public_bucket.h"
-#include "strata/places/snapshot_bucket.h"
+#include "strata/snapshot_backend/snapshot_bucket.h"
 
 namespace strata::roof {
 namespace {

@@ -13,9 +13,9 @@
 
 #include <string>
 
-#include "common/async/loop_threads.h"
+#include "common/runtime/async/loop_threads.h"
+#include "objstore/api/s3/call/new_bucket.h"
 #include "objstore/object/object_store.h"
-#include "objstore/s3/call/new_bucket.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "common/codec/json.h"
+#include "common/base/codec/json.h"
 #include "strata/options/drive_paths.h"
 
 namespace strata::roof {

@@ -11,8 +11,8 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "common/io/file_system.h"
-#include "objstore/replica/members/replica_set.h"
+#include "common/runtime/io/file_system.h"
+#include "objstore/store/local/members/replica_set.h"
 #include "strata/base/control_paths.h"
 #include "strata/base/drive_list.h"
 #include "strata/control/control_api.h"

@@ -9,7 +9,7 @@
 // An export has "volume", "socket", "queues", "read_only", "connected" and "problem".
 #pragma once
 
-#include "blockdev/exports/vhost_exports.h"
+#include "blockdev/export/registry/vhost_exports.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 

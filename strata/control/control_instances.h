@@ -10,7 +10,7 @@
 // those that are attached to it.
 #pragma once
 
-#include "blockdev/exports/instances.h"
+#include "blockdev/export/registry/instances.h"
 #include "blockdev/volume/catalog.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"

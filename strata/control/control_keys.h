@@ -4,7 +4,7 @@
 //   POST /v1/keys   {"action": "create" | "rotate", "name": "team"}; returns the key
 #pragma once
 
-#include "objstore/encryption/key_ring.h"
+#include "objstore/object/encryption/key_ring.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 

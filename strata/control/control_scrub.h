@@ -6,9 +6,9 @@
 //   POST /v1/scrub   begins a pass now, or speeds up the running one; the same response
 #pragma once
 
-#include "common/metrics/metrics.h"
-#include "common/worker/scheduler.h"
-#include "objstore/replica/scrub/scrub.h"
+#include "common/base/metrics/metrics.h"
+#include "common/runtime/worker/scheduler.h"
+#include "objstore/store/local/scrub/scrub.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 

@@ -3,8 +3,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "common/base/codec/json.h"
 #include "common/base/log.h"
-#include "common/codec/json.h"
 #include "strata/control/control_volumes.h"
 
 namespace strata::roof {

@@ -18,8 +18,8 @@
 //     {"action": "cancel", "job": 1}                             {}
 #pragma once
 
-#include "blockdev/snapshot/service.h"
-#include "common/worker/scheduler.h"
+#include "blockdev/volume/snapshot/service.h"
+#include "common/runtime/worker/scheduler.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 

@@ -9,7 +9,7 @@
 // "problem".
 #pragma once
 
-#include "blockdev/exports/ublk_devices.h"
+#include "blockdev/export/registry/ublk_devices.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 

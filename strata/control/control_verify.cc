@@ -6,8 +6,8 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "common/base/codec/json.h"
 #include "common/base/mutex.h"
-#include "common/codec/json.h"
 #include "objstore/object/receipt.h"
 
 namespace strata::roof {

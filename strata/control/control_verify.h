@@ -11,7 +11,7 @@
 
 #include <atomic>
 
-#include "objstore/replica/inspector.h"
+#include "objstore/store/inspector.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 

@@ -7,10 +7,10 @@
 #include <cstring>
 #include <nlohmann/json.hpp>
 
-#include "blockdev/exports/power_cut_json.h"
-#include "blockdev/layers/layer_spec.h"
+#include "blockdev/device/layers/layer_spec.h"
+#include "blockdev/export/registry/power_cut_json.h"
+#include "common/base/codec/json.h"
 #include "common/base/deadline.h"
-#include "common/codec/json.h"
 
 namespace strata::roof {
 namespace {

@@ -25,9 +25,9 @@
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
-#include "blockdev/exports/volume_service.h"
+#include "blockdev/export/registry/volume_service.h"
 #include "blockdev/volume/catalog.h"
-#include "common/crypto/sealed_key.h"
+#include "common/base/crypto/sealed_key.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 

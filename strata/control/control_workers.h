@@ -9,7 +9,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "common/worker/scheduler.h"
+#include "common/runtime/worker/scheduler.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 

@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <array>
 
-#include "common/access/bucket_access.h"
-#include "strata/places/snapshot_bucket.h"
+#include "common/auth/access/bucket_access.h"
+#include "strata/snapshot_backend/snapshot_bucket.h"
 
 namespace strata::roof {
 namespace {

@@ -4,8 +4,8 @@
 #include <optional>
 #include <string>
 
-#include "common/async/task.h"
 #include "common/base/result.h"
+#include "common/runtime/async/task.h"
 #include "objstore/object/object_store.h"
 #include "strata/options/options.h"
 

@@ -5,10 +5,10 @@
 
 #include <nlohmann/json.hpp>
 
+#include "common/base/codec/text.h"
 #include "common/base/parse.h"
-#include "common/codec/text.h"
-#include "common/emulation/emulator.h"
-#include "objstore/events/report.h"
+#include "common/gateway/faults/emulator.h"
+#include "objstore/services/events/report.h"
 #include "strata/base/time_text.h"
 #include "strata/control/control_drives.h"
 #include "strata/control/control_volumes.h"

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "blockdev/volume/catalog.h"
-#include "common/ring/engine.h"
-#include "objstore/replica/store.h"
+#include "common/runtime/ring/engine.h"
+#include "objstore/store/store.h"
 
 namespace strata::roof {
 

@@ -1,4 +1,4 @@
-strata_room(strata_init DEPS strata_control strata_options objstore_iam common_sigv4 common_http common_codec
-  blockdev_volume common_digest common_io common_base common_front objstore_events objstore_gcs_call objstore_azure_call
-  objstore_object objstore_queues_aws nlohmann_json::nlohmann_json
-  tomlplusplus::tomlplusplus fmt::fmt)
+strata_library(strata_init DEPS strata_control strata_options objstore_services_iam common_auth_sigv4 common_net_http
+  common_base_codec blockdev_volume common_base_digest common_runtime_io common_base common_gateway
+  objstore_services_events objstore_api_gcs_call objstore_api_azure_call objstore_object objstore_api_sqs_sns
+  nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus fmt::fmt)

@@ -5,12 +5,12 @@
 
 #include <nlohmann/json.hpp>
 
-#include "common/codec/json_as_xml.h"
-#include "common/codec/text.h"
-#include "objstore/azure/call/event_grid.h"
-#include "objstore/events/hub.h"
-#include "objstore/gcs/call/notifications.h"
-#include "objstore/queues/aws/service.h"
+#include "common/base/codec/json_as_xml.h"
+#include "common/base/codec/text.h"
+#include "objstore/api/azure/call/event_grid.h"
+#include "objstore/api/gcs/call/notifications.h"
+#include "objstore/api/sqs_sns/service.h"
+#include "objstore/services/events/hub.h"
 #include "strata/init/init_fields.h"
 
 namespace strata::roof {

@@ -9,13 +9,13 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
+#include "common/base/codec/json.h"
+#include "common/base/codec/json_as_xml.h"
+#include "common/base/codec/json_reader.h"
+#include "common/base/codec/text.h"
+#include "common/base/codec/toml_reader.h"
 #include "common/base/parse.h"
 #include "common/base/user_input.h"
-#include "common/codec/json.h"
-#include "common/codec/json_as_xml.h"
-#include "common/codec/json_reader.h"
-#include "common/codec/text.h"
-#include "common/codec/toml_reader.h"
 #include "strata/control/control_volumes.h"
 #include "strata/init/init_events.h"
 #include "strata/init/init_fields.h"

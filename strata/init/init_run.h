@@ -5,7 +5,7 @@
 #include <string>
 
 #include "blockdev/volume/catalog.h"
-#include "common/front/protocol.h"
+#include "common/gateway/protocol.h"
 #include "strata/control/control_access.h"
 #include "strata/options/credentials.h"
 

@@ -8,8 +8,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "common/codec/text.h"
-#include "common/codec/xml.h"
+#include "common/base/codec/text.h"
+#include "common/base/codec/xml.h"
 
 namespace strata::roof {
 namespace {

@@ -4,7 +4,7 @@
 #include <functional>
 #include <string>
 
-#include "common/http/server.h"
+#include "common/net/http/server.h"
 #include "strata/init/init_plan.h"
 
 namespace strata::roof {

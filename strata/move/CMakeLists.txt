@@ -1,3 +1,4 @@
-strata_room(strata_move DEPS strata_control strata_base strata_options objstore_transfer objstore_cluster
-  objstore_replica_members objstore_object objstore_encryption blockdev_transfer blockdev_rbd blockdev_volume
-  common_worker common_async common_io common_base common_codec nlohmann_json::nlohmann_json fmt::fmt)
+strata_library(strata_move DEPS strata_control strata_base strata_options objstore_services_migration
+  objstore_store_ceph objstore_store_local_members objstore_object objstore_object_encryption
+  blockdev_volume_migration blockdev_volume_rbd blockdev_volume common_runtime_worker common_runtime_async
+  common_runtime_io common_base common_base_codec nlohmann_json::nlohmann_json fmt::fmt)

@@ -8,7 +8,7 @@
 // "volumes" that it has.
 #pragma once
 
-#include "common/worker/scheduler.h"
+#include "common/runtime/worker/scheduler.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 #include "strata/move/move_target.h"

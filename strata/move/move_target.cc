@@ -5,10 +5,10 @@
 
 #include <filesystem>
 
-#include "blockdev/rbd/volumes.h"
-#include "objstore/cluster/cluster_store.h"
-#include "objstore/replica/members/replica_set.h"
-#include "objstore/transfer/transfer.h"
+#include "blockdev/volume/rbd/volumes.h"
+#include "objstore/services/migration/transfer.h"
+#include "objstore/store/ceph/cluster_store.h"
+#include "objstore/store/local/members/replica_set.h"
 #include "strata/base/data_folder.h"
 #include "strata/base/drive_list.h"
 #include "strata/base/git_ignore.h"

@@ -3,9 +3,9 @@
 
 #include <string>
 
-#include "blockdev/transfer/volume_migration.h"
+#include "blockdev/volume/migration/volume_migration.h"
 #include "objstore/object/store_keys.h"
-#include "objstore/transfer/move_worker.h"
+#include "objstore/services/migration/move_worker.h"
 #include "strata/options/options.h"
 
 namespace strata::roof {

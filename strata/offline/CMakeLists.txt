@@ -1,3 +1,3 @@
-strata_room(strata_offline DEPS strata_base objstore_object_records objstore_iam objstore_durability
-  objstore_salvage objstore_drive common_worker blockdev_crash blockdev_volume common_io common_base common_codec CLI11::CLI11
-  nlohmann_json::nlohmann_json fmt::fmt)
+strata_library(strata_offline DEPS strata_base objstore_object_records objstore_services_iam objstore_store_loss_model
+  objstore_services_salvage objstore_store_local_drive common_runtime_worker blockdev_crash_test blockdev_volume
+  common_runtime_io common_base common_base_codec CLI11::CLI11 nlohmann_json::nlohmann_json fmt::fmt)

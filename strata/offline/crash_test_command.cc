@@ -2,7 +2,7 @@
 #include <CLI/CLI.hpp>
 #include <memory>
 
-#include "blockdev/crash/crash_test.h"
+#include "blockdev/crash_test/crash_test.h"
 #include "strata/base/commands.h"
 #include "strata/base/terminal.h"
 

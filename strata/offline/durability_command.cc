@@ -3,8 +3,8 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
-#include "common/codec/json.h"
-#include "objstore/durability/report.h"
+#include "common/base/codec/json.h"
+#include "objstore/store/loss_model/report.h"
 #include "strata/base/commands.h"
 #include "strata/base/terminal.h"
 

@@ -3,8 +3,8 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
-#include "common/codec/json.h"
-#include "common/io/posix_file_system.h"
+#include "common/base/codec/json.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "strata/base/commands.h"
 #include "strata/base/terminal.h"
 #include "strata/offline/inspection.h"

@@ -9,10 +9,10 @@
 #include "blockdev/volume/catalog.h"
 #include "blockdev/volume/inspect.h"
 #include "blockdev/volume/metadata.h"
-#include "common/worker/settings.h"
-#include "objstore/drive/inspect_drive.h"
-#include "objstore/iam/directory.h"
+#include "common/runtime/worker/settings.h"
 #include "objstore/object/records/inspect.h"
+#include "objstore/services/iam/directory.h"
+#include "objstore/store/local/drive/inspect_drive.h"
 
 namespace strata::roof {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "common/base/description.h"
 #include "common/base/result.h"
-#include "common/io/file_system.h"
+#include "common/runtime/io/file_system.h"
 
 namespace strata::roof {
 

@@ -9,10 +9,10 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "common/base/codec/json.h"
 #include "common/base/parse.h"
-#include "common/codec/json.h"
-#include "common/io/posix_file_system.h"
-#include "objstore/salvage/salvage.h"
+#include "common/runtime/io/posix_file_system.h"
+#include "objstore/services/salvage/salvage.h"
 #include "strata/base/drive_list.h"
 #include "strata/base/terminal.h"
 

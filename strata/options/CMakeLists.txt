@@ -1,2 +1,3 @@
-strata_room(strata_options DEPS objstore_hooks objstore_replica blockdev_nbd common_ring common_io common_base common_http
-  common_codec tomlplusplus::tomlplusplus fmt::fmt)
+strata_library(strata_options DEPS objstore_services_notifications objstore_store_local blockdev_export_nbd
+  common_runtime_ring common_runtime_io common_base common_net_http common_base_codec tomlplusplus::tomlplusplus
+  fmt::fmt)

@@ -8,8 +8,8 @@
 #include <cstdlib>
 
 #include "common/base/user_input.h"
-#include "common/io/posix_file_system.h"
-#include "common/io/text_file.h"
+#include "common/runtime/io/posix_file_system.h"
+#include "common/runtime/io/text_file.h"
 #include "strata/options/normalize.h"
 
 namespace strata::roof {

@@ -5,8 +5,8 @@
 #include <array>
 #include <utility>
 
-#include "common/http/site.h"
-#include "objstore/replica/membership.h"
+#include "common/net/http/site.h"
+#include "objstore/store/local/membership.h"
 #include "strata/options/drive_paths.h"
 
 namespace strata::roof {

@@ -7,7 +7,7 @@
 #include <span>
 #include <string>
 
-#include "blockdev/nbd/protocol.h"
+#include "blockdev/export/nbd/protocol.h"
 #include "strata/options/options.h"
 
 namespace strata::roof {

@@ -7,10 +7,10 @@
 #include <thread>
 #include <utility>
 
-#include "blockdev/nbd/protocol.h"
+#include "blockdev/export/nbd/protocol.h"
 #include "common/base/user_input.h"
-#include "common/io/file_system.h"
-#include "common/io/text_file.h"
+#include "common/runtime/io/file_system.h"
+#include "common/runtime/io/text_file.h"
 #include "strata/options/memory_bound.h"
 #include "strata/options/normalize.h"
 

@@ -16,15 +16,15 @@
 #include <string_view>
 #include <vector>
 
-#include "blockdev/nbd/negotiation.h"
+#include "blockdev/export/nbd/negotiation.h"
 #include "common/base/bytes.h"
 #include "common/base/log.h"
 #include "common/base/network.h"
 #include "common/base/parse.h"
 #include "common/base/result.h"
-#include "common/io/file_system.h"
-#include "common/ring/engine.h"
-#include "objstore/hooks/webhook_list.h"
+#include "common/runtime/io/file_system.h"
+#include "common/runtime/ring/engine.h"
+#include "objstore/services/notifications/webhook_list.h"
 #include "strata/options/like.h"
 #include "strata/options/tls_files.h"
 

@@ -3,9 +3,9 @@
 
 #include <toml++/toml.h>
 
+#include "common/base/codec/toml_reader.h"
 #include "common/base/user_input.h"
-#include "common/codec/toml_reader.h"
-#include "common/io/text_file.h"
+#include "common/runtime/io/text_file.h"
 #include "strata/options/normalize.h"
 #include "strata/options/options.h"
 

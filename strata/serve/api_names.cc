@@ -1,15 +1,15 @@
 // Collects operation names from each API's routing table.
 #include "strata/serve/api_names.h"
 
-#include "blockdev/cloud/ebs/ebs_operations.h"
-#include "blockdev/cloud/ec2/ec2_operations.h"
-#include "blockdev/cloud/gce/gce_methods.h"
-#include "objstore/azure/operation_table.h"
-#include "objstore/gcs/operation_table.h"
-#include "objstore/iam/operation_table.h"
-#include "objstore/queues/aws/operation_table.h"
-#include "objstore/s3/control_protocol.h"
-#include "objstore/s3/operation_table.h"
+#include "blockdev/api/ebs/ebs_operations.h"
+#include "blockdev/api/ec2/ec2_operations.h"
+#include "blockdev/api/gce/gce_methods.h"
+#include "objstore/api/azure/operation_table.h"
+#include "objstore/api/gcs/operation_table.h"
+#include "objstore/api/s3/control_protocol.h"
+#include "objstore/api/s3/operation_table.h"
+#include "objstore/api/sqs_sns/operation_table.h"
+#include "objstore/services/iam/operation_table.h"
 
 namespace strata::roof {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "common/emulation/fault_rule.h"
+#include "common/gateway/faults/fault_rule.h"
 
 namespace strata::roof {
 

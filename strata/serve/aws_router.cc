@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "objstore/s3/s3_protocol.h"
+#include "objstore/api/s3/s3_protocol.h"
 #include "strata/base/version.h"
 #include "strata/control/control_api.h"
 #include "strata/serve/minio_admin.h"

@@ -9,9 +9,9 @@
 #include <string>
 #include <string_view>
 
-#include "common/front/protocol.h"
+#include "common/gateway/protocol.h"
+#include "objstore/api/sqs_sns/service.h"
 #include "objstore/object/object_store.h"
-#include "objstore/queues/aws/service.h"
 #include "strata/serve/disk_apis.h"
 
 namespace strata::roof {

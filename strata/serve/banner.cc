@@ -6,7 +6,7 @@
 #include <set>
 
 #include "common/base/description.h"
-#include "objstore/cluster/status_text.h"
+#include "objstore/store/ceph/status_text.h"
 #include "strata/base/nbd_address.h"
 #include "strata/base/terminal.h"
 #include "strata/control/server_status.h"

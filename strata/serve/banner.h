@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "blockdev/nbd/negotiation.h"
+#include "blockdev/export/nbd/negotiation.h"
 #include "common/base/parse.h"
-#include "common/ring/engine.h"
-#include "objstore/replica/store.h"
+#include "common/runtime/ring/engine.h"
+#include "objstore/store/store.h"
 #include "strata/options/credentials.h"
 
 namespace strata::roof {

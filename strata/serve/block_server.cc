@@ -10,13 +10,13 @@
 #include <filesystem>
 #include <functional>
 
-#include "blockdev/exports/wipe.h"
-#include "blockdev/host/cut_off.h"
-#include "blockdev/rbd/volumes.h"
-#include "common/async/socket.h"
-#include "common/async/socket_activation.h"
+#include "blockdev/export/host/cut_off.h"
+#include "blockdev/export/registry/wipe.h"
+#include "blockdev/volume/rbd/volumes.h"
+#include "common/base/codec/text.h"
 #include "common/base/log.h"
-#include "common/codec/text.h"
+#include "common/runtime/async/socket.h"
+#include "common/runtime/async/socket_activation.h"
 #include "strata/attach/attach.h"
 #include "strata/base/data_folder.h"
 

@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "blockdev/cloud/disks/cloud_errors.h"
-#include "objstore/rules/encryption_choice.h"
-#include "objstore/wire/permission.h"
+#include "blockdev/api/resources/cloud_errors.h"
+#include "objstore/api/shared/permission.h"
+#include "objstore/object/bucket_config/cache/encryption_choice.h"
 
 namespace strata::roof {
 namespace {

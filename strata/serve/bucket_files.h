@@ -3,10 +3,10 @@
 
 #include <memory>
 
-#include "blockdev/cloud/images/bucket_files.h"
-#include "common/async/blocking_pool.h"
-#include "common/async/loop_threads.h"
-#include "objstore/wire/service.h"
+#include "blockdev/api/image_tasks/bucket_files.h"
+#include "common/runtime/async/blocking_pool.h"
+#include "common/runtime/async/loop_threads.h"
+#include "objstore/api/shared/service.h"
 
 namespace strata::roof {
 

@@ -7,7 +7,7 @@
 
 #include "common/base/log.h"
 #include "common/base/thread.h"
-#include "common/io/text_file.h"
+#include "common/runtime/io/text_file.h"
 
 namespace strata::roof {
 namespace {

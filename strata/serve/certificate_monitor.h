@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "common/base/mutex.h"
-#include "common/io/file_system.h"
-#include "common/tls/current_context.h"
+#include "common/net/tls/current_context.h"
+#include "common/runtime/io/file_system.h"
 #include "strata/options/tls_files.h"
 
 namespace strata::roof {

@@ -3,9 +3,9 @@
 
 #include <fmt/format.h>
 
-#include "common/emulation/routes.h"
-#include "common/front/clock_route.h"
-#include "objstore/s3/s3_protocol.h"
+#include "common/gateway/clock_route.h"
+#include "common/gateway/faults/routes.h"
+#include "objstore/api/s3/s3_protocol.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_access.h"
 #include "strata/control/control_attachments.h"

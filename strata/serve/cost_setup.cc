@@ -4,11 +4,11 @@
 #include <set>
 
 #include "common/base/user_input.h"
-#include "common/cost/cost_route.h"
-#include "common/cost/usage.h"
-#include "common/front/journal_route.h"
+#include "common/gateway/cost/cost_route.h"
+#include "common/gateway/cost/usage.h"
+#include "common/gateway/journal_route.h"
 #include "objstore/object/stored_sizes.h"
-#include "strata/places/snapshot_bucket.h"
+#include "strata/snapshot_backend/snapshot_bucket.h"
 
 namespace strata::roof {
 namespace {

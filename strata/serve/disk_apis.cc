@@ -1,9 +1,9 @@
 // Connects the disk APIs to authentication, master keys, buckets and host attachment.
 #include "strata/serve/disk_apis.h"
 
-#include "objstore/encryption/volume_keys.h"
-#include "objstore/rules/encryption_choice.h"
-#include "objstore/s3/s3_protocol.h"
+#include "objstore/api/s3/s3_protocol.h"
+#include "objstore/object/bucket_config/cache/encryption_choice.h"
+#include "objstore/object/encryption/volume_keys.h"
 #include "strata/attach/host_attach.h"
 #include "strata/serve/bucket_files.h"
 

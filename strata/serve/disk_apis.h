@@ -4,9 +4,9 @@
 
 #include <memory>
 
-#include "blockdev/cloud/ebs/ebs_protocol.h"
-#include "blockdev/cloud/ec2/ec2_protocol.h"
-#include "blockdev/cloud/gce/gce_protocol.h"
+#include "blockdev/api/ebs/ebs_protocol.h"
+#include "blockdev/api/ec2/ec2_protocol.h"
+#include "blockdev/api/gce/gce_protocol.h"
 #include "strata/serve/object_server.h"
 
 namespace strata::roof {

@@ -11,8 +11,8 @@
 #include <span>
 #include <sstream>
 
+#include "common/base/codec/json.h"
 #include "common/base/user_input.h"
-#include "common/codec/json.h"
 
 namespace strata::roof {
 namespace {

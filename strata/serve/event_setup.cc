@@ -1,16 +1,16 @@
 // Registers the event formats and targets of S3, MinIO, GCS and Azure, as the options ask.
 #include "strata/serve/event_setup.h"
 
-#include "objstore/azure/call/event_grid.h"
-#include "objstore/events/hub.h"
-#include "objstore/events/report.h"
-#include "objstore/gcs/pubsub.h"
-#include "objstore/hooks/external_sqs.h"
-#include "objstore/hooks/payloads.h"
-#include "objstore/hooks/watch.h"
-#include "objstore/hooks/webhook_target.h"
-#include "objstore/iam/directory.h"
-#include "strata/places/s3_keys.h"
+#include "objstore/api/azure/call/event_grid.h"
+#include "objstore/api/gcs/pubsub.h"
+#include "objstore/services/events/hub.h"
+#include "objstore/services/events/report.h"
+#include "objstore/services/iam/directory.h"
+#include "objstore/services/notifications/external_sqs.h"
+#include "objstore/services/notifications/payloads.h"
+#include "objstore/services/notifications/watch.h"
+#include "objstore/services/notifications/webhook_target.h"
+#include "strata/snapshot_backend/s3_keys.h"
 
 namespace strata::roof {
 namespace {

@@ -1,7 +1,7 @@
 // Sets up the delivery of bucket events: their payload formats, targets and dispatcher.
 #pragma once
 
-#include "objstore/events/dispatcher.h"
+#include "objstore/services/events/dispatcher.h"
 #include "strata/control/control_api.h"
 #include "strata/serve/services.h"
 

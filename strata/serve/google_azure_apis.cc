@@ -1,9 +1,9 @@
 // Creates the Cloud Storage, Azure Blob and Compute Engine protocols with their authenticators.
 #include "strata/serve/google_azure_apis.h"
 
-#include "common/io/text_file.h"
-#include "objstore/azure/azure_protocol.h"
-#include "objstore/gcs/gcs_protocol.h"
+#include "common/runtime/io/text_file.h"
+#include "objstore/api/azure/azure_protocol.h"
+#include "objstore/api/gcs/gcs_protocol.h"
 #include "strata/serve/google_clients.h"
 
 namespace strata::roof {

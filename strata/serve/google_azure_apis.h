@@ -4,9 +4,9 @@
 #include <memory>
 
 #include "common/base/random.h"
-#include "common/front/protocol.h"
-#include "common/io/file_system.h"
-#include "objstore/wire/service.h"
+#include "common/gateway/protocol.h"
+#include "common/runtime/io/file_system.h"
+#include "objstore/api/shared/service.h"
 #include "strata/options/credentials.h"
 #include "strata/serve/disk_apis.h"
 

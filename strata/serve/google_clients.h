@@ -1,8 +1,8 @@
 // Configures client authentication for Cloud Storage and Compute Engine.
 #pragma once
 
-#include "common/io/file_system.h"
-#include "objstore/gcs/request/authenticator.h"
+#include "common/runtime/io/file_system.h"
+#include "objstore/api/gcs/request/authenticator.h"
 #include "strata/options/credentials.h"
 #include "strata/options/options.h"
 

@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
-#include "blockdev/exports/volume_file.h"
-#include "common/async/socket.h"
-#include "objstore/doors/test_api_protocol.h"
-#include "objstore/s3/s3_protocol.h"
+#include "blockdev/export/registry/volume_file.h"
+#include "common/runtime/async/socket.h"
+#include "objstore/api/s3/s3_protocol.h"
+#include "objstore/api/test_api/test_api_protocol.h"
 #include "strata/base/version.h"
 #include "strata/control/administrators.h"
 

@@ -4,7 +4,7 @@
 #include <memory>
 #include <string>
 
-#include "common/front/web_server.h"
+#include "common/gateway/web_server.h"
 #include "strata/console/console_api.h"
 #include "strata/control/admin_api.h"
 #include "strata/control/control_api.h"

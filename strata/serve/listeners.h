@@ -7,8 +7,8 @@
 #include <optional>
 #include <string>
 
-#include "common/front/port_offers.h"
-#include "common/front/web_server.h"
+#include "common/gateway/port_offers.h"
+#include "common/gateway/web_server.h"
 #include "strata/options/options.h"
 
 namespace strata::roof {

@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 
 #include "common/base/parse.h"
-#include "common/io/file_system.h"
+#include "common/runtime/io/file_system.h"
 
 namespace strata::roof {
 namespace {

@@ -8,7 +8,7 @@
 #include <array>
 
 #include "common/base/user_input.h"
-#include "common/io/text_file.h"
+#include "common/runtime/io/text_file.h"
 
 namespace strata::roof {
 namespace {

@@ -5,8 +5,8 @@
 
 #include <array>
 
-#include "common/async/socket.h"
-#include "common/front/port_offers.h"
+#include "common/gateway/port_offers.h"
+#include "common/runtime/async/socket.h"
 
 namespace strata::roof {
 

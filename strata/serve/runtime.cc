@@ -5,11 +5,11 @@
 
 #include <algorithm>
 
+#include "common/base/codec/json.h"
 #include "common/base/descriptors.h"
 #include "common/base/thread.h"
-#include "common/codec/json.h"
-#include "common/front/journal.h"
-#include "common/io/text_file.h"
+#include "common/gateway/journal.h"
+#include "common/runtime/io/text_file.h"
 #include "strata/base/git_ignore.h"
 #include "strata/serve/api_names.h"
 #include "strata/serve/ports.h"

@@ -11,9 +11,9 @@
 #include <memory>
 
 #include "common/base/log.h"
-#include "common/io/posix_file_system.h"
-#include "common/tls/self_signed.h"
-#include "objstore/hooks/webhook_list.h"
+#include "common/net/tls/self_signed.h"
+#include "common/runtime/io/posix_file_system.h"
+#include "objstore/services/notifications/webhook_list.h"
 #include "strata/attach/attach.h"
 #include "strata/base/commands.h"
 #include "strata/base/comparison_package.h"

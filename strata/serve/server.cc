@@ -7,8 +7,8 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/log.h"
-#include "objstore/events/hub.h"
-#include "objstore/events/report.h"
+#include "objstore/services/events/hub.h"
+#include "objstore/services/events/report.h"
 #include "strata/base/control_paths.h"
 #include "strata/base/version.h"
 #include "strata/control/control_health.h"

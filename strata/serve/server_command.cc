@@ -4,7 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <sstream>
 
-#include "common/io/posix_file_system.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "strata/base/commands.h"
 #include "strata/base/terminal.h"
 #include "strata/serve/minio_arguments.h"

@@ -6,9 +6,9 @@
 #include <algorithm>
 
 #include "common/base/log.h"
-#include "common/io/filesystem_traits.h"
-#include "common/io/quarantine.h"
-#include "objstore/cluster/status_text.h"
+#include "common/runtime/io/filesystem_traits.h"
+#include "common/runtime/io/quarantine.h"
+#include "objstore/store/ceph/status_text.h"
 #include "strata/attach/attach.h"
 
 namespace strata::roof {

@@ -3,10 +3,10 @@
 
 #include <nlohmann/json.hpp>
 
+#include "common/base/codec/json.h"
 #include "common/base/log.h"
-#include "common/codec/json.h"
-#include "objstore/iam/directory.h"
-#include "objstore/s3/s3_protocol.h"
+#include "objstore/api/s3/s3_protocol.h"
+#include "objstore/services/iam/directory.h"
 #include "strata/base/control_paths.h"
 #include "strata/init/init_run.h"
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/base/mutex.h"
-#include "objstore/events/dispatcher.h"
+#include "objstore/services/events/dispatcher.h"
 #include "strata/control/control_api.h"
 #include "strata/serve/services.h"
 #include "strata/serve/testing_mark.h"

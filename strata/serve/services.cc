@@ -1,7 +1,7 @@
 // Opens a server's services, and passes each its dependencies.
 #include "strata/serve/services.h"
 
-#include "objstore/s3/s3_protocol.h"
+#include "objstore/api/s3/s3_protocol.h"
 #include "strata/control/control_workers.h"
 #include "strata/serve/snapshot_backends.h"
 

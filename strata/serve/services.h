@@ -4,12 +4,12 @@
 
 #include <memory>
 
-#include "common/cost/meter.h"
-#include "common/front/journal.h"
-#include "common/worker/scheduler.h"
-#include "objstore/encryption/volume_keys.h"
-#include "objstore/queues/aws/service.h"
-#include "objstore/transfer/move_worker.h"
+#include "common/gateway/cost/meter.h"
+#include "common/gateway/journal.h"
+#include "common/runtime/worker/scheduler.h"
+#include "objstore/api/sqs_sns/service.h"
+#include "objstore/object/encryption/volume_keys.h"
+#include "objstore/services/migration/move_worker.h"
 #include "strata/control/control_access.h"
 #include "strata/serve/block_server.h"
 #include "strata/serve/disk_apis.h"

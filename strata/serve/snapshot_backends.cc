@@ -3,13 +3,13 @@
 
 #include <fmt/format.h>
 
-#include "blockdev/outside/s3_backend.h"
+#include "blockdev/volume/snapshot/s3_backend/s3_backend.h"
 #include "common/base/mutex.h"
 #include "objstore/object/object_store.h"
-#include "objstore/replica/scrub/scrub.h"
-#include "strata/places/object_store_backend.h"
-#include "strata/places/s3_keys.h"
-#include "strata/places/snapshot_bucket.h"
+#include "objstore/store/local/scrub/scrub.h"
+#include "strata/snapshot_backend/object_store_backend.h"
+#include "strata/snapshot_backend/s3_keys.h"
+#include "strata/snapshot_backend/snapshot_bucket.h"
 
 namespace strata::roof {
 namespace {

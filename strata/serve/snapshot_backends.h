@@ -1,8 +1,8 @@
 // Creates the backends of snapshot repositories: a bucket of this server or of another S3 endpoint.
 #pragma once
 
-#include "blockdev/snapshot/service.h"
-#include "common/async/loop_threads.h"
+#include "blockdev/volume/snapshot/service.h"
+#include "common/runtime/async/loop_threads.h"
 #include "strata/serve/object_server.h"
 
 namespace strata::roof {

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <array>
 
-#include "common/codec/text.h"
+#include "common/base/codec/text.h"
 #include "strata/serve/block_server.h"
 #include "strata/serve/object_server.h"
 

@@ -24,5 +24,5 @@ set_tests_properties(ceph.balanced PROPERTIES LABELS "ceph;ceph_long" TIMEOUT 36
   WORKING_DIRECTORY ${CMAKE_SOURCE_DIR} ENVIRONMENT "STRATA_BINARY=${CMAKE_BINARY_DIR}/strata")
 add_executable(ceph_division division.cc)
 strata_compile(ceph_division TESTS OPTIMISE -Og)
-target_link_libraries(ceph_division PRIVATE strata_flags objstore_cluster common_worker common_async common_io common_base
+target_link_libraries(ceph_division PRIVATE strata_flags objstore_store_ceph common_runtime_worker common_runtime_async common_runtime_io common_base
   GTest::gtest GTest::gtest_main)

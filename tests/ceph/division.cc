@@ -7,11 +7,11 @@
 #include <map>
 #include <thread>
 
-#include "common/async/blocking_pool.h"
-#include "common/async/loop_thread.h"
-#include "common/io/posix_file_system.h"
-#include "objstore/cluster/cluster_store.h"
-#include "objstore/cluster/rados_ops.h"
+#include "common/runtime/async/blocking_pool.h"
+#include "common/runtime/async/loop_thread.h"
+#include "common/runtime/io/posix_file_system.h"
+#include "objstore/store/ceph/cluster_store.h"
+#include "objstore/store/ceph/rados_ops.h"
 
 namespace strata::cluster {
 namespace {

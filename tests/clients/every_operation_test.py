@@ -24,12 +24,12 @@ def rows(source, columns):
 
 
 def s3_requests():
-    for name, method, level, selector, value, also, header in rows("objstore/s3/operation_table.cc", 7):
+    for name, method, level, selector, value, also, header in rows("objstore/api/s3/operation_table.cc", 7):
         path = {"kService": "/", "kBucket": "/box", "kObject": "/box/k"}[level]
         query = {one: value or "1" for one in (selector, also) if one}
         request = Request(method, path, query, {header: "box/k"} if header else {})
         yield name, Request(method, path, headers=FORM, body=FORM_BODY) if name == "PostObject" else request
-    for name, method in rows("objstore/s3/control_protocol.cc", 2):
+    for name, method in rows("objstore/api/s3/control_protocol.cc", 2):
         yield name, Request(method, "/v20180820/tags/arn%3Aaws%3As3%3A%3A%3Abox",
                             headers={"x-amz-account-id": "000000000001"})
 
@@ -37,7 +37,7 @@ def s3_requests():
 def gcs_requests():
     roots = {"kJson": "/storage/v1/", "kUpload": "/upload/storage/v1/", "kDownload": "/download/storage/v1/",
              "kXml": "/"}
-    for name, surface, method, pattern, selector in rows("objstore/gcs/operation_table.cc", 5):
+    for name, surface, method, pattern, selector in rows("objstore/api/gcs/operation_table.cc", 5):
         form = {"headers": FORM, "body": FORM_BODY} if (name, pattern) == ("POST Object", "*") else {}
         key, _, value = selector.partition("=")
         yield name, Request(method, roots[surface] + re.sub(r"\*+", "box", pattern),
@@ -45,7 +45,7 @@ def gcs_requests():
 
 
 def azure_requests():
-    for name, level, method, restype, comp, selector in rows("objstore/azure/operation_table.cc", 6):
+    for name, level, method, restype, comp, selector in rows("objstore/api/azure/operation_table.cc", 6):
         path = f"/{DEVELOPMENT.name}" + {"kService": "/", "kContainer": "/box", "kBlob": "/box/k"}[level]
         query = {key: value for key, value in (("restype", restype), ("comp", comp)) if value}
         headers = {}
@@ -58,12 +58,12 @@ def azure_requests():
 
 
 def gce_requests():
-    for name, method, path in rows("blockdev/cloud/gce/gce_methods.cc", 3):
+    for name, method, path in rows("blockdev/api/gce/gce_methods.cc", 3):
         yield name, Request(method, ("/compute/v1/projects/p/" + path.replace("*", "us-central1-a")).rstrip("/"))
 
 
 def ebs_requests():
-    for name, method, path in rows("blockdev/cloud/ebs/ebs_operations.cc", 3):
+    for name, method, path in rows("blockdev/api/ebs/ebs_operations.cc", 3):
         yield name, Request(method, path.replace("{}", "snap-0123456789abcdef0").replace("{#}", "0"))
 
 

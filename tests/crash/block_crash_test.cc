@@ -10,13 +10,13 @@
 #include <iostream>
 #include <random>
 
-#include "blockdev/cipher/cipher_device.h"
-#include "blockdev/cipher/sector_cipher.h"
-#include "blockdev/layers/layer_stack.h"
-#include "blockdev/nbd/server.h"
-#include "blockdev/snapshot/repository.h"
-#include "blockdev/snapshot/slow_path.h"
-#include "blockdev/snapshot/tracked_device.h"
+#include "blockdev/device/cipher/cipher_device.h"
+#include "blockdev/device/cipher/sector_cipher.h"
+#include "blockdev/device/layers/layer_stack.h"
+#include "blockdev/export/nbd/server.h"
+#include "blockdev/volume/snapshot/repository.h"
+#include "blockdev/volume/snapshot/slow_path.h"
+#include "blockdev/volume/snapshot/tracked_device.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/block_exports.h"
 #include "tests/support/memory_place.h"

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "common/async/when_all.h"
 #include "common/base/random.h"
-#include "objstore/replica/store.h"
+#include "common/runtime/async/when_all.h"
+#include "objstore/store/store.h"
 #include "tests/support/replica_fixture.h"
 
 namespace strata::replica {

@@ -4,8 +4,8 @@
 
 #include <set>
 
-#include "common/async/when_all.h"
 #include "common/base/log.h"
+#include "common/runtime/async/when_all.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/event_fixture.h"
 #include "tests/support/manual_clock.h"

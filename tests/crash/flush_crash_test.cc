@@ -8,8 +8,8 @@
 #include <cstring>
 #include <set>
 
-#include "blockdev/device/file_device.h"
-#include "common/io/posix_file_system.h"
+#include "blockdev/device/file/file_device.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/block_io.h"
 #include "tests/support/scripted_ring.h"

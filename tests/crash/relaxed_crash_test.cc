@@ -13,7 +13,7 @@
 #include <optional>
 
 #include "common/base/log.h"
-#include "objstore/replica/inspector.h"
+#include "objstore/store/inspector.h"
 #include "tests/crash/concurrent_clients.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"

@@ -7,7 +7,7 @@
 #include <map>
 
 #include "common/base/log.h"
-#include "objstore/drive/garbage.h"
+#include "objstore/store/local/drive/garbage.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/seeds.h"
 

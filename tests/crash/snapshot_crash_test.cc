@@ -7,7 +7,7 @@
 #include <memory>
 #include <mutex>
 
-#include "blockdev/snapshot/snapshotter.h"
+#include "blockdev/volume/snapshot/snapshotter.h"
 #include "common/base/log.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/block_io.h"

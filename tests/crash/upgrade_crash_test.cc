@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "common/base/log.h"
-#include "objstore/drive/garbage.h"
+#include "objstore/store/local/drive/garbage.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/format1_index.h"
 #include "tests/support/replica_fixture.h"

@@ -1,1 +1,1 @@
-strata_room(test_disk HOT DEPS common_io common_base)
+strata_library(test_disk HOT DEPS common_runtime_io common_base)

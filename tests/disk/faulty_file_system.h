@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "common/io/file_system.h"
+#include "common/runtime/io/file_system.h"
 #include "tests/disk/fault_plan.h"
 
 namespace strata::fault {

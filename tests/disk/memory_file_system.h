@@ -23,8 +23,8 @@
 #include <memory>
 
 #include "common/base/random.h"
-#include "common/io/clock.h"
-#include "common/io/file_system.h"
+#include "common/runtime/io/clock.h"
+#include "common/runtime/io/file_system.h"
 
 namespace strata::io {
 

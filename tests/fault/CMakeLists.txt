@@ -1,2 +1,3 @@
-strata_tests(test_damage LABELS fault DEPS objstore_salvage objstore_events objstore_queues objstore_object
-  objstore_object_records objstore_replica_members objstore_drive common_async common_ring common_io common_digest common_codec common_base)
+strata_tests(test_damage LABELS fault DEPS objstore_services_salvage objstore_services_events objstore_services_queues
+  objstore_object objstore_object_records objstore_store_local_members objstore_store_local_drive common_runtime_async
+  common_runtime_ring common_runtime_io common_base_digest common_base_codec common_base)

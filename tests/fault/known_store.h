@@ -13,12 +13,12 @@
 #include <string>
 #include <vector>
 
-#include "objstore/drive/blob_file.h"
-#include "objstore/drive/drive.h"
-#include "objstore/drive/index.h"
-#include "objstore/drive/manifest_check.h"
-#include "objstore/replica/placement.h"
-#include "objstore/replica/scrub/scrub.h"
+#include "objstore/store/local/drive/blob_file.h"
+#include "objstore/store/local/drive/drive.h"
+#include "objstore/store/local/drive/index.h"
+#include "objstore/store/local/drive/manifest_check.h"
+#include "objstore/store/local/placement.h"
+#include "objstore/store/local/scrub/scrub.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 

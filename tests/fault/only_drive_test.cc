@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "common/base/log.h"
-#include "objstore/replica/inspector.h"
+#include "objstore/store/inspector.h"
 #include "tests/fault/known_store.h"
 #include "tests/support/damage.h"
 #include "tests/support/seeds.h"

@@ -1,9 +1,9 @@
 // The salvage after damage that one fault in one file does not make: no loss is silent, and none is
 // made up.
-#include "objstore/drive/log_fragment.h"
-#include "objstore/queues/rows.h"
-#include "objstore/salvage/losses.h"
-#include "objstore/salvage/table_file.h"
+#include "objstore/services/queues/rows.h"
+#include "objstore/services/salvage/losses.h"
+#include "objstore/services/salvage/table_file.h"
+#include "objstore/store/local/drive/log_fragment.h"
 #include "tests/disk/faulty_file_system.h"
 #include "tests/fault/salvage_outcome.h"
 #include "tests/support/before_call.h"

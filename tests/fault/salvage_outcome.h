@@ -3,9 +3,9 @@
 
 #include <fmt/format.h>
 
-#include "objstore/drive/log_head.h"
 #include "objstore/object/records/row_keys.h"
-#include "objstore/salvage/salvage.h"
+#include "objstore/services/salvage/salvage.h"
+#include "objstore/store/local/drive/log_head.h"
 #include "tests/fault/known_store.h"
 #include "tests/support/damage.h"
 #include "tests/support/format1_index.h"

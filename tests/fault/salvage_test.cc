@@ -1,6 +1,6 @@
 // `strata drive salvage` after each kind of damage to each file of a drive: all that it does not
 // list is right, the loss is in proportion to the damage, and the old drive stays as it is.
-#include "objstore/salvage/salvage.h"
+#include "objstore/services/salvage/salvage.h"
 
 #include <fmt/format.h>
 

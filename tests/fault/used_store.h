@@ -9,12 +9,12 @@
 #include <string>
 #include <vector>
 
-#include "objstore/drive/garbage.h"
-#include "objstore/events/pending_events.h"
 #include "objstore/object/records/event_record.h"
-#include "objstore/queues/catalog.h"
-#include "objstore/queues/message_store.h"
-#include "objstore/queues/rows.h"
+#include "objstore/services/events/pending_events.h"
+#include "objstore/services/queues/catalog.h"
+#include "objstore/services/queues/message_store.h"
+#include "objstore/services/queues/rows.h"
+#include "objstore/store/local/drive/garbage.h"
 #include "tests/fault/known_store.h"
 #include "tests/support/event_fixture.h"
 #include "tests/support/index_access.h"

@@ -1,7 +1,7 @@
 # One target a file: NAME_fuzz.cc. The preset `fuzz` makes a libFuzzer program of each; the test build
 # puts all of them into quick_fuzz, which needs neither clang nor another build of everything. Each
-# lists the rooms it needs in lines
-#   // fuzz-deps: room room
+# lists the libraries it needs in lines
+#   // fuzz-deps: library library
 if(NOT TARGET test_disk)  # built without the other tests
   add_subdirectory(../disk disk)
   add_subdirectory(../support support)

@@ -1,4 +1,4 @@
-// fuzz-deps: common_sigv4 common_digest common_codec common_base
+// fuzz-deps: common_auth_sigv4 common_base_digest common_base_codec common_base
 // The aws-chunked decoder: limits hold, and the result does not depend on how the bytes are cut.
 // The first byte chooses the kind of body, the second how it is cut.
 #include <algorithm>
@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "common/auth/sigv4/chunked_decoder.h"
 #include "common/base/check.h"
-#include "common/sigv4/chunked_decoder.h"
 
 using namespace strata;
 using sigv4::ChunkedDecoder;

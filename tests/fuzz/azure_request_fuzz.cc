@@ -1,21 +1,22 @@
-// fuzz-deps: objstore_azure objstore_azure_container objstore_azure_lake objstore_azure_call
+// fuzz-deps: objstore_api_azure objstore_api_azure_container objstore_api_azure_lake
+// fuzz-deps: objstore_api_azure_call
 // objstore_wire common_http common_base What a request to Azure's wire says in its line, its
 // headers and its documents: refused or understood, within bounds.
 #include <cstddef>
 #include <cstdint>
 
 #include "common/base/check.h"
-#include "objstore/azure/call/blob_headers.h"
-#include "objstore/azure/call/conditions.h"
-#include "objstore/azure/call/container_state.h"
-#include "objstore/azure/call/transfer_body.h"
-#include "objstore/azure/container/service_document.h"
-#include "objstore/azure/lake/directory.h"
-#include "objstore/azure/operation_table.h"
-#include "objstore/azure/request/shared_access.h"
-#include "objstore/azure/request/shared_key.h"
-#include "objstore/azure/request/tag_query.h"
-#include "objstore/azure/route.h"
+#include "objstore/api/azure/call/blob_headers.h"
+#include "objstore/api/azure/call/conditions.h"
+#include "objstore/api/azure/call/container_state.h"
+#include "objstore/api/azure/call/transfer_body.h"
+#include "objstore/api/azure/container/service_document.h"
+#include "objstore/api/azure/lake/directory.h"
+#include "objstore/api/azure/operation_table.h"
+#include "objstore/api/azure/request/shared_access.h"
+#include "objstore/api/azure/request/shared_key.h"
+#include "objstore/api/azure/request/tag_query.h"
+#include "objstore/api/azure/route.h"
 
 using namespace strata;
 using namespace strata::azure;

@@ -1,4 +1,5 @@
-// fuzz-deps: blockdev_snapshot blockdev_chunks blockdev_volume common_io common_digest common_base
+// fuzz-deps: blockdev_volume_snapshot blockdev_volume_snapshot_repository blockdev_volume
+// fuzz-deps: common_runtime_io common_base_digest common_base
 //
 // The bitmap files of a volume, damaged. Whatever their bytes are, opening them ends. A file of
 // changes never forgets a bit, and one of hydration never knows of one that was not set, unless
@@ -10,11 +11,11 @@
 #include <string>
 #include <vector>
 
-#include "blockdev/snapshot/bitmap_file.h"
+#include "blockdev/volume/snapshot/bitmap_file.h"
 #include "common/base/check.h"
+#include "common/base/digest/checksum.h"
 #include "common/base/log.h"
 #include "common/base/zeros.h"
-#include "common/digest/checksum.h"
 #include "tests/disk/memory_file_system.h"
 
 namespace {

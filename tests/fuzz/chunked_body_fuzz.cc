@@ -1,4 +1,4 @@
-// fuzz-deps: common_http common_async common_ring common_base
+// fuzz-deps: common_net_http common_runtime_async common_runtime_ring common_base
 //
 // A chunked body from anywhere: the same body and the same end however it is cut into pieces.
 #include <cstdint>
@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "common/base/check.h"
-#include "common/http/chunked_body.h"
+#include "common/net/http/chunked_body.h"
 
 namespace {
 

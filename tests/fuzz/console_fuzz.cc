@@ -1,13 +1,13 @@
-// fuzz-deps: strata_console strata_control strata_base objstore_s3
-// fuzz-deps: common_zip common_codec common_base
+// fuzz-deps: strata_console strata_control strata_base objstore_api_s3
+// fuzz-deps: common_base_zip common_base_codec common_base
 
 // What browsers send to the web console: cookies, origins, addresses of objects, forms and JSON.
 #include <cstddef>
 #include <cstdint>
 
 #include "common/base/check.h"
-#include "common/codec/text.h"
-#include "common/zip/zip_writer.h"
+#include "common/base/codec/text.h"
+#include "common/base/zip/zip_writer.h"
 #include "strata/console/presign.h"
 #include "strata/console/s3_target.h"
 #include "strata/console/sign_in.h"

@@ -1,11 +1,11 @@
-// fuzz-deps: blockdev_image common_codec common_base
+// fuzz-deps: blockdev_device_image common_base_codec common_base
 // Whatever a file says of its disk, every part of that can be read or is refused; what was read
 // first is read again.
 #include <cstddef>
 #include <cstdint>
 
-#include "blockdev/image/disk_image.h"
-#include "blockdev/image/qcow2.h"
+#include "blockdev/device/image/disk_image.h"
+#include "blockdev/device/image/qcow2.h"
 #include "tests/support/memory_image.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

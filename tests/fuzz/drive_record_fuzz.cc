@@ -1,4 +1,4 @@
-// fuzz-deps: objstore_drive common_digest common_codec common_base
+// fuzz-deps: objstore_store_local_drive common_base_digest common_base_codec common_base
 //
 // Records of a drive's index, identity files and blob tails: whatever the bytes, the decoders stay
 // inside them. The first byte chooses the decoder; the checksum is put right, so that what lies
@@ -8,11 +8,11 @@
 #include <string>
 
 #include "common/base/check.h"
-#include "common/digest/checksum.h"
-#include "objstore/drive/blob_format.h"
-#include "objstore/drive/identity.h"
-#include "objstore/drive/record_format.h"
-#include "objstore/drive/small_blob.h"
+#include "common/base/digest/checksum.h"
+#include "objstore/store/local/drive/blob_format.h"
+#include "objstore/store/local/drive/identity.h"
+#include "objstore/store/local/drive/record_format.h"
+#include "objstore/store/local/drive/small_blob.h"
 
 namespace {
 

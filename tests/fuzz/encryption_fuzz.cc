@@ -1,11 +1,12 @@
-// fuzz-deps: objstore_encryption common_crypto common_async common_ring common_io common_digest
+// fuzz-deps: objstore_object_encryption common_base_crypto common_runtime_async common_runtime_ring
+// fuzz-deps: common_runtime_io common_base_digest
 // common_codec common_base The key file and the envelope of an object: what decodes is what its
 // writer writes.
 #include <cstddef>
 #include <cstdint>
 
-#include "objstore/encryption/envelope.h"
-#include "objstore/encryption/key_ring.h"
+#include "objstore/object/encryption/envelope.h"
+#include "objstore/object/encryption/key_ring.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace strata;

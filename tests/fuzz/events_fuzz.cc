@@ -1,5 +1,6 @@
-// fuzz-deps: objstore_hooks objstore_queues_aws objstore_queues objstore_object_records
-// fuzz-deps: common_codec common_base
+// fuzz-deps: objstore_services_notifications objstore_api_sqs_sns objstore_services_queues
+// fuzz-deps: objstore_object_records
+// fuzz-deps: common_base_codec common_base
 
 // What clients send to set up events and queues, and a stored message.
 #include <cstddef>
@@ -7,10 +8,10 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/check.h"
-#include "objstore/hooks/notification_document.h"
-#include "objstore/queues/aws/filter_policy.h"
-#include "objstore/queues/aws/query_codec.h"
-#include "objstore/queues/message.h"
+#include "objstore/api/sqs_sns/filter_policy.h"
+#include "objstore/api/sqs_sns/query_codec.h"
+#include "objstore/services/notifications/notification_document.h"
+#include "objstore/services/queues/message.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace strata;

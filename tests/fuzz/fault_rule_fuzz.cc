@@ -1,12 +1,12 @@
-// fuzz-deps: common_emulation common_codec common_base nlohmann_json::nlohmann_json
+// fuzz-deps: common_gateway_faults common_base_codec common_base nlohmann_json::nlohmann_json
 // No body brings the routes of faults and profiles down, and a rule reads back as it is shown.
 #include <cstddef>
 #include <cstdint>
 #include <nlohmann/json.hpp>
 
 #include "common/base/check.h"
-#include "common/codec/json.h"
-#include "common/emulation/routes.h"
+#include "common/base/codec/json.h"
+#include "common/gateway/faults/routes.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace strata;

@@ -1,4 +1,4 @@
-// fuzz-deps: common_http common_base
+// fuzz-deps: common_net_http common_base
 //
 // A form from anywhere: the same parts whole and a byte at a time, and a boundary out of any
 // header.
@@ -6,7 +6,7 @@
 #include <string>
 
 #include "common/base/check.h"
-#include "common/http/multipart.h"
+#include "common/net/http/multipart.h"
 
 namespace {
 

@@ -1,12 +1,12 @@
-// fuzz-deps: blockdev_cloud_gce common_front common_base
+// fuzz-deps: blockdev_api_gce common_gateway common_base
 // What a request to Compute Engine's wire says in its line and its document: refused or understood,
 // within bounds.
 #include <cstddef>
 #include <cstdint>
 
-#include "blockdev/cloud/gce/gce_filter.h"
-#include "blockdev/cloud/gce/gce_methods.h"
-#include "blockdev/cloud/gce/gce_names.h"
+#include "blockdev/api/gce/gce_filter.h"
+#include "blockdev/api/gce/gce_methods.h"
+#include "blockdev/api/gce/gce_names.h"
 #include "common/base/check.h"
 
 using namespace strata;

@@ -1,13 +1,13 @@
-// fuzz-deps: objstore_gcs_request common_async common_base
+// fuzz-deps: objstore_api_gcs_request common_runtime_async common_base
 // A body of document and data: however it is cut into pieces, it means the same.
 #include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
 
-#include "common/async/event_loop.h"
 #include "common/base/check.h"
-#include "objstore/gcs/request/multipart_related.h"
+#include "common/runtime/async/event_loop.h"
+#include "objstore/api/gcs/request/multipart_related.h"
 
 using namespace strata;
 

@@ -1,23 +1,24 @@
-// fuzz-deps: objstore_gcs objstore_gcs_object objstore_wire common_http common_base
+// fuzz-deps: objstore_api_gcs objstore_api_gcs_object objstore_api_shared common_net_http
+// fuzz-deps: common_base
 // What a request to Google's wire says in its line, its headers and its documents: refused or
 // understood, within bounds.
 #include <cstddef>
 #include <cstdint>
 
 #include "common/base/check.h"
-#include "common/front/field_mask.h"
-#include "common/front/parameters.h"
-#include "objstore/gcs/call/bucket_resource.h"
-#include "objstore/gcs/call/object_resource.h"
-#include "objstore/gcs/call/upload_sessions.h"
-#include "objstore/gcs/guarded_headers.h"
-#include "objstore/gcs/object/content_range.h"
-#include "objstore/gcs/object/glob.h"
-#include "objstore/gcs/request/authenticator.h"
-#include "objstore/gcs/request/signature.h"
-#include "objstore/gcs/request/signed_url.h"
-#include "objstore/gcs/route.h"
-#include "objstore/wire/local_program.h"
+#include "common/gateway/field_mask.h"
+#include "common/gateway/parameters.h"
+#include "objstore/api/gcs/call/bucket_resource.h"
+#include "objstore/api/gcs/call/object_resource.h"
+#include "objstore/api/gcs/call/upload_sessions.h"
+#include "objstore/api/gcs/guarded_headers.h"
+#include "objstore/api/gcs/object/content_range.h"
+#include "objstore/api/gcs/object/glob.h"
+#include "objstore/api/gcs/request/authenticator.h"
+#include "objstore/api/gcs/request/signature.h"
+#include "objstore/api/gcs/request/signed_url.h"
+#include "objstore/api/gcs/route.h"
+#include "objstore/api/shared/local_program.h"
 
 using namespace strata;
 using namespace strata::gcs;

@@ -1,4 +1,4 @@
-// fuzz-deps: common_http common_async common_ring common_base
+// fuzz-deps: common_net_http common_runtime_async common_runtime_ring common_base
 //
 // A request head from anywhere: whatever is accepted must be unmistakable, and must mean the same
 // however it was cut into pieces.
@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "common/base/check.h"
-#include "common/http/head_parser.h"
-#include "common/http/syntax.h"
+#include "common/net/http/head_parser.h"
+#include "common/net/http/syntax.h"
 
 namespace {
 

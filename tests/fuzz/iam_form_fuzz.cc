@@ -1,11 +1,12 @@
-// fuzz-deps: objstore_iam common_front common_access common_digest common_codec common_base
+// fuzz-deps: objstore_services_iam common_gateway common_auth_access common_base_digest
+// fuzz-deps: common_base_codec common_base
 // Forms of the query APIs and rows of the directory: bounded and refused, or understood.
 #include <cstddef>
 #include <cstdint>
 
 #include "common/base/check.h"
-#include "common/front/parameters.h"
-#include "objstore/iam/query_api.h"
+#include "common/gateway/parameters.h"
+#include "objstore/services/iam/query_api.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace strata::iam;

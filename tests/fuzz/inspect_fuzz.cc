@@ -1,5 +1,7 @@
-// fuzz-deps: blockdev_volume blockdev_layers blockdev_device common_metrics objstore_object
-// fuzz-deps: objstore_drive common_digest common_codec common_io common_base
+// fuzz-deps: blockdev_volume blockdev_device_layers blockdev_device common_base_metrics
+// fuzz-deps: objstore_object
+// fuzz-deps: objstore_store_local_drive common_base_digest common_base_codec common_runtime_io
+// fuzz-deps: common_base
 //
 // What `strata inspect` reads: identity files, blob files, records, rows, volume metadata. Whatever
 // the bytes, they are described, and what is printed is one printable line. The first byte chooses.
@@ -9,8 +11,8 @@
 
 #include "blockdev/volume/inspect.h"
 #include "common/base/check.h"
-#include "objstore/drive/inspect.h"
 #include "objstore/object/records/inspect.h"
+#include "objstore/store/local/drive/inspect.h"
 #include "tests/disk/memory_file_system.h"
 
 namespace {

@@ -1,4 +1,4 @@
-// fuzz-deps: common_codec common_base tomlplusplus::tomlplusplus
+// fuzz-deps: common_base_codec common_base tomlplusplus::tomlplusplus
 // The checks that go before the parsers of JSON and TOML read a text as the parsers do: no tree
 // passes a limit, and no JSON within the limits is refused.
 #include <algorithm>
@@ -8,8 +8,8 @@
 #include <string>
 
 #include "common/base/check.h"
-#include "common/codec/json_reader.h"
-#include "common/codec/toml_reader.h"
+#include "common/base/codec/json_reader.h"
+#include "common/base/codec/toml_reader.h"
 
 namespace {
 

@@ -1,9 +1,10 @@
-// fuzz-deps: blockdev_layers blockdev_device common_metrics common_ring common_io common_base
+// fuzz-deps: blockdev_device_layers blockdev_device common_base_metrics common_runtime_ring
+// fuzz-deps: common_runtime_io common_base
 // Whatever the text, parsing it ends; what it accepts is written as a text that means the same.
 #include <cstddef>
 #include <cstdint>
 
-#include "blockdev/layers/layer_spec.h"
+#include "blockdev/device/layers/layer_spec.h"
 #include "common/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

@@ -1,4 +1,5 @@
-// fuzz-deps: blockdev_nbd blockdev_device common_metrics common_ring common_io common_base
+// fuzz-deps: blockdev_export_nbd blockdev_device common_base_metrics common_runtime_ring
+// fuzz-deps: common_runtime_io common_base
 // A client that sends anything, in pieces of any size: the handshake ends, answers at most one
 // option at a time, consumes no more than it was given, and enters transmission only with an
 // export.
@@ -6,8 +7,8 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "blockdev/device/memory_device.h"
-#include "blockdev/nbd/negotiation.h"
+#include "blockdev/device/memory/memory_device.h"
+#include "blockdev/export/nbd/negotiation.h"
 #include "common/base/check.h"
 #include "tests/support/block_exports.h"
 

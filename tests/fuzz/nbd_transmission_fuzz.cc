@@ -1,12 +1,13 @@
-// fuzz-deps: blockdev_nbd blockdev_device common_metrics common_ring common_io common_base
+// fuzz-deps: blockdev_export_nbd blockdev_device common_base_metrics common_runtime_ring
+// fuzz-deps: common_runtime_io common_base
 // Any request header, and any payload of a block status, in any session against any size and any
 // capabilities: what is let through lies inside the device and uses only what was advertised.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
 
-#include "blockdev/nbd/protocol.h"
-#include "blockdev/nbd/request.h"
+#include "blockdev/export/nbd/protocol.h"
+#include "blockdev/export/nbd/request.h"
 #include "common/base/check.h"
 
 namespace {

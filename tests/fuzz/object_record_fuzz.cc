@@ -1,4 +1,5 @@
-// fuzz-deps: objstore_object common_digest common_codec common_async common_ring common_base
+// fuzz-deps: objstore_object common_base_digest common_base_codec common_runtime_async
+// fuzz-deps: common_runtime_ring common_base
 //
 // Records of buckets, objects, uploads and parts: whatever the bytes, the decoder stays inside
 // them; what decodes has exactly these bytes as its encoding.

@@ -1,11 +1,11 @@
-// fuzz-deps: common_access common_codec common_base
+// fuzz-deps: common_auth_access common_base_codec common_base
 // Policy documents, stored lists and grant headers: whatever comes is refused or understood, and
 // what is understood can be asked.
 #include <cstddef>
 #include <cstdint>
 
-#include "common/access/authorize.h"
-#include "common/access/bucket_policy.h"
+#include "common/auth/access/authorize.h"
+#include "common/auth/access/bucket_policy.h"
 #include "common/base/check.h"
 
 namespace {

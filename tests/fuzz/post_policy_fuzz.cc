@@ -1,11 +1,11 @@
-// fuzz-deps: objstore_s3 common_codec common_base
+// fuzz-deps: objstore_api_s3 common_base_codec common_base
 //
 // A policy document from anywhere: it is read or refused, and what it allows is decided.
 #include <cstdint>
 #include <string>
 
-#include "common/codec/text.h"
-#include "objstore/forms/form_policy.h"
+#include "common/base/codec/text.h"
+#include "objstore/api/form_upload/form_policy.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace strata;

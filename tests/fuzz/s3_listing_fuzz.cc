@@ -1,9 +1,10 @@
-// fuzz-deps: blockdev_outside blockdev_chunks common_codec common_base
+// fuzz-deps: blockdev_volume_snapshot_s3_backend blockdev_volume_snapshot_repository
+// fuzz-deps: common_base_codec common_base
 // Whatever another endpoint answers, an accepted listing is sorted and within the prefix.
 #include <cstddef>
 #include <cstdint>
 
-#include "blockdev/outside/s3_listing.h"
+#include "blockdev/volume/snapshot/s3_backend/s3_listing.h"
 #include "common/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

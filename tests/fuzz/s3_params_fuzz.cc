@@ -1,18 +1,18 @@
-// fuzz-deps: objstore_s3 common_base
+// fuzz-deps: objstore_api_s3 common_base
 // Everything that is parsed of a request before its signature is known: target, query, ranges,
 // conditions, copy source, checksums. First line: method; second: target; third: a header value.
 #include <cstddef>
 #include <cstdint>
 #include <string>
 
-#include "objstore/s3/call/encryption_headers.h"
-#include "objstore/s3/call/object_extras.h"
-#include "objstore/s3/call/request_headers.h"
-#include "objstore/s3/request/claimed_checksum.h"
-#include "objstore/s3/request/copy_source.h"
-#include "objstore/s3/request/listing_parameters.h"
-#include "objstore/s3/route.h"
-#include "objstore/wire/ranges.h"
+#include "objstore/api/s3/call/encryption_headers.h"
+#include "objstore/api/s3/call/object_extras.h"
+#include "objstore/api/s3/call/request_headers.h"
+#include "objstore/api/s3/request/claimed_checksum.h"
+#include "objstore/api/s3/request/copy_source.h"
+#include "objstore/api/s3/request/listing_parameters.h"
+#include "objstore/api/s3/route.h"
+#include "objstore/api/shared/ranges.h"
 
 namespace {
 

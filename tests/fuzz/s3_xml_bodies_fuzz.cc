@@ -1,12 +1,12 @@
-// fuzz-deps: objstore_s3 objstore_iam common_access common_base
+// fuzz-deps: objstore_api_s3 objstore_services_iam common_auth_access common_base
 // The XML documents of requests: whatever comes, the bounds hold.
 #include <cstddef>
 #include <cstdint>
 
-#include "objstore/s3/call/acl_headers.h"
-#include "objstore/s3/call/xml_access.h"
-#include "objstore/s3/call/xml_bodies.h"
-#include "objstore/s3/call/xml_configurations.h"
+#include "objstore/api/s3/call/acl_headers.h"
+#include "objstore/api/s3/call/xml_access.h"
+#include "objstore/api/s3/call/xml_bodies.h"
+#include "objstore/api/s3/call/xml_configurations.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace strata;

@@ -1,4 +1,5 @@
-// fuzz-deps: objstore_salvage objstore_drive common_digest common_io common_base
+// fuzz-deps: objstore_services_salvage objstore_store_local_drive common_base_digest
+// fuzz-deps: common_runtime_io common_base
 //
 // The files of an index as a salvage reads them: table, manifest, write-ahead log, value file and
 // segment. The input gets good checksums, so that it reaches what lies behind them. Whatever it is,
@@ -8,10 +9,10 @@
 #include <cstdint>
 #include <string>
 
-#include "common/digest/checksum.h"
-#include "common/digest/crc32c.h"
-#include "objstore/drive/segment_format.h"
-#include "objstore/salvage/salvage.h"
+#include "common/base/digest/checksum.h"
+#include "common/base/digest/crc32c.h"
+#include "objstore/services/salvage/salvage.h"
+#include "objstore/store/local/drive/segment_format.h"
 #include "tests/disk/memory_file_system.h"
 
 namespace {

@@ -1,14 +1,14 @@
-// fuzz-deps: objstore_settings common_codec common_base
+// fuzz-deps: objstore_object_bucket_config common_base_codec common_base
 // The documents of bucket settings: what parses is within its limits, and what is written back
 // parses to the same document.
 #include <cstddef>
 #include <cstdint>
 
-#include "objstore/settings/cors.h"
-#include "objstore/settings/default_encryption.h"
-#include "objstore/settings/lifecycle.h"
-#include "objstore/settings/lifecycle_conditions.h"
-#include "objstore/settings/website.h"
+#include "objstore/object/bucket_config/cors.h"
+#include "objstore/object/bucket_config/default_encryption.h"
+#include "objstore/object/bucket_config/lifecycle.h"
+#include "objstore/object/bucket_config/lifecycle_conditions.h"
+#include "objstore/object/bucket_config/website.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace strata;

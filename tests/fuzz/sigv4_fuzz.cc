@@ -1,4 +1,4 @@
-// fuzz-deps: common_sigv4 common_digest common_codec common_base
+// fuzz-deps: common_auth_sigv4 common_base_digest common_base_codec common_base
 // What a stranger can send to be authenticated. The input is split at line feeds: Authorization,
 // query, path, then header values.
 #include <algorithm>
@@ -7,10 +7,10 @@
 #include <string_view>
 #include <vector>
 
+#include "common/auth/sigv4/authorization.h"
+#include "common/auth/sigv4/canonical.h"
+#include "common/auth/sigv4/client.h"
 #include "common/base/check.h"
-#include "common/sigv4/authorization.h"
-#include "common/sigv4/canonical.h"
-#include "common/sigv4/client.h"
 
 using namespace strata;
 

@@ -1,4 +1,4 @@
-// fuzz-deps: objstore_website common_base
+// fuzz-deps: objstore_api_website common_base
 // Which bucket and key a request to the website port means. First line: the host; the rest: the
 // path.
 #include <cstddef>
@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "common/base/check.h"
-#include "objstore/website/site_address.h"
+#include "objstore/api/website/site_address.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace strata;

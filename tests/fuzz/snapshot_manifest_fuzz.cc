@@ -1,12 +1,13 @@
-// fuzz-deps: blockdev_chunks common_io common_digest common_codec common_base
+// fuzz-deps: blockdev_volume_snapshot_repository common_runtime_io common_base_digest
+// fuzz-deps: common_base_codec common_base
 // Whatever the file holds, decoding it ends; what it accepts is what encoding gives again.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
 
-#include "blockdev/chunks/manifest.h"
+#include "blockdev/volume/snapshot/repository/manifest.h"
 #include "common/base/check.h"
-#include "common/digest/checksum.h"
+#include "common/base/digest/checksum.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace strata;

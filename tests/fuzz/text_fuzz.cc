@@ -1,14 +1,14 @@
-// fuzz-deps: common_codec common_base
+// fuzz-deps: common_base_codec common_base
 // Every decoder of text: what it accepts goes back to a text that means the same.
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
 
 #include "common/base/check.h"
+#include "common/base/codec/http_date.h"
+#include "common/base/codec/text.h"
 #include "common/base/parse.h"
 #include "common/base/user_input.h"
-#include "common/codec/http_date.h"
-#include "common/codec/text.h"
 
 using namespace strata;
 

@@ -1,8 +1,8 @@
-// fuzz-deps: common_tls common_base
+// fuzz-deps: common_net_tls common_base
 //
 // What a peer sends before and in the handshake, and the file of pre-shared keys.
-#include "common/tls/psk.h"
-#include "common/tls/session.h"
+#include "common/net/tls/psk.h"
+#include "common/net/tls/session.h"
 
 using namespace strata;
 

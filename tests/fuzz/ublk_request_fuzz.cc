@@ -1,10 +1,11 @@
-// fuzz-deps: blockdev_ublk blockdev_device common_metrics common_ring common_io common_base
+// fuzz-deps: blockdev_export_ublk blockdev_device common_base_metrics common_runtime_ring
+// fuzz-deps: common_runtime_io common_base
 // Any bytes as what the kernel says of a request and of a device: what is judged good lies inside
 // the disk and inside the buffer, and a device that is taken is within this server's bounds.
 #include <algorithm>
 #include <cstring>
 
-#include "blockdev/ublk/request.h"
+#include "blockdev/export/ublk/request.h"
 #include "common/base/check.h"
 
 namespace {

@@ -1,4 +1,5 @@
-// fuzz-deps: blockdev_vhost_user blockdev_device common_metrics common_ring common_io common_base
+// fuzz-deps: blockdev_export_vhost_user blockdev_device common_base_metrics common_runtime_ring
+// fuzz-deps: common_runtime_io common_base
 // Any bytes as a ring, its descriptors and the requests they describe: every piece that comes out
 // lies in the shared memory, and what is judged good lies in the disk.
 #include <sys/mman.h>
@@ -7,7 +8,7 @@
 #include <algorithm>
 #include <cstring>
 
-#include "blockdev/vhost_user/block_request.h"
+#include "blockdev/export/vhost_user/block_request.h"
 #include "common/base/check.h"
 
 namespace {

@@ -1,9 +1,10 @@
-// fuzz-deps: blockdev_vhost_user blockdev_device common_metrics common_ring common_io common_base
+// fuzz-deps: blockdev_export_vhost_user blockdev_device common_base_metrics common_runtime_ring
+// fuzz-deps: common_runtime_io common_base
 // Any header and payload with any number of descriptors: what is let through stays inside the
 // payload and the named limits.
 #include <cstring>
 
-#include "blockdev/vhost_user/message.h"
+#include "blockdev/export/vhost_user/message.h"
 #include "common/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

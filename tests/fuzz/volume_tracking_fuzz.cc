@@ -1,4 +1,5 @@
-// fuzz-deps: blockdev_snapshot blockdev_chunks blockdev_volume blockdev_device common_base
+// fuzz-deps: blockdev_volume_snapshot blockdev_volume_snapshot_repository blockdev_volume
+// fuzz-deps: blockdev_device common_base
 //
 // Whatever the file of a volume's snapshots holds, decoding it ends; what is accepted is what
 // encoding gives again.
@@ -6,7 +7,7 @@
 #include <cstdint>
 #include <string>
 
-#include "blockdev/snapshot/tracking.h"
+#include "blockdev/volume/snapshot/tracking.h"
 #include "common/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

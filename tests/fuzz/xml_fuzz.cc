@@ -1,4 +1,4 @@
-// fuzz-deps: common_codec common_base
+// fuzz-deps: common_base_codec common_base
 // parse_xml holds its limits on any input, and what it accepts survives being written and read
 // again.
 #include <algorithm>
@@ -7,8 +7,8 @@
 #include <string_view>
 
 #include "common/base/check.h"
-#include "common/codec/text.h"
-#include "common/codec/xml.h"
+#include "common/base/codec/text.h"
+#include "common/base/codec/xml.h"
 
 namespace {
 

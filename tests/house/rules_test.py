@@ -26,11 +26,11 @@ HOSTS = re.compile(r"deb\.debian\.org|pypi\.org|crates\.io|npmjs\.(org|com)|repo
 PROGRAM = ("common/", "objstore/", "blockdev/", "strata/")
 ONE_PLACE = [
     (PROGRAM, re.compile(r"([Jj]son|\bNode)(<[^;]*>)?::(parse|sax_parse|accept|from_[a-z]+)\(|\"_json\b"),
-     ("common/codec/json_reader.cc",), "read JSON by common/codec/json_reader.h, which bounds it first"),
+     ("common/base/codec/json_reader.cc",), "read JSON by common/base/codec/json_reader.h, which bounds it first"),
     (PROGRAM, re.compile(r"\btoml::parse(_file)?\(|\"_toml\b"),
-     ("common/codec/toml_reader.cc",), "read TOML by common/codec/toml_reader.h, which bounds it first"),
+     ("common/base/codec/toml_reader.cc",), "read TOML by common/base/codec/toml_reader.h, which bounds it first"),
     (PROGRAM, re.compile(r"\bpugi::"),
-     ("common/codec/xml_reader.cc",), "read XML by common/codec/xml.h, which bounds it first"),
+     ("common/base/codec/xml_reader.cc",), "read XML by common/base/codec/xml.h, which bounds it first"),
     (("bench/",), re.compile(r"\bjson\.loads?\(|\bfrom json import|\btoml(lib|i)\b|\b(import|from) xml\b"),
      ("bench/common/documents.py",), "read it by bench/common/documents.py, which bounds it first"),
     (("deploy/kubernetes/csi/",), re.compile(r"\b(import|from) xml\b"),
@@ -39,8 +39,8 @@ ONE_PLACE = [
      ("common/base/mutex.h",), "use the types of common/base/mutex.h, whose use clang checks"),
     # These make principals, evaluate policies, or describe a caller; none grants by the kind alone.
     (PROGRAM, re.compile(r"\bCallerKind::kRoot\b"),
-     ("common/access/owner.h", "common/access/caller.cc", "common/access/evaluate.cc",
-      "common/access/global_context.cc", "objstore/iam/principals.cc", "objstore/iam/sts.cc", "objstore/iam/users.cc"),
+     ("common/auth/access/owner.h", "common/auth/access/caller.cc", "common/auth/access/evaluate.cc",
+      "common/auth/access/global_context.cc", "objstore/services/iam/principals.cc", "objstore/services/iam/sts.cc", "objstore/services/iam/users.cc"),
      "a narrowed session has this kind too: ask access::is_owner"),
 ]
 CODE = (".h", ".cc", ".py", ".sh")

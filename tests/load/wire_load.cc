@@ -8,12 +8,12 @@
 #include <iostream>
 #include <random>
 
-#include "blockdev/device/file_device.h"
-#include "blockdev/device/memory_device.h"
-#include "blockdev/nbd/server.h"
-#include "blockdev/vhost_user/server.h"
+#include "blockdev/device/file/file_device.h"
+#include "blockdev/device/memory/memory_device.h"
+#include "blockdev/export/nbd/server.h"
+#include "blockdev/export/vhost_user/server.h"
 #include "common/base/parse.h"
-#include "common/io/posix_file_system.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/support/block_exports.h"
 #include "tests/support/vhost_front_end.h"
 

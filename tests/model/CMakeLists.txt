@@ -1,3 +1,5 @@
 # Random sequences of operations against tiny references.
-strata_tests(test_model LABELS model
-  DEPS rapidcheck common_access objstore_object objstore_replica_members objstore_drive blockdev_crash blockdev_nbd blockdev_cipher blockdev_device common_crypto common_metrics common_io common_async common_ring common_digest common_codec common_base)
+strata_tests(test_model LABELS model DEPS blockdev_device_file rapidcheck common_auth_access objstore_object
+  objstore_store_local_members objstore_store_local_drive blockdev_crash_test blockdev_export_nbd
+  blockdev_device_cipher blockdev_device common_base_crypto common_base_metrics common_runtime_io common_runtime_async
+  common_runtime_ring common_base_digest common_base_codec common_base)

@@ -10,11 +10,11 @@
 #include <iostream>
 #include <random>
 
-#include "blockdev/cipher/cipher_device.h"
-#include "blockdev/device/file_device.h"
-#include "blockdev/nbd/server.h"
+#include "blockdev/device/cipher/cipher_device.h"
+#include "blockdev/device/file/file_device.h"
+#include "blockdev/export/nbd/server.h"
 #include "common/base/random.h"
-#include "common/io/posix_file_system.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/support/block_exports.h"
 #include "tests/support/block_io.h"
 #include "tests/support/loop_device.h"

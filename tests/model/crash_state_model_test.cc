@@ -10,8 +10,8 @@
 #include <random>
 #include <set>
 
-#include "blockdev/crash/log_device.h"
-#include "blockdev/crash/states.h"
+#include "blockdev/crash_test/log_device.h"
+#include "blockdev/crash_test/states.h"
 
 namespace strata::crash {
 namespace {

@@ -10,11 +10,11 @@
 #include <mutex>
 #include <thread>
 
-#include "common/async/when_all.h"
+#include "common/base/codec/text.h"
+#include "common/base/digest/checksum.h"
 #include "common/base/log.h"
 #include "common/base/parse.h"
-#include "common/codec/text.h"
-#include "common/digest/checksum.h"
+#include "common/runtime/async/when_all.h"
 #include "tests/disk/faulty_file_system.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/object_history.h"

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "common/codec/text.h"
-#include "common/digest/checksum.h"
+#include "common/base/codec/text.h"
+#include "common/base/digest/checksum.h"
 #include "tests/support/object_fixture.h"
 
 namespace strata::object {

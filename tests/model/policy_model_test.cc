@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "common/access/authorize.h"
+#include "common/auth/access/authorize.h"
 #include "common/base/random.h"
 #include "tests/support/seeds.h"
 

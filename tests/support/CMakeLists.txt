@@ -1,2 +1,2 @@
-strata_room(test_support DEPS test_disk blockdev_chunks common_io common_base)
+strata_library(test_support DEPS test_disk blockdev_volume_snapshot_repository common_runtime_io common_base)
 set_source_files_properties(source_path.cc PROPERTIES COMPILE_DEFINITIONS STRATA_SOURCE_DIR="${CMAKE_SOURCE_DIR}")

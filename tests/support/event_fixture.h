@@ -5,8 +5,8 @@
 #include <mutex>
 #include <thread>
 
-#include "objstore/events/dispatcher.h"
 #include "objstore/object/object_store.h"
+#include "objstore/services/events/dispatcher.h"
 
 namespace strata::testing {
 

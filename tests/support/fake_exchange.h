@@ -7,7 +7,7 @@
 #include <string>
 
 #include "common/base/parse.h"
-#include "common/http/server.h"
+#include "common/net/http/server.h"
 
 namespace strata::testing {
 

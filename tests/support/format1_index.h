@@ -9,11 +9,11 @@
 #include <string>
 #include <vector>
 
-#include "objstore/drive/identity.h"
-#include "objstore/drive/index_format.h"
-#include "objstore/drive/index_options.h"
-#include "objstore/drive/log_check.h"
-#include "objstore/drive/rocksdb_env.h"
+#include "objstore/store/local/drive/identity.h"
+#include "objstore/store/local/drive/index_format.h"
+#include "objstore/store/local/drive/index_options.h"
+#include "objstore/store/local/drive/log_check.h"
+#include "objstore/store/local/drive/rocksdb_env.h"
 
 namespace strata::tests {
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "common/base/check.h"
-#include "objstore/drive/index.h"
+#include "objstore/store/local/drive/index.h"
 
 namespace strata::tests {
 

@@ -3,7 +3,7 @@
 
 #include <atomic>
 
-#include "common/io/clock.h"
+#include "common/runtime/io/clock.h"
 
 namespace strata::io {
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "blockdev/layers/time_source.h"
+#include "blockdev/device/layers/time_source.h"
 
 namespace strata::testing {
 

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "objstore/replica/store.h"
+#include "objstore/store/store.h"
 
 namespace strata::testing {
 

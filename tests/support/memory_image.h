@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "blockdev/image/disk_image.h"
+#include "blockdev/device/image/disk_image.h"
 #include "common/base/check.h"
 #include "common/base/zeros.h"
 

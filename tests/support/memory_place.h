@@ -8,8 +8,8 @@
 #include <mutex>
 #include <string>
 
-#include "blockdev/chunks/backend.h"
-#include "common/io/clock.h"
+#include "blockdev/volume/snapshot/repository/backend.h"
+#include "common/runtime/io/clock.h"
 
 namespace strata::chunks {
 

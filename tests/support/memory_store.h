@@ -17,11 +17,11 @@
 #include <string>
 #include <vector>
 
-#include "common/async/completion.h"
-#include "common/async/event_loop.h"
 #include "common/base/check.h"
 #include "common/base/random.h"
-#include "objstore/replica/store.h"
+#include "common/runtime/async/completion.h"
+#include "common/runtime/async/event_loop.h"
+#include "objstore/store/store.h"
 #include "tests/support/memory_gateways.h"
 
 namespace strata::testing {

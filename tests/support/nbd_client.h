@@ -11,7 +11,7 @@
 #include <string>
 #include <utility>
 
-#include "blockdev/nbd/protocol.h"
+#include "blockdev/export/nbd/protocol.h"
 #include "common/base/check.h"
 #include "common/base/unique_fd.h"
 

@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
-#include "common/async/byte_source.h"
-#include "common/async/event_loop.h"
 #include "common/base/random.h"
+#include "common/runtime/async/byte_source.h"
+#include "common/runtime/async/event_loop.h"
 #include "objstore/object/object_store.h"
 #include "tests/support/memory_store.h"
 

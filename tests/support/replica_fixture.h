@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "common/async/blocking_pool.h"
-#include "common/async/event_loop.h"
 #include "common/base/random.h"
-#include "objstore/replica/members/replica_set.h"
+#include "common/runtime/async/blocking_pool.h"
+#include "common/runtime/async/event_loop.h"
+#include "objstore/store/local/members/replica_set.h"
 
 namespace strata::tests {
 

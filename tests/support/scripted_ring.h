@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/ring/ring.h"
+#include "common/runtime/ring/ring.h"
 
 namespace strata::testing {
 

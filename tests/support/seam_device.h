@@ -7,7 +7,7 @@
 #include <mutex>
 
 #include "blockdev/device/block_device.h"
-#include "common/io/file_system.h"
+#include "common/runtime/io/file_system.h"
 
 namespace strata::testing {
 

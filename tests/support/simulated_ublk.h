@@ -20,7 +20,7 @@
 #include <optional>
 #include <vector>
 
-#include "blockdev/ublk/driver.h"
+#include "blockdev/export/ublk/driver.h"
 #include "common/base/check.h"
 #include "common/base/unique_fd.h"
 

@@ -7,9 +7,9 @@
 #include <string>
 #include <thread>
 
-#include "blockdev/snapshot/service.h"
-#include "common/io/posix_file_system.h"
-#include "objstore/encryption/volume_keys.h"
+#include "blockdev/volume/snapshot/service.h"
+#include "common/runtime/io/posix_file_system.h"
+#include "objstore/object/encryption/volume_keys.h"
 #include "tests/support/block_io.h"
 #include "tests/support/memory_place.h"
 #include "tests/support/temp_folder.h"

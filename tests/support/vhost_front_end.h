@@ -20,8 +20,8 @@
 #include <string>
 #include <vector>
 
-#include "blockdev/vhost_user/message.h"
-#include "blockdev/vhost_user/protocol.h"
+#include "blockdev/export/vhost_user/message.h"
+#include "blockdev/export/vhost_user/protocol.h"
 #include "common/base/check.h"
 #include "common/base/unique_fd.h"
 

@@ -1,1 +1,2 @@
-strata_room(objstore_object_records DEPS objstore_encryption common_io common_digest common_codec common_base)
+strata_library(objstore_object_records DEPS objstore_store objstore_object_encryption common_runtime_io
+  common_base_digest common_base_codec common_base)

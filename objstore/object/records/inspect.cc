@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "common/codec/text.h"
+#include "common/base/codec/text.h"
 #include "objstore/object/records/bucket_record.h"
 #include "objstore/object/records/event_record.h"
 #include "objstore/object/records/record_format.h"

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "common/codec/text.h"
+#include "common/base/codec/text.h"
 
 namespace strata::object {
 namespace {

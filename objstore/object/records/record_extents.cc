@@ -5,7 +5,7 @@
 #include <cstring>
 
 #include "common/base/check.h"
-#include "objstore/encryption/segments.h"
+#include "objstore/object/encryption/segments.h"
 #include "objstore/object/records/types.h"
 
 namespace strata::object {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "objstore/object/records/record_io.h"
-#include "objstore/replica/store.h"
+#include "objstore/store/store.h"
 
 namespace strata::object {
 

@@ -7,7 +7,7 @@
 #include "common/base/result.h"
 #include "objstore/object/records/record_io.h"
 #include "objstore/object/records/types.h"
-#include "objstore/replica/store.h"
+#include "objstore/store/store.h"
 
 namespace strata::object {
 

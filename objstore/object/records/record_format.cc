@@ -7,7 +7,7 @@
 #include <cstring>
 
 #include "common/base/check.h"
-#include "objstore/encryption/segments.h"
+#include "objstore/object/encryption/segments.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/record_io.h"
 

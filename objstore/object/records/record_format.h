@@ -19,7 +19,7 @@
 #include "objstore/object/records/types.h"
 #include "objstore/object/records/upload_progress.h"
 #include "objstore/object/records/versioning.h"
-#include "objstore/replica/store.h"
+#include "objstore/store/store.h"
 
 namespace strata::object {
 

@@ -2,7 +2,7 @@
 #include "objstore/object/records/row_keys.h"
 
 #include "common/base/check.h"
-#include "common/codec/text.h"
+#include "common/base/codec/text.h"
 
 namespace strata::object {
 namespace {

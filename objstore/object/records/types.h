@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "common/base/bytes.h"
-#include "common/digest/checksum.h"
-#include "common/io/clock.h"
+#include "common/base/digest/checksum.h"
+#include "common/runtime/io/clock.h"
 #include "objstore/object/records/bucket_settings.h"
 
 namespace strata::object {

@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "common/digest/md5.h"
+#include "common/base/digest/md5.h"
 #include "objstore/object/records/record_io.h"
 
 namespace strata::object {

@@ -4,8 +4,8 @@
 #include <array>
 
 #include "common/base/bytes.h"
+#include "common/base/digest/checksum.h"
 #include "common/base/parse.h"
-#include "common/digest/checksum.h"
 
 namespace strata::object {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "objstore/replica/store.h"
+#include "objstore/store/store.h"
 
 namespace strata::object {
 

@@ -1,1 +1,1 @@
-strata_tests(test_access LABELS unit DEPS common_access common_codec common_base)
+strata_tests(test_access LABELS unit DEPS common_auth_access common_base_codec common_base)

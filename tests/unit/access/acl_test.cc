@@ -1,8 +1,8 @@
-#include "common/access/acl.h"
+#include "common/auth/access/acl.h"
 
 #include <gtest/gtest.h>
 
-#include "common/access/bucket_access.h"
+#include "common/auth/access/bucket_access.h"
 
 namespace strata::access {
 namespace {

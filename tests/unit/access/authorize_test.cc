@@ -1,8 +1,8 @@
-#include "common/access/authorize.h"
+#include "common/auth/access/authorize.h"
 
 #include <gtest/gtest.h>
 
-#include "common/access/credentials.h"
+#include "common/auth/access/credentials.h"
 #include "tests/unit/access/map_context.h"
 
 namespace strata::access {

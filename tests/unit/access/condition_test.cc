@@ -1,4 +1,4 @@
-#include "common/access/condition.h"
+#include "common/auth/access/condition.h"
 
 #include <gtest/gtest.h>
 

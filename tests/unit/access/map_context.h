@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/access/pattern.h"
+#include "common/auth/access/pattern.h"
 
 namespace strata::access {
 

@@ -1,8 +1,8 @@
-#include "common/access/policy.h"
+#include "common/auth/access/policy.h"
 
 #include <gtest/gtest.h>
 
-#include "common/access/bucket_policy.h"
+#include "common/auth/access/bucket_policy.h"
 #include "tests/unit/access/map_context.h"
 
 namespace strata::access {

@@ -1,1 +1,1 @@
-strata_tests(test_async BOTH_ENGINES LABELS unit DEPS rapidcheck common_async common_ring common_base)
+strata_tests(test_async BOTH_ENGINES LABELS unit DEPS rapidcheck common_runtime_async common_runtime_ring common_base)

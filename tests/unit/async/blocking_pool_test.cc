@@ -1,4 +1,4 @@
-#include "common/async/blocking_pool.h"
+#include "common/runtime/async/blocking_pool.h"
 
 #include <gtest/gtest.h>
 

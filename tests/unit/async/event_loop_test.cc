@@ -1,5 +1,5 @@
 // The loop's own promises: order, stops, timers, and the moment at which a task's frame goes.
-#include "common/async/event_loop.h"
+#include "common/runtime/async/event_loop.h"
 
 #include <gtest/gtest.h>
 #include <netinet/in.h>
@@ -14,13 +14,13 @@
 #include <thread>
 #include <vector>
 
-#include "common/async/blocking_pool.h"
-#include "common/async/key_mutex.h"
-#include "common/async/loop_thread.h"
-#include "common/async/socket.h"
-#include "common/async/task_group.h"
-#include "common/async/when_all.h"
 #include "common/base/result.h"
+#include "common/runtime/async/blocking_pool.h"
+#include "common/runtime/async/key_mutex.h"
+#include "common/runtime/async/loop_thread.h"
+#include "common/runtime/async/socket.h"
+#include "common/runtime/async/task_group.h"
+#include "common/runtime/async/when_all.h"
 #include "tests/support/no_threads.h"
 #include "tests/support/temp_folder.h"
 

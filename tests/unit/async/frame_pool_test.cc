@@ -1,5 +1,5 @@
 // The pool of coroutine frames: what comes back is used again, and what is kept is bounded.
-#include "common/async/frame_pool.h"
+#include "common/runtime/async/frame_pool.h"
 
 #include <gtest/gtest.h>
 

@@ -1,10 +1,10 @@
-#include "common/async/lockstep.h"
+#include "common/runtime/async/lockstep.h"
 
 #include <gtest/gtest.h>
 
 #include <string>
 
-#include "common/async/event_loop.h"
+#include "common/runtime/async/event_loop.h"
 
 namespace strata::async {
 namespace {

@@ -1,11 +1,11 @@
-#include "common/async/take_memory.h"
+#include "common/runtime/async/take_memory.h"
 
 #include <gtest/gtest.h>
 
 #include <chrono>
 #include <thread>
 
-#include "common/async/when_all.h"
+#include "common/runtime/async/when_all.h"
 
 namespace strata::async {
 namespace {

@@ -1,4 +1,4 @@
-#include "common/async/task.h"
+#include "common/runtime/async/task.h"
 
 #include <gtest/gtest.h>
 #include <sys/socket.h>
@@ -7,14 +7,14 @@
 #include <string>
 #include <thread>
 
-#include "common/async/blocking_pool.h"
-#include "common/async/byte_source.h"
-#include "common/async/completion.h"
-#include "common/async/event_loop.h"
-#include "common/async/key_mutex.h"
-#include "common/async/socket.h"
-#include "common/async/task_group.h"
-#include "common/async/when_all.h"
+#include "common/runtime/async/blocking_pool.h"
+#include "common/runtime/async/byte_source.h"
+#include "common/runtime/async/completion.h"
+#include "common/runtime/async/event_loop.h"
+#include "common/runtime/async/key_mutex.h"
+#include "common/runtime/async/socket.h"
+#include "common/runtime/async/task_group.h"
+#include "common/runtime/async/when_all.h"
 
 namespace strata::async {
 namespace {

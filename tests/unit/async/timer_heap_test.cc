@@ -1,5 +1,5 @@
 // Timers against a sorted list.
-#include "common/async/timer_heap.h"
+#include "common/runtime/async/timer_heap.h"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

@@ -1,3 +1,4 @@
-strata_tests(test_azure LABELS unit DEPS objstore_azure objstore_azure_container objstore_azure_blob objstore_azure_call
-  objstore_azure_request objstore_wire objstore_iam objstore_object common_front common_access
-  common_http common_digest common_codec common_async common_io common_base)
+strata_tests(test_azure LABELS unit DEPS objstore_api_azure objstore_api_azure_container objstore_api_azure_blob
+  objstore_api_azure_call objstore_api_azure_request objstore_api_shared objstore_services_iam objstore_object
+  common_gateway common_auth_access common_net_http common_base_digest common_base_codec common_runtime_async
+  common_runtime_io common_base)

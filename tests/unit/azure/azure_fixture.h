@@ -5,15 +5,15 @@
 #include <utility>
 #include <vector>
 
-#include "common/codec/http_date.h"
-#include "common/codec/text.h"
-#include "common/codec/xml.h"
-#include "common/digest/checksum.h"
-#include "common/front/pipeline.h"
-#include "objstore/azure/azure_protocol.h"
-#include "objstore/azure/request/shared_key.h"
-#include "objstore/iam/query_api.h"
+#include "common/base/codec/http_date.h"
+#include "common/base/codec/text.h"
+#include "common/base/codec/xml.h"
+#include "common/base/digest/checksum.h"
+#include "common/gateway/pipeline.h"
+#include "objstore/api/azure/azure_protocol.h"
+#include "objstore/api/azure/request/shared_key.h"
 #include "objstore/object/records/lock_configuration.h"
+#include "objstore/services/iam/query_api.h"
 #include "tests/support/object_fixture.h"
 
 namespace strata::azure {

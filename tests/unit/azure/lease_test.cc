@@ -1,8 +1,8 @@
-#include "objstore/azure/call/lease.h"
+#include "objstore/api/azure/call/lease.h"
 
 #include <gtest/gtest.h>
 
-#include "objstore/azure/call/blob_state.h"
+#include "objstore/api/azure/call/blob_state.h"
 
 namespace strata::azure {
 namespace {

@@ -1,11 +1,11 @@
 #include <gtest/gtest.h>
 
-#include "common/async/event_loop.h"
-#include "common/codec/text.h"
-#include "common/digest/checksum.h"
-#include "objstore/azure/call/transfer_body.h"
-#include "objstore/azure/request/shared_key.h"
-#include "objstore/azure/request/tag_query.h"
+#include "common/base/codec/text.h"
+#include "common/base/digest/checksum.h"
+#include "common/runtime/async/event_loop.h"
+#include "objstore/api/azure/call/transfer_body.h"
+#include "objstore/api/azure/request/shared_key.h"
+#include "objstore/api/azure/request/tag_query.h"
 
 namespace strata::azure {
 namespace {

@@ -1,12 +1,12 @@
-#include "objstore/azure/route.h"
+#include "objstore/api/azure/route.h"
 
 #include <gtest/gtest.h>
 
 #include <fstream>
 #include <map>
 
-#include "objstore/azure/operation_table.h"
-#include "objstore/azure/request/errors.h"
+#include "objstore/api/azure/operation_table.h"
+#include "objstore/api/azure/request/errors.h"
 #include "tests/support/source_path.h"
 
 namespace strata::azure {

@@ -1,1 +1,1 @@
-strata_tests(test_ceph LABELS unit DEPS common_ceph common_base)
+strata_tests(test_ceph LABELS unit DEPS common_net_ceph common_base)

@@ -1,5 +1,5 @@
 // What a monitor answers, whole and damaged, and whose key is used.
-#include "common/ceph/health.h"
+#include "common/net/ceph/health.h"
 
 #include <gtest/gtest.h>
 

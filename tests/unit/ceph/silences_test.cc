@@ -1,11 +1,11 @@
-#include "common/ceph/failure_detector.h"
+#include "common/net/ceph/failure_detector.h"
 
 #include <gtest/gtest.h>
 #include <unistd.h>
 
 #include <optional>
 
-#include "common/ceph/liveness_token.h"
+#include "common/net/ceph/liveness_token.h"
 
 namespace strata::ceph {
 namespace {

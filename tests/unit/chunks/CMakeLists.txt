@@ -1,1 +1,2 @@
-strata_tests(test_chunks LABELS unit DEPS blockdev_chunks common_worker common_io common_digest common_codec common_base)
+strata_tests(test_chunks LABELS unit DEPS blockdev_volume_snapshot_repository common_runtime_worker common_runtime_io
+  common_base_digest common_base_codec common_base)

@@ -1,4 +1,4 @@
-#include "blockdev/chunks/collector.h"
+#include "blockdev/volume/snapshot/repository/collector.h"
 
 #include <gtest/gtest.h>
 

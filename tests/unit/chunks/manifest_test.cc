@@ -1,4 +1,4 @@
-#include "blockdev/chunks/manifest.h"
+#include "blockdev/volume/snapshot/repository/manifest.h"
 
 #include <gtest/gtest.h>
 

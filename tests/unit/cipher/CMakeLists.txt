@@ -1,1 +1,2 @@
-strata_tests(test_cipher LABELS unit DEPS blockdev_cipher blockdev_device common_crypto common_ring common_codec common_io common_base)
+strata_tests(test_cipher LABELS unit DEPS blockdev_device_cipher blockdev_device common_base_crypto
+  common_runtime_ring common_base_codec common_runtime_io common_base)

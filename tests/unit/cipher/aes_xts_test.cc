@@ -1,8 +1,8 @@
-#include "common/crypto/aes_xts.h"
+#include "common/base/crypto/aes_xts.h"
 
 #include <gtest/gtest.h>
 
-#include "common/codec/text.h"
+#include "common/base/codec/text.h"
 
 namespace strata::crypto {
 namespace {

@@ -1,4 +1,4 @@
-#include "blockdev/cipher/sector_cipher.h"
+#include "blockdev/device/cipher/sector_cipher.h"
 
 #include <gtest/gtest.h>
 

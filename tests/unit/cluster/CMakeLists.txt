@@ -1,1 +1,2 @@
-strata_tests(test_cluster LABELS unit DEPS objstore_cluster common_ceph common_async common_codec common_digest common_base rapidcheck)
+strata_tests(test_cluster LABELS unit DEPS objstore_store_ceph common_net_ceph common_runtime_async common_base_codec
+  common_base_digest common_base rapidcheck)

@@ -1,5 +1,5 @@
 // Names and values of entries: their order, and what happens to damaged ones.
-#include "objstore/cluster/omap_entries.h"
+#include "objstore/store/ceph/omap_entries.h"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

@@ -1,10 +1,10 @@
 // Which dropped bodies a gateway says that it needs, to reclaimers of this version and of older
 // ones.
-#include "objstore/cluster/read_tracker.h"
+#include "objstore/store/ceph/read_tracker.h"
 
 #include <gtest/gtest.h>
 
-#include "objstore/cluster/blob_id_allocator.h"
+#include "objstore/store/ceph/blob_id_allocator.h"
 
 namespace strata::cluster {
 namespace {

@@ -1,5 +1,5 @@
 // What the cluster and the other gateways say, as bytes that may be damaged.
-#include "objstore/cluster/notify_replies.h"
+#include "objstore/store/ceph/notify_replies.h"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
@@ -7,8 +7,8 @@
 #include <string>
 
 #include "common/base/bytes.h"
-#include "objstore/cluster/blob_id_allocator.h"
-#include "objstore/cluster/ceph_coordinator.h"
+#include "objstore/store/ceph/blob_id_allocator.h"
+#include "objstore/store/ceph/ceph_coordinator.h"
 
 namespace strata::cluster {
 namespace {

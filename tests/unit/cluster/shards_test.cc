@@ -1,5 +1,5 @@
 // The list of shards as text, and what a division makes of it.
-#include "objstore/cluster/shards.h"
+#include "objstore/store/ceph/shards.h"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

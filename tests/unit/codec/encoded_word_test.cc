@@ -1,4 +1,4 @@
-#include "common/codec/encoded_word.h"
+#include "common/base/codec/encoded_word.h"
 
 #include <gtest/gtest.h>
 

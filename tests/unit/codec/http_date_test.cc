@@ -1,4 +1,4 @@
-#include "common/codec/http_date.h"
+#include "common/base/codec/http_date.h"
 
 #include <gtest/gtest.h>
 

@@ -3,9 +3,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "common/codec/json_reader.h"
-#include "common/codec/toml_reader.h"
-#include "common/codec/xml.h"
+#include "common/base/codec/json_reader.h"
+#include "common/base/codec/toml_reader.h"
+#include "common/base/codec/xml.h"
 
 namespace strata::codec {
 namespace {

@@ -1,4 +1,4 @@
-#include "common/codec/text.h"
+#include "common/base/codec/text.h"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

@@ -1,4 +1,4 @@
-#include "common/codec/xml.h"
+#include "common/base/codec/xml.h"
 
 #include <gtest/gtest.h>
 

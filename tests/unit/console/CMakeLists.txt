@@ -1,4 +1,5 @@
 find_package(nlohmann_json REQUIRED)
-strata_tests(test_console LABELS unit DEPS strata_console strata_control strata_base objstore_sessions objstore_s3 objstore_object
-  objstore_iam common_front common_access common_http common_sigv4 common_digest common_zip common_codec common_async common_ring common_io
-  common_base nlohmann_json::nlohmann_json)
+strata_tests(test_console LABELS unit DEPS strata_console strata_control strata_base objstore_services_sessions
+  objstore_api_s3 objstore_object objstore_services_iam common_gateway common_auth_access common_net_http
+  common_auth_sigv4 common_base_digest common_base_zip common_base_codec common_runtime_async common_runtime_ring
+  common_runtime_io common_base nlohmann_json::nlohmann_json)

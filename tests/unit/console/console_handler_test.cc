@@ -5,7 +5,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "common/io/posix_file_system.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "strata/control/admin_api.h"
 #include "tests/support/temp_folder.h"
 #include "tests/unit/s3/s3_fixture.h"

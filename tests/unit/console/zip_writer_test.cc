@@ -1,5 +1,5 @@
 // The archive as its readers see it: from the end, by its directory.
-#include "common/zip/zip_writer.h"
+#include "common/base/zip/zip_writer.h"
 
 #include <gtest/gtest.h>
 

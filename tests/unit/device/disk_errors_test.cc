@@ -3,8 +3,8 @@
 
 #include <deque>
 
-#include "blockdev/device/file_device.h"
-#include "common/io/posix_file_system.h"
+#include "blockdev/device/file/file_device.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/support/block_io.h"
 #include "tests/support/scripted_ring.h"
 #include "tests/support/temp_folder.h"

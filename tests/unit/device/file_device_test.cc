@@ -1,4 +1,4 @@
-#include "blockdev/device/file_device.h"
+#include "blockdev/device/file/file_device.h"
 
 #include <gtest/gtest.h>
 #include <sys/stat.h>
@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "common/base/random.h"
-#include "common/io/posix_file_system.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/block_io.h"
 #include "tests/support/manual_clock.h"

@@ -1,4 +1,4 @@
-#include "blockdev/device/memory_device.h"
+#include "blockdev/device/memory/memory_device.h"
 
 #include <gtest/gtest.h>
 

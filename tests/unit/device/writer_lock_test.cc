@@ -1,4 +1,4 @@
-#include "blockdev/device/writer_lock.h"
+#include "blockdev/device/file/writer_lock.h"
 
 #include <fcntl.h>
 #include <gtest/gtest.h>
@@ -10,9 +10,9 @@
 #include <memory>
 #include <string>
 
-#include "blockdev/device/file_device.h"
+#include "blockdev/device/file/file_device.h"
 #include "common/base/unique_fd.h"
-#include "common/io/posix_file_system.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/support/temp_folder.h"
 
 namespace strata::device {

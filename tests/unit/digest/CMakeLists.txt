@@ -1,1 +1,1 @@
-strata_tests(test_digest LABELS unit DEPS common_digest common_codec common_base)
+strata_tests(test_digest LABELS unit DEPS common_base_digest common_base_codec common_base)

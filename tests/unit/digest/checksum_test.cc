@@ -1,12 +1,12 @@
-#include "common/digest/checksum.h"
+#include "common/base/digest/checksum.h"
 
 #include <gtest/gtest.h>
 
 #include <cctype>
 
+#include "common/base/codec/text.h"
+#include "common/base/digest/crc64_nvme.h"
 #include "common/base/random.h"
-#include "common/codec/text.h"
-#include "common/digest/crc64_nvme.h"
 
 namespace strata::digest {
 namespace {

@@ -1,4 +1,4 @@
-#include "common/digest/md5.h"
+#include "common/base/digest/md5.h"
 
 #include <gtest/gtest.h>
 
@@ -6,9 +6,9 @@
 #include <deque>
 #include <vector>
 
+#include "common/base/codec/text.h"
+#include "common/base/digest/md5_lanes.h"
 #include "common/base/random.h"
-#include "common/codec/text.h"
-#include "common/digest/md5_lanes.h"
 
 namespace strata::digest {
 namespace {

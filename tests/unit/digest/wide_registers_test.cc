@@ -1,10 +1,10 @@
-#include "common/digest/wide_registers.h"
+#include "common/base/digest/wide_registers.h"
 
 #include <gtest/gtest.h>
 
-#include "common/digest/checksum.h"
-#include "common/digest/crc32c.h"
-#include "common/digest/xxh3_uncached.h"
+#include "common/base/digest/checksum.h"
+#include "common/base/digest/crc32c.h"
+#include "common/base/digest/xxh3_uncached.h"
 
 #if defined(__x86_64__)
 #include <cpuid.h>

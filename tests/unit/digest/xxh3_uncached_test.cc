@@ -1,8 +1,8 @@
-#include "common/digest/xxh3_uncached.h"
+#include "common/base/digest/xxh3_uncached.h"
 
 #include <gtest/gtest.h>
 
-#include "common/digest/checksum.h"
+#include "common/base/digest/checksum.h"
 
 namespace strata::digest {
 namespace {

@@ -3,13 +3,13 @@
 
 #include <fstream>
 
-#include "blockdev/cloud/disks/cloud_access.h"
-#include "blockdev/cloud/disks/cloud_errors.h"
-#include "blockdev/cloud/disks/cloud_instances.h"
-#include "blockdev/cloud/ebs/ebs_operations.h"
-#include "blockdev/cloud/ebs/ebs_tokens.h"
-#include "blockdev/cloud/ec2/ec2_operations.h"
-#include "common/codec/text.h"
+#include "blockdev/api/ebs/ebs_operations.h"
+#include "blockdev/api/ebs/ebs_tokens.h"
+#include "blockdev/api/ec2/ec2_operations.h"
+#include "blockdev/api/resources/cloud_access.h"
+#include "blockdev/api/resources/cloud_errors.h"
+#include "blockdev/api/resources/cloud_instances.h"
+#include "common/base/codec/text.h"
 #include "tests/support/source_path.h"
 #include "tests/unit/disks/cloud_fixture.h"
 

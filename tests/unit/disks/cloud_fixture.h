@@ -4,8 +4,8 @@
 
 #include <gtest/gtest.h>
 
-#include "blockdev/cloud/disks/cloud_volumes.h"
-#include "common/worker/scheduler.h"
+#include "blockdev/api/resources/cloud_volumes.h"
+#include "common/runtime/worker/scheduler.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/manual_clock.h"
 #include "tests/support/snapshot_fixture.h"

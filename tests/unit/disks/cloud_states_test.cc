@@ -1,6 +1,6 @@
 // States that pass by themselves, as clients meet them on AWS.
-#include "blockdev/cloud/disks/cloud_errors.h"
-#include "blockdev/cloud/disks/cloud_instances.h"
+#include "blockdev/api/resources/cloud_errors.h"
+#include "blockdev/api/resources/cloud_instances.h"
 #include "tests/unit/disks/cloud_fixture.h"
 
 namespace strata::cloud {

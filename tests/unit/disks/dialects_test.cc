@@ -1,12 +1,12 @@
 // EC2, EBS and Compute Engine in the pipeline, with a signature that the test decides on.
 #include <nlohmann/json.hpp>
 
-#include "blockdev/cloud/ebs/ebs_protocol.h"
-#include "blockdev/cloud/ec2/ec2_protocol.h"
-#include "blockdev/cloud/gce/gce_protocol.h"
-#include "common/async/loop_threads.h"
-#include "common/codec/text.h"
-#include "common/front/pipeline.h"
+#include "blockdev/api/ebs/ebs_protocol.h"
+#include "blockdev/api/ec2/ec2_protocol.h"
+#include "blockdev/api/gce/gce_protocol.h"
+#include "common/base/codec/text.h"
+#include "common/gateway/pipeline.h"
+#include "common/runtime/async/loop_threads.h"
 #include "tests/unit/disks/cloud_fixture.h"
 
 namespace strata::cloud {

@@ -3,12 +3,12 @@
 
 #include <fstream>
 
-#include "blockdev/cloud/disks/cloud_errors.h"
-#include "blockdev/cloud/gce/disk_types.h"
-#include "blockdev/cloud/gce/gce_errors.h"
-#include "blockdev/cloud/gce/gce_filter.h"
-#include "blockdev/cloud/gce/gce_methods.h"
-#include "blockdev/cloud/gce/gce_names.h"
+#include "blockdev/api/gce/disk_types.h"
+#include "blockdev/api/gce/gce_errors.h"
+#include "blockdev/api/gce/gce_filter.h"
+#include "blockdev/api/gce/gce_methods.h"
+#include "blockdev/api/gce/gce_names.h"
+#include "blockdev/api/resources/cloud_errors.h"
 #include "tests/support/source_path.h"
 #include "tests/unit/disks/cloud_fixture.h"
 

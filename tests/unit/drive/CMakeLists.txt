@@ -1,2 +1,2 @@
-strata_tests(test_drive BOTH_ENGINES LABELS unit DEPS objstore_replica_members objstore_drive common_async common_ring
-  common_io common_digest common_codec common_base)
+strata_tests(test_drive BOTH_ENGINES LABELS unit DEPS objstore_store_local_members objstore_store_local_drive
+  common_runtime_async common_runtime_ring common_runtime_io common_base_digest common_base_codec common_base)

@@ -1,4 +1,4 @@
-#include "objstore/drive/blob_file.h"
+#include "objstore/store/local/drive/blob_file.h"
 
 #include <gtest/gtest.h>
 

@@ -10,8 +10,8 @@
 #include "common/base/descriptor_shortage.h"
 #include "common/base/unique_fd.h"
 #include "common/base/wait_until.h"
-#include "common/io/posix_file_system.h"
-#include "objstore/drive/blob_file.h"
+#include "common/runtime/io/posix_file_system.h"
+#include "objstore/store/local/drive/blob_file.h"
 #include "tests/support/temp_folder.h"
 #include "tests/unit/drive/index_fixture.h"
 

@@ -1,13 +1,13 @@
 // The worked example of docs/internals/drive-format.md, byte for byte.
 #include <gtest/gtest.h>
 
-#include "common/codec/text.h"
-#include "common/digest/checksum.h"
-#include "common/digest/crc32c.h"
-#include "objstore/drive/blob_format.h"
-#include "objstore/drive/identity.h"
-#include "objstore/drive/record_format.h"
-#include "objstore/drive/small_blob.h"
+#include "common/base/codec/text.h"
+#include "common/base/digest/checksum.h"
+#include "common/base/digest/crc32c.h"
+#include "objstore/store/local/drive/blob_format.h"
+#include "objstore/store/local/drive/identity.h"
+#include "objstore/store/local/drive/record_format.h"
+#include "objstore/store/local/drive/small_blob.h"
 
 namespace strata::drive {
 namespace {

@@ -1,5 +1,5 @@
 // What the collector frees of an index, and what it leaves alone.
-#include "objstore/drive/garbage.h"
+#include "objstore/store/local/drive/garbage.h"
 
 #include <gtest/gtest.h>
 

@@ -3,7 +3,7 @@
 
 #include <array>
 
-#include "objstore/drive/identity.h"
+#include "objstore/store/local/drive/identity.h"
 #include "tests/disk/memory_file_system.h"
 
 namespace strata::drive {

@@ -3,7 +3,7 @@
 
 #include <array>
 
-#include "common/digest/crc32c.h"
+#include "common/base/digest/crc32c.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 

@@ -1,13 +1,13 @@
-#include "objstore/drive/inspect.h"
+#include "objstore/store/local/drive/inspect.h"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
-#include "common/digest/checksum.h"
-#include "objstore/drive/blob_file.h"
-#include "objstore/drive/identity.h"
-#include "objstore/drive/inspect_drive.h"
+#include "common/base/digest/checksum.h"
+#include "objstore/store/local/drive/blob_file.h"
+#include "objstore/store/local/drive/identity.h"
+#include "objstore/store/local/drive/inspect_drive.h"
 #include "tests/disk/faulty_file_system.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"

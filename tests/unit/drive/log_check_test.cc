@@ -1,12 +1,12 @@
-#include "objstore/drive/log_check.h"
+#include "objstore/store/local/drive/log_check.h"
 
 #include <gtest/gtest.h>
 
 #include <array>
 
 #include "common/base/log.h"
-#include "objstore/drive/index.h"
-#include "objstore/drive/manifest_check.h"
+#include "objstore/store/local/drive/index.h"
+#include "objstore/store/local/drive/manifest_check.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/format1_index.h"
 

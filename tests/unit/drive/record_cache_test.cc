@@ -1,5 +1,5 @@
 // The cache of records never answers with anything but the last value, and stays within its memory.
-#include "objstore/drive/record_cache.h"
+#include "objstore/store/local/drive/record_cache.h"
 
 #include <gtest/gtest.h>
 
@@ -8,7 +8,7 @@
 #include <thread>
 
 #include "common/base/random.h"
-#include "objstore/drive/index.h"
+#include "objstore/store/local/drive/index.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/seeds.h"
 

@@ -1,10 +1,10 @@
-#include "objstore/drive/record_format.h"
+#include "objstore/store/local/drive/record_format.h"
 
 #include <gtest/gtest.h>
 
-#include "common/digest/checksum.h"
-#include "objstore/drive/identity.h"
-#include "objstore/drive/small_blob.h"
+#include "common/base/digest/checksum.h"
+#include "objstore/store/local/drive/identity.h"
+#include "objstore/store/local/drive/small_blob.h"
 
 namespace strata::drive {
 namespace {

@@ -1,7 +1,7 @@
 // A replay never goes back, and records that are lost are missed.
 #include <thread>
 
-#include "objstore/drive/log_head.h"
+#include "objstore/store/local/drive/log_head.h"
 #include "tests/unit/drive/index_fixture.h"
 
 namespace strata::drive {

@@ -3,7 +3,7 @@
 
 #include <thread>
 
-#include "objstore/drive/reserve_file.h"
+#include "objstore/store/local/drive/reserve_file.h"
 #include "tests/disk/faulty_file_system.h"
 #include "tests/disk/memory_file_system.h"
 

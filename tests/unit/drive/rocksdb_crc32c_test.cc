@@ -1,5 +1,5 @@
 // RocksDB's CRC32C is ours: the same values, and the library is given it.
-#include "objstore/drive/rocksdb_crc32c.h"
+#include "objstore/store/local/drive/rocksdb_crc32c.h"
 
 #include <dlfcn.h>
 #include <gtest/gtest.h>
@@ -7,7 +7,7 @@
 
 #include <string>
 
-#include "common/digest/crc32c.h"
+#include "common/base/digest/crc32c.h"
 
 namespace rocksdb::crc32c {
 uint32_t Extend(uint32_t init_crc, const char* data, size_t n);

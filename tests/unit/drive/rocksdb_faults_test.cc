@@ -1,4 +1,5 @@
-// The faults of RocksDB that objstore/drive/README.md lists do not reach the index's users.
+// The faults of RocksDB that objstore/store/local/drive/README.md lists do not reach the index's
+// users.
 #include <dlfcn.h>
 #include <rocksdb/file_system.h>
 #include <rocksdb/listener.h>
@@ -6,9 +7,9 @@
 
 #include <algorithm>
 
-#include "objstore/drive/log_head.h"
-#include "objstore/drive/manifest_check.h"
-#include "objstore/drive/rocksdb_env.h"
+#include "objstore/store/local/drive/log_head.h"
+#include "objstore/store/local/drive/manifest_check.h"
+#include "objstore/store/local/drive/rocksdb_env.h"
 #include "tests/support/format1_index.h"
 #include "tests/unit/drive/index_fixture.h"
 

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "common/base/log.h"
-#include "objstore/drive/index.h"
+#include "objstore/store/local/drive/index.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/damage.h"
 

@@ -4,9 +4,9 @@
 #include <bit>
 #include <iterator>
 
-#include "objstore/drive/log_fragment.h"
-#include "objstore/drive/log_head.h"
-#include "objstore/drive/manifest_check.h"
+#include "objstore/store/local/drive/log_fragment.h"
+#include "objstore/store/local/drive/log_head.h"
+#include "objstore/store/local/drive/manifest_check.h"
 #include "tests/unit/drive/index_fixture.h"
 
 namespace strata::drive {

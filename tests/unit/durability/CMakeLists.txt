@@ -1,1 +1,1 @@
-strata_tests(test_durability LABELS unit DEPS rapidcheck objstore_durability common_base)
+strata_tests(test_durability LABELS unit DEPS rapidcheck objstore_store_loss_model common_base)

@@ -1,4 +1,4 @@
-#include "objstore/durability/closed_form.h"
+#include "objstore/store/loss_model/closed_form.h"
 
 #include <gtest/gtest.h>
 #include <rapidcheck.h>

@@ -1,10 +1,10 @@
-#include "objstore/durability/monte_carlo.h"
+#include "objstore/store/loss_model/monte_carlo.h"
 
 #include <gtest/gtest.h>
 
 #include <cmath>
 
-#include "objstore/durability/closed_form.h"
+#include "objstore/store/loss_model/closed_form.h"
 
 namespace strata::durability {
 namespace {

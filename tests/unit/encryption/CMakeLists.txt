@@ -1,2 +1,2 @@
-strata_tests(test_encryption LABELS unit DEPS objstore_encryption common_crypto common_async
-  common_ring common_io common_digest common_codec common_base)
+strata_tests(test_encryption LABELS unit DEPS objstore_object_encryption common_base_crypto common_runtime_async
+  common_runtime_ring common_runtime_io common_base_digest common_base_codec common_base)

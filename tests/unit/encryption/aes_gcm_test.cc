@@ -1,11 +1,11 @@
-#include "common/crypto/aes_gcm.h"
+#include "common/base/crypto/aes_gcm.h"
 
 #include <gtest/gtest.h>
 
 #include <cstring>
 
 #include "common/base/check.h"
-#include "common/codec/text.h"
+#include "common/base/codec/text.h"
 
 namespace strata::crypto {
 namespace {

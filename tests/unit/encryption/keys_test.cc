@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 
-#include "objstore/encryption/envelope.h"
-#include "objstore/encryption/key_ring.h"
+#include "objstore/object/encryption/envelope.h"
+#include "objstore/object/encryption/key_ring.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/manual_clock.h"
 

@@ -1,8 +1,8 @@
-#include "objstore/encryption/segments.h"
+#include "objstore/object/encryption/segments.h"
 
 #include <gtest/gtest.h>
 
-#include "common/async/event_loop.h"
+#include "common/runtime/async/event_loop.h"
 
 namespace strata::encryption {
 namespace {

@@ -1,8 +1,8 @@
-#include "objstore/encryption/vault.h"
+#include "objstore/object/encryption/vault.h"
 
 #include <gtest/gtest.h>
 
-#include "common/async/event_loop.h"
+#include "common/runtime/async/event_loop.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/manual_clock.h"
 

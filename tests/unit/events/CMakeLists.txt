@@ -1,2 +1,3 @@
-strata_tests(test_events LABELS unit DEPS objstore_events objstore_transfer objstore_object common_emulation
-  common_worker common_async common_ring common_digest common_codec common_base nlohmann_json::nlohmann_json)
+strata_tests(test_events LABELS unit DEPS objstore_services_events objstore_services_migration objstore_object
+  common_gateway_faults common_runtime_worker common_runtime_async common_runtime_ring common_base_digest
+  common_base_codec common_base nlohmann_json::nlohmann_json)

@@ -1,5 +1,5 @@
 // What a server keeps for the listeners of others.
-#include "objstore/events/collector.h"
+#include "objstore/services/events/collector.h"
 
 #include <gtest/gtest.h>
 

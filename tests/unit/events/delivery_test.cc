@@ -4,11 +4,11 @@
 #include <future>
 #include <nlohmann/json.hpp>
 
-#include "common/emulation/faults.h"
+#include "common/gateway/faults/faults.h"
 #include "objstore/object/records/event_record.h"
 #include "objstore/object/records/inspect.h"
 #include "objstore/object/wipe.h"
-#include "objstore/transfer/row_copy.h"
+#include "objstore/services/migration/row_copy.h"
 #include "tests/support/event_fixture.h"
 #include "tests/support/object_fixture.h"
 

@@ -1,4 +1,4 @@
-#include "blockdev/exports/memory_exports.h"
+#include "blockdev/export/registry/memory_exports.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "blockdev/exports/snapshot_exports.h"
+#include "blockdev/export/registry/snapshot_exports.h"
 
 #include <gtest/gtest.h>
 

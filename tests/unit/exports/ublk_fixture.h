@@ -5,9 +5,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "blockdev/device/memory_device.h"
-#include "blockdev/exports/ublk_devices.h"
-#include "common/codec/json.h"
+#include "blockdev/device/memory/memory_device.h"
+#include "blockdev/export/registry/ublk_devices.h"
+#include "common/base/codec/json.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/block_exports.h"
 #include "tests/support/simulated_ublk.h"

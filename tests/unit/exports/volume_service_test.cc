@@ -1,8 +1,8 @@
 // A volume stays, under its name, as long as somebody has a claim on it.
-#include "blockdev/exports/volume_service.h"
+#include "blockdev/export/registry/volume_service.h"
 
-#include "blockdev/exports/instances.h"
-#include "blockdev/exports/vhost_exports.h"
+#include "blockdev/export/registry/instances.h"
+#include "blockdev/export/registry/vhost_exports.h"
 #include "tests/support/manual_clock.h"
 #include "tests/support/snapshot_fixture.h"
 #include "tests/unit/exports/ublk_fixture.h"

@@ -1,2 +1,3 @@
-strata_tests(test_gcs LABELS unit DEPS objstore_gcs objstore_s3 objstore_object objstore_iam common_access common_front
-  common_http common_sigv4 common_digest common_codec common_async common_ring common_io common_base)
+strata_tests(test_gcs LABELS unit DEPS objstore_api_gcs objstore_api_s3 objstore_object objstore_services_iam
+  common_auth_access common_gateway common_net_http common_auth_sigv4 common_base_digest common_base_codec
+  common_runtime_async common_runtime_ring common_runtime_io common_base)

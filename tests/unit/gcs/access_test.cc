@@ -1,7 +1,7 @@
 // Who may: clients without credentials, tokens, signatures, and policies that S3 set.
-#include "common/digest/checksum.h"
-#include "common/sigv4/canonical.h"
-#include "common/sigv4/version2.h"
+#include "common/auth/sigv4/canonical.h"
+#include "common/auth/sigv4/version2.h"
+#include "common/base/digest/checksum.h"
 #include "tests/unit/gcs/gcs_fixture.h"
 
 namespace strata::gcs {

@@ -1,6 +1,6 @@
 // Uploads by HTML form: what a signed policy allows, and what it does not.
-#include "common/digest/checksum.h"
-#include "common/sigv4/version2.h"
+#include "common/auth/sigv4/version2.h"
+#include "common/base/digest/checksum.h"
 #include "tests/unit/gcs/gcs_fixture.h"
 
 namespace strata::gcs {

@@ -6,8 +6,8 @@
 #include <string>
 #include <utility>
 
-#include "common/codec/text.h"
-#include "objstore/gcs/gcs_protocol.h"
+#include "common/base/codec/text.h"
+#include "objstore/api/gcs/gcs_protocol.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/unit/s3/s3_fixture.h"
 

@@ -1,5 +1,5 @@
 // Objects through the handler, as Google's clients ask for them.
-#include "common/digest/checksum.h"
+#include "common/base/digest/checksum.h"
 #include "tests/unit/gcs/gcs_fixture.h"
 
 namespace strata::gcs {

@@ -1,15 +1,15 @@
-#include "objstore/gcs/route.h"
+#include "objstore/api/gcs/route.h"
 
 #include <gtest/gtest.h>
 
 #include <fstream>
 #include <map>
 
-#include "common/front/field_mask.h"
-#include "common/front/parameters.h"
-#include "objstore/gcs/object/glob.h"
-#include "objstore/gcs/operation_table.h"
-#include "objstore/gcs/request/errors.h"
+#include "common/gateway/field_mask.h"
+#include "common/gateway/parameters.h"
+#include "objstore/api/gcs/object/glob.h"
+#include "objstore/api/gcs/operation_table.h"
+#include "objstore/api/gcs/request/errors.h"
 #include "tests/support/source_path.h"
 
 namespace strata::gcs {

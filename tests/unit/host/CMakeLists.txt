@@ -1,1 +1,1 @@
-strata_tests(test_host LABELS unit DEPS blockdev_host common_io common_base)
+strata_tests(test_host LABELS unit DEPS blockdev_export_host common_runtime_io common_base)

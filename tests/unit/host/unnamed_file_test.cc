@@ -1,10 +1,10 @@
-#include "blockdev/host/unnamed_file.h"
+#include "blockdev/export/host/unnamed_file.h"
 
 #include <gtest/gtest.h>
 #include <signal.h>
 #include <sys/wait.h>
 
-#include "common/io/posix_file_system.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/support/temp_folder.h"
 
 namespace strata::host {

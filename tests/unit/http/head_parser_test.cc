@@ -1,4 +1,4 @@
-#include "common/http/head_parser.h"
+#include "common/net/http/head_parser.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "common/http/multipart.h"
+#include "common/net/http/multipart.h"
 
 #include <gtest/gtest.h>
 

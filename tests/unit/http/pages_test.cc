@@ -3,9 +3,9 @@
 
 #include <csignal>
 
-#include "common/async/page_pipe.h"
-#include "common/io/cached_pages.h"
-#include "common/io/posix_file_system.h"
+#include "common/runtime/async/page_pipe.h"
+#include "common/runtime/io/cached_pages.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/unit/http/test_server.h"
 
 namespace strata::http::test {

@@ -5,7 +5,7 @@
 #include <fstream>
 
 #include "common/base/descriptor_shortage.h"
-#include "common/http/server.h"
+#include "common/net/http/server.h"
 #include "tests/unit/http/test_server.h"
 
 namespace strata::http::test {

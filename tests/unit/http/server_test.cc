@@ -1,5 +1,5 @@
 // The life of requests on connections: what a well-meaning client sees.
-#include "common/http/server.h"
+#include "common/net/http/server.h"
 
 #include <gtest/gtest.h>
 

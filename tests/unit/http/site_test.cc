@@ -1,4 +1,4 @@
-#include "common/http/site.h"
+#include "common/net/http/site.h"
 
 #include <gtest/gtest.h>
 

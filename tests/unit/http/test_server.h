@@ -20,10 +20,10 @@
 #include <utility>
 #include <vector>
 
-#include "common/async/completion.h"
-#include "common/async/event_loop.h"
 #include "common/base/parse.h"
-#include "common/http/server.h"
+#include "common/net/http/server.h"
+#include "common/runtime/async/completion.h"
+#include "common/runtime/async/event_loop.h"
 
 namespace strata::http::test {
 

@@ -1,8 +1,8 @@
 // The server under TLS: the same answers, whatever the peer does before and around them.
 #include <gtest/gtest.h>
 
-#include "common/http/server.h"
-#include "common/tls/session.h"
+#include "common/net/http/server.h"
+#include "common/net/tls/session.h"
 #include "tests/support/self_signed.h"
 #include "tests/unit/http/test_server.h"
 

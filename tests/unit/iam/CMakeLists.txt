@@ -1,1 +1,2 @@
-strata_tests(test_iam LABELS unit DEPS objstore_iam common_front common_access common_codec common_digest common_async common_ring common_io common_base)
+strata_tests(test_iam LABELS unit DEPS objstore_services_iam common_gateway common_auth_access common_base_codec
+  common_base_digest common_runtime_async common_runtime_ring common_runtime_io common_base)

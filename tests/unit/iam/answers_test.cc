@@ -1,5 +1,5 @@
 // Answers of IAM and STS that programs written against AWS depend on.
-#include "common/access/policy_syntax.h"
+#include "common/auth/access/policy_syntax.h"
 #include "tests/unit/iam/iam_fixture.h"
 
 namespace strata::iam {

@@ -1,6 +1,6 @@
-#include "objstore/iam/directory.h"
+#include "objstore/services/iam/directory.h"
 
-#include "objstore/iam/user_admin.h"
+#include "objstore/services/iam/user_admin.h"
 #include "tests/unit/iam/iam_fixture.h"
 
 namespace strata::iam {

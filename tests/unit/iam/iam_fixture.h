@@ -7,10 +7,10 @@
 #include <string>
 #include <utility>
 
-#include "common/async/event_loop.h"
-#include "common/codec/xml.h"
-#include "objstore/iam/accounts.h"
-#include "objstore/iam/query_api.h"
+#include "common/base/codec/xml.h"
+#include "common/runtime/async/event_loop.h"
+#include "objstore/services/iam/accounts.h"
+#include "objstore/services/iam/query_api.h"
 #include "tests/support/memory_store.h"
 
 namespace strata::iam {

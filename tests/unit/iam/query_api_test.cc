@@ -1,6 +1,6 @@
-#include "objstore/iam/query_api.h"
+#include "objstore/services/iam/query_api.h"
 
-#include "objstore/iam/operation_table.h"
+#include "objstore/services/iam/operation_table.h"
 #include "tests/unit/iam/iam_fixture.h"
 
 namespace strata::iam {

@@ -1,8 +1,8 @@
 // Tags of users, roles, policies and sessions, and what policies ask about them.
-#include "objstore/iam/tags.h"
+#include "objstore/services/iam/tags.h"
 
-#include "objstore/iam/entity_codec.h"
-#include "objstore/iam/principals.h"
+#include "objstore/services/iam/entity_codec.h"
+#include "objstore/services/iam/principals.h"
 #include "tests/unit/iam/iam_fixture.h"
 
 namespace strata::iam {

@@ -1,4 +1,4 @@
-#include "objstore/iam/user_admin.h"
+#include "objstore/services/iam/user_admin.h"
 
 #include "tests/unit/iam/iam_fixture.h"
 

@@ -3,7 +3,7 @@
 
 #include <random>
 
-#include "blockdev/image/disk_image.h"
+#include "blockdev/device/image/disk_image.h"
 #include "tests/support/memory_image.h"
 
 namespace strata::image {

@@ -1,1 +1,1 @@
-strata_tests(test_io LABELS unit DEPS common_io common_base)
+strata_tests(test_io LABELS unit DEPS common_runtime_io common_base)

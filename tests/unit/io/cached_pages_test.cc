@@ -1,11 +1,11 @@
-#include "common/io/cached_pages.h"
+#include "common/runtime/io/cached_pages.h"
 
 #include <gtest/gtest.h>
 
 #include <deque>
 #include <fstream>
 
-#include "common/io/posix_file_system.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/temp_folder.h"
 

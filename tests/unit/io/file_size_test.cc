@@ -1,4 +1,4 @@
-#include "common/io/file_size.h"
+#include "common/runtime/io/file_size.h"
 
 #include <gtest/gtest.h>
 

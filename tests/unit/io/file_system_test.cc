@@ -1,5 +1,5 @@
 // What every FileSystem does alike: the same tests run against the real one and the simulated one.
-#include "common/io/file_system.h"
+#include "common/runtime/io/file_system.h"
 
 #include <gtest/gtest.h>
 #include <stdlib.h>
@@ -9,7 +9,7 @@
 #include <memory>
 #include <string>
 
-#include "common/io/posix_file_system.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/disk/memory_file_system.h"
 
 namespace strata::io {

@@ -1,7 +1,7 @@
 // The account of a filesystem's free space that its users share.
 #include <gtest/gtest.h>
 
-#include "common/io/space_ledger.h"
+#include "common/runtime/io/space_ledger.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/manual_clock.h"
 

@@ -1,1 +1,2 @@
-strata_tests(test_layers LABELS unit DEPS blockdev_layers blockdev_device common_ring common_io common_metrics common_base)
+strata_tests(test_layers LABELS unit DEPS blockdev_device_memory blockdev_device_layers blockdev_device
+  common_runtime_ring common_runtime_io common_base_metrics common_base)

@@ -1,4 +1,4 @@
-#include "blockdev/layers/layer_spec.h"
+#include "blockdev/device/layers/layer_spec.h"
 
 #include <gtest/gtest.h>
 

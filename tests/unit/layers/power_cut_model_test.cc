@@ -6,7 +6,7 @@
 #include <deque>
 #include <set>
 
-#include "blockdev/layers/layer_stack.h"
+#include "blockdev/device/layers/layer_stack.h"
 #include "common/base/random.h"
 #include "tests/support/block_io.h"
 #include "tests/support/manual_timekeeper.h"

@@ -6,8 +6,8 @@
 
 #include <deque>
 
-#include "blockdev/device/memory_device.h"
-#include "blockdev/layers/layer_stack.h"
+#include "blockdev/device/layers/layer_stack.h"
+#include "blockdev/device/memory/memory_device.h"
 #include "tests/support/block_io.h"
 #include "tests/support/manual_timekeeper.h"
 

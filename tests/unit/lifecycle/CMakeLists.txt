@@ -1,2 +1,2 @@
-strata_tests(test_lifecycle LABELS unit DEPS objstore_lifecycle objstore_object objstore_settings
-  common_worker common_async common_ring common_digest common_codec common_base)
+strata_tests(test_lifecycle LABELS unit DEPS objstore_services_lifecycle objstore_object objstore_object_bucket_config
+  common_runtime_worker common_runtime_async common_runtime_ring common_base_digest common_base_codec common_base)

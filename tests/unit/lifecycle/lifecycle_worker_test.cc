@@ -1,4 +1,4 @@
-#include "objstore/lifecycle/lifecycle_worker.h"
+#include "objstore/services/lifecycle/lifecycle_worker.h"
 
 #include <gtest/gtest.h>
 

@@ -1,1 +1,1 @@
-strata_tests(test_metrics LABELS unit DEPS common_metrics common_base)
+strata_tests(test_metrics LABELS unit DEPS common_base_metrics common_base)

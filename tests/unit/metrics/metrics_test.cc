@@ -1,4 +1,4 @@
-#include "common/metrics/metrics.h"
+#include "common/base/metrics/metrics.h"
 
 #include <gtest/gtest.h>
 

@@ -1,1 +1,2 @@
-strata_tests(test_nbd BOTH_ENGINES LABELS unit DEPS blockdev_nbd blockdev_device common_tls common_metrics common_ring common_io common_base)
+strata_tests(test_nbd BOTH_ENGINES LABELS unit DEPS blockdev_device_file blockdev_device_memory blockdev_export_nbd
+  blockdev_device common_net_tls common_base_metrics common_runtime_ring common_runtime_io common_base)

@@ -4,8 +4,8 @@
 #include <cstring>
 #include <thread>
 
-#include "blockdev/device/file_device.h"
-#include "common/io/posix_file_system.h"
+#include "blockdev/device/file/file_device.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/support/allocations.h"
 #include "tests/support/nbd_session.h"
 #include "tests/unit/nbd/server_fixture.h"

@@ -2,8 +2,8 @@
 // count.
 #include <fcntl.h>
 
-#include "blockdev/device/file_device.h"
-#include "common/io/posix_file_system.h"
+#include "blockdev/device/file/file_device.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/support/dirty_pages.h"
 #include "tests/unit/nbd/server_fixture.h"
 

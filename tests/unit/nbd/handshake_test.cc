@@ -1,7 +1,7 @@
 // The handshake through a real socket, with clients that do not behave.
 #include <algorithm>
 
-#include "blockdev/nbd/negotiation.h"
+#include "blockdev/export/nbd/negotiation.h"
 #include "tests/unit/nbd/server_fixture.h"
 
 namespace strata::nbd {

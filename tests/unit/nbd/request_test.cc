@@ -1,4 +1,4 @@
-#include "blockdev/nbd/request.h"
+#include "blockdev/export/nbd/request.h"
 
 #include <gtest/gtest.h>
 

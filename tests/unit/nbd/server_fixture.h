@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "blockdev/device/memory_device.h"
-#include "blockdev/nbd/server.h"
+#include "blockdev/device/memory/memory_device.h"
+#include "blockdev/export/nbd/server.h"
 #include "tests/support/block_exports.h"
 #include "tests/support/nbd_client.h"
 #include "tests/support/temp_folder.h"

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <cerrno>
 
-#include "common/tls/session.h"
+#include "common/net/tls/session.h"
 #include "tests/support/nbd_session.h"
 #include "tests/unit/nbd/server_fixture.h"
 

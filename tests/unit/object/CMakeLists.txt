@@ -1,1 +1,2 @@
-strata_tests(test_object LABELS unit DEPS rapidcheck objstore_object common_worker common_async common_ring common_digest common_codec common_base)
+strata_tests(test_object LABELS unit DEPS rapidcheck objstore_object common_runtime_worker common_runtime_async
+  common_runtime_ring common_base_digest common_base_codec common_base)

@@ -6,8 +6,8 @@
 #include <thread>
 #include <vector>
 
-#include "common/async/task.h"
-#include "common/async/task_group.h"
+#include "common/runtime/async/task.h"
+#include "common/runtime/async/task_group.h"
 
 namespace strata::object {
 namespace {

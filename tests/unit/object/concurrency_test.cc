@@ -7,7 +7,7 @@
 #include <thread>
 #include <utility>
 
-#include "common/async/task_group.h"
+#include "common/runtime/async/task_group.h"
 #include "tests/support/object_fixture.h"
 
 namespace strata::object {

@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "common/digest/checksum.h"
+#include "common/base/digest/checksum.h"
 #include "tests/support/object_fixture.h"
 
 namespace strata::object {

@@ -1,8 +1,8 @@
 // What is stored under encryption comes back, and comes back to nobody else.
 #include <gtest/gtest.h>
 
-#include "common/codec/text.h"
-#include "objstore/encryption/segments.h"
+#include "common/base/codec/text.h"
+#include "objstore/object/encryption/segments.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/object_fixture.h"
 

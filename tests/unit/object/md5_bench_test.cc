@@ -7,8 +7,8 @@
 #include <thread>
 #include <vector>
 
-#include "common/async/event_loop.h"
 #include "common/base/random.h"
+#include "common/runtime/async/event_loop.h"
 
 namespace strata::object {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "common/codec/text.h"
-#include "objstore/encryption/segments.h"
+#include "common/base/codec/text.h"
+#include "objstore/object/encryption/segments.h"
 #include "objstore/object/records/bucket_record.h"
 #include "objstore/object/records/record_io.h"
 

@@ -4,7 +4,7 @@
 #include <functional>
 #include <set>
 
-#include "common/async/task_group.h"
+#include "common/runtime/async/task_group.h"
 #include "tests/support/object_fixture.h"
 
 namespace strata::object {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "common/codec/text.h"
-#include "common/digest/checksum.h"
+#include "common/base/codec/text.h"
+#include "common/base/digest/checksum.h"
 #include "objstore/object/checksums.h"
 #include "tests/support/object_fixture.h"
 

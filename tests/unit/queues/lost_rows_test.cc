@@ -3,9 +3,9 @@
 
 #include <set>
 
-#include "common/async/when_all.h"
 #include "common/base/log.h"
-#include "objstore/queues/message_store.h"
+#include "common/runtime/async/when_all.h"
+#include "objstore/services/queues/message_store.h"
 #include "tests/support/manual_clock.h"
 #include "tests/support/memory_store.h"
 

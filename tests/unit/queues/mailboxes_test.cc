@@ -4,10 +4,10 @@
 
 #include <set>
 
-#include "common/async/when_all.h"
 #include "common/base/log.h"
-#include "objstore/queues/message_store.h"
-#include "objstore/transfer/row_copy.h"
+#include "common/runtime/async/when_all.h"
+#include "objstore/services/migration/row_copy.h"
+#include "objstore/services/queues/message_store.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/manual_clock.h"
 #include "tests/support/memory_store.h"

@@ -1,1 +1,2 @@
-strata_tests(test_rbd LABELS unit DEPS blockdev_rbd blockdev_volume blockdev_device common_ceph common_ring common_metrics common_io common_base)
+strata_tests(test_rbd LABELS unit DEPS blockdev_volume_rbd blockdev_volume blockdev_device common_net_ceph
+  common_runtime_ring common_base_metrics common_runtime_io common_base)

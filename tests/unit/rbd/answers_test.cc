@@ -2,8 +2,8 @@
 
 #include <array>
 
-#include "blockdev/rbd/extent_scanner.h"
-#include "blockdev/rbd/peer_notifier.h"
+#include "blockdev/volume/rbd/extent_scanner.h"
+#include "blockdev/volume/rbd/peer_notifier.h"
 
 namespace strata::rbd {
 namespace {

@@ -1,5 +1,5 @@
 // Which writes cannot make an object of an image longer.
-#include "blockdev/rbd/object_lengths.h"
+#include "blockdev/volume/rbd/object_lengths.h"
 
 #include <gtest/gtest.h>
 

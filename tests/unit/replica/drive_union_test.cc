@@ -4,7 +4,7 @@
 #include <map>
 
 #include "common/base/log.h"
-#include "objstore/drive/drive.h"
+#include "objstore/store/local/drive/drive.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/index_access.h"
 #include "tests/support/replica_fixture.h"

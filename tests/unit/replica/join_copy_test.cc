@@ -4,7 +4,7 @@
 
 #include <deque>
 
-#include "objstore/replica/members/join.h"
+#include "objstore/store/local/members/join.h"
 #include "tests/disk/faulty_file_system.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "common/base/log.h"
-#include "objstore/drive/drive.h"
+#include "objstore/store/local/drive/drive.h"
 #include "tests/disk/faulty_file_system.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"

@@ -1,5 +1,5 @@
 // Files that no record owns go; files that somebody owns, writes or reads stay.
-#include "objstore/replica/scrub/orphan_sweep.h"
+#include "objstore/store/local/scrub/orphan_sweep.h"
 
 #include "tests/unit/replica/scrub_fixture.h"
 

@@ -4,8 +4,8 @@
 #include <array>
 #include <thread>
 
-#include "common/async/when_all.h"
 #include "common/base/log.h"
+#include "common/runtime/async/when_all.h"
 #include "tests/disk/faulty_file_system.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/manual_clock.h"

@@ -5,8 +5,8 @@
 #include <csignal>
 #include <thread>
 
-#include "common/async/page_pipe.h"
-#include "common/io/posix_file_system.h"
+#include "common/runtime/async/page_pipe.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/support/replica_fixture.h"
 #include "tests/support/temp_folder.h"
 

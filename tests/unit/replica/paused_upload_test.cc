@@ -3,7 +3,7 @@
 
 #include <deque>
 
-#include "common/async/when_all.h"
+#include "common/runtime/async/when_all.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 

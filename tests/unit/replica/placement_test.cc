@@ -1,6 +1,6 @@
 // Which drives hold what: shares by weight, and that a drive which comes or goes moves only its
 // own.
-#include "objstore/replica/placement.h"
+#include "objstore/store/local/placement.h"
 
 #include <gtest/gtest.h>
 
@@ -8,7 +8,7 @@
 #include <cmath>
 #include <set>
 
-#include "objstore/replica/inspector.h"
+#include "objstore/store/inspector.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 

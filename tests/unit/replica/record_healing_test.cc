@@ -4,7 +4,7 @@
 
 #include <array>
 
-#include "objstore/drive/index.h"
+#include "objstore/store/local/drive/index.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 

@@ -4,7 +4,7 @@
 #include <thread>
 
 #include "common/base/log.h"
-#include "objstore/replica/inspector.h"
+#include "objstore/store/inspector.h"
 #include "tests/disk/faulty_file_system.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"

@@ -1,10 +1,10 @@
-#include "objstore/replica/members/replica_set.h"
+#include "objstore/store/local/members/replica_set.h"
 
 #include <gtest/gtest.h>
 
 #include <deque>
 
-#include "common/async/when_all.h"
+#include "common/runtime/async/when_all.h"
 #include "tests/disk/faulty_file_system.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "common/base/log.h"
-#include "objstore/replica/scrub/scrub.h"
+#include "objstore/store/local/scrub/scrub.h"
 #include "tests/disk/faulty_file_system.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/no_threads.h"

@@ -5,7 +5,7 @@
 
 #include <array>
 
-#include "objstore/replica/scrub/scrub.h"
+#include "objstore/store/local/scrub/scrub.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/index_access.h"
 #include "tests/support/manual_clock.h"

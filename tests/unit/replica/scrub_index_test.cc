@@ -1,5 +1,5 @@
 // The scrub's last part: files of the index that no lookup may ever read, and the drive's identity.
-#include "objstore/drive/identity.h"
+#include "objstore/store/local/drive/identity.h"
 #include "tests/support/format1_index.h"
 #include "tests/unit/replica/scrub_fixture.h"
 

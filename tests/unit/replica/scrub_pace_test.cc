@@ -1,5 +1,5 @@
 // When the scrub runs, how fast, and where it goes on after a restart.
-#include "common/worker/schedule.h"
+#include "common/runtime/worker/schedule.h"
 #include "tests/unit/replica/scrub_fixture.h"
 
 namespace strata::replica {

@@ -1,7 +1,7 @@
 // However long a start takes, the drives that are open already do nothing by themselves.
 #include <gtest/gtest.h>
 
-#include "objstore/replica/membership.h"
+#include "objstore/store/local/membership.h"
 #include "tests/disk/faulty_file_system.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"

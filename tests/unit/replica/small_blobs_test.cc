@@ -3,9 +3,9 @@
 
 #include <fcntl.h>
 
-#include "common/async/when_all.h"
 #include "common/base/log.h"
-#include "common/io/posix_file_system.h"
+#include "common/runtime/async/when_all.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 #include "tests/support/temp_folder.h"

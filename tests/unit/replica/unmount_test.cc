@@ -4,8 +4,8 @@
 #include <array>
 
 #include "common/base/log.h"
-#include "objstore/replica/inspector.h"
-#include "objstore/replica/scrub/scrub.h"
+#include "objstore/store/inspector.h"
+#include "objstore/store/local/scrub/scrub.h"
 #include "tests/disk/faulty_file_system.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/before_call.h"

@@ -1,8 +1,8 @@
-#include "common/ring/engine.h"
+#include "common/runtime/ring/engine.h"
 
 #include <gtest/gtest.h>
 
-#include "common/ring/ring.h"
+#include "common/runtime/ring/ring.h"
 
 namespace strata::ring {
 namespace {

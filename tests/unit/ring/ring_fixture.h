@@ -11,7 +11,7 @@
 #include <optional>
 
 #include "common/base/unique_fd.h"
-#include "common/ring/ring.h"
+#include "common/runtime/ring/ring.h"
 
 namespace strata::ring {
 

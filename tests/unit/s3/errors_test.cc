@@ -1,9 +1,9 @@
-#include "objstore/s3/request/errors.h"
+#include "objstore/api/s3/request/errors.h"
 
 #include <gtest/gtest.h>
 
-#include "common/codec/xml.h"
-#include "common/sigv4/authorization.h"
+#include "common/auth/sigv4/authorization.h"
+#include "common/base/codec/xml.h"
 #include "objstore/object/records/types.h"
 
 namespace strata::s3 {

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "objstore/iam/accounts.h"
+#include "objstore/services/iam/accounts.h"
 #include "tests/unit/s3/s3_fixture.h"
 
 namespace strata::s3 {

@@ -1,5 +1,5 @@
 // What programs that were written for a local S3 server take for granted, each of it an option.
-#include "common/sigv4/version2.h"
+#include "common/auth/sigv4/version2.h"
 #include "tests/unit/s3/s3_fixture.h"
 
 namespace strata::s3 {

@@ -1,5 +1,5 @@
 // Operations through the handler, as a client meets them.
-#include "objstore/s3/request/claimed_checksum.h"
+#include "objstore/api/s3/request/claimed_checksum.h"
 #include "tests/unit/s3/s3_fixture.h"
 
 namespace strata::s3 {

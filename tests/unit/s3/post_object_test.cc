@@ -1,7 +1,7 @@
 // PostObject through the handler: forms as browsers send them, and as attackers
 // do.
-#include "common/sigv4/version2.h"
-#include "objstore/s3/request/claimed_checksum.h"
+#include "common/auth/sigv4/version2.h"
+#include "objstore/api/s3/request/claimed_checksum.h"
 #include "tests/unit/s3/s3_fixture.h"
 
 namespace strata::s3 {

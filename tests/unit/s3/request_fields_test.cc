@@ -1,12 +1,12 @@
-#include "objstore/s3/call/request_headers.h"
+#include "objstore/api/s3/call/request_headers.h"
 
 #include <gtest/gtest.h>
 
-#include "common/codec/text.h"
-#include "objstore/s3/operation_table.h"
-#include "objstore/s3/request/claimed_checksum.h"
-#include "objstore/s3/request/errors.h"
-#include "objstore/s3/request/listing_parameters.h"
+#include "common/base/codec/text.h"
+#include "objstore/api/s3/operation_table.h"
+#include "objstore/api/s3/request/claimed_checksum.h"
+#include "objstore/api/s3/request/errors.h"
+#include "objstore/api/s3/request/listing_parameters.h"
 
 namespace strata::s3 {
 namespace {

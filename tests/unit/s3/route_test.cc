@@ -1,4 +1,4 @@
-#include "objstore/s3/route.h"
+#include "objstore/api/s3/route.h"
 
 #include <gtest/gtest.h>
 
@@ -6,11 +6,11 @@
 #include <map>
 #include <set>
 
-#include "objstore/s3/call/operations.h"
-#include "objstore/s3/request/amz_headers.h"
-#include "objstore/s3/request/copy_source.h"
-#include "objstore/s3/request/errors.h"
-#include "objstore/s3/request/limits.h"
+#include "objstore/api/s3/call/operations.h"
+#include "objstore/api/s3/request/amz_headers.h"
+#include "objstore/api/s3/request/copy_source.h"
+#include "objstore/api/s3/request/errors.h"
+#include "objstore/api/s3/request/limits.h"
 #include "tests/support/source_path.h"
 
 namespace strata::s3 {

@@ -1,5 +1,5 @@
 // Signature Version 2 through the handler: off unless asked for, and then held to what it covers.
-#include "common/sigv4/version2.h"
+#include "common/auth/sigv4/version2.h"
 #include "tests/unit/s3/s3_fixture.h"
 
 namespace strata::s3 {

@@ -1,9 +1,9 @@
-#include "objstore/s3/call/xml_bodies.h"
+#include "objstore/api/s3/call/xml_bodies.h"
 
 #include <gtest/gtest.h>
 
-#include "objstore/s3/call/xml_configurations.h"
-#include "objstore/s3/request/errors.h"
+#include "objstore/api/s3/call/xml_configurations.h"
+#include "objstore/api/s3/request/errors.h"
 
 namespace strata::s3 {
 namespace {

@@ -1,1 +1,2 @@
-strata_tests(test_sessions LABELS unit DEPS objstore_sessions common_async common_ring common_io common_base)
+strata_tests(test_sessions LABELS unit DEPS objstore_services_sessions common_runtime_async common_runtime_ring
+  common_runtime_io common_base)

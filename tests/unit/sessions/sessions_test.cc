@@ -1,14 +1,14 @@
 // Sessions, tries and jobs, with a clock that the test moves: of one server, and of two that share
 // a store.
-#include "objstore/sessions/sessions.h"
+#include "objstore/services/sessions/sessions.h"
 
 #include <gtest/gtest.h>
 
 #include <atomic>
 
-#include "common/async/when_all.h"
-#include "objstore/sessions/job_list.h"
-#include "objstore/sessions/sign_in_throttle.h"
+#include "common/runtime/async/when_all.h"
+#include "objstore/services/sessions/job_list.h"
+#include "objstore/services/sessions/sign_in_throttle.h"
 #include "tests/support/memory_store.h"
 
 namespace strata::sessions {

@@ -1,1 +1,1 @@
-strata_tests(test_settings LABELS unit DEPS objstore_settings common_codec common_base)
+strata_tests(test_settings LABELS unit DEPS objstore_object_bucket_config common_base_codec common_base)

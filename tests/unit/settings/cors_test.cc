@@ -1,4 +1,4 @@
-#include "objstore/settings/cors.h"
+#include "objstore/object/bucket_config/cors.h"
 
 #include <gtest/gtest.h>
 

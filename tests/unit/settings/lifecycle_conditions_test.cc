@@ -1,4 +1,4 @@
-#include "objstore/settings/lifecycle_conditions.h"
+#include "objstore/object/bucket_config/lifecycle_conditions.h"
 
 #include <gtest/gtest.h>
 

@@ -1,8 +1,8 @@
-#include "objstore/settings/lifecycle.h"
+#include "objstore/object/bucket_config/lifecycle.h"
 
 #include <gtest/gtest.h>
 
-#include "objstore/settings/lifecycle_due.h"
+#include "objstore/object/bucket_config/lifecycle_due.h"
 
 namespace strata::settings {
 namespace {

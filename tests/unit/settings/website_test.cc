@@ -1,9 +1,9 @@
-#include "objstore/settings/website.h"
+#include "objstore/object/bucket_config/website.h"
 
 #include <gtest/gtest.h>
 
-#include "objstore/settings/default_encryption.h"
-#include "objstore/settings/website_routing.h"
+#include "objstore/object/bucket_config/default_encryption.h"
+#include "objstore/object/bucket_config/website_routing.h"
 
 namespace strata::settings {
 namespace {

@@ -1,1 +1,1 @@
-strata_tests(test_sigv4 LABELS unit DEPS common_sigv4 common_digest common_codec common_base)
+strata_tests(test_sigv4 LABELS unit DEPS common_auth_sigv4 common_base_digest common_base_codec common_base)

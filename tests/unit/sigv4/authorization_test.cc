@@ -1,8 +1,8 @@
-#include "common/sigv4/authorization.h"
+#include "common/auth/sigv4/authorization.h"
 
 #include <gtest/gtest.h>
 
-#include "common/codec/http_date.h"
+#include "common/base/codec/http_date.h"
 
 namespace strata::sigv4 {
 namespace {

@@ -2,13 +2,13 @@
 // 4)".
 #include <gtest/gtest.h>
 
-#include "common/codec/http_date.h"
-#include "common/digest/checksum.h"
-#include "common/sigv4/authorization.h"
-#include "common/sigv4/canonical.h"
-#include "common/sigv4/chunk_signer.h"
-#include "common/sigv4/client.h"
-#include "common/sigv4/signing_key.h"
+#include "common/auth/sigv4/authorization.h"
+#include "common/auth/sigv4/canonical.h"
+#include "common/auth/sigv4/chunk_signer.h"
+#include "common/auth/sigv4/client.h"
+#include "common/auth/sigv4/signing_key.h"
+#include "common/base/codec/http_date.h"
+#include "common/base/digest/checksum.h"
 
 namespace strata::sigv4 {
 namespace {

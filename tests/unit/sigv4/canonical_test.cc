@@ -1,4 +1,4 @@
-#include "common/sigv4/canonical.h"
+#include "common/auth/sigv4/canonical.h"
 
 #include <gtest/gtest.h>
 
@@ -6,8 +6,8 @@
 #include <map>
 #include <set>
 
+#include "common/auth/sigv4/authorization.h"
 #include "common/base/random.h"
-#include "common/sigv4/authorization.h"
 
 namespace strata::sigv4 {
 namespace {

@@ -1,4 +1,4 @@
-#include "common/sigv4/chunked_decoder.h"
+#include "common/auth/sigv4/chunked_decoder.h"
 
 #include <gtest/gtest.h>
 

@@ -7,12 +7,12 @@
 #include <string>
 #include <vector>
 
+#include "common/auth/sigv4/authorization.h"
+#include "common/auth/sigv4/canonical.h"
+#include "common/auth/sigv4/signing_key.h"
+#include "common/base/codec/text.h"
+#include "common/base/digest/checksum.h"
 #include "common/base/random.h"
-#include "common/codec/text.h"
-#include "common/digest/checksum.h"
-#include "common/sigv4/authorization.h"
-#include "common/sigv4/canonical.h"
-#include "common/sigv4/signing_key.h"
 
 namespace strata::sigv4 {
 namespace {

@@ -1,11 +1,11 @@
-#include "common/sigv4/signing_key.h"
+#include "common/auth/sigv4/signing_key.h"
 
 #include <gtest/gtest.h>
 
 #include <thread>
 #include <vector>
 
-#include "common/codec/text.h"
+#include "common/base/codec/text.h"
 
 namespace strata::sigv4 {
 namespace {

@@ -1,4 +1,4 @@
-#include "common/sigv4/version2.h"
+#include "common/auth/sigv4/version2.h"
 
 #include <gtest/gtest.h>
 

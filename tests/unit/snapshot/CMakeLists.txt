@@ -1,2 +1,3 @@
-strata_tests(test_snapshot LABELS unit DEPS objstore_encryption common_crypto blockdev_snapshot blockdev_chunks blockdev_volume blockdev_device common_worker
-  common_ring common_io common_digest common_codec common_base)
+strata_tests(test_snapshot LABELS unit DEPS blockdev_device_file blockdev_device_memory objstore_object_encryption
+  common_base_crypto blockdev_volume_snapshot blockdev_volume_snapshot_repository blockdev_volume blockdev_device
+  common_runtime_worker common_runtime_ring common_runtime_io common_base_digest common_base_codec common_base)

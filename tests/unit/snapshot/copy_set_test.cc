@@ -1,5 +1,5 @@
 // What a snapshot in progress keeps of chunks that are being overwritten.
-#include "blockdev/snapshot/copy_set.h"
+#include "blockdev/volume/snapshot/copy_set.h"
 
 #include <gtest/gtest.h>
 
@@ -11,10 +11,10 @@
 #include <map>
 #include <thread>
 
-#include "blockdev/device/file_device.h"
-#include "blockdev/device/memory_device.h"
+#include "blockdev/device/file/file_device.h"
+#include "blockdev/device/memory/memory_device.h"
 #include "common/base/zeros.h"
-#include "common/io/posix_file_system.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/block_io.h"
 #include "tests/support/temp_folder.h"

@@ -1,8 +1,8 @@
 // Snapshots of encrypted volumes, and encrypted volumes of any snapshot.
 #include <gtest/gtest.h>
 
-#include "blockdev/snapshot/uploads.h"
-#include "common/digest/checksum.h"
+#include "blockdev/volume/snapshot/uploads.h"
+#include "common/base/digest/checksum.h"
 #include "tests/support/snapshot_fixture.h"
 
 namespace strata::snapshot {

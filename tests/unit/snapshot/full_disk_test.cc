@@ -1,7 +1,7 @@
 // What a volume remembers of its snapshots, on a disk that is full for a while.
 #include <gtest/gtest.h>
 
-#include "blockdev/snapshot/volume_state.h"
+#include "blockdev/volume/snapshot/volume_state.h"
 #include "tests/disk/faulty_file_system.h"
 #include "tests/disk/memory_file_system.h"
 

@@ -6,8 +6,8 @@
 #include <cstring>
 #include <thread>
 
-#include "blockdev/device/memory_device.h"
-#include "blockdev/snapshot/copy_set.h"
+#include "blockdev/device/memory/memory_device.h"
+#include "blockdev/volume/snapshot/copy_set.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/snapshot_fixture.h"
 

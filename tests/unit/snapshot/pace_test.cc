@@ -1,5 +1,5 @@
 // When a snapshot's copying pauses: against simulated clients, in simulated time.
-#include "blockdev/snapshot/pacer.h"
+#include "blockdev/volume/snapshot/pacer.h"
 
 #include <gtest/gtest.h>
 
@@ -9,7 +9,7 @@
 #include <thread>
 #include <vector>
 
-#include "blockdev/snapshot/copier_throttle.h"
+#include "blockdev/volume/snapshot/copier_throttle.h"
 
 namespace strata::snapshot {
 namespace {

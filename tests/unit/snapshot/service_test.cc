@@ -1,4 +1,4 @@
-#include "blockdev/snapshot/service.h"
+#include "blockdev/volume/snapshot/service.h"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // What a volume remembers of its snapshots, with the power cut at every write.
 #include <gtest/gtest.h>
 
-#include "blockdev/snapshot/volume_state.h"
+#include "blockdev/volume/snapshot/volume_state.h"
 #include "tests/disk/memory_file_system.h"
 
 namespace strata::snapshot {

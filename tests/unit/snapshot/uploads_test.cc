@@ -1,13 +1,13 @@
-#include "blockdev/snapshot/uploads.h"
+#include "blockdev/volume/snapshot/uploads.h"
 
 #include <gtest/gtest.h>
 
 #include <cstring>
 #include <thread>
 
-#include "blockdev/chunks/collector.h"
 #include "blockdev/volume/record_text.h"
-#include "common/digest/checksum.h"
+#include "blockdev/volume/snapshot/repository/collector.h"
+#include "common/base/digest/checksum.h"
 #include "tests/support/manual_clock.h"
 #include "tests/support/snapshot_fixture.h"
 

@@ -1,3 +1,6 @@
 find_package(nlohmann_json REQUIRED)
-strata_tests(test_strata LABELS unit DEPS strata_program blockdev_ublk blockdev_snapshot blockdev_outside blockdev_chunks blockdev_volume blockdev_layers blockdev_device objstore_durability common_digest common_codec common_http common_worker common_metrics common_io common_async
-  common_ring common_base nlohmann_json::nlohmann_json OpenSSL::SSL OpenSSL::Crypto)
+strata_tests(test_strata LABELS unit DEPS strata_program blockdev_export_ublk blockdev_volume_snapshot
+  blockdev_volume_snapshot_s3_backend blockdev_volume_snapshot_repository blockdev_volume blockdev_device_layers
+  blockdev_device objstore_store_loss_model common_base_digest common_base_codec common_net_http common_runtime_worker
+  common_base_metrics common_runtime_io common_runtime_async common_runtime_ring common_base
+  nlohmann_json::nlohmann_json OpenSSL::SSL OpenSSL::Crypto)

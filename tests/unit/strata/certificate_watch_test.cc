@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "common/io/posix_file_system.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/support/self_signed.h"
 #include "tests/support/temp_folder.h"
 

@@ -4,9 +4,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "common/codec/json.h"
-#include "common/front/web_server.h"
-#include "common/io/posix_file_system.h"
+#include "common/base/codec/json.h"
+#include "common/gateway/web_server.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "strata/base/control_client.h"
 #include "strata/base/data_folder.h"
 #include "strata/control/admin_api.h"

@@ -1,4 +1,4 @@
-#include "objstore/durability/report.h"
+#include "objstore/store/loss_model/report.h"
 
 #include <gtest/gtest.h>
 

@@ -5,18 +5,18 @@
 #include <fstream>
 #include <sstream>
 
-#include "blockdev/chunks/manifest.h"
-#include "blockdev/cipher/sector_cipher.h"
-#include "blockdev/snapshot/tracking.h"
+#include "blockdev/device/cipher/sector_cipher.h"
 #include "blockdev/volume/metadata.h"
-#include "common/codec/text.h"
-#include "objstore/drive/blob_format.h"
-#include "objstore/drive/identity.h"
-#include "objstore/drive/inspect.h"
-#include "objstore/encryption/volume_keys.h"
+#include "blockdev/volume/snapshot/repository/manifest.h"
+#include "blockdev/volume/snapshot/tracking.h"
+#include "common/base/codec/text.h"
+#include "objstore/object/encryption/volume_keys.h"
 #include "objstore/object/records/inspect.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/records/version_id.h"
+#include "objstore/store/local/drive/blob_format.h"
+#include "objstore/store/local/drive/identity.h"
+#include "objstore/store/local/drive/inspect.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/source_path.h"
 

@@ -1,4 +1,4 @@
-#include "common/codec/json.h"
+#include "common/base/codec/json.h"
 
 #include <gtest/gtest.h>
 

@@ -3,7 +3,7 @@
 
 #include <fstream>
 
-#include "common/io/posix_file_system.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "strata/serve/minio_arguments.h"
 #include "strata/serve/minio_variables.h"
 #include "tests/support/temp_folder.h"

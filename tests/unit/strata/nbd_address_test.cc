@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "common/async/socket.h"
+#include "common/runtime/async/socket.h"
 #include "tests/support/temp_folder.h"
 
 namespace strata::roof {

@@ -1,4 +1,4 @@
-#include "blockdev/outside/s3_backend.h"
+#include "blockdev/volume/snapshot/s3_backend/s3_backend.h"
 
 #include <gtest/gtest.h>
 

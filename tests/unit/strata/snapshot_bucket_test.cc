@@ -1,7 +1,7 @@
 // The bucket of snapshots is the program's own, and was once the root user's.
-#include "strata/places/snapshot_bucket.h"
+#include "strata/snapshot_backend/snapshot_bucket.h"
 
-#include "common/access/bucket_access.h"
+#include "common/auth/access/bucket_access.h"
 #include "strata/control/public_bucket.h"
 #include "tests/support/object_fixture.h"
 

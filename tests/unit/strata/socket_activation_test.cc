@@ -1,4 +1,4 @@
-#include "common/async/socket_activation.h"
+#include "common/runtime/async/socket_activation.h"
 
 #include <fcntl.h>
 #include <gtest/gtest.h>

@@ -6,7 +6,7 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
-#include "common/front/web_server.h"
+#include "common/gateway/web_server.h"
 #include "strata/base/data_folder.h"
 #include "strata/command_line.h"
 #include "strata/control/control_api.h"

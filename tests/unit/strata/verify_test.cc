@@ -6,10 +6,10 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "common/digest/checksum.h"
+#include "common/base/digest/checksum.h"
 #include "objstore/object/object_store.h"
-#include "objstore/replica/inspector.h"
-#include "objstore/replica/scrub/scrub.h"
+#include "objstore/store/inspector.h"
+#include "objstore/store/local/scrub/scrub.h"
 #include "strata/control/control_verify.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/index_access.h"

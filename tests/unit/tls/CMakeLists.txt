@@ -1,2 +1,2 @@
 find_package(OpenSSL REQUIRED)
-strata_tests(test_tls LABELS unit DEPS common_tls common_base OpenSSL::SSL OpenSSL::Crypto)
+strata_tests(test_tls LABELS unit DEPS common_net_tls common_base OpenSSL::SSL OpenSSL::Crypto)

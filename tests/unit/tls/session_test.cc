@@ -1,4 +1,4 @@
-#include "common/tls/session.h"
+#include "common/net/tls/session.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "objstore/transfer/transfer.h"
+#include "objstore/services/migration/transfer.h"
 
 #include "objstore/object/composed_objects.h"
 #include "objstore/object/records/soft_delete.h"

@@ -1,4 +1,4 @@
-#include "blockdev/transfer/volume_migration.h"
+#include "blockdev/volume/migration/volume_migration.h"
 
 #include <cerrno>
 

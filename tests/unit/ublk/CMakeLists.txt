@@ -1,2 +1,2 @@
-strata_tests(test_ublk LABELS unit DEPS blockdev_ublk blockdev_device common_metrics common_ring
-                 common_io common_base)
+strata_tests(test_ublk LABELS unit DEPS blockdev_device_memory blockdev_export_ublk blockdev_device
+  common_base_metrics common_runtime_ring common_runtime_io common_base)

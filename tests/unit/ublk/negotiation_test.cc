@@ -1,5 +1,5 @@
 // What the kernel and this server agree on, and what is refused.
-#include "blockdev/ublk/request.h"
+#include "blockdev/export/ublk/request.h"
 #include "tests/unit/ublk/ublk_fixture.h"
 
 namespace strata::ublk {

@@ -1,5 +1,5 @@
 // What the kernel asks, at the disk and back.
-#include "blockdev/ublk/request.h"
+#include "blockdev/export/ublk/request.h"
 #include "tests/unit/ublk/ublk_fixture.h"
 
 namespace strata::ublk {

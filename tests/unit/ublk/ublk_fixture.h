@@ -7,8 +7,8 @@
 #include <mutex>
 #include <vector>
 
-#include "blockdev/device/memory_device.h"
-#include "blockdev/ublk/device.h"
+#include "blockdev/device/memory/memory_device.h"
+#include "blockdev/export/ublk/device.h"
 #include "tests/support/block_exports.h"
 #include "tests/support/simulated_ublk.h"
 

@@ -1,7 +1,7 @@
 // Data that the server never sees: when it goes so, and when it is copied after all.
 #include <poll.h>
 
-#include "blockdev/ublk/request.h"
+#include "blockdev/export/ublk/request.h"
 #include "tests/unit/ublk/ublk_fixture.h"
 
 namespace strata::ublk {

@@ -1,1 +1,2 @@
-strata_tests(test_vhost_user LABELS unit DEPS blockdev_vhost_user blockdev_device common_metrics common_ring common_io common_base)
+strata_tests(test_vhost_user LABELS unit DEPS blockdev_device_file blockdev_device_memory blockdev_export_vhost_user
+  blockdev_device common_base_metrics common_runtime_ring common_runtime_io common_base)

@@ -2,7 +2,7 @@
 #include <mutex>
 #include <random>
 
-#include "blockdev/vhost_user/block_request.h"
+#include "blockdev/export/vhost_user/block_request.h"
 #include "tests/unit/vhost_user/server_fixture.h"
 
 namespace strata::vhost_user {

@@ -4,8 +4,8 @@
 #include <deque>
 #include <functional>
 
-#include "blockdev/device/file_device.h"
-#include "common/io/posix_file_system.h"
+#include "blockdev/device/file/file_device.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/unit/vhost_user/server_fixture.h"
 
 namespace strata::vhost_user {

@@ -9,9 +9,9 @@
 #include <random>
 #include <thread>
 
-#include "blockdev/device/file_device.h"
-#include "blockdev/vhost_user/inflight.h"
-#include "common/io/posix_file_system.h"
+#include "blockdev/device/file/file_device.h"
+#include "blockdev/export/vhost_user/inflight.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/unit/vhost_user/server_fixture.h"
 
 namespace strata::vhost_user {

@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "blockdev/device/memory_device.h"
-#include "blockdev/vhost_user/server.h"
+#include "blockdev/device/memory/memory_device.h"
+#include "blockdev/export/vhost_user/server.h"
 #include "tests/support/block_exports.h"
 #include "tests/support/temp_folder.h"
 #include "tests/support/vhost_front_end.h"

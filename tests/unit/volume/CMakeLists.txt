@@ -1,1 +1,3 @@
-strata_tests(test_volume LABELS unit DEPS objstore_encryption common_crypto blockdev_cipher blockdev_volume blockdev_layers blockdev_device common_metrics common_digest common_ring common_io common_base)
+strata_tests(test_volume LABELS unit DEPS blockdev_device_memory objstore_object_encryption common_base_crypto
+  blockdev_device_cipher blockdev_volume blockdev_device_layers blockdev_device common_base_metrics common_base_digest
+  common_runtime_ring common_runtime_io common_base)

@@ -1,11 +1,11 @@
 // The power is cut at every step of every change of the catalogue.
 #include <gtest/gtest.h>
 
-#include "blockdev/cipher/sector_cipher.h"
+#include "blockdev/device/cipher/sector_cipher.h"
 #include "blockdev/volume/catalog.h"
 #include "common/base/log.h"
 #include "common/base/random.h"
-#include "objstore/encryption/volume_keys.h"
+#include "objstore/object/encryption/volume_keys.h"
 #include "tests/disk/memory_file_system.h"
 
 namespace strata::volume {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "common/base/random.h"
-#include "common/io/posix_file_system.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/support/block_io.h"
 #include "tests/support/temp_folder.h"
 

@@ -3,7 +3,7 @@
 #include "blockdev/volume/catalog.h"
 #include "blockdev/volume/export_name.h"
 #include "common/base/random.h"
-#include "common/io/posix_file_system.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/support/block_io.h"
 #include "tests/support/manual_timekeeper.h"
 #include "tests/support/temp_folder.h"

@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
-#include "blockdev/device/memory_device.h"
+#include "blockdev/device/memory/memory_device.h"
 #include "blockdev/volume/catalog.h"
-#include "common/io/posix_file_system.h"
-#include "objstore/encryption/volume_keys.h"
+#include "common/runtime/io/posix_file_system.h"
+#include "objstore/object/encryption/volume_keys.h"
 #include "tests/support/block_io.h"
 #include "tests/support/temp_folder.h"
 

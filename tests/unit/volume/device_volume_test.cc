@@ -8,7 +8,7 @@
 #include "blockdev/volume/catalog.h"
 #include "common/base/log.h"
 #include "common/base/random.h"
-#include "common/io/posix_file_system.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/block_io.h"
 #include "tests/support/fake_devices.h"

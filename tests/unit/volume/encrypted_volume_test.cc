@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "blockdev/volume/catalog.h"
-#include "common/io/posix_file_system.h"
-#include "objstore/encryption/volume_keys.h"
+#include "common/runtime/io/posix_file_system.h"
+#include "objstore/object/encryption/volume_keys.h"
 #include "tests/support/block_io.h"
 #include "tests/support/fake_devices.h"
 #include "tests/support/temp_folder.h"

@@ -5,7 +5,7 @@
 #include <fstream>
 
 #include "blockdev/volume/catalog.h"
-#include "common/io/posix_file_system.h"
+#include "common/runtime/io/posix_file_system.h"
 #include "tests/support/block_io.h"
 #include "tests/support/temp_folder.h"
 

@@ -1,2 +1,3 @@
-strata_tests(test_website LABELS unit DEPS objstore_website objstore_s3 objstore_object common_front common_access
-  objstore_settings common_http common_sigv4 common_async common_ring common_digest common_codec common_io common_base)
+strata_tests(test_website LABELS unit DEPS objstore_api_website objstore_api_s3 objstore_object common_gateway
+  common_auth_access objstore_object_bucket_config common_net_http common_auth_sigv4 common_runtime_async
+  common_runtime_ring common_base_digest common_base_codec common_runtime_io common_base)

@@ -1,8 +1,8 @@
-#include "objstore/website/site_address.h"
+#include "objstore/api/website/site_address.h"
 
 #include <gtest/gtest.h>
 
-#include "objstore/website/pages.h"
+#include "objstore/api/website/pages.h"
 
 namespace strata::website {
 namespace {

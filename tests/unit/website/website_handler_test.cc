@@ -1,7 +1,7 @@
 // Websites through the handler, as a visitor's browser meets them.
-#include "objstore/website/website_protocol.h"
+#include "objstore/api/website/website_protocol.h"
 
-#include "common/access/bucket_access.h"
+#include "common/auth/access/bucket_access.h"
 #include "objstore/object/records/bucket_settings.h"
 #include "tests/unit/s3/s3_fixture.h"
 

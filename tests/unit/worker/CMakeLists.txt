@@ -1,1 +1,1 @@
-strata_tests(test_worker LABELS unit DEPS common_worker common_io common_base)
+strata_tests(test_worker LABELS unit DEPS common_runtime_worker common_runtime_io common_base)

@@ -1,5 +1,5 @@
 // The crew's threads, with a clock that the test moves: no test waits for time.
-#include "common/worker/scheduler.h"
+#include "common/runtime/worker/scheduler.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "common/worker/peers.h"
+#include "common/runtime/worker/peers.h"
 
 #include <gtest/gtest.h>
 

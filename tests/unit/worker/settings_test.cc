@@ -1,4 +1,4 @@
-#include "common/worker/settings.h"
+#include "common/runtime/worker/settings.h"
 
 #include <gtest/gtest.h>
 

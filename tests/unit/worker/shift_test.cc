@@ -1,5 +1,5 @@
 // When a worker's next step is due: pure arithmetic on a time that the test tells.
-#include "common/worker/schedule.h"
+#include "common/runtime/worker/schedule.h"
 
 #include <gtest/gtest.h>
 

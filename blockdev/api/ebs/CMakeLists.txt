@@ -1,0 +1,3 @@
+strata_library(blockdev_api_ebs DEPS blockdev_api_resources blockdev_volume_snapshot
+  blockdev_volume_snapshot_repository common_base_codec common_base common_base_digest common_gateway
+  common_auth_access blockdev_api_shared nlohmann_json::nlohmann_json fmt::fmt)

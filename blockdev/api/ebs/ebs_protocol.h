@@ -1,0 +1,32 @@
+// EbsProtocol: the EBS direct API, for clients that send all their calls to the S3 port.
+//
+// Paths and JSON; a block is the body of a request or a response. Source: EBS direct APIs reference
+// (2019-11-02). Thread rule: as front::Protocol.
+#pragma once
+
+#include "blockdev/api/resources/cloud_snapshots.h"
+#include "blockdev/api/shared/cloud_api_handler.h"
+#include "common/base/buffer_pool.h"
+
+namespace strata::cloud {
+
+class EbsProtocol final : public front::Protocol {
+ public:
+  static constexpr std::string_view kService = "ebs";  // in the scope of signatures
+
+  // The snapshots outlive this. The authenticator must accept unsigned bodies: blocks are sent so.
+  EbsProtocol(CloudSnapshots& snapshots, ApiDeps deps)
+      : snapshots_(snapshots), deps_(std::move(deps)) {}
+
+  [[nodiscard]] std::unique_ptr<front::Handler> begin(front::Request& request) override;
+
+ private:
+  class Handler;
+  static constexpr size_t kBlocksKept = 16;  // 8 MiB
+
+  CloudSnapshots& snapshots_;
+  const ApiDeps deps_;
+  BufferPool blocks_{chunks::kChunkBytes, kBlocksKept};
+};
+
+}  // namespace strata::cloud

@@ -1,0 +1,3 @@
+strata_library(blockdev_api_ec2 DEPS blockdev_api_image_tasks blockdev_api_resources common_auth_access
+  common_base_digest common_base_codec common_base common_gateway blockdev_api_shared nlohmann_json::nlohmann_json
+  fmt::fmt)

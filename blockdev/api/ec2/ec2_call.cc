@@ -1,0 +1,195 @@
+// Parses EC2's query parameters: numbers, flags, numbered lists and tags.
+#include "blockdev/api/ec2/ec2_call.h"
+
+#include <algorithm>
+#include <map>
+
+#include "blockdev/api/resources/cloud_errors.h"
+#include "common/base/codec/text.h"
+#include "common/base/digest/checksum.h"
+#include "common/base/parse.h"
+
+namespace strata::cloud {
+namespace {
+
+// "Filter.1.Value.2" has four.
+constexpr size_t kNamePartsMax = 8;
+
+// Calls `visit` with each part of a parameter's name: what is before it, itself, and its number if
+// it is one. The last of too many has the rest.
+template <typename Visit>
+void each_part(std::string_view name, Visit visit) {
+  for (size_t at = 0, parts = 1; at <= name.size(); ++parts) {
+    const size_t end =
+        parts == kNamePartsMax ? name.size() : std::min(name.find('.', at), name.size());
+    const std::string_view part = name.substr(at, end - at);
+    visit(name.substr(0, at), part, at == 0 ? std::nullopt : parse_u64(part));
+    at = end + 1;
+  }
+}
+
+}  // namespace
+
+bool is_among(std::string_view words, std::string_view word) noexcept {
+  while (!words.empty()) {
+    const size_t end = std::min(words.find(' '), words.size());
+    if (words.substr(0, end) == word) return true;
+    words.remove_prefix(std::min(end + 1, words.size()));
+  }
+  return false;
+}
+
+front::Form renumbered(const front::Form& parameters) {
+  // By list, then by number and its spelling: the new number.
+  std::map<std::string_view, std::map<std::pair<uint64_t, std::string_view>, size_t>> lists;
+  for (const auto& parameter : parameters) {
+    each_part(parameter.first,
+              [&](std::string_view list, std::string_view part, std::optional<uint64_t> number) {
+                if (number) lists[list][{*number, part}] = 0;
+              });
+  }
+  for (auto& [list, items] : lists) {
+    size_t next = 1;
+    for (auto& item : items) item.second = next++;
+  }
+  front::Form out;
+  for (const auto& [name, value] : parameters) {
+    std::string now;
+    each_part(name,
+              [&](std::string_view list, std::string_view part, std::optional<uint64_t> number) {
+                if (!list.empty()) now += '.';
+                now += number ? std::to_string(lists[list][{*number, part}]) : std::string(part);
+              });
+    out.emplace(std::move(now), value);
+  }
+  return out;
+}
+
+Result<std::vector<CloudVolume>> Ec2Call::volumes_in_region() const {
+  TRY_ASSIGN(auto all, volumes.list(account()));
+  std::erase_if(all,
+                [&](const CloudVolume& one) { return !one.metadata.is_in(connection.region); });
+  return all;
+}
+
+Result<std::vector<CloudSnapshot>> Ec2Call::snapshots_in_region() const {
+  TRY_ASSIGN(auto all, snapshots.list(account()));
+  std::erase_if(all,
+                [&](const CloudSnapshot& one) { return !one.metadata.is_in(connection.region); });
+  return all;
+}
+
+Result<std::vector<CloudInstance>> Ec2Call::instances_in_region() const {
+  TRY_ASSIGN(auto all, cloud_instances(deps(), account()));
+  std::erase_if(all, [&](const CloudInstance& one) { return !one.is_in(connection.region); });
+  return all;
+}
+
+const std::string* Ec2Call::find(std::string_view name) const {
+  const auto found = parameters.find(name);
+  return found == parameters.end() ? nullptr : &found->second;
+}
+
+std::string Ec2Call::text(std::string_view name) const {
+  const std::string* const value = find(name);
+  return value == nullptr ? std::string() : *value;
+}
+
+Result<std::string> Ec2Call::need(std::string_view name) const {
+  const std::string* const value = find(name);
+  if (value != nullptr && !value->empty()) return *value;
+  return cloud::error(cloud::kMissing,
+                      "The request must contain the parameter " + std::string(name));
+}
+
+Result<std::optional<uint64_t>> Ec2Call::number(std::string_view name) const {
+  const std::string* const value = find(name);
+  if (value == nullptr) return std::optional<uint64_t>();
+  const auto parsed = parse_u64(*value);
+  if (parsed && *parsed <= INT32_MAX) return parsed;
+  return cloud::error(cloud::kValue, "Value (" + value->substr(0, 32) + ") for parameter " +
+                                         std::string(name) + " is invalid. Expected an integer.");
+}
+
+Result<bool> Ec2Call::flag(std::string_view name) const {
+  const std::string* const value = find(name);
+  if (value == nullptr || ascii_iequals(*value, "false")) return false;
+  if (ascii_iequals(*value, "true")) return true;
+  return cloud::error(cloud::kValue, "Value (" + value->substr(0, 32) + ") for parameter " +
+                                         std::string(name) + " is invalid: true or false.");
+}
+
+Result<EncryptionSpec> Ec2Call::encryption_spec(const std::string& prefix) const {
+  EncryptionSpec out;
+  if (find(prefix + "Encrypted") != nullptr) {
+    TRY_ASSIGN(out.encrypted, flag(prefix + "Encrypted"));
+  }
+  out.key = text(prefix + "KmsKeyId");
+  return out;
+}
+
+std::vector<std::string> Ec2Call::list(std::string_view name) const {
+  std::vector<std::string> out;
+  if (const std::string* const alone = find(name); alone != nullptr && !alone->empty()) {
+    out.push_back(*alone);
+  }
+  for (size_t i = 1; i <= kEc2ListMax; ++i) {
+    const std::string* const value = find(std::string(name) + "." + std::to_string(i));
+    if (value == nullptr) break;
+    out.push_back(*value);
+  }
+  return out;
+}
+
+CloudTags Ec2Call::tags(const std::string& prefix) const {
+  CloudTags out;
+  for (size_t i = 1; i <= kEc2ListMax; ++i) {
+    const std::string item = prefix + "." + std::to_string(i);
+    const std::string* const key = find(item + ".Key");
+    if (key == nullptr) break;
+    out[*key] = text(item + ".Value");
+  }
+  return out;
+}
+
+Result<CloudTags> Ec2Call::new_tags(std::string_view resource_type, std::string_view others) const {
+  CloudTags out;
+  for (size_t i = 1; i <= kEc2ListMax; ++i) {
+    const std::string item = "TagSpecification." + std::to_string(i);
+    const std::string* const type = find(item + ".ResourceType");
+    if (type == nullptr) break;
+    if (is_among(others, *type)) continue;
+    if (*type != resource_type) {
+      return cloud::error(cloud::kValue, "'" + type->substr(0, 64) +
+                                             "' is not a valid taggable resource type for this "
+                                             "operation.");
+    }
+    TRY(merge_tags(out, tags(item + ".Tag")));
+  }
+  return out;
+}
+
+Status Ec2Call::check_members(std::string_view list_name, std::string_view served) const {
+  const std::string prefix = std::string(list_name) + ".";
+  for (auto at = parameters.lower_bound(prefix);
+       at != parameters.end() && at->first.starts_with(prefix); ++at) {
+    const size_t dot = at->first.find('.', prefix.size());
+    if (dot != std::string::npos && is_among(served, std::string_view(at->first).substr(dot + 1)))
+      continue;
+    return cloud::error("UnknownParameter",
+                        "The parameter " + at->first.substr(0, 64) + " is not served here.");
+  }
+  return {};
+}
+
+std::string Ec2Call::digest() const {
+  std::string all;
+  for (const auto& [name, value] : parameters) {
+    if (name == "ClientToken" || name == "DryRun" || name == "PresignedUrl") continue;
+    all.append(codec::uri_encode(name, true)).append("=");
+    all.append(codec::uri_encode(value, true)).append("&");
+  }
+  return codec::to_hex(digest::sha256(as_bytes(all)));
+}
+
+}  // namespace strata::cloud

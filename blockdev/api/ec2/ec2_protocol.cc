@@ -1,0 +1,180 @@
+// EC2's request handler: parses the form, runs the action, and maps errors to XML.
+#include "blockdev/api/ec2/ec2_protocol.h"
+
+#include <algorithm>
+
+#include "blockdev/api/ec2/ec2_access.h"
+#include "blockdev/api/ec2/ec2_operations.h"
+#include "blockdev/api/ec2/ec2_zones.h"
+#include "blockdev/api/resources/cloud_errors.h"
+
+namespace strata::cloud {
+namespace {
+
+constexpr std::string_view kEc2Namespace = "http://ec2.amazonaws.com/doc/2016-11-15/";
+constexpr size_t kEc2ParametersMax = 4000;
+constexpr uint64_t kEc2CallBytes = 512 * kKiB;
+constexpr std::string_view kEc2Xml = "text/xml;charset=UTF-8";
+constexpr std::string_view kDryRun = "DryRunOperation";
+constexpr std::string_view kNoAction = "InvalidAction";
+
+// Maps a signature verification error to EC2's error code.
+front::ApiError signature_failure(const Error& error) {
+  if (error.reason == "InvalidAccessKeyId" || error.reason == "InvalidToken") {
+    return {401, "AuthFailure", "AWS was not able to validate the provided access credentials"};
+  }
+  if (error.reason == "ExpiredToken") return {400, "RequestExpired", error.message};
+  return {error.code == Code::kPermissionDenied ? 403 : 400, "AuthFailure", error.message};
+}
+
+bool is_ec2_code(std::string_view reason) {
+  return !reason.empty() && reason.front() >= 'A' && reason.front() <= 'Z';
+}
+
+front::ApiError failure_of(const Error& error) {
+  constexpr std::string_view kOfSignatures[] = {"InvalidAccessKeyId", "InvalidToken",
+                                                "ExpiredToken", "SignatureDoesNotMatch"};
+  if (std::ranges::find(kOfSignatures, error.reason) != std::end(kOfSignatures)) {
+    return signature_failure(error);
+  }
+  if (error.reason == kDryRun) return {412, kDryRun, error.message};
+  if (error.reason == cloud::kKeyUnavailable) {
+    return {400, "InvalidKMSKey.InvalidState", error.message};
+  }
+  if (is_ec2_code(error.reason)) {
+    return {error.code == Code::kPermissionDenied ? 403 : 400, error.reason, error.message};
+  }
+  switch (error.code) {
+    case Code::kPermissionDenied:
+    case Code::kUnauthenticated:
+      return signature_failure(error);
+    case Code::kInvalidArgument:
+    case Code::kTooLarge:
+    case Code::kOutOfRange:
+      return {400, cloud::kValue, error.message};
+    case Code::kUnsupported:
+      return {400, cloud::kUnsupported, error.message};
+    case Code::kNotFound:
+    case Code::kAlreadyExists:
+    case Code::kConflict:
+      return {400, cloud::kIncorrectState, error.message};
+    case Code::kNoSpace:
+      return {400, cloud::kNoCapacity, error.message};
+    case Code::kBusy:
+    case Code::kClosed:
+    case Code::kTimeout:
+      return {503, "Unavailable", "The server is overloaded or stops; try again."};
+    default:
+      return {500, "InternalError", "The call could not be carried out."};
+  }
+}
+
+// "VolumeId" of "VolumeId.1".
+std::string_view first_part(std::string_view parameter) {
+  return parameter.substr(0, parameter.find('.'));
+}
+
+Status check_parameters(const front::Form& parameters, const Ec2Operation& operation) {
+  for (const auto& [name, value] : parameters) {
+    const std::string_view part = first_part(name);
+    if (is_among("Action DryRun Version", part) || is_among(operation.parameters, part)) continue;
+    return cloud::error("UnknownParameter", "The parameter " + std::string(part.substr(0, 64)) +
+                                                " is not served here.");
+  }
+  return {};
+}
+
+// Merges the query with the body, so that a DryRun in the URL is not lost.
+Result<front::Form> read_form(std::string_view query, std::string_view body) {
+  TRY_ASSIGN(front::Form form, front::parse_form(body, kEc2ParametersMax));
+  TRY_ASSIGN(front::Form of_url, front::parse_form(query, kEc2ParametersMax));
+  form.merge(of_url);
+  for (const auto& [name, value] : of_url) {
+    if (form.at(name) == value) continue;
+    return Error(Code::kInvalidArgument,
+                 "The URL and the body differ in " + name.substr(0, 64) + ".");
+  }
+  return form;
+}
+
+}  // namespace
+
+class Ec2Protocol::Handler final : public AwsApiHandler {
+ public:
+  Handler(front::Request& request, Ec2Protocol& protocol)
+      : AwsApiHandler(request, kService, "EC2", protocol.deps_), protocol_(protocol) {}
+
+  async::Task<Status> identify() override {
+    CO_TRY(co_await read_body(front::kFormBytesMax, kEc2CallBytes));
+    understood_ = understand();
+    co_return Status();
+  }
+
+  [[nodiscard]] front::ApiError map_error(const Error& error) const override {
+    return failure_of(error);
+  }
+
+  [[nodiscard]] front::Response render(const front::ApiError& error,
+                                       const http::Headers& /*told*/) const override {
+    codec::XmlWriter xml("Response", "");
+    xml.open("Errors").open("Error");
+    xml.element("Code", error.code).element("Message", error.message);
+    xml.close().close().element("RequestID", request_.id);
+    return front::text_response(error.status, kEc2Xml, xml.finish());
+  }
+
+ private:
+  Status understand() {
+    Result<front::Form> parsed = read_form(request_.head.query, body_);
+    if (!parsed.ok()) return cloud::error("MalformedQueryString", parsed.error().message);
+    form_ = renumbered(*parsed);
+    const auto action = form_.find("Action");
+    if (action == form_.end()) return cloud::error("MissingAction", "The request names no Action.");
+    const std::span<const Ec2Operation> all = ec2_operations();
+    const auto found =
+        std::ranges::find(all, std::string_view(action->second), &Ec2Operation::name);
+    if (found == all.end()) {
+      return cloud::error(kNoAction, "The action " + action->second.substr(0, 64) +
+                                         " is not valid for this web service.");
+    }
+    operation_ = &*found;
+    name_ = found->name;
+    if (found->run == nullptr) {
+      return cloud::error(cloud::kUnsupported,
+                          "This server does not serve " + std::string(name_) + ".");
+    }
+    return check_parameters(form_, *found);
+  }
+
+  Result<front::Response> work() override {
+    if (!understood_.ok()) return understood_.error();
+    codec::XmlWriter xml(std::string(name_) + "Response", kEc2Namespace);
+    xml.element("requestId", request_.id);
+    Ec2Call call{form_,
+                 request_.caller,
+                 connection_,
+                 protocol_.volumes_,
+                 protocol_.snapshots_,
+                 protocol_.images_,
+                 protocol_.tasks_,
+                 protocol_.launches_,
+                 xml};
+    TRY(check_ec2_access(call, *operation_));
+    TRY_ASSIGN(const bool dry, call.flag("DryRun"));
+    if (dry) return cloud::error(kDryRun, "Request would have succeeded, but DryRun flag is set.");
+    TRY(check_region(call));
+    TRY(operation_->run(call));
+    return front::text_response(200, kEc2Xml, xml.finish());
+  }
+
+  Ec2Protocol& protocol_;
+  front::Form form_;
+  const Ec2Operation* operation_ = nullptr;
+  Status understood_;
+};
+
+std::unique_ptr<front::Handler> Ec2Protocol::begin(front::Request& request) {
+  return std::make_unique<Handler>(request, *this);
+}
+
+}  // namespace strata::cloud

@@ -1,0 +1,23 @@
+// EC2 regions and availability zones. Every region that a signature may name exists, with six
+// zones.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "blockdev/api/ec2/ec2_call.h"
+
+namespace strata::cloud {
+
+// "use1-az2" of "us-east-1b": how AWS names a zone for all accounts alike.
+[[nodiscard]] std::string zone_id(std::string_view zone);
+[[nodiscard]] std::vector<std::string> zones_of(const Ec2Call& call);
+// Finds a zone of the call's region by name, id or both. reason: the error code if there is none.
+[[nodiscard]] Result<std::string> find_zone(const Ec2Call& call, const std::string& name,
+                                            const std::string& id, std::string_view reason);
+
+// A volume, snapshot or instance that the call names and that is in another region is not found.
+[[nodiscard]] Status check_region(const Ec2Call& call);
+
+}  // namespace strata::cloud

@@ -1,0 +1,248 @@
+// EC2 calls that register, create, describe and deregister machine images.
+#include <algorithm>
+#include <set>
+
+#include "blockdev/api/ec2/ec2_filters.h"
+#include "blockdev/api/ec2/ec2_operations.h"
+#include "blockdev/api/ec2/ec2_responses.h"
+#include "blockdev/api/resources/cloud_errors.h"
+#include "blockdev/api/resources/cloud_images.h"
+#include "blockdev/api/resources/cloud_instances.h"
+
+namespace strata::cloud {
+namespace {
+
+constexpr std::string_view kMapping = "BlockDeviceMapping";
+constexpr std::string_view kMappingParts =
+    "DeviceName Ebs.DeleteOnTermination Ebs.SnapshotId Ebs.VolumeSize Ebs.VolumeType";
+constexpr std::string_view kArchitectures[] = {"i386", "x86_64", "arm64"};
+
+std::string_view image_state(const CloudImage& image) {
+  switch (image.state) {
+    case SnapshotState::kPending:
+      return "pending";
+    case SnapshotState::kFailed:
+      return "failed";
+    case SnapshotState::kCompleted:
+      break;
+  }
+  return "available";
+}
+
+bool is_public(const CloudImage& image) {
+  const auto& shared = image.metadata.shared_with;
+  return std::ranges::find(shared, "all") != shared.end();
+}
+
+Result<std::vector<ImageDevice>> mapped_devices(const Ec2Call& call) {
+  TRY(call.check_members(kMapping, kMappingParts));
+  std::vector<ImageDevice> out;
+  for (size_t i = 1; i <= kEc2ListMax; ++i) {
+    const std::string item = std::string(kMapping) + "." + std::to_string(i);
+    const std::string* const device = call.find(item + ".DeviceName");
+    if (device == nullptr) break;
+    ImageDevice one;
+    one.device = *device;
+    one.snapshot = call.text(item + ".Ebs.SnapshotId");
+    if (one.snapshot.empty()) {
+      return cloud::error("InvalidBlockDeviceMapping",
+                          "Each device of an image here has a snapshot.");
+    }
+    TRY_ASSIGN(const auto size, call.number(item + ".Ebs.VolumeSize"));
+    one.gib = size.value_or(0);
+    one.type = call.text(item + ".Ebs.VolumeType");
+    if (one.type.empty()) one.type = kDefaultVolumeType;
+    if (call.find(item + ".Ebs.DeleteOnTermination") != nullptr) {
+      TRY_ASSIGN(one.ends_with_machine, call.flag(item + ".Ebs.DeleteOnTermination"));
+    }
+    out.push_back(std::move(one));
+  }
+  return out;
+}
+
+FilterAttributes image_attributes(const Ec2Call& call, const CloudImage& image,
+                                  const std::set<std::string>& encrypted) {
+  const MachineImageInfo& info = image.info();
+  FilterAttributes out{.values = {{"architecture", info.architecture},
+                                  {"description", image.metadata.description},
+                                  {"image-id", image.id},
+                                  {"image-type", "machine"},
+                                  {"is-public", is_public(image) ? "true" : "false"},
+                                  {"name", info.name},
+                                  {"owner-id", call.deps().owner_of(image.metadata)},
+                                  {"root-device-name", info.root_device},
+                                  {"root-device-type", "ebs"},
+                                  {"state", std::string(image_state(image))},
+                                  {"virtualization-type", "hvm"}},
+                       .tags = &image.metadata.tags};
+  out.add_time("creation-date", image.metadata.made_ms);
+  out.add("manifest-location", call.deps().owner_of(image.metadata) + "/" + info.name);
+  for (const ImageDevice& one : info.devices) {
+    out.values.emplace_back("block-device-mapping.device-name", one.device);
+    out.values.emplace_back("block-device-mapping.snapshot-id", one.snapshot);
+    out.add("block-device-mapping.volume-size", std::to_string(one.gib));
+    out.add("block-device-mapping.volume-type", one.type);
+    out.add_flag("block-device-mapping.delete-on-termination", one.ends_with_machine);
+    out.add_flag("block-device-mapping.encrypted", encrypted.contains(one.snapshot));
+  }
+  return out;
+}
+
+void write_image_item(const Ec2Call& call, const CloudImage& image,
+                      const std::set<std::string>& encrypted) {
+  codec::XmlWriter& xml = call.xml;
+  const MachineImageInfo& info = image.info();
+  const std::string& owner = call.deps().owner_of(image.metadata);
+  xml.open("item").element("imageId", image.id).element("imageState", image_state(image));
+  xml.element("imageLocation", owner + "/" + info.name).element("imageOwnerId", owner);
+  xml.element("creationDate", ec2_time(image.metadata.made_ms))
+      .element("isPublic", is_public(image));
+  xml.element("architecture", info.architecture).element("imageType", "machine");
+  xml.element("name", info.name).element("description", image.metadata.description);
+  xml.element("rootDeviceType", "ebs").element("rootDeviceName", info.root_device);
+  xml.open("blockDeviceMapping");
+  for (const ImageDevice& one : info.devices) {
+    xml.open("item").element("deviceName", one.device).open("ebs");
+    xml.element("snapshotId", one.snapshot).element("volumeSize", one.gib);
+    xml.element("volumeType", one.type).element("deleteOnTermination", one.ends_with_machine);
+    xml.element("encrypted", encrypted.contains(one.snapshot)).close().close();
+  }
+  xml.close().element("virtualizationType", "hvm");
+  write_tags(xml, image.metadata.tags);
+  xml.close();
+}
+
+bool wants_image(const Ec2Call& call, const CloudImage& image) {
+  const std::string& owner = call.deps().owner_of(image.metadata);
+  const auto names = [&](const std::vector<std::string>& list, const std::string& account) {
+    return std::ranges::any_of(list, [&](const std::string& one) {
+      return one == account || (one == "self" && account == call.account());
+    });
+  };
+  const std::vector<std::string> owners = call.list("Owner");
+  const std::vector<std::string> users = call.list("ExecutableBy");
+  const auto& shared = image.metadata.shared_with;
+  return (owners.empty() || names(owners, owner)) &&
+         (users.empty() || names(users, owner) ||
+          std::ranges::any_of(shared, [&](const std::string& one) { return names(users, one); }));
+}
+
+}  // namespace
+
+Status register_image(Ec2Call& call) {
+  CloudImageSpec spec;
+  TRY_ASSIGN(spec.info.name, call.need("Name"));
+  TRY_ASSIGN(spec.info.devices, mapped_devices(call));
+  if (spec.info.devices.empty()) {
+    return cloud::error(cloud::kMissing,
+                        "The request must contain the parameter "
+                        "blockDeviceMapping with a snapshot");
+  }
+  const std::string virtualization = call.text("VirtualizationType");
+  if (!virtualization.empty() && virtualization != "hvm") {
+    return cloud::error(cloud::kUnsupported, "The virtualization type of images is hvm.");
+  }
+  spec.info.architecture = call.text("Architecture");
+  if (spec.info.architecture.empty()) spec.info.architecture = "x86_64";
+  if (std::ranges::find(kArchitectures, spec.info.architecture) == std::end(kArchitectures)) {
+    return cloud::error(cloud::kValue, "The architecture is i386, x86_64 or arm64.");
+  }
+  spec.info.root_device = call.text("RootDeviceName");
+  if (spec.info.root_device.empty()) spec.info.root_device = spec.info.devices.front().device;
+  const auto& devices = spec.info.devices;
+  if (std::ranges::find(devices, spec.info.root_device, &ImageDevice::device) == devices.end()) {
+    return cloud::error("InvalidBlockDeviceMapping", "Snapshot required for root device");
+  }
+  spec.description = call.text("Description");
+  TRY_ASSIGN(spec.tags, call.new_tags("image"));
+  TRY_ASSIGN(const CloudImage made, call.images.create(call.account(), std::move(spec)));
+  call.xml.element("imageId", made.id);
+  return {};
+}
+
+Status create_image(Ec2Call& call) {
+  TRY_ASSIGN(const std::string id, call.need("InstanceId"));
+  CloudImageSpec spec;
+  TRY_ASSIGN(spec.info.name, call.need("Name"));
+  TRY_ASSIGN(spec.tags, call.new_tags("image", "snapshot"));
+  SnapshotSpec each{.description = "Created by CreateImage(" + id + ")",
+                    .tags = {},
+                    .patience = kEc2SnapshotWait};
+  TRY_ASSIGN(each.tags, call.new_tags("snapshot", "image"));
+  TRY_ASSIGN(const CloudInstance machine, find_instance(call.deps(), call.account(), id));
+  TRY_ASSIGN(const auto all, call.volumes.list(call.account()));
+  std::vector<volume::VolumeInfo> volumes;
+  for (const CloudVolume& one : all) {
+    if (!one.attachment || one.attachment->instance != id) continue;
+    volumes.push_back(one.info);
+    ImageDevice& device = spec.info.devices.emplace_back();
+    device.device = one.device();
+    device.type = type_values(one.info).type;
+    if (machine.launch) device.ends_with_machine = one.attachment->ends_with_instance;
+    if (machine.starts_from(one.device())) spec.info.root_device = one.device();
+  }
+  if (spec.info.root_device.empty()) {
+    return cloud::error(cloud::kUnsupported,
+                        "The instance does not start from a volume of this server: none is "
+                        "attached to it as /dev/sda1 or /dev/xvda.");
+  }
+  spec.info.architecture = machine.launch ? machine.launch->architecture : "x86_64";
+  spec.description = call.text("Description");
+  TRY_ASSIGN(const auto made, call.snapshots.create_together(call.account(), volumes, each));
+  for (size_t i = 0; i < made.size(); ++i) spec.info.devices[i].snapshot = made[i].id;
+  const auto image = call.images.create(call.account(), std::move(spec));
+  if (!image.ok()) {
+    for (const CloudSnapshot& one : made) (void)call.snapshots.remove(call.account(), one.id);
+    return image.error();
+  }
+  call.xml.element("imageId", image->id);
+  return {};
+}
+
+Status describe_images(Ec2Call& call) {
+  TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, kImageFilters));
+  TRY_ASSIGN(auto all, call.images.list(call.account()));
+  const std::vector<std::string> wanted = call.list("ImageId");
+  for (const std::string& id : wanted) TRY(call.images.find(call.account(), id));
+  TRY_ASSIGN(const auto snapshots, call.snapshots.list(call.account()));
+  std::set<std::string> encrypted;
+  for (const CloudSnapshot& one : snapshots) {
+    if (!one.key.empty()) encrypted.insert(one.id);
+  }
+  std::erase_if(all, [&](const CloudImage& one) {
+    return (!wanted.empty() && std::ranges::find(wanted, one.id) == wanted.end()) ||
+           !wants_image(call, one) || !filters.matches_all(image_attributes(call, one, encrypted));
+  });
+  std::vector<std::string> ids;
+  ids.reserve(all.size());
+  for (const CloudImage& one : all) ids.push_back(one.id);
+  TRY_ASSIGN(const Ec2Page page, page_of_list(call, ids));
+  call.xml.open("imagesSet");
+  for (size_t i = page.begin; i < page.end; ++i) write_image_item(call, all[i], encrypted);
+  call.xml.close();
+  write_next_token(call.xml, page.next);
+  return {};
+}
+
+Status deregister_image(Ec2Call& call) {
+  TRY_ASSIGN(const std::string id, call.need("ImageId"));
+  TRY_ASSIGN(const bool snapshots_too, call.flag("DeleteAssociatedSnapshots"));
+  TRY_ASSIGN(const CloudImage image, call.images.find_own(call.account(), id));
+  TRY(call.images.remove(call.account(), id));
+  call.xml.element("return", true);
+  if (!snapshots_too) return {};
+  call.xml.open("deleteSnapshotResultSet");
+  for (const ImageDevice& one : image.info().devices) {
+    // One that another image needs stays.
+    const Status removed = call.images.remove_snapshot(call.account(), one.snapshot);
+    const bool gone = removed.ok();
+    const bool needed = !gone && removed.error().reason == cloud::kSnapshotInUse;
+    call.xml.open("item").element("snapshotId", one.snapshot);
+    call.xml.element("returnCode", gone ? "success" : needed ? "skipped" : "internal-error");
+    call.xml.close();
+  }
+  call.xml.close();
+  return {};
+}
+
+}  // namespace strata::cloud

@@ -1,0 +1,181 @@
+// EC2 calls that describe regions, zones and account attributes.
+#include <algorithm>
+#include <set>
+
+#include "blockdev/api/ec2/ec2_filters.h"
+#include "blockdev/api/ec2/ec2_operations.h"
+#include "blockdev/api/ec2/ec2_responses.h"
+#include "blockdev/api/ec2/ec2_zones.h"
+#include "blockdev/api/resources/cloud_errors.h"
+
+namespace strata::cloud {
+namespace {
+
+constexpr std::string_view kZoneLetters = "abcdef";
+constexpr size_t kRegionBytesMax = 64;
+
+struct AccountAttribute {
+  std::string_view name;
+  std::string_view value;
+};
+constexpr AccountAttribute kAccountAttributes[] = {
+    {"supported-platforms", "VPC"}, {"default-vpc", "none"}, {"max-instances", "1000"}};
+
+// "use1" of "us-east-1".
+std::string short_region(std::string_view region) {
+  const size_t first = region.find('-');
+  const size_t last = region.rfind('-');
+  if (first == last) return std::string(region);
+  const std::string_view direction = region.substr(first + 1, last - first - 1);
+  std::string out(region.substr(0, first));
+  // "southeast" is "se", "east" is "e".
+  for (const std::string_view part : {"north", "south", "central", "east", "west"}) {
+    if (direction.find(part) != std::string_view::npos) out += part.front();
+  }
+  return out.append(region.substr(last + 1));
+}
+
+// What the call gives for any of these parameters, single or as lists.
+std::set<std::string> named_by(const Ec2Call& call, std::initializer_list<const char*> names) {
+  std::set<std::string> out;
+  for (const char* const name : names) {
+    for (std::string& one : call.list(name)) out.insert(std::move(one));
+  }
+  return out;
+}
+
+bool names_one_of(const std::set<std::string>& ids, std::string_view prefix) {
+  return std::ranges::any_of(ids, [&](const std::string& id) { return id.starts_with(prefix); });
+}
+
+}  // namespace
+
+std::string zone_id(std::string_view zone) {
+  return short_region(zone.substr(0, zone.size() - 1)) + "-az" +
+         std::to_string(zone.back() - 'a' + 1);
+}
+
+std::vector<std::string> zones_of(const Ec2Call& call) {
+  std::vector<std::string> out;
+  if (call.connection.region.size() > kRegionBytesMax) return out;
+  for (const char letter : kZoneLetters) out.push_back(call.region() + letter);
+  return out;
+}
+
+Result<std::string> find_zone(const Ec2Call& call, const std::string& name, const std::string& id,
+                              std::string_view reason) {
+  for (const std::string& zone : zones_of(call)) {
+    if ((name.empty() || name == zone) && (id.empty() || id == zone_id(zone))) return zone;
+  }
+  return cloud::error(reason, "The zone '" + (name.empty() ? id : name).substr(0, 64) +
+                                  "' does not exist in the region " + call.region().substr(0, 64) +
+                                  ".");
+}
+
+Status check_region(const Ec2Call& call) {
+  const std::string_view region = call.connection.region;
+  std::set<std::string> ids =
+      named_by(call, {"InstanceId", "InstanceSpecification.InstanceId", "ResourceId", "SnapshotId",
+                      "SourceVolumeId", "VolumeId"});
+  for (size_t i = 1; i <= kEc2ListMax; ++i) {
+    const std::string item = "BlockDeviceMapping." + std::to_string(i);
+    if (call.find(item + ".DeviceName") == nullptr) break;
+    ids.insert(call.text(item + ".Ebs.SnapshotId"));
+  }
+  // Describe calls see only the region's resources anyway.
+  if (call.text("Action").starts_with("Describe") && call.find("Attribute") == nullptr) return {};
+  if (names_one_of(ids, kVolumePrefix)) {
+    TRY_ASSIGN(const auto volumes, call.volumes.list(call.account()));
+    for (const CloudVolume& one : volumes) {
+      if (!one.metadata.is_in(region) && ids.contains(one.id)) return cloud::no_volume(one.id);
+    }
+  }
+  for (const std::string& id : ids) {
+    if (id.starts_with(kSnapshotPrefix)) {
+      const auto found = call.snapshots.find(call.account(), id);
+      if (found.ok() && !found->metadata.is_in(region)) return cloud::no_snapshot(id);
+    } else if (id.starts_with(exports::kInstancePrefix)) {
+      const auto found = find_instance(call.deps(), call.account(), id);
+      if (found.ok() && !found->is_in(region)) return cloud::no_instance(id);
+    }
+  }
+  return {};
+}
+
+Status describe_availability_zones(Ec2Call& call) {
+  TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, kZoneFilters));
+  std::set<std::string> wanted;
+  for (const std::string& name : call.list("ZoneName")) {
+    TRY_ASSIGN(std::string zone, find_zone(call, name, "", cloud::kValue));
+    wanted.insert(std::move(zone));
+  }
+  for (const std::string& id : call.list("ZoneId")) {
+    TRY_ASSIGN(std::string zone, find_zone(call, "", id, cloud::kValue));
+    wanted.insert(std::move(zone));
+  }
+  codec::XmlWriter& xml = call.xml;
+  xml.open("availabilityZoneInfo");
+  for (const std::string& zone : zones_of(call)) {
+    const FilterAttributes info{.values = {{"group-name", call.region()},
+                                           {"opt-in-status", "opt-in-not-required"},
+                                           {"region-name", call.region()},
+                                           {"state", "available"},
+                                           {"zone-id", zone_id(zone)},
+                                           {"zone-name", zone},
+                                           {"zone-type", "availability-zone"}}};
+    if ((!wanted.empty() && !wanted.contains(zone)) || !filters.matches_all(info)) continue;
+    xml.open("item").element("zoneName", zone).element("zoneState", "available");
+    xml.element("regionName", call.region()).element("zoneId", zone_id(zone));
+    xml.element("groupName", call.region()).element("networkBorderGroup", call.region());
+    xml.element("optInStatus", "opt-in-not-required").element("zoneType", "availability-zone");
+    xml.open("messageSet").close().close();
+  }
+  xml.close();
+  return {};
+}
+
+// The caller's first, then those in which the account has something.
+Status describe_regions(Ec2Call& call) {
+  TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, kRegionFilters));
+  TRY_ASSIGN(const auto volumes, call.volumes.list(call.account()));
+  TRY_ASSIGN(const auto snapshots, call.snapshots.list(call.account()));
+  std::set<std::string> others;
+  for (const CloudVolume& one : volumes) others.insert(one.metadata.region);
+  for (const CloudSnapshot& one : snapshots) others.insert(one.metadata.region);
+  others.erase("");
+  others.erase(call.region());
+  std::vector<std::string> regions = {call.region()};
+  regions.insert(regions.end(), others.begin(), others.end());
+  const std::set<std::string> wanted = named_by(call, {"RegionName"});
+  for (const std::string& name : wanted) {
+    if (std::ranges::count(regions, name) != 0) continue;
+    return cloud::error(cloud::kValue,
+                        "Invalid region: there is nothing in " + name.substr(0, 64) + ".");
+  }
+  call.xml.open("regionInfo");
+  for (const std::string& region : regions) {
+    const std::string endpoint = "ec2." + region + ".amazonaws.com";
+    const FilterAttributes info{.values = {{"endpoint", endpoint},
+                                           {"opt-in-status", "opt-in-not-required"},
+                                           {"region-name", region}}};
+    if ((!wanted.empty() && !wanted.contains(region)) || !filters.matches_all(info)) continue;
+    call.xml.open("item").element("regionName", region).element("regionEndpoint", endpoint);
+    call.xml.element("optInStatus", "opt-in-not-required").close();
+  }
+  call.xml.close();
+  return {};
+}
+
+Status describe_account_attributes(Ec2Call& call) {
+  const std::vector<std::string> wanted = call.list("AttributeName");
+  call.xml.open("accountAttributeSet");
+  for (const auto& [name, value] : kAccountAttributes) {
+    if (!wanted.empty() && std::ranges::find(wanted, name) == wanted.end()) continue;
+    call.xml.open("item").element("attributeName", name).open("attributeValueSet");
+    call.xml.open("item").element("attributeValue", value).close().close().close();
+  }
+  call.xml.close();
+  return {};
+}
+
+}  // namespace strata::cloud

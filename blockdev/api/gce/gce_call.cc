@@ -1,0 +1,141 @@
+// GceCall: body members, resource links, authorization, and the operations of mutations.
+#include "blockdev/api/gce/gce_call.h"
+
+#include "blockdev/api/gce/gce_errors.h"
+#include "blockdev/api/gce/gce_methods.h"
+#include "blockdev/api/gce/gce_names.h"
+#include "blockdev/api/gce/operation_resource.h"
+#include "blockdev/api/resources/cloud_access.h"
+#include "common/auth/access/owner.h"
+#include "common/base/codec/http_date.h"
+#include "common/base/codec/json.h"
+#include "common/base/codec/text.h"
+#include "common/base/digest/checksum.h"
+
+namespace strata::cloud {
+namespace {
+
+using nlohmann::json;
+
+constexpr size_t kTextMax = 4096;
+
+std::string field_of(const char* member) {
+  return std::string("resource.") + member;
+}
+
+const json* member_of(const json& body, const char* name) {
+  const auto found = body.find(name);
+  return found == body.end() || found->is_null() ? nullptr : &*found;
+}
+
+}  // namespace
+
+std::string gce_time(int64_t time_ms) {
+  return codec::format_iso8601(codec::Time(std::chrono::milliseconds(time_ms)));
+}
+
+Result<std::string> GceCall::text(const char* member) const {
+  const json* const found = member_of(body, member);
+  if (found == nullptr) return std::string();
+  if (!found->is_string()) return gce_invalid(field_of(member), "", "A text is expected.");
+  const auto& value = found->get_ref<const std::string&>();
+  if (value.size() > kTextMax) return gce_invalid(field_of(member), value, "It is too long.");
+  return value;
+}
+
+Result<std::string> GceCall::need(const char* member) const {
+  TRY_ASSIGN(std::string value, text(member));
+  if (!value.empty()) return value;
+  return gce_error(gce::kRequired, "Required field '" + field_of(member) + "' not specified");
+}
+
+Result<std::optional<uint64_t>> GceCall::number(const char* member) const {
+  const json* const found = member_of(body, member);
+  if (found == nullptr) return std::optional<uint64_t>();
+  std::optional<uint64_t> value;
+  if (found->is_string()) value = front::parse_long(found->get_ref<const std::string&>());
+  if (found->is_number_integer() && *found >= 0) value = found->get<uint64_t>();
+  if (value && *value <= INT32_MAX) return value;
+  return gce_invalid(field_of(member), codec::dump_json(*found), "A number is expected.");
+}
+
+Result<CloudTags> GceCall::labels() const {
+  CloudTags out;
+  const json* const found = member_of(body, "labels");
+  if (found == nullptr) return out;
+  Error wrong = gce_invalid("resource.labels", "", "An object with texts is expected.");
+  if (!found->is_object()) return wrong;
+  for (const auto& [key, value] : found->items()) {
+    if (!value.is_string()) return wrong;
+    out[key] = value.get<std::string>();
+  }
+  return out;
+}
+
+std::string GceCall::digest() const {
+  std::string all(method.name);
+  for (const std::string& name : names) all.append("/").append(codec::uri_encode(name, true));
+  for (const auto& [name, value] : query.all()) {
+    if (name == "requestId") continue;
+    all.append("&").append(codec::uri_encode(name, true)).append("=");
+    all.append(codec::uri_encode(value, true));
+  }
+  all.append("#").append(project).append("#").append(codec::dump_json(body));
+  return codec::to_hex(digest::sha256(as_bytes(all)));
+}
+
+std::string GceCall::path(std::string_view zone, std::string_view kind,
+                          std::string_view name) const {
+  std::string out = "projects/" + project;
+  if (zone.empty()) {
+    out.append("/global/");
+  } else {
+    out.append("/zones/").append(zone).append("/");
+  }
+  return out.append(kind).append("/").append(name);
+}
+
+std::string GceCall::link(std::string_view path) const {
+  return address + std::string(kGcePrefix) + std::string(path);
+}
+
+Status GceCall::may(std::string_view kind, std::string_view id, const CloudTags* tags,
+                    const CloudTags* new_tags) const {
+  // An account may do everything with what is its own.
+  if (access::is_owner(*caller.principal, caller.account)) return {};
+  ConditionKeys info;
+  info.tags = tags;
+  info.new_tags = new_tags;
+  const std::string arn = kind == "*" ? "*" : cloud_arn(deps.region, account(), kind, id);
+  TRY(check_cloud_access(caller, connection, method.action, arn, info));
+  if (new_tags == nullptr || new_tags->empty() || tags != nullptr) return {};
+  return check_cloud_access(caller, connection, "ec2:CreateTags", arn, info);
+}
+
+json GceCall::changed_in(const std::string& zone, const std::string& target, uint64_t number,
+                         const std::string& snapshot) const {
+  const int64_t now = disks().now_ms();
+  const std::string_view type = method.name.substr(method.name.find('.') + 1);
+  const GceOperation made = deps.operations.add({.type = std::string(type),
+                                                 .account = account(),
+                                                 .user = caller.principal->arn,
+                                                 .project = project,
+                                                 .zone = zone,
+                                                 .target = target,
+                                                 .target_id = number,
+                                                 .snapshot = snapshot,
+                                                 .request = std::string(query.get("requestId")),
+                                                 .digest = digest(),
+                                                 .begun_ms = now,
+                                                 .ended_ms = snapshot.empty() ? now : 0,
+                                                 .percent = snapshot.empty() ? 100U : 0U});
+  return operation_json(*this, awaited(*this, made, kGceSnapshotWait));
+}
+
+json GceCall::changed(const std::string& target, uint64_t number,
+                      const std::string& snapshot) const {
+  const bool in_zone = method.path.starts_with("zones/");
+  return changed_in(in_zone ? names.front() : std::string(), target, number, snapshot);
+}
+
+}  // namespace strata::cloud

@@ -1,0 +1,242 @@
+// Parser and evaluator of Compute Engine's filter expressions.
+#include "blockdev/api/gce/gce_filter.h"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <optional>
+
+#include "blockdev/api/gce/gce_errors.h"
+#include "common/base/codec/json.h"
+#include "common/base/parse.h"
+
+namespace strata::cloud {
+namespace {
+
+using nlohmann::json;
+using Join = GceFilter::Join;
+using Node = GceFilter::Node;
+using Term = GceFilter::Term;
+
+constexpr size_t kFilterBytesMax = 4096;
+constexpr size_t kFilterDepthMax = 16;
+constexpr size_t kFilterTermsMax = 100;
+constexpr int64_t kPatternMemoryMax = 65536;
+constexpr std::string_view kComparisons[] = {"!=", ">=", "<=", "=", ">", "<", ":"};
+
+Error bad_filter(std::string_view text) {
+  return gce_invalid("filter", text, "Invalid list filter expression.");
+}
+
+// Patterns are untrusted: limit their memory, and keep them out of the log.
+RE2::Options pattern_options() {
+  RE2::Options options;
+  options.set_max_mem(kPatternMemoryMax);
+  options.set_log_errors(false);
+  options.set_never_capture(true);
+  options.set_dot_nl(true);
+  return options;
+}
+
+class FilterParser {
+ public:
+  explicit FilterParser(std::string_view text) : whole_(text), text_(text) {}
+
+  Status all() {
+    TRY(any_of(0));
+    skip_space();
+    return text_.empty() ? Status() : Status(bad_filter(whole_));
+  }
+  std::vector<Term> terms;
+  std::vector<Node> nodes;
+
+ private:
+  void skip_space() {
+    while (!text_.empty() && (text_.front() == ' ' || text_.front() == '\t')) {
+      text_.remove_prefix(1);
+    }
+  }
+  // A word that stands alone.
+  bool skip_word(std::string_view word) {
+    skip_space();
+    if (!text_.starts_with(word)) return false;
+    const std::string_view rest = text_.substr(word.size());
+    if (!rest.empty() && rest.front() != ' ' && rest.front() != '(') return false;
+    text_ = rest;
+    return true;
+  }
+  size_t add(Node node) {
+    nodes.push_back(std::move(node));
+    return nodes.size() - 1;
+  }
+
+  Result<size_t> any_of(size_t depth) {
+    std::vector<size_t> parts;
+    do {
+      TRY_ASSIGN(const size_t part, all_of(depth));
+      parts.push_back(part);
+    } while (skip_word("OR"));
+    return parts.size() == 1 ? parts.front() : add({Join::kAny, 0, std::move(parts)});
+  }
+
+  // Terms joined by AND, which may be left out.
+  Result<size_t> all_of(size_t depth) {
+    std::vector<size_t> parts;
+    do {
+      (void)skip_word("AND");
+      TRY_ASSIGN(const size_t part, one(depth));
+      parts.push_back(part);
+      skip_space();
+    } while (!text_.empty() && text_.front() != ')' && !text_.starts_with("OR "));
+    return parts.size() == 1 ? parts.front() : add({Join::kAll, 0, std::move(parts)});
+  }
+
+  Result<size_t> one(size_t depth) {
+    if (depth > kFilterDepthMax || terms.size() >= kFilterTermsMax) return bad_filter(whole_);
+    if (skip_word("NOT")) {
+      TRY_ASSIGN(const size_t part, one(depth + 1));
+      return add({Join::kNot, 0, {part}});
+    }
+    skip_space();
+    if (!text_.starts_with('(')) return comparison();
+    text_.remove_prefix(1);
+    TRY_ASSIGN(const size_t inside, any_of(depth + 1));
+    skip_space();
+    if (!text_.starts_with(')')) return bad_filter(whole_);
+    text_.remove_prefix(1);
+    return inside;
+  }
+
+  Result<size_t> comparison() {
+    const size_t end = std::min(text_.find_first_of(" =!<>:()\""), text_.size());
+    Term term{.field = std::string(text_.substr(0, end)), .how = {}, .value = {}};
+    text_.remove_prefix(end);
+    skip_space();
+    if (skip_word("eq")) {
+      term.how = "eq";
+    } else if (skip_word("ne")) {
+      term.how = "ne";
+    } else {
+      const auto* const how = std::ranges::find_if(
+          kComparisons, [this](std::string_view one) { return text_.starts_with(one); });
+      if (how == std::end(kComparisons)) return bad_filter(whole_);
+      term.how = *how;
+      text_.remove_prefix(how->size());
+    }
+    const bool by_pattern = term.how == "eq" || term.how == "ne";
+    TRY_ASSIGN(term.value, value(by_pattern));
+    if (term.field.empty()) return bad_filter(whole_);
+    if (by_pattern) {
+      term.pattern = std::make_shared<const RE2>(term.value, pattern_options());
+      if (!term.pattern->ok()) {
+        return gce_invalid("filter", whole_,
+                           term.pattern->error_code() == RE2::ErrorPatternTooLarge
+                               ? "The regular expression is too long."
+                               : "The regular expression is not valid.");
+      }
+    }
+    terms.push_back(std::move(term));
+    return add({Join::kTerm, terms.size() - 1, {}});
+  }
+
+  // In a pattern a backslash is kept, unless it escapes a quotation mark.
+  Result<std::string> value(bool of_pattern) {
+    skip_space();
+    if (!text_.starts_with('"')) {
+      const size_t end = std::min(text_.find_first_of(" )"), text_.size());
+      std::string out(text_.substr(0, end));
+      text_.remove_prefix(end);
+      if (out.empty()) return bad_filter(whole_);
+      return out;
+    }
+    std::string out;
+    for (size_t i = 1; i < text_.size(); ++i) {
+      if (text_[i] == '"') {
+        text_.remove_prefix(i + 1);
+        return out;
+      }
+      if (text_[i] == '\\' && i + 1 < text_.size()) {
+        ++i;
+        if (of_pattern && text_[i] != '"') out += '\\';
+      }
+      out += text_[i];
+    }
+    return bad_filter(whole_);
+  }
+
+  std::string_view whole_;
+  std::string_view text_;
+};
+
+// The value at "labels.team" as text; null if there is none.
+std::optional<std::string> value_at(const json& resource, std::string_view field) {
+  const json* at = &resource;
+  while (!field.empty()) {
+    // Keys of labels have no dots.
+    const size_t dot = std::min(field.find('.'), field.size());
+    const auto found =
+        at->is_object() ? at->find(std::string(field.substr(0, dot))) : json::const_iterator();
+    if (!at->is_object() || found == at->end()) return std::nullopt;
+    at = &*found;
+    field.remove_prefix(std::min(dot + 1, field.size()));
+  }
+  return at->is_string() ? at->get<std::string>() : codec::dump_json(*at);
+}
+
+// Compares numbers numerically, and everything else as text.
+int compare_values(const std::string& a, const std::string& b) {
+  const auto first = parse_u64(a);
+  const auto second = parse_u64(b);
+  if (first && second) return *first < *second ? -1 : static_cast<int>(*first > *second);
+  return a.compare(b);
+}
+
+bool term_holds(const Term& term, const json& resource) {
+  const std::optional<std::string> value = value_at(resource, term.field);
+  if (term.how == "ne") return !value || !RE2::FullMatch(*value, *term.pattern);
+  if (term.how == "!=") return !value || compare_values(*value, term.value) != 0;
+  if (!value) return false;
+  if (term.how == "eq") return RE2::FullMatch(*value, *term.pattern);
+  if (term.how == ":") return term.value == "*" || value->find(term.value) != std::string::npos;
+  const int order = compare_values(*value, term.value);
+  if (term.how == "=") return order == 0;
+  if (term.how == ">") return order > 0;
+  if (term.how == ">=") return order >= 0;
+  if (term.how == "<") return order < 0;
+  return order <= 0;
+}
+
+}  // namespace
+
+Result<GceFilter> GceFilter::parse(std::string_view text) {
+  GceFilter out;
+  if (text.find_first_not_of(' ') == std::string_view::npos) return out;
+  if (text.size() > kFilterBytesMax) return bad_filter(text);
+  FilterParser parser(text);
+  TRY(parser.all());
+  out.terms_ = std::move(parser.terms);
+  out.nodes_ = std::move(parser.nodes);
+  return out;
+}
+
+bool GceFilter::holds(const Node& node, const json& resource) const {
+  const auto part_holds = [&](size_t part) { return holds(nodes_[part], resource); };
+  switch (node.join) {
+    case Join::kTerm:
+      return term_holds(terms_[node.term], resource);
+    case Join::kAll:
+      return std::ranges::all_of(node.parts, part_holds);
+    case Join::kAny:
+      return std::ranges::any_of(node.parts, part_holds);
+    case Join::kNot:
+      break;
+  }
+  return !part_holds(node.parts.front());
+}
+
+bool GceFilter::holds(const json& resource) const {
+  return nodes_.empty() || holds(nodes_.back(), resource);
+}
+
+}  // namespace strata::cloud

@@ -1,0 +1,95 @@
+// The supported Compute Engine methods: disks, snapshots, images, and related calls.
+//
+// The table is the router. docs/reference/gce.md is compared with it by a test. Source: Compute
+// Engine API reference (v1).
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "blockdev/api/gce/gce_call.h"
+
+namespace strata::cloud {
+
+inline constexpr std::string_view kGcePrefix = "/compute/v1/";
+
+struct GceMethod {
+  std::string_view name;         // "disks.insert"
+  std::string_view http_method;  // "GET", "POST" ...
+  std::string_view path;         // below the project; * stands for any name
+  Result<nlohmann::json> (*run)(const GceCall& call) = nullptr;  // null: refused
+  // The policy action. Read-only methods are authorized on "*", others on the resource they change.
+  std::string_view action = {};
+  // The accepted body members and query parameters, separated by spaces. Any other is refused
+  // rather than silently ignored.
+  std::string_view members = {};
+  std::string_view parameters = {};
+};
+
+[[nodiscard]] std::span<const GceMethod> gce_methods() noexcept;
+
+// A request's path, and the method that it means.
+struct GceRoute {
+  const GceMethod* method = nullptr;
+  std::string project;
+  std::vector<std::string> names;
+};
+// notFound if there is no such method.
+[[nodiscard]] Result<GceRoute> find_gce_method(std::string_view http_method,
+                                               std::string_view raw_path);
+
+// Refuses parameters and body members that the method does not support.
+[[nodiscard]] Status check_gce_request(const GceMethod& method, const front::Parameters& query,
+                                       const nlohmann::json& body);
+
+using GceResult = Result<nlohmann::json>;
+// disk_calls.cc
+[[nodiscard]] GceResult insert_disk(const GceCall& call);
+[[nodiscard]] GceResult get_disk(const GceCall& call);
+[[nodiscard]] GceResult list_disks(const GceCall& call);
+[[nodiscard]] GceResult list_all_disks(const GceCall& call);
+[[nodiscard]] GceResult delete_disk(const GceCall& call);
+// disk_change_calls.cc
+[[nodiscard]] GceResult resize_disk(const GceCall& call);
+[[nodiscard]] GceResult set_disk_labels(const GceCall& call);
+[[nodiscard]] GceResult update_disk(const GceCall& call);
+// snapshot_calls.cc
+[[nodiscard]] GceResult create_disk_snapshot(const GceCall& call);
+[[nodiscard]] GceResult insert_snapshot(const GceCall& call);
+[[nodiscard]] GceResult get_snapshot(const GceCall& call);
+[[nodiscard]] GceResult list_snapshots(const GceCall& call);
+[[nodiscard]] GceResult delete_snapshot_by_name(const GceCall& call);
+[[nodiscard]] GceResult set_snapshot_labels(const GceCall& call);
+// image_calls.cc
+[[nodiscard]] GceResult insert_image(const GceCall& call);
+[[nodiscard]] GceResult get_image(const GceCall& call);
+[[nodiscard]] GceResult get_image_of_family(const GceCall& call);
+[[nodiscard]] GceResult list_images(const GceCall& call);
+[[nodiscard]] GceResult delete_image(const GceCall& call);
+[[nodiscard]] GceResult set_image_labels(const GceCall& call);
+// instance_calls.cc
+[[nodiscard]] GceResult get_instance(const GceCall& call);
+[[nodiscard]] GceResult list_instances(const GceCall& call);
+[[nodiscard]] GceResult list_all_instances(const GceCall& call);
+[[nodiscard]] GceResult attach_disk(const GceCall& call);
+[[nodiscard]] GceResult detach_disk(const GceCall& call);
+// zone_calls.cc
+[[nodiscard]] GceResult get_project(const GceCall& call);
+[[nodiscard]] GceResult get_zone(const GceCall& call);
+[[nodiscard]] GceResult list_zones(const GceCall& call);
+[[nodiscard]] GceResult get_region(const GceCall& call);
+[[nodiscard]] GceResult list_regions(const GceCall& call);
+[[nodiscard]] GceResult get_disk_type(const GceCall& call);
+[[nodiscard]] GceResult list_disk_types(const GceCall& call);
+[[nodiscard]] GceResult list_all_disk_types(const GceCall& call);
+// operation_calls.cc
+[[nodiscard]] GceResult get_operation(const GceCall& call);
+[[nodiscard]] GceResult list_operations(const GceCall& call);
+[[nodiscard]] GceResult list_all_operations(const GceCall& call);
+[[nodiscard]] GceResult wait_for_operation(const GceCall& call);
+[[nodiscard]] GceResult delete_operation(const GceCall& call);
+
+}  // namespace strata::cloud

@@ -1,0 +1,150 @@
+// Compute Engine's request handler: routing, batches, requestId idempotency and error responses.
+#include "blockdev/api/gce/gce_protocol.h"
+
+#include <utility>
+
+#include "blockdev/api/gce/gce_errors.h"
+#include "blockdev/api/gce/gce_methods.h"
+#include "blockdev/api/gce/gce_names.h"
+#include "blockdev/api/gce/operation_resource.h"
+#include "common/base/codec/json.h"
+#include "common/base/codec/json_reader.h"
+#include "common/gateway/batch.h"
+#include "common/gateway/field_mask.h"
+#include "common/net/http/site.h"
+
+namespace strata::cloud {
+namespace {
+
+using nlohmann::json;
+
+constexpr size_t kGceBodyMax = 256 * kKiB;
+constexpr codec::JsonLimits kGceJsonLimits{
+    .bytes_max = kGceBodyMax, .depth_max = codec::kJsonDepthMax, .values_max = 2048};
+// The memory of one call, including its parsed JSON and its response.
+constexpr uint64_t kGceCallBytes = kMiB + kGceJsonLimits.values_max * codec::kJsonValueBytes;
+constexpr size_t kGceBatchMax = 1000;  // as gcloud sends them
+constexpr std::string_view kGceBatchPath = "/batch/compute/v1";
+constexpr std::string_view kGceJson = "application/json; charset=UTF-8";
+
+bool is_single_call(const http::RequestHead& head) {
+  return !head.path.starts_with(kGceBatchPath);
+}
+
+constexpr front::BatchFormat kGceBatch{.calls_max = kGceBatchMax,
+                                       .bytes_max = kGceBodyMax,
+                                       .google_style = true,
+                                       .fits = is_single_call,
+                                       .misfit_message = "A batch cannot hold a batch."};
+
+bool is_uuid(std::string_view text) {
+  constexpr size_t kUuidLetters = 36;
+  return text.size() == kUuidLetters &&
+         text.find_first_not_of("0123456789abcdefABCDEF-") == std::string_view::npos &&
+         text.find_first_not_of("0-") != std::string_view::npos;
+}
+
+// A request that comes again with the same id, to whichever server, gets the first one's operation.
+Result<json> run_once(const GceCall& call) {
+  const std::string id(call.query.get("requestId"));
+  if (id.empty() || call.method.http_method == "GET") return call.method.run(call);
+  if (!is_uuid(id)) return gce_invalid("requestId", id, "A UUID is expected.");
+  TRY_ASSIGN(const auto alone, call.disks().peers().lock("request/" + call.account() + "/" + id));
+  TRY_ASSIGN(const auto before, call.deps.operations.find_request(call.account(), id));
+  if (!before) return call.method.run(call);
+  if (before->digest != call.digest()) {
+    return gce_invalid("requestId", id, "It was used before for another request.");
+  }
+  return operation_json(call, awaited(call, *before, {}));
+}
+
+}  // namespace
+
+class GceProtocol::Handler final : public CloudApiHandler {
+ public:
+  Handler(front::Request& request, const GceProtocol& protocol)
+      : CloudApiHandler(request, "gce", protocol.deps_), gce_(protocol.gce_) {}
+
+  async::Task<Status> identify() override {
+    // A batch needs no caller: each of its calls does.
+    request_.is_public = !is_single_call(request_.head);
+    request_.summary.operation = request_.is_public ? "batch" : "unknown";
+    if (request_.is_public) co_return Status();
+    CO_TRY(co_await read_body(kGceBodyMax, kGceCallBytes));
+    CO_TRY_ASSIGN(route_, find_gce_method(request_.head.method, request_.head.path));
+    request_.summary.operation = route_.method->name;
+    if (!route_.names.empty()) request_.summary.resource = route_.names.back();
+    co_return Status();
+  }
+
+  Status authenticate() override {
+    TRY(CloudApiHandler::authenticate());
+    connection_.region = gce_.region;
+    if (!request_.caller.is_anonymous()) return {};
+    return Error(Code::kUnauthenticated, "authError", "Login Required.");
+  }
+
+  front::ResponseTask run() override {
+    if (request_.is_public) return front::handle_batch(request_, kGceBatch, deps_.memory);
+    return CloudApiHandler::run();
+  }
+
+  [[nodiscard]] front::ApiError map_error(const Error& error) const override {
+    return map_gce_error(error);
+  }
+
+  [[nodiscard]] front::Response render(const front::ApiError& error,
+                                       const http::Headers& /*told*/) const override {
+    front::Response out = front::text_response(error.status, kGceJson, gce_error_json(error));
+    if (error.status == 401) {
+      out.head.headers.add("www-authenticate", "Bearer realm=\"https://accounts.google.com/\"");
+    }
+    return out;
+  }
+
+ private:
+  Result<json> carry_out(const front::Parameters& query) const {
+    const GceMethod& method = *route_.method;
+    json body = json::object();
+    if (!body_.empty()) {
+      TRY_ASSIGN(body, codec::parse_json(body_, kGceJsonLimits));
+    }
+    if (!body.is_object()) return gce_error(gce::kInvalid, "The body is no JSON object.");
+    TRY(check_gce_request(method, query, body));
+    const std::string address = http::address_of_request(request_.head);
+    const GceCall call{gce_, method, address,         route_.project, route_.names,
+                       body, query,  request_.caller, connection_};
+    if (method.action.find(":Describe") != std::string_view::npos) TRY(call.may("*", "*"));
+    return run_once(call);
+  }
+
+  Result<front::Response> work() override {
+    if (route_.method->run == nullptr) {
+      return gce_error(gce::kNotServed, "This server does not serve compute." +
+                                            std::string(route_.method->name) + ".");
+    }
+    TRY_ASSIGN(const auto query, front::Parameters::parse(request_.head.query, "paths"));
+    TRY_ASSIGN(const json done, carry_out(query));
+    if (done.is_null()) return front::empty_response(204);
+    std::string text = codec::dump_json(done);
+    if (const std::string_view field_mask = query.get("fields"); !field_mask.empty()) {
+      TRY_ASSIGN(text, front::select_fields(text, field_mask));
+    }
+    return front::text_response(200, kGceJson, std::move(text));
+  }
+
+  const GceDeps& gce_;
+  GceRoute route_;
+};
+
+GceProtocol::GceProtocol(CloudVolumes& volumes, CloudSnapshots& snapshots, CloudImages& images,
+                         const std::string& region, ApiDeps deps)
+    : operations_(snapshots.deps()),
+      gce_{volumes, snapshots, images, operations_, region, google_region(region) + "-b"},
+      deps_(std::move(deps)) {}
+
+std::unique_ptr<front::Handler> GceProtocol::begin(front::Request& request) {
+  return std::make_unique<Handler>(request, *this);
+}
+
+}  // namespace strata::cloud

@@ -1,0 +1,212 @@
+// Maps volumes and snapshots to Google's names, projects and zones, and builds their JSON.
+#include "blockdev/api/gce/name_lookup.h"
+
+#include <algorithm>
+#include <set>
+
+#include "blockdev/api/gce/disk_types.h"
+#include "blockdev/api/gce/gce_errors.h"
+#include "blockdev/api/gce/gce_names.h"
+#include "blockdev/api/gce/google_instances.h"
+
+namespace strata::cloud {
+namespace {
+
+using nlohmann::json;
+
+constexpr uint64_t kPhysicalBlock = 4096;
+
+const CloudMetadata& metadata_of(const GoogleDisk& disk) {
+  return disk.volume.metadata;
+}
+const CloudMetadata& metadata_of(const GoogleSnapshot& snapshot) {
+  return snapshot.snapshot.metadata;
+}
+
+// A resource from another API whose name collides with one given here is listed by its id.
+template <typename Named>
+void keep_names_apart(std::vector<Named>& all) {
+  std::set<std::string, std::less<>> given;
+  for (const Named& one : all) {
+    if (!metadata_of(one).scope.empty()) given.insert(one.name);
+  }
+  for (Named& one : all) {
+    if (metadata_of(one).scope.empty() && given.contains(one.name)) one.name = metadata_of(one).id;
+  }
+}
+
+}  // namespace
+
+std::string zone_scope(const std::string& project, const std::string& zone) {
+  return "projects/" + project + "/zones/" + zone;
+}
+
+std::string global_scope(const std::string& project) {
+  return "projects/" + project + "/global";
+}
+
+Result<std::vector<GoogleDisk>> disks_in(const GceCall& call, const std::string& project) {
+  TRY_ASSIGN(auto all, call.deps.volumes.list(call.account()));
+  const std::string begin = zone_scope(project, "");
+  std::vector<GoogleDisk> out;
+  for (CloudVolume& one : all) {
+    const std::string& scope = one.metadata.scope;
+    if (scope.empty()) {
+      out.push_back({one.info.name, call.deps.home_zone, std::move(one)});
+    } else if (scope.starts_with(begin)) {
+      out.push_back({one.metadata.name, scope.substr(begin.size()), std::move(one)});
+    }
+  }
+  keep_names_apart(out);
+  return out;
+}
+
+Result<std::vector<GoogleSnapshot>> snapshots_in(const GceCall& call, const std::string& project) {
+  TRY_ASSIGN(auto all, call.deps.snapshots.list(call.account()));
+  std::vector<GoogleSnapshot> out;
+  for (CloudSnapshot& one : all) {
+    if (one.metadata.scope.empty()) {
+      out.push_back({one.name, std::move(one)});
+    } else if (one.metadata.scope == global_scope(project)) {
+      out.push_back({one.metadata.name, std::move(one)});
+    }
+  }
+  keep_names_apart(out);
+  return out;
+}
+
+Result<GoogleDisk> find_disk(const GceCall& call, const std::string& zone,
+                             const std::string& name) {
+  TRY_ASSIGN(auto all, disks_in(call, call.project));
+  const auto named = [&](const GoogleDisk& one) { return one.zone == zone && one.name == name; };
+  const auto by_id = [&](const GoogleDisk& one) {
+    return one.zone == zone && one.volume.id == name;
+  };
+  auto found = std::ranges::find_if(all, named);
+  if (found == all.end()) found = std::ranges::find_if(all, by_id);
+  if (found == all.end()) return gce_not_found(call.path(zone, "disks", name));
+  return std::move(*found);
+}
+
+Result<GoogleSnapshot> find_snapshot(const GceCall& call, const std::string& project,
+                                     const std::string& name) {
+  TRY_ASSIGN(auto all, snapshots_in(call, project));
+  auto found = std::ranges::find(all, name, &GoogleSnapshot::name);
+  if (found == all.end()) {
+    found = std::ranges::find(all, name, [](const GoogleSnapshot& one) { return one.snapshot.id; });
+  }
+  if (found == all.end()) return gce_not_found(global_scope(project) + "/snapshots/" + name);
+  return std::move(*found);
+}
+
+Result<GoogleDisk> disk_to_change(const GceCall& call) {
+  TRY_ASSIGN(GoogleDisk found, find_disk(call, call.names[0], call.names[1]));
+  TRY(call.may("volume", found.volume.id, &found.volume.metadata.tags));
+  return found;
+}
+
+Result<GoogleSnapshot> snapshot_to_change(const GceCall& call) {
+  TRY_ASSIGN(GoogleSnapshot found, find_snapshot(call, call.project, call.names[0]));
+  TRY(call.may("snapshot", found.snapshot.id, &found.snapshot.metadata.tags));
+  return found;
+}
+
+std::set<std::string> known_zones(const GceCall& call, const std::vector<GoogleDisk>& disks) {
+  std::set<std::string> out = {call.deps.home_zone};
+  for (const GoogleDisk& one : disks) out.insert(one.zone);
+  return out;
+}
+
+Result<MetadataChange> label_change(const GceCall& call) {
+  TRY_ASSIGN(CloudTags labels, call.labels());
+  TRY_ASSIGN(std::string fingerprint, call.text("labelFingerprint"));
+  return MetadataChange([labels = std::move(labels),
+                         fingerprint = std::move(fingerprint)](CloudMetadata& metadata) -> Status {
+    if (fingerprint != label_fingerprint(metadata.tags)) {
+      return gce_error(gce::kConditionNotMet,
+                       "Labels fingerprint either invalid or resource labels have changed");
+    }
+    TRY(check_labels(labels, metadata.tags));
+    metadata.tags = labels;
+    return {};
+  });
+}
+
+void add_labels(json& out, const CloudTags& labels) {
+  if (!labels.empty()) out["labels"] = labels;
+  out["labelFingerprint"] = label_fingerprint(labels);
+}
+
+json disk_json(const GceCall& call, const GoogleDisk& disk) {
+  const CloudVolume& volume = disk.volume;
+  const std::string scope = zone_scope(call.project, disk.zone);
+  json out = {{"kind", "compute#disk"},
+              {"id", std::to_string(google_number(volume.id))},
+              {"creationTimestamp", gce_time(volume.info.created_ms)},
+              {"name", disk.name},
+              {"sizeGb", std::to_string(gib_of(volume.info.size_bytes))},
+              {"zone", call.link(scope)},
+              {"status", volume.creating ? "CREATING" : "READY"},
+              {"selfLink", call.link(call.path(disk.zone, "disks", disk.name))},
+              {"type", call.link(scope + "/diskTypes/" + volume.info.provision.profile)},
+              {"physicalBlockSizeBytes", std::to_string(kPhysicalBlock)}};
+  if (!volume.info.health.ok()) out["status"] = "FAILED";
+  if (!volume.metadata.description.empty()) out["description"] = volume.metadata.description;
+  add_labels(out, volume.metadata.tags);
+  const std::string& source = volume.metadata.source;
+  const std::string& named = volume.metadata.source_name;
+  if (const std::string& original = volume.metadata.source_volume; !original.empty()) {
+    out["sourceDisk"] = call.link(named.empty() ? call.path(disk.zone, "disks", original) : named);
+    out["sourceDiskId"] = std::to_string(google_number(original));
+  } else if (named.find("/images/") != std::string::npos) {
+    out["sourceImage"] = call.link(named);
+  } else if (!source.empty()) {
+    out["sourceSnapshot"] = call.link(named.empty() ? call.path("", "snapshots", source) : named);
+    out["sourceSnapshotId"] = std::to_string(google_number(source));
+  }
+  const GoogleSpeeds speeds = google_speeds(volume.info);
+  if (speeds.iops != 0) out["provisionedIops"] = std::to_string(speeds.iops);
+  if (speeds.throughput != 0) out["provisionedThroughput"] = std::to_string(speeds.throughput);
+  if (volume.attachment) {
+    const std::string user = instance_name_of(call, volume.attachment->instance);
+    out["users"] = json::array({call.link(call.path(disk.zone, "instances", user))});
+    out["lastAttachTimestamp"] = gce_time(volume.attachment->since_ms);
+  }
+  return out;
+}
+
+json snapshot_json(const GceCall& call, const GoogleSnapshot& named) {
+  const CloudSnapshot& snapshot = named.snapshot;
+  json out = {
+      {"kind", "compute#snapshot"},
+      {"id", std::to_string(google_number(snapshot.id))},
+      {"creationTimestamp", gce_time(snapshot.started_ms)},
+      {"name", named.name},
+      {"diskSizeGb", std::to_string(gib_of(snapshot.size_bytes))},
+      {"selfLink", call.link(call.path("", "snapshots", named.name))},
+      {"storageLocations", json::array({std::string(region_of_zone(call.deps.home_zone))})}};
+  switch (snapshot.state) {
+    case SnapshotState::kPending:
+      out["status"] = "UPLOADING";
+      break;
+    case SnapshotState::kFailed:
+      out["status"] = "FAILED";
+      break;
+    case SnapshotState::kCompleted:
+      out["status"] = "READY";
+      out["storageBytes"] = std::to_string(snapshot.data_bytes);
+      out["storageBytesStatus"] = "UP_TO_DATE";
+      break;
+  }
+  if (!snapshot.metadata.description.empty()) out["description"] = snapshot.metadata.description;
+  // Terraform would report a type that it did not set as drift.
+  if (!snapshot.metadata.kind.empty()) out["snapshotType"] = snapshot.metadata.kind;
+  add_labels(out, snapshot.metadata.tags);
+  const std::string& disk = snapshot.metadata.source_name;
+  out["sourceDisk"] =
+      call.link(disk.empty() ? call.path(call.deps.home_zone, "disks", snapshot.volume) : disk);
+  out["sourceDiskId"] = std::to_string(google_number(snapshot.volume));
+  return out;
+}
+
+}  // namespace strata::cloud

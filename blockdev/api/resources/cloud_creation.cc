@@ -1,0 +1,228 @@
+// CloudVolumes: volume creation, idempotent by client token and unique by name.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "blockdev/api/resources/cloud_errors.h"
+#include "blockdev/api/resources/cloud_volumes.h"
+
+namespace strata::cloud {
+namespace {
+
+// How long a record may exist without its volume: creation writes the record first.
+constexpr std::chrono::hours kOrphanMetadataAgeMax{1};
+// On Ceph, up to this much snapshot data is copied before the call returns.
+constexpr uint64_t kFilledAtOnce = 64 * kMiB;
+
+}  // namespace
+
+Status CloudVolumes::check_not_elsewhere(const CloudMetadata& metadata) const {
+  const std::string instance = exports::Host{metadata.host, "", ""}.instance();
+  if (!metadata.pool.empty() || hosts_.server_of(instance).empty()) return {};
+  return Error(Code::kAlreadyExists, cloud::kIncorrectState,
+               fmt::format("The volume {} has that token or name. It is local to the server on "
+                           "the instance {}; ask that server.",
+                           metadata.id, instance));
+}
+
+Result<CloudVolumes::CreationLocks> CloudVolumes::lock_for_creation(const std::string& account,
+                                                                    const CloudVolumeSpec& spec) {
+  CreationLocks locks;
+  worker::Peers& peers = deps_.peers();
+  if (!spec.token.empty()) {
+    TRY_ASSIGN(locks.token, peers.lock(fmt::format("volume-token/{}/{}", account, spec.token)));
+  }
+  if (!spec.scope.empty()) {
+    TRY_ASSIGN(locks.name,
+               peers.lock(fmt::format("volume-name/{}/{}/{}", account, spec.scope, spec.name)));
+  }
+  TRY_ASSIGN(const CloudMetadataStore::All all_metadata, metadata_.all());
+  TRY(catch_up());
+  forget_gone(all_metadata);
+  for (const auto& [id, metadata] : all_metadata) {
+    if (metadata->owner != account || !metadata->deleted_by.empty()) continue;
+    const bool same = locks.token && metadata->token == spec.token && metadata->is_in(spec.region);
+    if (!same && !(locks.name && metadata->scope == spec.scope && metadata->name == spec.name))
+      continue;
+    if (!is_ours(*metadata) && local_name(*metadata).empty()) {
+      TRY(check_not_elsewhere(*metadata));
+      continue;
+    }
+    if (!same) continue;
+    if (metadata->request != spec.request) {
+      return cloud::error(cloud::kIdempotencyMismatch,
+                          "The client token was used before with other parameters.");
+    }
+    auto there = find(account, id);
+    if (there.ok()) {
+      // The server that was creating it may have died.
+      if (metadata->copy) retries_.add(id);
+      locks.made = std::move(*there);
+      break;
+    }
+    if (there.error().code != Code::kNotFound) return there.error();
+    // The server stopped before the volume was there, or it was deleted.
+    locks.left = *metadata;
+  }
+  return locks;
+}
+
+void CloudVolumes::forget_gone(const CloudMetadataStore::All& all_metadata) {
+  const int64_t old = deps_.now_ms() - std::chrono::milliseconds(kOrphanMetadataAgeMax).count();
+  std::map<std::string, std::string> gone;  // by whole id
+  for (const auto& [id, metadata] : all_metadata) {
+    if (is_ours(*metadata) && metadata->made_ms < old && !metadata->copy)
+      gone[metadata->whole_id] = id;
+  }
+  for (const volume::VolumeKey& one : deps_.catalog.keys()) gone.erase(one.id);
+  if (gone.empty()) return;
+  // Any metadata record may belong to a volume that cannot be read.
+  const std::vector<volume::VolumeInfo> volumes = deps_.catalog.list();
+  if (!std::ranges::all_of(volumes, &volume::Health::usable, &volume::VolumeInfo::health)) return;
+  if (deps_.peers().shared()) {
+    // Or to one in the cluster that a local volume of its name hides.
+    if (deps_.catalog.cluster() == nullptr) return;
+    const auto shared = deps_.catalog.cluster()->list();
+    if (!shared.ok()) return;
+    for (const volume::ClusterVolume& one : *shared) gone.erase(one.metadata.id);
+  }
+  for (const auto& [whole_id, id] : gone) (void)metadata_.remove(id);
+}
+
+Result<volume::VolumeInfo> CloudVolumes::make(const CloudMetadata& metadata, uint64_t gib,
+                                              const volume::Provision& provision,
+                                              const std::optional<CloudSnapshot>& from,
+                                              const CloudEncryption::DataKey& data_key) {
+  const bool in_cluster = !metadata.pool.empty();
+  if (in_cluster && deps_.catalog.keys().size() >= volume::kVolumesMax) {
+    return Error(Code::kTooLarge, fmt::format("there are {} volumes, as many as there can be; "
+                                              "delete one first",
+                                              volume::kVolumesMax));
+  }
+  const auto make_as = [&](const std::string& name) {
+    if (!from) {
+      return deps_.catalog.create(name, gib * kGiB,
+                                  {.id = metadata.whole_id,
+                                   .provision = provision,
+                                   .data_key = data_key,
+                                   .in_cluster = in_cluster});
+    }
+    return deps_.snapshots.restore(from->name, local_repository_name(), name,
+                                   {.size_bytes = gib * kGiB,
+                                    .provision = provision,
+                                    .in_cluster = in_cluster,
+                                    .id = metadata.whole_id,
+                                    .data_key = data_key});
+  };
+  auto made = make_as(metadata.name.empty() ? metadata.id : metadata.name);
+  if (!made.ok() && made.error().code == Code::kAlreadyExists && !metadata.name.empty()) {
+    made = make_as(metadata.id);
+  }
+  if (from && !in_cluster) deps_.wake_worker("hydration");
+  return made;
+}
+
+CloudMetadata CloudVolumes::new_metadata(const std::string& account, const CloudVolumeSpec& spec,
+                                         const std::optional<CloudMetadata>& same) const {
+  CloudMetadata metadata = same.value_or(CloudMetadata());
+  if (!same) {
+    metadata.whole_id = deps_.random_id();
+    metadata.id = cloud_id(kVolumePrefix, metadata.whole_id);
+    metadata.host = deps_.host;
+    metadata.pool = pool();
+    metadata.owner = account;
+    metadata.token = spec.token;
+    metadata.request = spec.request;
+  }
+  metadata.made_ms = deps_.now_ms();
+  metadata.tags = spec.tags;
+  metadata.source = spec.snapshot;
+  metadata.description = spec.description;
+  metadata.name = spec.name;
+  metadata.scope = spec.scope;
+  metadata.source_name = spec.source_name;
+  metadata.region = spec.region;
+  metadata.zone = spec.zone;
+  return metadata;
+}
+
+Result<CloudSnapshot> CloudVolumes::find_source(const std::string& account, const std::string& id,
+                                                VolumeTypeSpec& type) {
+  TRY_ASSIGN(CloudSnapshot from, snapshots_.find(account, id));
+  if (from.state != SnapshotState::kCompleted) {
+    return cloud::error(
+        cloud::kIncorrectState,
+        "Snapshot is in invalid state - " +
+            std::string(from.state == SnapshotState::kPending ? "pending" : "error"));
+  }
+  TRY(snapshots_.check_not_archived(from));
+  if (type.gib == 0) type.gib = gib_of(from.size_bytes);
+  if (type.gib * kGiB >= from.size_bytes) return from;
+  return cloud::error(cloud::kValue,
+                      fmt::format("Volume of {}GiB is smaller than snapshot '{}', expect size "
+                                  ">= {}GiB",
+                                  type.gib, from.id, gib_of(from.size_bytes)));
+}
+
+// The metadata record is the plan, by which any server can make the volume if this one dies.
+Status CloudVolumes::create_in_pool(CloudMetadata metadata,
+                                    const std::optional<CloudSnapshot>& from) {
+  const bool large = from && from->data_bytes > kFilledAtOnce;
+  if (from && !large) metadata.copy->snapshot = from->id;
+  TRY_ASSIGN(const Lock work, deps_.peers().lock(work_lock(metadata.id)));
+  TRY(metadata_.put(metadata.id, metadata));
+  if (large) {
+    // Restore from a copy: the client may delete its snapshot as soon as it has the response.
+    return hand_over(metadata, snapshots_.copy(kCopyAccount, from->id,
+                                               {.description = metadata.id, .tags = {}}));
+  }
+  const Result<bool> made = make_planned(metadata);
+  if (!made.ok()) {
+    (void)metadata_.remove(metadata.id);
+    return create_error(made.error());
+  }
+  if (!*made || !end_plan(metadata, {}).ok()) retries_.add(metadata.id);
+  return {};
+}
+
+Result<CloudVolume> CloudVolumes::create(const std::string& account, const CloudVolumeSpec& spec) {
+  if (!spec.snapshot.empty()) snapshots_.settle({spec.snapshot});
+  TRY_ASSIGN(CreationLocks locks, lock_for_creation(account, spec));
+  if (locks.made) return std::move(*locks.made);
+  if (locks.left && !(locks.left->pool.empty() && pool().empty())) {
+    // The image of a deleted volume keeps its id until it is gone.
+    TRY(metadata_.remove(locks.left->id));
+    locks.left.reset();
+  }
+  VolumeTypeSpec type = spec.type;
+  std::optional<CloudSnapshot> from;
+  if (!spec.snapshot.empty()) {
+    TRY_ASSIGN(from, find_source(account, spec.snapshot, type));
+  }
+  TRY_ASSIGN(const volume::Provision provision, spec.rules(type));
+  if (spec.precondition) TRY(spec.precondition());
+  TRY_ASSIGN(const auto data_key, snapshots_.encryption().decide(account, spec.encryption,
+                                                                 from ? from->key : std::string()));
+  CloudMetadata metadata = new_metadata(account, spec, locks.left);
+  if (from) {
+    const std::vector<std::string>& fast = from->metadata.fast_zones;
+    const bool here = fast.empty() || spec.zone.empty() || std::ranges::count(fast, spec.zone) != 0;
+    metadata.fast_ms = here ? from->metadata.fast_ms : 0;
+  }
+  if (!metadata.pool.empty()) {
+    plan(metadata, type.gib, provision, data_key, from ? from->key : std::string());
+    TRY(create_in_pool(metadata, from));
+    return find(account, metadata.id);
+  }
+  // First, so that a client that asks again after a crash gets the same volume.
+  TRY(metadata_.put(metadata.id, metadata));
+  const auto made = make(metadata, type.gib, provision, from, data_key);
+  if (!made.ok()) {
+    (void)metadata_.remove(metadata.id);
+    return create_error(made.error());
+  }
+  return find(account, metadata.id);
+}
+
+}  // namespace strata::cloud

@@ -1,0 +1,257 @@
+// CloudVolumes: listing, reported states, modification and deletion.
+#include "blockdev/api/resources/cloud_volumes.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "blockdev/api/resources/cloud_errors.h"
+#include "common/base/log.h"
+
+namespace strata::cloud {
+namespace {
+
+constexpr std::string_view kVolumeMetadataPrefix = "volume-notes/";
+// So that a volume that takes long to fill holds back no other.
+constexpr size_t kRetryThreads = 4;
+
+Error change_error(const Error& error) {
+  if (error.code == Code::kConflict) return cloud::error(cloud::kVolumeInUse, error.message);
+  if (error.code == Code::kBusy || error.code == Code::kTimeout) return error;
+  return cloud::error(error.code == Code::kNoSpace ? cloud::kNoCapacity : cloud::kValue,
+                      error.message);
+}
+
+}  // namespace
+
+CloudVolumes::CloudVolumes(const CloudDeps& deps, CloudSnapshots& snapshots)
+    : deps_(deps),
+      snapshots_(snapshots),
+      metadata_([this] { return deps_.snapshots.repository(local_repository_name()); },
+                std::string(kVolumeMetadataPrefix)),
+      hosts_(deps_, {.execute_order = std::bind_front(&CloudVolumes::execute_order, this),
+                     .list_attachments = [this] { return list_attachments(); }}),
+      retries_(
+          [this](const std::string& item) {
+            const Result<bool> done = attempt(item);
+            return done.ok() && *done;
+          },
+          kRetryThreads) {}
+
+Result<CloudVolumes::Lock> CloudVolumes::lock_use(const std::string& id) const {
+  return deps_.peers().lock("volume-use/" + id);
+}
+
+std::string CloudVolumes::pool() const {
+  const volume::ClusterVolumes* const cluster = deps_.catalog.cluster();
+  return deps_.peers().shared() && cluster != nullptr ? cluster->pool() : std::string();
+}
+
+bool CloudVolumes::is_ours(const CloudMetadata& metadata) const {
+  return metadata.pool.empty() ? metadata.host == deps_.host : metadata.pool == pool();
+}
+
+Status CloudVolumes::catch_up() const {
+  if (!deps_.peers().shared()) return {};
+  TRY(deps_.catalog.catch_up());
+  return deps_.instances.refresh();
+}
+
+void CloudVolumes::add_attachment(CloudVolume& volume,
+                                  const std::vector<host::Attachment>& attachments) const {
+  const volume::VolumeInfo& info = volume.info;
+  const CloudMetadata& metadata = volume.metadata;
+  auto kept = deps_.instances.reservation(info.id);
+  if (kept && deps_.instances.is_for_this_host(*kept)) kept.reset();
+  const auto here = std::ranges::find(attachments, info.name, &host::Attachment::volume);
+  // All servers say the same of a volume that they share.
+  const bool overruled = kept && info.in_cluster && deps_.instances.is_shared();
+  if (here != attachments.end() && here->volume_id == info.id && !overruled) {
+    volume.attached = *here;
+    volume.attachment = {
+        .instance = deps_.host_instance(),
+        .device = metadata.device.empty() ? here->device : metadata.device,
+        .since_ms = metadata.attached_ms != 0 ? metadata.attached_ms : info.created_ms,
+        .read_only = here->read_only};
+  } else if (kept) {
+    volume.attachment = {.instance = kept->instance,
+                         .device = kept->device,
+                         .since_ms = kept->since_ms,
+                         .ends_with_instance = kept->ends_with_instance,
+                         .read_only = kept->read_only};
+  }
+}
+
+CloudVolume CloudVolumes::joined(volume::VolumeInfo info,
+                                 const CloudMetadataStore::All& all_metadata,
+                                 const std::vector<host::Attachment>& attachments) const {
+  CloudVolume out;
+  out.id = cloud_id(kVolumePrefix, info.id);
+  if (const auto metadata = all_metadata.find(out.id); metadata != all_metadata.end())
+    out.metadata = *metadata->second;
+  out.metadata.id = out.id;
+  out.metadata.whole_id = info.id;
+  out.info = std::move(info);
+  add_attachment(out, attachments);
+  if (deps_.state_delay.count() != 0) add_states(out);
+  add_hydration(out);
+  if (out.metadata.copy) out.creating = out.metadata.copy->problem.empty();
+  return out;
+}
+
+// A fast restore is `creating` until all data is fetched. A failed fetch is reported to the client.
+void CloudVolumes::add_hydration(CloudVolume& volume) const {
+  const auto absent = deps_.snapshots.hydrating();
+  const auto found = std::ranges::find(absent, volume.info.id, &snapshot::HydrationInfo::volume_id);
+  if (found == absent.end()) return;
+  if (found->error.empty()) {
+    volume.creating = volume.creating || volume.metadata.fast_ms != 0;
+  } else if (volume.info.health.ok()) {
+    volume.info.health = {volume::Health::State::kImpaired, found->error};
+  }
+}
+
+void CloudVolumes::add_states(CloudVolume& volume) const {
+  volume.creating = deps_.in_transition(volume.metadata.made_ms);
+  if (volume.attachment) {
+    if (deps_.in_transition(volume.attachment->since_ms)) {
+      volume.attachment->state = AttachmentState::kAttaching;
+    }
+  } else if (const auto& ended = volume.metadata.ended;
+             ended && deps_.in_transition(ended->until_ms)) {
+    volume.attachment = {ended->instance, ended->device, ended->since_ms,
+                         AttachmentState::kDetaching};
+  }
+  if (!volume.metadata.modification) return;
+  // Each of the two states lasts for the state delay.
+  const int64_t changed = volume.metadata.modification->when_ms;
+  constexpr unsigned kHalf = 50;
+  if (deps_.in_transition(changed)) {
+    volume.modification = ModificationState::kModifying;
+    volume.modified_percent = deps_.transition_percent(changed) / 2;
+  } else if (deps_.in_transition(changed + deps_.state_delay.count())) {
+    volume.modification = ModificationState::kOptimizing;
+    volume.modified_percent =
+        kHalf + deps_.transition_percent(changed + deps_.state_delay.count()) / 2;
+  }
+}
+
+Result<std::vector<CloudVolume>> CloudVolumes::list(const std::string& account) {
+  TRY_ASSIGN(const CloudMetadataStore::All all_metadata, metadata_.all());
+  TRY(catch_up());
+  const std::vector<host::Attachment> attachments =
+      host::AttachmentStore(deps_.files, deps_.data).all();
+  std::vector<CloudVolume> out;
+  std::vector<volume::VolumeInfo> there = deps_.catalog.list();
+  for (const auto& [id, metadata] : all_metadata) {
+    const bool planned =
+        metadata->copy && is_ours(*metadata) &&
+        std::ranges::find(there, metadata->whole_id, &volume::VolumeInfo::id) == there.end();
+    if (planned) there.push_back(planned_volume(*metadata));
+  }
+  for (volume::VolumeInfo& info : there) {
+    CloudVolume one = joined(std::move(info), all_metadata, attachments);
+    if (deps_.owner_of(one.metadata) != account || !one.metadata.deleted_by.empty()) continue;
+    out.push_back(std::move(one));
+  }
+  std::ranges::sort(out, {}, &CloudVolume::id);
+  return out;
+}
+
+Result<CloudVolume> CloudVolumes::find(const std::string& account, const std::string& id) {
+  TRY_ASSIGN(auto all, list(account));
+  const auto found = std::ranges::find(all, id, &CloudVolume::id);
+  if (found == all.end()) return cloud::no_volume(id.substr(0, 64));
+  return std::move(*found);
+}
+
+Status CloudVolumes::remove(const std::string& account, const std::string& id) {
+  TRY_ASSIGN(const Lock use, lock_use(id));
+  TRY_ASSIGN(const CloudVolume found, find(account, id));
+  if (found.attachment) {
+    return cloud::error(cloud::kVolumeInUse, "Volume " + found.id + " is currently attached to " +
+                                                 found.attachment->instance);
+  }
+  if (found.metadata.copy) return mark_deleted(found);
+  TRY_ASSIGN(const bool pending, snapshots_.resume_all(found.id));
+  if (pending || deps_.snapshots.is_snapshotting(found.info.id)) {
+    const Status unclaimed = deps_.volumes.check_unclaimed(found.info.name);
+    if (!unclaimed.ok()) return change_error(unclaimed.error());
+    TRY(wait_for_clients(found));
+    return mark_deleted(found);
+  }
+  const Status removed = deps_.volumes.remove(found.info.name);
+  if (!removed.ok() && removed.error().code == Code::kNotFound) return cloud::no_volume(found.id);
+  if (!removed.ok()) return change_error(removed.error());
+  deps_.instances.handovers().forget(found.info.id);
+  const Status forgotten = metadata_.remove(found.id);
+  if (!forgotten.ok()) {
+    log::warning("disks.note_left", {{"volume", found.id}, {"error", forgotten.error().message}});
+  }
+  return {};
+}
+
+Result<CloudVolume> CloudVolumes::grow(const std::string& account, const std::string& id,
+                                       uint64_t gib) {
+  TRY_ASSIGN(const CloudVolume before, find(account, id));
+  const auto grown = deps_.volumes.resize(before.info.name, gib * kGiB);
+  if (!grown.ok()) return change_error(grown.error());
+  return find(account, id);
+}
+
+Result<CloudVolume> CloudVolumes::provide(const std::string& account, const std::string& id,
+                                          const volume::Provision& wanted) {
+  TRY_ASSIGN(const CloudVolume before, find(account, id));
+  const auto set =
+      deps_.catalog.set(before.info.name, {.profile = wanted.profile,
+                                           .iops = wanted.iops,
+                                           .bytes_per_second = wanted.bytes_per_second});
+  if (!set.ok()) return create_error(set.error());
+  return find(account, id);
+}
+
+Result<CloudVolume> CloudVolumes::modify(const std::string& account, const std::string& id,
+                                         const VolumeChange& change) {
+  TRY_ASSIGN(const CloudVolume before, find(account, id));
+  if (before.modification != ModificationState::kCompleted) {
+    return cloud::error(cloud::kBeingModified,
+                        "The volume " + before.id + " is being modified; wait until that is done.");
+  }
+  if (before.metadata.copy) {
+    return cloud::error(cloud::kIncorrectState, before.id + " is not 'available'.");
+  }
+  const VolumeModification::Values old = type_values(before.info);
+  const bool other_type = change.type && *change.type != old.type;
+  const volume::Provision& given = before.info.provision;
+  VolumeTypeSpec spec{.type = change.type.value_or(old.type), .gib = change.gib.value_or(old.gib)};
+  if (spec.gib < old.gib) {
+    return cloud::error(cloud::kValue,
+                        "New size cannot be smaller than existing size. Specify a value greater "
+                        "than or equal to the existing size.");
+  }
+  spec.iops = change.iops;
+  spec.throughput = change.throughput;
+  if (!other_type && !spec.iops && given.iops != 0) spec.iops = given.iops;
+  if (!other_type && !spec.throughput && given.bytes_per_second != 0) {
+    spec.throughput = given.bytes_per_second / kMiB;
+  }
+  if (other_type) inherit_performance(before.info, spec);
+  const bool other_speed = change.type || change.iops || change.throughput;
+  volume::Provision wanted = given;
+  // A volume made outside this API may have limits that fit no type; it can still grow.
+  if (other_speed || given.profile == old.type) {
+    TRY_ASSIGN(wanted, provision_of(spec));
+  }
+  // Not `old.gib`, which is rounded up: a volume of 1.5 GiB can grow to 2.
+  if (change.gib && spec.gib > before.info.size_bytes / kGiB) TRY(grow(account, id, spec.gib));
+  if (other_speed) TRY(provide(account, id, wanted));
+  TRY_ASSIGN(const CloudVolume after, find(account, id));
+  const auto update_metadata = [&](CloudMetadata& metadata) {
+    metadata.modification = VolumeModification{old, type_values(after.info), deps_.now_ms()};
+    return Status();
+  };
+  TRY(metadata_.change(before.id, before.metadata, update_metadata));
+  return find(account, id);
+}
+
+}  // namespace strata::cloud

@@ -1,0 +1,1 @@
+strata_library(blockdev_api_shared DEPS common_gateway common_runtime_async common_runtime_io)

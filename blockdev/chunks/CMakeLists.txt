@@ -1,1 +1,0 @@
-strata_room(blockdev_chunks DEPS common_worker common_crypto common_io common_digest common_codec common_base)

@@ -1,1 +1,0 @@
-strata_room(blockdev_cipher DEPS blockdev_device common_crypto common_ring common_digest common_base)

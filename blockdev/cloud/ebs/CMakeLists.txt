@@ -1,2 +1,0 @@
-strata_room(blockdev_cloud_ebs DEPS blockdev_cloud_disks blockdev_snapshot blockdev_chunks common_codec common_base
-  common_digest common_front common_access blockdev_cloud_wire nlohmann_json::nlohmann_json fmt::fmt)

@@ -1,2 +1,0 @@
-strata_room(blockdev_cloud_ec2 DEPS blockdev_cloud_images blockdev_cloud_disks common_access common_digest
-  common_codec common_base common_front blockdev_cloud_wire nlohmann_json::nlohmann_json fmt::fmt)

@@ -1,1 +1,0 @@
-strata_room(blockdev_cloud_wire DEPS common_front common_async common_io)

@@ -1,0 +1,213 @@
+// ServedDisk and WorkFolder: sets up and tears down the NBD server, FUSE file, loop device and
+// mount.
+#include "blockdev/crash_test/served_disk.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <poll.h>
+#include <sys/mount.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+
+#include <cerrno>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+
+#include "blockdev/export/host/attachment.h"
+#include "blockdev/export/host/command.h"
+#include "blockdev/export/host/device_use.h"
+#include "blockdev/export/host/fuse_file.h"
+#include "common/base/thread.h"
+
+namespace strata::crash {
+namespace {
+
+constexpr const char* kCrashExport = "disk";
+constexpr std::chrono::minutes kFilesystemTime{10};
+
+struct DiskLease final : device::ExportLease {
+  explicit DiskLease(device::BlockDevice& leased) : disk(leased) {}
+  [[nodiscard]] device::BlockDevice& device() noexcept override { return disk; }
+  device::BlockDevice& disk;
+};
+
+// use: bind or connect.
+template <typename Use>
+Result<UniqueFd> unix_socket_at(const std::string& path, Use use) {
+  sockaddr_un address{};
+  address.sun_family = AF_UNIX;
+  if (path.size() >= sizeof address.sun_path) {
+    return Error(Code::kTooLarge, path + " is too long for a socket; set a shorter TMPDIR");
+  }
+  path.copy(address.sun_path, path.size());
+  UniqueFd out(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  if (!out.valid() || use(out.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) != 0) {
+    return errno_error(errno, "the socket " + path);
+  }
+  return out;
+}
+
+// The setting outlives a loop device's use, and with "write through" the kernel drops flushes.
+Status check_sends_flushes(const std::string& loop) {
+  const std::string setting = "/sys/block" + loop.substr(loop.rfind('/')) + "/queue/write_cache";
+  std::string mode;
+  std::getline(std::ifstream(setting), mode);
+  if (mode != "write through") return {};
+  return Error(Code::kUnsupported,
+               fmt::format("{} passes on no flushes; write 'write back' to {}", loop, setting));
+}
+
+// By the folder's own name, which is unique and has nothing that the kernel's list would encode.
+bool may_have_mounts(const std::string& folder) {
+  const std::string name = folder.substr(folder.rfind('/')) + "/";
+  std::ifstream mounts("/proc/self/mounts");
+  for (std::string line; std::getline(mounts, line);) {
+    if (line.find(name) != std::string::npos) return true;
+  }
+  return !mounts.eof();
+}
+
+}  // namespace
+
+Result<WorkFolder> WorkFolder::create() {
+  const char* const variable = std::getenv("TMPDIR");
+  const std::string parent = variable != nullptr && *variable != '\0' ? variable : "/tmp";
+  std::string path = host::real_path(parent) + "/strata-crash-XXXXXX";
+  // Workloads may change to another user.
+  if (mkdtemp(path.data()) == nullptr || chmod(path.c_str(), 0711) != 0) {
+    return errno_error(errno, "making a folder in " + parent);
+  }
+  return WorkFolder{path};
+}
+
+Status WorkFolder::make_plain_folder() const {
+  const std::string folder = mount_point();
+  // Whatever the umask: commands may change to another user.
+  const bool made = mkdir(folder.c_str(), 0755) == 0 && chmod(folder.c_str(), 0755) == 0;
+  if (made || errno == EEXIST) return {};
+  return errno_error(errno, "making " + folder);
+}
+
+void WorkFolder::release_mounts() const {
+  if (host::is_mounted(mount_point())) {
+    if (!host::run_or_fail({"umount", "-n", mount_point()}, kFilesystemTime).ok()) {
+      (void)host::run_command({"umount", "-n", "--lazy", mount_point()});
+    }
+    // This also ends the copies of the mount in namespaces that were made in the meantime.
+    (void)host::run_command({"rmdir", mount_point()});
+  }
+  for (const std::string& loop : host::loops_over(disk_file())) {
+    (void)host::run_command({"losetup", "--detach", loop});
+  }
+  // By force, which ends the FUSE connection whoever still holds the file.
+  (void)umount2(disk_file().c_str(), MNT_FORCE | MNT_DETACH);
+  (void)unlink(disk_file().c_str());
+}
+
+void WorkFolder::remove() const {
+  release_mounts();
+  // Nothing is deleted through a mount that is still there.
+  std::error_code ignored;
+  if (!may_have_mounts(path)) std::filesystem::remove_all(mount_point(), ignored);
+  for (const std::string& one : {mount_point(), socket(), marks(), output(), scratch(), path}) {
+    (void)::remove(one.c_str());
+  }
+}
+
+std::string WorkFolder::nbd_uri() const {
+  std::string uri = fmt::format("nbd+unix:///{}?socket=", kCrashExport);
+  for (const char c : socket()) {
+    const auto byte = static_cast<unsigned char>(c);
+    const bool plain = std::isalnum(byte) != 0 || c == '/' || c == '-' || c == '.' || c == '_';
+    uri += plain ? std::string(1, c) : fmt::format("%{:02X}", byte);
+  }
+  return uri;
+}
+
+std::string why_cannot_mount() {
+  if (geteuid() != 0) return "mounting needs root";
+  for (const char* const node : {"/dev/fuse", "/dev/loop-control"}) {
+    if (::access(node, R_OK | W_OK) != 0) return fmt::format("mounting needs {}", node);
+  }
+  return "";
+}
+
+ServedDisk::~ServedDisk() {
+  if (fuse_.joinable()) {
+    folder_.release_mounts();
+    fuse_.join();
+  }
+  server_.reset();
+  (void)unlink(folder_.socket().c_str());
+}
+
+std::vector<device::ExportInfo> ServedDisk::exports() const {
+  return {{kCrashExport, "the disk of strata crash-test"}};
+}
+
+Result<std::unique_ptr<device::ExportLease>> ServedDisk::lease(std::string_view name) {
+  if (!name.empty() && name != kCrashExport) {
+    return Error(Code::kNotFound, fmt::format("the only export is '{}'", kCrashExport));
+  }
+  used_ = true;
+  return std::unique_ptr<device::ExportLease>(std::make_unique<DiskLease>(disk_));
+}
+
+Status ServedDisk::listen() {
+  TRY_ASSIGN(UniqueFd socket, unix_socket_at(folder_.socket(), ::bind));
+  if (chmod(folder_.socket().c_str(), 0600) != 0 || ::listen(socket.get(), SOMAXCONN) != 0) {
+    return errno_error(errno, "listening on " + folder_.socket());
+  }
+  std::vector<nbd::Listener> listeners;
+  listeners.push_back({.socket = std::move(socket)});
+  TRY_ASSIGN(server_, nbd::Server::start(std::move(listeners), *this, registry_, {}));
+  return {};
+}
+
+Status ServedDisk::show_as_file() {
+  TRY_ASSIGN(UniqueFd socket, unix_socket_at(folder_.socket(), ::connect));
+  TRY_ASSIGN(connection_, host::NbdConnection::open(std::move(socket), kCrashExport));
+  const std::string file = folder_.disk_file();
+  if (mknod(file.c_str(), S_IFREG | 0600, 0) != 0) return errno_error(errno, "making " + file);
+  TRY_ASSIGN(fuse_, start_thread("a disk's file", [this] {
+               fuse_result_ = host::serve_as_file(*connection_, folder_.disk_file());
+               fuse_ended_ = true;
+             }));
+  // The thread's first step is the mount, and it ends if that fails.
+  while (!fuse_ended_ && !host::is_mounted(file)) poll(nullptr, 0, 1);
+  return fuse_ended_ ? fuse_result_ : Status();
+}
+
+Status ServedDisk::attach() {
+  TRY(show_as_file());
+  TRY_ASSIGN(loop_, host::run_or_fail(
+                        {"losetup", "--find", "--show", "--direct-io=on", folder_.disk_file()}));
+  if (mkdir(folder_.mount_point().c_str(), 0755) != 0 && errno != EEXIST) {
+    return errno_error(errno, "making " + folder_.mount_point());
+  }
+  return check_sends_flushes(loop_);
+}
+
+Status ServedDisk::make_filesystem(const VolumeSpec& volume) const {
+  // ext4 would otherwise fill its inode tables in the background, in every state anew.
+  const std::vector<std::string> ext4 = {
+      "mkfs.ext4", "-q", "-b", "4096", "-E", "nodiscard,lazy_itable_init=0", loop_};
+  const std::vector<std::string> xfs = {
+      "mkfs.xfs", "-q", "-K", "-s", fmt::format("size={}", volume.sector_bytes), loop_};
+  TRY(host::run_or_fail(volume.filesystem == "xfs" ? xfs : ext4, kFilesystemTime));
+  return {};
+}
+
+Status ServedDisk::mount(const VolumeSpec& volume) const {
+  std::string options = volume.mount_options.empty() ? "" : volume.mount_options + ",";
+  // States of one recording have the same UUID, and may be mounted side by side.
+  options += volume.filesystem == "xfs" ? "nosuid,nodev,nouuid" : "nosuid,nodev";
+  TRY(host::run_or_fail(
+      {"mount", "-n", "-t", volume.filesystem, "-o", options, loop_, folder_.mount_point()},
+      kFilesystemTime));
+  return {};
+}
+
+}  // namespace strata::crash

@@ -1,0 +1,65 @@
+// Builds the disk states that a power cut could leave during a recording, and picks which to test.
+// Both depend only on the recording and the seed.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "blockdev/crash_test/disk_map.h"
+#include "blockdev/crash_test/recording.h"
+#include "blockdev/device/layers/survivors.h"
+
+namespace strata::crash {
+
+struct CrashState {
+  uint64_t point = 0;  // the power fails after so many entries of the workload
+  layers::Keep keep = layers::Keep::kNone;
+  uint64_t seed = 0;  // of Keep::kRandom
+};
+
+// "120:none", "120:all" or "120:random:7".
+[[nodiscard]] std::string state_name(const CrashState& state);
+[[nodiscard]] Result<CrashState> parse_state(std::string_view name);
+
+struct LostWrite {
+  uint64_t entry = 0;  // its number in the workload, from 1
+  uint64_t offset = 0;
+  uint64_t length = 0;
+  uint64_t kept_bytes = 0;  // more than 0: it is torn
+};
+
+struct CrashedDisk {
+  DiskMap content;       // points into the recording
+  size_t marks = 0;      // so many were set before the cut
+  size_t unflushed = 0;  // writes that the cut could take
+  std::vector<LostWrite> lost;
+};
+
+// kOutOfRange if the recording ends before the state's point.
+[[nodiscard]] Result<CrashedDisk> build_state(const Recording& recording, const CrashState& state);
+
+// Takes turns between the kinds of states that expose the usual bugs; see the .cc file.
+class StatePicker {
+ public:
+  // The recording outlives it.
+  StatePicker(const Recording& recording, uint64_t seed);
+  // One that differs from all before in its surviving writes or its marks. None when it finds no
+  // more such states.
+  [[nodiscard]] std::optional<CrashState> next();
+
+ private:
+  [[nodiscard]] CrashState propose();
+  [[nodiscard]] uint64_t draw() noexcept;
+  [[nodiscard]] uint64_t one_of(const std::vector<uint64_t>& points);
+
+  const Recording& recording_;
+  uint64_t random_;
+  uint64_t turn_ = 0;
+  std::vector<uint64_t> after_marks_;
+  std::vector<uint64_t> before_flushes_;
+  std::set<uint64_t> seen_;
+};
+
+}  // namespace strata::crash

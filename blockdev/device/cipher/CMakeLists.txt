@@ -1,0 +1,2 @@
+strata_library(blockdev_device_cipher DEPS blockdev_device_file blockdev_device common_base_crypto common_runtime_ring
+  common_base_digest common_base)

@@ -1,0 +1,16 @@
+// Detects truncated qcow2 images. QEMU reads data past the end of the file as zeroes, and `qemu-img
+// check` accepts a truncated last cluster.
+//
+// All numbers are big-endian.
+#pragma once
+
+#include "blockdev/device/image/disk_image.h"
+
+namespace strata::image {
+
+inline constexpr std::string_view kQcow2Magic = "QFI\xfb";
+
+// kCorrupt unless every table and cluster of the disk lies within the file.
+[[nodiscard]] Status check_qcow2_complete(ImageFile& file);
+
+}  // namespace strata::image

@@ -1,0 +1,1 @@
+strata_library(blockdev_device_memory DEPS blockdev_device)

@@ -1,0 +1,106 @@
+// AttachmentStore: reads, writes and locks the records in DATA/attached.
+#include "blockdev/export/host/attachment.h"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <nlohmann/json.hpp>
+
+#include "common/base/bytes.h"
+#include "common/base/codec/json.h"
+
+namespace strata::host {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr uint64_t kStateBytesMax = 64 * kKiB;
+
+}  // namespace
+
+AttachmentStore::AttachmentStore(io::FileSystem& files, const std::string& data)
+    : files_(files), folder_(real_path(data + "/attached")) {}
+
+std::string AttachmentStore::path(const std::string& volume, std::string_view ending) const {
+  return fmt::format("{}/{}{}", folder_, volume, ending);
+}
+
+std::string AttachmentStore::disk_path(const std::string& volume) const {
+  return path(volume, ".disk");
+}
+
+std::string AttachmentStore::log_path(const std::string& volume) const {
+  return path(volume, ".log");
+}
+
+Result<std::unique_ptr<io::FileLock>> AttachmentStore::lock(const std::string& volume) {
+  TRY(io::create_directories(files_, folder_));
+  auto lock = files_.lock(path(volume, ".lock"));
+  if (!lock.ok() && lock.error().code == Code::kConflict) {
+    return Error(Code::kConflict,
+                 fmt::format("the volume '{}' is being attached or detached just now", volume));
+  }
+  return lock;
+}
+
+Result<std::optional<Attachment>> AttachmentStore::load(const std::string& volume) {
+  const auto bytes = io::read_file(files_, path(volume, ".json"), kStateBytesMax);
+  if (!bytes.ok() && bytes.error().code == Code::kNotFound) return std::optional<Attachment>();
+  if (!bytes.ok()) return bytes.error();
+  TRY_ASSIGN(const nlohmann::json state, codec::parse_json(as_text(*bytes), kStateBytesMax));
+  Attachment out;
+  TRY_ASSIGN(out.volume, codec::json_string(state, "volume"));
+  TRY_ASSIGN(out.volume_id, codec::json_string(state, "volume_id"));
+  TRY_ASSIGN(out.token, codec::json_string(state, "token"));
+  TRY_ASSIGN(out.method, codec::json_string(state, "method"));
+  TRY_ASSIGN(out.device, codec::json_string(state, "device"));
+  TRY_ASSIGN(out.mount, codec::json_string(state, "mount"));
+  TRY_ASSIGN(out.read_only, codec::json_flag(state, "read_only"));
+  if (state.contains("image")) {
+    TRY_ASSIGN(out.image, codec::json_string(state, "image"));
+  }
+  return std::optional<Attachment>(std::move(out));
+}
+
+Status AttachmentStore::save(const Attachment& attachment) {
+  const nlohmann::json state = {
+      {"volume", attachment.volume},       {"volume_id", attachment.volume_id},
+      {"token", attachment.token},         {"method", attachment.method},
+      {"read_only", attachment.read_only}, {"device", attachment.device},
+      {"mount", attachment.mount},         {"image", attachment.image}};
+  const std::string text = codec::dump_json(state, 2) + "\n";
+  return io::write_file_atomic(files_, path(attachment.volume, ".json"), as_bytes(text));
+}
+
+std::vector<Attachment> AttachmentStore::all() {
+  std::vector<Attachment> out;
+  const auto names = files_.list(folder_);
+  if (!names.ok()) return out;
+  constexpr std::string_view kEnding = ".json";
+  for (const std::string& name : *names) {
+    if (!name.ends_with(kEnding)) continue;
+    auto known = load(name.substr(0, name.size() - kEnding.size()));
+    if (known.ok() && *known) out.push_back(std::move(**known));
+  }
+  return out;
+}
+
+Status AttachmentStore::forget(const std::string& volume) {
+  for (const char* ending : {".json", ".disk", ".log"}) {
+    const Status removed = files_.remove_file(path(volume, ending));
+    if (!removed.ok() && removed.error().code != Code::kNotFound) return removed;
+  }
+  return files_.sync_directory(folder_);
+}
+
+std::string real_path(const std::string& path) {
+  std::error_code failed;
+  const fs::path absolute = fs::absolute(path).lexically_normal();
+  fs::path real = fs::weakly_canonical(absolute, failed);
+  if (failed) real = absolute;
+  std::string out = real.string();
+  if (out.size() > 1 && out.ends_with('/')) out.pop_back();
+  return out;
+}
+
+}  // namespace strata::host

@@ -1,0 +1,61 @@
+// The persistent record of an attachment: a volume that is a block device of this host.
+//
+// DATA/attached/NAME.json is written before each step that leaves something in the kernel, so that
+// whatever a killed program or server leaves behind is found and undone by the next attach or
+// detach. What is really there is asked from the kernel each time, never taken from the file.
+//
+// Thread rule: one thread; AttachmentStore::lock() excludes other processes.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/base/result.h"
+#include "common/runtime/io/file_system.h"
+
+namespace strata::host {
+
+// The action of `strata volume` that shows a volume as a file: serve-file EXPORT FILE.
+inline constexpr const char* kServeFileAction = "serve-file";
+
+struct Attachment {
+  std::string volume;
+  std::string volume_id;
+  std::string token;   // names it in the export's name
+  std::string method;  // "ublk", "nbd" or "fuse"
+  bool read_only = false;
+  std::string device;  // "/dev/loop3"; empty until it is known
+  std::string mount;   // the folder that attach mounted it on; empty: none
+  // The file for which attach made the volume; detach deletes that volume. Empty: none.
+  std::string image = {};
+};
+
+class AttachmentStore {
+ public:
+  // data: the server's data folder.
+  AttachmentStore(io::FileSystem& files, const std::string& data);
+
+  // One attach or detach of a volume at a time. kConflict while another is at work.
+  [[nodiscard]] Result<std::unique_ptr<io::FileLock>> lock(const std::string& volume);
+  [[nodiscard]] Result<std::optional<Attachment>> load(const std::string& volume);
+  [[nodiscard]] Status save(const Attachment& attachment);
+  // All readable records.
+  [[nodiscard]] std::vector<Attachment> all();
+  [[nodiscard]] Status forget(const std::string& volume);
+
+  // The file that FUSE shows the volume as, and the log of the process that serves it.
+  [[nodiscard]] std::string disk_path(const std::string& volume) const;
+  [[nodiscard]] std::string log_path(const std::string& volume) const;
+
+ private:
+  [[nodiscard]] std::string path(const std::string& volume, std::string_view ending) const;
+  io::FileSystem& files_;
+  std::string folder_;  // as real_path() has it
+};
+
+// Absolute and without symbolic links, as the kernel tells paths; what is not there yet is kept.
+[[nodiscard]] std::string real_path(const std::string& path);
+
+}  // namespace strata::host

@@ -1,0 +1,56 @@
+// cut_off_attachment(): the filesystem shutdown ioctl, with unmounting as the fallback.
+#include "blockdev/export/host/cut_off.h"
+
+#include <fcntl.h>
+#include <sys/ioctl.h>
+
+#include <algorithm>
+#include <cerrno>
+
+#include "blockdev/export/host/attachment.h"
+#include "blockdev/export/host/command.h"
+#include "blockdev/export/host/device_use.h"
+#include "common/base/unique_fd.h"
+
+namespace strata::host {
+namespace {
+
+// Source: ioctl_xfs_goingdown(2). ext4 and F2FS use the same numbers.
+constexpr unsigned long kShutDownFilesystem = _IOR('X', 125, uint32_t);
+constexpr uint32_t kWithoutFlush = 2;
+
+// Whether nothing can be read there any more.
+bool shut_down_mount(const std::string& point) {
+  const UniqueFd root(open(point.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!root.valid() && errno == EIO) return true;
+  uint32_t how = kWithoutFlush;
+  if (root.valid() && ioctl(root.get(), kShutDownFilesystem, &how) == 0) return true;
+  const auto unmounted = run_command({"umount", "-l", point});
+  return unmounted.ok() && !is_mounted(point);
+}
+
+}  // namespace
+
+std::vector<std::string> cut_off_attachment(io::FileSystem& files, const std::string& data,
+                                            const std::string& volume,
+                                            const std::vector<std::string>& tokens) {
+  AttachmentStore store(files, data);
+  const auto known = store.load(volume);
+  if (!known.ok() || !*known || (*known)->device.empty()) return {};
+  const Attachment& one = **known;
+  const auto is_its = [&](const std::string& token) { return one.token.starts_with(token); };
+  // A device of that name that works is another volume's by now.
+  if (std::ranges::none_of(tokens, is_its) || is_readable(one.device)) return {};
+  const auto lock = store.lock(volume);
+  std::vector<std::string> points = mounts_of(one.device);
+  if (!lock.ok()) return points;
+  std::erase_if(points, [](const std::string& point) {
+    return !is_covered(point) && shut_down_mount(point);
+  });
+  std::vector<std::string> devices = partitions_of(one.device);
+  devices.push_back(one.device);
+  for (const std::string& device : devices) (void)run_command({"blockdev", "--flushbufs", device});
+  return points;
+}
+
+}  // namespace strata::host

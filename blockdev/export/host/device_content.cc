@@ -1,0 +1,176 @@
+// Probing with blkid, sector size detection, and mount options by filesystem type.
+#include "blockdev/export/host/device_content.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include <linux/fs.h>
+
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <vector>
+
+#include "blockdev/export/host/command.h"
+#include "blockdev/export/host/device_use.h"
+#include "common/base/bytes.h"
+#include "common/base/unique_fd.h"
+
+namespace strata::host {
+namespace {
+
+// The mount options that a filesystem needs if its UUID is already mounted, and if its journal
+// cannot be replayed because the device is read-only.
+struct MountQuirks {
+  std::string_view type;
+  std::string_view twin;
+  std::string_view no_replay;
+};
+constexpr std::array kMountQuirks = {
+    MountQuirks{"ext3", "", "noload"}, MountQuirks{"ext4", "", "noload"},
+    MountQuirks{"xfs", "nouuid", "norecovery"}, MountQuirks{"btrfs", "", "rescue=nologreplay"}};
+
+MountQuirks quirks_of(std::string_view type) {
+  for (const MountQuirks& one : kMountQuirks) {
+    if (one.type == type) return one;
+  }
+  return {};
+}
+
+Result<std::string> try_mount(const std::string& device, const std::string& folder,
+                              const std::vector<std::string_view>& options) {
+  std::string list;
+  for (const std::string_view one : options) {
+    if (one.empty()) continue;
+    if (!list.empty()) list += ',';
+    list += one;
+  }
+  std::vector<std::string> command = {"mount"};
+  if (!list.empty()) command.insert(command.end(), {"-o", list});
+  command.insert(command.end(), {device, folder});
+  return run_or_fail(command);
+}
+
+struct Filesystem {
+  std::string device;
+  std::string type;
+};
+
+Result<Filesystem> only_filesystem(const std::string& device) {
+  TRY_ASSIGN(const DeviceContent whole, content_of(device));
+  // Let mount try any other type: it supports more than blkid classes as filesystems.
+  if (!whole.type.empty()) return Filesystem{device, whole.type};
+  std::vector<Filesystem> found;
+  std::string names;
+  for (const std::string& part : partitions_of(device)) {
+    TRY_ASSIGN(const DeviceContent content, content_of(part));
+    if (!content.filesystem) continue;
+    found.push_back({part, content.type});
+    names += fmt::format("{}{} ({})", names.empty() ? "" : ", ", part, content.type);
+  }
+  if (found.size() == 1) return found.front();
+  if (found.empty()) {
+    return Error(Code::kConflict,
+                 fmt::format("{} has no filesystem to mount; --mkfs ext4 makes one", device));
+  }
+  return Error(Code::kConflict,
+               fmt::format("{} has more than one filesystem: {}. Attach it without --mount, and "
+                           "mount the one that you want",
+                           device, names));
+}
+
+// The value of "KEY=" in blkid's `export` output format.
+std::string blkid_value(const std::string& text, std::string_view key) {
+  size_t at = 0;
+  while (at < text.size()) {
+    const size_t end = std::min(text.find('\n', at), text.size());
+    const std::string_view line = std::string_view(text).substr(at, end - at);
+    if (line.starts_with(key)) return std::string(line.substr(key.size()));
+    at = end + 1;
+  }
+  return {};
+}
+
+// Whether something known begins where the table, read with sectors of that size, says that its
+// first partition does.
+Result<bool> leads_to_something(const std::string& device, uint64_t first_sector,
+                                uint64_t sector_bytes, uint64_t device_bytes) {
+  const uint64_t offset = first_sector * sector_bytes;
+  if (offset >= device_bytes) return false;
+  TRY_ASSIGN(const DeviceContent there, content_of(device, offset));
+  return !there.type.empty();
+}
+
+}  // namespace
+
+Result<DeviceContent> content_of(const std::string& device, uint64_t offset) {
+  constexpr int kNothingKnown = 2;
+  std::vector<std::string> command = {"blkid", "-p", "-o", "export"};
+  if (offset != 0) command.insert(command.end(), {"-O", std::to_string(offset)});
+  command.push_back(device);
+  TRY_ASSIGN(const CommandOutput said, run_command(command));
+  if (said.status == kNothingKnown) return DeviceContent{};
+  DeviceContent out;
+  out.type = blkid_value(said.output, "TYPE=");
+  out.filesystem = blkid_value(said.output, "USAGE=") == "filesystem";
+  out.partition_table = blkid_value(said.output, "PTTYPE=");
+  // Traces of several filesystems, which is more than nothing.
+  if (said.status != 0 && out.type.empty()) out.type = "ambiguous";
+  return out;
+}
+
+Result<uint32_t> sector_bytes_for(const std::string& device) {
+  constexpr size_t kEntries = 446;    // of the table in the first sector, 16 bytes each
+  constexpr size_t kFirstSector = 8;  // in an entry
+  constexpr size_t kSignature = 510;
+  const UniqueFd fd(open(device.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!fd.valid()) return errno_error(errno, "opening " + device);
+  uint64_t bytes = 0;
+  if (ioctl(fd.get(), BLKGETSIZE64, &bytes) != 0) return errno_error(errno, "size of " + device);
+  std::array<std::byte, size_t{2} * kSectorBytesLarge> start{};
+  const ssize_t got = pread(fd.get(), start.data(), start.size(), 0);
+  if (got < 0) return errno_error(errno, "reading " + device);
+  if (got < static_cast<ssize_t>(start.size())) return kSectorBytesUsual;
+  const auto is_gpt = [&](size_t at) { return std::memcmp(&start[at], "EFI PART", 8) == 0; };
+  if (is_gpt(kSectorBytesUsual)) return kSectorBytesUsual;
+  if (is_gpt(kSectorBytesLarge)) return kSectorBytesLarge;
+  const bool table =
+      start[kSignature] == std::byte{0x55} && start[kSignature + 1] == std::byte{0xaa};
+  const uint64_t first = load_little<uint32_t>(&start[kEntries + kFirstSector]);
+  if (!table || first == 0) return kSectorBytesUsual;
+  TRY_ASSIGN(const DeviceContent content, content_of(device));
+  if (content.partition_table.empty()) return kSectorBytesUsual;
+  TRY_ASSIGN(const bool usual, leads_to_something(device, first, kSectorBytesUsual, bytes));
+  if (usual) return kSectorBytesUsual;
+  TRY_ASSIGN(const bool large, leads_to_something(device, first, kSectorBytesLarge, bytes));
+  return large ? kSectorBytesLarge : kSectorBytesUsual;
+}
+
+void find_partitions(const std::string& device) {
+  const auto content = content_of(device);
+  if (!content.ok() || content->partition_table.empty() || !partitions_of(device).empty()) return;
+  // A kernel that reads no tables itself takes partitions that it is told of.
+  (void)run_command({"partx", "--add", device});
+}
+
+Result<std::string> mount_device(const std::string& device, const std::string& folder,
+                                 bool read_only) {
+  TRY_ASSIGN(const Filesystem found, only_filesystem(device));
+  const MountQuirks quirks = quirks_of(found.type);
+  const std::string_view mode = read_only ? "ro" : "";
+  const auto mounted = try_mount(found.device, folder, {mode, quirks.twin});
+  if (mounted.ok()) return std::string();
+  if (!read_only || quirks.no_replay.empty()) return mounted.error();
+  if (!try_mount(found.device, folder, {mode, quirks.twin, quirks.no_replay}).ok()) {
+    return mounted.error();
+  }
+  return fmt::format(
+      "mounted with {}: what only the filesystem's journal holds is not seen; attached for "
+      "writing, "
+      "it would be",
+      quirks.no_replay);
+}
+
+}  // namespace strata::host

@@ -1,0 +1,318 @@
+// Reads /proc and /sys to find the partitions, holders, mounts and openers of a block device.
+#include "blockdev/export/host/device_use.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <filesystem>
+#include <fstream>
+#include <functional>
+#include <optional>
+#include <sstream>
+
+#include "common/base/parse.h"
+#include "common/base/unique_fd.h"
+#include "common/base/wait_until.h"
+
+namespace strata::host {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* kBlockDevices = "/sys/class/block";
+// Partitions and what stands on them, of one device.
+constexpr size_t kFamilyMax = 1024;
+// losetup, blkid and LVM's scans open other programs' devices for a moment.
+constexpr std::chrono::seconds kProbeTime{2};
+
+std::string first_line(const fs::path& file) {
+  std::ifstream in(file);
+  std::string line;
+  std::getline(in, line);
+  return line;
+}
+
+// The kernel writes spaces, tabs, newlines and backslashes in paths as \040 and so on.
+std::string unescaped(const std::string& text) {
+  std::string out;
+  for (size_t i = 0; i < text.size(); ++i) {
+    const bool octal = text[i] == '\\' && i + 3 < text.size() && text[i + 1] >= '0' &&
+                       text[i + 1] <= '3' && text[i + 2] >= '0' && text[i + 2] <= '7' &&
+                       text[i + 3] >= '0' && text[i + 3] <= '7';
+    if (!octal) {
+      out += text[i];
+      continue;
+    }
+    out +=
+        static_cast<char>((text[i + 1] - '0') * 64 + (text[i + 2] - '0') * 8 + (text[i + 3] - '0'));
+    i += 3;
+  }
+  return out;
+}
+
+std::optional<dev_t> number_of(std::string_view text) {
+  const size_t colon = text.find(':');
+  if (colon == std::string_view::npos) return std::nullopt;
+  const auto major_part = parse_u64(text.substr(0, colon));
+  const auto minor_part = parse_u64(text.substr(colon + 1));
+  if (!major_part || !minor_part) return std::nullopt;
+  return makedev(static_cast<unsigned>(*major_part), static_cast<unsigned>(*minor_part));
+}
+
+// Of the node at the path, through links; nothing if it is no block device.
+std::optional<dev_t> number_of_node(const std::string& path) {
+  struct stat info{};
+  if (stat(path.c_str(), &info) != 0 || !S_ISBLK(info.st_mode)) return std::nullopt;
+  return info.st_rdev;
+}
+
+struct Mount {
+  std::optional<dev_t> number;
+  std::string source;
+  std::string point;
+};
+
+// ID PARENT MAJOR:MINOR ROOT POINT OPTIONS [TAG...] - TYPE SOURCE OPTIONS
+std::vector<Mount> mounts() {
+  std::ifstream in("/proc/self/mountinfo");
+  std::vector<Mount> all;
+  for (std::string line; std::getline(in, line);) {
+    std::istringstream words(line);
+    std::string skipped;
+    std::string number;
+    Mount one;
+    words >> skipped >> skipped >> number >> skipped >> one.point;
+    while (words >> skipped && skipped != "-") {
+    }
+    words >> skipped >> one.source;
+    all.push_back({number_of(number), unescaped(one.source), unescaped(one.point)});
+  }
+  return all;
+}
+
+// A device, a partition of it, or what LVM, device mapper or RAID made with one of these.
+struct Member {
+  std::string name;  // as in /sys/class/block
+  dev_t number = 0;
+  bool made_of_it = false;  // no partition, but a device of its own
+};
+
+std::vector<Member> family_of(const std::string& device) {
+  std::error_code ignored;
+  const fs::path node = fs::canonical(device, ignored);
+  std::vector<Member> all;
+  const std::function<void(const std::string&, bool)> add = [&](const std::string& name,
+                                                                bool made) {
+    const fs::path folder = fs::path(kBlockDevices) / name;
+    const auto number = number_of(first_line(folder / "dev"));
+    const bool known =
+        std::ranges::any_of(all, [&](const Member& one) { return one.name == name; });
+    if (!number || known || all.size() == kFamilyMax) return;
+    all.push_back({name, *number, made});
+    std::error_code gone;
+    for (const auto& holder : fs::directory_iterator(folder / "holders", gone)) {
+      add(holder.path().filename(), true);
+    }
+    for (const auto& part : fs::directory_iterator(folder, gone)) {
+      if (fs::exists(part.path() / "partition", gone)) add(part.path().filename(), made);
+    }
+  };
+  if (!node.empty()) add(node.filename(), false);
+  return all;
+}
+
+bool is_member(const std::vector<Member>& family, std::optional<dev_t> number) {
+  return number && std::ranges::any_of(
+                       family, [&](const Member& member) { return member.number == *number; });
+}
+
+std::vector<std::string> mounts_of(const std::vector<Member>& family) {
+  std::vector<std::string> out;
+  for (const Mount& one : mounts()) {
+    // btrfs has numbers of its own; then the source tells.
+    const bool on_it =
+        is_member(family, one.number) ||
+        (one.source.starts_with("/dev/") && is_member(family, number_of_node(one.source)));
+    if (on_it) out.push_back(one.point);
+  }
+  return out;
+}
+
+std::string link_target(const fs::path& link) {
+  std::array<char, 4096> text{};
+  const ssize_t bytes = readlink(link.c_str(), text.data(), text.size());
+  return bytes > 0 ? std::string(text.data(), static_cast<size_t>(bytes)) : "";
+}
+
+bool is_below(const std::string& path, const std::string& folder) {
+  return path == folder || (path.starts_with(folder) && path[folder.size()] == '/');
+}
+
+// udev looks at every device that somebody has closed, and soon lets go of it.
+bool is_udev(const std::string& process) {
+  return process == "(udev-worker)" || process == "systemd-udevd" || process == "udevd";
+}
+
+// The processes of which `holds` is true for a file, folder or program that they have open.
+std::vector<std::string> processes_with(const std::function<bool(const std::string&)>& holds) {
+  std::vector<std::string> out;
+  std::error_code ignored;
+  for (const auto& entry : fs::directory_iterator("/proc", ignored)) {
+    const std::string name = entry.path().filename();
+    if (!parse_u64(name)) continue;
+    bool found = false;
+    for (const char* link : {"cwd", "root", "exe"}) {
+      found = found || holds(link_target(entry.path() / link));
+    }
+    std::error_code gone;
+    for (const auto& open : fs::directory_iterator(entry.path() / "fd", gone)) {
+      found = found || holds(link_target(open.path()));
+    }
+    const std::string program = first_line(entry.path() / "comm");
+    if (!found || is_udev(program)) continue;
+    out.push_back(fmt::format("{} ({})", name, program));
+    if (out.size() == kHoldersMax) break;
+  }
+  return out;
+}
+
+Status check_not_swap(const std::vector<Member>& family) {
+  std::ifstream in("/proc/swaps");
+  for (std::string line; std::getline(in, line);) {
+    const std::string path = unescaped(line.substr(0, line.find_first_of(" \t")));
+    if (!is_member(family, number_of_node(path))) continue;
+    return Error(
+        Code::kConflict,
+        fmt::format("{0} is swap; end that first: swapoff {0}. The volume stays attached", path));
+  }
+  return {};
+}
+
+Status check_nothing_made(const std::vector<Member>& family) {
+  for (const Member& one : family) {
+    if (!one.made_of_it) continue;
+    const fs::path folder = fs::path(kBlockDevices) / one.name;
+    const std::string mapped = first_line(folder / "dm" / "name");
+    if (mapped.empty()) {
+      return Error(Code::kConflict,
+                   fmt::format("/dev/{} is made of it; end that first, as by mdadm --stop. The "
+                               "volume stays attached",
+                               one.name));
+    }
+    return Error(Code::kConflict,
+                 fmt::format("/dev/mapper/{} is made of it; end that first, as by vgchange -an for "
+                             "LVM. The volume stays attached",
+                             mapped));
+  }
+  return {};
+}
+
+Status check_no_kernel_use(const std::string& device, const std::vector<Member>& family) {
+  const auto points = mounts_of(family);
+  if (!points.empty()) {
+    return Error(Code::kConflict,
+                 fmt::format("{} is mounted on {}; unmount it first", device, joined(points)));
+  }
+  TRY(check_not_swap(family));
+  return check_nothing_made(family);
+}
+
+Status check_not_open(const std::string& device, const std::vector<Member>& family, bool claim) {
+  const auto holders = processes_with([&](const std::string& open) {
+    return open.starts_with("/dev/") && is_member(family, number_of_node(open));
+  });
+  if (!holders.empty()) {
+    return Error(Code::kConflict, fmt::format("{} is open in {}; the volume stays attached", device,
+                                              joined(holders)));
+  }
+  if (!claim) return {};
+  const UniqueFd own(open(device.c_str(), O_RDONLY | O_EXCL | O_CLOEXEC));
+  if (own.valid() || errno != EBUSY) return {};
+  return Error(
+      Code::kConflict,
+      fmt::format("{} is in use, but not by anything that is seen from here, as a mount in "
+                  "a container; the volume stays attached",
+                  device));
+}
+
+}  // namespace
+
+std::vector<std::string> loops_over(const std::string& file) {
+  std::vector<std::string> out;
+  std::error_code ignored;
+  for (const auto& entry : fs::directory_iterator("/sys/block", ignored)) {
+    const std::string name = entry.path().filename();
+    if (!name.starts_with("loop")) continue;
+    if (first_line(entry.path() / "loop" / "backing_file") == file) out.push_back("/dev/" + name);
+  }
+  return out;
+}
+
+bool is_mounted(const std::string& point) {
+  return std::ranges::any_of(mounts(), [&](const Mount& one) { return one.point == point; });
+}
+
+bool is_readable(const std::string& device) {
+  const UniqueFd fd(open(device.c_str(), O_RDONLY | O_CLOEXEC | O_DIRECT));
+  if (!fd.valid()) return false;
+  alignas(4096) std::array<std::byte, 4096> block;
+  return pread(fd.get(), block.data(), block.size(), 0) == static_cast<ssize_t>(block.size());
+}
+
+bool is_covered(const std::string& point) {
+  const std::vector<Mount> all = mounts();
+  const auto first = std::ranges::find(all, point, &Mount::point);
+  // The list is in the order of mounting, but for the root, which may have been moved into place.
+  return first == all.end() || std::any_of(first + 1, all.end(), [&](const Mount& later) {
+           return later.point != "/" && is_below(point, later.point);
+         });
+}
+
+std::vector<std::string> partitions_of(const std::string& device) {
+  std::vector<std::string> out;
+  std::error_code ignored;
+  const fs::path node = fs::canonical(device, ignored);
+  if (node.empty()) return out;
+  for (const auto& part :
+       fs::directory_iterator(fs::path(kBlockDevices) / node.filename(), ignored)) {
+    std::error_code gone;
+    if (!fs::exists(part.path() / "partition", gone)) continue;
+    out.push_back("/dev/" + part.path().filename().string());
+  }
+  std::ranges::sort(out);
+  return out;
+}
+
+std::vector<std::string> mounts_of(const std::string& device) {
+  return mounts_of(family_of(device));
+}
+
+std::vector<std::string> holders_of(const std::string& folder) {
+  return processes_with([&](const std::string& open) { return is_below(open, folder); });
+}
+
+Status check_unused(const std::string& device, bool claim) {
+  const std::vector<Member> family = family_of(device);
+  TRY(check_no_kernel_use(device, family));
+  Status closed;
+  const auto is_closed = [&] {
+    closed = check_not_open(device, family, claim);
+    return closed.ok();
+  };
+  wait_until(is_closed, claim ? kProbeTime : std::chrono::seconds(0));
+  if (!closed.ok()) TRY(check_no_kernel_use(device, family_of(device)));  // mounted meanwhile
+  return closed;
+}
+
+std::string joined(const std::vector<std::string>& words) {
+  return fmt::format("{}", fmt::join(words, ", "));
+}
+
+}  // namespace strata::host

@@ -1,0 +1,148 @@
+// BufferPool: size classes, arenas and memory accounting.
+#include "blockdev/export/nbd/buffer_pool.h"
+
+#include <sys/mman.h>
+
+#include <algorithm>
+#include <bit>
+#include <utility>
+
+#include "common/base/check.h"
+
+namespace strata::nbd {
+namespace {
+
+// Parts of what may be out: what is kept for later, and what the arena of large buffers may take.
+constexpr uint64_t kKeptDivisor = 8;
+
+}  // namespace
+
+BufferPool::BufferPool(uint64_t bytes_max, ring::Ring& ring, MemoryAccount* memory) noexcept
+    : bytes_max_(bytes_max),
+      kept_bytes_max_(std::min(kKeptBytesMax, bytes_max / kKeptDivisor)),
+      ring_(ring),
+      memory_(memory) {
+  if (large_.bytes > bytes_max / kKeptDivisor) large_.buffer_bytes_max = 0;
+}
+
+// Small buffers are never refused, and a pool with no buffer in use must be able to make progress.
+bool BufferPool::charge(uint64_t bytes) noexcept {
+  if (memory_ == nullptr || memory_->take(bytes)) return true;
+  if (bytes > kGuaranteedBytes) return bytes_out_ == 0 && memory_->take_over_limit(bytes);
+  memory_->take_always(bytes);
+  return true;
+}
+
+void BufferPool::discharge(uint64_t bytes) noexcept {
+  if (memory_ != nullptr) memory_->give_back(bytes);
+}
+
+size_t BufferPool::class_of(uint64_t bytes) noexcept {
+  CHECK(bytes > 0 && bytes <= kPayloadBytesMax);
+  if (bytes <= kBufferBytesMin) return 0;
+  return static_cast<size_t>(std::bit_width((bytes - 1) / kBufferBytesMin));
+}
+
+uint64_t BufferPool::occupied(uint64_t bytes) noexcept {
+  return kBufferBytesMin << class_of(bytes);
+}
+
+void BufferPool::open_arena(Arena& arena) noexcept {
+  // Tried only once until the pool is released: a failure would repeat.
+  arena.tried = true;
+  constexpr size_t kHugePage = 2 * kMiB;
+  if (memory_ != nullptr && !memory_->take_spare(arena.bytes)) return;
+  arena.memory.reset(static_cast<std::byte*>(std::aligned_alloc(kHugePage, arena.bytes)));
+  if (arena.memory == nullptr) return discharge(arena.bytes);
+  // Without huge pages it is as good as other memory.
+  if (&arena == &large_) (void)::madvise(arena.memory.get(), arena.bytes, MADV_HUGEPAGE);
+  arena.registered = ring_.register_buffer({arena.memory.get(), arena.bytes}).ok();
+  // Small buffers that are not registered are better off with the allocator.
+  if (arena.registered || &arena != &small_) return;
+  arena.memory.reset();
+  discharge(arena.bytes);
+}
+
+void BufferPool::close_arenas() noexcept {
+  for (Arena* arena : {&small_, &large_}) {
+    if (arena->registered) ring_.unregister_buffer(arena->memory.get());
+    if (arena->memory != nullptr) discharge(arena->bytes);
+    arena->memory.reset();
+    arena->tried = false;
+    arena->registered = false;
+    arena->used = 0;
+    for (auto& buffers : arena->unused) {
+      buffers.clear();
+      buffers.shrink_to_fit();
+    }
+  }
+}
+
+std::byte* BufferPool::take_from(Arena& arena, size_t index) noexcept {
+  const uint64_t size = kBufferBytesMin << index;
+  if (!arena.tried) open_arena(arena);
+  if (arena.memory == nullptr) return nullptr;
+  std::byte* buffer = nullptr;
+  if (!arena.unused[index].empty()) {
+    buffer = arena.unused[index].back();
+    arena.unused[index].pop_back();
+  } else if (arena.used + size <= arena.bytes) {
+    buffer = arena.memory.get() + arena.used;
+    arena.used += size;
+  }
+  return buffer;
+}
+
+std::byte* BufferPool::take(uint64_t bytes) noexcept {
+  const size_t index = class_of(bytes);
+  const uint64_t size = kBufferBytesMin << index;
+  Arena& arena = size <= small_.buffer_bytes_max ? small_ : large_;
+  if (size <= arena.buffer_bytes_max) {
+    if (std::byte* const buffer = take_from(arena, index)) {
+      bytes_out_ += size;
+      return buffer;
+    }
+  }
+  if (!kept_[index].empty()) {
+    std::byte* const buffer = kept_[index].back().release();
+    kept_[index].pop_back();
+    kept_bytes_ -= size;
+    bytes_out_ += size;
+    return buffer;
+  }
+  if (!charge(size)) return nullptr;
+  auto* const buffer = static_cast<std::byte*>(std::aligned_alloc(kBufferBytesMin, size));
+  if (buffer == nullptr) {
+    discharge(size);
+    return nullptr;
+  }
+  bytes_out_ += size;
+  return buffer;
+}
+
+void BufferPool::give_back(std::byte* buffer, uint64_t bytes) noexcept {
+  const size_t index = class_of(bytes);
+  const uint64_t size = kBufferBytesMin << index;
+  bytes_out_ -= size;
+  for (Arena* arena : {&small_, &large_}) {
+    if (arena->holds(buffer)) return arena->unused[index].push_back(buffer);
+  }
+  std::unique_ptr<std::byte, Free> owned(buffer);
+  if (kept_bytes_ + size > kept_bytes_max_ || (memory_ != nullptr && memory_->is_short())) {
+    owned.reset();
+    return discharge(size);
+  }
+  kept_[index].push_back(std::move(owned));
+  kept_bytes_ += size;
+}
+
+void BufferPool::release() noexcept {
+  for (auto& buffers : kept_) {
+    buffers.clear();
+    buffers.shrink_to_fit();
+  }
+  discharge(std::exchange(kept_bytes_, 0));
+  close_arenas();
+}
+
+}  // namespace strata::nbd

@@ -1,0 +1,97 @@
+// Handovers: tracks forced detaches, and disconnects clients when an instance's address changes.
+#include "blockdev/export/registry/handovers.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "blockdev/device/export_table.h"
+#include "common/base/log.h"
+#include "common/base/wait_until.h"
+
+namespace strata::exports {
+namespace {
+
+// For closed connections to give their leases back. A client that comes sooner is still safe: it
+// waits for their requests in flight (nbd::WriteOrder), or gets the volume read-only.
+constexpr std::chrono::seconds kLeaseReturnTime{5};
+
+// Whether a client of this server writes. VolumeInfo::writer may also name one of another server.
+bool is_written_here(const Result<volume::VolumeInfo>& info) {
+  return info.ok() && info->clients != 0 && !info->writer.empty();
+}
+
+}  // namespace
+
+Handovers::Refusal::Refusal(Handovers& handovers, std::string volume)
+    : handovers_(handovers), volume_(std::move(volume)) {
+  const MutexLock lock(handovers_.mutex_);
+  handovers_.refused_.insert(volume_);
+}
+
+Handovers::Refusal::~Refusal() {
+  const MutexLock lock(handovers_.mutex_);
+  handovers_.refused_.erase(handovers_.refused_.find(volume_));
+}
+
+void Handovers::serve(volume::Catalog& volumes,
+                      std::function<void(const std::string& name)> disconnect) {
+  volumes_ = &volumes;
+  disconnect_ = std::move(disconnect);
+}
+
+void Handovers::record_forced_detach(const std::string& volume, std::string client) {
+  const MutexLock lock(mutex_);
+  forced_[volume] = std::move(client);
+}
+
+bool Handovers::was_forced(std::string_view volume) const {
+  const MutexLock lock(mutex_);
+  return forced_.contains(volume);
+}
+
+void Handovers::forget(const std::string& volume) {
+  const MutexLock lock(mutex_);
+  forced_.erase(volume);
+}
+
+bool Handovers::refuses(std::string_view volume, std::string_view client, bool reserved) const {
+  const MutexLock lock(mutex_);
+  if (refused_.contains(volume)) return true;
+  if (reserved || client.empty() || client == device::kThisMachine) return false;
+  const auto found = forced_.find(volume);
+  return found != forced_.end() && found->second == client;
+}
+
+Status Handovers::follow_address(const std::string& volume, const std::string& client, bool moved) {
+  if (volumes_ == nullptr) return {};
+  const bool shared = moved && volumes_->cluster() != nullptr;
+  if (shared) TRY(volumes_->catch_up());
+  const auto is_foreign = [&client](const Result<volume::VolumeInfo>& info) {
+    return is_written_here(info) && info->writer != client;
+  };
+  const auto found = show(volume);
+  if (!found.ok() || !found->attachments.empty() || (!moved && !is_foreign(found))) return {};
+  log::info("instances.connections_ended", {{"volume", found->name}, {"reason", "new address"}});
+  disconnect_(found->name);
+  const bool elsewhere = shared && !found->user_elsewhere.empty();
+  if (elsewhere) TRY(volumes_->evict(found->name));
+  const auto ended = [&] {
+    if (elsewhere) (void)volumes_->catch_up();
+    const auto now = show(volume);
+    return !now.ok() || (!is_foreign(now) && (!elsewhere || now->user_elsewhere.empty()));
+  };
+  (void)wait_until(ended, kLeaseReturnTime);
+  return {};
+}
+
+Result<volume::VolumeInfo> Handovers::show(const std::string& volume) const {
+  if (volumes_ != nullptr) {
+    const std::vector<volume::VolumeKey> all = volumes_->keys();
+    const auto found = std::ranges::find(all, volume, &volume::VolumeKey::id);
+    if (found != all.end()) return volumes_->show(found->name);
+  }
+  return Error(Code::kNotFound, "this server does not have the volume");
+}
+
+}  // namespace strata::exports

@@ -1,0 +1,44 @@
+// InstanceExports: an ExportTable for NBD and ublk that enforces volume reservations. A volume that
+// is reserved for an instance with an address is refused to all other machines, including this one.
+//
+// A volume can also be requested by its cloud API id, "vol-0123...", instead of its name.
+//
+// Thread rule: as every ExportTable.
+#pragma once
+
+#include "blockdev/device/export_table.h"
+#include "blockdev/export/registry/instances.h"
+#include "blockdev/volume/catalog.h"
+
+namespace strata::exports {
+
+class InstanceExports final : public device::ExportTable {
+ public:
+  // All outlive this. others: with the catalogue's volumes among them.
+  InstanceExports(device::ExportTable& others, const volume::Catalog& volumes, Instances& instances)
+      : others_(others), volumes_(volumes), instances_(instances) {}
+  [[nodiscard]] std::vector<device::ExportInfo> exports() const override {
+    return others_.exports();
+  }
+  [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> lease(std::string_view name) override;
+  [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> lease_for(
+      std::string_view name, std::string_view client) override;
+  [[nodiscard]] bool may_wait(std::string_view name) const override;
+
+ private:
+  struct Resolved {
+    std::string name;       // of the export
+    std::string volume_id;  // empty: it is no volume
+    bool is_local = false;  // only this server has it
+  };
+  [[nodiscard]] Resolved resolve(std::string_view name) const;
+  // Whether another server may just have made or attached it.
+  [[nodiscard]] bool may_be_stale(const Resolved& asked) const;
+  [[nodiscard]] Status check_admitted(const Resolved& asked, std::string_view client);
+
+  device::ExportTable& others_;
+  const volume::Catalog& volumes_;
+  Instances& instances_;
+};
+
+}  // namespace strata::exports

@@ -1,0 +1,46 @@
+// MemoryExports: adds RAM disks to an ExportTable, for measuring a protocol's overhead without disk
+// cost. They are not persistent.
+//
+// Thread rule: made by one thread; then as every ExportTable.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+
+#include "blockdev/device/export_table.h"
+#include "blockdev/device/memory/memory_device.h"
+
+namespace strata::exports {
+
+struct MemoryVolume {
+  std::string name;
+  uint64_t size_bytes = 0;
+};
+
+class MemoryExports final : public device::ExportTable {
+ public:
+  // `others` outlives this; what it has comes first. kInvalidArgument for a name or size that no
+  // volume can have, kAlreadyExists for a name that is taken, kNoSpace if there is no such memory.
+  [[nodiscard]] static Result<std::unique_ptr<MemoryExports>> create(
+      device::ExportTable& others, const std::vector<MemoryVolume>& specs);
+
+  [[nodiscard]] std::vector<device::ExportInfo> exports() const override;
+  [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> lease(std::string_view name) override;
+  [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> lease_for(
+      std::string_view name, std::string_view client) override;
+  [[nodiscard]] bool may_wait(std::string_view name) const override {
+    return others_.may_wait(name);
+  }
+  // All are full of zeroes again. kConflict while one has a client.
+  [[nodiscard]] Status zero();
+
+ private:
+  explicit MemoryExports(device::ExportTable& others) : others_(others) {}
+  device::ExportTable& others_;
+  std::map<std::string, std::unique_ptr<device::MemoryDevice>, std::less<>> devices_;
+  // Each lease has a copy.
+  const std::shared_ptr<const bool> leased_ = std::make_shared<const bool>(true);
+};
+
+}  // namespace strata::exports

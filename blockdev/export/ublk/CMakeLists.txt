@@ -1,0 +1,1 @@
+strata_library(blockdev_export_ublk DEPS blockdev_device common_runtime_ring common_base_metrics common_base)

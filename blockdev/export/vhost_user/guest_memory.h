@@ -1,0 +1,43 @@
+// GuestMemory: the memory regions that a front end shares, looked up by guest or front-end address.
+//
+// Thread rule: its session's thread; what it gave out may be used on any while nothing is removed.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "blockdev/export/vhost_user/protocol.h"
+#include "blockdev/export/vhost_user/shared_mapping.h"
+#include "common/base/result.h"
+
+namespace strata::vhost_user {
+
+class GuestMemory {
+ public:
+  // Maps one more region. kInvalidArgument if it is empty, wraps around, overlaps another one or
+  // does not fit the file; kTooLarge at kRegionsMax.
+  [[nodiscard]] Status add(const MemoryRegion& region, int fd);
+  // Of exactly these addresses and this length; else kNotFound.
+  [[nodiscard]] Status remove(const MemoryRegion& region);
+  void clear() noexcept { regions_.clear(); }
+  [[nodiscard]] bool empty() const noexcept { return regions_.empty(); }
+
+  // The longest prefix of [address, address + length) that lies in one region; empty if the address
+  // is unmapped or the length is 0. Does not allocate.
+  [[nodiscard]] MutableBytes at_guest(uint64_t address, uint64_t length) const noexcept;
+  // The whole range by the front end's addresses, or nothing.
+  [[nodiscard]] MutableBytes at_user(uint64_t address, uint64_t length) const noexcept;
+
+  // Whether the front end has truncated any region (SharedMapping::lost).
+  [[nodiscard]] bool lost() const noexcept;
+
+ private:
+  struct Region {
+    MemoryRegion where;
+    SharedMapping mapping;
+  };
+  std::vector<Region> regions_;
+  mutable size_t last_hit_ = 0;
+};
+
+}  // namespace strata::vhost_user

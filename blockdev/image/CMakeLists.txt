@@ -1,2 +1,0 @@
-find_package(fmt REQUIRED)
-strata_room(blockdev_image DEPS common_codec common_base fmt::fmt)

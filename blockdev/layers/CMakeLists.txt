@@ -1,1 +1,0 @@
-strata_room(blockdev_layers DEPS blockdev_device common_ring common_io common_metrics common_base)

@@ -1,1 +1,0 @@
-strata_room(blockdev_nbd DEPS blockdev_device common_ring common_tls common_metrics common_base)

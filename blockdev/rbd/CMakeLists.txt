@@ -1,1 +1,0 @@
-strata_room(blockdev_rbd DEPS blockdev_volume blockdev_device common_ceph common_base)

@@ -1,2 +1,0 @@
-strata_room(blockdev_snapshot DEPS blockdev_cipher blockdev_chunks blockdev_volume blockdev_device common_worker
-  common_io common_crypto common_codec common_digest common_base)

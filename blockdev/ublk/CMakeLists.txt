@@ -1,1 +1,0 @@
-strata_room(blockdev_ublk DEPS blockdev_device common_ring common_metrics common_base)

@@ -1,0 +1,2 @@
+strata_library(blockdev_volume_migration DEPS blockdev_device_file blockdev_volume_snapshot blockdev_volume
+  blockdev_device common_runtime_io common_base fmt::fmt)

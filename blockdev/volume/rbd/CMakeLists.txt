@@ -1,0 +1,1 @@
+strata_library(blockdev_volume_rbd DEPS blockdev_volume blockdev_device common_net_ceph common_base)

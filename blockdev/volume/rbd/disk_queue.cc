@@ -1,0 +1,171 @@
+// DiskQueue: maps block requests to librbd calls, and returns completions to the ring.
+#include "blockdev/volume/rbd/disk_queue.h"
+
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <span>
+#include <thread>
+#include <utility>
+
+#include "blockdev/volume/rbd/disk.h"
+#include "common/base/check.h"
+
+namespace strata::rbd {
+namespace {
+
+using device::IoRequest;
+using device::Op;
+
+constexpr int kPastTheCache = LIBRADOS_OP_FLAG_FADVISE_FUA;
+
+// DeviceState::step
+enum Step : uint8_t { kLast, kFlushFollows, kFlushing, kAwaitsLock };
+
+}  // namespace
+
+Result<std::unique_ptr<device::BlockQueue>> DiskQueue::open(RbdDisk& disk, ring::Ring& ring) {
+  UniqueFd event_fd(eventfd(0, EFD_CLOEXEC));
+  if (!event_fd.valid()) return errno_error(errno, "opening a queue of an RBD image");
+  return std::unique_ptr<device::BlockQueue>(new DiskQueue(disk, ring, std::move(event_fd)));
+}
+
+DiskQueue::DiskQueue(RbdDisk& disk, ring::Ring& ring, UniqueFd event_fd)
+    : disk_(disk), api_(disk.image().api()), ring_(ring), event_fd_(std::move(event_fd)) {
+  notifier_.queue = this;
+  notifier_.complete = [](ring::Operation& op, int32_t) noexcept {
+    DiskQueue& queue = *static_cast<Notifier&>(op).queue;
+    queue.listening_ = false;
+    queue.take_served();
+    if (queue.in_flight_ > 0) queue.listen();
+  };
+}
+
+DiskQueue::~DiskQueue() {
+  CHECK(in_flight_ == 0 && !listening_, "a queue was destroyed before its requests completed");
+  // The thread that completed the last request may still be using the eventfd.
+  while (notifying_.load(std::memory_order_acquire) != 0) std::this_thread::yield();
+}
+
+void DiskQueue::submit(IoRequest& request) noexcept {
+  request.state = {};
+  request.state.queue = this;
+  const bool deferred = disk_.lock_deferred();
+  if (request.op == Op::kFlush && (deferred || !disk_.has_cache()))
+    return request.complete(request, 0);
+  const bool keeps_allocation = request.op == Op::kWriteZeroes && !request.may_punch;
+  if (request.op == Op::kCache || request.registered.exists() ||
+      (keeps_allocation && request.fast_only)) {
+    return request.complete(request, -EOPNOTSUPP);
+  }
+  const bool reads = request.op == Op::kRead || request.op == Op::kBlockStatus;
+  if (!reads && disk_.flush_failed()) return request.complete(request, -EIO);
+  if ((request.op == Op::kWrite || keeps_allocation) && disk_.image().connection().drives_full()) {
+    return request.complete(request, -ENOSPC);
+  }
+  ++in_flight_;
+  listen();
+  if (request.op == Op::kBlockStatus) return disk_.extents().ask(request);
+  if (deferred && !reads) {
+    request.state.step = kAwaitsLock;
+    return disk_.deferred_writes().hold(request);
+  }
+  if (request.fua && disk_.has_cache()) request.state.step = kFlushFollows;
+  start(request, request.op == Op::kFlush);
+}
+
+void DiskQueue::start(IoRequest& request, bool flush) noexcept {
+  if (flush) request.state.step = kFlushing;
+  rbd_completion_t completion = nullptr;
+  int result = api_.aio_create_completion(&request, &DiskQueue::done, &completion);
+  if (result < 0) return served(request, result);
+  const rbd_image_t image = disk_.image().handle();
+  if (flush) {
+    result = api_.aio_flush(image, completion);
+  } else if (request.op == Op::kRead) {
+    result = api_.aio_read(image, request.offset, request.buffer.size(),
+                           reinterpret_cast<char*>(request.buffer.data()), completion);
+  } else if (request.op == Op::kWrite) {
+    const bool fits = disk_.lengths().cover(request.offset, request.buffer.size());
+    result = api_.aio_write2(image, request.offset, request.buffer.size(),
+                             reinterpret_cast<const char*>(request.buffer.data()), completion,
+                             fits ? 0 : kPastTheCache);
+  } else {
+    const bool keeps_allocation = request.op == Op::kWriteZeroes && !request.may_punch;
+    if (!keeps_allocation) disk_.lengths().cut(request.offset, request.length);
+    result = api_.aio_write_zeroes(image, request.offset, request.length, completion,
+                                   keeps_allocation ? RBD_WRITE_ZEROES_FLAG_THICK_PROVISION : 0,
+                                   keeps_allocation ? kPastTheCache : 0);
+  }
+  if (result >= 0) return;
+  api_.aio_release(completion);
+  served(request, result);
+}
+
+void DiskQueue::done(rbd_completion_t completion, void* argument) noexcept {
+  auto& request = *static_cast<IoRequest*>(argument);
+  DiskQueue& queue = *static_cast<DiskQueue*>(request.state.queue);
+  const ssize_t result = queue.api_.aio_get_return_value(completion);
+  queue.api_.aio_release(completion);
+  if (result < 0) {
+    queue.disk_.image().connection().record_result(result);
+    return served(request, result == -EDQUOT ? -ENOSPC : static_cast<int32_t>(result));
+  }
+  if (request.op == Op::kWrite)
+    queue.disk_.lengths().written(request.offset, request.buffer.size());
+  const bool cut = request.op == Op::kRead && static_cast<size_t>(result) != request.buffer.size();
+  served(request, cut ? -EIO : 0);
+}
+
+void DiskQueue::served(IoRequest& request, int32_t error) noexcept {
+  DiskQueue& queue = *static_cast<DiskQueue*>(request.state.queue);
+  if (request.state.step == kFlushing) {
+    if (error != 0) queue.disk_.record_failed_flush();
+    if (error == 0 && queue.disk_.flush_failed()) error = -EIO;
+  }
+  request.state.error = error;
+  queue.notifying_.fetch_add(1, std::memory_order_relaxed);
+  IoRequest* before = queue.served_.load(std::memory_order_relaxed);
+  do {
+    request.state.next_queued = before;
+  } while (!queue.served_.compare_exchange_weak(before, &request, std::memory_order_acq_rel,
+                                                std::memory_order_relaxed));
+  // From here on the request may be gone.
+  if (before == nullptr) {
+    const uint64_t one = 1;
+    // It cannot fail: the count is far from its end.
+    (void)!::write(queue.event_fd_.get(), &one, sizeof one);
+  }
+  queue.notifying_.fetch_sub(1, std::memory_order_release);
+}
+
+void DiskQueue::listen() noexcept {
+  if (std::exchange(listening_, true)) return;
+  ring_.read(notifier_, event_fd_.get(), std::as_writable_bytes(std::span(&notifier_.count, 1)), 0);
+}
+
+void DiskQueue::take_served() noexcept {
+  IoRequest* last = served_.exchange(nullptr, std::memory_order_acquire);
+  IoRequest* first = nullptr;
+  while (last != nullptr) {
+    IoRequest* const before = std::exchange(last->state.next_queued, first);
+    first = std::exchange(last, before);
+  }
+  while (first != nullptr) {
+    IoRequest& request = *first;
+    first = std::exchange(request.state.next_queued, nullptr);
+    if (request.state.step == kFlushFollows && request.state.error == 0) {
+      start(request, true);
+      continue;
+    }
+    --in_flight_;
+    if (request.state.step == kAwaitsLock && request.state.error == 0) {
+      submit(request);
+      continue;
+    }
+    request.complete(request, request.state.error);
+  }
+}
+
+}  // namespace strata::rbd

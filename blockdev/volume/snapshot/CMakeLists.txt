@@ -1,0 +1,3 @@
+strata_library(blockdev_volume_snapshot DEPS blockdev_device_cipher blockdev_volume_snapshot_repository
+  blockdev_volume blockdev_device common_runtime_worker common_runtime_io common_base_crypto common_base_codec
+  common_base_digest common_base)

@@ -1,0 +1,78 @@
+// Repository: the snapshots on one backend. Bundles the chunk store, the claims and the threads
+// that fetch chunks.
+//
+// Thread rule: from any thread.
+#pragma once
+
+#include <atomic>
+#include <condition_variable>
+#include <deque>
+#include <memory>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "blockdev/volume/snapshot/chunk_fetcher.h"
+#include "blockdev/volume/snapshot/repository/chunk_store.h"
+#include "blockdev/volume/snapshot/repository/claims.h"
+#include "common/base/mutex.h"
+
+namespace strata::snapshot {
+
+// Concurrent fetches per repository.
+inline constexpr size_t kFetchThreads = 6;
+
+// Fetches chunks of a store. The destructor ends what is queued with kClosed.
+class FetchPool final : public ChunkFetcher {
+ public:
+  explicit FetchPool(chunks::ChunkStore& store) : store_(store) {}
+  ~FetchPool() override;
+  FetchPool(const FetchPool&) = delete;
+  FetchPool& operator=(const FetchPool&) = delete;
+
+  void fetch(const chunks::ChunkId& id, Done done) override;
+
+ private:
+  struct Job {
+    chunks::ChunkId id;
+    Done done;
+  };
+  void work();
+  [[nodiscard]] Result<ChunkBuffer> fetch_now(const chunks::ChunkId& id);
+
+  chunks::ChunkStore& store_;
+  Mutex mutex_;
+  std::condition_variable wake_;
+  std::deque<Job> jobs_ GUARDED_BY(mutex_);
+  bool stopping_ GUARDED_BY(mutex_) = false;
+  std::vector<std::thread> threads_ GUARDED_BY(mutex_);  // begun by the first fetch
+};
+
+class Repository {
+ public:
+  Repository(std::string location, std::unique_ptr<chunks::RepositoryBackend> backend,
+             std::string server_id, const io::Clock& clock,
+             std::shared_ptr<chunks::ClaimSet> held = std::make_shared<chunks::ClaimSet>())
+      : name_(std::move(location)),
+        store_(std::move(backend)),
+        claims_(store_.backend(), std::move(server_id), clock, std::move(held)),
+        fetcher_(store_) {}
+
+  // The location, as recorded in a volume's files.
+  [[nodiscard]] const std::string& name() const noexcept { return name_; }
+  [[nodiscard]] chunks::ChunkStore& store() noexcept { return store_; }
+  [[nodiscard]] chunks::Claims& claims() noexcept { return claims_; }
+  [[nodiscard]] ChunkFetcher& fetcher() noexcept { return fetcher_; }
+  // Chunks may have become garbage: the collecting worker looks at the repository soon.
+  void flag_garbage() noexcept { garbage_.store(true); }
+  [[nodiscard]] bool take_garbage_flag() noexcept { return garbage_.exchange(false); }
+
+ private:
+  const std::string name_;
+  chunks::ChunkStore store_;
+  chunks::Claims claims_;
+  std::atomic<bool> garbage_{false};
+  FetchPool fetcher_;
+};
+
+}  // namespace strata::snapshot

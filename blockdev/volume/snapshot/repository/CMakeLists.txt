@@ -1,0 +1,2 @@
+strata_library(blockdev_volume_snapshot_repository DEPS common_runtime_worker common_base_crypto common_runtime_io
+  common_base_digest common_base_codec common_base)

@@ -1,0 +1,174 @@
+// SnapshotService: list, show, delete, compare and verify, which touch no volume.
+#include <fmt/format.h>
+
+#include "blockdev/volume/snapshot/service.h"
+#include "common/base/log.h"
+
+namespace strata::snapshot {
+namespace {
+
+// A lock has one holder, so each server that exports a snapshot takes another of these.
+constexpr int kReadingServersMax = 4;
+
+std::string reading_lock(const std::string& name, int number) {
+  return fmt::format("snapshot-read/{}/{}", name, number);
+}
+
+}  // namespace
+
+Result<SnapshotInfo> SnapshotService::show(const std::string& name, const std::string& location) {
+  TRY_ASSIGN(Repository * from, repository(location));
+  TRY_ASSIGN(const chunks::Manifest manifest, from->store().manifest(name));
+  return SnapshotInfo{.name = manifest.name,
+                      .id = manifest.id,
+                      .volume_name = manifest.volume_name,
+                      .volume_id = manifest.volume_id,
+                      .parent_id = manifest.parent_id,
+                      .size_bytes = manifest.size_bytes,
+                      .created_ms = manifest.created_ms,
+                      .data_bytes = manifest.chunks.size() * chunks::kChunkBytes,
+                      .new_bytes = manifest.new_bytes,
+                      .data_key = manifest.data_key};
+}
+
+Result<std::vector<SnapshotInfo>> SnapshotService::list(const std::string& location) {
+  TRY_ASSIGN(Repository * from, repository(location));
+  TRY_ASSIGN(const auto stored, from->store().list_manifests());
+  std::vector<SnapshotInfo> out;
+  for (const chunks::StoredManifest& one : stored) {
+    // A manifest is never changed: one of the same name, time, size and ETag is the same.
+    const std::string key = fmt::format("{} {} {} {} {}", location, one.name, one.modified_ms,
+                                        one.size_bytes, one.etag);
+    {
+      const MutexLock lock(mutex_);
+      const auto found = known_.find(key);
+      if (found != known_.end()) {
+        out.push_back(found->second);
+        continue;
+      }
+    }
+    auto info = show(one.name, location);
+    if (!info.ok()) {
+      // Deleted meanwhile, or damaged: `show` and `verify` say how.
+      const Code code = info.error().code;
+      if (code == Code::kNotFound) continue;
+      if (code != Code::kCorrupt && code != Code::kUnsupported && code != Code::kTooLarge) {
+        return info.error();
+      }
+      log::warning("snapshot.unreadable",
+                   {{"snapshot", one.name}, {"error", info.error().message}});
+      SnapshotInfo unreadable;
+      unreadable.name = one.name;
+      out.push_back(std::move(unreadable));
+      continue;
+    }
+    const MutexLock lock(mutex_);
+    if (known_.size() >= chunks::kSnapshotsMax) known_.clear();
+    known_[key] = *info;
+    out.push_back(std::move(info).value());
+  }
+  return out;
+}
+
+SnapshotService::SharedLock SnapshotService::lock_to_read(const std::string& name) {
+  if (!peers().shared()) return nullptr;
+  UniqueLock lock(mutex_);
+  if (SharedLock known = read_locks_[name].lock(); known && known->held()) return known;
+  lock.unlock();
+  for (int number = 0; number < kReadingServersMax; ++number) {
+    auto taken = peers().lock(reading_lock(name, number), {});
+    if (!taken.ok() && taken.error().reason == worker::kLockTaken) continue;
+    if (!taken.ok()) break;
+    SharedLock mine = std::move(*taken);
+    lock.lock();
+    read_locks_[name] = mine;
+    return mine;
+  }
+  return nullptr;
+}
+
+Result<bool> SnapshotService::is_read(const std::string& name) {
+  for (int number = 0; peers().shared() && number < kReadingServersMax; ++number) {
+    TRY_ASSIGN(const bool locked, peers().is_locked(reading_lock(name, number)));
+    if (locked) return true;
+  }
+  const MutexLock lock(mutex_);
+  return exported_.contains(name);
+}
+
+Status SnapshotService::remove(const std::string& name, const std::string& location) {
+  TRY_ASSIGN(Repository * from, repository(location));
+  TRY_ASSIGN(const bool there, from->store().has_manifest(name));
+  if (!there) {
+    return Error(Code::kNotFound, fmt::format("there is no snapshot '{}' in {}", name,
+                                              from->store().backend().name()));
+  }
+  if (location == kOwnLocation) {
+    TRY_ASSIGN(const bool read, is_read(name));
+    if (read) {
+      return Error(Code::kConflict, "snapshot_in_use",
+                   fmt::format("the snapshot '{}' is being read over the network; disconnect its "
+                               "clients first",
+                               name));
+    }
+  }
+  const Status deleted = from->store().remove_manifest(name);
+  // Also after an error: perhaps only the response was lost.
+  queue_.request(location);
+  if (!deleted.ok()) return deleted.error();
+  log::info("snapshot.deleted", {{"snapshot", name}, {"place", location}});
+  return {};
+}
+
+Status SnapshotService::forget_own() {
+  queue_.forget_own();
+  const MutexLock lock(mutex_);
+  known_.clear();
+  if (exported_.empty()) return {};
+  return Error(Code::kConflict,
+               fmt::format("the snapshot '{}' is still being read", exported_.begin()->first));
+}
+
+Result<std::vector<chunks::ChangedRange>> SnapshotService::diff(const std::string& from,
+                                                                const std::string& to,
+                                                                const std::string& location) {
+  TRY_ASSIGN(Repository * repository, repository(location));
+  TRY_ASSIGN(const chunks::Manifest a, repository->store().manifest(from));
+  TRY_ASSIGN(const chunks::Manifest b, repository->store().manifest(to));
+  return chunks::changed_ranges(a, b);
+}
+
+Result<uint64_t> SnapshotService::verify(const std::string& name, const std::string& location) {
+  TRY_ASSIGN(Repository * from, repository(location));
+  TRY_ASSIGN(const bool there, from->store().has_manifest(name));
+  if (!there) return Error(Code::kNotFound, fmt::format("there is no snapshot '{}'", name));
+  return jobs_.begin(fmt::format("verify {}", name), [this, name, from](JobProgress& progress) {
+    return verify_now(name, *from, progress);
+  });
+}
+
+Result<std::string> SnapshotService::verify_now(const std::string& name, Repository& repository,
+                                                JobProgress& progress) {
+  TRY_ASSIGN(const chunks::Manifest manifest, repository.store().manifest(name));
+  TRY_ASSIGN(ChunkBuffer buffer, ChunkBuffer::create());
+  progress.total_bytes.store(manifest.chunks.size() * chunks::kChunkBytes);
+  uint64_t bad = 0;
+  std::string first;
+  for (const chunks::ManifestEntry& entry : manifest.chunks) {
+    if (progress.cancelled.load()) return Error(Code::kConflict, "cancelled");
+    const Status got = repository.store().get_chunk(entry.id, buffer.bytes());
+    progress.done_bytes.fetch_add(chunks::kChunkBytes);
+    if (got.ok()) continue;
+    const Code code = got.error().code;
+    if (code != Code::kNotFound && code != Code::kCorrupt) return got.error();
+    if (bad++ == 0) first = got.error().message;
+  }
+  if (bad > 0) {
+    return Error(Code::kCorrupt,
+                 fmt::format("{} of {} chunks of '{}' are missing or damaged; the first: {}", bad,
+                             manifest.chunks.size(), name, first));
+  }
+  return fmt::format("snapshot {}: all {} chunks are as they were", name, manifest.chunks.size());
+}
+
+}  // namespace strata::snapshot

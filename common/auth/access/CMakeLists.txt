@@ -1,0 +1,1 @@
+strata_library(common_auth_access DEPS common_base_codec common_base nlohmann_json::nlohmann_json)

@@ -1,0 +1,257 @@
+// Hex, base64 and percent codecs, and UTF-8 validation.
+#include "common/base/codec/text.h"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <cstring>
+#include <utility>
+
+#include "common/base/byte_scan.h"
+
+namespace strata::codec {
+namespace {
+
+constexpr char kHexLower[] = "0123456789abcdef";
+constexpr char kHexUpper[] = "0123456789ABCDEF";
+constexpr char kBase64[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+constexpr uint8_t kBad = 0xff;
+
+constexpr std::array<std::array<char, 2>, 256> make_hex_pairs() {
+  std::array<std::array<char, 2>, 256> pairs{};
+  for (size_t byte = 0; byte < 256; ++byte)
+    pairs[byte] = {kHexLower[byte >> 4], kHexLower[byte & 15]};
+  return pairs;
+}
+constexpr std::array<std::array<char, 2>, 256> kHexPairs = make_hex_pairs();
+
+// The value of a hex digit, or kBad.
+constexpr uint8_t hex_value(char c) noexcept {
+  if (c >= '0' && c <= '9') return static_cast<uint8_t>(c - '0');
+  if (c >= 'a' && c <= 'f') return static_cast<uint8_t>(c - 'a' + 10);
+  if (c >= 'A' && c <= 'F') return static_cast<uint8_t>(c - 'A' + 10);
+  return kBad;
+}
+
+constexpr std::array<uint8_t, 256> make_base64_values() {
+  std::array<uint8_t, 256> values{};
+  values.fill(kBad);
+  for (uint8_t i = 0; i < 64; ++i) values[static_cast<uint8_t>(kBase64[i])] = i;
+  return values;
+}
+constexpr std::array<uint8_t, 256> kBase64Values = make_base64_values();
+
+// RFC 3986 unreserved: what UriEncode leaves alone.
+constexpr std::array<bool, 256> make_unreserved() {
+  std::array<bool, 256> unreserved{};
+  for (const char c : std::string_view("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+                                       "0123456789-._~")) {
+    unreserved[static_cast<uint8_t>(c)] = true;
+  }
+  return unreserved;
+}
+constexpr std::array<bool, 256> kUnreserved = make_unreserved();
+
+constexpr bool stays(char c, bool encode_slash) noexcept {
+  return kUnreserved[static_cast<uint8_t>(c)] || (c == '/' && !encode_slash);
+}
+
+size_t staying_run(std::string_view text, bool encode_slash) noexcept {
+  // '-', '.', '/' and the digits follow each other.
+  const unsigned char encoded = encode_slash ? '/' : 0;
+  return run_length(text, [encoded](SixteenBytes bytes) {
+    return in_range(bytes | 0x20, 'a', 'z') | (in_range(bytes, '-', '9') & (bytes != encoded)) |
+           (bytes == '_') | (bytes == '~');
+  });
+}
+
+size_t unescaped_run(std::string_view text, bool plus_is_space) noexcept {
+  const unsigned char other = plus_is_space ? '+' : '%';
+  return run_length(text,
+                    [other](SixteenBytes bytes) { return (bytes != '%') & (bytes != other); });
+}
+
+constexpr bool is_continuation(uint8_t byte) noexcept {
+  return (byte & 0xc0) == 0x80;
+}
+
+// The length of the well-formed sequence at the front of `text`, or 0. Unicode table 3-7: overlong
+// forms, surrogates and what is past U+10FFFF are not well-formed.
+size_t utf8_sequence_length(std::string_view text) noexcept {
+  const auto at = [text](size_t i) { return static_cast<uint8_t>(text[i]); };
+  const uint8_t lead = at(0);
+  if (lead < 0x80) return 1;
+  if (lead < 0xc2 || lead > 0xf4) return 0;
+  const size_t length = lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4;
+  if (text.size() < length) return 0;
+  uint8_t second_min = 0x80;
+  uint8_t second_max = 0xbf;
+  if (lead == 0xe0) second_min = 0xa0;
+  if (lead == 0xed) second_max = 0x9f;
+  if (lead == 0xf0) second_min = 0x90;
+  if (lead == 0xf4) second_max = 0x8f;
+  if (at(1) < second_min || at(1) > second_max) return 0;
+  for (size_t i = 2; i < length; ++i) {
+    if (!is_continuation(at(i))) return 0;
+  }
+  return length;
+}
+
+}  // namespace
+
+std::string to_hex(Bytes bytes) {
+  return to_hex(as_text(bytes));
+}
+
+std::string to_hex(std::string_view raw) {
+  std::string text(raw.size() * 2, '\0');
+  char* out = text.data();
+  for (const char c : raw) {
+    std::memcpy(out, kHexPairs[static_cast<uint8_t>(c)].data(), 2);
+    out += 2;
+  }
+  return text;
+}
+
+std::optional<std::string> from_hex(std::string_view text) {
+  if (text.size() % 2 != 0) return std::nullopt;
+  std::string raw(text.size() / 2, '\0');
+  for (size_t i = 0; i < raw.size(); ++i) {
+    const uint8_t high = hex_value(text[2 * i]);
+    const uint8_t low = hex_value(text[2 * i + 1]);
+    if (high == kBad || low == kBad) return std::nullopt;
+    raw[i] = static_cast<char>(high << 4 | low);
+  }
+  return raw;
+}
+
+std::string to_base64(std::string_view raw) {
+  std::string text;
+  text.reserve((raw.size() + 2) / 3 * 4);
+  for (size_t i = 0; i < raw.size(); i += 3) {
+    const size_t left = raw.size() - i;
+    const auto byte = [&](size_t k) -> uint32_t {
+      return k < left ? static_cast<uint8_t>(raw[i + k]) : 0u;
+    };
+    const uint32_t group = byte(0) << 16 | byte(1) << 8 | byte(2);
+    text += kBase64[group >> 18];
+    text += kBase64[(group >> 12) & 63];
+    text += left > 1 ? kBase64[(group >> 6) & 63] : '=';
+    text += left > 2 ? kBase64[group & 63] : '=';
+  }
+  return text;
+}
+
+std::optional<std::string> from_base64(std::string_view text) {
+  if (text.size() % 4 != 0) return std::nullopt;
+  std::string raw;
+  raw.reserve(text.size() / 4 * 3);
+  for (size_t i = 0; i < text.size(); i += 4) {
+    const bool last = i + 4 == text.size();
+    size_t padding = 0;
+    if (last && text[i + 3] == '=') padding = text[i + 2] == '=' ? 2 : 1;
+    uint32_t group = 0;
+    for (size_t k = 0; k < 4; ++k) {
+      const uint8_t value =
+          k + padding >= 4 ? uint8_t{0} : kBase64Values[static_cast<uint8_t>(text[i + k])];
+      if (value == kBad) return std::nullopt;
+      group = group << 6 | value;
+    }
+    // The bits that padding cuts off must be zero, so that each value has one spelling.
+    if (padding == 1 && (group & 0xff) != 0) return std::nullopt;
+    if (padding == 2 && (group & 0xffff) != 0) return std::nullopt;
+    raw += static_cast<char>(group >> 16);
+    if (padding < 2) raw += static_cast<char>((group >> 8) & 0xff);
+    if (padding < 1) raw += static_cast<char>(group & 0xff);
+  }
+  return raw;
+}
+
+void append_uri_encoded(std::string& out, std::string_view raw, bool encode_slash) {
+  while (!raw.empty()) {
+    const size_t plain = staying_run(raw, encode_slash);
+    out.append(raw.substr(0, plain));
+    if (plain == raw.size()) return;
+    const auto byte = static_cast<uint8_t>(raw[plain]);
+    out += '%';
+    out += kHexUpper[byte >> 4];
+    out += kHexUpper[byte & 15];
+    raw.remove_prefix(plain + 1);
+  }
+}
+
+std::string uri_encode(std::string_view raw, bool encode_slash) {
+  std::string text;
+  text.reserve(raw.size() + raw.size() / 8);
+  append_uri_encoded(text, raw, encode_slash);
+  return text;
+}
+
+bool is_uri_encoded(std::string_view text, bool encode_slash) noexcept {
+  for (size_t i = 0; i < text.size(); ++i) {
+    i += staying_run(text.substr(i), encode_slash);
+    if (i == text.size()) break;
+    if (text[i] != '%' || text.size() - i < 3) return false;
+    const uint8_t high = hex_value(text[i + 1]);
+    const uint8_t low = hex_value(text[i + 2]);
+    if (high == kBad || low == kBad) return false;
+    // The one spelling: upper case, and only where it is needed.
+    if (text[i + 1] != kHexUpper[high] || text[i + 2] != kHexUpper[low]) return false;
+    if (stays(static_cast<char>(high << 4 | low), encode_slash)) return false;
+    i += 2;
+  }
+  return true;
+}
+
+std::optional<std::string> uri_decode(std::string_view text, bool plus_is_space) {
+  // Decoded in place: it only gets shorter.
+  std::optional<std::string> raw(std::in_place, text);
+  size_t at = unescaped_run(text, plus_is_space);
+  if (at == text.size()) return raw;
+  char* out = raw->data() + at;
+  for (; at < text.size(); ++at) {
+    char c = text[at];
+    if (c == '%') {
+      const bool whole = text.size() - at >= 3;
+      const uint8_t high = whole ? hex_value(text[at + 1]) : kBad;
+      const uint8_t low = whole ? hex_value(text[at + 2]) : kBad;
+      if (high == kBad || low == kBad) {
+        raw.reset();
+        return raw;
+      }
+      c = static_cast<char>(high << 4 | low);
+      at += 2;
+    } else if (c == '+' && plus_is_space) {
+      c = ' ';
+    }
+    *out++ = c;
+  }
+  raw->resize(static_cast<size_t>(out - raw->data()));
+  return raw;
+}
+
+std::optional<std::string_view> uri_decode_view(std::string_view text, std::string& storage,
+                                                bool plus_is_space) {
+  if (unescaped_run(text, plus_is_space) == text.size()) return text;
+  std::optional<std::string> decoded = uri_decode(text, plus_is_space);
+  if (!decoded) return std::nullopt;
+  storage = std::move(*decoded);
+  return storage;
+}
+
+bool is_utf8(std::string_view text) noexcept {
+  constexpr uint64_t kHighBits = 0x8080808080808080;
+  // Most text is ASCII: eight bytes at a time.
+  for (uint64_t word = 0; text.size() >= sizeof word; text.remove_prefix(sizeof word)) {
+    std::memcpy(&word, &text.front(), sizeof word);
+    if ((word & kHighBits) != 0) break;
+  }
+  while (!text.empty()) {
+    const size_t length = utf8_sequence_length(text);
+    if (length == 0) return false;
+    text.remove_prefix(length);
+  }
+  return true;
+}
+
+}  // namespace strata::codec

@@ -1,0 +1,1 @@
+strata_library(common_base_zip DEPS common_base_digest common_base)

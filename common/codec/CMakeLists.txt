@@ -1,4 +1,0 @@
-find_package(pugixml REQUIRED)
-pkg_check_modules(ISAL REQUIRED IMPORTED_TARGET libisal)
-strata_room(common_codec DEPS common_base pugixml::pugixml PkgConfig::ISAL nlohmann_json::nlohmann_json
-  tomlplusplus::tomlplusplus fmt::fmt)

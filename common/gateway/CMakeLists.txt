@@ -1,0 +1,2 @@
+strata_library(common_gateway DEPS common_base_metrics common_net_http common_base_codec common_base
+  common_runtime_async common_auth_access common_runtime_io nlohmann_json::nlohmann_json fmt::fmt)

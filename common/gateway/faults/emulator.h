@@ -1,0 +1,44 @@
+// Emulator: owns a server's fault rules and performance profiles, and injects them into the request
+// pipeline.
+//
+// Thread rule: any thread.
+#pragma once
+
+#include "common/gateway/fault_injector.h"
+#include "common/gateway/faults/faults.h"
+#include "common/gateway/faults/profiles.h"
+
+namespace strata::emulation {
+
+// The header by which a request names one of Google's retry tests.
+inline constexpr std::string_view kRetryTestHeader = "x-retry-test-id";
+
+class Emulator final : public front::FaultInjector {
+ public:
+  // retry_tests: whether requests may name one.
+  Emulator(std::vector<ApiNames> apis, bool retry_tests)
+      : profiles(apis), faults(std::move(apis)), retry_tests_(retry_tests) {}
+
+  [[nodiscard]] std::unique_ptr<front::FaultPlan> plan_for(http::Exchange& exchange,
+                                                           async::ByteSource& body,
+                                                           bool within) override;
+
+  // Called at startup. choices: each "NAME" or "BUCKET=NAME"; definitions: JSON, or empty.
+  [[nodiscard]] Status choose_profiles(const std::vector<std::string>& choices,
+                                       std::string_view definitions);
+  // Removes all rules and restores the startup profiles.
+  void reset();
+  // Adds "faults" and "object_profiles".
+  void describe(nlohmann::json& status) const;
+
+  Profiles profiles;
+  Faults faults;
+
+ private:
+  const bool retry_tests_;
+};
+
+// Formats the members that describe() added. Empty if no rule or profile is active.
+[[nodiscard]] std::string emulation_text(const nlohmann::json& status);
+
+}  // namespace strata::emulation

@@ -1,0 +1,39 @@
+// Matches fault rules against an event.
+#include "common/gateway/faults/event_faults.h"
+
+#include "common/auth/access/pattern.h"
+#include "common/gateway/faults/faults.h"
+
+namespace strata::emulation {
+namespace {
+
+// How long an event waits for one that overtakes it, unless the rule says.
+constexpr Duration kOvertakePatience = std::chrono::seconds(1);
+
+}  // namespace
+
+EventFaults draw_event_faults(const Faults& faults, std::string_view bucket, std::string_view key) {
+  EventFaults fate;
+  if (!faults.any()) return fate;
+  bool delayed = false;
+  const std::shared_ptr<const FaultList> list = faults.list();
+  for (const std::shared_ptr<Fault>& fault : *list) {
+    const FaultRule& rule = fault->rule;
+    if (rule.api != kEventsApi) continue;
+    if (!rule.bucket.empty() && !access::glob_matches(rule.bucket, bucket)) continue;
+    if (!rule.key.empty() && !access::glob_matches(rule.key, key)) continue;
+    const std::optional<uint64_t> hit = fault->trigger.roll();
+    if (!hit) continue;
+    if (rule.effect == Effect::kDuplicate) {
+      fate.twice = true;
+      continue;
+    }
+    delayed = delayed || rule.effect == Effect::kDelay;
+    fate.until_overtaken = !delayed;
+    const bool unsaid = rule.effect == Effect::kReorder && rule.delay.median_us == 0;
+    fate.held += unsaid ? kOvertakePatience : LatencySampler(*hit).sample(rule.delay);
+  }
+  return fate;
+}
+
+}  // namespace strata::emulation

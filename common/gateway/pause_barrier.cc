@@ -1,0 +1,68 @@
+// Tracks admitted requests and drains them when the barrier closes.
+#include "common/gateway/pause_barrier.h"
+
+#include <thread>
+
+namespace strata::front {
+namespace {
+
+constexpr std::chrono::milliseconds kBarrierPollInterval{2};
+constexpr std::chrono::milliseconds kBarrierInterruptAfter{500};
+constexpr std::chrono::seconds kBarrierTimeout{30};
+
+}  // namespace
+
+async::Task<void> PauseBarrier::GuardedHandler::handle(http::Exchange& exchange) {
+  uint64_t number = 0;
+  while ((number = barrier_->enter(exchange)) == 0) {
+    co_await async::sleep_until(Deadline::after(kBarrierPollInterval));
+  }
+  co_await inner_.handle(exchange);
+  barrier_->leave(number);
+}
+
+uint64_t PauseBarrier::enter(http::Exchange& exchange) {
+  const MutexLock lock(mutex_);
+  if (closed_) return 0;
+  inside_.emplace(++entered_, Inside{exchange, async::EventLoop::current()});
+  return entered_;
+}
+
+void PauseBarrier::leave(uint64_t number) {
+  const MutexLock lock(mutex_);
+  inside_.erase(number);
+}
+
+void PauseBarrier::look_at(uint64_t number, bool interrupt) {
+  const MutexLock lock(mutex_);
+  const auto found = inside_.find(number);
+  if (found == inside_.end()) return;
+  http::Exchange& exchange = found->second.exchange;
+  if (exchange.responded() || exchange.summary().api == "control") {
+    inside_.erase(found);
+  } else if (interrupt) {
+    exchange.interrupt();
+  }
+}
+
+Status PauseBarrier::close() {
+  const Deadline patience = Deadline::after(kBarrierInterruptAfter);
+  const Deadline end = Deadline::after(kBarrierTimeout);
+  for (;; std::this_thread::sleep_for(kBarrierPollInterval)) {
+    const SteadyTime now = std::chrono::steady_clock::now();
+    const MutexLock lock(mutex_);
+    closed_ = !end.passed(now);
+    if (!closed_) return Error(Code::kBusy, "requests that are under way do not end; try again");
+    if (inside_.empty()) return {};
+    for (const auto& [number, one] : inside_) {
+      one.loop.post([this, which = number, late = patience.passed(now)] { look_at(which, late); });
+    }
+  }
+}
+
+void PauseBarrier::open() {
+  const MutexLock lock(mutex_);
+  closed_ = false;
+}
+
+}  // namespace strata::front

@@ -1,0 +1,86 @@
+// Updates request metrics and writes access log lines.
+#include "common/gateway/traffic_recorder.h"
+
+#include "common/base/log_batch.h"
+
+namespace strata::front {
+
+TrafficRecorder::TrafficRecorder(metrics::Registry& registry, std::string listener_name,
+                                 log::Level level, Journal* journal)
+    : registry_(registry),
+      listener_name_(std::move(listener_name)),
+      level_(level),
+      journal_(journal),
+      accepted_(registry.counter("strata_http_connections_total", "Connections accepted.",
+                                 {{"wire", listener_name_}})),
+      received_(registry.counter("strata_http_received_bytes_total", "Bytes received.",
+                                 {{"wire", listener_name_}})),
+      sent_(registry.counter("strata_http_sent_bytes_total", "Bytes sent.",
+                             {{"wire", listener_name_}})) {
+  registry.gauge("strata_http_connections", "Connections open now.", {{"wire", listener_name_}},
+                 [this] { return static_cast<double>(connections()); });
+}
+
+void TrafficRecorder::connection_opened() noexcept {
+  open_.fetch_add(1, std::memory_order_relaxed);
+  accepted_.add();
+}
+
+void TrafficRecorder::connection_closed() noexcept {
+  open_.fetch_sub(1, std::memory_order_relaxed);
+}
+
+void TrafficRecorder::count(std::string_view operation, int status,
+                            std::chrono::nanoseconds elapsed) {
+  metrics::Counter* requests = nullptr;
+  metrics::LatencyHistogram* latency = nullptr;
+  {
+    const MutexLock lock(mutex_);
+    auto found = operations_.find(operation);
+    if (found == operations_.end()) found = operations_.emplace(operation, Operation()).first;
+    Operation& known = found->second;
+    if (known.latency == nullptr) {
+      known.latency = &registry_.latency(
+          "strata_http_request_seconds", "Time from the request to the end of its answer.",
+          {{"wire", listener_name_}, {"operation", std::string(operation)}});
+    }
+    metrics::Counter*& of_status = known.by_status[status];
+    if (of_status == nullptr) {
+      of_status = &registry_.counter("strata_http_requests_total",
+                                     "Requests answered, by operation and status.",
+                                     {{"wire", listener_name_},
+                                      {"operation", std::string(operation)},
+                                      {"status", std::to_string(status)}});
+    }
+    requests = of_status;
+    latency = known.latency;
+  }
+  requests->add();
+  latency->observe(elapsed);
+}
+
+void TrafficRecorder::exchange_done(const http::ExchangeRecord& record) noexcept {
+  const std::string_view operation =
+      record.summary.operation.empty() ? "Unknown" : record.summary.operation;
+  received_.add(record.request_bytes);
+  sent_.add(record.response_bytes);
+  // The calls of IAM and STS share one series.
+  const bool of_iam = record.summary.api == "iam" || record.summary.api == "sts";
+  count(of_iam ? "QueryCall" : operation, record.status, record.elapsed);
+  if (journal_ != nullptr) journal_->add(record);
+  if (!log::enabled(level_)) return;
+  const double milliseconds = std::chrono::duration<double, std::milli>(record.elapsed).count();
+  log::write_batched(level_, "request",
+                     {{"id", record.request_id},
+                      {"wire", listener_name_},
+                      {"operation", operation},
+                      {"method", record.method},
+                      {"path", record.path},
+                      {"status", record.status},
+                      {"in", record.request_bytes},
+                      {"out", record.response_bytes},
+                      {"ms", milliseconds},
+                      {"peer", record.peer}});
+}
+
+}  // namespace strata::front

@@ -1,1 +1,0 @@
-strata_room(common_io DEPS common_base fmt::fmt)

@@ -1,0 +1,71 @@
+// HttpClient: HTTP and HTTPS POST requests for coroutines, through libcurl on one thread of its
+// own, which starts with the first request. Connections are reused. Certificates are verified, no
+// redirect is followed, and only HTTPS to another machine goes through a proxy of the environment.
+//
+// Thread rule: post() and deliver() on any event loop, stop() on any thread. No task waits any more
+// when it is destroyed.
+#pragma once
+
+#include <chrono>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "common/base/bytes.h"
+#include "common/base/result.h"
+#include "common/runtime/async/task.h"
+
+namespace strata::post {
+
+inline constexpr size_t kUrlBytesMax = 2048;
+inline constexpr size_t kReplyBytesMax = 256 * kKiB;  // of a body; the rest is not read
+inline constexpr size_t kPostsMax = 512;              // under way at a time
+inline constexpr std::chrono::seconds kPostTimeMax{15};
+
+// The parts of an address that can be called.
+struct Url {
+  bool tls = false;
+  std::string host;   // with the port, if the address names one
+  std::string path;   // "/" at least
+  std::string query;  // without the "?"
+};
+// kInvalidArgument for all but http:// and https://. The error does not repeat the address, of
+// which any part may be a secret.
+[[nodiscard]] Result<Url> parse_url(std::string_view text);
+
+struct Request {
+  std::string url{};
+  std::vector<std::pair<std::string, std::string>> headers{};  // none is added but Content-Length
+  std::string body{};
+  std::string client_certificate{};  // files in PEM; empty: none
+  std::string client_key{};
+};
+
+struct Reply {
+  int status = 0;
+  std::string body{};
+};
+
+class HttpClient {
+ public:
+  HttpClient();
+  ~HttpClient();
+  HttpClient(const HttpClient&) = delete;
+  HttpClient& operator=(const HttpClient&) = delete;
+
+  // One attempt; any status is a reply. kIo, kTimeout; kPermissionDenied for a certificate that is
+  // not trusted; kBusy at kPostsMax; kClosed after stop(). Errors hold no path, query or header.
+  [[nodiscard]] async::Task<Result<Reply>> post(Request request);
+  // The same, but a status outside 200 to 299 is kIo.
+  [[nodiscard]] async::Task<Status> deliver(Request request);
+  // Ends the requests that are under way, and all later ones at once.
+  void stop();
+
+ private:
+  class Engine;
+  std::unique_ptr<Engine> engine_;
+};
+
+}  // namespace strata::post

@@ -1,2 +1,0 @@
-pkg_check_modules(LIBURING REQUIRED IMPORTED_TARGET liburing)
-strata_room(common_ring DEPS common_base PkgConfig::LIBURING fmt::fmt)

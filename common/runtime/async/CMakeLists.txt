@@ -1,0 +1,1 @@
+strata_library(common_runtime_async DEPS common_runtime_ring common_runtime_io common_base fmt::fmt)

@@ -1,0 +1,158 @@
+// Awaitable file reads and writes on the ring, with the blocking pool as a fallback.
+#include "common/runtime/async/file_io.h"
+
+#include <sys/uio.h>
+
+#include <cerrno>
+#include <utility>
+
+#include "common/runtime/async/completion.h"
+
+namespace strata::async {
+namespace {
+
+// One call on the ring that nothing cancels: its buffer belongs to the kernel until it is done.
+class FileAwaiter : public ring::Operation {
+ public:
+  FileAwaiter() noexcept { complete = &completed; }
+  FileAwaiter(const FileAwaiter&) = delete;
+  FileAwaiter& operator=(const FileAwaiter&) = delete;
+  [[nodiscard]] bool await_ready() const noexcept { return false; }
+  void await_suspend(std::coroutine_handle<> waiter) {
+    waiter_ = waiter;
+    start(EventLoop::current().ring());
+  }
+  // What the system call would have returned, or -errno.
+  [[nodiscard]] int32_t await_resume() const noexcept { return result_; }
+
+ protected:
+  ~FileAwaiter() = default;
+  virtual void start(ring::Ring& ring) noexcept = 0;
+
+ private:
+  static void completed(ring::Operation& op, int32_t result) noexcept {
+    auto& self = static_cast<FileAwaiter&>(op);
+    self.result_ = result;
+    self.waiter_.resume();
+  }
+  std::coroutine_handle<> waiter_;
+  int32_t result_ = 0;
+};
+
+class ReadAwaiter final : public FileAwaiter {
+ public:
+  ReadAwaiter(int fd, MutableBytes into, uint64_t offset) noexcept
+      : fd_(fd), into_(into), offset_(offset) {}
+
+ private:
+  void start(ring::Ring& ring) noexcept override { ring.read(*this, fd_, into_, offset_); }
+  int fd_;
+  MutableBytes into_;
+  uint64_t offset_;
+};
+
+class WriteAwaiter final : public FileAwaiter {
+ public:
+  WriteAwaiter(int fd, Bytes from, uint64_t offset, int flags) noexcept
+      : fd_(fd), from_(from), offset_(offset), flags_(flags) {}
+
+ private:
+  void start(ring::Ring& ring) noexcept override { ring.write(*this, fd_, from_, offset_, flags_); }
+  int fd_;
+  Bytes from_;
+  uint64_t offset_;
+  int flags_;
+};
+
+// A read that its task may leave behind: it owns itself until it has ended.
+struct AbandonableRead final : ring::Operation, Timer {
+  std::shared_ptr<const void> keep_alive;
+  std::shared_ptr<AbandonableRead> self;
+  Completion<std::optional<size_t>>* waiter = nullptr;
+
+  void tell(std::optional<size_t> got) noexcept {
+    if (waiter != nullptr) std::exchange(waiter, nullptr)->set(got);
+  }
+  void expired() noexcept override { tell(std::nullopt); }
+  static void completed(ring::Operation& op, int32_t result) noexcept {
+    const auto read = std::move(static_cast<AbandonableRead&>(op).self);
+    read->tell(result < 0 ? std::nullopt : std::optional(static_cast<size_t>(result)));
+  }
+};
+
+bool try_again(int32_t result) {
+  return result == -EINTR || result == -EAGAIN;
+}
+
+// Nobody cancels these: the kernel had no thread for the call, as at the limit on processes. The
+// pool has some.
+bool had_no_thread(int32_t result) {
+  return result == -ECANCELED;
+}
+
+}  // namespace
+
+Task<Result<size_t>> read_file_at(BlockingPool& pool, io::File& file, uint64_t offset,
+                                  MutableBytes out) {
+  if (file.descriptor() < 0) {
+    auto read = [&file, offset, out] { return file.read_at(offset, out); };
+    co_return co_await pool.run(std::move(read));
+  }
+  size_t done = 0;
+  while (done < out.size()) {
+    ReadAwaiter read(file.descriptor(), out.subspan(done), offset + done);
+    const int32_t got = co_await read;
+    if (try_again(got)) continue;
+    if (had_no_thread(got)) {
+      auto rest = [&file, at = offset + done, out = out.subspan(done)] {
+        return file.read_at(at, out);
+      };
+      CO_TRY_ASSIGN(const size_t more, co_await pool.run(std::move(rest)));
+      co_return done + more;
+    }
+    if (got < 0) co_return errno_error(-got, "read");
+    if (got == 0) break;
+    done += static_cast<size_t>(got);
+  }
+  co_return done;
+}
+
+Task<std::optional<size_t>> try_read_file_at(io::File& file, uint64_t offset, MutableBytes out,
+                                             Deadline deadline,
+                                             std::shared_ptr<const void> keep_alive) {
+  EventLoop& loop = EventLoop::current();
+  Completion<std::optional<size_t>> outcome;
+  const auto read = std::make_shared<AbandonableRead>();
+  read->complete = &AbandonableRead::completed;
+  read->keep_alive = std::move(keep_alive);
+  read->self = read;
+  read->waiter = &outcome;
+  loop.ring().read(*read, file.descriptor(), out, offset);
+  loop.set_timer(*read, deadline);
+  const std::optional<size_t> got = co_await outcome;
+  loop.clear_timer(*read);
+  co_return got;
+}
+
+Task<Status> write_file_at(BlockingPool& pool, io::File& file, uint64_t offset, Bytes data,
+                           Stable stable) {
+  auto blocking = [&file, &offset, &data, stable] {
+    return stable == Stable::kYes ? file.write_stable_at(offset, data)
+                                  : file.write_at(offset, data);
+  };
+  if (file.descriptor() < 0) co_return co_await pool.run(std::move(blocking));
+  const int flags = stable == Stable::kYes ? RWF_DSYNC : 0;
+  while (!data.empty()) {
+    WriteAwaiter write(file.descriptor(), data, offset, flags);
+    const int32_t put = co_await write;
+    if (try_again(put)) continue;
+    if (had_no_thread(put)) break;
+    if (put <= 0) co_return errno_error(put == 0 ? EIO : -put, "write");
+    offset += static_cast<uint64_t>(put);
+    data = data.subspan(static_cast<size_t>(put));
+  }
+  if (data.empty()) co_return Status();
+  co_return co_await pool.run(std::move(blocking));
+}
+
+}  // namespace strata::async

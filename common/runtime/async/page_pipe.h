@@ -1,0 +1,73 @@
+// PagePipe: sends file data from the page cache to a socket without a copy, using splice(2).
+//
+// The pipe references the pages themselves, not file offsets. They are spliced in first and then
+// verified through a mapping. The kernel does not evict a referenced page, so the verified bytes
+// are the ones sent. The file may be removed, but must not be overwritten in place.
+//
+// Thread rule: one thread at a time; send_pages inside a task on an event loop.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <vector>
+
+#include "common/base/mutex.h"
+#include "common/runtime/async/socket.h"
+
+namespace strata::io {
+class CachedPages;
+}
+
+namespace strata::async {
+
+class PagePipe {
+ public:
+  static constexpr size_t kBytesMax = kMiB;
+
+  // Null where the kernel gives no pipe of that size.
+  [[nodiscard]] static std::unique_ptr<PagePipe> create();
+
+  // The range to verify, and the part of it to send.
+  struct Range {
+    uint64_t offset = 0;  // of what is checked, in the file
+    size_t length = 0;    // of it: 1 to kBytesMax
+    size_t skip = 0;      // the first so many of these are not sent
+    size_t bytes = 0;     // that are sent; from the start of their first page on at most kBytesMax
+  };
+  using Check = std::function<Status(Bytes)>;
+  // Fills the empty pipe. False, without having waited: not all is in memory, or the system cannot
+  // do it; read the file instead. After an error or false what lies in the pipe must not be sent.
+  [[nodiscard]] Result<bool> fill(io::CachedPages& pages, const Range& range, const Check& check);
+  // Bytes in it.
+  [[nodiscard]] size_t size() const noexcept { return size_; }
+
+ private:
+  friend Task<Status> send_pages(Socket& socket, PagePipe& pages, size_t bytes, Deadline deadline);
+  PagePipe(UniqueFd out, UniqueFd in) noexcept : out_(std::move(out)), in_(std::move(in)) {}
+  UniqueFd out_;
+  UniqueFd in_;
+  size_t size_ = 0;
+};
+
+// Sends the next `bytes` of the pipe, at most its size. The process ignores SIGPIPE: there is no
+// call that would not raise it.
+[[nodiscard]] Task<Status> send_pages(Socket& socket, PagePipe& pages, size_t bytes,
+                                      Deadline deadline);
+
+// A bounded pool of reusable pipes. Thread rule: any thread.
+class PagePipePool {
+ public:
+  // In use at a time: the kernel limits a user's pipe memory, and each takes two descriptors.
+  static constexpr size_t kPipesMax = 32;
+
+  // Null if no pipe is available; read and copy instead.
+  [[nodiscard]] std::unique_ptr<PagePipe> take();
+  void give(std::unique_ptr<PagePipe> pipe);
+
+ private:
+  Mutex mutex_;
+  std::vector<std::unique_ptr<PagePipe>> kept_ GUARDED_BY(mutex_);
+  size_t taken_ GUARDED_BY(mutex_) = 0;
+};
+
+}  // namespace strata::async

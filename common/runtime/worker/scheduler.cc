@@ -1,0 +1,251 @@
+// The workers' threads, the operator's commands and the saving of settings.
+#include "common/runtime/worker/scheduler.h"
+
+#include <fmt/format.h>
+#include <pthread.h>
+
+#include "common/base/check.h"
+#include "common/base/log.h"
+#include "common/base/thread.h"
+
+namespace strata::worker {
+namespace {
+
+// The kernel's limit for a thread's name.
+constexpr size_t kThreadNameBytes = 15;
+
+}  // namespace
+
+struct Scheduler::Slot {
+  Slot(Worker& who, uint64_t its_default_rate, const Settings& settings)
+      : worker(who),
+        default_rate(its_default_rate),
+        rate_is_default(!settings.rate),
+        schedule(settings.rate.value_or(its_default_rate), settings.paused) {}
+  Worker& worker;
+  const uint64_t default_rate;
+  bool rate_is_default GUARDED_BY(&Scheduler::mutex_);
+  Schedule schedule GUARDED_BY(&Scheduler::mutex_);
+  bool ended GUARDED_BY(&Scheduler::mutex_) = false;
+  std::thread thread;  // by the thread that starts and stops
+};
+
+Scheduler::Scheduler(io::FileSystem& files, std::string path, const io::Clock& clock)
+    : files_(files), path_(std::move(path)), clock_(clock) {
+  load();
+}
+
+Scheduler::~Scheduler() {
+  (void)stop(Deadline::never());
+}
+
+void Scheduler::load() {
+  const Result<ByteVector> bytes = io::read_file(files_, path_, kSettingsBytesMax);
+  if (!bytes.ok() && bytes.error().code == Code::kNotFound) return;
+  const auto read = [&]() -> Result<SettingsByName> {
+    if (!bytes.ok()) return bytes.error();
+    return parse_settings(as_text(*bytes));
+  };
+  Result<SettingsByName> settings = read();
+  if (settings.ok()) {
+    const MutexLock settings_lock(settings_mutex_);
+    settings_ = std::move(*settings);
+    return;
+  }
+  log::warning("workers.settings", {{"path", path_},
+                                    {"error", settings.error().to_string()},
+                                    {"note", "all workers have their defaults"}});
+}
+
+void Scheduler::add(Worker& worker, uint64_t default_rate) {
+  CHECK(!started_ && slots_.size() < kWorkersMax, "workers are added before the start");
+  CHECK(is_worker_name(worker.name()) && !find(worker.name()).ok(), "a worker's name is its own");
+  const MutexLock settings_lock(settings_mutex_);
+  const auto found = settings_.find(worker.name());
+  const Settings settings = found == settings_.end() ? Settings{} : found->second;
+  slots_.push_back(std::make_unique<Slot>(worker, default_rate, settings));
+}
+
+Status Scheduler::start() {
+  CHECK(!started_, "a crew starts once");
+  started_ = true;
+  for (const std::unique_ptr<Slot>& slot : slots_) {
+    const auto run = [this, target = slot.get()] {
+      const std::string name(target->worker.name().substr(0, kThreadNameBytes));
+      pthread_setname_np(pthread_self(), name.c_str());
+      work(*target);
+    };
+    TRY_ASSIGN(slot->thread, start_thread(fmt::format("the worker {}", slot->worker.name()), run));
+  }
+  return {};
+}
+
+void Scheduler::work(Slot& slot) {
+  UniqueLock lock(mutex_);
+  while (!stopping_) {
+    const std::optional<SteadyTime> due = slot.schedule.due();
+    const SteadyTime now = clock_.steady_now();
+    if (!due) {
+      changed_.wait(lock);
+      continue;
+    }
+    if (*due > now) {
+      changed_.wait_for(lock, *due - now);
+      continue;
+    }
+    slot.schedule.step_begins();
+    lock.unlock();
+    const Result<Step> step = slot.worker.step();
+    if (!step.ok()) {
+      log::warning("worker.failed",
+                   {{"worker", slot.worker.name()}, {"error", step.error().to_string()}});
+    }
+    lock.lock();
+    slot.schedule.step_ended(step, clock_.steady_now());
+  }
+  slot.ended = true;
+  changed_.notify_all();
+}
+
+Status Scheduler::stop(Deadline deadline) {
+  const Slot* late = nullptr;
+  {
+    UniqueLock lock(mutex_);
+    stopping_ = true;
+    changed_.notify_all();
+    for (const std::unique_ptr<Slot>& slot : slots_) {
+      if (!slot->thread.joinable()) continue;
+      const auto ended = [&]() REQUIRES(mutex_) { return slot->ended; };
+      if (deadline.is_never()) {
+        changed_.wait(lock, ended);
+      } else if (!changed_.wait_until(lock, deadline.when(), ended)) {
+        if (late == nullptr) late = slot.get();  // those behind it had no time left to end
+      }
+    }
+  }
+  if (late != nullptr) {
+    return Error(Code::kTimeout, fmt::format("the worker {} is still at its step; it ends after it",
+                                             late->worker.name()));
+  }
+  for (const std::unique_ptr<Slot>& slot : slots_) {
+    if (slot->thread.joinable()) slot->thread.join();
+  }
+  return {};
+}
+
+Result<Scheduler::Slot*> Scheduler::find(std::string_view name) const {
+  std::string names;
+  for (const std::unique_ptr<Slot>& slot : slots_) {
+    if (slot->worker.name() == name) return slot.get();
+    names += (names.empty() ? "" : ", ") + std::string(slot->worker.name());
+  }
+  return Error(Code::kNotFound, fmt::format("there is no worker '{}'; there are: {}", name, names));
+}
+
+WorkerStatus Scheduler::status_of(const Slot& slot) const {
+  WorkerStatus status;
+  status.name = slot.worker.name();
+  status.purpose = slot.worker.purpose();
+  status.state = slot.schedule.state();
+  status.rate = slot.schedule.rate();
+  status.rate_is_default = slot.rate_is_default;
+  status.progress = slot.worker.progress();
+  status.bytes = slot.schedule.bytes();
+  status.failures = slot.schedule.failures();
+  status.reason = slot.schedule.reason();
+  if (const std::optional<SteadyTime> due = slot.schedule.due()) {
+    const Duration left = std::max(*due - clock_.steady_now(), Duration::zero());
+    status.next = std::chrono::duration_cast<std::chrono::milliseconds>(left);
+  }
+  return status;
+}
+
+std::vector<WorkerStatus> Scheduler::list() const {
+  const MutexLock lock(mutex_);
+  std::vector<WorkerStatus> all;
+  all.reserve(slots_.size());
+  for (const std::unique_ptr<Slot>& slot : slots_) all.push_back(status_of(*slot));
+  return all;
+}
+
+Result<WorkerStatus> Scheduler::show(std::string_view name) const {
+  TRY_ASSIGN(const Slot* const slot, find(name));
+  const MutexLock lock(mutex_);
+  return status_of(*slot);
+}
+
+Status Scheduler::begin(std::string_view name) {
+  TRY_ASSIGN(Slot* const slot, find(name));
+  const MutexLock lock(mutex_);
+  if (slot->schedule.paused()) {
+    return Error(Code::kConflict,
+                 fmt::format("the worker {} is paused; resume it first: strata worker resume {}",
+                             name, name));
+  }
+  slot->worker.begin();
+  slot->schedule.wake(clock_.steady_now());
+  changed_.notify_all();
+  return {};
+}
+
+// A setting is saved before it takes effect; an unsaved one would be lost at the next start.
+Status Scheduler::keep(const Slot& slot, const Settings& settings) {
+  SettingsByName all = settings_;
+  all.insert_or_assign(std::string(slot.worker.name()), settings);
+  const std::string text = render_settings(all);
+  TRY(io::write_file_atomic(files_, path_, as_bytes(text)));
+  settings_ = std::move(all);
+  return {};
+}
+
+Status Scheduler::pause(std::string_view name) {
+  TRY_ASSIGN(Slot* const slot, find(name));
+  const MutexLock settings_lock(settings_mutex_);
+  Settings settings = settings_[std::string(name)];
+  settings.paused = true;
+  TRY(keep(*slot, settings));
+  const MutexLock lock(mutex_);
+  slot->schedule.set_paused(true);
+  changed_.notify_all();
+  return {};
+}
+
+Status Scheduler::resume(std::string_view name) {
+  TRY_ASSIGN(Slot* const slot, find(name));
+  const MutexLock settings_lock(settings_mutex_);
+  Settings settings = settings_[std::string(name)];
+  settings.paused = false;
+  TRY(keep(*slot, settings));
+  const MutexLock lock(mutex_);
+  slot->schedule.set_paused(false);
+  changed_.notify_all();
+  return {};
+}
+
+Status Scheduler::set_rate(std::string_view name, std::optional<uint64_t> rate) {
+  TRY_ASSIGN(Slot* const slot, find(name));
+  const MutexLock settings_lock(settings_mutex_);
+  Settings settings = settings_[std::string(name)];
+  settings.rate = rate;
+  TRY(keep(*slot, settings));
+  const MutexLock lock(mutex_);
+  slot->rate_is_default = !rate;
+  slot->schedule.set_rate(rate.value_or(slot->default_rate), clock_.steady_now());
+  changed_.notify_all();
+  return {};
+}
+
+void Scheduler::clock_moved() {
+  const MutexLock lock(mutex_);
+  changed_.notify_all();
+}
+
+Status Scheduler::use_defaults() {
+  for (const WorkerStatus& one : list()) {
+    if (one.state == State::kPaused) TRY(resume(one.name));
+    if (!one.rate_is_default) TRY(set_rate(one.name, std::nullopt));
+  }
+  return {};
+}
+
+}  // namespace strata::worker

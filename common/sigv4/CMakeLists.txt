@@ -1,1 +1,0 @@
-strata_room(common_sigv4 DEPS common_digest common_codec common_base)

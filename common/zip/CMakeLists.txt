@@ -1,1 +1,0 @@
-strata_room(common_zip DEPS common_digest common_base)

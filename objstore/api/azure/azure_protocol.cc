@@ -1,0 +1,232 @@
+// The request handler for Azure: routing, authentication, batches, CORS and error responses.
+#include "objstore/api/azure/azure_protocol.h"
+
+#include <utility>
+
+#include <fmt/ranges.h>
+
+#include "common/base/codec/http_date.h"
+#include "common/base/parse.h"
+#include "common/gateway/batch.h"
+#include "objstore/api/azure/call/permission.h"
+#include "objstore/api/azure/cloud_metadata.h"
+#include "objstore/api/azure/container/service_document.h"
+#include "objstore/api/azure/operation_table.h"
+#include "objstore/api/azure/request/errors.h"
+#include "objstore/api/azure/route.h"
+#include "objstore/api/shared/object_handler.h"
+
+namespace strata::azure {
+
+namespace {
+
+bool fits_in_batch(const http::RequestHead& head) {
+  if (head.method != "PUT") return head.method == "DELETE";
+  const Result<front::Parameters> query = parse_query(head.query);
+  return query.ok() && ascii_iequals(query->get("comp"), "tier");
+}
+
+// Any date is accepted, even a future one, so that new SDKs work at once.
+bool is_version(std::string_view text) {
+  return codec::parse_iso8601(std::string(text) + "T00:00:00Z").has_value();
+}
+
+constexpr front::BatchFormat kBatch = {
+    .calls_max = 256,
+    .bytes_max = 4 * kMiB,
+    .status = 202,
+    .fits = fits_in_batch,
+    .misfit_message = "A batch holds Delete Blob or Set Blob Tier."};
+
+class AzureHandler final : public wire::ObjectHandler {
+ public:
+  AzureHandler(front::Request& request, Service& service)
+      : ObjectHandler(request, "azure", service), head_(request.head), service_(service) {}
+
+  async::Task<Status> identify() override {
+    request_.summary.operation = "unknown";
+    if (is_cloud_metadata_request(head_)) co_return is_public("Get Cloud Metadata");
+    CO_TRY_ASSIGN(target_, service_.authenticator.locate(head_.headers.get("host"), head_.path));
+    CO_TRY_ASSIGN(query_, parse_query(head_.query));
+    const std::string_view version = head_.headers.get("x-ms-version");
+    if (!version.empty() && !is_version(version)) co_return bad_header("x-ms-version");
+    if (head_.method == "OPTIONS") co_return is_public("Preflight Blob Request");
+    // Each of its calls has its own signature.
+    if (ascii_iequals(query_.get("comp"), "batch")) co_return is_public("Blob Batch");
+    CO_TRY_ASSIGN(row_, route(head_, query_, target_));
+    request_.summary.operation = row_->name;
+    name_resource(bucket_of_container(target_.container), target_.blob);
+    // The secondary endpoint is read-only.
+    if (!target_.secondary || row_->reads()) co_return Status();
+    co_return refuse("WriteOperationNotAllowed",
+                     "Writes go to the primary location of the account.");
+  }
+
+  Status authenticate() override {
+    Result<Identity> identity = service_.authenticator.identify(head_, target_, query_);
+    if (!identity.ok()) {
+      request_.hint = service_.authenticator.why_unknown(target_.account, head_);
+      return std::move(identity).error();
+    }
+    identity_ = std::move(*identity);
+    request_.caller = identity_.caller;
+    return {};
+  }
+
+  async::Task<Status> authorize() override {
+    if (!target_.container.empty() && row_->trait != Trait::kCreatesContainer &&
+        row_->trait != Trait::kAnyLevel) {
+      CO_TRY(co_await find_bucket(bucket_of_container(target_.container)));
+    }
+    const Call call = this_call();
+    Status admitted = co_await admit(call);
+    co_return admitted;
+  }
+
+  ResponseTask run() override { return row_ != nullptr ? run_operation() : run_public(); }
+
+  [[nodiscard]] ApiError map_error(const Error& error) const override {
+    return is_data_lake() ? to_data_lake(to_api_error(error)) : to_api_error(error);
+  }
+
+  [[nodiscard]] Response render(const ApiError& error, const http::Headers&) const override {
+    Response response = empty_response(error.status);
+    http::Headers& headers = response.head.headers;
+    headers.add("x-ms-error-code", std::string(error.code));
+    if (error.status == 304) return response;
+    if (error.status == 401) {
+      headers.add("www-authenticate",
+                  "Bearer authorization_uri=https://login.microsoftonline.com/common/oauth2/"
+                  "authorize resource_id=https://storage.azure.com");
+    }
+    if (head_.method == "HEAD") return response;
+    const std::string time = codec::format_iso8601(service_.clock.wall_now());
+    headers.add("content-type", is_data_lake() ? "application/json" : "application/xml");
+    response.body = (is_data_lake() ? json_error : xml_error)(error, request_.id, time);
+    return response;
+  }
+
+  void add_common_headers(http::Headers& headers) const override {
+    headers.add("x-ms-request-id", request_.id);
+    const std::string_view version = head_.headers.get("x-ms-version");
+    headers.add("x-ms-version", std::string(is_version(version) ? version : "2021-12-02"));
+    if (const std::string* client = head_.headers.find("x-ms-client-request-id")) {
+      headers.add("x-ms-client-request-id", *client);
+    }
+  }
+
+ private:
+  Status is_public(std::string_view operation) {
+    request_.summary.operation = operation;
+    request_.is_public = true;
+    return {};
+  }
+
+  [[nodiscard]] bool is_data_lake() const { return row_ != nullptr && row_->of_data_lake(); }
+
+  [[nodiscard]] Call this_call() const {
+    return {service_,
+            *row_,
+            head_,
+            target_,
+            query_,
+            identity_,
+            request_.body,
+            bucket_.info,
+            bucket_.rules,
+            bucket_.settings(),
+            request_.fault_plan,
+            this};
+  }
+
+  ResponseTask run_operation() {
+    if (row_->handler == nullptr) co_return not_supported(row_->name);
+    CO_TRY(check_nothing_dropped(*row_, head_.headers));
+    const Call call = this_call();
+    Result<Response> done = co_await row_->handler(call);
+    if (!done.ok() && row_->reads()) co_return hide_missing(call, std::move(done).error());
+    // Clients compare it with what they sent.
+    const std::string* const key_hash = head_.headers.find("x-ms-encryption-key-sha256");
+    if (done.ok() && key_hash != nullptr && head_.headers.find("x-ms-encryption-key") != nullptr) {
+      done->head.headers.add("x-ms-encryption-key-sha256", *key_hash);
+    }
+    co_return std::move(done);
+  }
+
+  // A container's batch reaches only that container.
+  [[nodiscard]] std::optional<Response> refusal_in_batch(const http::RequestHead& call) const {
+    const Result<Target> target =
+        service_.authenticator.locate(call.headers.get("host"), call.path);
+    if (target_.container.empty() || !target.ok()) return std::nullopt;
+    if (target->container == target_.container && !target->blob.empty()) return std::nullopt;
+    const Error outside =
+        refuse(code::kInvalidInput, "The blob is not in the container of the batch.");
+    Response response = render(map_error(outside), {});
+    add_common_headers(response.head.headers);
+    return response;
+  }
+
+  ResponseTask run_public() {
+    if (is_cloud_metadata_request(head_)) co_return cloud_metadata(head_);
+    if (head_.method == "POST") {
+      front::CallFilter refusal = [this](const http::RequestHead& call) {
+        return refusal_in_batch(call);
+      };
+      Result<Response> responses =
+          co_await front::handle_batch(request_, kBatch, service_.memory, std::move(refusal));
+      co_return std::move(responses);
+    }
+    if (head_.method != "OPTIONS") co_return refuse(code::kUnsupportedMethod);
+    if (head_.headers.get("origin").empty() ||
+        head_.headers.get("access-control-request-method").empty()) {
+      co_return missing_header("Origin");
+    }
+    Response response = empty_response(200);
+    CO_TRY_ASSIGN(const Cors cors, co_await allow_origin(response.head.headers));
+    if (cors != Cors::kAllowed) co_return refuse("CorsPreflightFailure");
+    co_return std::move(response);
+  }
+
+  // Azure sets CORS rules per service, not per container.
+  async::Task<Result<CorsRules>> cors_rules() override {
+    CO_TRY_ASSIGN(ServiceDocument document, co_await read_service_document(service_.store));
+    co_return std::make_shared<const settings::CorsConfiguration>(std::move(document.cors));
+  }
+
+  [[nodiscard]] CorsHeaders cors_headers(const settings::CorsRule* rule,
+                                         const settings::CorsRequest& request) const override {
+    if (rule == nullptr) return {{"vary", "Origin"}};
+    CorsHeaders headers = {{"access-control-allow-credentials", "true"}};
+    const auto add = [&headers](std::string_view name, const auto& value) {
+      headers.emplace_back("access-control-" + std::string(name), fmt::format("{}", value));
+    };
+    add("allow-origin", settings::allowed_origin(*rule, request.origin));
+    if (head_.method != "OPTIONS") {
+      add("expose-headers", fmt::to_string(fmt::join(rule->expose_headers, ",")));
+      return headers;
+    }
+    add("allow-methods", request.method);
+    add("allow-headers", fmt::to_string(fmt::join(request.headers, ",")));
+    add("max-age", rule->max_age_seconds.value_or(0));
+    return headers;
+  }
+
+  const http::RequestHead& head_;
+  Service& service_;
+  Target target_;
+  front::Parameters query_;
+  const OperationInfo* row_ = nullptr;  // null: the request is public
+  Identity identity_;
+};
+
+}  // namespace
+
+AzureProtocol::AzureProtocol(wire::Service service, Config config, RandomSource& random)
+    : service_{service, object::ComposedObjects(service.store), random,
+               Authenticator(service.directory, service.clock, std::move(config.clients))} {}
+
+std::unique_ptr<front::Handler> AzureProtocol::begin(front::Request& request) {
+  return std::make_unique<AzureHandler>(request, service_);
+}
+
+}  // namespace strata::azure

@@ -1,0 +1,283 @@
+// Updates a blob's properties, metadata, tier, immutability settings and lease.
+#include <algorithm>
+#include <utility>
+
+#include "common/base/codec/http_date.h"
+#include "common/base/parse.h"
+#include "objstore/api/azure/call/blob_headers.h"
+#include "objstore/api/azure/call/conditions.h"
+#include "objstore/api/azure/call/customer_key.h"
+#include "objstore/api/azure/call/lease_headers.h"
+#include "objstore/api/azure/call/operations.h"
+#include "objstore/api/azure/call/permission.h"
+#include "objstore/api/azure/call/rehydration.h"
+#include "objstore/api/azure/request/errors.h"
+
+namespace strata::azure {
+
+namespace {
+
+using AttributesEdit = std::function<Status(object::Attributes&, object::Extras&)>;
+
+async::Task<Result<object::ObjectInfo>> change(const Call& call, object::VersionName name,
+                                               object::Conditions conditions, AttributesEdit edit,
+                                               bool unseen = false) {
+  object::UpdateRequest update;
+  update.cause = call.cause;
+  update.name = std::move(name);
+  update.conditions = std::move(conditions);
+  update.edit = std::move(edit);
+  update.unseen = unseen;
+  if (unseen) update.event.reset();
+  Result<object::ObjectInfo> done = co_await call.service.store.update(std::move(update));
+  co_return std::move(done);
+}
+
+Status nothing_else(object::Attributes&, object::Extras&) {
+  return {};
+}
+
+// Changes a version's protection. Preconditions apply, but a lease does not block it.
+async::Task<Result<object::ObjectInfo>> protect(const Call& call, AttributesEdit edit,
+                                                bool bypass_governance = false) {
+  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.headers()));
+  object::UpdateRequest update;
+  update.cause = call.cause;
+  CO_TRY_ASSIGN(update.name, named_version(call));
+  update.conditions.decide = [&](const object::ObjectInfo* info, object::Extras&) -> Status {
+    TRY_ASSIGN(const BlobState state, state_of(*info));
+    Status holds = check_read(conditions, *info, state, call.now());
+    if (holds.ok() || holds.error().code != Code::kNotModified) return holds;
+    return refuse(code::kConditionNotMet);
+  };
+  update.edit = std::move(edit);
+  update.unseen = true;
+  update.bypass_governance = bypass_governance;
+  Result<object::ObjectInfo> done = co_await call.service.store.update(std::move(update));
+  co_return std::move(done);
+}
+
+// x-ms-sequence-number-action: max, update or increment.
+Status apply_sequence(const http::Headers& headers, BlobState& state) {
+  const std::string action = ascii_lower(headers.get("x-ms-sequence-number-action"));
+  if (action.empty()) return {};
+  if (state.type != BlobType::kPage) return refuse(code::kInvalidBlobType);
+  const std::string* const text = headers.find("x-ms-blob-sequence-number");
+  if (action == "increment") {
+    if (text != nullptr) return bad_header("x-ms-blob-sequence-number");
+    if (state.sequence == uint64_t{INT64_MAX}) return refuse(code::kSequenceTooLarge);
+    ++state.sequence;
+    return {};
+  }
+  const std::optional<uint64_t> number = text == nullptr ? std::nullopt : front::parse_long(*text);
+  if (!number) return bad_header("x-ms-blob-sequence-number");
+  if (action != "max" && action != "update") return bad_header("x-ms-sequence-number-action");
+  state.sequence = action == "max" ? std::max(state.sequence, *number) : *number;
+  return {};
+}
+
+// The new length of a page blob.
+async::Task<Status> resize(const Call& call, BlobConditions conditions, uint64_t bytes) {
+  constexpr uint64_t kPageBytesOfBlob = 512;
+  if (bytes % kPageBytesOfBlob != 0) co_return bad_header("x-ms-blob-content-length");
+  object::ChangeBytesRequest request;
+  request.cause = call.cause;
+  request.bucket = call.bucket.name;
+  request.key = call.target.blob;
+  request.kind = object::ChangeBytesRequest::Kind::kResize;
+  request.size_bytes = bytes;
+  StateEdit edit = [](const object::ObjectInfo*, BlobState& state) -> Status {
+    return state.type == BlobType::kPage ? Status() : refuse(code::kInvalidBlobType);
+  };
+  request.conditions =
+      conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion, std::move(edit));
+  CO_TRY(co_await call.service.composed.change_bytes(std::move(request), nullptr));
+  co_return Status();
+}
+
+}  // namespace
+
+ResponseTask set_blob_properties(const Call& call) {
+  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.headers()));
+  if (const std::string* length = call.headers().find("x-ms-blob-content-length")) {
+    const std::optional<uint64_t> bytes = parse_u64(*length);
+    if (!bytes) co_return bad_header("x-ms-blob-content-length");
+    CO_TRY(co_await resize(call, conditions, *bytes));
+  }
+  object::Attributes requested;
+  BlobState requested_state;
+  CO_TRY(apply_content_headers(call.headers(), true, requested, requested_state));
+  // A request that is about length or sequence alone leaves the description alone.
+  const bool describes =
+      std::any_of(call.headers().all().begin(), call.headers().all().end(), [](const auto& field) {
+        return field.first.starts_with("x-ms-blob-content-")
+                   ? field.first != "x-ms-blob-content-length"
+                   : field.first == "x-ms-blob-cache-control";
+      });
+  const bool about_pages = call.headers().find("x-ms-blob-content-length") != nullptr ||
+                           call.headers().find("x-ms-sequence-number-action") != nullptr;
+  const bool replaces = describes || !about_pages;
+  const io::WallTime now = call.now();
+  StateEdit edit = [&](const object::ObjectInfo*, BlobState& state) -> Status {
+    if (replaces) {
+      state.md5 = requested_state.md5;
+      state.untyped = requested.content_type.empty();
+    }
+    state.changed = now;
+    return apply_sequence(call.headers(), state);
+  };
+  AttributesEdit describe = [&](object::Attributes& attributes, object::Extras&) -> Status {
+    if (!replaces) return {};
+    const std::string storage_class = attributes.storage_class;
+    const std::string redirect = attributes.website_redirect_location;
+    auto metadata = std::move(attributes.user_metadata);
+    attributes = requested;
+    attributes.storage_class = storage_class;
+    attributes.website_redirect_location = redirect;
+    attributes.user_metadata = std::move(metadata);
+    return {};
+  };
+  object::Conditions rules;
+  // Resizing changes the entity tag.
+  BlobConditions later = conditions;
+  if (call.headers().find("x-ms-blob-content-length") != nullptr) {
+    later = BlobConditions();
+    later.lease_id = conditions.lease_id;
+  }
+  rules = conditions_of_change(std::move(later), now, Change::kOfVersion, std::move(edit));
+  object::VersionName name = call.current();
+  CO_TRY_ASSIGN(const object::ObjectInfo info,
+                co_await change(call, std::move(name), std::move(rules), std::move(describe)));
+  CO_TRY_ASSIGN(const BlobState state, state_of(info));
+  CO_TRY_ASSIGN(Response response, changed_response(200, info));
+  if (state.type == BlobType::kPage) {
+    response.head.headers.add("x-ms-blob-sequence-number", std::to_string(state.sequence));
+  }
+  co_return std::move(response);
+}
+
+ResponseTask set_blob_metadata(const Call& call) {
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
+  CO_TRY_ASSIGN(const Metadata metadata, parse_metadata(call.head));
+  const io::WallTime now = call.now();
+  StateEdit edit = [&call, now](const object::ObjectInfo* before, BlobState& state) -> Status {
+    TRY(check_customer_key(call, *before));
+    state.changed = now;
+    return {};
+  };
+  AttributesEdit describe = [&metadata](object::Attributes& attributes, object::Extras&) -> Status {
+    attributes.user_metadata = metadata;
+    return {};
+  };
+  object::Conditions rules =
+      conditions_of_change(std::move(conditions), now, Change::kOfVersion, std::move(edit));
+  object::VersionName name = call.current();
+  CO_TRY_ASSIGN(const object::ObjectInfo info,
+                co_await change(call, std::move(name), std::move(rules), std::move(describe)));
+  co_return changed_response(200, info);
+}
+
+ResponseTask set_blob_tier(const Call& call) {
+  const std::string_view tier = call.headers().get("x-ms-access-tier");
+  if (tier.empty()) co_return missing_header("x-ms-access-tier");
+  CO_TRY_ASSIGN(object::VersionName name, named_version(call));
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
+  object::Attributes wanted;
+  std::optional<object::Restore> restore;
+  StateEdit edit = [&](const object::ObjectInfo* before, BlobState& state) -> Status {
+    if (state.type == BlobType::kAppend) return refuse(code::kInvalidBlobType);
+    wanted = before->attributes;
+    TRY(apply_tier(tier, call.now(), wanted, state));
+    TRY_ASSIGN(restore, restore_after_tier(call, *before, wanted.storage_class));
+    return {};
+  };
+  object::UpdateRequest update;
+  update.cause = call.cause;
+  update.name = std::move(name);
+  update.conditions =
+      conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion, std::move(edit));
+  update.edit = [&](object::Attributes& attributes, object::Extras& extras) -> Status {
+    attributes.storage_class = wanted.storage_class;
+    extras.restore = restore;
+    return {};
+  };
+  update.unseen = true;
+  update.from_archive = true;
+  CO_TRY(co_await call.service.store.update(std::move(update)));
+  co_return empty_response(restore ? 202 : 200);
+}
+
+ResponseTask set_immutability(const Call& call) {
+  object::Extras requested;
+  CO_TRY(apply_protection_headers(call.headers(), requested));
+  if (!requested.retention) co_return missing_header("x-ms-immutability-policy-until-date");
+  const object::Retention retention = *requested.retention;
+  AttributesEdit edit = [retention](object::Attributes&, object::Extras& extras) -> Status {
+    extras.retention = retention;
+    return {};
+  };
+  CO_TRY(co_await protect(call, std::move(edit)));
+  Response response = empty_response(200);
+  const bool locked = retention.mode == object::RetentionMode::kCompliance;
+  response.head.headers.add("x-ms-immutability-policy-until-date",
+                            codec::format_http_date(retention.until));
+  response.head.headers.add("x-ms-immutability-policy-mode", locked ? "locked" : "unlocked");
+  co_return std::move(response);
+}
+
+ResponseTask delete_immutability(const Call& call) {
+  CO_TRY_ASSIGN(const object::VersionName name, named_version(call));
+  CO_TRY(co_await require(call, "s3:BypassGovernanceRetention", name));
+  AttributesEdit edit = [](object::Attributes&, object::Extras& extras) -> Status {
+    extras.retention.reset();
+    return {};
+  };
+  CO_TRY(co_await protect(call, std::move(edit), true));
+  co_return empty_response(200);
+}
+
+ResponseTask set_legal_hold(const Call& call) {
+  const std::string_view hold = call.headers().get("x-ms-legal-hold");
+  const bool on = ascii_iequals(hold, "true");
+  if (!on && !ascii_iequals(hold, "false")) co_return bad_header("x-ms-legal-hold");
+  if (call.bucket.settings->find(object::BucketSetting::kObjectLock) == nullptr) {
+    co_return Error(Code::kInvalidArgument, object::reason::kBucketNotLockable, "a legal hold");
+  }
+  AttributesEdit edit = [on](object::Attributes&, object::Extras& extras) -> Status {
+    extras.legal_hold = on;
+    return {};
+  };
+  CO_TRY(co_await protect(call, std::move(edit)));
+  Response response = empty_response(200);
+  response.head.headers.add("x-ms-legal-hold", on ? "true" : "false");
+  co_return std::move(response);
+}
+
+ResponseTask lease_blob(const Call& call) {
+  CO_TRY_ASSIGN(const LeaseRequest request, parse_lease_request(call.headers()));
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
+  conditions.lease_id.clear();  // it is what the request is about
+  const std::string new_id = make_uuid(call.service.random);
+  LeaseOutcome outcome;
+  Lease lease;
+  object::Conditions rules;
+  rules.decide = [&](const object::ObjectInfo* info, object::Extras& next) -> Status {
+    if (info == nullptr) return refuse(code::kBlobNotFound);
+    TRY_ASSIGN(BlobState state, state_of(*info));
+    const Status holds = check_read(conditions, *info, state, call.now());
+    if (!holds.ok()) return refuse(code::kConditionNotMet);
+    TRY_ASSIGN(outcome, act_on_lease(request, call.now(), new_id, state.lease));
+    lease = state.lease;
+    next.azure = encode(state);
+    return {};
+  };
+  object::VersionName name = call.current();
+  AttributesEdit edit = nothing_else;
+  CO_TRY_ASSIGN(const object::ObjectInfo info,
+                co_await change(call, std::move(name), std::move(rules), std::move(edit), true));
+  CO_TRY_ASSIGN(Response response, changed_response(outcome.status, info));
+  add_lease_outcome(outcome, lease, response.head.headers);
+  co_return std::move(response);
+}
+
+}  // namespace strata::azure

@@ -1,0 +1,201 @@
+// Copy Blob, with and without x-ms-requires-sync. A copy completes before its response is sent, so
+// none is ever pending.
+#include <algorithm>
+#include <utility>
+
+#include "common/base/codec/text.h"
+#include "common/base/digest/checksum.h"
+#include "common/base/parse.h"
+#include "objstore/api/azure/blob/new_blob.h"
+#include "objstore/api/azure/call/copy_source.h"
+#include "objstore/api/azure/call/operations.h"
+#include "objstore/api/azure/call/rehydration.h"
+#include "objstore/api/azure/request/errors.h"
+
+namespace strata::azure {
+
+namespace {
+
+constexpr uint64_t kBytesAtOnce = object::kSinglePutBytesMax;
+constexpr uint64_t kPieceBytes = kGiB;
+
+// Takes the source's attributes unless the request overrides them.
+Result<NewBlob> copied_blob(const Call& call, const Source& source, const std::string& copy_id) {
+  TRY_ASSIGN(NewBlob blob, new_blob(call, ContentType::kOfBlob));
+  Metadata metadata = std::move(blob.attributes.user_metadata);
+  blob.attributes = source.info.attributes;
+  if (!metadata.empty()) blob.attributes.user_metadata = std::move(metadata);
+  blob.attributes.storage_class.clear();
+  blob.attributes.website_redirect_location.clear();
+  blob.state = BlobState();
+  blob.state.type = source.state.type;
+  blob.state.sequence = source.state.sequence;
+  blob.state.appended = source.state.appended;
+  blob.state.untyped = source.state.untyped;
+  blob.state.sealed = ascii_iequals(call.headers().get("x-ms-seal-blob"), "true");
+  const std::string md5 = md5_of(source.info, source.state);
+  if (!md5.empty()) blob.state.md5 = md5;
+  blob.state.copy = CopyInfo{copy_id, source.url, call.now()};
+  if (!source.tags.empty()) blob.extras.tags = source.tags;
+  TRY(apply_tier(call.headers().get("x-ms-access-tier"), call.now(), blob.attributes, blob.state));
+  TRY_ASSIGN(blob.extras.restore, restore_of_copy(call, source.bucket, source.info));
+  return blob;
+}
+
+async::Task<Result<object::ObjectInfo>> copy_at_once(const Call& call, const Source& source,
+                                                     const NewBlob& blob) {
+  const object::GetRequest read = source.read();
+  object::CopyRequest copy;
+  copy.cause = call.cause;
+  copy.source_bucket = read.bucket;
+  copy.source_key = read.key;
+  copy.source_version_id = read.version_id;
+  copy.source_conditions = read.conditions;
+  copy.bucket = call.bucket.name;
+  copy.key = call.target.blob;
+  copy.conditions = conditions_of(call, blob);
+  copy.extras = blob.extras;
+  copy.replace_tags = true;
+  copy.from_archive = true;  // the copy waits for its rehydration
+  copy.attributes = blob.attributes;
+  CO_TRY_ASSIGN(copy.encryption, encryption_of_new(call));
+  CO_TRY_ASSIGN(object::CopyResult done, co_await call.service.store.copy(std::move(copy)));
+  co_return std::move(done.info);
+}
+
+async::Task<Result<object::OpenObject>> open_range(const Call& call, const Source& source,
+                                                   object::Extent range) {
+  object::ByteRange bytes;
+  bytes.first = range.first;
+  bytes.last = range.first + range.length - 1;
+  object::GetRequest get = source.read(bytes);
+  get.from_archive = true;  // likewise
+  Result<object::OpenObject> open = co_await call.service.store.get(std::move(get));
+  co_return std::move(open);
+}
+
+// For a source too large for a single copy: copies blocks, then commits them together.
+async::Task<Result<object::ObjectInfo>> copy_in_blocks(const Call& call, const Source& source,
+                                                       const NewBlob& blob) {
+  object::CommitBlocksRequest commit;
+  commit.cause = call.cause;
+  commit.bucket = call.bucket.name;
+  commit.key = call.target.blob;
+  commit.attributes = blob.attributes;
+  commit.extras = blob.extras;
+  commit.conditions = conditions_of(call, blob);
+  for (uint64_t at = 0; at < source.info.size_bytes; at += kPieceBytes) {
+    const object::Extent piece{at, std::min(kPieceBytes, source.info.size_bytes - at)};
+    CO_TRY_ASSIGN(const object::OpenObject open, co_await open_range(call, source, piece));
+    object::PutBlockRequest put;
+    put.bucket = commit.bucket;
+    put.key = commit.key;
+    put.size_bytes = piece.length;
+    std::byte name[sizeof(uint64_t)];
+    store_big(name, at);
+    put.name = as_text(name);
+    CO_TRY_ASSIGN(put.encryption, encryption_of_new(call));
+    commit.blocks.push_back({put.name, object::BlockSource::kUncommitted});
+    CO_TRY(co_await call.service.composed.put_block(std::move(put), *open.body));
+  }
+  Result<object::ObjectInfo> done = co_await call.service.composed.commit_blocks(std::move(commit));
+  co_return std::move(done);
+}
+
+// Copies only the written ranges. As on Azure, the destination exists from the start.
+async::Task<Result<object::ObjectInfo>> copy_sparse(const Call& call, const Source& source,
+                                                    const NewBlob& blob) {
+  object::VersionName name{source.bucket, source.info.key, source.info.version_id};
+  CO_TRY_ASSIGN(const object::ComposedObjects::Written written,
+                co_await call.service.composed.written(std::move(name)));
+  object::CreateSparseRequest create;
+  create.cause = call.cause;
+  create.bucket = call.bucket.name;
+  create.key = call.target.blob;
+  create.attributes = blob.attributes;
+  create.extras = blob.extras;
+  create.conditions = conditions_of(call, blob);
+  create.size_bytes = source.info.size_bytes;
+  CO_TRY_ASSIGN(create.encryption, encryption_of_new(call));
+  CO_TRY_ASSIGN(object::ObjectInfo info,
+                co_await call.service.composed.create_sparse(std::move(create)));
+  for (const object::Extent& run : written.runs) {
+    for (uint64_t at = 0; at < run.length; at += kPieceBytes) {
+      const object::Extent piece{run.first + at, std::min(kPieceBytes, run.length - at)};
+      CO_TRY_ASSIGN(const object::OpenObject open, co_await open_range(call, source, piece));
+      object::ChangeBytesRequest change;
+      change.cause = call.cause;
+      change.bucket = call.bucket.name;
+      change.key = call.target.blob;
+      change.kind = object::ChangeBytesRequest::Kind::kWrite;
+      change.first = piece.first;
+      change.body_bytes = piece.length;
+      CO_TRY_ASSIGN(
+          info, co_await call.service.composed.change_bytes(std::move(change), open.body.get()));
+    }
+  }
+  co_return std::move(info);
+}
+
+// A copy from the archive must name an online tier and must not require synchronous completion.
+// Source: "Blob rehydration from the archive tier".
+Status check_rehydration(const http::Headers& headers, const Source& source) {
+  const std::string priority = ascii_lower(headers.get("x-ms-rehydrate-priority"));
+  if (!priority.empty() && priority != "standard" && priority != "high") {
+    return bad_header("x-ms-rehydrate-priority");
+  }
+  if (source.state.tier != "Archive") return {};
+  const std::string_view tier = headers.get("x-ms-access-tier");
+  const bool online = !tier.empty() && !ascii_iequals(tier, "archive");
+  if (online && !ascii_iequals(headers.get("x-ms-requires-sync"), "true")) return {};
+  return refuse(code::kBlobArchived);
+}
+
+// If the request declares the source's checksum, verifies it before anything is written. Returns
+// the headers that confirm it.
+async::Task<Result<http::Headers>> verify_source(const Call& call, const Source& source) {
+  http::Headers confirmed;
+  CO_TRY_ASSIGN(ExpectedBody stated, expected_source(call.headers()));
+  if (stated.md5.empty() && stated.crc64.empty()) co_return std::move(confirmed);
+  object::GetRequest get = source.read();
+  CO_TRY_ASSIGN(const object::OpenObject open, co_await call.service.store.get(std::move(get)));
+  TransferBody body(*open.body, std::move(stated));
+  for (;;) {
+    CO_TRY_ASSIGN(const Bytes piece, co_await body.next());
+    if (piece.empty()) break;
+  }
+  body.add_headers(confirmed);
+  co_return std::move(confirmed);
+}
+
+}  // namespace
+
+ResponseTask copy_blob(const Call& call) {
+  CO_TRY_ASSIGN(const Source source, co_await find_source(call, Archived::kFound));
+  CO_TRY(check_rehydration(call.headers(), source));
+  CO_TRY_ASSIGN(const http::Headers confirmed, co_await verify_source(call, source));
+  const std::string copy_id = make_uuid(call.service.random);
+  CO_TRY_ASSIGN(const NewBlob blob, copied_blob(call, source, copy_id));
+  Result<object::ObjectInfo> copied = Error(Code::kInternal, "not copied");
+  if (source.state.type != BlobType::kBlock) {
+    copied = co_await copy_sparse(call, source, blob);
+  } else if (source.info.size_bytes > kBytesAtOnce) {
+    copied = co_await copy_in_blocks(call, source, blob);
+  } else {
+    copied = co_await copy_at_once(call, source, blob);
+  }
+  if (!copied.ok()) co_return std::move(copied).error();
+  CO_TRY_ASSIGN(Response response, changed_response(202, *copied));
+  for (const auto& [name, value] : confirmed.all()) response.head.headers.add(name, value);
+  response.head.headers.add("x-ms-copy-id", copy_id);
+  response.head.headers.add("x-ms-copy-status", "success");
+  co_return std::move(response);
+}
+
+ResponseTask abort_copy(const Call& call) {
+  object::VersionName name = call.current();
+  CO_TRY(co_await call.service.store.describe(std::move(name)));
+  co_return refuse(code::kNoPendingCopy);
+}
+
+}  // namespace strata::azure

@@ -1,0 +1,102 @@
+// Snapshot Blob, Delete Blob and Undelete Blob.
+#include <utility>
+
+#include "common/base/parse.h"
+#include "objstore/api/azure/call/blob_headers.h"
+#include "objstore/api/azure/call/conditions.h"
+#include "objstore/api/azure/call/customer_key.h"
+#include "objstore/api/azure/call/operations.h"
+#include "objstore/api/azure/call/permission.h"
+#include "objstore/api/azure/request/errors.h"
+#include "objstore/object/records/soft_delete.h"
+
+namespace strata::azure {
+
+namespace {
+
+Result<object::Snapshots> snapshots_header(const Call& call) {
+  const std::string* const text = call.headers().find("x-ms-delete-snapshots");
+  if (text == nullptr || text->empty()) return object::Snapshots::kForbid;
+  const bool of_version = call.query.has("snapshot") || call.query.has("versionid");
+  if (!of_version && ascii_iequals(*text, "include")) return object::Snapshots::kRemove;
+  if (!of_version && ascii_iequals(*text, "only")) return object::Snapshots::kOnly;
+  return bad_header("x-ms-delete-snapshots");
+}
+
+}  // namespace
+
+ResponseTask snapshot_blob(const Call& call) {
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
+  CO_TRY_ASSIGN(Metadata metadata, parse_metadata(call.head));
+  object::SnapshotRequest request;
+  request.cause = call.cause;
+  request.bucket = call.bucket.name;
+  request.key = call.target.blob;
+  if (!metadata.empty()) request.metadata = std::move(metadata);
+  StateEdit edit = [&call](const object::ObjectInfo* before, BlobState& state) -> Status {
+    TRY(check_customer_key(call, *before));
+    state.lease = Lease();
+    return {};
+  };
+  request.conditions =
+      conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion, std::move(edit));
+  CO_TRY_ASSIGN(const object::ObjectInfo info,
+                co_await call.service.composed.snapshot(std::move(request)));
+  CO_TRY_ASSIGN(Response response, changed_response(201, info));
+  response.head.headers.add("x-ms-snapshot", snapshot_time(info.version_id));
+  co_return std::move(response);
+}
+
+ResponseTask delete_blob(const Call& call) {
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
+  CO_TRY_ASSIGN(const object::VersionName name, named_version(call));
+  object::RemoveRequest remove;
+  remove.cause = call.cause;
+  remove.bucket = name.bucket;
+  remove.key = name.key;
+  remove.version_id = name.version_id;
+  remove.owner = call.service.owner_in_record(call.identity.caller.account);
+  CO_TRY_ASSIGN(remove.snapshots, snapshots_header(call));
+  if (remove.snapshots != object::Snapshots::kForbid) {
+    CO_TRY_ASSIGN(const std::vector<object::ObjectInfo> snapshots,
+                  co_await call.service.composed.snapshots(name.bucket, name.key));
+    for (const object::ObjectInfo& snapshot : snapshots) {
+      CO_TRY(require_of_version(call, "s3:DeleteObject", snapshot));
+    }
+  }
+  remove.conditions = conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion);
+  CO_TRY(co_await call.service.store.remove(std::move(remove)));
+  if (!name.version_id)
+    CO_TRY(co_await call.service.composed.discard_blocks(name.bucket, name.key));
+  Response response = empty_response(202);
+  const bool kept = object::soft_delete_of(*call.bucket.settings).count() > 0;
+  response.head.headers.add("x-ms-delete-type-permanent", kept ? "false" : "true");
+  co_return std::move(response);
+}
+
+ResponseTask undelete_blob(const Call& call) {
+  object::ListSoftDeletedRequest list;
+  list.bucket = call.bucket.name;
+  list.prefix = call.target.blob;
+  list.versions_max = 1;
+  CO_TRY_ASSIGN(const object::ListSoftDeletedPage page,
+                co_await call.service.store.list_soft_deleted(std::move(list)));
+  object::VersionName name = call.current();
+  const Result<object::ObjectInfo> there = co_await call.service.store.describe(std::move(name));
+  if (!there.ok() && there.error().code != Code::kNotFound) co_return there.error();
+  const bool exists = there.ok() && !there->delete_marker;
+  // One that was not deleted is left as it is.
+  if (exists) co_return empty_response(200);
+  if (page.versions.empty() || page.versions.front().key != call.target.blob) {
+    co_return refuse(code::kBlobNotFound);
+  }
+  CO_TRY(require_of_version(call, "s3:GetObject", page.versions.front()));
+  object::RestoreRequest restore;
+  restore.cause = call.cause;
+  restore.conditions.if_generation = 0;  // not over a blob that was written meanwhile
+  restore.name = {call.bucket.name, call.target.blob, page.versions.front().generation};
+  CO_TRY(co_await call.service.store.restore(std::move(restore)));
+  co_return empty_response(200);
+}
+
+}  // namespace strata::azure

@@ -1,0 +1,133 @@
+// Get Blob, its properties and its metadata.
+#include <utility>
+
+#include "common/base/codec/text.h"
+#include "common/base/parse.h"
+#include "common/net/http/server.h"
+#include "objstore/api/azure/call/blob_headers.h"
+#include "objstore/api/azure/call/conditions.h"
+#include "objstore/api/azure/call/customer_key.h"
+#include "objstore/api/azure/call/operations.h"
+#include "objstore/api/azure/call/permission.h"
+#include "objstore/api/azure/call/structured_response.h"
+#include "objstore/api/azure/call/transfer_body.h"
+#include "objstore/api/azure/request/errors.h"
+#include "objstore/api/shared/ranges.h"
+#include "objstore/object/ranges.h"
+
+namespace strata::azure {
+
+namespace {
+
+// Of a range whose checksum is asked for: it is computed before the first byte is sent.
+constexpr uint64_t kCheckedRangeMax = 4 * kMiB;
+
+const std::string* range_header(const http::Headers& headers) {
+  const std::string* const own = headers.find("x-ms-range");
+  return own != nullptr ? own : headers.find("range");
+}
+
+// Response header overrides in a SAS take precedence over the blob's properties.
+void apply_overrides(const Call& call, http::Headers& headers) {
+  if (!call.identity.sas) return;
+  for (const auto& [name, value] : call.identity.sas->headers) headers.set(name, value);
+}
+
+Status check_readable(const Call& call, const object::ObjectInfo& info, const BlobState& state) {
+  TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.headers()));
+  return check_read(conditions, info, state, call.now());
+}
+
+// Conditions count before the range.
+ResponseTask range_error(const Call& call, object::VersionName name, Error error) {
+  CO_TRY_ASSIGN(const object::ObjectInfo info,
+                co_await call.service.store.describe(std::move(name)));
+  CO_TRY_ASSIGN(const BlobState state, state_of(info));
+  CO_TRY(check_readable(call, info, state));
+  co_return wire::no_such_range(info, std::move(error));
+}
+
+// Checksums of a part, where the client asks for them.
+async::Task<Status> add_checksum(const Call& call, const object::OpenObject& open, bool structured,
+                                 Response& response) {
+  const bool md5 = ascii_iequals(call.headers().get("x-ms-range-get-content-md5"), "true");
+  const bool crc = ascii_iequals(call.headers().get("x-ms-range-get-content-crc64"), "true");
+  if (!md5 && !crc) co_return Status();
+  if (!open.partial || open.length > kCheckedRangeMax || (md5 && crc) || structured) {
+    co_return bad_header(md5 ? "x-ms-range-get-content-md5" : "x-ms-range-get-content-crc64");
+  }
+  CO_TRY_ASSIGN(response.body, co_await http::read_all(*response.stream, kCheckedRangeMax));
+  response.stream.reset();
+  response.length.reset();
+  const Bytes bytes = as_bytes(response.body);
+  if (md5) {
+    response.head.headers.set("content-md5", codec::to_base64(digest::md5(bytes)));
+  } else {
+    const auto algorithm = digest::ChecksumAlgorithm::kCrc64Nvme;
+    response.head.headers.add("x-ms-content-crc64", crc64_text(digest::checksum(algorithm, bytes)));
+  }
+  co_return Status();
+}
+
+ResponseTask described(const Call& call, bool with_metadata_only) {
+  CO_TRY_ASSIGN(object::VersionName name, named_version(call));
+  CO_TRY_ASSIGN(object::ObjectInfo info, co_await call.service.store.describe(std::move(name)));
+  if (info.delete_marker) co_return refuse(code::kBlobNotFound);
+  CO_TRY_ASSIGN(const BlobState state, state_of(info));
+  CO_TRY(check_customer_key(call, info));
+  CO_TRY(check_readable(call, info, state));
+  Response response = empty_response(200);
+  if (with_metadata_only) {
+    add_version_headers(info, state, response.head.headers);
+    add_metadata(info.attributes.user_metadata, response.head.headers);
+    response.length = 0;
+    co_return std::move(response);
+  }
+  wire::redact_for(requester_of(call), call.rules, wire::Seen::kRead, info);
+  add_blob_headers(info, state, call.now(), false, response.head.headers);
+  apply_overrides(call, response.head.headers);
+  response.length = info.size_bytes;
+  co_return std::move(response);
+}
+
+}  // namespace
+
+ResponseTask get_blob(const Call& call) {
+  CO_TRY_ASSIGN(object::VersionName name, named_version(call));
+  CO_TRY_ASSIGN(const bool structured, is_structured(call.headers()));
+  object::GetRequest get;
+  get.bucket = name.bucket;
+  get.key = name.key;
+  get.version_id = name.version_id;
+  CO_TRY_ASSIGN(get.customer_key, customer_key_of(call));
+  wire::apply_range(range_header(call.headers()), call.headers(), get);
+  if (get.if_range) co_await wire::translate_if_range(call.service.store, etag_of, get);
+  Result<object::OpenObject> opened = co_await call.service.store.get(std::move(get));
+  if (!opened.ok()) {
+    if (opened.error().reason != object::reason::kInvalidRange) co_return opened.error();
+    Result<Response> refused = co_await range_error(call, std::move(name), opened.error());
+    co_return std::move(refused);
+  }
+  object::OpenObject& open = *opened;
+  CO_TRY_ASSIGN(const BlobState state, state_of(open.info));
+  CO_TRY(check_readable(call, open.info, state));
+  if (state.tier == "Archive") co_return refuse(code::kBlobArchived);
+  wire::redact_for(requester_of(call), call.rules, wire::Seen::kRead, open.info);
+  Response response = wire::ranged_response(open);
+  // Content-MD5 would be of the body as it is sent.
+  add_blob_headers(open.info, state, call.now(), open.partial || structured, response.head.headers);
+  apply_overrides(call, response.head.headers);
+  CO_TRY(co_await add_checksum(call, open, structured, response));
+  if (structured) make_structured(response);
+  co_return std::move(response);
+}
+
+ResponseTask get_blob_properties(const Call& call) {
+  return described(call, false);
+}
+
+ResponseTask get_blob_metadata(const Call& call) {
+  return described(call, true);
+}
+
+}  // namespace strata::azure

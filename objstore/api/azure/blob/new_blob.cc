@@ -1,0 +1,49 @@
+// Builds a NewBlob from request headers, and its write conditions.
+#include "objstore/api/azure/blob/new_blob.h"
+
+#include <utility>
+
+#include "objstore/api/azure/request/errors.h"
+
+namespace strata::azure {
+
+namespace {
+
+// A URL may allow to make blobs, but not to replace them.
+bool may_only_create(const Identity& identity) {
+  return identity.sas && identity.sas->permissions.find('w') == std::string::npos;
+}
+
+}  // namespace
+
+Result<NewBlob> new_blob(const Call& call, ContentType type) {
+  const http::Headers& headers = call.headers();
+  NewBlob blob;
+  TRY(apply_content_headers(headers, type == ContentType::kOfBlob, blob.attributes, blob.state));
+  TRY_ASSIGN(blob.attributes.user_metadata, parse_metadata(call.head));
+  TRY_ASSIGN(blob.extras.tags, parse_tags_header(headers));
+  TRY(apply_protection_headers(headers, blob.extras));
+  blob.extras.owner = owner_of_new(call);
+  TRY_ASSIGN(blob.conditions, parse_conditions(headers));
+  return blob;
+}
+
+object::Conditions conditions_of(const Call& call, const NewBlob& blob) {
+  const bool only_create = may_only_create(call.identity);
+  StateEdit edit = [&blob, only_create](const object::ObjectInfo* before,
+                                        BlobState& state) -> Status {
+    if (only_create && before != nullptr) {
+      return refuse("UnauthorizedBlobOverwrite",
+                    "This request is not authorized to perform blob overwrites.");
+    }
+    const Lease lease = state.lease;
+    const std::optional<io::WallTime> created = state.created;
+    state = blob.state;
+    state.lease = lease;
+    state.created = created;
+    return {};
+  };
+  return conditions_of_change(blob.conditions, call.now(), Change::kNewVersion, std::move(edit));
+}
+
+}  // namespace strata::azure

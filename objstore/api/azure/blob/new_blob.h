@@ -1,0 +1,32 @@
+// Shared by all blob writes: the new blob's attributes and the conditions for replacing an old one.
+#pragma once
+
+#include <string>
+
+#include "common/base/result.h"
+#include "objstore/api/azure/call/blob_headers.h"
+#include "objstore/api/azure/call/blob_state.h"
+#include "objstore/api/azure/call/call.h"
+#include "objstore/api/azure/call/conditions.h"
+
+namespace strata::azure {
+
+// A blob that is about to be written.
+struct NewBlob {
+  object::Attributes attributes;
+  object::Extras extras;
+  BlobState state;  // without lease and creation time
+  BlobConditions conditions;
+};
+
+enum class ContentType : uint8_t {
+  kOfRequest,  // Content-Type sets the blob's type
+  kOfBlob,     // only x-ms-blob-content-type does
+};
+// Builds it from the request's headers.
+[[nodiscard]] Result<NewBlob> new_blob(const Call& call, ContentType type);
+
+// The store's conditions for it. The blob outlives the store's call.
+[[nodiscard]] object::Conditions conditions_of(const Call& call, const NewBlob& blob);
+
+}  // namespace strata::azure

@@ -1,0 +1,144 @@
+// Put Blob and Put Blob From URL: single-request uploads, and creating append and page blobs.
+#include <utility>
+
+#include "common/base/codec/text.h"
+#include "common/base/parse.h"
+#include "objstore/api/azure/blob/new_blob.h"
+#include "objstore/api/azure/call/copy_source.h"
+#include "objstore/api/azure/call/operations.h"
+#include "objstore/api/azure/call/transfer_body.h"
+#include "objstore/api/azure/request/errors.h"
+
+namespace strata::azure {
+
+namespace {
+
+constexpr size_t kMd5BytesOfBlob = 16;
+constexpr uint64_t kPageBytes = 512;
+constexpr uint64_t kPageBlobBytesMax = 8 * kTiB;
+
+Result<BlobType> type_header(const http::Headers& headers) {
+  const std::string* const name = headers.find("x-ms-blob-type");
+  if (name == nullptr) return missing_header("x-ms-blob-type");
+  const std::optional<BlobType> type = parse_blob_type(*name);
+  if (!type) return bad_header("x-ms-blob-type");
+  return *type;
+}
+
+async::Task<Result<object::ObjectInfo>> store_bytes(const Call& call, const NewBlob& blob,
+                                                    async::ByteSource& body,
+                                                    std::optional<uint64_t> bytes) {
+  object::PutRequest put;
+  put.cause = call.cause;
+  put.bucket = call.bucket.name;
+  put.key = call.target.blob;
+  put.attributes = blob.attributes;
+  put.extras = blob.extras;
+  put.conditions = conditions_of(call, blob);
+  put.size_bytes = bytes;
+  CO_TRY_ASSIGN(put.encryption, encryption_of_new(call));
+  CO_TRY_ASSIGN(object::ObjectInfo info, co_await call.service.store.put(std::move(put), body));
+  // What was uploaded in blocks before is not part of this blob.
+  CO_TRY(co_await call.service.composed.discard_blocks(call.bucket.name, call.target.blob));
+  co_return std::move(info);
+}
+
+// The MD5 to be stored with the blob is verified instead of the transfer's.
+Status expect_md5_of(const NewBlob& blob, ExpectedBody& stated) {
+  if (!blob.state.md5) return {};
+  if (blob.state.md5->size() != kMd5BytesOfBlob) return refuse(code::kInvalidMd5);
+  stated.md5 = *blob.state.md5;
+  return {};
+}
+
+ResponseTask put_block_blob(const Call& call, NewBlob blob) {
+  if (!call.head.content_length && !call.head.chunked) co_return refuse(code::kMissingLength);
+  CO_TRY(
+      apply_tier(call.headers().get("x-ms-access-tier"), call.now(), blob.attributes, blob.state));
+  CO_TRY_ASSIGN(ExpectedBody stated, expected_body(call.head));
+  CO_TRY(expect_md5_of(blob, stated));
+  const std::optional<uint64_t> bytes = stated.bytes;
+  TransferBody body(call.body, std::move(stated));
+  CO_TRY_ASSIGN(const object::ObjectInfo info, co_await store_bytes(call, blob, body, bytes));
+  CO_TRY_ASSIGN(Response response, changed_response(201, info));
+  body.add_headers(response.head.headers);
+  if (response.head.headers.find("content-md5") == nullptr) {
+    const std::string md5 = md5_of(info, blob.state);
+    if (!md5.empty()) response.head.headers.add("content-md5", codec::to_base64(md5));
+  }
+  co_return std::move(response);
+}
+
+// Without bytes, but of the size that the client names.
+ResponseTask put_sparse(const Call& call, NewBlob blob) {
+  const http::Headers& headers = call.headers();
+  if (call.head.content_length.value_or(0) != 0) co_return bad_header("content-length");
+  object::CreateSparseRequest create;
+  create.cause = call.cause;
+  if (blob.state.type == BlobType::kPage) {
+    const std::string* const size = headers.find("x-ms-blob-content-length");
+    if (size == nullptr) co_return missing_header("x-ms-blob-content-length");
+    const std::optional<uint64_t> bytes = parse_u64(*size);
+    if (!bytes || *bytes % kPageBytes != 0 || *bytes > kPageBlobBytesMax) {
+      co_return bad_header("x-ms-blob-content-length");
+    }
+    create.size_bytes = *bytes;
+    if (const std::string* sequence = headers.find("x-ms-blob-sequence-number")) {
+      const std::optional<uint64_t> number = front::parse_long(*sequence);
+      if (!number) co_return bad_header("x-ms-blob-sequence-number");
+      blob.state.sequence = *number;
+    }
+    CO_TRY(apply_tier(headers.get("x-ms-access-tier"), call.now(), blob.attributes, blob.state));
+  }
+  create.bucket = call.bucket.name;
+  create.key = call.target.blob;
+  create.attributes = blob.attributes;
+  create.extras = blob.extras;
+  create.conditions = conditions_of(call, blob);
+  CO_TRY_ASSIGN(create.encryption, encryption_of_new(call));
+  CO_TRY_ASSIGN(const object::ObjectInfo info,
+                co_await call.service.composed.create_sparse(std::move(create)));
+  CO_TRY(co_await call.service.composed.discard_blocks(call.bucket.name, call.target.blob));
+  co_return changed_response(201, info);
+}
+
+}  // namespace
+
+ResponseTask put_blob(const Call& call) {
+  CO_TRY_ASSIGN(const BlobType type, type_header(call.headers()));
+  CO_TRY_ASSIGN(NewBlob blob, new_blob(call, ContentType::kOfRequest));
+  blob.state.type = type;
+  ResponseTask put = type == BlobType::kBlock ? put_block_blob(call, std::move(blob))
+                                              : put_sparse(call, std::move(blob));
+  Result<Response> response = co_await std::move(put);
+  co_return std::move(response);
+}
+
+ResponseTask put_blob_from_url(const Call& call) {
+  CO_TRY_ASSIGN(const Source source, co_await find_source(call));
+  CO_TRY_ASSIGN(NewBlob blob, new_blob(call, ContentType::kOfBlob));
+  const bool copies_headers =
+      !ascii_iequals(call.headers().get("x-ms-copy-source-blob-properties"), "false");
+  if (copies_headers) {
+    object::Attributes attributes = source.info.attributes;
+    attributes.user_metadata = std::move(blob.attributes.user_metadata);
+    attributes.storage_class.clear();
+    blob.attributes = std::move(attributes);
+    CO_TRY(apply_content_headers(call.headers(), false, blob.attributes, blob.state));
+  }
+  if (blob.state.md5 == "") blob.state.md5.reset();
+  if (!source.tags.empty()) blob.extras.tags = source.tags;
+  CO_TRY(
+      apply_tier(call.headers().get("x-ms-access-tier"), call.now(), blob.attributes, blob.state));
+  object::GetRequest get = source.read();
+  CO_TRY_ASSIGN(const object::OpenObject open, co_await call.service.store.get(std::move(get)));
+  CO_TRY_ASSIGN(ExpectedBody stated, expected_source(call.headers()));
+  if (stated.md5.empty()) CO_TRY(expect_md5_of(blob, stated));
+  TransferBody body(*open.body, std::move(stated));
+  CO_TRY_ASSIGN(const object::ObjectInfo info, co_await store_bytes(call, blob, body, open.length));
+  CO_TRY_ASSIGN(Response response, changed_response(201, info));
+  body.add_headers(response.head.headers);
+  co_return std::move(response);
+}
+
+}  // namespace strata::azure

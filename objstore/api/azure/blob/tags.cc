@@ -1,0 +1,68 @@
+// Get Blob Tags and Set Blob Tags.
+#include <utility>
+
+#include "common/base/codec/xml.h"
+#include "objstore/api/azure/call/blob_headers.h"
+#include "objstore/api/azure/call/conditions.h"
+#include "objstore/api/azure/call/operations.h"
+#include "objstore/api/azure/call/permission.h"
+#include "objstore/api/azure/call/tags_xml.h"
+#include "objstore/api/azure/request/errors.h"
+
+namespace strata::azure {
+
+namespace {
+
+constexpr size_t kTagsBytesMax = 64 * kKiB;
+
+Result<object::Tags> parse_tags(const std::string& text) {
+  const Result<codec::XmlElement> root = codec::parse_xml(text);
+  const codec::XmlElement* const set = root.ok() ? root->child("TagSet") : nullptr;
+  if (!root.ok() || root->name != "Tags" || set == nullptr) return refuse(code::kInvalidXml);
+  object::Tags tags;
+  tags.reserve(set->children.size());
+  for (const codec::XmlElement& tag : set->children) {
+    if (tag.name != "Tag") return refuse(code::kInvalidXml);
+    tags.emplace_back(tag.child_text("Key"), tag.child_text("Value"));
+  }
+  TRY(check_tag_characters(tags));
+  return tags;
+}
+
+}  // namespace
+
+ResponseTask get_blob_tags(const Call& call) {
+  CO_TRY_ASSIGN(object::VersionName name, named_version(call));
+  CO_TRY_ASSIGN(const object::ObjectInfo info,
+                co_await call.service.store.describe(std::move(name)));
+  if (info.delete_marker) co_return refuse(code::kBlobNotFound);
+  CO_TRY_ASSIGN(const BlobState state, state_of(info));
+  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.headers()));
+  CO_TRY(check_read(conditions, info, state, call.now()));
+  codec::XmlWriter xml("Tags", "");
+  write_tag_set(xml, info.extras.tags);
+  co_return xml_response(xml.finish());
+}
+
+ResponseTask set_blob_tags(const Call& call) {
+  CO_TRY_ASSIGN(const front::Document body, co_await read_document(call, kTagsBytesMax));
+  CO_TRY_ASSIGN(const object::Tags tags, parse_tags(body.text));
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
+  object::UpdateRequest update;
+  update.cause = call.cause;
+  update.event = tags.empty() ? object::EventKind::kTagsDelete : object::EventKind::kTagsPut;
+  CO_TRY_ASSIGN(update.name, named_version(call));
+  wire::ConditionValues stated;
+  stated.tags = tags;
+  CO_TRY(co_await require(call, call.operation.action, update.name, &stated));
+  update.unseen = true;  // as on Azure, the entity tag stays
+  update.conditions = conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion);
+  update.edit = [&tags](object::Attributes&, object::Extras& extras) -> Status {
+    extras.tags = tags;
+    return {};
+  };
+  CO_TRY(co_await call.service.store.update(std::move(update)));
+  co_return empty_response(204);
+}
+
+}  // namespace strata::azure

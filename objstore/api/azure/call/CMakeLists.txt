@@ -1,0 +1,4 @@
+strata_library(objstore_api_azure_call DEPS objstore_api_azure_request objstore_api_shared
+  objstore_object_bucket_config_cache objstore_object objstore_object_records objstore_object_encryption
+  common_net_http common_base_digest common_base_codec common_runtime_async common_runtime_io common_base
+  common_gateway objstore_services_events)

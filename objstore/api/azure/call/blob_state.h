@@ -1,0 +1,59 @@
+// A blob's Azure-only attributes, which are stored in object::Extras::azure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "common/base/result.h"
+#include "objstore/api/azure/call/lease.h"
+#include "objstore/object/records/types.h"
+
+namespace strata::azure {
+
+enum class BlobType : uint8_t { kBlock, kAppend, kPage };
+[[nodiscard]] std::string_view blob_type_name(BlobType type) noexcept;
+[[nodiscard]] std::optional<BlobType> parse_blob_type(std::string_view name) noexcept;
+
+// Where a blob was copied from.
+struct CopyInfo {
+  std::string id;
+  std::string source;  // without its signature
+  io::WallTime completed{};
+};
+
+struct BlobState {
+  BlobType type = BlobType::kBlock;
+  std::optional<io::WallTime> created;  // absent: when it was last written
+  std::optional<io::WallTime> changed;  // set if the properties changed after the data
+  uint64_t sequence = 0;                // of a page blob
+  uint64_t appended = 0;                // blocks of an append blob
+  bool sealed = false;                  // an append blob takes no more
+  std::optional<std::string> md5;       // raw, as set by a client; empty: explicitly none
+  std::string tier;                     // as named last: "Archive", "P10"; empty: by storage class
+  io::WallTime tier_changed{};
+  Lease lease;
+  std::optional<CopyInfo> copy;
+  bool directory = false;        // of the Data Lake API
+  std::optional<uint16_t> mode;  // Data Lake permissions; absent: the default
+  bool untyped = false;          // Content-Type was removed; no default applies
+};
+
+// Empty for the default state.
+[[nodiscard]] std::string encode(const BlobState& state);
+// kCorrupt for malformed input.
+[[nodiscard]] Result<BlobState> decode_state(std::string_view text);
+[[nodiscard]] inline Result<BlobState> state_of(const object::ObjectInfo& info) {
+  return decode_state(info.extras.azure);
+}
+
+// Properties as responses report them.
+[[nodiscard]] std::string etag_of(const object::ObjectInfo& info);  // without quotes
+[[nodiscard]] io::WallTime modified_of(const object::ObjectInfo& info, const BlobState& state);
+// Empty: it has none.
+[[nodiscard]] std::string_view content_type_of(const object::ObjectInfo& info,
+                                               const BlobState& state) noexcept;
+[[nodiscard]] std::string md5_of(const object::ObjectInfo& info, const BlobState& state);  // raw
+
+}  // namespace strata::azure

@@ -1,0 +1,69 @@
+// Call: the context of one Azure request, passed to its operation.
+//
+// Thread rule: on the event loop of the request's connection; everything passed outlives the task.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "common/base/random.h"
+#include "common/gateway/document.h"
+#include "common/gateway/fault_injector.h"
+#include "common/gateway/parameters.h"
+#include "common/gateway/response.h"
+#include "common/net/http/message.h"
+#include "common/runtime/async/byte_source.h"
+#include "common/runtime/io/clock.h"
+#include "objstore/api/azure/call/operation.h"
+#include "objstore/api/azure/request/authenticator.h"
+#include "objstore/api/azure/request/target.h"
+#include "objstore/api/shared/service.h"
+#include "objstore/object/composed_objects.h"
+
+namespace strata::azure {
+
+using front::empty_response;
+using front::Response;
+using front::ResponseTask;
+
+// The dependencies of the operations.
+struct Service : wire::Service {
+  object::ComposedObjects composed;
+  RandomSource& random;  // from any thread
+  Authenticator authenticator;
+};
+
+struct Call {
+  Service& service;
+  const OperationInfo& operation;
+  const http::RequestHead& head;
+  const Target& target;
+  const front::Parameters& query;
+  const Identity& identity;
+  async::ByteSource& body;
+  // The container's bucket, looked up once per request. Its name is empty if it does not exist yet.
+  const object::BucketInfo& bucket;
+  const rules::BucketRules& rules;
+  const rules::ParsedSettings& settings;
+  front::FaultPlan* fault_plan = nullptr;      // injected faults; null: none
+  const object::CauseSource* cause = nullptr;  // of the events that it makes
+
+  [[nodiscard]] io::WallTime now() const { return service.clock.wall_now(); }
+  [[nodiscard]] const http::Headers& headers() const noexcept { return head.headers; }
+  [[nodiscard]] object::VersionName current() const { return {bucket.name, target.blob, {}}; }
+};
+
+// "http://HOST:PORT/ACCOUNT", without the account where the host names it.
+[[nodiscard]] std::string address_of_account(const Call& call);
+
+[[nodiscard]] Response xml_response(std::string document, int status = 200);
+
+// Reads the request body and reserves memory for its parse tree. Keep the result alive while the
+// tree is in use. Fails with RequestBodyTooLarge.
+[[nodiscard]] async::Task<Result<front::Document>> read_document(const Call& call,
+                                                                 size_t bytes_max);
+
+// An id that nobody can guess: 8-4-4-4-12 hex digits.
+[[nodiscard]] std::string make_uuid(RandomSource& random);
+
+}  // namespace strata::azure

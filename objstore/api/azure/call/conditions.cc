@@ -1,0 +1,128 @@
+// Evaluates conditional headers for blob reads and writes.
+#include "objstore/api/azure/call/conditions.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/base/codec/http_date.h"
+#include "objstore/api/azure/request/errors.h"
+#include "objstore/object/conditions.h"
+
+namespace strata::azure {
+
+namespace {
+
+auto in_seconds(io::WallTime time) {
+  return std::chrono::floor<std::chrono::seconds>(time);
+}
+
+Result<std::optional<io::WallTime>> date_header(const http::Headers& headers,
+                                                const std::string& name) {
+  const std::string* const value = headers.find(name);
+  if (value == nullptr || value->empty()) return std::optional<io::WallTime>();
+  const std::optional<io::WallTime> date = codec::parse_http_date(*value);
+  if (!date) return bad_header(name);
+  return date;
+}
+
+std::optional<std::string> text_header(const http::Headers& headers, const std::string& name) {
+  const std::string* const value = headers.find(name);
+  if (value == nullptr || value->empty()) return std::nullopt;
+  return *value;
+}
+
+// Which kind of condition failed.
+enum class Failure : uint8_t { kNone, kMatch, kNoneMatch };
+
+Failure find_failure(const BlobConditions& conditions, const object::ObjectInfo* info,
+                     const BlobState& state) {
+  const std::string etag = info == nullptr ? std::string() : etag_of(*info);
+  if (conditions.if_match) {
+    if (info == nullptr || !object::etag_list_matches(*conditions.if_match, etag, false)) {
+      return Failure::kMatch;
+    }
+  }
+  if (info == nullptr) return Failure::kNone;
+  const auto modified = in_seconds(modified_of(*info, state));
+  if (conditions.if_unmodified_since && modified > in_seconds(*conditions.if_unmodified_since)) {
+    return Failure::kMatch;
+  }
+  if (conditions.tags && !conditions.tags->holds(info->extras.tags)) return Failure::kMatch;
+  if (conditions.if_none_match &&
+      object::etag_list_matches(*conditions.if_none_match, etag, true)) {
+    return Failure::kNoneMatch;
+  }
+  if (conditions.if_modified_since && modified <= in_seconds(*conditions.if_modified_since)) {
+    return Failure::kNoneMatch;
+  }
+  return Failure::kNone;
+}
+
+// What a new version takes over of the blob before it.
+BlobState successor_of(const BlobState& before) {
+  BlobState state;
+  state.lease = before.lease;
+  state.created = before.created;
+  return state;
+}
+
+}  // namespace
+
+Result<BlobConditions> parse_conditions(const http::Headers& headers, std::string_view prefix) {
+  const std::string head(prefix);
+  BlobConditions conditions;
+  conditions.if_match = text_header(headers, head + "if-match");
+  conditions.if_none_match = text_header(headers, head + "if-none-match");
+  TRY_ASSIGN(conditions.if_modified_since, date_header(headers, head + "if-modified-since"));
+  TRY_ASSIGN(conditions.if_unmodified_since, date_header(headers, head + "if-unmodified-since"));
+  const std::string of_tags = prefix.empty() ? "x-ms-if-tags" : head + "if-tags";
+  if (const std::string* tags = headers.find(of_tags)) {
+    TRY_ASSIGN(conditions.tags, parse_tag_condition(*tags, of_tags));
+  }
+  conditions.lease_id = headers.get(prefix.empty() ? "x-ms-lease-id" : head + "lease-id");
+  return conditions;
+}
+
+Status check_read(const BlobConditions& conditions, const object::ObjectInfo& info,
+                  const BlobState& state, io::WallTime now) {
+  TRY(check_lease_of_read(state.lease, conditions.lease_id, now, LeaseOf::kBlob));
+  const Failure failure = find_failure(conditions, &info, state);
+  if (failure == Failure::kMatch) return refuse(code::kConditionNotMet);
+  if (failure == Failure::kNoneMatch) return Error(Code::kNotModified, "nothing newer");
+  return {};
+}
+
+Status check_write(const BlobConditions& conditions, const object::ObjectInfo* info,
+                   const BlobState& state, io::WallTime now) {
+  const Failure failure = find_failure(conditions, info, state);
+  if (failure == Failure::kNoneMatch && conditions.if_none_match == "*") {
+    return refuse(code::kBlobExists);
+  }
+  if (failure != Failure::kNone) return refuse(code::kConditionNotMet);
+  return check_lease(state.lease, conditions.lease_id, now, LeaseOf::kBlob);
+}
+
+object::Conditions conditions_of_change(BlobConditions conditions, io::WallTime now, Change change,
+                                        StateEdit edit) {
+  object::Conditions out;
+  out.decide = [conditions = std::move(conditions), now, change, edit = std::move(edit)](
+                   const object::ObjectInfo* info, object::Extras& next) -> Status {
+    if (info == nullptr && change == Change::kOfVersion) return refuse(code::kBlobNotFound);
+    BlobState before;
+    if (info != nullptr) {
+      TRY_ASSIGN(before, state_of(*info));
+    }
+    TRY(check_write(conditions, info, before, now));
+    // A lease that is over is forgotten with the next change.
+    if (!is_locked(state_of(before.lease, now))) before.lease = Lease();
+    // The record's time moves with appends and pages.
+    if (info != nullptr && !before.created) before.created = info->modified;
+    BlobState state = change == Change::kNewVersion ? successor_of(before) : before;
+    if (edit) TRY(edit(info, state));
+    next.azure = encode(state);
+    return {};
+  };
+  return out;
+}
+
+}  // namespace strata::azure

@@ -1,0 +1,53 @@
+// Parses and evaluates the preconditions of a blob request: If-* headers, lease id and tags.
+//
+// Source: "Specifying conditional headers for Blob service operations".
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "common/base/result.h"
+#include "common/net/http/message.h"
+#include "common/runtime/io/clock.h"
+#include "objstore/api/azure/call/blob_state.h"
+#include "objstore/api/azure/request/tag_query.h"
+#include "objstore/object/records/types.h"
+
+namespace strata::azure {
+
+struct BlobConditions {
+  std::optional<std::string> if_match;       // a list as sent, or "*"
+  std::optional<std::string> if_none_match;  // likewise
+  std::optional<io::WallTime> if_modified_since;
+  std::optional<io::WallTime> if_unmodified_since;
+  std::optional<TagQuery> tags;
+  std::string lease_id;  // empty: none came
+};
+
+// prefix: "" for the blob itself, "x-ms-source-" for a copy source. Fails with InvalidHeaderValue.
+[[nodiscard]] Result<BlobConditions> parse_conditions(const http::Headers& headers,
+                                                      std::string_view prefix = "");
+
+// Checks a read. Fails with ConditionNotMet (412 or 304), or because the lease id is wrong.
+[[nodiscard]] Status check_read(const BlobConditions& conditions, const object::ObjectInfo& info,
+                                const BlobState& state, io::WallTime now);
+
+// Checks a write. info: null if the blob does not exist.
+[[nodiscard]] Status check_write(const BlobConditions& conditions, const object::ObjectInfo* info,
+                                 const BlobState& state, io::WallTime now);
+
+// Updates a blob's state as part of a write. An error cancels the write.
+using StateEdit = std::function<Status(const object::ObjectInfo* before, BlobState& state)>;
+
+enum class Change : uint8_t {
+  kNewVersion,  // resets the state, except for lease and creation time
+  kOfVersion,   // modifies an existing version, which keeps its state
+};
+// Conditions for the object store to evaluate under the key's lock. Everything that `edit` captures
+// must outlive the store's call.
+[[nodiscard]] object::Conditions conditions_of_change(BlobConditions conditions, io::WallTime now,
+                                                      Change change, StateEdit edit = {});
+
+}  // namespace strata::azure

@@ -1,0 +1,51 @@
+// A container's Azure-only attributes, which are stored in BucketSetting::kAzure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/base/result.h"
+#include "objstore/api/azure/call/blob_headers.h"
+#include "objstore/api/azure/call/lease.h"
+#include "objstore/api/azure/request/shared_access.h"
+#include "objstore/object/records/bucket_settings.h"
+#include "objstore/object/records/types.h"
+
+namespace strata::azure {
+
+inline constexpr size_t kStoredPoliciesMax = 5;
+
+// A stored access policy. Removing it revokes the shared access signatures that refer to it.
+struct StoredPolicy {
+  std::string id;
+  std::string start;  // as the client wrote it; empty: the signature says it
+  std::string expiry;
+  std::string permissions;
+};
+
+struct ContainerState {
+  Metadata metadata;
+  std::string public_access;  // "", "blob" or "container"
+  std::vector<StoredPolicy> policies;
+  Lease lease;
+  std::optional<io::WallTime> changed;
+};
+
+[[nodiscard]] std::string encode(const ContainerState& state);
+[[nodiscard]] Result<ContainerState> decode_container(const object::BucketSettings& settings);
+
+// ETag (without quotes) and Last-Modified of a container.
+[[nodiscard]] std::string etag_of(const object::BucketInfo& bucket, const ContainerState& state);
+[[nodiscard]] io::WallTime modified_of(const object::BucketInfo& bucket,
+                                       const ContainerState& state);
+
+// The dates of If-Modified-Since and If-Unmodified-Since. ConditionNotMet.
+[[nodiscard]] Status check_dates(const http::Headers& headers, const object::BucketInfo& bucket,
+                                 const ContainerState& state);
+
+// Completes a SAS from the stored policy that it names. AuthenticationFailed if that is missing.
+[[nodiscard]] Status apply_stored_policy(const object::BucketInfo& bucket, SasToken& sas);
+
+}  // namespace strata::azure

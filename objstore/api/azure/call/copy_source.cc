@@ -1,0 +1,229 @@
+// Parses a copy source URL, authorizes the read and opens the blob.
+#include "objstore/api/azure/call/copy_source.h"
+
+#include <utility>
+
+#include "common/base/parse.h"
+#include "common/net/http/site.h"
+#include "objstore/api/azure/call/blob_headers.h"
+#include "objstore/api/azure/call/conditions.h"
+#include "objstore/api/azure/call/customer_key.h"
+#include "objstore/api/azure/call/permission.h"
+#include "objstore/api/azure/request/errors.h"
+#include "objstore/object/ranges.h"
+
+namespace strata::azure {
+
+namespace {
+
+constexpr OperationInfo kReadSource = {.name = "Get Blob",
+                                       .level = Level::kBlob,
+                                       .method = "GET",
+                                       .selector = "x-ms-copy-source",
+                                       .action = "s3:GetObject",
+                                       .sas_permissions = "r",
+                                       .trait = Trait::kOfVersion};
+constexpr size_t kUrlBytesMax = 2048;
+
+struct SourceUrl {
+  std::string plain;  // of its query only what names a snapshot or version
+  Target target;
+  front::Parameters query;
+};
+
+// Without "ACCOUNT.blob." in front.
+std::string_view server_of(std::string_view host) {
+  const std::string_view rest = host.substr(std::min(host.find('.'), host.size()));
+  const bool of_account = rest.starts_with(".blob.") || rest.starts_with(".dfs.");
+  return of_account ? rest.substr(rest.find('.', 1) + 1) : host;
+}
+
+// The same server may be called by several names.
+bool is_this_server(std::string_view host, const http::RequestHead& head) {
+  const std::string_view own = head.headers.get("host");
+  if (ascii_iequals(host, own)) return true;
+  for (const auto names : {http::HostNames::kServer, http::HostNames::kResource}) {
+    if (head.public_url.empty()) break;
+    const std::string address = http::address_of_request(head, names);
+    const std::string_view named = std::string_view(address).substr(address.find("://") + 3);
+    if (ascii_iequals(server_of(host), server_of(named))) return true;
+  }
+  const auto is_local = [](std::string_view name) {
+    return name == "localhost" || name.starts_with("127.") || name == "[::1]" ||
+           name.ends_with(".localhost");
+  };
+  const std::string_view name = http::without_port(host);
+  const std::string_view own_name = http::without_port(own);
+  return host.substr(name.size()) == own.substr(own_name.size()) && is_local(name) &&
+         is_local(own_name);
+}
+
+std::string without_signature(std::string_view url) {
+  std::string plain(url.substr(0, url.find('?')));
+  char separator = '?';
+  for (url.remove_prefix(plain.size()); !url.empty();) {
+    const std::string_view pair = url.substr(1, url.find('&', 1) - 1);
+    url.remove_prefix(pair.size() + 1);
+    const std::string name = ascii_lower(pair.substr(0, pair.find('=')));
+    if (name != "snapshot" && name != "versionid") continue;
+    plain.append(1, std::exchange(separator, '&')).append(pair);
+  }
+  return plain;
+}
+
+Result<SourceUrl> parse_source(const Call& call) {
+  const std::string_view url = call.headers().get("x-ms-copy-source");
+  if (url.empty()) return missing_header("x-ms-copy-source");
+  const size_t scheme = url.find("://");
+  if (url.size() > kUrlBytesMax || scheme == std::string_view::npos) {
+    return bad_header("x-ms-copy-source");
+  }
+  const std::string_view rest = url.substr(scheme + 3);
+  const size_t slash = rest.find('/');
+  if (slash == std::string_view::npos) return bad_header("x-ms-copy-source");
+  const std::string host(rest.substr(0, slash));
+  if (!is_this_server(host, call.head)) {
+    return refuse(code::kCannotVerifySource,
+                  "This server copies only from itself, and the source is on " + host + ".");
+  }
+  http::RequestHead asked;
+  asked.set_target(rest.substr(slash));
+  SourceUrl source;
+  source.plain = without_signature(url);
+  TRY_ASSIGN(source.target, call.service.authenticator.locate(host, asked.path));
+  TRY_ASSIGN(source.query, parse_query(asked.query));
+  if (source.target.container.empty()) return bad_header("x-ms-copy-source");
+  if (source.target.blob.empty()) {
+    source.target.blob = std::exchange(source.target.container, std::string(kRootContainer));
+  }
+  return source;
+}
+
+// A signature in the URL counts; without one the caller itself, if it signed with the key of the
+// same account.
+Result<Identity> reader_of(const Call& call, const SourceUrl& source) {
+  if (has_sas(source.query)) {
+    return call.service.authenticator.identify_url(call.head, source.target, source.query);
+  }
+  Identity reader;
+  if (!call.identity.sas && source.target.account == call.target.account) {
+    reader.caller = call.identity.caller;
+  }
+  return reader;
+}
+
+// Where the copy may not read, the source cannot be verified: Azure says so with the status of the
+// read.
+Error as_source_error(Error error) {
+  if (error.code == Code::kNotModified || error.reason == code::kConditionNotMet) {
+    return refuse(code::kSourceConditionNotMet);
+  }
+  if (error.code == Code::kNotFound) {
+    return refuse(code::kCannotVerifySource, "The specified blob does not exist.");
+  }
+  if (error.code == Code::kPermissionDenied || error.code == Code::kUnauthenticated ||
+      error.reason == code::kBlobArchived) {
+    return {error.code, code::kCannotVerifySource, to_api_error(error).message};
+  }
+  return error;
+}
+
+// x-ms-copy-source-tag-option: whether the copy gets the source's tags.
+Result<bool> copies_tags(const http::Headers& headers) {
+  const std::string_view option = headers.get("x-ms-copy-source-tag-option");
+  if (option.empty() || ascii_iequals(option, "replace")) return false;
+  if (!ascii_iequals(option, "copy")) return bad_header("x-ms-copy-source-tag-option");
+  if (headers.get("x-ms-tags").empty()) return true;
+  return refuse("BothUserTagsAndSourceTagsCopyPresentException");
+}
+
+async::Task<Result<Source>> open_source(const Call& call, const SourceUrl& url, bool with_tags) {
+  CO_TRY_ASSIGN(const Identity reader, reader_of(call, url));
+  CO_TRY_ASSIGN(const wire::Bucket found,
+                co_await call.service.find_bucket(bucket_of_container(url.target.container)));
+  const Call read{call.service, kReadSource, call.head,  url.target,  url.query,
+                  reader,       call.body,   found.info, found.rules, found.settings()};
+  CO_TRY(authorize_sas(read));
+  CO_TRY_ASSIGN(const object::VersionName name, named_version(read));
+  CO_TRY(co_await require(read, "s3:GetObject", name));
+  if (!call.headers().get("x-ms-source-if-tags").empty()) {
+    CO_TRY(co_await require(read, "s3:GetObjectTagging", name));
+  }
+  Source source;
+  source.bucket = name.bucket;
+  source.url = url.plain;
+  Result<object::ObjectInfo> info = co_await call.service.store.describe(name);
+  if (!info.ok()) co_return hide_missing(read, std::move(info).error());
+  source.info = std::move(*info);
+  if (source.info.delete_marker) co_return refuse(code::kBlobNotFound);
+  if (customer_hash_of(source.info)) {
+    co_return Error(Code::kInvalidArgument, encryption::kKeyNeededReason, "of a copy's source");
+  }
+  CO_TRY_ASSIGN(source.state, state_of(source.info));
+  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.headers(), "x-ms-source-"));
+  CO_TRY(check_read(conditions, source.info, source.state, call.now()));
+  if (with_tags && !source.info.extras.tags.empty()) {
+    CO_TRY(co_await require(read, "s3:GetObjectTagging", name));
+    source.tags = source.info.extras.tags;
+  }
+  co_return std::move(source);
+}
+
+// "x-ms-source-range"; absent: all.
+Result<std::optional<object::ByteRange>> source_range(const http::Headers& headers) {
+  const std::string* const field = headers.find("x-ms-source-range");
+  if (field == nullptr) return std::optional<object::ByteRange>();
+  const std::optional<object::ByteRange> range = object::parse_range(*field);
+  if (!range) return bad_header("x-ms-source-range");
+  return range;
+}
+
+}  // namespace
+
+object::GetRequest Source::read(std::optional<object::ByteRange> range) const {
+  object::GetRequest get;
+  get.bucket = bucket;
+  get.key = info.key;
+  get.version_id = info.version_id;
+  // The bytes are those of the version that was found, whatever happens to the name.
+  get.conditions.if_generation = info.generation;
+  get.conditions.if_metageneration = info.metageneration;
+  get.range = range;
+  return get;
+}
+
+std::string name_of_source(const Call& call) {
+  const Result<SourceUrl> url = parse_source(call);
+  return url.ok() ? bucket_of_container(url->target.container) + "/" + url->target.blob : "";
+}
+
+async::Task<Result<Source>> find_source(const Call& call, Archived archived) {
+  if (call.head.content_length.value_or(0) != 0) co_return bad_header("content-length");
+  CO_TRY_ASSIGN(const bool with_tags, copies_tags(call.headers()));
+  CO_TRY_ASSIGN(const SourceUrl url, parse_source(call));
+  Result<Source> source = co_await open_source(call, url, with_tags);
+  if (!source.ok()) co_return as_source_error(std::move(source).error());
+  if (archived == Archived::kRefused && source->state.tier == "Archive") {
+    co_return as_source_error(refuse(code::kBlobArchived));
+  }
+  if (!source->tags.empty()) {
+    const object::VersionName copy = call.current();
+    wire::ConditionValues stated;
+    stated.tags = source->tags;
+    CO_TRY(co_await require(call, "s3:PutObjectTagging", copy, &stated));
+  }
+  co_return std::move(source);
+}
+
+async::Task<Result<SourceBytes>> open_source(const Call& call) {
+  CO_TRY_ASSIGN(const Source source, co_await find_source(call));
+  CO_TRY_ASSIGN(const std::optional<object::ByteRange> range, source_range(call.headers()));
+  SourceBytes bytes;
+  CO_TRY_ASSIGN(bytes.stated, expected_source(call.headers()));
+  object::GetRequest get = source.read(range);
+  CO_TRY_ASSIGN(bytes.open, co_await call.service.store.get(std::move(get)));
+  bytes.stated.bytes = bytes.open.length;
+  co_return std::move(bytes);
+}
+
+}  // namespace strata::azure

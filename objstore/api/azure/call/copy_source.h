@@ -1,0 +1,43 @@
+// Resolves and opens the source of a copy: a blob on this server, named by x-ms-copy-source.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "common/base/result.h"
+#include "common/runtime/async/task.h"
+#include "objstore/api/azure/call/blob_state.h"
+#include "objstore/api/azure/call/call.h"
+#include "objstore/api/azure/call/transfer_body.h"
+
+namespace strata::azure {
+
+struct Source {
+  std::string bucket;
+  object::ObjectInfo info;
+  BlobState state;
+  std::string url;    // without its signature
+  object::Tags tags;  // to be set on the copy
+
+  // A request to read all of the source, or a range. The version stays readable meanwhile.
+  [[nodiscard]] object::GetRequest read(std::optional<object::ByteRange> range = {}) const;
+};
+
+// "BUCKET/KEY" of x-ms-copy-source, as policies have it; empty if it names none.
+[[nodiscard]] std::string name_of_source(const Call& call);
+
+// The blob of x-ms-copy-source, if the caller may read it and the conditions on it hold.
+// CannotVerifyCopySource if it is on another server or may not be read.
+enum class Archived : uint8_t { kRefused, kFound };
+[[nodiscard]] async::Task<Result<Source>> find_source(const Call& call,
+                                                      Archived archived = Archived::kRefused);
+
+// The blob of x-ms-copy-source, opened where x-ms-source-range says.
+struct SourceBytes {
+  object::OpenObject open;
+  ExpectedBody stated;  // from the request; TransferBody verifies it
+};
+[[nodiscard]] async::Task<Result<SourceBytes>> open_source(const Call& call);
+
+}  // namespace strata::azure

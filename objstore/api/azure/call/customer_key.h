@@ -1,0 +1,22 @@
+// Customer-provided keys: x-ms-encryption-key and its hash.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "objstore/api/azure/call/call.h"
+
+namespace strata::azure {
+
+// The key that came with the request; nullopt: none. InvalidHeaderValue.
+[[nodiscard]] Result<std::optional<encryption::CustomerKey>> customer_key_of(const Call& call);
+
+// The base64 SHA-256 of the version's customer key; empty if the writer supplied no hash; nullopt
+// if the version is not encrypted with a customer key.
+[[nodiscard]] std::optional<std::string> customer_hash_of(const object::ObjectInfo& info);
+
+// Reading or changing the properties of a blob that has a customer key requires that key. Sending a
+// key for any other blob is an error.
+[[nodiscard]] Status check_customer_key(const Call& call, const object::ObjectInfo& info);
+
+}  // namespace strata::azure

@@ -1,0 +1,54 @@
+// OperationInfo: a row of Azure's operation table, with the route, handler and permissions of one
+// Blob or Data Lake operation.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "common/base/result.h"
+#include "common/runtime/async/task.h"
+
+namespace strata::front {
+struct Response;
+}  // namespace strata::front
+
+namespace strata::azure {
+
+struct Call;
+// See call.h.
+using OperationHandler = async::Task<Result<front::Response>> (*)(const Call& call);
+
+enum class Level : uint8_t { kService, kContainer, kBlob };
+
+enum class Trait : uint8_t {
+  kNone = 0,
+  kCreatesContainer = 1,  // its container does not exist yet
+  kAuthorizesItself = 2,  // like kOfVersion, but authorized by the contents of its body or query
+  kAnyLevel = 3,          // the same for an account, a container and a blob
+  kOfVersion = 4,         // acts on the version or snapshot in the query, which others ignore
+};
+
+struct OperationInfo {
+  std::string_view name;  // as Azure names it: "Get Blob"
+  Level level = Level::kBlob;
+  std::string_view method;
+  std::string_view restype{};  // value of the parameter; empty: absent
+  std::string_view comp{};     // likewise
+  // A header or, with a "?", a parameter that must be there: "x-ms-copy-source",
+  // "?resource=filesystem"; empty: none.
+  std::string_view selector{};
+  OperationHandler handler = nullptr;  // null: known and refused
+  std::string_view action;             // the S3 action to authorize
+  std::string_view sas_permissions;    // a SAS needs one of these letters
+  Trait trait = Trait::kNone;
+
+  [[nodiscard]] bool reads() const noexcept { return method == "GET" || method == "HEAD"; }
+  [[nodiscard]] bool of_version() const noexcept {
+    return trait == Trait::kOfVersion || trait == Trait::kAuthorizesItself;
+  }
+  [[nodiscard]] bool of_data_lake() const noexcept {
+    return name.starts_with("Path") || name.starts_with("Filesystem");
+  }
+};
+
+}  // namespace strata::azure

@@ -1,0 +1,43 @@
+// Builds the cloud metadata JSON for the request's host.
+#include "objstore/api/azure/cloud_metadata.h"
+
+#include <algorithm>
+#include <cctype>
+#include <string>
+
+#include "common/net/http/site.h"
+
+namespace strata::azure {
+
+namespace {
+
+// What needs no escapes in the document.
+bool is_host(std::string_view text) {
+  return !text.empty() && std::ranges::all_of(text, [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '.' || c == ':' || c == '-' || c == '[' || c == ']';
+  });
+}
+
+}  // namespace
+
+bool is_cloud_metadata_request(const http::RequestHead& head) noexcept {
+  return head.method == "GET" && head.path == "/metadata/endpoints";
+}
+
+front::Response cloud_metadata(const http::RequestHead& head) {
+  std::string address = http::address_of_request(head);
+  const std::string host = address.substr(address.find("://") + 3);
+  if (!is_host(host)) return front::empty_response(400);
+  address += '/';
+  front::Response response = front::empty_response(200);
+  response.head.headers.add("content-type", "application/json");
+  response.body =
+      R"({"name": "AzureCloud", "resourceManager": ")" + address +
+      R"(", "microsoftGraphResourceId": ")" + address +
+      R"(", "authentication": {"loginEndpoint": ")" + address + R"(", "audiences": [")" + address +
+      R"("], "tenant": "common", "identityProvider": "AAD"}, "suffixes": {"storage": ")" + host +
+      "\"}}";
+  return response;
+}
+
+}  // namespace strata::azure

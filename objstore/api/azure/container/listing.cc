@@ -1,0 +1,161 @@
+// Parses listing parameters and writes blob entries as XML.
+#include "objstore/api/azure/container/listing.h"
+
+#include <algorithm>
+
+#include "common/base/codec/http_date.h"
+#include "common/base/codec/text.h"
+#include "common/base/parse.h"
+#include "objstore/api/azure/call/customer_key.h"
+#include "objstore/api/azure/call/rehydration.h"
+#include "objstore/api/azure/call/tags_xml.h"
+#include "objstore/api/azure/request/errors.h"
+
+namespace strata::azure {
+
+namespace {
+
+// Takes the text up to the next comma off the front, with the comma.
+std::string_view take_item(std::string_view& list) {
+  const std::string_view item = list.substr(0, list.find(','));
+  list.remove_prefix(std::min(item.size() + 1, list.size()));
+  return trim(item);
+}
+
+void write_copy(codec::XmlWriter& xml, const CopyInfo& copy, uint64_t size) {
+  const std::string bytes = std::to_string(size);
+  xml.element("CopyId", copy.id).element("CopySource", copy.source);
+  xml.element("CopyStatus", "success").element("CopyProgress", bytes + "/" + bytes);
+  xml.element("CopyCompletionTime", codec::format_http_date(copy.completed));
+}
+
+void write_protection(codec::XmlWriter& xml, const object::Extras& extras) {
+  if (extras.retention) {
+    const bool locked = extras.retention->mode == object::RetentionMode::kCompliance;
+    xml.element("ImmutabilityPolicyUntilDate", codec::format_http_date(extras.retention->until));
+    xml.element("ImmutabilityPolicyMode", locked ? "locked" : "unlocked");
+  }
+  if (extras.legal_hold) xml.element("LegalHold", *extras.legal_hold);
+}
+
+void write_deletion(codec::XmlWriter& xml, const object::SoftDeletion& deletion, io::WallTime now) {
+  const auto left = std::chrono::ceil<std::chrono::days>(deletion.until - now).count();
+  xml.element("DeletedTime", codec::format_http_date(deletion.at));
+  xml.element("RemainingRetentionDays", static_cast<uint64_t>(std::max<int64_t>(left, 0)));
+}
+
+void write_properties(const Call& call, const ListedBlob& blob, const BlobState& state,
+                      codec::XmlWriter& xml) {
+  const object::ObjectInfo& info = blob.info;
+  const object::Attributes& attributes = info.attributes;
+  const std::string md5 = md5_of(info, state);
+  xml.open("Properties");
+  xml.element("Creation-Time", codec::format_http_date(state.created.value_or(info.modified)));
+  xml.element("Last-Modified", codec::format_http_date(modified_of(info, state)));
+  xml.element("Etag", etag_of(info)).element("Content-Length", info.size_bytes);
+  xml.element("Content-Type", content_type_of(info, state));
+  xml.element("Content-Encoding", attributes.content_encoding);
+  xml.element("Content-Language", attributes.content_language);
+  xml.element("Content-CRC64", "").element("Content-MD5", codec::to_base64(md5));
+  xml.element("Cache-Control", attributes.cache_control);
+  xml.element("Content-Disposition", attributes.content_disposition);
+  if (state.type == BlobType::kPage) xml.element("x-ms-blob-sequence-number", state.sequence);
+  xml.element("BlobType", blob_type_name(state.type));
+  if (state.type == BlobType::kBlock) {
+    write_tier(xml, info, state, call.now());
+    const bool inferred = state.tier.empty() && attributes.storage_class.empty();
+    if (inferred) xml.element("AccessTierInferred", true);
+  }
+  write_lease(xml, state.lease, call.now());
+  if (state.copy && includes(call.query, "copy")) write_copy(xml, *state.copy, info.size_bytes);
+  if (!info.extras.tags.empty()) xml.element("TagCount", info.extras.tags.size());
+  if (state.sealed) xml.element("Sealed", true);
+  xml.element("ServerEncrypted", true);
+  const std::string key_hash = customer_hash_of(info).value_or("");
+  if (!key_hash.empty()) xml.element("CustomerProvidedKeySha256", key_hash);
+  write_protection(xml, info.extras);
+  if (blob.deleted) write_deletion(xml, *blob.deleted, call.now());
+  if (state.directory) xml.element("ResourceType", "directory");
+  xml.close();
+}
+
+}  // namespace
+
+Result<size_t> parse_max_results(const front::Parameters& query) {
+  TRY_ASSIGN(const std::optional<uint64_t> wanted, query.number("maxresults"));
+  if (wanted == 0) return refuse(code::kOutOfRangeQuery);
+  return std::min<size_t>(wanted.value_or(kEntriesMax), kEntriesMax);
+}
+
+Status check_includes(const front::Parameters& query,
+                      std::initializer_list<std::string_view> known) {
+  for (std::string_view list = query.get("include"); !list.empty();) {
+    const std::string item = ascii_lower(take_item(list));
+    if (!item.empty() && std::ranges::count(known, item) == 0) return bad_parameter("include");
+  }
+  return {};
+}
+
+bool includes(const front::Parameters& query, std::string_view what) {
+  for (std::string_view list = query.get("include"); !list.empty();) {
+    if (ascii_iequals(take_item(list), what)) return true;
+  }
+  return false;
+}
+
+void write_metadata(codec::XmlWriter& xml, const Metadata& metadata) {
+  xml.open("Metadata");
+  for (const auto& [name, value] : metadata) xml.element(name, value);
+  xml.close();
+}
+
+void write_lease(codec::XmlWriter& xml, const Lease& lease, io::WallTime now) {
+  const LeaseState state = state_of(lease, now);
+  xml.element("LeaseStatus", is_locked(state) ? "locked" : "unlocked");
+  xml.element("LeaseState", lease_state_name(state));
+  if (state == LeaseState::kLeased) {
+    xml.element("LeaseDuration", lease.duration_seconds == -1 ? "infinite" : "fixed");
+  }
+}
+
+void write_name(codec::XmlWriter& xml, std::string_view name) {
+  const bool plain = std::none_of(name.begin(), name.end(),
+                                  [](char c) { return static_cast<unsigned char>(c) < 0x20; }) &&
+                     name.find("\xef\xbf\xbe") == std::string_view::npos &&
+                     name.find("\xef\xbf\xbf") == std::string_view::npos;
+  if (plain) {
+    xml.element("Name", name);
+    return;
+  }
+  xml.open("Name").attribute("Encoded", "true").text(codec::uri_encode(name, true)).close();
+}
+
+Status write_blob(const Call& call, const ListedBlob& blob, codec::XmlWriter& xml) {
+  TRY_ASSIGN(const BlobState state, state_of(blob.info));
+  xml.open("Blob");
+  write_name(xml, blob.info.key);
+  if (blob.deleted) xml.element("Deleted", true);
+  if (!blob.snapshot.empty()) xml.element("Snapshot", blob.snapshot);
+  if (blob.current) {
+    xml.element("VersionId", blob.info.version_id);
+    if (*blob.current) xml.element("IsCurrentVersion", true);
+  }
+  write_properties(call, blob, state, xml);
+  if (includes(call.query, "metadata")) {
+    const Metadata& metadata = blob.info.attributes.user_metadata;
+    if (!metadata.empty() && customer_hash_of(blob.info)) {
+      xml.open("Metadata").attribute("Encrypted", "true").close();
+    } else {
+      write_metadata(xml, metadata);
+    }
+  }
+  if (includes(call.query, "tags") && !blob.info.extras.tags.empty()) {
+    xml.open("Tags");
+    write_tag_set(xml, blob.info.extras.tags);
+    xml.close();
+  }
+  xml.element("OrMetadata", "").close();
+  return {};
+}
+
+}  // namespace strata::azure

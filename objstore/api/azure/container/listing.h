@@ -1,0 +1,43 @@
+// Parameter parsing and XML output shared by container and blob listings.
+#pragma once
+
+#include <initializer_list>
+#include <string>
+#include <string_view>
+
+#include "common/base/codec/xml.h"
+#include "objstore/api/azure/call/blob_headers.h"
+#include "objstore/api/azure/call/call.h"
+
+namespace strata::azure {
+
+inline constexpr size_t kEntriesMax = 5000;
+
+// Parses "maxresults", capped at kEntriesMax. 0 fails with OutOfRangeQueryParameterValue.
+[[nodiscard]] Result<size_t> parse_max_results(const front::Parameters& query);
+
+// InvalidQueryParameterValue if "include" names something else than these.
+[[nodiscard]] Status check_includes(const front::Parameters& query,
+                                    std::initializer_list<std::string_view> known);
+// Whether the "include" parameter lists `what`.
+[[nodiscard]] bool includes(const front::Parameters& query, std::string_view what);
+
+// <Metadata><name>value</name></Metadata>
+void write_metadata(codec::XmlWriter& xml, const Metadata& metadata);
+
+// The properties of a lease, as elements.
+void write_lease(codec::XmlWriter& xml, const Lease& lease, io::WallTime now);
+
+// One blob of a list. snapshot: its time, or empty.
+struct ListedBlob {
+  const object::ObjectInfo& info;
+  std::string_view snapshot{};
+  std::optional<bool> current{};  // where versions are listed
+  std::optional<object::SoftDeletion> deleted{};
+};
+[[nodiscard]] Status write_blob(const Call& call, const ListedBlob& blob, codec::XmlWriter& xml);
+
+// A name that XML cannot hold is encoded as in a URL.
+void write_name(codec::XmlWriter& xml, std::string_view name);
+
+}  // namespace strata::azure

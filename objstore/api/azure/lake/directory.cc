@@ -1,0 +1,84 @@
+// Looks up Data Lake paths, checks their conditions and converts x-ms-properties.
+#include "objstore/api/azure/lake/directory.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/base/codec/text.h"
+#include "objstore/api/azure/call/permission.h"
+#include "objstore/api/azure/request/errors.h"
+#include "objstore/object/conditions.h"
+
+namespace strata::azure {
+
+async::Task<Result<bool>> has_children(const Call& call, std::string path) {
+  object::ListRequest list;
+  list.bucket = call.bucket.name;
+  list.prefix = path.empty() ? std::string() : path + "/";
+  list.keys_max = 1;
+  CO_TRY_ASSIGN(const object::ListPage page, co_await call.service.store.list(std::move(list)));
+  co_return !page.objects.empty();
+}
+
+async::Task<Result<Path>> find_path(const Call& call, std::string path) {
+  Path found;
+  if (path.empty()) {
+    found.directory = true;
+    co_return std::move(found);
+  }
+  object::VersionName name{call.bucket.name, path, {}};
+  Result<object::ObjectInfo> info = co_await call.service.store.describe(std::move(name));
+  if (info.ok() && !info->delete_marker) {
+    CO_TRY_ASSIGN(found.state, state_of(*info));
+    found.directory = found.state.directory;
+    found.info = std::move(*info);
+    co_return std::move(found);
+  }
+  if (!info.ok() && info.error().code != Code::kNotFound) co_return std::move(info).error();
+  CO_TRY_ASSIGN(found.directory, co_await has_children(call, std::move(path)));
+  if (!found.directory) co_return refuse(code::kPathNotFound);
+  co_return std::move(found);
+}
+
+Status check_path(BlobConditions conditions, const Path& path, io::WallTime now) {
+  if (path.directory && !path.info && conditions.if_match &&
+      object::etag_list_matches(*conditions.if_match, kEtagOfPrefix, false)) {
+    conditions.if_match.reset();
+  }
+  return check_write(conditions, path.info ? &*path.info : nullptr, path.state, now);
+}
+
+Status require_below(const Call& call, const Identity& who, const std::string& path) {
+  if (who.sas && who.sas->resource == "b") return refuse(code::kAuthorizationFailure);
+  wire::ConditionValues stated;
+  stated.values.set("prefix", path + "/");
+  return wire::require_of(requester_of(call), {call.rules, "s3:ListBucket", {}, {}, &stated},
+                          nullptr);
+}
+
+Result<std::vector<std::pair<std::string, std::string>>> parse_properties(std::string_view text) {
+  std::vector<std::pair<std::string, std::string>> properties;
+  while (!text.empty()) {
+    const size_t end = std::min(text.find(','), text.size());
+    const std::string_view item = text.substr(0, end);
+    text.remove_prefix(std::min(end + 1, text.size()));
+    const size_t equals = item.find('=');
+    if (item.empty()) continue;
+    if (equals == std::string_view::npos || equals == 0) return refuse(code::kInvalidMetadata);
+    std::optional<std::string> value = codec::from_base64(item.substr(equals + 1));
+    if (!value) return refuse(code::kInvalidMetadata);
+    properties.emplace_back(item.substr(0, equals), std::move(*value));
+  }
+  std::sort(properties.begin(), properties.end());
+  return properties;
+}
+
+std::string properties_text(const std::vector<std::pair<std::string, std::string>>& properties) {
+  std::string out;
+  for (const auto& [name, value] : properties) {
+    out += (out.empty() ? "" : ",") + name + "=" + codec::to_base64(value);
+  }
+  return out;
+}
+
+}  // namespace strata::azure

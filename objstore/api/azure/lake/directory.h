@@ -1,0 +1,41 @@
+// Path lookup and directory checks for the Data Lake API. README.md has the directory model.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "common/base/result.h"
+#include "common/runtime/async/task.h"
+#include "objstore/api/azure/call/blob_state.h"
+#include "objstore/api/azure/call/call.h"
+#include "objstore/api/azure/call/conditions.h"
+
+namespace strata::azure {
+
+inline constexpr std::string_view kEtagOfPrefix = "0x8";
+
+// A file or a directory. A directory that exists only as a prefix has no info or state.
+struct Path {
+  bool directory = false;
+  std::optional<object::ObjectInfo> info;
+  BlobState state;
+};
+
+// PathNotFound.
+[[nodiscard]] async::Task<Result<Path>> find_path(const Call& call, std::string path);
+
+// Whether there is something below the directory.
+[[nodiscard]] async::Task<Result<bool>> has_children(const Call& call, std::string path);
+
+// The conditions of a change, before anything below a directory is touched.
+[[nodiscard]] Status check_path(BlobConditions conditions, const Path& path, io::WallTime now);
+// Authorizes a recursive operation. It needs permission to list; a SAS for one file is not enough.
+[[nodiscard]] Status require_below(const Call& call, const Identity& who, const std::string& path);
+
+// x-ms-properties: "name=base64,name=base64". InvalidMetadata.
+[[nodiscard]] Result<std::vector<std::pair<std::string, std::string>>> parse_properties(
+    std::string_view text);
+[[nodiscard]] std::string properties_text(
+    const std::vector<std::pair<std::string, std::string>>& properties);
+
+}  // namespace strata::azure

@@ -1,0 +1,75 @@
+// Filesystems: containers, as the Data Lake API calls them.
+#include <algorithm>
+#include <utility>
+
+#include "common/base/codec/http_date.h"
+#include "objstore/api/azure/call/container_state.h"
+#include "objstore/api/azure/call/operations.h"
+#include "objstore/api/azure/lake/directory.h"
+#include "objstore/api/azure/lake/json_list.h"
+
+namespace strata::azure {
+
+namespace {
+
+constexpr size_t kFilesystemsMax = 5000;
+
+}  // namespace
+
+ResponseTask list_filesystems(const Call& call) {
+  const std::string_view prefix = call.query.get("prefix");
+  const std::string_view after = call.query.get("continuation");
+  CO_TRY_ASSIGN(const std::vector<object::BucketInfo> buckets,
+                co_await call.service.store.list_buckets());
+  const std::string owner = call.service.owner_in_record(call.identity.caller.account);
+  JsonList list("filesystems");
+  size_t count = 0;
+  Response response = empty_response(200);
+  std::string last;
+  for (const object::BucketInfo& bucket : buckets) {
+    if (bucket.owner != owner || !bucket.name.starts_with(prefix) || bucket.name <= after) continue;
+    if (count++ == kFilesystemsMax) {
+      response.head.headers.add("x-ms-continuation", last);
+      break;
+    }
+    CO_TRY_ASSIGN(const ContainerState state, decode_container(*bucket.settings));
+    list.open().text("name", container_of_bucket(bucket.name));
+    list.text("lastModified", codec::format_http_date(modified_of(bucket, state)));
+    list.text("eTag", etag_of(bucket, state)).close();
+    last = bucket.name;
+  }
+  response.head.headers.add("content-type", "application/json");
+  response.body = std::move(list).finish();
+  co_return std::move(response);
+}
+
+ResponseTask get_filesystem_properties(const Call& call) {
+  CO_TRY_ASSIGN(const ContainerState state, decode_container(*call.bucket.settings));
+  Response response = empty_response(200);
+  http::Headers& headers = response.head.headers;
+  headers.add("etag", "\"" + etag_of(call.bucket, state) + "\"");
+  headers.add("last-modified", codec::format_http_date(modified_of(call.bucket, state)));
+  headers.add("x-ms-namespace-enabled", "true");
+  headers.add("x-ms-properties", properties_text(state.metadata));
+  response.length = 0;
+  co_return std::move(response);
+}
+
+ResponseTask set_filesystem_properties(const Call& call) {
+  CO_TRY_ASSIGN(const Metadata properties, parse_properties(call.headers().get("x-ms-properties")));
+  object::BucketEdit edit = [&](const object::BucketInfo&,
+                                object::BucketSettings& settings) -> Status {
+    TRY_ASSIGN(ContainerState state, decode_container(settings));
+    TRY(check_dates(call.headers(), call.bucket, state));
+    TRY(check_lease_of_read(state.lease, call.headers().get("x-ms-lease-id"), call.now(),
+                            LeaseOf::kContainer));
+    state.metadata = properties;
+    state.changed = call.now();
+    settings.set(object::BucketSetting::kAzure, encode(state));
+    return {};
+  };
+  CO_TRY(co_await call.service.store.edit_bucket(call.bucket.name, std::move(edit)));
+  co_return empty_response(200);
+}
+
+}  // namespace strata::azure

@@ -1,0 +1,90 @@
+// Parses and formats octal and symbolic POSIX permissions.
+#include "objstore/api/azure/lake/mode.h"
+
+#include "objstore/api/azure/request/errors.h"
+
+namespace strata::azure {
+
+namespace {
+
+// Source: "Path - Create".
+constexpr unsigned kUsualUmask = 0027;
+constexpr unsigned kSticky = 01000;
+constexpr std::string_view kModeLetters = "rwxrwxrwx";
+
+unsigned widest_mode(bool directory) {
+  return directory ? 0777 : 0666;
+}
+
+// "0750", "750"
+std::optional<unsigned> octal_mode(std::string_view text) {
+  if (text.size() != 3 && text.size() != 4) return std::nullopt;
+  unsigned mode = 0;
+  for (const char c : text) {
+    if (c < '0' || c > '7') return std::nullopt;
+    mode = mode * 8 + static_cast<unsigned>(c - '0');
+  }
+  if (mode > (kSticky | 0777)) return std::nullopt;
+  return mode;
+}
+
+// "rwxr-x---"; the sticky bit is a last 't', or 'T' without the right to execute.
+std::optional<unsigned> symbolic_mode(std::string_view text) {
+  if (text.size() != kModeLetters.size()) return std::nullopt;
+  const bool sticky = text.back() == 't' || text.back() == 'T';
+  std::string sas_permissions(text);
+  if (sticky) sas_permissions.back() = text.back() == 't' ? 'x' : '-';
+  unsigned mode = 0;
+  for (size_t i = 0; i < sas_permissions.size(); ++i) {
+    if (sas_permissions[i] != '-' && sas_permissions[i] != kModeLetters[i]) return std::nullopt;
+    mode = mode * 2 + (sas_permissions[i] == '-' ? 0 : 1);
+  }
+  return sticky ? mode | kSticky : mode;
+}
+
+std::string letters_of(unsigned mode) {
+  std::string sas_permissions(kModeLetters);
+  for (size_t i = 0; i < sas_permissions.size(); ++i) {
+    if ((mode & (0400u >> i)) == 0) sas_permissions[i] = '-';
+  }
+  return sas_permissions;
+}
+
+unsigned mode_of(const BlobState& state, bool directory) {
+  return state.mode ? *state.mode : widest_mode(directory) & ~kUsualUmask;
+}
+
+}  // namespace
+
+Result<std::optional<uint16_t>> mode_of_new(const http::Headers& headers, bool directory) {
+  const std::string_view requested = headers.get("x-ms-permissions");
+  std::optional<unsigned> wanted =
+      requested.empty() ? widest_mode(directory) : octal_mode(requested);
+  if (!wanted) wanted = symbolic_mode(requested);
+  if (!wanted) return bad_header("x-ms-permissions");
+  const std::string_view masked = headers.get("x-ms-umask");
+  const std::optional<unsigned> umask = masked.empty() ? kUsualUmask : octal_mode(masked);
+  if (!umask) return bad_header("x-ms-umask");
+  const unsigned mode = *wanted & ~*umask;
+  if (mode == mode_of({}, directory)) return std::optional<uint16_t>();
+  return std::optional<uint16_t>(static_cast<uint16_t>(mode));
+}
+
+std::string mode_text(const BlobState& state, bool directory) {
+  const unsigned mode = mode_of(state, directory);
+  std::string sas_permissions = letters_of(mode);
+  if ((mode & kSticky) != 0) sas_permissions.back() = sas_permissions.back() == 'x' ? 't' : 'T';
+  return sas_permissions;
+}
+
+void add_access_headers(const BlobState& state, bool directory, http::Headers& headers) {
+  const std::string sas_permissions = letters_of(mode_of(state, directory));
+  headers.add("x-ms-owner", "$superuser");
+  headers.add("x-ms-group", "$superuser");
+  headers.add("x-ms-permissions", mode_text(state, directory));
+  headers.add("x-ms-acl", "user::" + sas_permissions.substr(0, 3) +
+                              ",group::" + sas_permissions.substr(3, 3) +
+                              ",other::" + sas_permissions.substr(6));
+}
+
+}  // namespace strata::azure

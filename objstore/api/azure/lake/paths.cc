@@ -1,0 +1,131 @@
+// Path Create, Get Properties and Delete.
+#include <utility>
+
+#include "common/base/codec/http_date.h"
+#include "common/base/parse.h"
+#include "objstore/api/azure/call/blob_headers.h"
+#include "objstore/api/azure/call/conditions.h"
+#include "objstore/api/azure/call/customer_key.h"
+#include "objstore/api/azure/call/operations.h"
+#include "objstore/api/azure/call/permission.h"
+#include "objstore/api/azure/lake/directory.h"
+#include "objstore/api/azure/lake/mode.h"
+#include "objstore/api/azure/request/errors.h"
+
+namespace strata::azure {
+
+namespace {
+
+constexpr size_t kRemovedAtOnce = 1000;
+
+async::Task<Status> remove_below(const Call& call, const std::string& directory) {
+  for (;;) {
+    object::ListRequest list;
+    list.bucket = call.bucket.name;
+    list.prefix = directory + "/";
+    list.keys_max = kRemovedAtOnce;
+    CO_TRY_ASSIGN(const object::ListPage page, co_await call.service.store.list(std::move(list)));
+    if (page.objects.empty()) co_return Status();
+    for (const object::ListedObject& listed : page.objects) {
+      object::RemoveRequest remove;
+      remove.cause = call.cause;
+      remove.bucket = call.bucket.name;
+      remove.key = listed.key;
+      const object::VersionName name{remove.bucket, remove.key, {}};
+      CO_TRY(co_await require(call, "s3:DeleteObject", name));
+      CO_TRY(co_await call.service.store.remove(std::move(remove)));
+    }
+  }
+}
+
+}  // namespace
+
+ResponseTask create_path(const Call& call) {
+  const std::string_view resource = call.query.get("resource");
+  const bool directory = ascii_iequals(resource, "directory");
+  if (!directory && !ascii_iequals(resource, "file")) co_return bad_parameter("resource");
+  CO_TRY_ASSIGN(const std::optional<uint16_t> mode, mode_of_new(call.headers(), directory));
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
+  object::CreateSparseRequest create;
+  create.cause = call.cause;
+  create.bucket = call.bucket.name;
+  create.key = call.target.blob;
+  create.extras.owner = owner_of_new(call);
+  BlobState requested;
+  http::Headers content;
+  for (const auto& [name, value] : call.headers().all()) {
+    // Here the headers of the content are called x-ms-content-type and so on.
+    if (name.starts_with("x-ms-content-")) content.add("x-ms-blob-" + name.substr(5), value);
+    if (name == "x-ms-cache-control") content.add("x-ms-blob-cache-control", value);
+  }
+  CO_TRY(apply_content_headers(content, true, create.attributes, requested));
+  CO_TRY_ASSIGN(create.attributes.user_metadata,
+                parse_properties(call.headers().get("x-ms-properties")));
+  CO_TRY_ASSIGN(create.encryption, encryption_of_new(call));
+  StateEdit edit = [directory, mode](const object::ObjectInfo* before, BlobState& state) -> Status {
+    if (before != nullptr) {
+      TRY_ASSIGN(const BlobState older, state_of(*before));
+      // A directory that is there is as good as a new one; nothing else takes its place.
+      if (older.directory != directory) return refuse(code::kPathExists);
+    }
+    state.directory = directory;
+    state.mode = mode;
+    return {};
+  };
+  create.conditions =
+      conditions_of_change(std::move(conditions), call.now(), Change::kNewVersion, std::move(edit));
+  CO_TRY_ASSIGN(const object::ObjectInfo info,
+                co_await call.service.composed.create_sparse(std::move(create)));
+  co_return changed_response(201, info);
+}
+
+ResponseTask get_path_properties(const Call& call) {
+  CO_TRY_ASSIGN(Path path, co_await find_path(call, call.target.blob));
+  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.headers()));
+  Response response = empty_response(200);
+  http::Headers& headers = response.head.headers;
+  if (path.info) {
+    CO_TRY(check_read(conditions, *path.info, path.state, call.now()));
+    wire::redact_for(requester_of(call), call.rules, wire::Seen::kRead, *path.info);
+    // Status and permissions need no key; the metadata does.
+    if (!check_customer_key(call, *path.info).ok()) path.info->attributes.user_metadata.clear();
+    add_blob_headers(*path.info, path.state, call.now(), false, headers);
+    headers.add("x-ms-properties", properties_text(path.info->attributes.user_metadata));
+  } else {
+    CO_TRY(check_path(conditions, path, call.now()));
+    headers.add("etag", "\"" + std::string(kEtagOfPrefix) + "\"");
+    headers.add("last-modified", codec::format_http_date(call.bucket.created));
+  }
+  headers.add("x-ms-resource-type", path.directory ? "directory" : "file");
+  add_access_headers(path.state, path.directory, headers);
+  response.length = path.info ? path.info->size_bytes : 0;
+  co_return std::move(response);
+}
+
+ResponseTask delete_path(const Call& call) {
+  CO_TRY_ASSIGN(const bool recursive, call.query.flag("recursive"));
+  const std::string& name = call.target.blob;
+  CO_TRY_ASSIGN(const Path path, co_await find_path(call, name));
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
+  if (path.directory) {
+    CO_TRY_ASSIGN(const bool full, co_await has_children(call, name));
+    if (full && !recursive) co_return refuse(code::kDirectoryNotEmpty);
+    CO_TRY(check_path(conditions, path, call.now()));
+    if (full) {
+      CO_TRY(require_below(call, call.identity, name));
+      CO_TRY(co_await remove_below(call, name));
+    }
+  }
+  if (path.info) {
+    object::RemoveRequest remove;
+    remove.cause = call.cause;
+    remove.bucket = call.bucket.name;
+    remove.key = name;
+    remove.owner = call.service.owner_in_record(call.identity.caller.account);
+    remove.conditions = conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion);
+    CO_TRY(co_await call.service.store.remove(std::move(remove)));
+  }
+  co_return empty_response(200);
+}
+
+}  // namespace strata::azure

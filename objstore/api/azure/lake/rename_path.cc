@@ -1,0 +1,164 @@
+// Path Create with x-ms-rename-source: a file or a directory gets another name.
+#include <utility>
+
+#include "common/base/codec/text.h"
+#include "objstore/api/azure/call/blob_headers.h"
+#include "objstore/api/azure/call/conditions.h"
+#include "objstore/api/azure/call/operations.h"
+#include "objstore/api/azure/call/permission.h"
+#include "objstore/api/azure/lake/directory.h"
+#include "objstore/api/azure/request/errors.h"
+#include "objstore/object/rename.h"
+
+namespace strata::azure {
+
+namespace {
+
+constexpr size_t kMovedAtOnce = 1000;
+
+// "/FILESYSTEM/PATH", encoded, perhaps with a signature.
+Result<std::string> source_path(const Call& call) {
+  std::string_view text = call.headers().get("x-ms-rename-source");
+  text = text.substr(0, text.find('?'));
+  const std::optional<std::string> decoded = codec::uri_decode(text);
+  if (!decoded || !codec::is_utf8(*decoded)) return bad_header("x-ms-rename-source");
+  const std::string path = clean_path(*decoded);
+  const size_t slash = path.find('/');
+  if (slash == std::string::npos || path.substr(0, slash) != call.target.container) {
+    return not_supported("A rename into another filesystem");
+  }
+  return clean_path(std::string_view(path).substr(slash));
+}
+
+// A signature for the new name says nothing of the old one. The source's own signature, or else the
+// request's, must allow to move or delete it.
+Result<Identity> mover_of(const Call& call, const std::string& from) {
+  static constexpr OperationInfo kMoveAway = {
+      .name = "Path Create", .method = "PUT", .action = "s3:DeleteObject", .sas_permissions = "md"};
+  if (!call.identity.sas) return call.identity;
+  const std::string_view field = call.headers().get("x-ms-rename-source");
+  const size_t question = field.find('?');
+  TRY_ASSIGN(const front::Parameters own,
+             parse_query(question == std::string_view::npos ? "" : field.substr(question + 1)));
+  const front::Parameters& query = has_sas(own) ? own : call.query;
+  Target source = call.target;
+  source.blob = from;
+  TRY_ASSIGN(Identity mover, call.service.authenticator.identify_url(call.head, source, query));
+  TRY(authorize_sas({call.service, kMoveAway, call.head, source, query, mover, call.body,
+                     call.bucket, call.rules, call.settings}));
+  return mover;
+}
+
+// seen: the version that the conditions on the source were asked of; null: whichever is there.
+async::Task<Result<object::ObjectInfo>> move_blob(const Call& call, std::string from,
+                                                  std::string to, object::Conditions conditions,
+                                                  const object::ObjectInfo* seen = nullptr) {
+  const object::VersionName name{call.bucket.name, from, {}};
+  const object::VersionName new_name{call.bucket.name, to, {}};
+  wire::ConditionValues stated;
+  stated.values.set("x-amz-copy-source", call.bucket.name + "/" + from);
+  CO_TRY(co_await require(call, "s3:GetObject", name));
+  CO_TRY(co_await require(call, "s3:DeleteObject", name));
+  CO_TRY(co_await require(call, "s3:PutObject", new_name, &stated));
+  CO_TRY_ASSIGN(const object::ObjectInfo info, co_await call.service.store.describe(name));
+  if (seen != nullptr && etag_of(*seen) != etag_of(info)) {
+    co_return refuse(code::kSourceConditionNotMet);
+  }
+  object::CopyRequest copy;
+  copy.cause = call.cause;
+  copy.source_bucket = call.bucket.name;
+  copy.source_key = from;
+  copy.source_conditions.if_generation = info.generation;
+  copy.source_conditions.if_metageneration = info.metageneration;
+  copy.bucket = call.bucket.name;
+  copy.key = std::move(to);
+  copy.conditions = std::move(conditions);
+  copy.attributes = info.attributes;
+  copy.from_archive = true;  // and there it stays
+  copy.extras.restore = info.extras.restore;
+  const wire::Requester requester = requester_of(call);
+  copy.may_copy_tags = co_await wire::may_copy_tags(requester, call.rules, copy, call.rules);
+  copy.extras.owner = owner_of_new(call);
+  copy.extras.azure = info.extras.azure;
+  CO_TRY_ASSIGN(copy.encryption, encryption_of_new(call));
+  object::RemoveRequest remove;
+  remove.cause = call.cause;
+  remove.bucket = call.bucket.name;
+  remove.key = std::move(from);
+  remove.conditions.if_generation = info.generation;
+  remove.conditions.if_metageneration = info.metageneration;  // an append changes only this
+  Result<object::ObjectInfo> renamed =
+      co_await object::rename_object(call.service.store, std::move(copy), std::move(remove));
+  co_return std::move(renamed);
+}
+
+async::Task<Status> move_below(const Call& call, const std::string& from, const std::string& to) {
+  for (;;) {
+    object::ListRequest list;
+    list.bucket = call.bucket.name;
+    list.prefix = from + "/";
+    list.keys_max = kMovedAtOnce;
+    CO_TRY_ASSIGN(const object::ListPage page, co_await call.service.store.list(std::move(list)));
+    if (page.objects.empty()) co_return Status();
+    for (const object::ListedObject& listed : page.objects) {
+      const std::string key(listed.key);
+      std::string target = to + key.substr(from.size());
+      object::Conditions none;
+      CO_TRY(co_await move_blob(call, key, std::move(target), std::move(none)));
+    }
+  }
+}
+
+// The x-ms-source- conditions, and the source's lease.
+async::Task<Result<Path>> find_moved(const Call& call, const std::string& from) {
+  const object::VersionName name{call.bucket.name, from, {}};
+  CO_TRY(co_await require(call, "s3:DeleteObject", name));
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers(), "x-ms-source-"));
+  if (conditions.tags) CO_TRY(co_await require(call, "s3:GetObjectTagging", name));
+  CO_TRY_ASSIGN(Path source, co_await find_path(call, from));
+  const Status holds = check_path(std::move(conditions), source, call.now());
+  if (holds.ok()) co_return std::move(source);
+  const std::string_view why = holds.error().reason;
+  const bool unmet = why == code::kConditionNotMet || why == code::kBlobExists;
+  co_return unmet ? refuse(code::kSourceConditionNotMet) : holds.error();
+}
+
+}  // namespace
+
+ResponseTask rename_path(const Call& call) {
+  CO_TRY_ASSIGN(const std::string from, source_path(call));
+  const std::string& to = call.target.blob;
+  CO_TRY_ASSIGN(const Identity mover, mover_of(call, from));
+  CO_TRY_ASSIGN(const Path source, co_await find_moved(call, from));
+  if (to == from || to.starts_with(from + "/")) co_return refuse(code::kPathExists);
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
+  if (source.directory) {
+    CO_TRY_ASSIGN(const bool taken, co_await has_children(call, to));
+    if (taken) co_return refuse(code::kPathExists);
+    const Result<Path> there = co_await find_path(call, to);
+    if (!there.ok() && there.error().code != Code::kNotFound) co_return there.error();
+    CO_TRY(check_path(conditions, there.ok() ? *there : Path(), call.now()));
+    CO_TRY(require_below(call, mover, from));
+    CO_TRY(require_below(call, call.identity, from));
+    CO_TRY(co_await move_below(call, from, to));
+  }
+  Response response = empty_response(201);
+  if (!source.info) co_return std::move(response);
+  const BlobState moved = source.state;
+  StateEdit edit = [&moved](const object::ObjectInfo* before, BlobState& state) -> Status {
+    if (before != nullptr) {
+      TRY_ASSIGN(const BlobState older, state_of(*before));
+      if (older.directory != moved.directory) return refuse(code::kPathExists);
+    }
+    state = moved;
+    state.lease = Lease();
+    return {};
+  };
+  object::Conditions rules =
+      conditions_of_change(std::move(conditions), call.now(), Change::kNewVersion, std::move(edit));
+  CO_TRY_ASSIGN(const object::ObjectInfo info,
+                co_await move_blob(call, from, to, std::move(rules), &*source.info));
+  co_return changed_response(201, info);
+}
+
+}  // namespace strata::azure

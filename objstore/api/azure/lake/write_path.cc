@@ -1,0 +1,144 @@
+// Path Update: append stages a piece of data, flush commits the staged pieces to the file.
+#include <algorithm>
+#include <utility>
+
+#include "common/base/parse.h"
+#include "objstore/api/azure/call/blob_headers.h"
+#include "objstore/api/azure/call/conditions.h"
+#include "objstore/api/azure/call/customer_key.h"
+#include "objstore/api/azure/call/operations.h"
+#include "objstore/api/azure/call/transfer_body.h"
+#include "objstore/api/azure/lake/directory.h"
+#include "objstore/api/azure/request/errors.h"
+
+namespace strata::azure {
+
+namespace {
+
+// A piece is called by its position, so that names sort as pieces do.
+std::string piece_name(uint64_t position) {
+  std::byte name[sizeof(uint64_t)];
+  store_big(name, position);
+  return std::string(as_text(name));
+}
+
+Result<uint64_t> position_of(const front::Parameters& query) {
+  TRY_ASSIGN(const std::optional<uint64_t> position, query.number("position"));
+  if (!position) return refuse(code::kMissingQuery);
+  return *position;
+}
+
+ResponseTask append_piece(const Call& call) {
+  CO_TRY_ASSIGN(const uint64_t position, position_of(call.query));
+  CO_TRY_ASSIGN(ExpectedBody stated, expected_body(call.head));
+  object::PutBlockRequest put;
+  put.bucket = call.bucket.name;
+  put.key = call.target.blob;
+  put.name = piece_name(position);
+  put.size_bytes = stated.bytes;
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
+  put.conditions = conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion);
+  CO_TRY_ASSIGN(put.encryption, encryption_of_new(call));
+  TransferBody body(call.body, std::move(stated));
+  CO_TRY(co_await call.service.composed.put_block(std::move(put), body));
+  Response response = empty_response(202);
+  body.add_headers(response.head.headers);
+  response.head.headers.add("x-ms-request-server-encrypted", "true");
+  co_return std::move(response);
+}
+
+// The pieces that make the file that long, if they leave no gap.
+Result<std::vector<object::BlockChoice>> pieces_until(const object::BlockLists& lists,
+                                                      uint64_t position) {
+  uint64_t at = lists.object->size_bytes;
+  std::vector<object::BlockChoice> pieces;
+  pieces.reserve(lists.uncommitted.size());
+  for (const object::BlockInfo& piece : lists.uncommitted) {
+    if (at == position) break;
+    if (piece.name != piece_name(at)) return refuse(code::kInvalidFlush);
+    pieces.push_back({piece.name, object::BlockSource::kUncommitted});
+    at += piece.size_bytes;
+  }
+  if (at != position) return refuse(code::kInvalidFlush);
+  return pieces;
+}
+
+ResponseTask flush(const Call& call) {
+  CO_TRY_ASSIGN(const uint64_t position, position_of(call.query));
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
+  object::CommitBlocksRequest commit;
+  commit.cause = call.cause;
+  commit.bucket = call.bucket.name;
+  commit.key = call.target.blob;
+  object::VersionName name{commit.bucket, commit.key, {}};
+  CO_TRY_ASSIGN(const object::BlockLists lists,
+                co_await call.service.composed.list_blocks(std::move(name)));
+  if (!lists.object) co_return refuse(code::kPathNotFound);
+  CO_TRY_ASSIGN(commit.blocks, pieces_until(lists, position));
+  if (commit.blocks.empty()) {
+    CO_TRY_ASSIGN(const BlobState state, state_of(*lists.object));
+    CO_TRY(check_write(conditions, &*lists.object, state, call.now()));
+    co_return changed_response(200, *lists.object);
+  }
+  commit.append_to_current = true;
+  commit.attributes = lists.object->attributes;
+  commit.extras = lists.object->extras;
+  const uint64_t generation = lists.object->generation;
+  const uint64_t metageneration = lists.object->metageneration;
+  StateEdit edit = [=](const object::ObjectInfo* before, BlobState& state) -> Status {
+    if (before->generation != generation || before->metageneration != metageneration) {
+      return refuse(code::kInvalidFlush);
+    }
+    state.changed.reset();
+    return {};
+  };
+  commit.conditions =
+      conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion, std::move(edit));
+  CO_TRY_ASSIGN(const object::ObjectInfo info,
+                co_await call.service.composed.commit_blocks(std::move(commit)));
+  CO_TRY_ASSIGN(Response response, changed_response(200, info));
+  co_return std::move(response);
+}
+
+ResponseTask set_properties(const Call& call) {
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
+  CO_TRY_ASSIGN(const Metadata properties, parse_properties(call.headers().get("x-ms-properties")));
+  object::UpdateRequest update;
+  update.cause = call.cause;
+  update.name = call.current();
+  StateEdit edit = [&call](const object::ObjectInfo* before, BlobState&) {
+    return check_customer_key(call, *before);
+  };
+  update.conditions =
+      conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion, std::move(edit));
+  update.edit = [&properties](object::Attributes& attributes, object::Extras&) -> Status {
+    attributes.user_metadata = properties;
+    return {};
+  };
+  CO_TRY_ASSIGN(const object::ObjectInfo info,
+                co_await call.service.store.update(std::move(update)));
+  co_return changed_response(200, info);
+}
+
+}  // namespace
+
+ResponseTask update_path(const Call& call) {
+  const std::string_view action = call.query.get("action");
+  if (ascii_iequals(action, "append")) {
+    CO_TRY_ASSIGN(const bool also_flush, call.query.flag("flush"));
+    if (also_flush) co_return not_supported("An append that flushes");
+    Result<Response> appended = co_await append_piece(call);
+    co_return std::move(appended);
+  }
+  if (ascii_iequals(action, "flush")) {
+    Result<Response> flushed = co_await flush(call);
+    co_return std::move(flushed);
+  }
+  if (ascii_iequals(action, "setProperties")) {
+    Result<Response> set = co_await set_properties(call);
+    co_return std::move(set);
+  }
+  co_return not_supported("The action " + std::string(action));
+}
+
+}  // namespace strata::azure

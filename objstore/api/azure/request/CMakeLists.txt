@@ -1,0 +1,3 @@
+strata_library(objstore_api_azure_request DEPS objstore_api_shared objstore_object_records objstore_object_encryption
+  common_auth_access common_net_http common_base_digest common_base_crypto common_base_codec common_runtime_io
+  common_base common_gateway)

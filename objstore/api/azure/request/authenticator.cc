@@ -1,0 +1,145 @@
+// Looks up accounts and verifies Shared Key, SAS and bearer credentials.
+#include "objstore/api/azure/request/authenticator.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "common/base/codec/http_date.h"
+#include "common/base/codec/text.h"
+#include "common/base/digest/checksum.h"
+#include "common/base/parse.h"
+#include "common/runtime/io/movable_clock.h"
+#include "objstore/api/azure/request/errors.h"
+#include "objstore/api/azure/request/shared_key.h"
+
+namespace strata::azure {
+
+namespace {
+
+constexpr auto kClockSkewMax = std::chrono::minutes(15);
+
+// Published with every SDK. Source: "Use the Azurite emulator", well-known storage account and key.
+constexpr std::string_view kDevelopmentKey =
+    "Eby8vdM02xNOcqFlqUwJPLlmEtlCDXJ1OUzFT50uSRZ6IFsuFq2UVErCz4I6tq/K1SZFPTOtr/KBHBeksoGMGw==";
+
+bool signed_by(const std::vector<std::string>& keys, std::string_view text,
+               std::string_view signature) {
+  return std::any_of(keys.begin(), keys.end(), [&](const std::string& key) {
+    return digest::equal_constant_time(digest::hmac_sha256(as_bytes(key), as_bytes(text)),
+                                       signature);
+  });
+}
+
+bool signed_request(const SharedKeyClaim& claim, const std::vector<std::string>& keys,
+                    const http::RequestHead& head, const Target& target,
+                    const front::Parameters& query) {
+  for (const HeaderOrder order : {HeaderOrder::kBytewise, HeaderOrder::kAzureCollation}) {
+    const std::string text = shared_key_string_to_sign(head, target, query, claim.lite, order);
+    if (signed_by(keys, text, claim.signature)) return true;
+  }
+  if (target.account != kDevelopmentAccount) return false;
+  // Go's older libraries, Terraform's too, take its name for a part of the path and leave it out.
+  Target unnamed = target;
+  unnamed.account.clear();
+  return signed_by(keys, shared_key_string_to_sign(head, unnamed, query, claim.lite),
+                   claim.signature);
+}
+
+Status check_date(const http::Headers& headers, io::WallTime now) {
+  const std::string* date = headers.find("x-ms-date");
+  if (date == nullptr) date = headers.find("date");
+  const auto sent = date == nullptr ? std::nullopt : codec::parse_http_date(*date);
+  if (!sent) return refuse(code::kAuthenticationFailed);
+  if (now - *sent > kClockSkewMax || *sent - now > kClockSkewMax) {
+    return refuse(code::kAuthenticationFailed,
+                  "Request date header too old: 'The Date header in the request is incorrect.'");
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<Target> Authenticator::locate(std::string_view host, std::string_view raw_path) const {
+  const auto exists = [this](const std::string& name) {
+    return name == kDevelopmentAccount || credentials_.find(name) != nullptr;
+  };
+  TRY_ASSIGN(Target target, parse_target(host, raw_path));
+  const std::string_view label = host.substr(0, host.find('.'));
+  const bool may_mislead = target.in_host || label == kDevelopmentAccount;
+  if (!may_mislead || exists(target.account)) return target;
+  TRY_ASSIGN(Target other,
+             parse_target(target.in_host ? "" : std::string(label) + ".blob.", raw_path));
+  if (exists(other.account)) return other;
+  return target;
+}
+
+std::optional<Authenticator::Account> Authenticator::find_account(
+    const std::string& name, const http::RequestHead& head) const {
+  Account account;
+  if (const auto owner = credentials_.find(name);
+      owner != nullptr && owner->session_token.empty()) {
+    account.caller = owner->caller;
+    account.keys.push_back(owner->secret);
+    // Some give the secret itself as the key.
+    if (auto raw = codec::from_base64(owner->secret)) account.keys.push_back(std::move(*raw));
+    return account;
+  }
+  if (name != kDevelopmentAccount || !why_unknown(name, head).empty()) return std::nullopt;
+  const auto owner = credentials_.find(options_.local.key);
+  if (owner == nullptr) return std::nullopt;
+  account.caller = owner->caller;
+  account.keys.push_back(*codec::from_base64(kDevelopmentKey));
+  return account;
+}
+
+std::string Authenticator::why_unknown(const std::string& name,
+                                       const http::RequestHead& head) const {
+  if (name != kDevelopmentAccount || credentials_.find(name) != nullptr) return {};
+  if (!options_.local.key.empty()) return wire::why_not_local(options_.local, head);
+  return "The development account counts only on a server with --azure-clients local.";
+}
+
+Result<Identity> Authenticator::identify(const http::RequestHead& head, const Target& target,
+                                         const front::Parameters& query) const {
+  const std::string_view authorization = trim(head.headers.get("authorization"));
+  if (head.headers.count("authorization") > 1) return refuse(code::kInvalidAuthentication);
+  if (authorization.empty()) return has_sas(query) ? identify_url(head, target, query) : Identity();
+  const std::optional<Account> account = find_account(target.account, head);
+  if (ascii_iequals(authorization.substr(0, 7), "bearer ")) {
+    if (options_.tokens == nullptr || !account) {
+      return refuse(code::kInvalidAuthentication,
+                    "This server cannot check a token: use an account's key or a SAS.");
+    }
+    TRY(options_.tokens->check(trim(authorization.substr(7)), io::real_now(clock_)));
+    return Identity{account->caller, {}};
+  }
+  const std::optional<SharedKeyClaim> claim = parse_shared_key(authorization);
+  if (!claim) return refuse(code::kInvalidAuthentication);
+  if (!account || claim->account != target.account ||
+      !signed_request(*claim, account->keys, head, target, query)) {
+    return refuse(code::kAuthenticationFailed);
+  }
+  TRY(check_date(head.headers, io::real_now(clock_)));
+  return Identity{account->caller, {}};
+}
+
+Result<Identity> Authenticator::identify_url(const http::RequestHead& head, const Target& target,
+                                             const front::Parameters& query) const {
+  const std::optional<Account> account = find_account(target.account, head);
+  if (!account) return refuse(code::kAuthenticationFailed);
+  TRY_ASSIGN(SasToken sas, parse_sas(query));
+  std::vector<std::string> keys = account->keys;
+  if (sas.kind == SasToken::Kind::kDelegation) {
+    for (std::string& key : keys) key = delegation_key(key, query);
+  }
+  std::string signature(query.get("sig"));
+  std::replace(signature.begin(), signature.end(), ' ', '+');  // not escaped, as some send it
+  const std::optional<std::string> raw = codec::from_base64(signature);
+  if (!raw || !signed_by(keys, sas_string_to_sign(sas, target, query), *raw)) {
+    return refuse(code::kAuthenticationFailed, "Signature did not match.");
+  }
+  return Identity{account->caller, std::move(sas)};
+}
+
+}  // namespace strata::azure

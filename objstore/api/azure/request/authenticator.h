@@ -1,0 +1,77 @@
+// Authenticates Azure requests by account key, shared access signature (SAS) or bearer token. A
+// request with none of them is anonymous.
+//
+// An account of Azure is an access key of this server: its name is the access key, its key the
+// secret in base64. The account that every SDK knows, with the key that is printed in Azure's
+// documentation, stands for the owner where clients of this machine are trusted.
+//
+// Thread rule: any thread.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/auth/access/credentials.h"
+#include "common/base/result.h"
+#include "common/gateway/parameters.h"
+#include "common/net/http/message.h"
+#include "common/runtime/io/clock.h"
+#include "objstore/api/azure/request/bearer_token.h"
+#include "objstore/api/azure/request/shared_access.h"
+#include "objstore/api/azure/request/target.h"
+#include "objstore/api/shared/local_program.h"
+
+namespace strata::azure {
+
+inline constexpr std::string_view kDevelopmentAccount = "devstoreaccount1";
+
+struct AuthenticatorOptions {
+  wire::LocalPrograms local{};  // the development account's identity and allowed clients
+  // Verifies bearer tokens; null: none is accepted.
+  std::shared_ptr<const TokenVerifier> tokens{};
+};
+
+struct Identity {
+  access::Caller caller;
+  std::optional<SasToken> sas;  // the limits of a SAS; absent: the caller's full permissions
+};
+
+class Authenticator {
+ public:
+  // Both outlive this.
+  Authenticator(const access::CredentialSource& credentials, const io::Clock& clock,
+                AuthenticatorOptions options)
+      : credentials_(credentials), clock_(clock), options_(std::move(options)) {}
+
+  // Like parse_target, but resolves ambiguous host names by looking up accounts: SERVICE.blob.svc
+  // is a Kubernetes name, whereas devstoreaccount1.localhost names an account.
+  [[nodiscard]] Result<Target> locate(std::string_view host, std::string_view raw_path) const;
+
+  [[nodiscard]] Result<Identity> identify(const http::RequestHead& head, const Target& target,
+                                          const front::Parameters& query) const;
+  // Authenticates by the SAS in `query` alone, which may come from the URL of a source.
+  [[nodiscard]] Result<Identity> identify_url(const http::RequestHead& head, const Target& target,
+                                              const front::Parameters& query) const;
+  // Why the development account does not count for this client; empty for other accounts.
+  [[nodiscard]] std::string why_unknown(const std::string& name,
+                                        const http::RequestHead& head) const;
+
+  // An account and its signing keys.
+  struct Account {
+    access::Caller caller;
+    std::vector<std::string> keys;  // raw
+  };
+  // nullopt: there is none of that name for that client.
+  [[nodiscard]] std::optional<Account> find_account(const std::string& name,
+                                                    const http::RequestHead& head) const;
+
+ private:
+  const access::CredentialSource& credentials_;
+  const io::Clock& clock_;
+  const AuthenticatorOptions options_;
+};
+
+}  // namespace strata::azure

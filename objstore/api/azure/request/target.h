@@ -1,0 +1,43 @@
+// Parses a request's URL into account, container and blob.
+//
+// The account is either the first path segment (path style) or the first label of the host:
+// ACCOUNT.blob.localhost, ACCOUNT.dfs.localhost.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "common/base/result.h"
+#include "common/gateway/parameters.h"
+
+namespace strata::azure {
+
+struct Target {
+  std::string account;
+  bool in_host = false;    // the account; else it is in the path
+  bool secondary = false;  // the account's copy in another region, to read from
+  bool data_lake = false;  // the host is that of the Data Lake API
+  std::string container;   // empty: the account itself
+  std::string blob;        // empty: the container itself; its slashes are part of the name
+};
+
+// InvalidUri for a bad escape or a name that is no UTF-8.
+[[nodiscard]] Result<Target> parse_target(std::string_view host, std::string_view raw_path);
+
+// Converts parameter names to lower case, because Azure ignores their case.
+[[nodiscard]] Result<front::Parameters> parse_query(std::string_view raw_query);
+
+// A path of the Data Lake API: without slashes at its ends; empty: the root.
+[[nodiscard]] std::string clean_path(std::string_view path);
+
+// The bucket of a container, and back: some of Azure's own containers have names that S3 cannot
+// have.
+[[nodiscard]] std::string bucket_of_container(std::string_view container);
+[[nodiscard]] std::string container_of_bucket(std::string_view bucket);
+// Whether a new container may be called so. InvalidResourceName.
+[[nodiscard]] Status check_container_name(std::string_view name);
+
+inline constexpr std::string_view kRootContainer = "$root";
+inline constexpr std::string_view kWebContainer = "$web";
+
+}  // namespace strata::azure

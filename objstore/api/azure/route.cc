@@ -1,0 +1,64 @@
+// Matches a request's method, parameters and headers against the operation table.
+#include "objstore/api/azure/route.h"
+
+#include <utility>
+
+#include "common/base/parse.h"
+#include "objstore/api/azure/operation_table.h"
+#include "objstore/api/azure/request/errors.h"
+
+namespace strata::azure {
+
+namespace {
+
+Level level_of(const Target& target) noexcept {
+  if (target.container.empty()) return Level::kService;
+  return target.blob.empty() ? Level::kContainer : Level::kBlob;
+}
+
+// "a+b": both headers.
+bool is_selected(std::string_view selector, const http::Headers& headers,
+                 const front::Parameters& query) {
+  if (selector.starts_with('?')) {
+    const size_t equals = std::min(selector.find('='), selector.size());
+    const std::string* const value = query.find(selector.substr(1, equals - 1));
+    return value != nullptr &&
+           (equals == selector.size() || ascii_iequals(*value, selector.substr(equals + 1)));
+  }
+  while (!selector.empty()) {
+    const size_t end = std::min(selector.find('+'), selector.size());
+    if (headers.find(selector.substr(0, end)) == nullptr) return false;
+    selector.remove_prefix(std::min(end + 1, selector.size()));
+  }
+  return true;
+}
+
+}  // namespace
+
+Result<const OperationInfo*> route(const http::RequestHead& head, const front::Parameters& query,
+                                   Target& target) {
+  const std::string restype = ascii_lower(query.get("restype"));
+  const std::string_view comp = query.get("comp");
+  const bool data_lake = target.data_lake || query.has("resource") || query.has("action");
+  if (level_of(target) == Level::kContainer && restype.empty() && !data_lake) {
+    target.blob = std::exchange(target.container, std::string(kRootContainer));
+  }
+  const Level level = level_of(target);
+  bool known = false;
+  for (const OperationInfo& row : operations()) {
+    if (row.restype != restype || !ascii_iequals(row.comp, comp)) continue;
+    if (row.level != level && row.trait != Trait::kAnyLevel) continue;
+    known = true;
+    if (row.method != head.method || !is_selected(row.selector, head.headers, query)) continue;
+    if (level != Level::kBlob || !row.of_data_lake()) return &row;
+    // Signature and authorization must cover the same path that is acted on.
+    target.blob = clean_path(target.blob);
+    if (!target.blob.empty()) return &row;
+    if (row.reads()) return route(head, query, target);
+    return refuse(row.method == "PUT" ? code::kPathExists : code::kInvalidUri);
+  }
+  if (known) return refuse(code::kUnsupportedMethod);
+  return bad_parameter(comp.empty() ? "restype" : "comp");
+}
+
+}  // namespace strata::azure

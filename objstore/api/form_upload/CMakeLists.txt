@@ -1,0 +1,2 @@
+strata_library(objstore_api_form_upload DEPS common_net_http common_base_codec common_runtime_async common_runtime_io
+  common_base)

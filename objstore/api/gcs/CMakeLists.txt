@@ -1,0 +1,4 @@
+strata_library(objstore_api_gcs DEPS objstore_api_gcs_xml objstore_api_gcs_object objstore_api_gcs_bucket
+  objstore_api_gcs_call objstore_api_gcs_request common_base common_gateway objstore_api_shared
+  objstore_object_bucket_config_cache objstore_api_form_upload common_net_http common_runtime_io common_base_codec
+  objstore_services_events common_net_http_client)

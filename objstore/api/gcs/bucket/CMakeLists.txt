@@ -1,0 +1,3 @@
+strata_library(objstore_api_gcs_bucket DEPS objstore_api_gcs_call objstore_api_gcs_request objstore_object_records
+  objstore_services_iam common_auth_access common_base_digest common_base_codec common_gateway common_base
+  objstore_services_events)

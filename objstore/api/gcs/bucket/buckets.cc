@@ -1,0 +1,220 @@
+// storage.buckets: list, insert, get, patch, update, delete, retention lock and storage layout.
+#include <algorithm>
+#include <utility>
+
+#include "common/auth/access/bucket_access.h"
+#include "common/base/codec/json_reader.h"
+#include "common/base/codec/text.h"
+#include "common/gateway/parameters.h"
+#include "objstore/api/gcs/call/access_lists.h"
+#include "objstore/api/gcs/call/bucket_resource.h"
+#include "objstore/api/gcs/call/operations.h"
+#include "objstore/api/gcs/call/permission.h"
+#include "objstore/api/gcs/call/preconditions.h"
+#include "objstore/api/gcs/call/requested_acl.h"
+#include "objstore/api/gcs/call/writing.h"
+#include "objstore/api/gcs/request/errors.h"
+#include "objstore/object/records/lock_configuration.h"
+#include "objstore/object/records/retention_policy.h"
+#include "objstore/object/records/versioning.h"
+
+namespace strata::gcs {
+
+namespace {
+
+constexpr size_t kBucketsOfPage = 1000;
+
+// Conditions on a bucket are on its metageneration only, which is its entity tag too.
+Status check_bucket_conditions(const Call& call, const object::BucketInfo& bucket) {
+  const bool read = call.operation.method == "GET";
+  const uint64_t metageneration = metageneration_of(bucket);
+  TRY_ASSIGN(const object::Conditions conditions, generation_conditions(call));
+  TRY(check_etags(call.head.headers, codec::to_base64(std::to_string(metageneration))));
+  if (conditions.if_metageneration && *conditions.if_metageneration != metageneration) {
+    return Error(Code::kPreconditionFailed, "on the metageneration");
+  }
+  if (conditions.if_not_metageneration && *conditions.if_not_metageneration == metageneration) {
+    return Error(read ? Code::kNotModified : Code::kPreconditionFailed, "on the metageneration");
+  }
+  return {};
+}
+
+bool names_lists(const front::Parameters& query) {
+  return query.has("predefinedAcl") || query.has("predefinedDefaultObjectAcl");
+}
+
+// new_bucket: the name of one that is to be made.
+Status require_members(const Call& call, const Json& document, BucketUpdateMode update_mode,
+                       std::string_view new_bucket = {}) {
+  const std::string_view predefined = call.query.get("predefinedAcl");
+  std::vector<std::string_view> actions = actions_of(document, update_mode);
+  // A new bucket is private anyway.
+  for (const std::string_view list : {predefined, call.query.get("predefinedDefaultObjectAcl")}) {
+    if (list.empty() || (!new_bucket.empty() && canned_name(list) == "private")) continue;
+    actions.emplace_back("s3:PutBucketAcl");
+  }
+  for (const std::string_view action : actions)
+    TRY(require_of_bucket(call, action, predefined, new_bucket));
+  return {};
+}
+
+// Omits settings that the caller could not read through S3.
+std::string shown_bucket(const Call& call, const object::BucketInfo& bucket,
+                         const std::string& owner_id = {}) {
+  const Result<rules::BucketRules> rules = call.service.rules->rules_of(bucket);
+  const wire::Requester requester = requester_of(call);
+  return bucket_json(bucket, address_of_request(call.head), owner_id, [&](std::string_view action) {
+    return rules.ok() && wire::require_of(requester, {*rules, action}, nullptr).ok();
+  });
+}
+
+// `full`: with its access control lists where nothing else is asked for.
+Response bucket_response(const Call& call, const object::BucketInfo& bucket, bool full) {
+  const std::string_view projection = call.query.get("projection");
+  full = projection == "full" || (projection.empty() && full);
+  const auto ownership =
+      access::decode_ownership(bucket.settings->find(object::BucketSetting::kOwnership));
+  const bool lists = ownership.ok() && *ownership != access::Ownership::kBucketOwnerEnforced;
+  std::string owner_id;
+  if (full && lists) {
+    const iam::Directory& directory = call.service.directory;
+    owner_id =
+        directory.canonical_id(bucket.owner.empty() ? directory.owner_account() : bucket.owner);
+  }
+  return json_response(shown_bucket(call, bucket, owner_id));
+}
+
+ResponseTask bucket_now(const Call& call, std::string name) {
+  CO_TRY_ASSIGN(const object::BucketInfo bucket,
+                co_await call.service.store.bucket(std::move(name)));
+  co_return bucket_response(call, bucket, names_lists(call.query));
+}
+
+ResponseTask change_bucket(const Call& call, BucketUpdateMode update_mode) {
+  CO_TRY_ASSIGN(const Json document, co_await read_document(call));
+  CO_TRY(require_members(call, document, update_mode));
+  object::BucketEdit edit = [&](const object::BucketInfo& bucket,
+                                object::BucketSettings& settings) -> Status {
+    TRY(check_bucket_conditions(call, bucket));
+    TRY(apply_bucket_json(document, update_mode, call.service.clock.wall_now(), settings));
+    return apply_bucket_acls(call, call.rules.owner, document, settings);
+  };
+  CO_TRY_ASSIGN(const object::BucketInfo edited, co_await edited_bucket(call, std::move(edit)));
+  co_return bucket_response(call, edited, names_lists(call.query));
+}
+
+}  // namespace
+
+ResponseTask list_buckets(const Call& call) {
+  CO_TRY_ASSIGN(const std::optional<uint64_t> wanted, call.query.number("maxResults"));
+  const size_t most = std::clamp<size_t>(wanted.value_or(kBucketsOfPage), 1, kBucketsOfPage);
+  CO_TRY_ASSIGN(const bool soft_deleted, call.query.flag("softDeleted"));
+  if (soft_deleted) co_return json_response(R"({"kind":"storage#buckets"})");  // none is kept
+  const std::string_view prefix = call.query.get("prefix");
+  const std::string after = codec::from_base64(call.query.get("pageToken")).value_or("");
+  CO_TRY_ASSIGN(const std::vector<object::BucketInfo> all,
+                co_await call.service.store.list_buckets());
+  const std::string owner = call.service.owner_in_record(call.caller.account);
+
+  std::vector<std::string> items;
+  std::string_view last;
+  bool more = false;
+  for (const object::BucketInfo& bucket : all) {
+    if (bucket.owner != owner || !bucket.name.starts_with(prefix) || bucket.name <= after) continue;
+    more = items.size() == most;
+    if (more) break;
+    items.push_back(shown_bucket(call, bucket));
+    last = bucket.name;
+  }
+  JsonWriter out;
+  out.open().text("kind", "storage#buckets");
+  if (more) out.text("nextPageToken", codec::to_base64(last));
+  if (!items.empty()) {
+    out.open_list("items");
+    for (const std::string& item : items) out.raw_item(item);
+    out.close_list();
+  }
+  out.close();
+  co_return json_response(std::move(out).take());
+}
+
+ResponseTask insert_bucket(const Call& call) {
+  CO_TRY_ASSIGN(Json document, co_await read_document(call));
+  object::CreateBucketRequest create;
+  create.name = text_in(document, "name");
+  if (create.name.empty()) {
+    co_return Error(Code::kInvalidArgument, code::kRequired, "Required parameter: name");
+  }
+  // As on Google nothing is public, and nothing keeps the owner from making it so.
+  create.settings.set(object::BucketSetting::kPublicAccessBlock, std::string(access::kDeleted));
+  create.settings.set(object::BucketSetting::kOwnership, std::string(access::kDeleted));
+  CO_TRY(require_members(call, document, BucketUpdateMode::kNew, create.name));
+  CO_TRY_ASSIGN(const bool lockable, call.query.flag("enableObjectRetention"));
+  if (lockable) {
+    CO_TRY(require_of_bucket(call, "s3:PutBucketObjectLockConfiguration", {}, create.name));
+    CO_TRY(require_of_bucket(call, "s3:PutBucketVersioning", {}, create.name));
+    document["versioning"] = {{"enabled", true}};
+    create.settings.set(object::BucketSetting::kObjectLock, object::lock_document({}));
+  }
+  CO_TRY(apply_bucket_json(document, BucketUpdateMode::kNew, call.service.clock.wall_now(),
+                           create.settings));
+  CO_TRY(apply_bucket_acls(call, call.caller.account, document, create.settings));
+  create.region = call.service.region;
+  create.owner = call.service.owner_in_record(call.caller.account);
+  std::string name = create.name;
+  CO_TRY(co_await call.service.store.create_bucket(std::move(create)));
+  Result<Response> response = co_await bucket_now(call, std::move(name));
+  co_return std::move(response);
+}
+
+ResponseTask get_bucket(const Call& call) {
+  CO_TRY_ASSIGN(const bool soft_deleted, call.query.flag("softDeleted"));
+  if (soft_deleted) co_return Error(Code::kNotFound, object::reason::kNoSuchBucket, "none is kept");
+  CO_TRY(check_bucket_conditions(call, call.bucket));
+  co_return bucket_response(call, call.bucket, false);
+}
+
+ResponseTask patch_bucket(const Call& call) {
+  return change_bucket(call, BucketUpdateMode::kPatch);
+}
+
+ResponseTask update_bucket(const Call& call) {
+  return change_bucket(call, BucketUpdateMode::kWhole);
+}
+
+ResponseTask delete_bucket(const Call& call) {
+  CO_TRY(check_bucket_conditions(call, call.bucket));
+  CO_TRY(co_await call.service.store.delete_bucket(call.bucket_name,
+                                                   object::ObjectStore::Markers::kRemove));
+  co_return empty_response(204);
+}
+
+ResponseTask lock_retention(const Call& call) {
+  CO_TRY_ASSIGN(const object::Conditions conditions, generation_conditions(call));
+  if (!conditions.if_metageneration) {
+    co_return Error(Code::kInvalidArgument, code::kRequired,
+                    "Required parameter: ifMetagenerationMatch");
+  }
+  object::BucketEdit edit = [&](const object::BucketInfo& bucket,
+                                object::BucketSettings& settings) -> Status {
+    TRY(check_bucket_conditions(call, bucket));
+    TRY(object::lock_retention_policy(settings));
+    bump_metageneration(settings);
+    return {};
+  };
+  CO_TRY_ASSIGN(const object::BucketInfo edited, co_await edited_bucket(call, std::move(edit)));
+  co_return bucket_response(call, edited, names_lists(call.query));
+}
+
+ResponseTask get_storage_layout(const Call& call) {
+  const Json bucket = codec::json_or_null(bucket_json(call.bucket, ""), codec::kOwnJson);
+  JsonWriter out;
+  out.open().text("kind", "storage#storageLayout").text("bucket", call.bucket_name);
+  out.text("location", text_in(bucket, "location"));
+  out.text("locationType", text_in(bucket, "locationType"));
+  // Always false: otherwise clients switch to gRPC calls, which are not supported.
+  out.open("hierarchicalNamespace").boolean("enabled", false).close().close();
+  co_return json_response(std::move(out).take());
+}
+
+}  // namespace strata::gcs

@@ -1,0 +1,448 @@
+// storage.buckets.getIamPolicy, setIamPolicy and testIamPermissions.
+//
+// What a binding grants to everybody, to whoever signed in and to users is a statement each of the
+// bucket's policy, which S3 reads too; its Sid names the role. The policy's other statements are
+// S3's to show and to change. A member is the user of this server who is called so; how the client
+// wrote it is kept, so that it reads back what it set. So are bindings with a condition, which
+// become a statement for each way in which it holds, and Google's own service agents, who never
+// ask.
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "common/auth/access/bucket_access.h"
+#include "common/auth/access/bucket_policy.h"
+#include "common/base/codec/json_reader.h"
+#include "common/base/codec/text.h"
+#include "common/base/digest/checksum.h"
+#include "objstore/api/gcs/bucket/iam_condition.h"
+#include "objstore/api/gcs/call/bucket_resource.h"
+#include "objstore/api/gcs/call/json_members.h"
+#include "objstore/api/gcs/call/member_names.h"
+#include "objstore/api/gcs/call/operations.h"
+#include "objstore/api/gcs/call/permission.h"
+#include "objstore/api/gcs/call/writing.h"
+#include "objstore/api/gcs/request/errors.h"
+#include "objstore/api/gcs/request/json.h"
+
+namespace strata::gcs {
+
+namespace {
+
+constexpr std::string_view kEverybody = "allUsers";
+constexpr std::string_view kSignedIn = "allAuthenticatedUsers";
+constexpr std::string_view kSignedInTail = "SignedIn";
+constexpr std::string_view kUsersTail = "Users";
+constexpr const char* kMembers = "members";
+constexpr const char* kAsWritten = "bindingsAsWritten";
+constexpr size_t kAsWrittenBytesMax = 32 * kKiB;
+constexpr std::string_view kConditionalSid = "GoogleConditional";
+constexpr std::string_view kAgentsTail = "@gs-project-accounts.iam.gserviceaccount.com";
+constexpr uint64_t kVersionWithConditions = 3;
+constexpr size_t kMembersMax = 1500;  // as on Google
+constexpr size_t kMemberBytesMax = 320;
+
+struct Role {
+  std::string_view google;
+  std::string_view sid;
+  std::string_view actions;  // parted by spaces
+};
+constexpr Role kRoles[] = {
+    {"roles/storage.objectViewer", "GoogleObjectViewer", "s3:GetObject s3:ListBucket"},
+    {"roles/storage.legacyObjectReader", "GoogleLegacyObjectReader", "s3:GetObject"},
+    {"roles/storage.legacyBucketReader", "GoogleLegacyBucketReader", "s3:ListBucket"},
+    {"roles/storage.objectCreator", "GoogleObjectCreator", "s3:PutObject"},
+    {"roles/storage.objectUser", "GoogleObjectUser",
+     "s3:GetObject s3:ListBucket s3:PutObject s3:DeleteObject"},
+    {"roles/storage.objectAdmin", "GoogleObjectAdmin",
+     "s3:GetObject s3:ListBucket s3:PutObject s3:DeleteObject"},
+    {"roles/storage.legacyBucketWriter", "GoogleLegacyBucketWriter",
+     "s3:ListBucket s3:PutObject s3:DeleteObject"},
+    {"roles/storage.admin", "GoogleAdmin", "s3:*"},
+};
+
+struct PermissionAction {
+  std::string_view permission;
+  std::string_view action;
+};
+constexpr PermissionAction kPermissions[] = {
+    {"storage.buckets.get", "s3:ListBucket"},
+    {"storage.buckets.update", "s3:PutBucketTagging"},
+    {"storage.buckets.delete", "s3:DeleteBucket"},
+    {"storage.buckets.getIamPolicy", "s3:GetBucketPolicy"},
+    {"storage.buckets.setIamPolicy", "s3:PutBucketPolicy"},
+    {"storage.objects.list", "s3:ListBucket"},
+    {"storage.objects.get", "s3:GetObject"},
+    {"storage.objects.create", "s3:PutObject"},
+    {"storage.objects.update", "s3:PutObject"},
+    {"storage.objects.delete", "s3:DeleteObject"},
+};
+
+// The role that a statement of ours grants; null for one of S3's.
+const Role* role_of_sid(std::string_view sid) {
+  const Role* const end = std::end(kRoles);
+  const Role* const found = std::find_if(std::begin(kRoles), end, [sid](const Role& role) {
+    if (!sid.starts_with(role.sid)) return false;
+    const std::string_view tail = sid.substr(role.sid.size());
+    return tail.empty() || tail == kSignedInTail || tail == kUsersTail;
+  });
+  return found == end ? nullptr : found;
+}
+
+// The bucket's policy, or an empty one.
+Json policy_in(const object::BucketSettings& settings) {
+  const std::string* const text = settings.find(object::BucketSetting::kPolicy);
+  Json policy = text == nullptr ? Json() : codec::json_or_null(*text, codec::kOwnJson);
+  if (!policy.is_object()) policy = {{"Version", "2012-10-17"}};
+  if (!policy.contains("Statement")) policy["Statement"] = Json::array();
+  // One statement may stand without its list.
+  if (policy["Statement"].is_object()) policy["Statement"] = Json::array({policy["Statement"]});
+  return policy;
+}
+
+std::string etag_of_policy(const object::BucketSettings& settings) {
+  const std::string* const policy = settings.find(object::BucketSetting::kPolicy);
+  std::string text = policy == nullptr ? std::string() : *policy;
+  const Json own = google_settings(settings);
+  if (own.contains(kAsWritten)) text += own[kAsWritten].dump();
+  return codec::to_base64(std::to_string(text.empty() ? 0 : digest::xxh3(as_bytes(text))));
+}
+
+// Those whose statements an S3 client has not removed since.
+Json bindings_as_written(const object::BucketSettings& settings) {
+  const Json policy = policy_in(settings);
+  Json bindings = Json::array();
+  for (Json binding : google_settings(settings).value(kAsWritten, Json::array())) {
+    const std::string sid = text_in(binding, "sid");
+    binding.erase("sid");
+    const Json& statements = policy["Statement"];
+    if (sid.empty() || std::any_of(statements.begin(), statements.end(), [&sid](const Json& one) {
+          return text_in(one, "Sid") == sid;
+        })) {
+      bindings.push_back(std::move(binding));
+    }
+  }
+  return bindings;
+}
+
+bool has_condition(const Json& bindings) {
+  return std::any_of(bindings.begin(), bindings.end(),
+                     [](const Json& one) { return one.contains("condition"); });
+}
+
+Error version_too_low() {
+  return invalid("The policy has conditions: its version must be at least 3.");
+}
+
+// The members of one of our statements, as they were written.
+std::vector<std::string> members_of(const Json& statement, const Json& written) {
+  const std::string sid = text_in(statement, "Sid");
+  if (sid.ends_with(kSignedInTail)) return {std::string(kSignedIn)};
+  if (!sid.ends_with(kUsersTail)) return {std::string(kEverybody)};
+  std::vector<std::string> members;
+  const Json principal = statement.value("Principal", Json::object());
+  Json arns = principal.is_object() ? principal.value("AWS", Json::array()) : Json::array();
+  if (arns.is_string()) arns = Json::array({arns});
+  for (const Json& arn : arns) {
+    if (!arn.is_string()) continue;
+    const std::string text = arn.get<std::string>();
+    const std::string known = text_in(written, text);
+    members.push_back(known.empty() ? "user:" + text.substr(text.rfind('/') + 1) : known);
+  }
+  return members;
+}
+
+std::string iam_json(const object::BucketInfo& bucket) {
+  const Json written = google_settings(*bucket.settings).value(kMembers, Json::object());
+  const Json policy = policy_in(*bucket.settings);
+  Json bindings = Json::array();
+  const auto add = [&bindings](const std::string& role, const Json& members) {
+    auto same = std::find_if(bindings.begin(), bindings.end(), [&role](const Json& one) {
+      return text_in(one, "role") == role && !one.contains("condition");
+    });
+    if (same == bindings.end()) same = bindings.insert(same, Json{{"role", role}});
+    for (const Json& member : members) (*same)["members"].push_back(member);
+  };
+  for (const Json& statement : policy["Statement"]) {
+    const Role* const role = role_of_sid(text_in(statement, "Sid"));
+    if (role != nullptr) add(std::string(role->google), members_of(statement, written));
+  }
+  for (const Json& binding : bindings_as_written(*bucket.settings)) {
+    if (binding.contains("condition")) {
+      bindings.push_back(binding);
+    } else {
+      add(text_in(binding, "role"), binding.value("members", Json::array()));
+    }
+  }
+  JsonWriter out;
+  out.open().text("kind", "storage#policy");
+  out.text("resourceId", "projects/_/buckets/" + bucket.name);
+  out.number("version", has_condition(bindings) ? kVersionWithConditions : 1);
+  out.text("etag", etag_of_policy(*bucket.settings)).raw("bindings", bindings.dump()).close();
+  return std::move(out).take();
+}
+
+// Whom one binding gives its role to.
+struct Binding {
+  const Role* role = nullptr;
+  bool everybody = false;
+  bool signed_in = false;
+  std::vector<std::string> arns;
+  std::vector<std::string> agents;
+};
+struct Bindings {
+  std::vector<Binding> list;
+  Json written = Json::object();  // member by ARN
+  Json as_written = Json::array();
+  Json conditional = Json::array();  // statements
+
+  [[nodiscard]] bool are_public() const {
+    return std::any_of(list.begin(), list.end(),
+                       [](const Binding& one) { return one.everybody || one.signed_in; });
+  }
+};
+
+Json statement_of(const Role& role, std::string_view tail, Json principal,
+                  const std::string& bucket) {
+  Json actions = Json::array();
+  std::string_view left = role.actions;
+  while (!left.empty()) {
+    const size_t end = std::min(left.find(' '), left.size());
+    actions.push_back(left.substr(0, end));
+    left.remove_prefix(std::min(end + 1, left.size()));
+  }
+  const std::string arn = "arn:aws:s3:::" + bucket;
+  return {{"Sid", std::string(role.sid) + std::string(tail)},
+          {"Effect", "Allow"},
+          {"Principal", std::move(principal)},
+          {"Action", std::move(actions)},
+          {"Resource", Json::array({arn, arn + "/*"})}};
+}
+
+void add_statements(const Binding& binding, const std::string& bucket, Json& statements) {
+  if (binding.everybody) statements.push_back(statement_of(*binding.role, "", "*", bucket));
+  if (binding.signed_in) {
+    Json statement = statement_of(*binding.role, kSignedInTail, "*", bucket);
+    statement["Condition"]["StringEquals"]["aws:PrincipalType"] = {"Account", "User",
+                                                                   "AssumedRole"};
+    statements.push_back(std::move(statement));
+  }
+  if (binding.arns.empty()) return;
+  const Json users = {{"AWS", binding.arns}};
+  statements.push_back(statement_of(*binding.role, kUsersTail, users, bucket));
+}
+
+Status add_member(const Call& call, const std::string& member, Binding& binding, Json& written) {
+  if (member == kEverybody) {
+    binding.everybody = true;
+    return {};
+  }
+  if (member == kSignedIn) {
+    binding.signed_in = true;
+    return {};
+  }
+  if (member.size() > kMemberBytesMax) return invalid("A member's name is too long.");
+  const size_t colon = member.find(':');
+  const std::string kind = member.substr(0, colon);
+  if (colon == std::string::npos || (kind != "user" && kind != "serviceAccount")) {
+    return not_implemented("A member of the kind " + kind);
+  }
+  if (member.ends_with(kAgentsTail)) {
+    if (std::ranges::count(binding.agents, member) == 0) binding.agents.push_back(member);
+    return {};
+  }
+  const std::shared_ptr<const iam::State> state = call.service.directory.state();
+  const std::string email = member.substr(colon + 1);
+  const iam::User* const user = find_member(*state, call.rules.owner, email);
+  if (user == nullptr) return invalid("User " + email + " does not exist on this server.");
+  std::string arn = iam::user_arn(*user);
+  written[arn] = member;
+  if (std::find(binding.arns.begin(), binding.arns.end(), arn) == binding.arns.end()) {
+    binding.arns.push_back(std::move(arn));
+  }
+  return {};
+}
+
+// members: a list.
+Status add_members(const Call& call, const Json& members, Binding& binding, Json& written) {
+  for (const Json& member : members) {
+    if (!member.is_string()) return invalid("A member of a binding is no text.");
+    TRY(add_member(call, member.get<std::string>(), binding, written));
+  }
+  return {};
+}
+
+// A policy refuses an action that applies to none of its statement's resources.
+Json actions_on(const Json& actions, const std::vector<std::string>& resources) {
+  Json kept = Json::array();
+  for (const Json& action : actions) {
+    const auto applies = [&action](const std::string& resource) {
+      const bool is_bucket = resource.find('/') == std::string::npos;
+      return action == "s3:*" || is_bucket == (action == "s3:ListBucket");
+    };
+    if (std::ranges::any_of(resources, applies)) kept.push_back(action);
+  }
+  return kept;
+}
+
+Status add_conditional(const Call& call, const Role& role, const Json& item, Bindings& out) {
+  constexpr size_t kConditionsMax = 100;
+  if (out.as_written.size() == kConditionsMax)
+    return invalid("A policy has at most 100 conditions.");
+  Binding binding;
+  Json spellings;
+  TRY(add_members(call, item["members"], binding, spellings));
+  if (binding.everybody || binding.signed_in) {
+    return invalid("Conditions are not allowed on allUsers and allAuthenticatedUsers.");
+  }
+  Json kept = {{"role", role.google}, {"members", item["members"]}};
+  for (const char* name : {"title", "description", "expression", "location"}) {
+    const std::string text = text_in(item["condition"], name);
+    if (!text.empty()) kept["condition"][name] = text;
+  }
+  const std::string expression = text_in(item["condition"], "expression");
+  if (expression.empty()) return invalid("A condition has an expression.");
+  TRY_ASSIGN(const std::vector<ConditionCase> cases,
+             cases_of_condition(expression, call.bucket_name));
+  for (const ConditionCase& one : cases) {
+    if (binding.arns.empty()) break;
+    Json statement = statement_of(role, "", {{"AWS", binding.arns}}, call.bucket_name);
+    statement["Action"] = actions_on(statement["Action"], one.resources);
+    if (statement["Action"].empty()) continue;
+    kept["sid"] = std::string(kConditionalSid) + std::to_string(out.conditional.size());
+    statement["Sid"] = kept["sid"];
+    statement["Resource"] = one.resources;
+    if (!one.condition.is_null()) statement["Condition"] = one.condition;
+    out.conditional.push_back(std::move(statement));
+  }
+  out.as_written.push_back(std::move(kept));
+  return {};
+}
+
+Result<Bindings> bindings_of(const Call& call, const Json& document) {
+  Bindings out;
+  const Json bindings = document.value("bindings", Json::array());
+  if (bindings.is_null()) return out;
+  if (!bindings.is_array()) return invalid("Invalid value for bindings.");
+  size_t count = 0;
+  for (const Json& item : bindings) {
+    const Json members = item.is_object() ? item.value("members", Json()) : Json();
+    if (!members.is_array()) return invalid("A binding has a role and members.");
+    if (members.empty()) continue;
+    const std::string name = text_in(item, "role");
+    const Role* const end = std::end(kRoles);
+    const Role* const role = std::find_if(std::begin(kRoles), end,
+                                          [&name](const Role& one) { return one.google == name; });
+    if (role == end) return invalid("Role " + name + " is not supported for this resource.");
+    count += members.size();
+    if (count > kMembersMax) return invalid("A policy has at most 1,500 members.");
+    if (!item.value("condition", Json()).is_null()) {
+      TRY(add_conditional(call, *role, item, out));
+      if (out.as_written.dump().size() > kAsWrittenBytesMax) break;
+      continue;
+    }
+    auto binding = std::find_if(out.list.begin(), out.list.end(),
+                                [role](const Binding& one) { return one.role == role; });
+    if (binding == out.list.end()) {
+      binding = out.list.insert(out.list.end(), Binding());
+      binding->role = role;
+    }
+    TRY(add_members(call, members, *binding, out.written));
+  }
+  for (const Binding& binding : out.list) {
+    if (binding.agents.empty()) continue;
+    out.as_written.push_back({{"role", binding.role->google}, {"members", binding.agents}});
+  }
+  if (out.as_written.dump().size() > kAsWrittenBytesMax) return invalid("The policy is too large.");
+  return out;
+}
+
+Status apply_bindings(const Bindings& bindings, const object::BucketInfo& bucket,
+                      object::BucketSettings& settings) {
+  const bool blocked = settings.find(object::BucketSetting::kPublicAccessBlock) == nullptr;
+  if (bindings.are_public() && blocked) {
+    return Error(Code::kPreconditionFailed, code::kPublicAccessPrevented,
+                 "The member bindings allUsers and allAuthenticatedUsers are not allowed since "
+                 "public access prevention is enforced.");
+  }
+  Json policy = policy_in(settings);
+  Json kept = Json::array();
+  for (const Json& statement : policy["Statement"]) {
+    const std::string sid = text_in(statement, "Sid");
+    if (role_of_sid(sid) == nullptr && !sid.starts_with(kConditionalSid)) kept.push_back(statement);
+  }
+  for (const Json& statement : bindings.conditional) kept.push_back(statement);
+  for (const Binding& binding : bindings.list) add_statements(binding, bucket.name, kept);
+  std::optional<std::string> text;
+  if (!kept.empty()) {
+    policy["Statement"] = std::move(kept);
+    if (!bindings.conditional.empty()) policy["Version"] = "2012-10-17";  // which has ${*}
+    text = policy.dump();
+    // The policy's size limit also bounds the members.
+    TRY(access::parse_bucket_policy(*text, bucket.name));
+  }
+  settings.set(object::BucketSetting::kPolicy, std::move(text));
+  Json own = google_settings(settings);
+  own.erase(kMembers);
+  if (!bindings.written.empty()) own[kMembers] = bindings.written;
+  own.erase(kAsWritten);
+  if (!bindings.as_written.empty()) own[kAsWritten] = bindings.as_written;
+  set_google_settings(settings, own);
+  return {};
+}
+
+}  // namespace
+
+ResponseTask get_iam_policy(const Call& call) {
+  CO_TRY_ASSIGN(const std::optional<uint64_t> version,
+                call.query.number("optionsRequestedPolicyVersion"));
+  // A client that knows no conditions would write the bindings back without them.
+  if (version.value_or(1) < kVersionWithConditions &&
+      has_condition(bindings_as_written(*call.bucket.settings))) {
+    co_return version_too_low();
+  }
+  co_return json_response(iam_json(call.bucket));
+}
+
+ResponseTask set_iam_policy(const Call& call) {
+  CO_TRY_ASSIGN(const Json document, co_await read_document(call));
+  CO_TRY_ASSIGN(const Bindings bindings, bindings_of(call, document));
+  const std::string etag = text_in(document, "etag");
+  CO_TRY_ASSIGN(const std::optional<int64_t> version, number_in(document, "version"));
+  object::BucketEdit edit = [&](const object::BucketInfo& bucket,
+                                object::BucketSettings& settings) -> Status {
+    if (!etag.empty() && etag != etag_of_policy(settings)) {
+      return Error(Code::kPreconditionFailed, "the policy changed since it was read");
+    }
+    if (has_condition(bindings.as_written)) {
+      if (!has_uniform_access(settings)) {
+        return Error(Code::kPreconditionFailed, code::kNeedsUniformAccess,
+                     "To set IAM conditions in this bucket, enable uniform bucket-level access.");
+      }
+      if (std::cmp_less(version.value_or(1), kVersionWithConditions)) return version_too_low();
+    }
+    return apply_bindings(bindings, bucket, settings);
+  };
+  CO_TRY_ASSIGN(const object::BucketInfo edited, co_await edited_bucket(call, std::move(edit)));
+  co_return json_response(iam_json(edited));
+}
+
+ResponseTask test_iam_permissions(const Call& call) {
+  JsonWriter out;
+  out.open().text("kind", "storage#testIamPermissionsResponse").open_list("permissions");
+  for (const auto& [name, permission] : call.query.all()) {
+    if (name != "permissions") continue;
+    for (const PermissionAction& row : kPermissions) {
+      if (row.permission != permission) continue;
+      const std::string key =
+          permission.starts_with("storage.objects.") && permission != "storage.objects.list" ? "*"
+                                                                                             : "";
+      const Status allowed = co_await require(call, row.action, key);
+      if (allowed.ok()) out.item(permission);
+    }
+  }
+  out.close_list().close();
+  co_return json_response(std::move(out).take());
+}
+
+}  // namespace strata::gcs

@@ -1,0 +1,75 @@
+// Call: the context of one GCS request, passed to its operation.
+//
+// Thread rule: on the event loop of the request's connection; everything passed outlives the task.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "common/base/memory_account.h"
+#include "common/base/random.h"
+#include "common/base/result.h"
+#include "common/gateway/fault_injector.h"
+#include "common/gateway/parameters.h"
+#include "common/gateway/response.h"
+#include "common/net/http/message.h"
+#include "common/net/http/site.h"
+#include "common/runtime/async/byte_source.h"
+#include "common/runtime/async/task.h"
+#include "objstore/api/gcs/call/crc_cache.h"
+#include "objstore/api/gcs/call/operation.h"
+#include "objstore/api/gcs/call/upload_sessions.h"
+#include "objstore/api/gcs/request/authenticator.h"
+#include "objstore/api/shared/service.h"
+
+namespace strata::gcs {
+
+using front::empty_response;
+using front::Response;
+using front::ResponseTask;
+using http::address_of_request;
+
+// The dependencies of the operations.
+struct Service : wire::Service {
+  RandomSource* secrets = nullptr;  // fit for access keys; null: none are made
+  UploadSessions sessions;
+  std::shared_ptr<CrcCache> crcs = std::make_shared<CrcCache>();
+};
+
+struct Call {
+  Service& service;
+  const OperationInfo& operation;
+  const http::RequestHead& head;
+  const front::Parameters& query;
+  const Identity& identity;
+  const access::Caller& caller;  // the identity's
+  async::ByteSource& body;
+  MemoryLease& document_memory;  // see read_document
+  // The names in the path, decoded; empty where it has none.
+  const std::string& bucket_name;
+  const std::string& object_name;
+  const std::string& third_name;  // further path names: an entity or a destination
+  const std::string& fourth_name;
+  // Looked up once per request. Its name is empty if the bucket does not exist yet.
+  const object::BucketInfo& bucket;
+  const rules::BucketRules& rules;
+  const rules::ParsedSettings& settings;
+  const forms::FormFields* form = nullptr;  // of an upload by form, whose file is the body
+  front::FaultPlan* fault_plan = nullptr;   // injected faults; null: none
+  std::string* resource = nullptr;  // of its record, for an upload that has its name in the body
+  const object::CauseSource* cause = nullptr;  // of the events that it makes
+
+  // The same request about another object, as the other end of a copy. Both outlive the result.
+  [[nodiscard]] Call at(const wire::Bucket& other, const std::string& key) const;
+};
+
+inline constexpr std::string_view kJsonType = "application/json; charset=UTF-8";
+
+[[nodiscard]] Response json_response(std::string document, int status = 200);
+
+// Edits the call's bucket and returns the result, unaffected by later requests.
+[[nodiscard]] async::Task<Result<object::BucketInfo>> edited_bucket(const Call& call,
+                                                                    object::BucketEdit edit);
+
+}  // namespace strata::gcs

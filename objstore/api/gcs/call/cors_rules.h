@@ -1,0 +1,15 @@
+// Converts between the JSON API's CORS rules and the shared bucket configuration. GCS and S3 use
+// the same document, so each shows the other's rules. Pure functions, safe from any thread.
+#pragma once
+
+#include "common/base/result.h"
+#include "objstore/api/gcs/request/json.h"
+#include "objstore/object/bucket_config/cors.h"
+
+namespace strata::gcs {
+
+// The list "cors"; without rules for an empty list.
+[[nodiscard]] Result<settings::CorsConfiguration> cors_of_json(const Json& list);
+[[nodiscard]] Json json_of_cors(const settings::CorsConfiguration& configuration);
+
+}  // namespace strata::gcs

@@ -1,0 +1,126 @@
+// Maps GCS requests to S3 actions and condition keys.
+#include "objstore/api/gcs/call/permission.h"
+
+#include <utility>
+
+#include "common/base/codec/text.h"
+#include "common/gateway/protocol.h"
+#include "common/runtime/io/movable_clock.h"
+#include "objstore/api/gcs/call/access_lists.h"
+#include "objstore/api/gcs/call/preconditions.h"
+#include "objstore/api/gcs/call/writing.h"
+#include "objstore/api/gcs/request/errors.h"
+
+namespace strata::gcs {
+
+namespace {
+
+void add_proof_terms(const Call& call, wire::ConditionValues& terms) {
+  const Identity& identity = call.identity;
+  if (identity.caller.is_anonymous()) return;
+  terms.values.set("signatureversion", identity.version_2 ? "AWS" : "AWS4-HMAC-SHA256");
+  terms.values.set("authtype", identity.proof == Identity::Proof::kForm ? "POST" : "REST-HEADER");
+  if (identity.proof == Identity::Proof::kUrl) {
+    terms.add_url_age(identity.signed_at, io::signer_now(call.service.clock, identity.signed_at,
+                                                         call.query.get("Signature")));
+  }
+  terms.values.set("x-amz-content-sha256",
+                   identity.body_sha256 ? codec::to_hex(std::string_view(*identity.body_sha256))
+                                        : "UNSIGNED-PAYLOAD");
+}
+
+// Only what the operation applies: a parameter that it ignores must not satisfy a policy.
+wire::ConditionValues terms_of(const Call& call) {
+  const http::Headers& headers = call.head.headers;
+  const std::string_view name = call.operation.name;
+  wire::ConditionValues terms;
+  if (name.ends_with(".list") || name.starts_with("GET Bucket")) {
+    const bool xml = call.operation.surface == Surface::kXml;
+    terms.add("prefix", call.query.find("prefix"));
+    terms.add("delimiter", call.query.find("delimiter"));
+    // To the JSON API 0 is as many as there may be.
+    const Result<std::optional<uint64_t>> most = call.query.number(xml ? "max-keys" : "maxResults");
+    if (most.ok() && *most && (xml || **most > 0))
+      terms.values.set("max-keys", std::to_string(**most));
+  }
+  const Result<object::Conditions> numbers = generation_conditions(call);
+  if (numbers.ok() && numbers->if_generation) {
+    const uint64_t generation = *numbers->if_generation;
+    terms.values.set(generation == 0 ? "if-none-match" : "if-match",
+                     generation == 0 ? "*" : std::to_string(generation));
+  }
+  for (const char* key : {"if-match", "if-none-match"}) terms.add(key, headers.find(key));
+  terms.add("x-amz-server-side-encryption-customer-algorithm",
+            headers.find("x-goog-encryption-algorithm"));
+  add_kms_terms(kms_key_of(call, {}), terms);
+  const bool piece = name == "Initiate a multipart upload" || name == "Upload a part";
+  terms.values.set("objectcreationoperation",
+                   piece || call.operation.method == "GET" ? "false" : "true");
+  add_proof_terms(call, terms);
+  return terms;
+}
+
+}  // namespace
+
+Error refused(const access::Caller& caller, std::string_view action) {
+  const std::string what = std::string(action) + " on the resource (or it may not exist).";
+  if (caller.is_anonymous()) {
+    return {Code::kUnauthenticated, code::kRequired,
+            "Anonymous caller does not have permission for " + what};
+  }
+  return {Code::kPermissionDenied, code::kForbidden,
+          caller.principal->arn + " does not have permission for " + what};
+}
+
+wire::Requester requester_of(const Call& call) {
+  wire::Requester requester{call.service, call.caller, front::request_info_of(call.head),
+                            [&call] { return terms_of(call); }};
+  requester.denied = [](const access::Caller& caller, const rules::BucketRules& /*rules*/,
+                        std::string_view action) { return refused(caller, action); };
+  requester.denied_event = "gcs.denied";
+  return requester;
+}
+
+async::Task<Status> require(const Call& call, std::string_view action, const std::string& key,
+                            std::optional<uint64_t> generation,
+                            const wire::ConditionValues* stated) {
+  const wire::Requester requester = requester_of(call);
+  if (wire::owns(requester, call.rules)) co_return Status();
+  wire::AccessQuery question{call.rules, action, key, {}, stated};
+  if (!generation) co_return co_await wire::require(requester, question);
+  object::ObjectStore& store = call.service.store;
+  object::VersionName name{call.bucket_name, key, {}};
+  Result<object::ObjectInfo> info = co_await store.describe(std::move(name));
+  if (!info.ok() || info->delete_marker || info->generation != *generation) {
+    info = co_await store.find_generation(call.bucket_name, key, *generation);
+  } else if (action != "s3:DeleteObject" &&
+             wire::require_of(requester, question, &info->extras).ok()) {
+    co_return Status();
+  }
+  if (!info.ok() && info.error().code == Code::kNotFound) {
+    object::SoftDeletedName removed{call.bucket_name, key, *generation};
+    info = co_await store.find_soft_deleted(std::move(removed));
+  }
+  if (!info.ok() && info.error().code != Code::kNotFound) co_return std::move(info).error();
+  question.version = info.ok() ? info->version_id : std::to_string(*generation);
+  co_return wire::require_of(requester, question, info.ok() ? &info->extras : nullptr);
+}
+
+Status require_of_bucket(const Call& call, std::string_view action, std::string_view predefined,
+                         std::string_view new_bucket) {
+  wire::ConditionValues stated;
+  if (!predefined.empty()) stated.values.set("x-amz-acl", std::string(canned_name(predefined)));
+  if (!new_bucket.empty()) stated.add("locationconstraint", &call.service.region);
+  return wire::require_of(requester_of(call), {call.rules, action, {}, {}, &stated, new_bucket},
+                          nullptr);
+}
+
+Error missing_error(const Call& call, const std::string& key, Error error) {
+  if (error.code != Code::kNotFound || error.reason == object::reason::kNoSuchBucket) return error;
+  Status listing = require_of_bucket(call, "s3:ListBucket");
+  if (!listing.ok()) return std::move(listing).error();
+  return {Code::kNotFound, object::reason::kNoSuchKey,
+          "No such object: " + call.bucket_name + "/" + key};
+}
+
+}  // namespace strata::gcs

@@ -1,0 +1,47 @@
+// Authorizes and applies the ACL that a request sets on an object or bucket: a predefined ACL, or
+// the members "acl" and "defaultObjectAcl" of its body.
+//
+// Where access is uniform, lists that grant nothing beyond the owner's account have no effect, and
+// others are refused. The call outlives everything here.
+#pragma once
+
+#include <string_view>
+
+#include "common/auth/access/acl.h"
+#include "common/base/result.h"
+#include "objstore/api/gcs/call/call.h"
+#include "objstore/api/gcs/request/json.h"
+
+namespace strata::gcs {
+
+// Authorizes a write of the key with this document and predefined ACL. Write permission covers the
+// metadata. Setting an ACL, adding or removing protection, and If-Match need further permissions.
+// source: "BUCKET/KEY" of a copy source. All arguments outlive the task.
+[[nodiscard]] async::Task<Status> require_write(const Call& call, const std::string& key,
+                                                std::string_view predefined, const Json& document,
+                                                std::string_view source = {},
+                                                std::optional<uint64_t> generation = {});
+
+// For an existing object: changes the ACL only if the request has one.
+[[nodiscard]] Status apply_requested_acl(const Call& call, std::string_view predefined,
+                                         const Json& document, object::Extras& extras);
+// For a new object: falls back to the bucket's default object ACL.
+[[nodiscard]] Status apply_new_acl(const Call& call, std::string_view predefined,
+                                   const Json& document, object::Extras& extras);
+
+// The parameters predefinedAcl and predefinedDefaultObjectAcl, and the document, of a bucket of
+// that owner (an account).
+[[nodiscard]] Status apply_bucket_acls(const Call& call, const std::string& owner,
+                                       const Json& document, object::BucketSettings& settings);
+
+// The lists as they are; private where none was set.
+[[nodiscard]] Result<access::Acl> acl_of_bucket(const object::BucketSettings& settings,
+                                                const std::string& owner_id);
+[[nodiscard]] Result<access::Acl> default_object_acl(const object::BucketSettings& settings,
+                                                     const std::string& owner_id);
+void set_default_object_acl(object::BucketSettings& settings, const access::Acl& acl);
+
+// 412 for a public list where public access is prevented.
+[[nodiscard]] Status check_public(const object::BucketSettings& settings, const access::Acl& acl);
+
+}  // namespace strata::gcs

@@ -1,0 +1,63 @@
+// Shared by all GCS object writes: the owner, encryption and checksums of a new version.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "common/base/digest/checksum.h"
+#include "common/base/result.h"
+#include "common/runtime/async/byte_source.h"
+#include "objstore/api/gcs/call/call.h"
+#include "objstore/api/gcs/request/json.h"
+#include "objstore/api/gcs/request/size_range.h"
+#include "objstore/api/shared/permission.h"
+#include "objstore/object/encryption/vault.h"
+
+namespace strata::gcs {
+
+// The owner in its stored form: the caller's account, or empty for the bucket's owner.
+[[nodiscard]] std::string owner_of_new(const Call& call);
+// The KMS key named in the request head, else `stated` (from the body); may be empty.
+[[nodiscard]] std::string_view kms_key_of(const Call& call, std::string_view stated);
+void add_kms_terms(std::string_view key, wire::ConditionValues& terms);
+
+// By the key that came with the request or is named in it, else by the bucket's default; nullopt:
+// in the clear.
+[[nodiscard]] Result<std::optional<encryption::Choice>> encryption_of_new(
+    const Call& call, std::string_view stated_key);
+
+// The request's document, with memory for its tree until the operation ends.
+[[nodiscard]] async::Task<Result<Json>> read_document(const Call& call);
+// The same for one that has been read as a part of the body. The text outlives the task.
+[[nodiscard]] async::Task<Result<Json>> document_of(const Call& call, std::string_view text);
+
+// The checksums and size that a client declares for an upload. Raw; empty if not declared.
+struct ExpectedHashes {
+  std::string crc32c;
+  std::string md5;
+  SizeRange size{};
+};
+// Merges x-goog-hash, Content-MD5 and x-goog-content-length-range into the values from the body.
+// `invalid` if one is malformed or two disagree.
+[[nodiscard]] Status add_expected_hashes(const http::Headers& headers, ExpectedHashes& stated);
+
+// Streams an upload and computes its CRC32C. If the declared checksums or size do not match, it
+// fails instead of reporting the end of the stream.
+class HashedUpload final : public async::ByteSource {
+ public:
+  // raw outlives this.
+  HashedUpload(async::ByteSource& raw, ExpectedHashes stated);
+  [[nodiscard]] async::Task<Result<Bytes>> next() override;
+  [[nodiscard]] object::ChecksumsAtEnd checksums_at_end();
+
+ private:
+  async::ByteSource& raw_;
+  const ExpectedHashes stated_;
+  std::unique_ptr<digest::Hasher> crc32c_;
+  std::unique_ptr<digest::Hasher> md5_;  // null: none was stated
+  std::string crc32c_value_;
+  uint64_t bytes_ = 0;
+};
+
+}  // namespace strata::gcs

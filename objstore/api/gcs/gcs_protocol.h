@@ -1,0 +1,41 @@
+// GcsProtocol: plugs Google Cloud Storage's JSON and XML APIs into the request pipeline.
+//
+// Thread rule: as front::Protocol.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "common/base/random.h"
+#include "common/gateway/protocol.h"
+#include "objstore/api/gcs/call/call.h"
+#include "objstore/api/gcs/request/authenticator.h"
+
+namespace strata::gcs {
+
+struct Config {
+  AuthenticatorOptions clients{};   // the identity of clients without credentials
+  std::string session_secret;       // the same after a restart: URLs of uploads stay good
+  RandomSource* secrets = nullptr;  // for new access keys; outlives the protocol; null: none
+};
+
+class GcsProtocol : public front::Protocol {
+ public:
+  GcsProtocol(wire::Service service, Config config);
+
+  [[nodiscard]] std::unique_ptr<front::Handler> begin(front::Request& request) override;
+
+ private:
+  class Handler;
+
+  const Authenticator authenticator_;
+  Service service_;
+};
+
+// Returns an authenticator for Google's other APIs. The caller is anonymous if no credentials were
+// sent or assumed. A body that does not match its signature is refused. The service's directory and
+// clock outlive the function.
+[[nodiscard]] front::Authenticate authenticate_for(const wire::Service& service,
+                                                   AuthenticatorOptions clients);
+
+}  // namespace strata::gcs

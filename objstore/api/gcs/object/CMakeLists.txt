@@ -1,0 +1,3 @@
+strata_library(objstore_api_gcs_object DEPS objstore_api_gcs_call objstore_api_gcs_request objstore_object
+  objstore_object_records common_net_http common_base_codec common_runtime_async common_base common_gateway
+  objstore_api_shared PkgConfig::RE2)

@@ -1,0 +1,151 @@
+// storage.objects.compose: up to 32 objects, one after the other, become one.
+#include <algorithm>
+#include <utility>
+
+#include "common/gateway/parameters.h"
+#include "objstore/api/gcs/call/customer_key.h"
+#include "objstore/api/gcs/call/object_response.h"
+#include "objstore/api/gcs/call/operations.h"
+#include "objstore/api/gcs/call/permission.h"
+#include "objstore/api/gcs/call/preconditions.h"
+#include "objstore/api/gcs/call/requested_acl.h"
+#include "objstore/api/gcs/call/writing.h"
+#include "objstore/api/gcs/object/named_version.h"
+#include "objstore/api/gcs/object/uploading.h"
+#include "objstore/api/gcs/request/errors.h"
+
+namespace strata::gcs {
+
+namespace {
+
+constexpr size_t kSourcesMax = 32;
+
+struct ComposeSource {
+  std::string name;
+  std::optional<uint64_t> generation;
+  std::optional<uint64_t> if_generation;
+};
+
+Result<std::optional<uint64_t>> long_member(const Json& object, const char* name) {
+  const auto found = object.find(name);
+  if (found == object.end() || found->is_null()) return std::optional<uint64_t>();
+  if (found->is_number_unsigned()) return std::optional<uint64_t>(found->get<uint64_t>());
+  const std::optional<uint64_t> number = front::parse_long(text_in(object, name));
+  if (!number) return invalid("Invalid value for " + std::string(name) + ".");
+  return number;
+}
+
+Result<std::vector<ComposeSource>> parse_sources(const Json& document) {
+  const auto list = document.find("sourceObjects");
+  if (list == document.end() || !list->is_array() || list->empty()) {
+    return Error(Code::kInvalidArgument, code::kRequired,
+                 "You must provide at least one source component.");
+  }
+  if (list->size() > kSourcesMax) {
+    return invalid("The number of source components provided (" + std::to_string(list->size()) +
+                   ") exceeds the maximum (32).");
+  }
+  std::vector<ComposeSource> sources;
+  for (const Json& item : *list) {
+    ComposeSource source;
+    source.name = text_in(item, "name");
+    if (source.name.empty()) return invalid("A source component has no name.");
+    TRY_ASSIGN(source.generation, long_member(item, "generation"));
+    const auto conditions = item.find("objectPreconditions");
+    if (conditions != item.end() && conditions->is_object()) {
+      TRY_ASSIGN(source.if_generation, long_member(*conditions, "ifGenerationMatch"));
+    }
+    sources.push_back(std::move(source));
+  }
+  return sources;
+}
+
+// The bytes of one source go to the end of the upload.
+async::Task<Status> append_source(const Call& call, const std::string& upload_id,
+                                  ComposeSource source, std::vector<object::CompletePart>& parts) {
+  CO_TRY(co_await require(call, "s3:GetObject", source.name, source.generation));
+  const Result<object::ObjectInfo> info =
+      co_await find_object(call, source.name, source.generation);
+  if (!info.ok()) co_return info.error();
+  if (source.if_generation && *source.if_generation != info->generation) {
+    co_return Error(Code::kPreconditionFailed, "on a source component");
+  }
+  uint64_t at = 0;
+  do {
+    const uint64_t bytes = std::min(object::kPartBytesMax, info->size_bytes - at);
+    object::CopyPartRequest part;
+    part.source_bucket = call.bucket_name;
+    part.source_key = source.name;
+    part.source_version_id = info->version_id;
+    part.source_conditions.if_generation = info->generation;
+    if (info->size_bytes > 0) {
+      part.range.emplace();
+      part.range->first = at;
+      part.range->last = at + bytes - 1;
+    }
+    part.bucket = call.bucket_name;
+    part.key = call.object_name;
+    part.upload_id = upload_id;
+    CO_TRY_ASSIGN(part.customer_key, customer_key(call.head.headers));
+    part.source_customer_key = part.customer_key;
+    part.part_number = static_cast<uint32_t>(parts.size()) + 1;
+    CO_TRY_ASSIGN(const object::CopyPartResult copied,
+                  co_await call.service.store.copy_part(std::move(part)));
+    parts.push_back({copied.part.number, copied.part.etag, {}});
+    at += bytes;
+  } while (at < info->size_bytes);
+  co_return Status();
+}
+
+async::Task<Result<object::ObjectInfo>> compose(const Call& call, std::string upload_id,
+                                                std::vector<ComposeSource> sources,
+                                                object::Conditions conditions) {
+  object::CompleteRequest complete;
+  complete.cause = call.cause;
+  for (ComposeSource& source : sources) {
+    CO_TRY(co_await append_source(call, upload_id, std::move(source), complete.parts));
+  }
+  complete.bucket = call.bucket_name;
+  complete.key = call.object_name;
+  complete.upload_id = std::move(upload_id);
+  complete.conditions = std::move(conditions);
+  complete.any_part_size = true;
+  CO_TRY_ASSIGN(complete.customer_key, customer_key(call.head.headers));
+  Result<object::ObjectInfo> done =
+      co_await call.service.store.complete_upload(std::move(complete));
+  co_return std::move(done);
+}
+
+}  // namespace
+
+ResponseTask compose_object(const Call& call) {
+  CO_TRY_ASSIGN(const Json document, co_await read_document(call));
+  CO_TRY_ASSIGN(std::vector<ComposeSource> sources, parse_sources(document));
+  NewObject create;
+  create.name = call.object_name;
+  create.extras.owner = owner_of_new(call);
+  Json destination = document.value("destination", Json::object());
+  if (destination.is_null()) destination = Json::object();
+  if (!destination.is_object()) co_return invalid("Invalid value for destination.");
+  CO_TRY(apply_object_json(destination, UpdateMode::kPatch, create.attributes, create.extras));
+  const std::string_view predefined = call.query.get("destinationPredefinedAcl");
+  for (const ComposeSource& source : sources) {
+    const std::string from = call.bucket_name + "/" + source.name;
+    CO_TRY(co_await require_write(call, call.object_name, predefined, destination, from));
+  }
+  create.kms_key = text_in(destination, "kmsKeyName");
+  CO_TRY(apply_new_acl(call, predefined, destination, create.extras));
+  CO_TRY_ASSIGN(object::Conditions conditions, write_conditions(call));
+  CO_TRY_ASSIGN(const object::UploadInfo upload, co_await begin_parts(call, std::move(create)));
+  const Result<object::ObjectInfo> done =
+      co_await compose(call, upload.upload_id, std::move(sources), std::move(conditions));
+  if (!done.ok()) {
+    const Status aborted = co_await call.service.store.abort_upload(
+        call.bucket_name, call.object_name, upload.upload_id);
+    (void)aborted;  // else it expires
+    co_return done.error();
+  }
+  co_return object_response(call, *done);
+}
+
+}  // namespace strata::gcs

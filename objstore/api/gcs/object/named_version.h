@@ -1,0 +1,39 @@
+// Finds, downloads, copies and deletes the object version that a request names, for both GCS APIs.
+#pragma once
+
+#include "common/net/http/message.h"
+#include "objstore/api/gcs/call/call.h"
+#include "objstore/api/gcs/object/uploading.h"
+#include "objstore/object/conditions.h"
+
+namespace strata::gcs {
+
+// Finds that generation of a key in the call's bucket, or the current one; never a delete marker.
+// Only callers who may list learn that it is missing. All arguments outlive the task.
+[[nodiscard]] async::Task<Result<object::ObjectInfo>> find_object(
+    const Call& call, const std::string& key, std::optional<uint64_t> generation);
+// The same of the call's object and its parameter "generation".
+[[nodiscard]] async::Task<Result<object::ObjectInfo>> named_object(const Call& call);
+
+// The bytes of that object, for either API.
+[[nodiscard]] ResponseTask download(const Call& call, object::Conditions conditions);
+// Removes it.
+[[nodiscard]] ResponseTask remove_named(const Call& call, object::Conditions conditions);
+
+// Copies a version that was found, as `to` says. `from` and `to` are calls at the two objects.
+[[nodiscard]] async::Task<Result<object::ObjectInfo>> copy_found(const Call& from, const Call& to,
+                                                                 const object::ObjectInfo& source,
+                                                                 bool by_generation,
+                                                                 NewObject target);
+
+// In restore_object.cc: finds a soft-deleted object.
+[[nodiscard]] async::Task<Result<object::ObjectInfo>> soft_deleted_object(const Call& call);
+
+// Adds all headers of a download except the entity tag and the range.
+void add_media_headers(const object::ObjectInfo& info, http::Headers& headers);
+// The same, plus entity tag and metadata in the XML API's form.
+void add_xml_headers(const object::ObjectInfo& info, http::Headers& headers);
+
+inline constexpr std::string_view kMetaPrefix = "x-goog-meta-";
+
+}  // namespace strata::gcs

@@ -1,0 +1,50 @@
+// Shared by all kinds of GCS upload: describing a new object, starting its upload and storing it.
+#pragma once
+
+#include <string>
+
+#include "common/base/result.h"
+#include "objstore/api/gcs/call/call.h"
+#include "objstore/api/gcs/call/writing.h"
+#include "objstore/api/gcs/request/json.h"
+#include "objstore/object/resumable_upload.h"
+
+namespace strata::gcs {
+
+struct NewObject {
+  std::string name;
+  object::Attributes attributes;
+  object::Extras extras;
+  object::Conditions conditions;
+  ExpectedHashes stated;
+  std::string kms_key;  // that its document names
+};
+
+// Reduces the conditions to conditions on generations, which a session can store. Also checks them
+// now, so that a doomed upload fails before gigabytes are sent. Both arguments outlive the task.
+[[nodiscard]] async::Task<Result<object::Conditions>> session_conditions(const Call& call,
+                                                                         const NewObject& object);
+
+// Starts a resumable upload. The response has the session URL: `path` plus one parameter.
+[[nodiscard]] ResponseTask begin_upload(const Call& call, NewObject object, std::string_view path,
+                                        bool xml);
+
+// The beginning of an upload in parts, encrypted as the call says.
+[[nodiscard]] async::Task<Result<object::UploadInfo>> begin_parts(const Call& call,
+                                                                  NewObject object);
+
+// Bytes that come with the request. `raw` outlives the task.
+[[nodiscard]] async::Task<Result<object::ObjectInfo>> store_object(const Call& call,
+                                                                   NewObject object,
+                                                                   async::ByteSource& raw,
+                                                                   std::optional<uint64_t> size);
+
+// The session's upload in the store; nothing is read yet.
+[[nodiscard]] object::ResumableUpload upload_of(const Call& call, const UploadSession& session);
+
+// Handles an error in a session. A missing upload may have been completed by another request, or by
+// one whose response was lost; then this returns the object. Both references outlive the task.
+[[nodiscard]] async::Task<Result<object::ObjectInfo>> outcome_of_failed(
+    const Call& call, const UploadSession& session, Error error);
+
+}  // namespace strata::gcs

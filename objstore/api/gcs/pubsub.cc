@@ -1,0 +1,64 @@
+// Publishes batches of events to a Pub/Sub topic over REST.
+#include "objstore/api/gcs/pubsub.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "common/base/codec/text.h"
+#include "objstore/api/gcs/call/notifications.h"
+
+namespace strata::gcs {
+namespace {
+
+constexpr size_t kPublishBytesMax = kMiB;  // a request ends with the message that passes it
+
+// Source: Pub/Sub REST reference, projects.topics.publish.
+class PubsubTopic final : public events::Target {
+ public:
+  PubsubTopic(const events::Formats& formats, post::HttpClient& http_client, std::string url)
+      : formats_(formats), http_client_(http_client), url_(std::move(url)) {}
+
+  async::Task<events::Delivered> deliver(std::span<const events::Notice> notices) override {
+    JsonWriter out;
+    out.open().open_list("messages");
+    size_t taken = 0;
+    for (size_t bytes = 0; taken < notices.size() && bytes < kPublishBytesMax; ++taken) {
+      const Result<events::Payload> message = formats_.render(notices[taken]);
+      if (!message.ok()) co_return events::Delivered{.failure = message.error()};
+      write_message(out.open(), *message);
+      out.close();
+      bytes += message->body.size();
+      for (const auto& [name, value] : message->attributes) bytes += name.size() + value.size();
+    }
+    out.close_list().close();
+    post::Request request{.url = url_, .body = std::move(out).take()};
+    request.headers.emplace_back("Content-Type", "application/json");
+    Status sent = co_await http_client_.deliver(std::move(request));
+    co_return events::Delivered{.taken = sent.ok() ? taken : 0, .failure = std::move(sent)};
+  }
+
+ private:
+  const events::Formats& formats_;
+  post::HttpClient& http_client_;
+  const std::string url_;
+};
+
+}  // namespace
+
+void add_notifications(events::Hub& hub, post::HttpClient& http_client, std::string endpoint) {
+  hub.formats.add(object::PayloadFormat::kGcs, notification_payload);
+  auto resolve = [&hub, &http_client, endpoint = std::move(endpoint)](
+                     std::string_view topic) -> Result<std::shared_ptr<events::Target>> {
+    if (endpoint.empty()) {
+      return Error(Code::kNotFound, "neither --pubsub-endpoint nor PUBSUB_EMULATOR_HOST is set");
+    }
+    const std::string url =
+        fmt::format("{}/v1/{}:publish", endpoint, codec::uri_encode(topic, false));
+    return std::shared_ptr<events::Target>(
+        std::make_shared<PubsubTopic>(hub.formats, http_client, url));
+  };
+  hub.targets.add(std::string(kPubsubScheme), std::move(resolve));
+}
+
+}  // namespace strata::gcs

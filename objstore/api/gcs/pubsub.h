@@ -1,0 +1,14 @@
+// Registers Google's notification payload format and the event target for a Pub/Sub emulator.
+#pragma once
+
+#include <string>
+
+#include "common/net/http_client/http_client.h"
+#include "objstore/services/events/hub.h"
+
+namespace strata::gcs {
+
+// endpoint: "http://HOST:PORT"; empty: there is no Pub/Sub. The HTTP client outlives the delivery.
+void add_notifications(events::Hub& hub, post::HttpClient& http_client, std::string endpoint);
+
+}  // namespace strata::gcs

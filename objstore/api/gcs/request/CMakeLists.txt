@@ -1,0 +1,4 @@
+strata_library(objstore_api_gcs_request DEPS objstore_api_shared objstore_object_bucket_config_cache
+  objstore_api_form_upload objstore_object_bucket_config objstore_object_records objstore_object_encryption
+  common_auth_access common_auth_sigv4 common_net_http common_base_digest common_base_crypto common_base_codec
+  common_runtime_async common_runtime_io common_base common_gateway)

@@ -1,0 +1,94 @@
+// Matches a request's method, path and parameters against the operation table.
+#include "objstore/api/gcs/route.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "common/gateway/parameters.h"
+#include "objstore/api/gcs/operation_table.h"
+#include "objstore/api/gcs/request/errors.h"
+
+namespace strata::gcs {
+
+namespace {
+
+// Whether the path has the pattern's form.
+bool has_form(std::string_view pattern, const std::vector<std::string>& segments) {
+  for (const std::string& segment : segments) {
+    if (pattern.empty()) return false;
+    const size_t end = pattern.find('/');
+    const std::string_view wanted = pattern.substr(0, end);
+    pattern = end == std::string_view::npos ? std::string_view() : pattern.substr(end + 1);
+    if (wanted != "*" && wanted != segment) return false;
+  }
+  return pattern.empty();
+}
+
+std::array<std::string, 4> names_in(std::string_view pattern, std::vector<std::string> segments) {
+  std::array<std::string, 4> names;
+  size_t count = 0;
+  for (std::string& segment : segments) {
+    const size_t end = pattern.find('/');
+    if (pattern.substr(0, end) == "*") names.at(count++) = std::move(segment);
+    pattern = end == std::string_view::npos ? std::string_view() : pattern.substr(end + 1);
+  }
+  return names;
+}
+
+// What a query of the XML API may say without naming something else than the path does.
+constexpr std::string_view kXmlModifiers[] = {
+    "prefix",        "delimiter",      "marker",      "max-keys",
+    "list-type",     "start-after",    "fetch-owner", "continuation-token",
+    "encoding-type", "generation",     "partNumber",  "response-content-type",
+    "userProject",   "GoogleAccessId", "Expires",     "response-content-disposition",
+    "Signature",
+};
+// Parts of a bucket or an object that have documents of their own.
+constexpr std::string_view kXmlSubresources[] = {
+    "acl",        "billing",       "compose",          "cors",         "defaultObjectAcl",
+    "encryption", "lifecycle",     "location",         "logging",      "object",
+    "policy",     "retention",     "restore",          "storageClass", "tagging",
+    "uploads",    "uploadId",      "upload_id",        "versioning",   "versions",
+    "website",    "websiteConfig", "encryptionConfig", "object-lock",  "customPlacementConfig",
+};
+
+template <size_t N>
+bool is_one_of(const std::string_view (&names)[N], std::string_view name) {
+  return std::find(std::begin(names), std::end(names), name) != std::end(names);
+}
+
+// A request for a subresource must never be applied to the whole object or bucket.
+Status check_subresources(const OperationInfo& row, const front::Parameters& query) {
+  for (const auto& [name, value] : query.all()) {
+    const bool signature = name.starts_with("X-Goog-") || name.starts_with("X-Amz-");
+    if (name == row.selector || signature || is_one_of(kXmlModifiers, name)) continue;
+    // Pages add a number or a hash to the URL of an object, to get past caches.
+    const bool reads_object = row.method == "GET" && row.pattern == "*/*";
+    if ((value.empty() && !reads_object) || is_one_of(kXmlSubresources, name)) {
+      return not_implemented("The subresource " + name);
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<Route> route(std::string_view method, Target target, const front::Parameters& query) {
+  bool path_known = false;
+  for (const OperationInfo& row : operations()) {
+    if (row.surface != target.surface || !has_form(row.pattern, target.segments)) continue;
+    path_known = true;
+    // What GET would tell, HEAD asks for without a body.
+    if (row.method != method && !(row.method == "GET" && method == "HEAD")) continue;
+    if (!row.selector.empty() && !query.has(row.selector)) continue;
+    if (row.surface == Surface::kXml) TRY(check_subresources(row, query));
+    return Route{&row, names_in(row.pattern, std::move(target.segments))};
+  }
+  if (path_known) {
+    return Error(Code::kInvalidArgument, code::kMethodNotAllowed, "Method Not Allowed");
+  }
+  return Error(Code::kNotFound, code::kNotFound, "Not Found");
+}
+
+}  // namespace strata::gcs

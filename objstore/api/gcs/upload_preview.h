@@ -1,0 +1,37 @@
+// UploadPreview: peeks at an upload's body for the object name, which fault rules and rate limits
+// need before the operation runs.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "common/gateway/parameters.h"
+#include "common/net/http/message.h"
+#include "common/runtime/async/byte_source.h"
+
+namespace strata::gcs {
+
+// Yields the whole body, including the bytes that were read to find the name.
+class UploadPreview final : public async::ByteSource {
+ public:
+  // The body outlives this.
+  explicit UploadPreview(async::ByteSource& body) noexcept : body_(body) {}
+
+  // Once, before anything else is read. Empty if it is not found: the operation says what is
+  // wrong. Both outlive the task.
+  [[nodiscard]] async::Task<std::string> find_name(const http::RequestHead& head,
+                                                   const front::Parameters& query);
+  [[nodiscard]] async::Task<Result<Bytes>> next() override;
+
+ private:
+  [[nodiscard]] async::Task<Result<std::string>> read_json(const http::RequestHead& head,
+                                                           bool multipart);
+
+  async::ByteSource& body_;
+  bool looking_ = false;
+  std::string seen_;
+  bool seen_given_ = false;
+  std::optional<Result<Bytes>> end_;  // how the body ended, if it did while it was looked at
+};
+
+}  // namespace strata::gcs

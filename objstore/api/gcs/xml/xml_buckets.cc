@@ -1,0 +1,124 @@
+// The XML API's operations on buckets, including bucket and object listings.
+#include <algorithm>
+#include <utility>
+
+#include "common/auth/access/bucket_access.h"
+#include "common/base/codec/http_date.h"
+#include "common/base/codec/text.h"
+#include "common/base/codec/xml.h"
+#include "common/runtime/async/take_memory.h"
+#include "objstore/api/gcs/call/access_lists.h"
+#include "objstore/api/gcs/call/operations.h"
+#include "objstore/api/gcs/call/permission.h"
+#include "objstore/api/gcs/call/storage_class.h"
+#include "objstore/api/gcs/request/errors.h"
+#include "objstore/api/gcs/xml/xml_headers.h"
+#include "objstore/api/shared/listing_faults.h"
+#include "objstore/object/records/record_format.h"
+
+namespace strata::gcs {
+
+namespace {
+
+constexpr uint64_t kXmlEntryBytes = 2 * kKiB;
+
+void write_listed(codec::XmlWriter& xml, const object::ObjectInfo& info) {
+  xml.open("Contents").element("Key", info.key).element("Generation", info.generation);
+  xml.element("MetaGeneration", info.metageneration);
+  xml.element("LastModified", codec::format_iso8601(info.modified));
+  xml.element("ETag", "\"" + info.etag + "\"").element("Size", info.size_bytes);
+  xml.element("StorageClass", google_class(info.attributes.storage_class)).close();
+}
+
+}  // namespace
+
+ResponseTask xml_list_buckets(const Call& call) {
+  CO_TRY_ASSIGN(const std::vector<object::BucketInfo> all,
+                co_await call.service.store.list_buckets());
+  const std::string owner = call.service.owner_in_record(call.caller.account);
+  codec::XmlWriter xml("ListAllMyBucketsResult", kXmlNamespace);
+  xml.open("Buckets");
+  for (const object::BucketInfo& bucket : all) {
+    if (bucket.owner != owner) continue;
+    xml.open("Bucket").element("Name", bucket.name);
+    xml.element("CreationDate", codec::format_iso8601(bucket.created)).close();
+  }
+  co_return xml_response(xml.finish());
+}
+
+ResponseTask xml_list_objects(const Call& call) {
+  const bool version_2 = call.query.get("list-type") == "2";
+  object::ListRequest request;
+  request.bucket = call.bucket_name;
+  request.prefix = call.query.get("prefix");
+  request.delimiter = call.query.get("delimiter");
+  const std::string_view token = call.query.get("continuation-token");
+  request.after = call.query.get(version_2 ? "start-after" : "marker");
+  if (!token.empty()) {
+    const std::optional<std::string> after = codec::from_base64(token);
+    if (!after) co_return invalid("The continuation-token is none of this server.");
+    request.after = *after;
+  }
+  CO_TRY_ASSIGN(const std::optional<uint64_t> most, call.query.number("max-keys"));
+  request.keys_max = std::min<uint64_t>(most.value_or(object::kListKeysMax), object::kListKeysMax);
+  CO_TRY_ASSIGN(MemoryLease memory, co_await async::take_memory(call.service.memory,
+                                                                request.keys_max * kXmlEntryBytes));
+  codec::XmlWriter xml("ListBucketResult", kXmlNamespace);
+  xml.element("Name", call.bucket_name).element("Prefix", request.prefix);
+  if (!request.delimiter.empty()) xml.element("Delimiter", request.delimiter);
+  xml.element("MaxKeys", static_cast<uint64_t>(request.keys_max));
+  CO_TRY_ASSIGN(const object::ListPage page,
+                co_await wire::list_page(call.fault_plan, call.service.store, std::move(request)));
+  xml.element("IsTruncated", page.truncated);
+  if (version_2) {
+    const uint64_t count = page.objects.size() + page.common_prefixes.size();
+    xml.element("KeyCount", count);
+    if (page.truncated) xml.element("NextContinuationToken", codec::to_base64(page.next));
+  } else if (page.truncated) {
+    xml.element("NextMarker", page.next);
+  }
+  for (const object::ListedObject& listed : page.objects) {
+    CO_TRY_ASSIGN(object::ObjectRecord record,
+                  object::decode_object(listed.record, object::ObjectDepth::kSummary));
+    write_listed(xml, record.take_info(std::string(listed.key)));
+  }
+  for (const std::string& prefix : page.common_prefixes) {
+    xml.open("CommonPrefixes").element("Prefix", prefix).close();
+  }
+  Response response = xml_response(xml.finish());
+  response.memory = std::move(memory);
+  co_return std::move(response);
+}
+
+ResponseTask xml_head_bucket(const Call& /*call*/) {
+  co_return empty_response(200);
+}
+
+ResponseTask xml_put_bucket(const Call& call) {
+  object::CreateBucketRequest create;
+  create.name = call.bucket_name;
+  create.region = call.service.region;
+  create.owner = call.service.owner_in_record(call.caller.account);
+  create.settings.set(object::BucketSetting::kPublicAccessBlock, std::string(access::kDeleted));
+  create.settings.set(object::BucketSetting::kOwnership, std::string(access::kDeleted));
+  const std::string_view acl = call.head.headers.get("x-goog-acl");
+  CO_TRY(require_of_bucket(call, "s3:CreateBucket", acl, create.name));
+  if (!acl.empty() && canned_name(acl) != "private")
+    CO_TRY(require_of_bucket(call, "s3:PutBucketAcl", acl, create.name));
+  if (!acl.empty()) {
+    const std::string owner = call.service.directory.canonical_id(call.caller.account);
+    CO_TRY_ASSIGN(const access::Acl list,
+                  predefined_acl(acl, access::AclOf::kBucket, owner, owner));
+    create.settings.set(object::BucketSetting::kAcl, access::encode_acl(list));
+  }
+  CO_TRY(co_await call.service.store.create_bucket(std::move(create)));
+  co_return empty_response(200);
+}
+
+ResponseTask xml_delete_bucket(const Call& call) {
+  CO_TRY(co_await call.service.store.delete_bucket(call.bucket_name,
+                                                   object::ObjectStore::Markers::kRemove));
+  co_return empty_response(204);
+}
+
+}  // namespace strata::gcs

@@ -1,0 +1,66 @@
+// Builds a NewObject from content headers and x-goog-* headers.
+#include "objstore/api/gcs/xml/xml_headers.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "objstore/api/gcs/call/object_resource.h"
+#include "objstore/api/gcs/call/preconditions.h"
+#include "objstore/api/gcs/call/requested_acl.h"
+#include "objstore/api/gcs/object/named_version.h"
+#include "objstore/api/gcs/request/errors.h"
+
+namespace strata::gcs {
+
+namespace {
+// What the JSON API would say in a document.
+Json document_of_headers(const http::Headers& headers) {
+  Json document = Json::object();
+  for (const auto& [name, value] : headers.all()) {
+    if (name == "x-goog-storage-class") document["storageClass"] = value;
+    if (name == "x-goog-custom-time") document["customTime"] = value;
+    if (name == "x-goog-object-lock-retain-until-date")
+      document["retention"]["retainUntilTime"] = value;
+    if (name == "x-goog-object-lock-mode") {
+      document["retention"]["mode"] = value == "COMPLIANCE"   ? "Locked"
+                                      : value == "GOVERNANCE" ? "Unlocked"
+                                                              : value;
+    }
+  }
+  return document;
+}
+
+}  // namespace
+
+async::Task<Result<NewObject>> object_of_headers(const Call& call, std::string_view source) {
+  const http::Headers& headers = call.head.headers;
+  const Json document = document_of_headers(headers);
+  const std::string_view predefined = headers.get("x-goog-acl");
+  CO_TRY(co_await require_write(call, call.object_name, predefined, document, source));
+  NewObject object;
+  object.name = call.object_name;
+  object::Attributes& attributes = object.attributes;
+  CO_TRY(apply_object_json(document, UpdateMode::kPatch, attributes, object.extras));
+  attributes.content_type = headers.get("content-type");
+  attributes.content_encoding = headers.get("content-encoding");
+  attributes.content_language = headers.get("content-language");
+  attributes.content_disposition = headers.get("content-disposition");
+  attributes.cache_control = headers.get("cache-control");
+  for (const auto& [name, value] : headers.all()) {
+    if (!name.starts_with(kMetaPrefix)) continue;
+    CO_TRY(check_metadata(name.substr(kMetaPrefix.size()), value));
+    attributes.user_metadata.emplace_back(name.substr(kMetaPrefix.size()), value);
+  }
+  std::sort(attributes.user_metadata.begin(), attributes.user_metadata.end());
+  CO_TRY(add_expected_hashes(headers, object.stated));
+  CO_TRY_ASSIGN(object.conditions, xml_conditions(call));
+  object.extras.owner = owner_of_new(call);
+  CO_TRY(apply_new_acl(call, predefined, document, object.extras));
+  co_return std::move(object);
+}
+
+Response xml_response(std::string document) {
+  return front::text_response(200, "application/xml; charset=UTF-8", std::move(document));
+}
+
+}  // namespace strata::gcs

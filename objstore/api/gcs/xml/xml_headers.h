@@ -1,0 +1,24 @@
+// Converts request headers and forms of the XML API into the attributes of a new object.
+#pragma once
+
+#include "common/base/result.h"
+#include "common/net/http/message.h"
+#include "objstore/api/gcs/call/call.h"
+#include "objstore/api/gcs/object/uploading.h"
+
+namespace strata::gcs {
+
+// Builds the new object from the headers and authorizes the write. source: "BUCKET/KEY" of a copy
+// source. Both arguments outlive the task.
+[[nodiscard]] async::Task<Result<NewObject>> object_of_headers(const Call& call,
+                                                               std::string_view source = {});
+
+// The head of the PUT that a form stands for.
+[[nodiscard]] Result<http::RequestHead> head_of_form(const http::RequestHead& post,
+                                                     const forms::FormFields& form_fields);
+
+[[nodiscard]] Response xml_response(std::string document);
+// Google's Python library looks up elements in this namespace.
+inline constexpr std::string_view kXmlNamespace = "http://s3.amazonaws.com/doc/2006-03-01/";
+
+}  // namespace strata::gcs

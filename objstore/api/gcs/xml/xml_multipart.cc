@@ -1,0 +1,108 @@
+// The XML API's multipart uploads, which map directly to the object store's.
+#include <utility>
+
+#include "common/base/codec/text.h"
+#include "common/base/codec/xml.h"
+#include "common/base/parse.h"
+#include "common/gateway/document.h"
+#include "common/net/http/server.h"
+#include "objstore/api/gcs/call/customer_key.h"
+#include "objstore/api/gcs/call/operations.h"
+#include "objstore/api/gcs/call/preconditions.h"
+#include "objstore/api/gcs/request/errors.h"
+#include "objstore/api/gcs/xml/xml_headers.h"
+
+namespace strata::gcs {
+
+namespace {
+
+constexpr front::DocumentLimits kPartsDocument{
+    .bytes_max = codec::XmlLimits().bytes_max,
+    .tree_bytes_max = codec::XmlLimits().elements_max * front::kXmlElementBytes};
+
+Result<std::vector<object::CompletePart>> parse_parts(std::string_view text) {
+  TRY_ASSIGN(const codec::XmlElement root, codec::parse_xml(text));
+  if (root.name != "CompleteMultipartUpload") return invalid("The document lists no parts.");
+  std::vector<object::CompletePart> parts;
+  for (const codec::XmlElement& part : root.children) {
+    const std::optional<uint64_t> number = parse_u64(trim(part.child_text("PartNumber")));
+    if (part.name != "Part" || !number || *number > object::kPartNumberMax) {
+      return invalid("The document lists something that is no part.");
+    }
+    std::string_view etag = trim(part.child_text("ETag"));
+    if (etag.size() >= 2 && etag.starts_with('"') && etag.ends_with('"')) {
+      etag = etag.substr(1, etag.size() - 2);
+    }
+    parts.push_back({static_cast<uint32_t>(*number), std::string(etag), {}});
+  }
+  return parts;
+}
+
+}  // namespace
+
+ResponseTask xml_begin_parts(const Call& call) {
+  CO_TRY_ASSIGN(NewObject object, co_await object_of_headers(call));
+  CO_TRY_ASSIGN(const object::UploadInfo upload, co_await begin_parts(call, std::move(object)));
+  codec::XmlWriter xml("InitiateMultipartUploadResult", kXmlNamespace);
+  xml.element("Bucket", call.bucket_name).element("Key", call.object_name);
+  xml.element("UploadId", upload.upload_id);
+  co_return xml_response(xml.finish());
+}
+
+ResponseTask xml_put_part(const Call& call) {
+  const std::optional<uint64_t> number = parse_u64(call.query.get("partNumber"));
+  if (!number || *number > object::kPartNumberMax) co_return invalid("partNumber is no number.");
+  ExpectedHashes stated;
+  CO_TRY(add_expected_hashes(call.head.headers, stated));
+  HashedUpload upload(call.body, std::move(stated));
+  object::UploadPartRequest part;
+  part.bucket = call.bucket_name;
+  part.key = call.object_name;
+  part.upload_id = call.query.get("uploadId");
+  part.part_number = static_cast<uint32_t>(*number);
+  part.size_bytes = call.head.content_length;
+  CO_TRY_ASSIGN(part.customer_key, customer_key(call.head.headers));
+  part.checksums = upload.checksums_at_end();
+  CO_TRY_ASSIGN(const object::PartInfo info,
+                co_await call.service.store.upload_part(std::move(part), upload));
+  Response response = empty_response(200);
+  response.head.headers.add("etag", "\"" + info.etag + "\"");
+  for (const object::StoredChecksum& checksum : info.checksums) {
+    if (checksum.algorithm != digest::ChecksumAlgorithm::kCrc32c) continue;
+    response.head.headers.add("x-goog-hash", "crc32c=" + codec::to_base64(checksum.value));
+  }
+  co_return std::move(response);
+}
+
+ResponseTask xml_complete_parts(const Call& call) {
+  CO_TRY_ASSIGN(front::Document list,
+                co_await front::read_document(call.body, call.head.content_length, kPartsDocument,
+                                              call.service.memory));
+  object::CompleteRequest complete;
+  complete.cause = call.cause;
+  CO_TRY_ASSIGN(complete.parts, parse_parts(list.text));
+  list.parsed_into(0);  // the tree is gone
+  CO_TRY_ASSIGN(complete.conditions, xml_conditions(call));
+  complete.bucket = call.bucket_name;
+  complete.key = call.object_name;
+  complete.upload_id = call.query.get("uploadId");
+  CO_TRY_ASSIGN(complete.customer_key, customer_key(call.head.headers));
+  CO_TRY_ASSIGN(const object::ObjectInfo info,
+                co_await call.service.store.complete_upload(std::move(complete)));
+  codec::XmlWriter xml("CompleteMultipartUploadResult", kXmlNamespace);
+  xml.element("Location", address_of_request(call.head) + "/" + call.bucket_name + "/" +
+                              codec::uri_encode(call.object_name, false));
+  xml.element("Bucket", call.bucket_name).element("Key", call.object_name);
+  xml.element("ETag", "\"" + info.etag + "\"");
+  Response response = xml_response(xml.finish());
+  response.head.headers.add("x-goog-generation", std::to_string(info.generation));
+  co_return std::move(response);
+}
+
+ResponseTask xml_abort_parts(const Call& call) {
+  CO_TRY(co_await call.service.store.abort_upload(call.bucket_name, call.object_name,
+                                                  std::string(call.query.get("uploadId"))));
+  co_return empty_response(204);
+}
+
+}  // namespace strata::gcs

@@ -1,0 +1,76 @@
+// Bucket configurations with a fixed value. Get returns that value, and Put accepts only that
+// value.
+#include <utility>
+
+#include "common/base/parse.h"
+#include "objstore/api/s3/call/operations.h"
+#include "objstore/api/s3/call/xml_request.h"
+#include "objstore/api/s3/request/errors.h"
+#include "objstore/api/s3/request/limits.h"
+
+namespace strata::s3 {
+
+namespace {
+
+constexpr size_t kDefaultsElementsMax = 64;
+
+ResponseTask empty_document(std::string_view root) {
+  co_return xml_response(200, s3_document(root).finish());
+}
+
+async::Task<Result<codec::XmlElement>> read_configuration(const Call& call, std::string_view root) {
+  CO_TRY_ASSIGN(const std::string document,
+                co_await read_document(call, kConfigurationXmlBytesMax));
+  co_return parse_root(document, root, kConfigurationXmlBytesMax, kDefaultsElementsMax);
+}
+
+}  // namespace
+
+ResponseTask get_bucket_logging(const Call& /*call*/) {
+  return empty_document("BucketLoggingStatus");
+}
+
+ResponseTask put_bucket_logging(const Call& call) {
+  CO_TRY_ASSIGN(const codec::XmlElement root,
+                co_await read_configuration(call, "BucketLoggingStatus"));
+  if (!root.children.empty()) co_return not_implemented("bucket logging");
+  co_return empty_response(200);
+}
+
+ResponseTask get_bucket_request_payment(const Call& /*call*/) {
+  codec::XmlWriter xml = s3_document("RequestPaymentConfiguration");
+  xml.element("Payer", "BucketOwner");
+  co_return xml_response(200, xml.finish());
+}
+
+ResponseTask put_bucket_request_payment(const Call& call) {
+  CO_TRY_ASSIGN(const codec::XmlElement root,
+                co_await read_configuration(call, "RequestPaymentConfiguration"));
+  const std::string_view payer = trim(root.child_text("Payer"));
+  if (root.children.size() != 1) co_return malformed_xml();
+  if (payer == "Requester") co_return not_implemented("payment by the requester");
+  if (payer != "BucketOwner") co_return malformed_xml();
+  co_return empty_response(200);
+}
+
+ResponseTask get_bucket_default_storage_class(const Call& /*call*/) {
+  codec::XmlWriter xml = s3_document("DefaultStorageClassConfiguration");
+  xml.element("DefaultStorageClass", "STANDARD");
+  co_return xml_response(200, xml.finish());
+}
+
+ResponseTask put_bucket_default_storage_class(const Call& call) {
+  CO_TRY_ASSIGN(const codec::XmlElement root,
+                co_await read_configuration(call, "DefaultStorageClassConfiguration"));
+  const std::string_view name = trim(root.child_text("DefaultStorageClass"));
+  if (root.children.size() != 1) co_return malformed_xml();
+  if (name == "INTELLIGENT_TIERING") co_return not_implemented("a default storage class");
+  if (name != "STANDARD") co_return malformed_xml();
+  co_return empty_response(200);
+}
+
+ResponseTask delete_bucket_replication(const Call& /*call*/) {
+  co_return empty_response(204);
+}
+
+}  // namespace strata::s3

@@ -1,0 +1,118 @@
+// Get- and PutBucketNotificationConfiguration, and MinIO's ListenBucketNotification.
+#include <set>
+#include <utility>
+
+#include "common/base/parse.h"
+#include "objstore/api/s3/call/operations.h"
+#include "objstore/api/s3/call/xml_request.h"
+#include "objstore/api/s3/request/errors.h"
+#include "objstore/services/events/hub.h"
+#include "objstore/services/notifications/listen_stream.h"
+#include "objstore/services/notifications/notification_document.h"
+
+namespace strata::s3 {
+
+namespace {
+
+using object::PayloadFormat;
+using object::Subscription;
+
+constexpr size_t kNotificationBytesMax = 256 * kKiB;
+constexpr size_t kNotificationElementsMax = 8000;
+
+Error bad_destination(const Subscription& rule, std::string_view why) {
+  return {Code::kInvalidArgument, code::kInvalidArgument,
+          "Unable to validate the following destination configurations: " + rule.target + ": " +
+              std::string(why)};
+}
+
+// A webhook that the owner did not name is refused even where validation is skipped: it cannot
+// appear while the server runs.
+async::Task<Status> check_destination(const Call& call, const Subscription& rule, bool skip) {
+  if (call.service.events == nullptr) co_return not_implemented("event notifications");
+  const bool of_aws = rule.format == PayloadFormat::kAws;
+  if (skip && of_aws) co_return Status();
+  const auto found = call.service.events->targets.find(rule.target);
+  if (!found.ok()) co_return bad_destination(rule, found.error().message);
+  const auto arn =
+      hooks::split_arn(std::string_view(rule.target).substr(rule.target.find(':') + 1));
+  if (arn && call.service.checks == Checks::kStrict &&
+      arn->region != call.service.region_of(call.bucket)) {
+    co_return Error(Code::kInvalidArgument, code::kInvalidArgument,
+                    "The notification destination service region is not valid for the bucket "
+                    "location constraint");
+  }
+  events::Target& target = **found;
+  const Status usable = co_await target.check(call.bucket.name, call.bucket.owner);
+  if (!usable.ok()) co_return bad_destination(rule, usable.error().message);
+  co_return Status();
+}
+
+// The first rule of each target.
+std::vector<Subscription> destinations_of(const std::vector<Subscription>& rules) {
+  std::set<std::string> seen;
+  std::vector<Subscription> first;
+  for (const Subscription& rule : rules) {
+    if (seen.insert(rule.target).second) first.push_back(rule);
+  }
+  return first;
+}
+
+// Test events go before the rules count, so that they are the first that a destination gets.
+async::Task<Status> validate_destinations(const Call& call,
+                                          const std::vector<Subscription>& rules) {
+  const bool skip =
+      ascii_iequals(call.request.headers().get("x-amz-skip-destination-validation"), "true");
+  const std::vector<Subscription> destinations = destinations_of(rules);
+  for (const Subscription& rule : destinations)
+    CO_TRY(co_await check_destination(call, rule, skip));
+  for (const Subscription& rule : destinations) {
+    if (skip || rule.format != PayloadFormat::kAws) continue;
+    events::Hub& hub = *call.service.events;
+    CO_TRY(co_await hub.send_test(call.bucket, rule, call.cause));
+  }
+  co_return Status();
+}
+
+}  // namespace
+
+ResponseTask get_bucket_notification(const Call& call) {
+  codec::XmlWriter xml = s3_document("NotificationConfiguration");
+  if (call.bucket.subscriptions) hooks::write_notification_rules(xml, *call.bucket.subscriptions);
+  co_return xml_response(200, xml.finish());
+}
+
+ResponseTask put_bucket_notification(const Call& call) {
+  CO_TRY_ASSIGN(const std::string document, co_await read_document(call, kNotificationBytesMax));
+  CO_TRY_ASSIGN(const codec::XmlElement root,
+                parse_root(document, "NotificationConfiguration", kNotificationBytesMax,
+                           kNotificationElementsMax));
+  CO_TRY_ASSIGN(const std::vector<Subscription> rules, hooks::subscriptions_of(root));
+  CO_TRY(co_await validate_destinations(call, rules));
+  object::BucketEdit edit = [&rules](const object::BucketInfo& /*bucket*/,
+                                     object::BucketSettings& all) {
+    return object::replace_subscriptions(all, {PayloadFormat::kAws, PayloadFormat::kMinio}, rules);
+  };
+  CO_TRY(co_await call.service.store.edit_bucket(call.request.bucket(), std::move(edit)));
+  co_return empty_response(200);
+}
+
+ResponseTask listen_bucket_notification(const Call& call) {
+  const Service& service = call.service;
+  if (service.events == nullptr) co_return not_implemented("listening for events");
+  hooks::Origin origin;
+  origin.region = service.region_of(call.bucket);
+  origin.canonical_id = [id = service.directory.canonical_id(call.rules.owner)](const auto&) {
+    return id;
+  };
+  Response response = empty_response(200);
+  CO_TRY_ASSIGN(response.stream,
+                hooks::open_listen_stream(service.events->feed, call.bucket, call.request.query(),
+                                          std::move(origin)));
+  response.head.headers.add("content-type", "text/event-stream");
+  response.head.headers.add("cache-control", "no-cache");
+  response.head.headers.add("x-accel-buffering", "no");  // for nginx
+  co_return std::move(response);
+}
+
+}  // namespace strata::s3

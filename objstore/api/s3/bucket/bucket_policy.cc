@@ -1,0 +1,184 @@
+// Bucket policy, public access block and ownership controls operations.
+#include <utility>
+
+#include "common/auth/access/bucket_policy.h"
+#include "objstore/api/s3/call/acl_headers.h"
+#include "objstore/api/s3/call/operations.h"
+#include "objstore/api/s3/call/permission.h"
+#include "objstore/api/s3/call/xml_access.h"
+#include "objstore/api/s3/call/xml_request.h"
+#include "objstore/api/s3/request/errors.h"
+#include "objstore/api/s3/request/limits.h"
+#include "objstore/services/iam/principals.h"
+
+namespace strata::s3 {
+
+namespace {
+
+using Document = std::optional<std::string>;
+
+ResponseTask set(const Call& call, object::BucketSetting kind, Document document,
+                 object::BucketCheck check, int status) {
+  CO_TRY(co_await call.service.store.set_bucket_setting(call.request.bucket(), kind,
+                                                        std::move(document), std::move(check)));
+  co_return empty_response(status);
+}
+
+Error no_policy() {
+  return {Code::kNotFound, "NoSuchBucketPolicy", "The bucket policy does not exist"};
+}
+
+// S3 lets only the owning account read or change a policy, even if it grants that to others.
+Status check_own_account(const Call& call) {
+  if (call.request.caller().account == call.rules.owner) return {};
+  return Error(Code::kInvalidArgument, code::kMethodNotAllowed,
+               "The specified method is not allowed against this resource.");
+}
+
+// S3 rejects a policy that names an unknown principal.
+Status check_principals(const access::Policy& policy, const iam::Directory& directory) {
+  const std::shared_ptr<const iam::State> state = directory.state();
+  const auto known_account = [&](const std::string& id) {
+    return id == directory.owner_account() || state->account(id) != nullptr;
+  };
+  for (const access::Statement& statement : policy.statements) {
+    if (!statement.principal) continue;
+    bool good = true;
+    for (const std::string& id : statement.principal->accounts) good = good && known_account(id);
+    for (const std::string& arn : statement.principal->arns) {
+      good = good && iam::is_known_principal(*state, arn);
+    }
+    for (const std::string& id : statement.principal->canonical) {
+      good = good && !directory.account_of(id).empty();
+    }
+    if (!good) return access::malformed_policy("Invalid principal in policy");
+  }
+  return {};
+}
+
+}  // namespace
+
+ResponseTask get_bucket_policy(const Call& call) {
+  CO_TRY(check_own_account(call));
+  const std::string* policy = call.bucket.settings->find(object::BucketSetting::kPolicy);
+  if (policy == nullptr) co_return no_policy();
+  Response response = empty_response(200);
+  response.head.headers.add("content-type", "application/json");
+  response.body = *policy;
+  co_return std::move(response);
+}
+
+ResponseTask put_bucket_policy(const Call& call) {
+  CO_TRY(check_own_account(call));
+  CO_TRY_ASSIGN(std::string document, co_await read_document(call, kConfigurationXmlBytesMax));
+  CO_TRY_ASSIGN(const access::Policy policy,
+                access::parse_bucket_policy(document, call.request.bucket()));
+  if (!call.service.any_principal) CO_TRY(check_principals(policy, call.service.directory));
+  object::BucketCheck check = [&](const object::BucketInfo& bucket) -> Status {
+    TRY_ASSIGN(const BucketRules now, call.service.rules->rules_of(bucket));
+    if (now.access->block.block_public_policy && access::is_public(policy)) {
+      return access_denied();
+    }
+    return {};
+  };
+  Document kept = std::move(document);
+  Result<Response> response =
+      co_await set(call, object::BucketSetting::kPolicy, std::move(kept), std::move(check), 204);
+  co_return std::move(response);
+}
+
+ResponseTask delete_bucket_policy(const Call& call) {
+  CO_TRY(check_own_account(call));
+  Document document = std::nullopt;
+  object::BucketCheck none;
+  Result<Response> response =
+      co_await set(call, object::BucketSetting::kPolicy, std::move(document), std::move(none), 204);
+  co_return std::move(response);
+}
+
+ResponseTask get_bucket_policy_status(const Call& call) {
+  if (call.rules.access->policy.policy == nullptr) co_return no_policy();
+  codec::XmlWriter xml = s3_document("PolicyStatus");
+  xml.element("IsPublic", call.rules.access->policy_is_public);
+  co_return xml_response(200, xml.finish());
+}
+
+ResponseTask get_public_access_block(const Call& call) {
+  CO_TRY_ASSIGN(const std::optional<access::PublicAccessBlock> block,
+                access::decode_public_access_block(
+                    call.bucket.settings->find(object::BucketSetting::kPublicAccessBlock)));
+  if (!block) {
+    co_return Error(Code::kNotFound, "NoSuchPublicAccessBlockConfiguration",
+                    "The public access block configuration was not found");
+  }
+  codec::XmlWriter xml = s3_document("PublicAccessBlockConfiguration");
+  xml.element("BlockPublicAcls", block->block_public_acls);
+  xml.element("IgnorePublicAcls", block->ignore_public_acls);
+  xml.element("BlockPublicPolicy", block->block_public_policy);
+  xml.element("RestrictPublicBuckets", block->restrict_public_buckets);
+  co_return xml_response(200, xml.finish());
+}
+
+ResponseTask put_public_access_block(const Call& call) {
+  CO_TRY_ASSIGN(const std::string document,
+                co_await read_document(call, kConfigurationXmlBytesMax));
+  CO_TRY_ASSIGN(const access::PublicAccessBlock block, parse_public_access_block(document));
+  Document kept = access::encode_public_access_block(block);
+  object::BucketCheck none;
+  Result<Response> response = co_await set(call, object::BucketSetting::kPublicAccessBlock,
+                                           std::move(kept), std::move(none), 200);
+  co_return std::move(response);
+}
+
+ResponseTask delete_public_access_block(const Call& call) {
+  Document deleted = std::string(access::kDeleted);
+  object::BucketCheck none;
+  Result<Response> response = co_await set(call, object::BucketSetting::kPublicAccessBlock,
+                                           std::move(deleted), std::move(none), 204);
+  co_return std::move(response);
+}
+
+ResponseTask get_bucket_ownership_controls(const Call& call) {
+  CO_TRY_ASSIGN(
+      const std::optional<access::Ownership> ownership,
+      access::decode_ownership(call.bucket.settings->find(object::BucketSetting::kOwnership)));
+  if (!ownership) {
+    co_return Error(Code::kNotFound, "OwnershipControlsNotFoundError",
+                    "The bucket ownership controls were not found");
+  }
+  codec::XmlWriter xml = s3_document("OwnershipControls");
+  xml.open("Rule").element("ObjectOwnership", access::ownership_name(*ownership));
+  co_return xml_response(200, xml.finish());
+}
+
+ResponseTask put_bucket_ownership_controls(const Call& call) {
+  CO_TRY_ASSIGN(const std::string document,
+                co_await read_document(call, kConfigurationXmlBytesMax));
+  CO_TRY_ASSIGN(const access::Ownership ownership, parse_ownership_controls(document));
+  const std::string owner = call.service.directory.canonical_id(call.rules.owner);
+  // This would revoke ACL grants, which S3 requires to be removed explicitly first.
+  object::BucketCheck check = [&](const object::BucketInfo& bucket) -> Status {
+    if (ownership != access::Ownership::kBucketOwnerEnforced) return {};
+    TRY_ASSIGN(const BucketRules now, call.service.rules->rules_of(bucket));
+    if (!now.access->acl || now.access->acl->grants.empty() ||
+        is_full_control_of(*now.access->acl, owner)) {
+      return {};
+    }
+    return Error(Code::kInvalidArgument, code::kAclWithOwnership,
+                 "Bucket cannot have ACLs set with ObjectOwnership's BucketOwnerEnforced setting");
+  };
+  Document kept = std::string(access::ownership_name(ownership));
+  Result<Response> response =
+      co_await set(call, object::BucketSetting::kOwnership, std::move(kept), std::move(check), 200);
+  co_return std::move(response);
+}
+
+ResponseTask delete_bucket_ownership_controls(const Call& call) {
+  Document document = std::string(access::kDeleted);
+  object::BucketCheck none;
+  Result<Response> response = co_await set(call, object::BucketSetting::kOwnership,
+                                           std::move(document), std::move(none), 204);
+  co_return std::move(response);
+}
+
+}  // namespace strata::s3

@@ -1,0 +1,122 @@
+// Operations on buckets, and the list of them. Their creation is create_bucket.cc.
+#include <algorithm>
+#include <utility>
+
+#include "objstore/api/s3/call/operations.h"
+#include "objstore/api/s3/call/owner_ids.h"
+#include "objstore/api/s3/call/permission.h"
+#include "objstore/api/s3/call/request_headers.h"
+#include "objstore/api/s3/request/errors.h"
+#include "objstore/api/s3/request/limits.h"
+#include "objstore/api/s3/request/listing_parameters.h"
+#include "objstore/api/s3/request/regions.h"
+
+namespace strata::s3 {
+
+namespace {
+
+struct BucketsPage {
+  std::vector<object::BucketInfo> buckets;
+  std::string next;  // the last name of the page, when there are more
+};
+
+// The owner's buckets of one page: in the order of their names, after the token, with the prefix.
+BucketsPage page_of(const Service& service, std::vector<object::BucketInfo> all,
+                    std::string_view owner, std::string_view prefix, std::string_view region,
+                    std::string_view after, size_t buckets_max) {
+  std::sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.name < b.name; });
+  BucketsPage page;
+  for (object::BucketInfo& bucket : all) {
+    if (bucket.owner != owner) continue;
+    if (bucket.name <= after || !bucket.name.starts_with(prefix)) continue;
+    if (!region.empty() && service.region_of(bucket) != region) continue;
+    if (page.buckets.size() == buckets_max) {
+      page.next = page.buckets.back().name;
+      break;
+    }
+    page.buckets.push_back(std::move(bucket));
+  }
+  return page;
+}
+
+// A region of AWS, or one that is in use here.
+Status check_region_asked(const Service& service, const std::vector<object::BucketInfo>& buckets,
+                          std::string_view region) {
+  const auto is_there = [region](const auto& bucket) { return bucket.region == region; };
+  if (region.empty() || region == service.region || is_aws_region(region) ||
+      std::ranges::any_of(buckets, is_there)) {
+    return {};
+  }
+  return Error(Code::kInvalidArgument, code::kInvalidArgument,
+               "Argument value " + std::string(region) + " is not a valid AWS Region");
+}
+
+}  // namespace
+
+ResponseTask list_buckets(const Call& call) {
+  CO_TRY_ASSIGN(std::vector<object::BucketInfo> all, co_await buckets_to_list(call));
+  const Query& query = call.request.query();
+  CO_TRY_ASSIGN(const uint64_t buckets_max,
+                number_parameter(query, "max-buckets", kBucketsPageMax, kBucketsPageMax + 1));
+  if (buckets_max == 0 || buckets_max > kBucketsPageMax) {
+    co_return Error(Code::kInvalidArgument, code::kInvalidArgument,
+                    "Argument max-buckets must be an integer between 1 and 10000.");
+  }
+  std::string after;
+  if (const std::string_view token = query.get("continuation-token"); !token.empty()) {
+    CO_TRY_ASSIGN(after, decode_token(token));
+  }
+  CO_TRY(check_region_asked(call.service, all, query.get("bucket-region")));
+  const std::string prefix(query.get("prefix"));
+  // Only the account's own buckets, even if it can access others.
+  const std::string& account = call.request.caller().account;
+  const BucketsPage page =
+      page_of(call.service, std::move(all), call.service.owner_in_record(account), prefix,
+              query.get("bucket-region"), after, buckets_max);
+
+  codec::XmlWriter xml = s3_document("ListAllMyBucketsResult");
+  OwnerIds(call).write(xml, "Owner", account);
+  xml.open("Buckets");
+  for (const object::BucketInfo& bucket : page.buckets) {
+    xml.open("Bucket").element("Name", bucket.name);
+    xml.element("CreationDate", listed_time(bucket.created));
+    xml.element("BucketRegion", call.service.region_of(bucket));
+    xml.element("BucketArn", bucket_arn(bucket.name)).close();
+  }
+  xml.close();
+  if (query.has("prefix")) xml.element("Prefix", prefix);
+  if (!page.next.empty()) xml.element("ContinuationToken", encode_token(page.next));
+  co_return xml_response(200, xml.finish());
+}
+
+ResponseTask head_bucket(const Call& call) {
+  Response response = empty_response(200);
+  response.head.headers.add("x-amz-bucket-region", call.service.region_of(call.bucket));
+  response.head.headers.add("x-amz-bucket-arn", bucket_arn(call.bucket.name));
+  response.head.headers.add("x-amz-access-point-alias", "false");
+  co_return std::move(response);
+}
+
+ResponseTask delete_bucket(const Call& call) {
+  CO_TRY(co_await call.service.store.delete_bucket(call.request.bucket()));
+  co_return empty_response(204);
+}
+
+ResponseTask get_bucket_location(const Call& call) {
+  // The root element itself holds the region, and nothing where there is no constraint.
+  std::string document = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<LocationConstraint xmlns=\"";
+  document += kXmlNamespace;
+  document += "\">";
+  const std::string& region = call.service.region_of(call.bucket);
+  if (region != kClassicRegion)
+    document += region == "eu-west-1" && call.bucket.region == "EU" ? "EU" : region;
+  document += "</LocationConstraint>";
+  co_return xml_response(200, std::move(document));
+}
+
+ResponseTask unset_configuration(const Call& call) {
+  co_return Error(Code::kNotFound, call.operation.unset,
+                  "The bucket has no such configuration; it cannot be set on this server.");
+}
+
+}  // namespace strata::s3

@@ -1,0 +1,47 @@
+// Parses and renders S3 ACLs: the x-amz-acl and x-amz-grant-* headers, and the XML document.
+//
+// Source: Amazon S3 API reference, "PutBucketAcl", "PutObjectAcl"; user guide, "Access control list
+// (ACL) overview", "Controlling ownership of objects".
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "common/auth/access/acl.h"
+#include "common/base/result.h"
+#include "objstore/api/s3/call/operations.h"
+#include "objstore/services/iam/directory.h"
+
+namespace strata::s3 {
+
+// The bucket or object that an ACL belongs to.
+struct AclTarget {
+  access::AclOf of = access::AclOf::kObject;
+  std::string owner_id;         // canonical, of the bucket or object itself
+  std::string bucket_owner_id;  // canonical
+};
+
+// Whether any ACL header is present.
+[[nodiscard]] bool has_acl_headers(const http::Headers& headers) noexcept;
+
+// Nullopt if there are no ACL headers. InvalidRequest for a canned ACL combined with grants;
+// InvalidArgument for an unknown name or id.
+[[nodiscard]] Result<std::optional<access::Acl>> acl_of_headers(const http::Headers& headers,
+                                                                const AclTarget& target,
+                                                                const iam::Directory& directory);
+
+// An AccessControlPolicy. MalformedACLError for what the schema does not have.
+[[nodiscard]] Result<access::Acl> parse_acl(std::string_view xml);
+// InvalidArgument for an unknown id; AccessDenied if the owner is not `owner_id`.
+[[nodiscard]] Status check_acl(const access::Acl& acl, std::string_view owner_id,
+                               const iam::Directory& directory);
+[[nodiscard]] std::string acl_document(const access::Acl& acl, const iam::Directory& directory,
+                                       bool named);
+
+// Whether the ACL grants full control to this account and nothing else.
+[[nodiscard]] bool is_full_control_of(const access::Acl& acl, std::string_view id) noexcept;
+
+[[nodiscard]] Error acls_not_supported();
+
+}  // namespace strata::s3

@@ -1,0 +1,201 @@
+// Parses and emits the SSE-S3, SSE-KMS and SSE-C headers.
+#include "objstore/api/s3/call/encryption_headers.h"
+
+#include <algorithm>
+#include <string>
+
+#include "common/base/codec/text.h"
+#include "common/base/digest/checksum.h"
+#include "common/base/parse.h"
+#include "objstore/api/s3/request/errors.h"
+#include "objstore/object/bucket_config/cache/encryption_choice.h"
+
+namespace strata::s3 {
+namespace {
+
+using encryption::Choice;
+using encryption::CustomerKey;
+using encryption::Method;
+
+constexpr std::string_view kEncryptionPrefix = "x-amz-server-side-encryption";
+constexpr std::string_view kKeyId = "x-amz-server-side-encryption-aws-kms-key-id";
+constexpr std::string_view kContext = "x-amz-server-side-encryption-context";
+constexpr std::string_view kBucketKey = "x-amz-server-side-encryption-bucket-key-enabled";
+constexpr std::string_view kAes256 = "AES256";
+constexpr std::string_view kKms = "aws:kms";
+constexpr std::string_view kDsse = "aws:kms:dsse";
+
+struct CustomerHeaders {
+  std::string_view algorithm;
+  std::string_view key;
+  std::string_view key_md5;
+};
+constexpr CustomerHeaders kKeyOfObject = {"x-amz-server-side-encryption-customer-algorithm",
+                                          "x-amz-server-side-encryption-customer-key",
+                                          "x-amz-server-side-encryption-customer-key-md5"};
+constexpr CustomerHeaders kKeyOfCopySource = {
+    "x-amz-copy-source-server-side-encryption-customer-algorithm",
+    "x-amz-copy-source-server-side-encryption-customer-key",
+    "x-amz-copy-source-server-side-encryption-customer-key-md5"};
+
+Error invalid_sse_header(std::string message) {
+  return {Code::kInvalidArgument, code::kInvalidArgument, std::move(message)};
+}
+
+Error missing_sse_header(std::string_view what) {
+  return invalid_sse_header(
+      "Requests specifying Server Side Encryption with Customer provided keys must provide " +
+      std::string(what));
+}
+
+// Base64 of a JSON object, as sent. Its text is authenticated but not interpreted.
+Result<std::string> parse_context(const http::Headers& headers) {
+  const std::string* const sent = headers.find(kContext);
+  if (sent == nullptr) return std::string();
+  const std::optional<std::string> json = codec::from_base64(*sent);
+  const std::string_view text = json ? trim(*json) : std::string_view();
+  if (sent->size() > encryption::kContextBytesMax || !text.starts_with('{') ||
+      !text.ends_with('}') || !codec::is_utf8(text)) {
+    return invalid_sse_header(
+        "The header '" + std::string(kContext) +
+        "' shall be Base64-encoded UTF-8 string holding JSON which represents a "
+        "string-string map");
+  }
+  return *sent;
+}
+
+Result<std::optional<bool>> parse_bucket_key(const http::Headers& headers) {
+  const std::string* const sent = headers.find(kBucketKey);
+  if (sent == nullptr) return std::optional<bool>();
+  if (ascii_iequals(*sent, "true")) return std::optional<bool>(true);
+  if (ascii_iequals(*sent, "false")) return std::optional<bool>(false);
+  return invalid_sse_header("The value of " + std::string(kBucketKey) + " is invalid.");
+}
+
+// What the request's own headers ask for; nullopt: they say nothing.
+Result<std::optional<Choice>> stated_choice(Service& service, const http::Headers& headers) {
+  const std::string* const method = headers.find(kEncryptionPrefix);
+  const std::string* const key_id = headers.find(kKeyId);
+  if (method == nullptr) {
+    if (key_id != nullptr || headers.find(kContext) != nullptr) {
+      return invalid_sse_header(std::string(kEncryptionPrefix) +
+                                " is required with a key id or context.");
+    }
+    return std::optional<Choice>();
+  }
+  if (*method == kDsse) return not_implemented(kDsse);
+  if (*method == kAes256) {
+    if (service.keys == nullptr) return not_implemented("encryption without a key file");
+    if (key_id != nullptr || headers.find(kContext) != nullptr) {
+      return invalid_sse_header("The header fields of aws:kms are incompatible with AES256.");
+    }
+    return std::optional<Choice>(Choice{});
+  }
+  if (*method != kKms)
+    return invalid_sse_header("The encryption method specified is not supported");
+  TRY_ASSIGN(Choice choice, rules::kms_choice(service.key_context(),
+                                              key_id == nullptr ? std::string_view() : *key_id));
+  TRY_ASSIGN(choice.context, parse_context(headers));
+  return std::optional<Choice>(std::move(choice));
+}
+
+}  // namespace
+
+bool is_encryption_header(std::string_view name) noexcept {
+  return name == kEncryptionPrefix || name == kKeyId || name == kContext || name == kBucketKey ||
+         name == kKeyOfObject.algorithm || name == kKeyOfObject.key ||
+         name == kKeyOfObject.key_md5 || name == kKeyOfCopySource.algorithm ||
+         name == kKeyOfCopySource.key || name == kKeyOfCopySource.key_md5;
+}
+
+bool carries_customer_key(const http::Headers& headers) noexcept {
+  return headers.find(kKeyOfObject.key) != nullptr || headers.find(kKeyOfCopySource.key) != nullptr;
+}
+
+Result<std::optional<CustomerKey>> customer_key(const http::Headers& headers, KeyOf which) {
+  const CustomerHeaders& names = which == KeyOf::kObject ? kKeyOfObject : kKeyOfCopySource;
+  const std::string* const algorithm = headers.find(names.algorithm);
+  const std::string* const key = headers.find(names.key);
+  const std::string* const md5 = headers.find(names.key_md5);
+  if (algorithm == nullptr && key == nullptr && md5 == nullptr) {
+    return std::optional<CustomerKey>();
+  }
+  if (algorithm == nullptr) return missing_sse_header("a valid encryption algorithm.");
+  if (key == nullptr) return missing_sse_header("an appropriate secret key.");
+  if (*algorithm != kAes256) {
+    return Error(Code::kInvalidArgument, code::kInvalidEncryptionAlgorithm,
+                 "The encryption request you specified is not valid. The valid value is AES256.");
+  }
+  if (md5 == nullptr) return missing_sse_header("the client calculated MD5 of the secret key.");
+  std::optional<std::string> raw = codec::from_base64(*key);
+  if (!raw || raw->size() != crypto::kKeyBytes) {
+    return invalid_sse_header("The secret key was invalid for the specified algorithm.");
+  }
+  const std::string actual = codec::to_base64(digest::md5(as_bytes(*raw)));
+  CustomerKey customer{crypto::Secret(as_bytes(*raw)), *md5};
+  crypto::wipe(std::as_writable_bytes(std::span(*raw)));
+  if (!digest::equal_constant_time(actual, *md5)) {
+    return invalid_sse_header(
+        "The calculated MD5 hash of the key did not match the hash that was provided.");
+  }
+  return std::optional<CustomerKey>(std::move(customer));
+}
+
+Result<std::optional<Choice>> write_encryption(const Call& call) {
+  const http::Headers& headers = call.request.headers();
+  Result<std::optional<CustomerKey>> stated = customer_key(headers);
+  if ((!stated.ok() || stated->has_value()) &&
+      (headers.find(kEncryptionPrefix) != nullptr || headers.find(kKeyId) != nullptr)) {
+    return invalid_sse_header(
+        "Server Side Encryption with Customer provided key is incompatible with the encryption "
+        "method specified");
+  }
+  if (!stated.ok()) return std::move(stated).error();
+  if (std::optional<CustomerKey>& customer = *stated) {
+    Choice choice;
+    choice.method = Method::kCustomer;
+    choice.customer = std::move(customer);
+    return rules::permitted_choice(call.settings, std::move(choice));
+  }
+  TRY_ASSIGN(std::optional<Choice> choice, stated_choice(call.service, headers));
+  TRY_ASSIGN(const std::optional<bool> bucket_key, parse_bucket_key(headers));
+  if (!choice) {
+    TRY_ASSIGN(choice, rules::default_choice(call.service.key_context(), call.settings));
+  }
+  if (choice && choice->method == Method::kKms && bucket_key) choice->bucket_key = *bucket_key;
+  return rules::permitted_choice(call.settings, std::move(choice));
+}
+
+Status check_read_encryption(const http::Headers& headers) {
+  for (const std::string_view name : {kEncryptionPrefix, kKeyId, kContext, kBucketKey}) {
+    if (headers.find(name) != nullptr) {
+      return invalid_sse_header(std::string(name) + " header is not supported for this operation.");
+    }
+  }
+  return {};
+}
+
+void add_encryption_headers(http::Headers& headers, const object::Extras& extras, bool written) {
+  if (extras.encryption.empty()) return;
+  const Result<encryption::Envelope> envelope = encryption::decode_envelope(extras.encryption);
+  if (!envelope.ok()) return;
+  switch (envelope->method) {
+    case Method::kS3:
+      headers.add(std::string(kEncryptionPrefix), std::string(kAes256));
+      return;
+    case Method::kKms:
+      headers.add(std::string(kEncryptionPrefix), std::string(kKms));
+      headers.add(std::string(kKeyId), envelope->key_text);
+      if (envelope->bucket_key) headers.add(std::string(kBucketKey), "true");
+      if (written && !envelope->context.empty()) {
+        headers.add(std::string(kContext), envelope->context);
+      }
+      return;
+    case Method::kCustomer:
+      headers.add(std::string(kKeyOfObject.algorithm), std::string(kAes256));
+      headers.add(std::string(kKeyOfObject.key_md5), envelope->customer_md5);
+      return;
+  }
+}
+
+}  // namespace strata::s3

@@ -1,0 +1,37 @@
+// Request and response headers for server-side encryption.
+//
+// Source: Amazon S3 user guide, "Protecting data with server-side encryption".
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "common/base/result.h"
+#include "common/net/http/message.h"
+#include "objstore/api/s3/call/operations.h"
+#include "objstore/object/encryption/vault.h"
+#include "objstore/object/records/types.h"
+
+namespace strata::s3 {
+
+// The encryption for a new object: from the headers, else the bucket's default; nullopt for none.
+[[nodiscard]] Result<std::optional<encryption::Choice>> write_encryption(const Call& call);
+
+// The key of SSE-C, if one came: of the object, or of the source of a copy.
+enum class KeyOf { kObject, kCopySource };
+[[nodiscard]] Result<std::optional<encryption::CustomerKey>> customer_key(
+    const http::Headers& headers, KeyOf which = KeyOf::kObject);
+
+// InvalidArgument if a read carries encryption headers that are valid only on writes.
+[[nodiscard]] Status check_read_encryption(const http::Headers& headers);
+
+// Adds the object's encryption headers. `written`: this is the response to a write, which echoes
+// the encryption context.
+void add_encryption_headers(http::Headers& headers, const object::Extras& extras, bool written);
+
+// Whether the header is one of those above.
+[[nodiscard]] bool is_encryption_header(std::string_view name) noexcept;
+// Whether the request carries a customer's key.
+[[nodiscard]] bool carries_customer_key(const http::Headers& headers) noexcept;
+
+}  // namespace strata::s3

@@ -1,0 +1,203 @@
+// Derives S3 condition keys from a request, and authorizes its actions.
+#include "objstore/api/s3/call/permission.h"
+
+#include <utility>
+
+#include "common/base/codec/http_date.h"
+#include "common/gateway/protocol.h"
+#include "common/runtime/io/movable_clock.h"
+#include "objstore/api/s3/call/request_headers.h"
+#include "objstore/api/s3/call/versions.h"
+#include "objstore/api/s3/request/errors.h"
+
+namespace strata::s3 {
+namespace {
+
+// Keys of S3 that are a header of the same name, after "s3:".
+constexpr std::string_view kHeaderKeys[] = {
+    "x-amz-acl",
+    "x-amz-content-sha256",
+    "x-amz-copy-source",
+    "x-amz-grant-full-control",
+    "x-amz-grant-read",
+    "x-amz-grant-read-acp",
+    "x-amz-grant-write",
+    "x-amz-grant-write-acp",
+    "x-amz-metadata-directive",
+    "x-amz-object-ownership",
+    "x-amz-server-side-encryption",
+    "x-amz-server-side-encryption-aws-kms-key-id",
+    "x-amz-server-side-encryption-customer-algorithm",
+    "x-amz-storage-class",
+    "x-amz-website-redirect-location",
+    "if-match",
+    "if-none-match",
+};
+
+void add_signature_terms(const Call& call, wire::ConditionValues& terms) {
+  const Mechanism mechanism = call.request.mechanism();
+  if (mechanism == Mechanism::kAnonymous) return;
+  const bool version2 = mechanism == Mechanism::kHeaderV2 || mechanism == Mechanism::kQueryV2;
+  terms.values.set("signatureversion", version2 ? "AWS" : "AWS4-HMAC-SHA256");
+  terms.values.set("authtype", mechanism == Mechanism::kForm      ? "POST"
+                               : mechanism == Mechanism::kQueryV2 ? "REST-QUERY-STRING"
+                                                                  : "REST-HEADER");
+  if (mechanism != Mechanism::kQuery) return;
+  const auto signed_at = codec::parse_iso8601_basic(call.request.query().get("X-Amz-Date"));
+  terms.add_url_age(signed_at, io::signer_now(call.service.clock, signed_at));
+}
+
+wire::ConditionValues terms_of(const Call& call) {
+  const http::Headers& headers = call.request.headers();
+  const Query& query = call.request.query();
+  wire::ConditionValues terms;
+  for (const std::string_view key : kHeaderKeys) terms.add(key, headers.find(key));
+  for (const char* key : {"prefix", "delimiter", "max-keys"}) terms.add(key, query.find(key));
+  terms.add("versionid", query.find("versionId"));
+  terms.add("object-lock-legal-hold", headers.find("x-amz-object-lock-legal-hold"));
+  terms.add("object-lock-mode", headers.find("x-amz-object-lock-mode"));
+  terms.add("object-lock-retain-until-date", headers.find("x-amz-object-lock-retain-until-date"));
+  // As "bucket/key" however the client spelt it, so that no spelling evades a policy.
+  if (const Result<CopySource> source = parse_copy_source(headers.get("x-amz-copy-source"));
+      source.ok()) {
+    terms.values.set("x-amz-copy-source", source->bucket + "/" + source->key);
+  }
+  if (const Result<Query> tags = Query::parse(headers.get("x-amz-tagging")); tags.ok()) {
+    terms.tags = tags->all();
+  }
+  // Whether an object comes of the request, or only a part of one or the beginning of an upload.
+  const std::string_view making = query.has("uploadId") ? "POST" : "PUT";
+  const bool creates = call.request.form() != nullptr || call.request.head().method == making;
+  terms.values.set("objectcreationoperation", creates ? "true" : "false");
+  add_signature_terms(call, terms);
+  return terms;
+}
+
+bool may_list(const Call& call, const BucketRules& rules) {
+  return wire::require_of(requester_of(call), {rules, "s3:ListBucket"}, nullptr).ok();
+}
+
+// A missing object has no ACL to grant the read. A caller with list permission learns that it is
+// missing, unless a policy explicitly denies the read.
+Status require_of_missing(const Call& call, const wire::AccessQuery& question) {
+  TRY_ASSIGN(const access::Decision decision, wire::decide(requester_of(call), question, nullptr));
+  if (decision.allowed) return {};
+  if (!decision.policy.empty() || !may_list(call, call.rules)) return access_denied();
+  if (question.version) {
+    return Error(Code::kNotFound, object::reason::kNoSuchVersion,
+                 "The specified version does not exist.");
+  }
+  return Error(Code::kNotFound, object::reason::kNoSuchKey, "The specified key does not exist.");
+}
+
+}  // namespace
+
+Error access_denied() {
+  return {Code::kPermissionDenied, code::kAccessDenied, "Access Denied"};
+}
+
+wire::Requester requester_of(const Call& call) {
+  wire::Requester requester{call.service, call.request.caller(),
+                            front::request_info_of(call.request.head()),
+                            [&call] { return terms_of(call); }};
+  requester.request_info.region = call.request.signed_region();
+  return requester;
+}
+
+async::Task<Status> authorize_action(const Call& call, const wire::ConditionValues* stated) {
+  const VerifiedRequest& request = call.request;
+  const wire::Requester requester = requester_of(call);
+  if (wire::owns(requester, call.rules)) co_return Status();
+  wire::AccessQuery question{call.rules, call.operation.action, request.key(), {},
+                             stated,     request.bucket()};
+  const std::string* const version = request.query().find("versionId");
+  if (version != nullptr && call.operation.level == Level::kObject) question.version = *version;
+  CO_TRY_ASSIGN(const std::optional<object::Extras> found,
+                co_await wire::look_up(requester, question));
+  const object::Extras* const object = found ? &*found : nullptr;
+  if (!found && !request.key().empty() &&
+      access::needs_object(*call.rules.access, question.action)) {
+    CO_TRY(require_of_missing(call, question));
+  }
+  CO_TRY(wire::require_of(requester, question, object));
+  if (!call.operation.is(Trait::kReadsToo)) co_return Status();
+  // Reading an object's attributes also requires permission to read the object.
+  question.action = "s3:GetObject";
+  co_return wire::require_of(requester, question, object);
+}
+
+Status require(const Call& call, std::string_view action, std::string_view key,
+               const object::Extras* object) {
+  return wire::require_of(requester_of(call),
+                          {call.rules, action, key, {}, nullptr, call.request.bucket()}, object);
+}
+
+async::Task<Result<std::vector<object::BucketInfo>>> buckets_to_list(const Call& call) {
+  CO_TRY_ASSIGN(const access::Decision all,
+                wire::decide(requester_of(call), {call.rules, call.operation.action}, nullptr));
+  const bool asked = call.service.list_usable_buckets ||
+                     call.request.headers().find("x-strata-list-buckets") != nullptr;
+  const bool anonymous = call.request.caller().kind == access::CallerKind::kAnonymous;
+  // An explicit Deny still applies.
+  if (!all.allowed && (!asked || anonymous || !all.policy.empty())) co_return access_denied();
+  CO_TRY_ASSIGN(std::vector<object::BucketInfo> buckets,
+                co_await call.service.store.list_buckets());
+  if (all.allowed) co_return std::move(buckets);
+  std::vector<object::BucketInfo> usable;
+  for (object::BucketInfo& bucket : buckets) {
+    CO_TRY_ASSIGN(const BucketRules rules, call.service.rules->rules_of(bucket));
+    if (may_list(call, rules) ||
+        wire::require_of(requester_of(call), {rules, "s3:GetBucketLocation"}, nullptr).ok()) {
+      usable.push_back(std::move(bucket));
+    }
+  }
+  if (usable.empty()) co_return access_denied();
+  co_return std::move(usable);
+}
+
+async::Task<Result<wire::Bucket>> require_source(const Call& call, const CopySource& source) {
+  CO_TRY_ASSIGN(wire::Bucket found, co_await call.service.find_bucket(source.bucket));
+  const std::string* expected = call.request.headers().find("x-amz-source-expected-bucket-owner");
+  if (expected != nullptr && *expected != found.rules.owner) co_return access_denied();
+  const wire::Requester requester = requester_of(call);
+  const wire::AccessQuery read{found.rules, "s3:GetObject", source.key, source.version_id};
+  CO_TRY(co_await wire::require(requester, read));
+  CO_TRY(check_version_kept(found.info, source.version_id ? &*source.version_id : nullptr));
+  co_return std::move(found);
+}
+
+async::Task<Status> require_match(const Call& call, const object::Conditions& conditions,
+                                  const std::string& key) {
+  return wire::require_match(requester_of(call), call.rules, key,
+                             conditions.if_match ? &*conditions.if_match : nullptr);
+}
+
+async::Task<Status> check_conditions_now(const Call& call) {
+  const VerifiedRequest& request = call.request;
+  CO_TRY_ASSIGN(const object::Conditions conditions, write_conditions(request.headers()));
+  CO_TRY(co_await require_match(call, conditions, request.key()));
+  Status holds = co_await call.service.check_now(request.bucket(), request.key(), conditions);
+  co_return holds;
+}
+
+Error source_error(const Call& call, const BucketRules& source, Error error) {
+  if (error.reason == object::reason::kIsDeleteMarker) {
+    return {Code::kInvalidArgument, code::kInvalidRequest,
+            "The source of a copy request may not specifically refer to a delete marker by version "
+            "id."};
+  }
+  if (error.reason != object::reason::kNoSuchKey && error.reason != object::reason::kDeleted) {
+    return error;
+  }
+  return may_list(call, source) ? error : access_denied();
+}
+
+bool is_missing_object(const Result<Response>& response) noexcept {
+  const auto missing = [](const Error& error) {
+    return error.reason == object::reason::kNoSuchKey || error.reason == object::reason::kDeleted;
+  };
+  if (!response.ok()) return missing(response.error());
+  return response->error && missing(*response->error);
+}
+
+}  // namespace strata::s3

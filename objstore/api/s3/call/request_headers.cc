@@ -1,0 +1,296 @@
+// Parses conditional headers, object metadata and numeric parameters.
+#include "objstore/api/s3/call/request_headers.h"
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+#include "common/base/codec/http_date.h"
+#include "common/base/parse.h"
+#include "objstore/api/s3/request/amz_headers.h"
+#include "objstore/api/s3/request/errors.h"
+#include "objstore/api/s3/request/limits.h"
+#include "objstore/api/shared/object_handler.h"
+
+namespace strata::s3 {
+
+namespace {
+
+constexpr std::string_view kAmz = "x-amz-";
+constexpr std::string_view kMeta = "x-amz-meta-";
+
+constexpr std::string_view kStorageClasses[] = {
+    "STANDARD", "REDUCED_REDUNDANCY", "STANDARD_IA",  "ONEZONE_IA",
+    "GLACIER",  "GLACIER_IR",         "DEEP_ARCHIVE", "INTELLIGENT_TIERING",
+};
+
+// As on MinIO, starting an upload and uploading a part check conditions against the current object.
+constexpr std::string_view kConditionalWrites =
+    "|PutObject|PostObject|CopyObject|DeleteObject|CreateMultipartUpload|UploadPart|"
+    "UploadPartCopy|CompleteMultipartUpload|";
+constexpr wire::GuardedHeader kWriteConditions[] = {{"if-match", kConditionalWrites},
+                                                    {"if-none-match", kConditionalWrites},
+                                                    {"if-modified-since"},
+                                                    {"if-unmodified-since"}};
+
+bool contains(std::span<const std::string_view> names, std::string_view name) {
+  return std::find(names.begin(), names.end(), name) != names.end();
+}
+
+bool is_for(const AmzHeader& header, std::string_view operation) {
+  if (header.operations.empty()) return true;
+  std::string word = " ";
+  word.append(operation).append(" ");
+  return header.operations.find(word) != std::string_view::npos;
+}
+
+// Only metadata and list headers may repeat. For any other header, one value would be ignored.
+Status check_comes_once(const http::Headers& headers, const std::string& name) {
+  if (name.starts_with(kMeta) || name == "x-amz-object-attributes" || headers.count(name) == 1) {
+    return {};
+  }
+  return Error(Code::kInvalidArgument, code::kInvalidArgument,
+               "The header " + name + " comes more than once.");
+}
+
+Status check_expected_owner(std::string_view expected, std::string_view owner) {
+  if (expected == owner) return {};
+  constexpr size_t kAccountDigits = 12;
+  if (expected.size() != kAccountDigits || !parse_u64(expected)) {
+    return Error(Code::kInvalidArgument, code::kInvalidExpectedOwner,
+                 "The value of the expected bucket owner parameter must be an AWS Account ID... [" +
+                     std::string(expected) + "]");
+  }
+  return Error(Code::kPermissionDenied, code::kAccessDenied,
+               "The bucket is owned by another account than the one you expected.");
+}
+
+// Validates an object's website redirect location.
+Status check_redirect(std::string_view location) {
+  if (location.starts_with('/') || location.starts_with("http://") ||
+      location.starts_with("https://")) {
+    return {};
+  }
+  return Error(Code::kInvalidArgument, code::kInvalidRedirect,
+               "The website redirect location must have a prefix of 'http://' or 'https://' or "
+               "'/'.");
+}
+
+Result<std::optional<std::string>> etag_condition(const http::Headers& headers,
+                                                  std::string_view name) {
+  const std::string* value = headers.find(name);
+  if (value == nullptr) return std::optional<std::string>();
+  if (value->size() > kConditionBytesMax || value->empty()) {
+    return Error(Code::kInvalidArgument, code::kInvalidArgument,
+                 "The value of " + std::string(name) + " is empty or too long.");
+  }
+  return std::optional<std::string>(*value);
+}
+
+std::optional<object::WallTime> date_condition(const http::Headers& headers,
+                                               std::string_view name) {
+  const std::string* value = headers.find(name);
+  if (value == nullptr) return std::nullopt;
+  return codec::parse_http_date(*value);
+}
+
+// What the four conditions are called, for the object itself and for the source of a copy.
+struct ConditionNames {
+  std::string_view if_match;
+  std::string_view if_none_match;
+  std::string_view if_modified_since;
+  std::string_view if_unmodified_since;
+};
+constexpr ConditionNames kOfObject = {"if-match", "if-none-match", "if-modified-since",
+                                      "if-unmodified-since"};
+constexpr ConditionNames kOfCopySource = {
+    "x-amz-copy-source-if-match", "x-amz-copy-source-if-none-match",
+    "x-amz-copy-source-if-modified-since", "x-amz-copy-source-if-unmodified-since"};
+
+Result<object::Conditions> conditions_with(const http::Headers& headers,
+                                           const ConditionNames& names) {
+  object::Conditions conditions;
+  TRY_ASSIGN(conditions.if_match, etag_condition(headers, names.if_match));
+  TRY_ASSIGN(conditions.if_none_match, etag_condition(headers, names.if_none_match));
+  conditions.if_modified_since = date_condition(headers, names.if_modified_since);
+  conditions.if_unmodified_since = date_condition(headers, names.if_unmodified_since);
+  return conditions;
+}
+
+}  // namespace
+
+Status check_supported(const http::Headers& headers, const OperationInfo& operation,
+                       std::string_view owner) {
+  const bool reads = operation.method == "GET" || operation.method == "HEAD";
+  const std::string_view dropped =
+      reads ? "" : wire::ignored_header(kWriteConditions, headers, operation.name);
+  if (!dropped.empty())
+    return not_implemented(std::string(dropped) + " with " + std::string(operation.name));
+  for (const auto& [name, value] : headers.all()) {
+    if (!name.starts_with(kAmz)) continue;
+    const AmzHeader* const header = find_amz_header(name);
+    if (header == nullptr) continue;
+    TRY(check_comes_once(headers, name));
+    // The source's expected owner is checked once its bucket is known (permission.h).
+    if (name == "x-amz-expected-bucket-owner" && !owner.empty()) {
+      TRY(check_expected_owner(value, owner));
+      continue;
+    }
+    if (header->use == HeaderUse::kRefused) return not_implemented(name);
+    if (header->use == HeaderUse::kServed && !is_for(*header, operation.name)) {
+      return not_implemented(name);
+    }
+  }
+  return {};
+}
+
+Result<object::Conditions> read_conditions(const http::Headers& headers) {
+  return conditions_with(headers, kOfObject);
+}
+
+void ignore_future_date(object::Conditions& conditions, const io::Clock& clock) {
+  if (conditions.if_modified_since && *conditions.if_modified_since > clock.wall_now()) {
+    conditions.if_modified_since.reset();
+  }
+}
+
+Result<object::Conditions> copy_source_conditions(const http::Headers& headers) {
+  return conditions_with(headers, kOfCopySource);
+}
+
+Result<object::Conditions> write_conditions(const http::Headers& headers) {
+  TRY_ASSIGN(object::Conditions conditions, conditions_with(headers, kOfObject));
+  if (headers.find("if-modified-since") != nullptr ||
+      headers.find("if-unmodified-since") != nullptr) {
+    return not_implemented("If-Modified-Since or If-Unmodified-Since on a write");
+  }
+  if (conditions.if_none_match && *conditions.if_none_match != "*") {
+    return not_implemented("If-None-Match with another value than * on a write");
+  }
+  if (conditions.if_match && conditions.if_none_match) {
+    return not_implemented("If-Match together with If-None-Match on a write");
+  }
+  return conditions;
+}
+
+Result<object::Conditions> removal_conditions(const http::Headers& headers) {
+  if (headers.find("if-none-match") != nullptr) {
+    return not_implemented("If-None-Match on a removal");
+  }
+  TRY_ASSIGN(object::Conditions conditions, write_conditions(headers));
+  const std::string* modified = headers.find("x-amz-if-match-last-modified-time");
+  if (modified != nullptr) {
+    TRY_ASSIGN(conditions.if_match_modified, parse_condition_time(*modified));
+  }
+  const std::string* size = headers.find("x-amz-if-match-size");
+  if (size != nullptr) {
+    conditions.if_match_size_bytes = parse_u64(trim(*size));
+    if (!conditions.if_match_size_bytes) {
+      return Error(Code::kInvalidArgument, code::kInvalidArgument,
+                   "x-amz-if-match-size must be a number.");
+    }
+  }
+  return conditions;
+}
+
+Status check_conditions_of_aws(const http::Headers& headers, std::string_view method) {
+  if ((method == "PUT" || method == "POST") && headers.get("if-match") == "*") {
+    return not_implemented("If-Match with * on a write");
+  }
+  for (const std::string_view name : {"x-amz-if-match-size", "x-amz-if-match-last-modified-time"}) {
+    if (headers.find(name) != nullptr) return not_implemented(name);
+  }
+  return {};
+}
+
+Result<object::WallTime> parse_condition_time(std::string_view text) {
+  text = trim(text);
+  auto time = codec::parse_http_date(text);
+  if (!time) time = codec::parse_iso8601(text);
+  if (time) return *time;
+  return Error(Code::kInvalidArgument, code::kInvalidArgument,
+               "The last modified time of a condition must be an HTTP date or an ISO 8601 time.");
+}
+
+std::string strip_aws_chunked(std::string_view content_encoding) {
+  std::string kept;
+  while (!content_encoding.empty()) {
+    const size_t comma = content_encoding.find(',');
+    const std::string_view coding = content_encoding.substr(0, comma);
+    content_encoding =
+        comma == std::string_view::npos ? std::string_view() : content_encoding.substr(comma + 1);
+    if (trim(coding).empty() || ascii_iequals(trim(coding), "aws-chunked")) continue;
+    // Keep the original spacing between the remaining codings.
+    if (!kept.empty()) kept += ',';
+    kept += kept.empty() ? trim(coding) : coding;
+  }
+  return kept;
+}
+
+Result<object::Attributes> parse_attributes(const http::Headers& headers) {
+  object::Attributes attributes;
+  attributes.content_type = headers.get("content-type");
+  attributes.content_encoding = strip_aws_chunked(headers.get("content-encoding"));
+  attributes.content_language = headers.get("content-language");
+  attributes.content_disposition = headers.get("content-disposition");
+  attributes.cache_control = headers.get("cache-control");
+  attributes.expires = headers.get("expires");
+  if (const std::string* redirect = headers.find("x-amz-website-redirect-location")) {
+    TRY(check_redirect(*redirect));
+    attributes.website_redirect_location = *redirect;
+  }
+  const std::string* storage_class = headers.find("x-amz-storage-class");
+  if (storage_class != nullptr) {
+    if (!contains(kStorageClasses, *storage_class)) {
+      return Error(Code::kInvalidArgument, code::kInvalidStorageClass,
+                   "The storage class you specified is not valid");
+    }
+    if (*storage_class != "STANDARD") attributes.storage_class = *storage_class;
+  }
+  auto& metadata = attributes.user_metadata;
+  for (const auto& [name, value] : headers.all()) {
+    if (!name.starts_with(kMeta)) continue;
+    metadata.emplace_back(name.substr(kMeta.size()), value);
+  }
+  std::stable_sort(metadata.begin(), metadata.end(),
+                   [](const auto& a, const auto& b) { return a.first < b.first; });
+  // A name that came twice has one value, as RFC 9110 section 5.3 joins headers.
+  for (size_t i = 1; i < metadata.size();) {
+    if (metadata[i].first != metadata[i - 1].first) {
+      ++i;
+      continue;
+    }
+    metadata[i - 1].second += "," + metadata[i].second;
+    metadata.erase(metadata.begin() + static_cast<ptrdiff_t>(i));
+  }
+  size_t bytes = 0;
+  for (const auto& [name, value] : metadata) bytes += name.size() + value.size();
+  if (bytes > kMetadataBytesMax) {
+    return Error(Code::kTooLarge, object::reason::kMetadataTooLarge,
+                 "Your metadata headers exceed the maximum allowed metadata size");
+  }
+  return attributes;
+}
+
+Result<uint32_t> part_number_parameter(const Query& query) {
+  const auto number = parse_u64(query.get("partNumber"));
+  if (!number || *number == 0 || *number > object::kPartNumberMax) {
+    return Error(Code::kInvalidArgument, code::kInvalidArgument,
+                 "Part number must be an integer between 1 and 10000, inclusive");
+  }
+  return static_cast<uint32_t>(*number);
+}
+
+Result<uint64_t> number_parameter(const Query& query, std::string_view name, uint64_t otherwise,
+                                  uint64_t highest) {
+  const std::string* text = query.find(name);
+  if (text == nullptr || text->empty()) return otherwise;
+  const auto number = parse_u64(*text);
+  if (!number || *number > static_cast<uint64_t>(std::numeric_limits<int32_t>::max())) {
+    return Error(Code::kInvalidArgument, code::kInvalidArgument,
+                 "Argument " + std::string(name) + " must be an integer between 0 and 2147483647.");
+  }
+  return std::min(*number, highest);
+}
+
+}  // namespace strata::s3

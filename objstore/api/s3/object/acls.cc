@@ -1,0 +1,132 @@
+// The access control lists of buckets and objects.
+#include <utility>
+
+#include "common/auth/access/bucket_access.h"
+#include "common/net/http/server.h"
+#include "objstore/api/s3/call/acl_headers.h"
+#include "objstore/api/s3/call/operations.h"
+#include "objstore/api/s3/call/permission.h"
+#include "objstore/api/s3/call/versions.h"
+#include "objstore/api/s3/call/xml_request.h"
+#include "objstore/api/s3/request/errors.h"
+#include "objstore/api/s3/request/limits.h"
+#include "objstore/api/s3/request/upload_body.h"
+
+namespace strata::s3 {
+
+namespace {
+
+AclTarget target_of(const Call& call, access::AclOf of, const std::string& owner) {
+  const iam::Directory& directory = call.service.directory;
+  AclTarget target;
+  target.of = of;
+  target.bucket_owner_id = directory.canonical_id(call.rules.owner);
+  target.owner_id = owner.empty() ? target.bucket_owner_id : directory.canonical_id(owner);
+  return target;
+}
+
+// The list that the request states, in its headers or in its body: one of them. `target` outlives
+// the task.
+async::Task<Result<access::Acl>> stated_acl(const Call& call, const AclTarget& target) {
+  CO_TRY_ASSIGN(std::optional<access::Acl> from_headers,
+                acl_of_headers(call.request.headers(), target, call.service.directory));
+  CO_TRY_ASSIGN(const std::unique_ptr<UploadBody> upload,
+                UploadBody::open(call.request, call.body, kConfigurationXmlBytesMax));
+  CO_TRY_ASSIGN(const std::string document,
+                co_await http::read_all(*upload, kConfigurationXmlBytesMax));
+  if (from_headers) {
+    if (document.empty()) co_return std::move(*from_headers);
+    co_return Error(Code::kInvalidArgument, code::kUnexpectedContent,
+                    "This request does not support content");
+  }
+  if (document.empty()) {
+    co_return Error(Code::kInvalidArgument, code::kMissingSecurityHeader,
+                    "Your request was missing a required header: x-amz-acl");
+  }
+  CO_TRY_ASSIGN(access::Acl acl, parse_acl(document));
+  CO_TRY(check_acl(acl, target.owner_id, call.service.directory));
+  co_return std::move(acl);
+}
+
+// Checks that the bucket's settings permit this ACL.
+Status check_allowed(const access::BucketAccess& rules, const access::Acl& acl,
+                     std::string_view bucket_owner_id) {
+  if (!rules.acls_count()) {
+    return is_full_control_of(acl, bucket_owner_id) ? Status() : Status(acls_not_supported());
+  }
+  if (rules.block.block_public_acls && access::is_public(acl)) return access_denied();
+  return {};
+}
+
+// `private` grants nothing, but is also rejected when ACLs are disabled.
+bool states_private(const http::Headers& headers) {
+  return headers.get("x-amz-acl") == "private";
+}
+
+}  // namespace
+
+ResponseTask get_bucket_acl(const Call& call) {
+  const access::BucketAccess& rules = *call.rules.access;
+  if (rules.acls_count() && rules.acl)
+    co_return xml_response(
+        200, acl_document(*rules.acl, call.service.directory, !call.service.omit_legacy_elements));
+  const std::string owner = call.service.directory.canonical_id(call.rules.owner);
+  co_return xml_response(200, acl_document(access::private_acl(owner), call.service.directory,
+                                           !call.service.omit_legacy_elements));
+}
+
+ResponseTask put_bucket_acl(const Call& call) {
+  const AclTarget target = target_of(call, access::AclOf::kBucket, {});
+  CO_TRY_ASSIGN(const access::Acl acl, co_await stated_acl(call, target));
+  if (!call.rules.access->acls_count() && states_private(call.request.headers())) {
+    co_return acls_not_supported();
+  }
+  // The settings may have changed since they were looked at; the check sees them as they are.
+  object::BucketCheck check = [&](const object::BucketInfo& bucket) -> Status {
+    TRY_ASSIGN(const BucketRules now, call.service.rules->rules_of(bucket));
+    return check_allowed(*now.access, acl, target.bucket_owner_id);
+  };
+  std::optional<std::string> document = access::encode_acl(acl);
+  CO_TRY(co_await call.service.store.set_bucket_setting(
+      call.request.bucket(), object::BucketSetting::kAcl, std::move(document), std::move(check)));
+  co_return empty_response(200);
+}
+
+ResponseTask get_object_acl(const Call& call) {
+  CO_TRY_ASSIGN(object::VersionName name, named_version(call.request));
+  CO_TRY_ASSIGN(const object::ObjectInfo info, co_await read_version_info(call, name));
+  const AclTarget target = target_of(call, access::AclOf::kObject, info.extras.owner);
+  access::Acl acl = access::private_acl(target.owner_id);
+  if (!call.rules.access->acls_count()) {
+    acl = access::private_acl(target.bucket_owner_id);
+  } else if (!info.extras.acl.empty()) {
+    CO_TRY_ASSIGN(acl, access::decode_acl(info.extras.acl));
+  }
+  Response response = xml_response(
+      200, acl_document(acl, call.service.directory, !call.service.omit_legacy_elements));
+  add_version_header(call.bucket, info.version_id, "x-amz-version-id", response);
+  co_return std::move(response);
+}
+
+ResponseTask put_object_acl(const Call& call) {
+  CO_TRY_ASSIGN(object::VersionName name, named_version(call.request));
+  const Result<object::ObjectInfo> found = co_await read_version_info(call, name);
+  if (!found.ok()) co_return as_error_of_marker(found.error());
+  const object::ObjectInfo& info = *found;
+  const AclTarget target = target_of(call, access::AclOf::kObject, info.extras.owner);
+  CO_TRY_ASSIGN(const access::Acl acl, co_await stated_acl(call, target));
+  if (!call.rules.access->acls_count() && states_private(call.request.headers())) {
+    co_return acls_not_supported();
+  }
+  CO_TRY(check_allowed(*call.rules.access, acl, target.bucket_owner_id));
+  if (call.rules.access->acls_count()) {
+    // An unversioned object may be replaced meanwhile: then the list is the new one's.
+    std::string document = access::encode_acl(acl);
+    CO_TRY(co_await call.service.store.set_acl(std::move(name), std::move(document), call.cause));
+  }
+  Response response = empty_response(200);
+  add_version_header(call.bucket, info.version_id, "x-amz-version-id", response);
+  co_return std::move(response);
+}
+
+}  // namespace strata::s3

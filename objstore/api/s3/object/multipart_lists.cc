@@ -1,0 +1,110 @@
+// ListParts and ListMultipartUploads.
+#include <algorithm>
+#include <utility>
+
+#include "objstore/api/s3/call/expiration_header.h"
+#include "objstore/api/s3/call/operations.h"
+#include "objstore/api/s3/call/owner_ids.h"
+#include "objstore/api/s3/call/request_headers.h"
+#include "objstore/api/s3/request/limits.h"
+#include "objstore/api/s3/request/listing_parameters.h"
+#include "objstore/api/shared/listing_faults.h"
+
+namespace strata::s3 {
+
+namespace {
+
+void write_upload_checksum(codec::XmlWriter& xml, const object::UploadInfo& upload) {
+  if (!upload.checksum_algorithm) return;
+  xml.element("ChecksumAlgorithm", digest::checksum_name(*upload.checksum_algorithm));
+  xml.element("ChecksumType", upload.checksum_full_object ? "FULL_OBJECT" : "COMPOSITE");
+}
+
+std::string_view storage_class_of(const object::UploadInfo& upload) {
+  const std::string& name = upload.attributes.storage_class;
+  return name.empty() ? std::string_view("STANDARD") : std::string_view(name);
+}
+
+}  // namespace
+
+ResponseTask list_parts(const Call& call) {
+  const Query& query = call.request.query();
+  CO_TRY_ASSIGN(const NameEncoding encode, NameEncoding::parse(query));
+  CO_TRY_ASSIGN(const uint64_t parts_max,
+                number_parameter(query, "max-parts", kListPageMax, kListPageMax));
+  CO_TRY_ASSIGN(const uint64_t marker,
+                number_parameter(query, "part-number-marker", 0, object::kPartNumberMax));
+  std::string upload_id(query.get("uploadId"));
+  CO_TRY_ASSIGN(
+      const object::ListPartsPage page,
+      co_await call.service.store.list_parts(call.request.bucket(), call.request.key(),
+                                             std::move(upload_id), static_cast<uint32_t>(marker),
+                                             wire::entries_of_page(call.fault_plan, parts_max)));
+  codec::XmlWriter xml = s3_document("ListPartsResult");
+  xml.element("Bucket", call.request.bucket()).element("Key", encode(call.request.key()));
+  xml.element("UploadId", page.upload.upload_id);
+  OwnerIds owners(call);
+  owners.write(xml, "Initiator", page.upload.extras.owner);
+  owners.write(xml, "Owner", page.upload.extras.owner);
+  xml.element("StorageClass", storage_class_of(page.upload));
+  write_upload_checksum(xml, page.upload);
+  xml.element("PartNumberMarker", marker);
+  xml.element("NextPartNumberMarker", uint64_t{page.parts.empty() ? 0 : page.parts.back().number});
+  xml.element("MaxParts", parts_max).element("IsTruncated", page.truncated);
+  for (const object::PartInfo& part : page.parts) {
+    xml.open("Part").element("PartNumber", uint64_t{part.number});
+    xml.element("LastModified", listed_time(part.modified));
+    xml.element("ETag", quoted_etag(part.etag)).element("Size", part.size_bytes);
+    if (page.upload.checksum_algorithm) write_checksums(xml, part.checksums, false);
+    xml.close();
+  }
+  Response response = xml_response(200, xml.finish());
+  add_abort_headers(call, page.upload, response);
+  co_return std::move(response);
+}
+
+ResponseTask list_multipart_uploads(const Call& call) {
+  const Query& query = call.request.query();
+  CO_TRY_ASSIGN(const NameEncoding encode, NameEncoding::parse(query));
+  CO_TRY_ASSIGN(const uint64_t uploads_max,
+                number_parameter(query, "max-uploads", kListPageMax, kListPageMax));
+  object::ListUploadsRequest list;
+  list.bucket = call.request.bucket();
+  list.prefix = query.get("prefix");
+  list.delimiter = query.get("delimiter");
+  list.key_marker = query.get("key-marker");
+  list.upload_id_marker = query.get("upload-id-marker");
+  list.uploads_max = wire::entries_of_page(call.fault_plan, uploads_max);
+  CO_TRY_ASSIGN(const object::ListUploadsPage page,
+                co_await call.service.store.list_uploads(std::move(list)));
+  codec::XmlWriter xml = s3_document("ListMultipartUploadsResult");
+  xml.element("Bucket", call.request.bucket());
+  xml.element("KeyMarker", encode(query.get("key-marker")));
+  xml.element("UploadIdMarker", query.get("upload-id-marker"));
+  // On the last page too, where they name its last upload.
+  const bool last = !page.truncated && !page.uploads.empty();
+  xml.element("NextKeyMarker", encode(last ? page.uploads.back().key : page.next_key_marker));
+  xml.element("NextUploadIdMarker",
+              last ? page.uploads.back().upload_id : page.next_upload_id_marker);
+  xml.element("Prefix", encode(query.get("prefix")));
+  if (!query.get("delimiter").empty()) xml.element("Delimiter", encode(query.get("delimiter")));
+  if (encode.is_url()) xml.element("EncodingType", "url");
+  xml.element("MaxUploads", uploads_max).element("IsTruncated", page.truncated);
+  OwnerIds owners(call);
+  for (const object::UploadInfo& upload : page.uploads) {
+    xml.open("Upload").element("Key", encode(upload.key));
+    xml.element("UploadId", upload.upload_id);
+    owners.write(xml, "Initiator", upload.extras.owner);
+    owners.write(xml, "Owner", upload.extras.owner);
+    xml.element("StorageClass", storage_class_of(upload));
+    xml.element("Initiated", listed_time(upload.started));
+    write_upload_checksum(xml, upload);
+    xml.close();
+  }
+  for (const std::string& prefix : page.common_prefixes) {
+    xml.open("CommonPrefixes").element("Prefix", encode(prefix)).close();
+  }
+  co_return xml_response(200, xml.finish());
+}
+
+}  // namespace strata::s3

@@ -1,0 +1,143 @@
+// PostObject: a PUT by form. The upload itself is PutObject's; only the response differs.
+#include "objstore/api/s3/object/post_object.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/base/codec/text.h"
+#include "common/base/parse.h"
+#include "objstore/api/form_upload/form_response.h"
+#include "objstore/api/s3/call/operations.h"
+#include "objstore/api/s3/request/errors.h"
+#include "objstore/api/s3/request/limits.h"
+
+namespace strata::s3 {
+
+namespace {
+
+// Fields that are headers under the same name.
+constexpr std::string_view kHeaderFields[] = {
+    "cache-control", "content-disposition", "content-encoding", "content-language",
+    "content-type",  "content-md5",         "expires"};
+// Headers of the POST itself that say something of its sender.
+constexpr std::string_view kKeptHeaders[] = {"host", "origin", "referer", "user-agent",
+                                             "x-amz-expected-bucket-owner"};
+// What signs the form is not part of what it uploads.
+constexpr std::string_view kSigningFields[] = {"x-amz-algorithm", "x-amz-credential", "x-amz-date",
+                                               "x-amz-security-token", "x-amz-signature"};
+
+template <typename Names>
+bool names_contain(const Names& names, std::string_view name) {
+  return std::ranges::find(names, name) != std::end(names);
+}
+
+Error malformed_tagging() {
+  return {Code::kInvalidArgument, code::kMalformedXml,
+          "The XML you provided was not well-formed or did not validate "
+          "against our published "
+          "schema"};
+}
+
+// The "tagging" field holds the XML of PutObjectTagging; a PUT says the same in
+// a query string.
+Result<std::string> tagging_header(std::string_view xml) {
+  const Result<codec::XmlElement> root = codec::parse_xml(xml);
+  if (root.ok() && root->children.empty()) return std::string();
+  const codec::XmlElement* set = root.ok() ? root->child("TagSet") : nullptr;
+  if (set == nullptr || root->name != "Tagging") return malformed_tagging();
+  std::string text;
+  for (const codec::XmlElement& tag : set->children) {
+    if (tag.name != "Tag" || tag.child("Key") == nullptr || tag.child("Value") == nullptr) {
+      return malformed_tagging();
+    }
+    if (!text.empty()) text += '&';
+    codec::append_uri_encoded(text, tag.child_text("Key"), true);
+    text += '=';
+    codec::append_uri_encoded(text, tag.child_text("Value"), true);
+  }
+  return text;
+}
+
+// The header that a field stands for; empty if it is none.
+std::string header_of_field(std::string_view name) {
+  if (name == "acl") return "x-amz-acl";
+  if (names_contain(kHeaderFields, name)) return std::string(name);
+  if (name.starts_with("x-amz-") && !names_contain(kSigningFields, name)) return std::string(name);
+  return {};
+}
+
+std::string location_of(const VerifiedRequest& request) {
+  std::string url = request.parsed().address();
+  if (!request.parsed().virtual_host()) url += "/" + request.bucket();
+  url += '/';
+  codec::append_uri_encoded(url, request.key(), false);
+  return url;
+}
+
+// What PutObject's response becomes for a form.
+Response post_response(const VerifiedRequest& request, Response stored) {
+  const std::string etag(stored.head.headers.get("etag"));
+  const std::string location = location_of(request);
+  forms::FormResponse told = forms::form_response(
+      request.form()->form_fields(), {location, request.bucket(), request.key(), etag});
+  Response response = told.xml.empty() ? empty_response(told.status)
+                                       : xml_response(told.status, std::move(told.xml));
+  stored.head.headers.set("location", std::move(told.location));
+  for (const auto& [name, value] : stored.head.headers.all())
+    response.head.headers.add(name, value);
+  return response;
+}
+
+}  // namespace
+
+Result<std::string> boundary_of_post(const http::Headers& headers) {
+  Result<std::string> boundary =
+      http::boundary_of(headers.get("content-type"), "multipart/form-data");
+  if (boundary.ok()) return boundary;
+  const std::string type = ascii_lower(trim(headers.get("content-type")));
+  if (type.starts_with("multipart/form-data")) {
+    return Error(Code::kInvalidArgument, code::kMalformedPost,
+                 "The Content-Type of the form names no boundary, or one that cannot be.");
+  }
+  return Error(Code::kPreconditionFailed,
+               "Bucket POST must be of the enclosure-type multipart/form-data");
+}
+
+Result<ParsedRequest> request_of_form(const ParsedRequest& post, const forms::FormUpload& form) {
+  http::Headers headers;
+  for (const auto& [name, value] : post.head().headers.all()) {
+    if (names_contain(kKeptHeaders, name)) headers.add(name, value);
+  }
+  const std::string* key = form.form_fields().find("key");
+  if (key == nullptr || key->empty()) {
+    return Error(Code::kInvalidArgument, code::kInvalidArgument,
+                 "Bucket POST must contain a field named 'key'.  If it is "
+                 "specified, please check "
+                 "the order of the fields.");
+  }
+  for (const auto& [name, value] : form.form_fields().all()) {
+    if (name == "tagging") {
+      TRY_ASSIGN(std::string tagging, tagging_header(value));
+      if (!tagging.empty()) headers.add("x-amz-tagging", std::move(tagging));
+      continue;
+    }
+    std::string header = header_of_field(name);
+    if (header.empty()) continue;
+    // Metadata are encoded when they become a header again.
+    const bool any_value = header.starts_with("x-amz-meta-");
+    if (!forms::is_header_value(header) || (!any_value && !forms::is_header_value(value))) {
+      return Error(Code::kInvalidArgument, code::kInvalidArgument,
+                   "The field '" + std::string(name) + "' holds a control character.");
+    }
+    headers.add(std::move(header), value);
+  }
+  return ParsedRequest::of_form(post, forms::key_of_form(*key, form.file_name()),
+                                std::move(headers));
+}
+
+ResponseTask post_object(const Call& call) {
+  CO_TRY_ASSIGN(Response stored, co_await put_object(call));
+  co_return post_response(call.request, std::move(stored));
+}
+
+}  // namespace strata::s3

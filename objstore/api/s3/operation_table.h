@@ -1,0 +1,17 @@
+// The routing table: every S3 operation, the request that selects it and the function that runs it.
+//
+// Requests are routed by this table alone. A test compares it with
+// docs/reference/s3-compatibility.md.
+// Source: Amazon S3 API reference, "Actions", Amazon S3.
+#pragma once
+
+#include <span>
+
+#include "objstore/api/s3/request/operation.h"
+
+namespace strata::s3 {
+
+// More specific rows come before less specific ones.
+[[nodiscard]] std::span<const OperationInfo> operations() noexcept;
+
+}  // namespace strata::s3

@@ -1,0 +1,38 @@
+// Detects JSON protocol calls and builds their error response.
+#include "objstore/api/s3/request/json_call.h"
+
+#include <algorithm>
+#include <string>
+
+namespace strata::s3 {
+
+namespace {
+
+constexpr std::string_view kTarget = "x-amz-target";
+constexpr size_t kTargetBytesMax = 128;
+
+// Drops the characters that would need escaping in a JSON string.
+std::string plain(std::string_view text) {
+  std::string out(text.substr(0, kTargetBytesMax));
+  std::erase_if(out, [](char c) { return c < 0x20 || c == 0x7f || c == '"' || c == '\\'; });
+  return out;
+}
+
+}  // namespace
+
+bool is_json_call(const ParsedRequest& request) {
+  return request.level() == Level::kService && request.head().method == "POST" &&
+         request.head().headers.find(kTarget) != nullptr;
+}
+
+Response reject_json_call(const ParsedRequest& request) {
+  Response response = empty_response(400);
+  response.head.headers.add("content-type", "application/x-amz-json-1.0");
+  response.head.headers.add("x-amzn-errortype", "UnknownOperationException");
+  response.body = R"({"__type":"UnknownOperationException","message":")" +
+                  plain(request.head().headers.get(kTarget)) +
+                  R"(: this server has no such service."})";
+  return response;
+}
+
+}  // namespace strata::s3

@@ -1,0 +1,50 @@
+// OperationInfo: one row of the S3 operation table.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "common/gateway/response.h"
+
+namespace strata::s3 {
+
+struct Call;
+// See operations.h.
+using OperationFunction = front::ResponseTask (*)(const Call& call);
+
+enum class Level : uint8_t { kService, kBucket, kObject };
+
+// Flags that change how the request handler treats an operation.
+enum class Trait : uint8_t {
+  kNone = 0,
+  kForm = 1,              // its parameters and signature are in a form, before the file
+  kMakesBucket = 2,       // its bucket is not there yet
+  kAuthorizesItself = 4,  // authorization depends on data that the operation reads
+  kReadsToo = 8,          // also requires s3:GetObject
+  kStream = 16,           // its body is passed on as it comes, and never held as a whole
+  kPart = 32,             // it writes a part, not an object
+  kList = 64,             // it returns pages of entries
+};
+[[nodiscard]] constexpr Trait operator|(Trait one, Trait other) noexcept {
+  return static_cast<Trait>(static_cast<uint8_t>(one) | static_cast<uint8_t>(other));
+}
+
+struct OperationInfo {
+  std::string_view name;    // as AWS names it
+  std::string_view method;  // "GET"
+  Level level = Level::kService;
+  std::string_view selector;            // a query name that must be present; empty: none
+  std::string_view selector_value;      // and its value, where that matters
+  std::string_view also;                // a second query name that must be present
+  std::string_view header;              // a header that must be present
+  OperationFunction handler = nullptr;  // null: known and refused as not implemented
+  std::string_view action;              // the IAM action to authorize
+  std::string_view unset;               // the error code where it was never configured
+  Trait traits = Trait::kNone;
+
+  [[nodiscard]] constexpr bool is(Trait trait) const noexcept {
+    return (static_cast<uint8_t>(traits) & static_cast<uint8_t>(trait)) != 0;
+  }
+};
+
+}  // namespace strata::s3

@@ -1,0 +1,20 @@
+// Detects requests for unsupported services that resemble S3: S3 Express and S3 Tables.
+#pragma once
+
+#include <string_view>
+
+#include "common/gateway/response.h"
+#include "common/net/http/message.h"
+
+namespace strata::s3 {
+
+// What AWS calls the service that the request is signed for, if it is one of these; else empty.
+[[nodiscard]] std::string_view other_service_of(const http::RequestHead& head);
+
+// Whether the clients of that service read errors as JSON.
+[[nodiscard]] bool reads_json_errors(std::string_view service) noexcept;
+
+// error: with a message of ours, which needs no escapes.
+[[nodiscard]] front::Response json_error(const front::ApiError& error);
+
+}  // namespace strata::s3

@@ -1,0 +1,131 @@
+// Matches a request's method, level, query and headers against the operation table.
+#include "objstore/api/s3/route.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "common/base/parse.h"
+#include "objstore/api/s3/query_parameters.h"
+#include "objstore/api/s3/request/errors.h"
+#include "objstore/api/s3/request/limits.h"
+#include "objstore/api/s3/request/selectors.h"
+
+namespace strata::s3 {
+
+namespace {
+
+constexpr std::string_view kAmzHeaders = "x-amz-";
+
+bool matches(const OperationInfo& row, const ParsedRequest& request) {
+  if (row.level != request.level() || row.method != request.head().method) return false;
+  if (!row.selector.empty()) {
+    const std::string* value = request.query().find(row.selector);
+    if (value == nullptr) return false;
+    if (!row.selector_value.empty() && *value != row.selector_value) return false;
+  }
+  if (!row.also.empty() && !request.query().has(row.also)) return false;
+  return row.header.empty() || request.headers().find(row.header) != nullptr;
+}
+
+std::vector<const OperationInfo*> rows_to_try(bool with_selectors) {
+  std::vector<const OperationInfo*> rows;
+  for (const OperationInfo& row : operations()) {
+    if (with_selectors || row.selector.empty()) rows.push_back(&row);
+  }
+  return rows;
+}
+
+bool level_has_selector(Level level, std::string_view name) {
+  for (const OperationInfo& row : operations()) {
+    if (row.level == level && row.selector == name) return true;
+  }
+  return false;
+}
+
+bool is_read(std::string_view method) {
+  return method == "GET" || method == "HEAD";
+}
+
+// Some SDKs name the operation that they intend. A HEAD may carry the name of the matching GET.
+Status check_operation_id(const OperationInfo& row, std::string_view id) {
+  if (id == row.name || (row.name == "HeadObject" && id == "GetObject")) return {};
+  for (const OperationInfo& other : operations()) {
+    if (other.name == id && other.handler == nullptr) return not_implemented(id);
+  }
+  return Error(Code::kInvalidArgument, code::kInvalidArgument,
+               "The query parameter x-id names " +
+                   std::string(id.substr(0, kOperationNameBytesMax)) +
+                   ", but the request is one of " + std::string(row.name) + ".");
+}
+
+// Subresource names consist of letters and dashes. Other bare names in a read are cache busters.
+bool may_be_subresource(std::string_view name) {
+  return std::all_of(name.begin(), name.end(), [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '-';
+  });
+}
+
+// The error for a selector that the matched row does not handle.
+Status refuse_selector(const OperationInfo& row, const std::string& name) {
+  if (!row.selector.empty()) {
+    return Error(Code::kInvalidArgument, code::kInvalidArgument,
+                 "Conflicting query string parameters: " + std::string(row.selector) + ", " + name);
+  }
+  if (name == "list-type") {
+    return Error(Code::kInvalidArgument, code::kInvalidArgument, "list-type must be 2.");
+  }
+  if (level_has_selector(row.level, name)) {
+    return Error(Code::kInvalidArgument, code::kMethodNotAllowed,
+                 "The specified method is not allowed against this resource.");
+  }
+  return not_implemented("the subresource " + name);
+}
+
+// Checks that the row covers the whole query. A request meant for a subresource must never act on
+// the object or bucket itself.
+Status check_parameters(const OperationInfo& row, const ParsedRequest& request) {
+  for (const auto& [name, value] : request.query().all()) {
+    if (ascii_iequals(std::string_view(name).substr(0, kAmzHeaders.size()), kAmzHeaders)) continue;
+    if (name == row.selector || name == row.also || is_modifier(name)) continue;
+    if (name == "x-id") {
+      TRY(check_operation_id(row, value));
+      continue;
+    }
+    if (names_something_else(name, row)) {
+      return Error(Code::kInvalidArgument, code::kInvalidArgument,
+                   std::string(row.name) + " does not take the query parameter " + name + ".");
+    }
+    if (name == "suffix" && row.also == "events") continue;
+    // A part is one of its upload.
+    if (name == "uploadId" && row.selector == "part") continue;
+    if (is_selector(name)) return refuse_selector(row, name);
+    if (!value.empty() || name == "versionId" || name == "partNumber") continue;
+    if (!is_read(row.method) || may_be_subresource(name)) {
+      return not_implemented("the subresource " + name);
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<const OperationInfo*> route(const ParsedRequest& request) {
+  if (request.level() != Level::kObject && request.query().has("events") &&
+      (request.level() != Level::kBucket || request.head().method != "GET")) {
+    return not_implemented("listening for events other than by GET on one bucket");
+  }
+  // Most requests name no subresource: for them only the rows without one are looked at.
+  const bool selects = std::ranges::any_of(
+      request.query().all(), [](const auto& parameter) { return is_selector(parameter.first); });
+  static const std::vector<const OperationInfo*> kAll = rows_to_try(true);
+  static const std::vector<const OperationInfo*> kPlain = rows_to_try(false);
+  for (const OperationInfo* const row : selects ? kAll : kPlain) {
+    if (!matches(*row, request)) continue;
+    TRY(check_parameters(*row, request));
+    return row;
+  }
+  return Error(Code::kInvalidArgument, code::kMethodNotAllowed,
+               "The specified method is not allowed against this resource.");
+}
+
+}  // namespace strata::s3

@@ -1,0 +1,48 @@
+// S3Protocol: plugs S3 into the request pipeline. It also dispatches IAM, STS and S3 Control calls
+// on the same port, and verifies signatures for other AWS services.
+//
+// Thread rule: as front::Protocol.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "common/base/random.h"
+#include "common/gateway/protocol.h"
+#include "objstore/api/s3/call/operations.h"
+#include "objstore/api/s3/control_protocol.h"
+#include "objstore/api/s3/iam_protocol.h"
+#include "objstore/services/iam/query_api.h"
+
+namespace strata::s3 {
+
+class S3Protocol final : public front::Protocol {
+ public:
+  // query_api serves IAM and STS and outlives this. random is used only by the constructor.
+  S3Protocol(const wire::Service& objects, iam::QueryApi& query_api, const Config& config,
+             RandomSource& random);
+
+  [[nodiscard]] async::Task<front::Protocol*> choose(const http::RequestHead& head) override;
+  [[nodiscard]] std::unique_ptr<front::Handler> begin(front::Request& request) override;
+
+  // Returns an authenticator for `service`, a static string as it appears in credential scopes.
+  // unsigned_bodies: whether unsigned payloads are allowed. This outlives the function.
+  [[nodiscard]] front::Authenticate authenticate_for(std::string_view service,
+                                                     bool unsigned_bodies);
+
+ private:
+  class Handler;
+
+  Service service_;
+  Authenticator authenticator_;
+  iam::QueryApi& api_;
+  const std::string host_id_;  // x-amz-id-2: identifies this server
+  IamProtocol iam_;
+  ControlProtocol control_;
+};
+
+// The SERVICE in "Credential=KEY/DATE/REGION/SERVICE/aws4_request". Only for routing: the target
+// service verifies the signature.
+[[nodiscard]] std::string_view named_service(const http::RequestHead& head);
+
+}  // namespace strata::s3

@@ -1,0 +1,318 @@
+// Evaluates policies, ACLs and S3 condition keys for a bucket or object.
+#include "objstore/api/shared/permission.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/auth/access/named_grantee.h"
+#include "common/auth/access/owner.h"
+#include "common/base/codec/http_date.h"
+#include "common/base/log.h"
+#include "common/base/parse.h"
+#include "objstore/object/bucket_config/cache/bucket_restrictions.h"
+#include "objstore/services/iam/state.h"
+
+namespace strata::wire {
+namespace {
+
+struct VersionedAction {
+  std::string_view action;
+  std::string_view of_version;  // when the request names one
+};
+constexpr VersionedAction kVersionedActions[] = {
+    {"s3:GetObject", "s3:GetObjectVersion"},
+    {"s3:DeleteObject", "s3:DeleteObjectVersion"},
+    {"s3:GetObjectAcl", "s3:GetObjectVersionAcl"},
+    {"s3:PutObjectAcl", "s3:PutObjectVersionAcl"},
+    {"s3:GetObjectTagging", "s3:GetObjectVersionTagging"},
+    {"s3:PutObjectTagging", "s3:PutObjectVersionTagging"},
+    {"s3:DeleteObjectTagging", "s3:DeleteObjectVersionTagging"},
+    {"s3:GetObjectAttributes", "s3:GetObjectVersionAttributes"},
+};
+
+bool reads_object_tags(const std::vector<access::NamedPolicy>& policies) {
+  return std::any_of(policies.begin(), policies.end(), [](const access::NamedPolicy& policy) {
+    return policy.policy->reads_object_tags;
+  });
+}
+
+// Whether the decision depends on the object that is there.
+bool depends_on_object(const access::Caller& caller, const rules::BucketRules& rules,
+                       std::string_view action) {
+  if (access::needs_object(*rules.access, action)) return true;
+  if (!access::is_about_object(action)) return false;
+  const access::Principal& who = *caller.principal;
+  const auto& policy = rules.access->policy.policy;
+  return (policy != nullptr && policy->reads_object_tags) || reads_object_tags(who.policies) ||
+         reads_object_tags(who.session_policies);
+}
+
+std::string_view action_of(const AccessQuery& question) {
+  if (!question.version) return question.action;
+  const auto* const row =
+      std::ranges::find(kVersionedActions, question.action, &VersionedAction::action);
+  return row == std::end(kVersionedActions) ? question.action : row->of_version;
+}
+
+bool is_outside(const Requester& requester, const rules::BucketRules& rules) {
+  return rules.restrictions != nullptr &&
+         !rules.restrictions->admits(requester.request_info.client);
+}
+
+// The owner's root is exempt for bucket settings, as for the policy, so it can always repair them.
+bool is_filtered(const Requester& requester, const AccessQuery& question) {
+  if (!is_outside(requester, question.rules)) return false;
+  const bool owner = access::is_owner(*requester.caller.principal, question.rules.owner);
+  return !owner || !question.key.empty() || question.action.starts_with("s3:List");
+}
+
+// Whether a grantee such as "group-team@example.com" means this user of the bucket's account. An
+// address is the user or group of that whole name, or else of what stands before its @.
+bool is_meant_by(const Requester& requester, const rules::BucketRules& rules,
+                 std::string_view grantee) {
+  const access::Principal& who = *requester.caller.principal;
+  if (who.username.empty() || who.account != rules.owner) return false;
+  const std::string_view name = grantee.substr(grantee.find('-') + 1);
+  if (grantee.starts_with("domain-")) {
+    return ascii_lower(who.username).ends_with("@" + ascii_lower(name));
+  }
+  const std::string_view local = name.substr(0, name.find('@'));
+  const std::shared_ptr<const iam::State> state = requester.service.directory.state();
+  if (grantee.starts_with("user-")) {
+    return ascii_iequals(who.username, state->user(who.account, name) != nullptr ? name : local);
+  }
+  const iam::User* const user = state->user(who.account, who.username);
+  if (user == nullptr || !grantee.starts_with("group-")) return false;
+  return user->groups.contains(
+      ascii_lower(state->group(who.account, name) != nullptr ? name : local));
+}
+
+// The keys that begin with "s3:", beside those of every service.
+class ObjectContext final : public access::GlobalContext {
+ public:
+  ObjectContext(const Requester& requester, const access::RequestInfo& request_info,
+                const AccessQuery& question, const object::Extras* object)
+      : GlobalContext(*requester.caller.principal, request_info),
+        requester_(requester),
+        question_(question),
+        object_(object) {}
+
+  [[nodiscard]] Values find(std::string_view key) const override {
+    constexpr std::string_view kExistingTag = "existingobjecttag/";
+    constexpr std::string_view kRequestTag = "requestobjecttag/";
+    if (Values found =
+            requester_.overrides == nullptr ? Values() : requester_.overrides->find(key)) {
+      return found;
+    }
+    if (key.starts_with(access::kGranteeKey)) {
+      key.remove_prefix(access::kGranteeKey.size());
+      return is_meant_by(requester_, question_.rules, key) ? one("true") : Values();
+    }
+    if (Values found = of_bucket_tags(key)) return found;
+    if (!key.starts_with("s3:")) return GlobalContext::find(key);
+    key.remove_prefix(3);
+    if (key == "resourceaccount") return if_any(request_info().resource_account);
+    if (key == "versionid" && question_.version) return one(*question_.version);
+    if (key.starts_with(kExistingTag)) {
+      return object_ == nullptr ? Values() : tag_of(object_->tags, key.substr(kExistingTag.size()));
+    }
+    if (key.starts_with(kRequestTag)) return tag_of(terms().tags, key.substr(kRequestTag.size()));
+    if (key == "requestobjecttagkeys") return names_of(terms().tags);
+    if (key == "object-lock-remaining-retention-days") return remaining_days();
+    return if_there(terms().values.find(key));
+  }
+
+ private:
+  // The tags that the bucket has, and those that a request gives to it or takes from it.
+  [[nodiscard]] Values of_bucket_tags(std::string_view key) const {
+    constexpr std::string_view kAskedTag = "aws:requesttag/";
+    for (const std::string_view family : {"aws:resourcetag/", "s3:buckettag/"}) {
+      if (question_.rules.tags == nullptr || !key.starts_with(family)) continue;
+      return tag_of(*question_.rules.tags, key.substr(family.size()));
+    }
+    if (question_.stated == nullptr || !question_.key.empty()) return std::nullopt;
+    const object::Tags& asked = question_.stated->tags;
+    if (key == "aws:tagkeys") return names_of(asked);
+    if (!key.starts_with(kAskedTag) || question_.action == "s3:UntagResource") return std::nullopt;
+    return tag_of(asked, key.substr(kAskedTag.size()));
+  }
+
+  static Values tag_of(const object::Tags& tags, std::string_view wanted) {
+    for (const auto& [name, value] : tags) {
+      if (ascii_iequals(name, wanted)) return one(value);
+    }
+    return std::nullopt;
+  }
+
+  static Values names_of(const object::Tags& tags) {
+    std::vector<std::string> names;
+    names.reserve(tags.size());
+    for (const auto& [name, value] : tags) names.push_back(name);
+    return names.empty() ? Values() : Values(std::move(names));
+  }
+
+  // Rounds up to whole days, so that exceeding a limit by any amount counts.
+  [[nodiscard]] Values remaining_days() const {
+    const auto until = codec::parse_iso8601(terms().values.get("object-lock-retain-until-date"));
+    if (!until) return std::nullopt;
+    const auto left = until->time_since_epoch() - std::chrono::milliseconds(request_info().now_ms);
+    const int64_t days = std::chrono::ceil<std::chrono::days>(left).count();
+    return one(std::to_string(std::max<int64_t>(days, 0)));
+  }
+
+  [[nodiscard]] const ConditionValues& terms() const {
+    if (terms_) return *terms_;
+    ConditionValues& all =
+        terms_.emplace(requester_.terms ? requester_.terms() : ConditionValues());
+    if (question_.stated == nullptr) return all;
+    for (const auto& [key, value] : question_.stated->values.all()) all.values.set(key, value);
+    all.tags.insert(all.tags.end(), question_.stated->tags.begin(), question_.stated->tags.end());
+    return all;
+  }
+
+  const Requester& requester_;
+  const AccessQuery& question_;
+  const object::Extras* const object_;
+  mutable std::optional<ConditionValues> terms_;
+};
+
+}  // namespace
+
+void ConditionValues::add(std::string_view key, const std::string* value) {
+  if (value != nullptr) values.set(key, *value);
+}
+
+void ConditionValues::add_protection(const std::optional<object::Retention>& retention,
+                                     std::optional<bool> legal_hold) {
+  if (legal_hold) values.set("object-lock-legal-hold", *legal_hold ? "ON" : "OFF");
+  if (!retention) return;
+  const bool governance = retention->mode == object::RetentionMode::kGovernance;
+  values.set("object-lock-mode", governance ? "GOVERNANCE" : "COMPLIANCE");
+  values.set("object-lock-retain-until-date", codec::format_iso8601(retention->until));
+}
+
+void ConditionValues::add_url_age(std::optional<io::WallTime> signed_at, io::WallTime now) {
+  values.set("authtype", "REST-QUERY-STRING");
+  values.set("signatureage", std::to_string((now - signed_at.value_or(io::WallTime())).count()));
+}
+
+bool owns(const Requester& requester, const rules::BucketRules& rules) noexcept {
+  return !rules.name.empty() &&
+         access::owner_decides(requester.caller, rules.owner, *rules.access) &&
+         !is_outside(requester, rules);
+}
+
+async::Task<Result<std::optional<object::Extras>>> look_up(const Requester& requester,
+                                                           const AccessQuery& question) {
+  const rules::BucketRules& rules = question.rules;
+  if (rules.name.empty() || question.key.empty() ||
+      !depends_on_object(requester.caller, rules, action_of(question))) {
+    co_return std::optional<object::Extras>();
+  }
+  object::VersionName name{rules.name, std::string(question.key), question.version};
+  Result<object::ObjectInfo> info = co_await requester.service.store.describe(std::move(name));
+  if (info.ok()) co_return std::optional<object::Extras>(std::move(info->extras));
+  const Code why = info.error().code;
+  if (why != Code::kNotFound && why != Code::kInvalidArgument) co_return std::move(info).error();
+  co_return std::optional<object::Extras>();
+}
+
+Result<access::Decision> decide(const Requester& requester, const AccessQuery& question,
+                                const object::Extras* object, access::Trace* trace) {
+  const rules::BucketRules& rules = question.rules;
+  const std::string_view action = action_of(question);
+  if (trace == nullptr && owns(requester, rules)) {
+    access::Decision yes;
+    yes.allowed = true;
+    return yes;
+  }
+  if (is_filtered(requester, question)) {
+    access::Decision no;
+    no.reason = "the bucket's IP filter does not admit the client's address";
+    return no;
+  }
+  access::RequestInfo request_info = requester.request_info;
+  request_info.now_ms = requester.service.clock.wall_now().time_since_epoch().count();
+  if (request_info.region.empty()) request_info.region = requester.service.region;
+  request_info.resource_account = rules.owner;
+  const ObjectContext context(requester, request_info, question, object);
+  if (rules.name.empty()) {
+    const std::string arn = access::Resource{question.new_bucket, question.key}.arn();
+    return access::authorize_own(requester.caller, action, arn, context, trace);
+  }
+  access::ObjectSide side;
+  if (object != nullptr) side.owner = object->owner;
+  if (object != nullptr && !object->acl.empty()) {
+    TRY_ASSIGN(side.acl, access::decode_acl(object->acl));
+  }
+  return access::authorize(requester.caller, action, {rules.name, question.key}, context,
+                           {rules.owner, *rules.access, object == nullptr ? nullptr : &side},
+                           trace);
+}
+
+Status require_of(const Requester& requester, const AccessQuery& question,
+                  const object::Extras* object) {
+  TRY_ASSIGN(const access::Decision decision, decide(requester, question, object));
+  if (decision.allowed) {
+    // There is no versioned write action, so writing a version requires permission to read it.
+    if (!question.version || question.action != "s3:PutObject") return {};
+    return require_of(requester, {question.rules, "s3:GetObject", question.key, question.version},
+                      object);
+  }
+  const std::string_view action = action_of(question);
+  if (log::enabled(log::Level::kDebug)) {
+    log::debug(requester.denied_event, {{"action", action}, {"why", decision.explain()}});
+  }
+  if (requester.denied != nullptr)
+    return requester.denied(requester.caller, question.rules, action);
+  return Error(Code::kPermissionDenied, "Access Denied");
+}
+
+async::Task<Status> require(Requester requester, AccessQuery question) {
+  if (owns(requester, question.rules)) co_return Status();
+  AccessQuery seen = question;
+  if (seen.version && seen.action == "s3:PutObject") seen.action = "s3:GetObject";
+  CO_TRY_ASSIGN(const std::optional<object::Extras> object, co_await look_up(requester, seen));
+  co_return require_of(requester, question, object ? &*object : nullptr);
+}
+
+async::Task<Status> require_match(Requester requester, const rules::BucketRules& rules,
+                                  std::string_view key, const std::string* if_match) {
+  if (if_match == nullptr || *if_match == "*") co_return Status();
+  AccessQuery read{rules, "s3:GetObject", key};
+  Status allowed = co_await require(std::move(requester), std::move(read));
+  co_return allowed;
+}
+
+async::Task<bool> may_copy_tags(const Requester& requester, const rules::BucketRules& rules,
+                                const object::CopyRequest& copy,
+                                const rules::BucketRules& source_rules) {
+  if (!require_of(requester, {rules, "s3:PutObjectTagging", copy.key}, nullptr).ok())
+    co_return false;
+  const AccessQuery read{source_rules, "s3:GetObjectTagging", copy.source_key,
+                         copy.source_version_id};
+  const Status allowed = co_await require(requester, read);
+  co_return allowed.ok();
+}
+
+void redact_for(const Requester& requester, const rules::BucketRules& rules, Seen seen,
+                object::ObjectInfo& info) {
+  if (owns(requester, rules)) return;
+  const object::Extras whole = info.extras;
+  const auto hidden = [&](std::string_view action) {
+    AccessQuery question{rules, action, info.key};
+    if (seen == Seen::kListedVersion) question.version = info.version_id;
+    const Result<access::Decision> decision = decide(requester, question, &whole);
+    return !decision.ok() || !decision->allowed;
+  };
+  auto& metadata = info.attributes.user_metadata;
+  if (seen != Seen::kRead && !metadata.empty() && hidden("s3:GetObject")) metadata.clear();
+  if (!whole.tags.empty() && hidden("s3:GetObjectTagging")) info.extras.tags.clear();
+  if (whole.retention && hidden("s3:GetObjectRetention")) info.extras.retention.reset();
+  if ((whole.legal_hold || whole.event_hold) && hidden("s3:GetObjectLegalHold")) {
+    info.extras.legal_hold.reset();
+    info.extras.event_hold.reset();
+  }
+}
+
+}  // namespace strata::wire

@@ -1,0 +1,46 @@
+// Maps S3, Google and Azure storage class headers to stored classes.
+#include "objstore/api/shared/storage_use.h"
+
+#include "common/base/parse.h"
+#include "common/net/http/in_flight_request.h"
+
+namespace strata::wire {
+namespace {
+
+// An API's word, and the class as it is stored.
+constexpr std::pair<std::string_view, std::string_view> kClassWords[] = {
+    {"STANDARD_IA", "STANDARD_IA"},
+    {"NEARLINE", "STANDARD_IA"},
+    {"Cool", "STANDARD_IA"},
+    {"ONEZONE_IA", "ONEZONE_IA"},
+    {"GLACIER_IR", "GLACIER_IR"},
+    {"COLDLINE", "GLACIER_IR"},
+    {"Cold", "GLACIER_IR"},
+    {"GLACIER", "GLACIER"},
+    {"DEEP_ARCHIVE", "DEEP_ARCHIVE"},
+    {"Archive", "DEEP_ARCHIVE"},
+    {"INTELLIGENT_TIERING", "INTELLIGENT_TIERING"},
+    {"REDUCED_REDUNDANCY", "REDUCED_REDUNDANCY"}};
+
+}  // namespace
+
+void record_storage_use(const front::Request& request, const front::Response& response) noexcept {
+  using namespace std::string_view_literals;
+  if (response.head.status >= 300) return;
+  const bool reads = request.head.method == "GET"sv;
+  const std::string_view api = request.summary.api;
+  const std::string_view header = api == "gcs"     ? "x-goog-storage-class"sv
+                                  : api == "azure" ? "x-ms-access-tier"sv
+                                                   : "x-amz-storage-class"sv;
+  const std::string* const word =
+      (reads ? response.head.headers : request.head.headers).find(header);
+  if (word == nullptr) return;
+  for (const auto& [known, stored] : kClassWords) {
+    if (!ascii_iequals(*word, known)) continue;
+    const uint64_t bytes = reads ? response.length.value_or(response.body.size()) : 0;
+    http::InFlightRequest::record_storage(request.summary, {stored, bytes});
+    return;
+  }
+}
+
+}  // namespace strata::wire

@@ -1,0 +1,37 @@
+// JSON Web Tokens that are signed with RS256, as the clouds' clients send them.
+//
+// Source: RFC 7519 and RFC 7515. Thread rule: immutable once made.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "common/base/crypto/rsa.h"
+#include "common/runtime/io/clock.h"
+
+namespace strata::wire {
+
+inline constexpr size_t kTokenBytesMax = 16 * kKiB;
+
+class WebToken {
+ public:
+  // Nullopt if the token is malformed or uses another algorithm.
+  [[nodiscard]] static std::optional<WebToken> parse(std::string_view token);
+
+  [[nodiscard]] bool signed_by(const crypto::RsaKey& key) const;
+  // Whether `now` is within the token's validity period.
+  [[nodiscard]] bool is_valid_at(io::WallTime now) const;
+  // A string claim, or empty. Trust it only after checking the signature.
+  [[nodiscard]] std::string_view claim(std::string_view name) const;
+
+ private:
+  std::string text_;  // that was signed
+  std::string signature_;
+  std::map<std::string, std::string, std::less<>> claims_;
+  std::optional<io::WallTime> begins_;
+  std::optional<io::WallTime> ends_;
+};
+
+}  // namespace strata::wire

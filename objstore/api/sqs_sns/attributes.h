@@ -1,0 +1,33 @@
+// Validation and defaults for the attributes of queues, topics and subscriptions.
+#pragma once
+
+#include "objstore/api/sqs_sns/deps.h"
+
+namespace strata::queues {
+
+enum class ResourceKind : uint8_t { kQueue, kTopic, kSubscription };
+
+inline constexpr uint64_t kQueueMessageBytesMax = kMiB;
+inline constexpr uint64_t kVisibilitySecondsMax = 43'200;
+inline constexpr uint64_t kDelaySecondsMax = 900;
+inline constexpr uint64_t kWaitSecondsMax = 20;
+
+// Returns AWS's error for an attribute that is unknown, invalid or unsupported.
+[[nodiscard]] Status check_attributes(ResourceKind holder, const Texts& asked);
+// `asked` must have passed check_attributes(). An empty value removes an attribute.
+void apply_attributes(Texts& attributes, const Texts& asked);
+[[nodiscard]] Texts default_attributes(ResourceKind holder);
+[[nodiscard]] bool is_queue_attribute(std::string_view name);
+
+// Of an attribute that is a number.
+[[nodiscard]] uint64_t number_at(const Resource& queue, const std::string& name);
+
+struct Redrive {
+  std::string queue_arn{};  // empty: there is no such policy
+  uint64_t receives_max = 0;
+};
+[[nodiscard]] Redrive redrive_of(const Texts& attributes);
+// Whether the queue may be the dead-letter queue of that one.
+[[nodiscard]] bool allows_redrive(const Resource& queue, const std::string& source_arn);
+
+}  // namespace strata::queues

@@ -1,0 +1,98 @@
+// Call: the context of one SQS or SNS request, with its input in AWS's JSON form. Also declares the
+// operation handlers.
+//
+// Thread rule: belongs to the loop of its request.
+#pragma once
+
+#include <nlohmann/json.hpp>
+
+#include "common/auth/access/caller.h"
+#include "common/auth/access/global_context.h"
+#include "objstore/api/sqs_sns/deps.h"
+#include "objstore/api/sqs_sns/operation_table.h"
+#include "objstore/api/sqs_sns/query_codec.h"
+
+namespace strata::queues {
+
+struct Call {
+  const Deps& deps;
+  std::string service{};
+  const Operation* operation = nullptr;
+  Json input{};  // has passed normalize_types
+  access::Caller caller{};
+  access::RequestInfo info{};
+  std::string region{};
+  std::string address{};  // of the server, as the client knows it
+  // Waits for so long; false if the client has gone or the server stops. Empty: it cannot wait.
+  std::function<async::Task<bool>(Duration)> pause{};
+  // Set by admit().
+  Arn arn{};
+  Resource resource{};  // without an ARN: it is not there
+
+  // Empty if it is not there.
+  [[nodiscard]] std::string text(const char* name) const;
+  [[nodiscard]] Texts texts(const char* name) const;
+  // The ARN of the addressed resource, built from account, region and input.
+  [[nodiscard]] Result<Arn> subject() const;
+  // Looks up the addressed resource and authorizes the call.
+  [[nodiscard]] async::Task<Status> admit();
+  // Changes the queue or topic, which has to be there.
+  [[nodiscard]] async::Task<Status> edit(std::function<Status(Resource&)> change) const;
+  // Of all queues or topics of the caller's account in the region.
+  [[nodiscard]] std::string arn_prefix() const;
+};
+
+// The member, which lies in the range, or `otherwise` if there is none.
+[[nodiscard]] Result<uint64_t> number_of(const Json& input, const char* name, uint64_t least,
+                                         uint64_t most, uint64_t otherwise);
+[[nodiscard]] Error missing_parameter(std::string_view name);
+
+// Creates the resource. If it exists, succeeds for equal attributes and else returns `differs`.
+[[nodiscard]] async::Task<Status> create_resource(const Call& call, Resource fresh, Texts asked,
+                                                  Error differs);
+// Deletes the call's queue or topic and schedules the removal of its messages.
+[[nodiscard]] async::Task<Status> delete_resource(const Call& call);
+
+struct Page {
+  std::vector<Resource> resources;
+  std::string next_token;  // empty: it is the last
+};
+// From the call's NextToken on.
+[[nodiscard]] async::Task<Result<Page>> list_page(const Call& call, std::string name_prefix,
+                                                  size_t count);
+
+// The operations.
+[[nodiscard]] Reply create_queue(const Call& call);
+[[nodiscard]] Reply get_queue_url(const Call& call);
+[[nodiscard]] Reply list_queues(const Call& call);
+[[nodiscard]] Reply delete_queue(const Call& call);
+[[nodiscard]] Reply purge_queue(const Call& call);
+[[nodiscard]] Reply get_queue_attributes(const Call& call);
+[[nodiscard]] Reply set_queue_attributes(const Call& call);
+[[nodiscard]] Reply list_dead_letter_source_queues(const Call& call);
+[[nodiscard]] Reply add_tags(const Call& call);
+[[nodiscard]] Reply remove_tags(const Call& call);
+[[nodiscard]] Reply list_tags(const Call& call);
+[[nodiscard]] Reply send_message(const Call& call);
+[[nodiscard]] Reply send_message_batch(const Call& call);
+[[nodiscard]] Reply receive_message(const Call& call);
+[[nodiscard]] Reply delete_message(const Call& call);
+[[nodiscard]] Reply delete_message_batch(const Call& call);
+[[nodiscard]] Reply change_message_visibility(const Call& call);
+[[nodiscard]] Reply change_message_visibility_batch(const Call& call);
+[[nodiscard]] Reply create_topic(const Call& call);
+[[nodiscard]] Reply list_topics(const Call& call);
+[[nodiscard]] Reply delete_topic(const Call& call);
+[[nodiscard]] Reply get_topic_attributes(const Call& call);
+[[nodiscard]] Reply set_topic_attributes(const Call& call);
+[[nodiscard]] Reply subscribe(const Call& call);
+[[nodiscard]] Reply confirm_subscription(const Call& call);
+[[nodiscard]] Reply unsubscribe(const Call& call);
+[[nodiscard]] Reply list_subscriptions(const Call& call);
+[[nodiscard]] Reply list_subscriptions_by_topic(const Call& call);
+[[nodiscard]] Reply get_subscription_attributes(const Call& call);
+[[nodiscard]] Reply set_subscription_attributes(const Call& call);
+[[nodiscard]] Reply publish(const Call& call);
+[[nodiscard]] Reply publish_batch(const Call& call);
+
+}  // namespace strata::queues

@@ -1,0 +1,58 @@
+// The dependencies, ARNs and errors shared by the SQS and SNS operations and their dispatcher.
+//
+// Thread rule: any loop.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/base/random.h"
+#include "objstore/services/queues/catalog.h"
+#include "objstore/services/queues/message_store.h"
+
+namespace strata::queues {
+
+struct Deps {
+  Catalog& catalog;
+  MessageStore& message_store;
+  const io::Clock& clock;
+  RandomSource& random;  // safe from any thread
+  std::string owner_account;
+  std::string region;
+  // Tells the dispatcher that a stored queue has posts to send or should be deleted.
+  std::function<void(const std::string& queue_id)> schedule{};
+
+  [[nodiscard]] std::string new_uuid() const;
+  [[nodiscard]] std::string now_seconds() const;
+};
+
+// Of a queue, a topic or a subscription.
+struct Arn {
+  std::string service{};  // "sqs" or "sns"
+  std::string region{};
+  std::string account{};
+  std::string name{};
+  std::string subscription{};
+
+  // nullopt unless it is well-formed and of that service.
+  [[nodiscard]] static std::optional<Arn> parse(std::string_view text, std::string_view service);
+  // Of the queue or topic: without the subscription.
+  [[nodiscard]] std::string text() const;
+};
+
+// 1 to `length_max` letters, digits, hyphens and underscores.
+[[nodiscard]] bool is_plain_name(std::string_view name, size_t length_max);
+
+// code: AWS's error code, a static string; for SQS, its name in the JSON protocol.
+[[nodiscard]] Error refusal(std::string_view code, std::string message);
+// The same with each service's code for a bad parameter.
+[[nodiscard]] Error bad_parameter(std::string message);
+inline constexpr std::string_view kBadParameter = "InvalidParameterValue";
+// The error for a missing queue or topic.
+[[nodiscard]] Error resource_not_found(std::string_view arn);
+// Truncates client input for use in an error message.
+[[nodiscard]] std::string clipped(std::string_view text);
+
+}  // namespace strata::queues

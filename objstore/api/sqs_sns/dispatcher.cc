@@ -1,0 +1,179 @@
+// Scans the stored queues periodically and posts to HTTP subscribers with backoff.
+#include "objstore/api/sqs_sns/dispatcher.h"
+
+#include <future>
+
+#include "common/base/log.h"
+#include "common/runtime/async/when_all.h"
+#include "objstore/api/sqs_sns/attributes.h"
+
+namespace strata::queues {
+namespace {
+
+constexpr std::chrono::seconds kRoundPause{10};
+constexpr std::chrono::milliseconds kFirstRetry{250};
+constexpr std::chrono::milliseconds kLastRetry{30'000};
+constexpr size_t kPostsAtOnce = 8;  // to an endpoint that has just taken one
+// Hides a message from peers while it is being posted.
+constexpr uint64_t kPostHiddenMs = 2000 * post::kPostTimeMax.count();
+
+async::detail::Detached tell_when_empty(async::TaskGroup& tasks,
+                                        std::shared_ptr<std::promise<void>> empty) {
+  co_await tasks.empty();
+  empty->set_value();
+}
+
+}  // namespace
+
+Status Dispatcher::start() {
+  TRY_ASSIGN(thread_, async::LoopThread::start("queues"));
+  running_ = true;
+  return {};
+}
+
+void Dispatcher::begin_rounds() {
+  thread_->loop().post([this] {
+    on_loop_.check();
+    async::spawn(tasks_, make_rounds());
+  });
+}
+
+void Dispatcher::stop() {
+  if (!std::exchange(running_, false)) return;
+  http_client_.stop();
+  const auto empty = std::make_shared<std::promise<void>>();
+  const std::future<void> is_empty = empty->get_future();
+  thread_->loop().post([this, empty] {
+    on_loop_.check();
+    tasks_.close();
+    for (async::Timer* const timer : resting_) {
+      async::EventLoop::current().set_timer(*timer, Deadline::after(Duration(0)));
+    }
+    tell_when_empty(tasks_, empty);
+  });
+  is_empty.wait();
+}
+
+void Dispatcher::schedule(const std::string& queue_id) {
+  thread_->loop().post([this, queue_id] {
+    on_loop_.check();
+    begin_work(queue_id);
+  });
+}
+
+async::Task<void> Dispatcher::rest(Duration length) {
+  if (tasks_.closed()) co_return;
+  async::SleepAwaiter sleep(Deadline::after(length));
+  resting_.insert(&sleep);
+  co_await sleep;
+  resting_.erase(&sleep);
+}
+
+async::Task<Status> Dispatcher::make_round() {
+  std::string after;
+  while (!tasks_.closed()) {
+    CO_TRY_ASSIGN(const std::vector<std::string> names, co_await deps_.message_store.names(after));
+    if (names.empty()) break;
+    for (const std::string& queue_id : names) {
+      if (queue_id.starts_with("arn:aws:sns:")) {
+        begin_work(queue_id);
+      } else if (!tasks_.closed() && !at_work_.contains(queue_id)) {
+        // One queue after the other, so that a round takes little from requests.
+        const Result<bool> more = co_await step(queue_id, 0);
+        if (more.ok() && *more) begin_work(queue_id);
+      }
+    }
+    after = names.back();
+  }
+  co_return Status();
+}
+
+async::Task<void> Dispatcher::make_rounds() {
+  while (!tasks_.closed()) {
+    const Status made = co_await make_round();
+    if (!made.ok()) log::debug("queues.round", {{"error", made.error().message}});
+    co_await rest(kRoundPause);
+  }
+}
+
+void Dispatcher::begin_work(const std::string& queue_id) {
+  if (tasks_.closed() || !at_work_.insert_or_assign(queue_id, true).second) return;
+  async::spawn(tasks_, work_on(queue_id));
+}
+
+async::Task<void> Dispatcher::work_on(std::string queue_id) {
+  std::chrono::milliseconds retry = kFirstRetry;
+  size_t posts = 1;
+  while (!tasks_.closed() && std::exchange(at_work_[queue_id], false)) {
+    const Result<bool> more = co_await step(queue_id, posts);
+    if (!more.ok() || *more) at_work_[queue_id] = true;
+    posts = more.ok() ? kPostsAtOnce : 1;
+    if (more.ok()) {
+      retry = kFirstRetry;
+      continue;
+    }
+    if (retry == kFirstRetry && !tasks_.closed()) {
+      log::warning("queues.retrying", {{"for", queue_id}, {"error", more.error().message}});
+    }
+    co_await rest(retry);
+    retry = std::min(2 * retry, kLastRetry);
+  }
+  at_work_.erase(queue_id);
+}
+
+// A queue id is in the catalog before it gets its first message, and ids are never reused. So a
+// stored queue that the catalog does not refer to is garbage.
+async::Task<Result<bool>> Dispatcher::step(const std::string& queue_id, size_t posts) {
+  const bool of_queue = queue_id.starts_with("arn:aws:sqs:");
+  std::string arn = queue_id.substr(0, queue_id.rfind(of_queue ? '/' : ':'));
+  CO_TRY_ASSIGN(std::optional<Resource> owner, co_await deps_.catalog.find(arn));
+  if (!owner) {
+    // Its messages would be deleted, so confirm with a second lookup.
+    std::string after;
+    CO_TRY_ASSIGN(auto listed, co_await deps_.catalog.list(arn, std::move(after), 1));
+    if (!listed.empty() && listed.front().arn == arn) owner = std::move(listed.front());
+  }
+  if (owner && owner->queue_id == queue_id) {
+    const uint64_t age_ms = 1000 * number_at(*owner, "MessageRetentionPeriod");
+    CO_TRY(co_await deps_.message_store.expire(queue_id, age_ms));
+    co_return false;
+  }
+  if (const Subscriber* const subscriber = owner ? owner->subscriber(queue_id) : nullptr) {
+    Result<bool> more = co_await post_some(*subscriber, posts);
+    co_return more;
+  }
+  CO_TRY_ASSIGN(const bool gone, co_await deps_.message_store.discard_some(queue_id));
+  co_return !gone;
+}
+
+// A post that fails goes to the back, so that one which the endpoint always refuses stops no other.
+async::Task<Result<bool>> Dispatcher::post_some(Subscriber subscriber, size_t posts) {
+  const ReceiveOptions how{posts, kPostHiddenMs};
+  CO_TRY_ASSIGN(auto taken, co_await deps_.message_store.receive(subscriber.arn, how));
+  if (taken.empty()) co_return false;
+  std::vector<async::Task<Status>> under_way;
+  for (Received& one : taken) {
+    post::Request request{subscriber.endpoint,
+                          {one.message.system.begin(), one.message.system.end()},
+                          std::move(one.message.body)};
+    request.headers.emplace_back("User-Agent", "Amazon Simple Notification Service Agent");
+    under_way.push_back(http_client_.deliver(std::move(request)));
+  }
+  const std::vector<Status> outcomes = co_await async::when_all(std::move(under_way));
+  std::vector<std::string> delivered;
+  std::vector<VisibilityChange> failed;
+  for (size_t i = 0; i < taken.size(); ++i) {
+    if (outcomes[i].ok()) {
+      delivered.push_back(taken[i].message_key);
+    } else {
+      failed.push_back({taken[i].message_key, 0});
+    }
+  }
+  const bool any = !delivered.empty();
+  CO_TRY(co_await deps_.message_store.remove(subscriber.arn, std::move(delivered)));
+  CO_TRY(co_await deps_.message_store.set_visibility(subscriber.arn, std::move(failed)));
+  if (!any) co_return outcomes.front().error();
+  co_return true;
+}
+
+}  // namespace strata::queues

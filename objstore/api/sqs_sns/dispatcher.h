@@ -1,0 +1,55 @@
+// Dispatcher: the background worker of SQS and SNS, on its own loop. It posts pending messages to
+// HTTP subscribers, expires messages, and deletes stored queues that nothing refers to.
+//
+// Thread rule: schedule() from any thread; the rest by one thread that is no loop.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <set>
+
+#include "common/base/thread_checker.h"
+#include "common/net/http_client/http_client.h"
+#include "common/runtime/async/loop_thread.h"
+#include "common/runtime/async/task_group.h"
+#include "objstore/api/sqs_sns/deps.h"
+
+namespace strata::queues {
+
+class Dispatcher {
+ public:
+  // `deps` outlives this.
+  explicit Dispatcher(const Deps& deps) : deps_(deps) {}
+  ~Dispatcher() { stop(); }
+  Dispatcher(const Dispatcher&) = delete;
+  Dispatcher& operator=(const Dispatcher&) = delete;
+
+  // Starts the thread; schedule() works from then on.
+  [[nodiscard]] Status start();
+  // Starts the periodic scan for work.
+  void begin_rounds();
+  void stop();
+  void schedule(const std::string& queue_id);
+
+ private:
+  // Also finds what was left by a crash or by another server.
+  [[nodiscard]] async::Task<void> make_rounds() REQUIRES(on_loop_);
+  [[nodiscard]] async::Task<Status> make_round() REQUIRES(on_loop_);
+  void begin_work(const std::string& queue_id) REQUIRES(on_loop_);
+  [[nodiscard]] async::Task<void> work_on(std::string queue_id) REQUIRES(on_loop_);
+  // Returns whether there is more to do. `queue_id` outlives the task.
+  [[nodiscard]] async::Task<Result<bool>> step(const std::string& queue_id, size_t posts);
+  [[nodiscard]] async::Task<Result<bool>> post_some(Subscriber subscriber, size_t posts);
+  [[nodiscard]] async::Task<void> rest(Duration length) REQUIRES(on_loop_);
+
+  const Deps& deps_;
+  post::HttpClient http_client_;  // its own, so that dead subscribers hold up no webhook
+  bool running_ = false;
+  ThreadChecker on_loop_;
+  async::TaskGroup tasks_ GUARDED_BY(on_loop_);
+  std::set<async::Timer*> resting_ GUARDED_BY(on_loop_);
+  std::map<std::string, bool> at_work_ GUARDED_BY(on_loop_);  // true: asked for again meanwhile
+  std::unique_ptr<async::LoopThread> thread_;
+};
+
+}  // namespace strata::queues

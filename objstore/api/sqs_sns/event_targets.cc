@@ -1,0 +1,90 @@
+// Delivers bucket events to built-in queues and topics.
+#include "objstore/api/sqs_sns/event_targets.h"
+
+#include <set>
+
+#include "objstore/api/sqs_sns/fan_out.h"
+#include "objstore/api/sqs_sns/permission.h"
+
+namespace strata::queues {
+namespace {
+
+constexpr const char* kS3Principal = "s3.amazonaws.com";
+
+class BuiltInTarget final : public events::Target {
+ public:
+  BuiltInTarget(const Deps& deps, const events::Formats& formats, Arn arn)
+      : deps_(deps), formats_(formats), arn_(std::move(arn)) {}
+
+  async::Task<Status> check(std::string bucket, std::string owner) override {
+    CO_TRY(co_await find_destination(deps_, arn_.text(), source_of(bucket, owner)));
+    co_return Status();
+  }
+
+  async::Task<events::Delivered> deliver(std::span<const events::Notice> notices) override {
+    events::Delivered delivered;
+    const Result<size_t> taken = co_await take(notices);
+    if (taken.ok()) {
+      delivered.taken = *taken;
+    } else {
+      delivered.failure = taken.error();
+    }
+    co_return delivered;
+  }
+
+ private:
+  [[nodiscard]] Source source_of(const std::string& bucket, const std::string& owner) const {
+    return {kS3Principal, "arn:aws:s3:::" + bucket, owner.empty() ? deps_.owner_account : owner};
+  }
+
+  // As many from the front as the policy allows, in one commit for each queue.
+  async::Task<Result<size_t>> take(std::span<const events::Notice> notices) {
+    Resource destination;
+    std::set<std::pair<std::string, std::string>> allowed;
+    std::vector<Message> messages;
+    for (const events::Notice& notice : notices) {
+      const events::Event& event = notice.event;
+      if (allowed.emplace(event.bucket, event.bucket_owner).second) {
+        Result<Resource> found = co_await find_destination(
+            deps_, arn_.text(), source_of(event.bucket, event.bucket_owner));
+        if (!found.ok() && messages.empty()) co_return found.error();
+        if (!found.ok()) break;
+        destination = std::move(*found);
+      }
+      CO_TRY_ASSIGN(events::Payload payload, formats_.render(notice));
+      messages.push_back(for_queue(deps_, destination, std::move(payload.body), kS3Principal));
+    }
+    if (arn_.service == "sqs") {
+      CO_TRY(co_await deps_.message_store.send(destination.queue_id, messages));
+      co_return messages.size();
+    }
+    std::vector<Publication> publications;
+    publications.reserve(messages.size());
+    for (Message& one : messages)
+      publications.push_back({std::move(one), "Amazon S3 Notification"});
+    CO_TRY(co_await fan_out(deps_, destination, publications));
+    co_return publications.size();
+  }
+
+  const Deps& deps_;
+  const events::Formats& formats_;
+  const Arn arn_;
+};
+
+}  // namespace
+
+void add_event_targets(const Deps& deps, events::Targets& targets, const events::Formats& formats) {
+  using Found = Result<std::shared_ptr<events::Target>>;
+  for (const char* const service : {"sqs", "sns"}) {
+    targets.add(service, [&deps, &formats, service](std::string_view text) -> Found {
+      std::optional<Arn> arn = Arn::parse(text, service);
+      if (!arn || !arn->subscription.empty()) {
+        return Error(Code::kInvalidArgument,
+                     clipped(text) + " is not the ARN of a standard queue or topic");
+      }
+      return {std::make_shared<BuiltInTarget>(deps, formats, std::move(*arn))};
+    });
+  }
+}
+
+}  // namespace strata::queues

@@ -1,0 +1,173 @@
+// Builds SNS envelopes and stores a copy of each message per subscriber.
+#include "objstore/api/sqs_sns/fan_out.h"
+
+#include <nlohmann/json.hpp>
+
+#include "common/base/codec/http_date.h"
+#include "common/base/codec/json.h"
+#include "common/base/codec/json_reader.h"
+#include "common/base/codec/text.h"
+#include "common/base/log.h"
+#include "common/base/parse.h"
+#include "objstore/api/sqs_sns/attributes.h"
+#include "objstore/api/sqs_sns/filter_policy.h"
+#include "objstore/api/sqs_sns/permission.h"
+
+namespace strata::queues {
+namespace {
+
+constexpr const char* kSnsPrincipal = "sns.amazonaws.com";
+
+// With the members of a signature, which parsers insist on. No certificate of AWS could verify it.
+nlohmann::json envelope(const Deps& deps, const std::string& topic_arn,
+                        const Subscriber& subscriber, const char* type, const std::string& id) {
+  return {{"Type", type},
+          {"MessageId", id},
+          {"TopicArn", topic_arn},
+          {"Timestamp", codec::format_iso8601(deps.clock.wall_now())},
+          {"SignatureVersion", "1"},
+          {"Signature", codec::to_base64("not signed")},
+          {"SigningCertURL", subscriber.address + "/not-signed.pem"}};
+}
+
+Texts post_headers(const std::string& topic_arn, const char* type, const std::string& id) {
+  return {{"Content-Type", "text/plain; charset=UTF-8"},
+          {"x-amz-sns-message-type", type},
+          {"x-amz-sns-message-id", id},
+          {"x-amz-sns-topic-arn", topic_arn}};
+}
+
+bool wants_raw(const Subscriber& subscriber) {
+  return ascii_iequals(text_at(subscriber.attributes, "RawMessageDelivery"), "true");
+}
+
+std::string body_for(const Deps& deps, const Resource& topic, const Subscriber& subscriber,
+                     const Publication& one) {
+  const auto special = one.bodies.find(subscriber.protocol);
+  const std::string& body = special == one.bodies.end() ? one.message.body : special->second;
+  if (wants_raw(subscriber)) return body;
+  nlohmann::json out = envelope(deps, topic.arn, subscriber, "Notification", one.message.id);
+  out["Message"] = body;
+  if (!one.subject.empty()) out["Subject"] = one.subject;
+  out["UnsubscribeURL"] =
+      subscriber.address + "/?Action=Unsubscribe&SubscriptionArn=" + subscriber.arn;
+  for (const auto& [name, attribute] : one.message.attributes) {
+    out["MessageAttributes"][name] = {{"Type", attribute.type}, {"Value", attribute.value}};
+  }
+  return codec::dump_json(out);
+}
+
+// Where a subscriber's messages go.
+struct Destination {
+  const Subscriber* subscriber = nullptr;
+  std::vector<const Publication*> wanted{};
+  Resource queue{};  // for an HTTP endpoint only queue_id is set
+};
+
+std::vector<const Publication*> wanted_by(const Subscriber& subscriber,
+                                          std::span<const Publication> publications) {
+  const auto policy =
+      codec::json_or_null(text_at(subscriber.attributes, "FilterPolicy"), codec::kOwnJson);
+  const bool on_body =
+      ascii_iequals(text_at(subscriber.attributes, "FilterPolicyScope"), "MessageBody");
+  std::vector<const Publication*> wanted;
+  for (const Publication& one : publications) {
+    if (!policy.is_object() || passes_filter(policy, on_body, one.message)) wanted.push_back(&one);
+  }
+  return wanted;
+}
+
+std::vector<Message> messages_for(const Deps& deps, const Resource& topic,
+                                  const Destination& outlet) {
+  const Subscriber& subscriber = *outlet.subscriber;
+  std::vector<Message> messages;
+  for (const Publication* const one : outlet.wanted) {
+    Message message =
+        for_queue(deps, outlet.queue, body_for(deps, topic, subscriber, *one), kSnsPrincipal);
+    if (subscriber.protocol != "sqs") {
+      message.system = post_headers(topic.arn, "Notification", one->message.id);
+      message.system["x-amz-sns-subscription-arn"] = subscriber.arn;
+      if (wants_raw(subscriber)) message.system["x-amz-sns-rawdelivery"] = "true";
+    } else if (wants_raw(subscriber)) {
+      message.attributes = one->message.attributes;
+    }
+    messages.push_back(std::move(message));
+  }
+  return messages;
+}
+
+bool is_refused(const Result<Resource>& queue) {
+  return !queue.ok() &&
+         (queue.error().code == Code::kNotFound || queue.error().code == Code::kPermissionDenied);
+}
+
+// The subscriber's queue, else its dead-letter queue. If neither accepts messages, queue_id is
+// empty and they are dropped, as SNS does.
+async::Task<Result<Resource>> queue_of(const Deps& deps, const Resource& topic,
+                                       const Subscriber& subscriber) {
+  Resource none;
+  if (subscriber.protocol != "sqs") {
+    none.queue_id = subscriber.arn;
+    co_return std::move(none);
+  }
+  const Source source{kSnsPrincipal, topic.arn,
+                      Arn::parse(topic.arn, "sns").value_or(Arn()).account};
+  Result<Resource> queue = co_await find_destination(deps, subscriber.endpoint, source);
+  const std::string second = redrive_of(subscriber.attributes).queue_arn;
+  if (is_refused(queue) && !second.empty()) queue = co_await find_destination(deps, second, source);
+  if (!is_refused(queue)) co_return std::move(queue);
+  log::warning("topic.undeliverable",
+               {{"subscription", subscriber.arn}, {"error", queue.error().message}});
+  co_return std::move(none);
+}
+
+}  // namespace
+
+Message for_queue(const Deps& deps, const Resource& queue, std::string body, std::string sender) {
+  Message message{deps.new_uuid(), std::move(body)};
+  message.system["SenderId"] = std::move(sender);
+  message.delay_ms = 1000 * number_at(queue, "DelaySeconds");
+  return message;
+}
+
+Message confirmation_post(const Deps& deps, const std::string& topic_arn,
+                          const Subscriber& subscriber) {
+  constexpr const char* kType = "SubscriptionConfirmation";
+  Message post{deps.new_uuid()};
+  nlohmann::json out = envelope(deps, topic_arn, subscriber, kType, post.id);
+  out["Token"] = subscriber.token;
+  out["Message"] = "To confirm the subscription to " + topic_arn + ", visit the SubscribeURL.";
+  out["SubscribeURL"] = subscriber.address + "/?Action=ConfirmSubscription&TopicArn=" + topic_arn +
+                        "&Token=" + subscriber.token;
+  post.body = codec::dump_json(out);
+  post.system = post_headers(topic_arn, kType, post.id);
+  return post;
+}
+
+// The messages are made twice, so that those of only one subscriber are in memory at a time.
+async::Task<Status> fan_out(const Deps& deps, const Resource& topic,
+                            std::span<const Publication> publications) {
+  std::vector<Destination> outlets;
+  for (const Subscriber& subscriber : topic.subscribers) {
+    Destination outlet{&subscriber, wanted_by(subscriber, publications)};
+    if (subscriber.pending || outlet.wanted.empty()) continue;
+    CO_TRY_ASSIGN(outlet.queue, co_await queue_of(deps, topic, subscriber));
+    if (outlet.queue.queue_id.empty()) continue;
+    if (!outlets.empty()) {
+      const std::vector<Message> messages = messages_for(deps, topic, outlet);
+      const Status capacity =
+          co_await deps.message_store.check_capacity(outlet.queue.queue_id, messages);
+      if (!capacity.ok()) co_return capacity.error().with_context(subscriber.arn);
+    }
+    outlets.push_back(std::move(outlet));
+  }
+  for (const Destination& outlet : outlets) {
+    const std::vector<Message> messages = messages_for(deps, topic, outlet);
+    const Status sent = co_await deps.message_store.send(outlet.queue.queue_id, messages);
+    if (!sent.ok()) co_return sent.error().with_context(outlet.subscriber->arn);
+    if (outlet.subscriber->protocol != "sqs") deps.schedule(outlet.queue.queue_id);
+  }
+  co_return Status();
+}
+
+}  // namespace strata::queues

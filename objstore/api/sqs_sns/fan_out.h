@@ -1,0 +1,29 @@
+// Fans messages out from an SNS topic to its subscribers.
+#pragma once
+
+#include <span>
+
+#include "objstore/api/sqs_sns/deps.h"
+
+namespace strata::queues {
+
+struct Publication {
+  Message message{};
+  std::string subject{};
+  Texts bodies{};  // by protocol, in place of the message's
+};
+
+// On success the messages are stored for every subscriber whose filter they pass. If one queue is
+// full, it fails before any subscriber gets them. All arguments outlive the task.
+[[nodiscard]] async::Task<Status> fan_out(const Deps& deps, const Resource& topic,
+                                          std::span<const Publication> publications);
+
+// The POST that asks an HTTP subscriber to confirm. As in all posts, `system` holds the headers.
+[[nodiscard]] Message confirmation_post(const Deps& deps, const std::string& topic_arn,
+                                        const Subscriber& subscriber);
+
+// Builds the queue message for a body that comes from a topic or a bucket.
+[[nodiscard]] Message for_queue(const Deps& deps, const Resource& queue, std::string body,
+                                std::string sender);
+
+}  // namespace strata::queues

@@ -1,0 +1,163 @@
+// Validates message attributes, computes their MD5 and collects batch results.
+#include "objstore/api/sqs_sns/message_fields.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <set>
+
+#include "common/base/codec/text.h"
+#include "common/base/digest/checksum.h"
+#include "common/base/parse.h"
+
+namespace strata::queues {
+namespace {
+
+constexpr size_t kEntriesMax = 10;
+constexpr size_t kMessageAttributesMax = 10;
+
+bool is_attribute_name(std::string name) {
+  const std::string lower = ascii_lower(name);
+  if (lower.starts_with("aws.") || lower.starts_with("amazon.") || name.starts_with('.') ||
+      name.ends_with('.') || name.find("..") != std::string::npos) {
+    return false;
+  }
+  std::ranges::replace(name, '.', '-');
+  return is_plain_name(name, 256);
+}
+
+bool is_decimal(const std::string& text) {
+  char* end = nullptr;
+  (void)std::strtod(text.c_str(), &end);
+  return *end == '\0' && text.find_first_not_of("0123456789+-.eE") == std::string::npos;
+}
+
+bool has_good_value(const MessageAttribute& attribute) {
+  const std::string kind = attribute.type.substr(0, attribute.type.find('.'));
+  if (attribute.value.empty() || attribute.type.size() > 256 || !is_message_text(attribute.type)) {
+    return false;
+  }
+  if (kind == "Binary") return codec::from_base64(attribute.value).has_value();
+  if (kind == "Number") return is_decimal(attribute.value);
+  return kind == "String" && is_message_text(attribute.value);
+}
+
+std::string bytes_of(const MessageAttribute& attribute) {
+  return attribute.is_binary() ? codec::from_base64(attribute.value).value_or("") : attribute.value;
+}
+
+std::string with_length(const std::string& text) {
+  return sortable(text.size()).substr(sizeof(uint32_t)) + text;
+}
+
+}  // namespace
+
+bool is_message_text(std::string_view text) noexcept {
+  const auto is_control = [](unsigned char c) {
+    return c < 0x20 && c != '\t' && c != '\n' && c != '\r';
+  };
+  return std::ranges::none_of(text, is_control) &&
+         text.find("\xef\xbf\xbe") == std::string_view::npos &&
+         text.find("\xef\xbf\xbf") == std::string_view::npos;
+}
+
+Result<MessageAttributes> read_attributes(const Json& entry, const char* name) {
+  MessageAttributes attributes;
+  if (!entry.contains(name)) return attributes;
+  if (entry[name].size() > kMessageAttributesMax) {
+    return bad_parameter("Number of message attributes exceeds the allowed maximum [10].");
+  }
+  for (const auto& item : entry[name].items()) {
+    MessageAttribute one{item.value().value("DataType", "")};
+    one.value = item.value().value(one.is_binary() ? "BinaryValue" : "StringValue", "");
+    if (!is_attribute_name(item.key())) {
+      return bad_parameter("The message attribute name '" + clipped(item.key()) + "' is invalid.");
+    }
+    if (!has_good_value(one)) {
+      return bad_parameter("The message attribute '" + item.key() +
+                           "' must have the type String, Number or Binary, and a value of that "
+                           "type that is not empty.");
+    }
+    attributes.emplace(item.key(), std::move(one));
+  }
+  return attributes;
+}
+
+Json attributes_as_json(const MessageAttributes& attributes) {
+  Json all = Json::object();
+  for (const auto& [name, one] : attributes) {
+    all[name] = {{"DataType", one.type},
+                 {one.is_binary() ? "BinaryValue" : "StringValue", one.value}};
+  }
+  return all;
+}
+
+std::string md5_of(std::string_view body) {
+  return codec::to_hex(digest::md5(as_bytes(body)));
+}
+
+std::string md5_of(const MessageAttributes& attributes) {
+  std::string all;
+  for (const auto& [name, one] : attributes) {
+    all += with_length(name) + with_length(one.type) + (one.is_binary() ? '\2' : '\1');
+    all += with_length(bytes_of(one));
+  }
+  return md5_of(all);
+}
+
+uint64_t counted_bytes(const Message& message) {
+  uint64_t bytes = message.body.size();
+  for (const auto& [name, one] : message.attributes) {
+    bytes += name.size() + one.type.size() + bytes_of(one).size();
+  }
+  return bytes;
+}
+
+Result<Entries> Entries::of(const Call& call, const char* member) {
+  Entries made;
+  made.sqs_ = call.service == "sqs";
+  made.batch_ = member != nullptr;
+  if (!made.batch_) {
+    made.entries_.push_back(&call.input);
+    return made;
+  }
+  if (!call.input.contains(member) || call.input[member].empty()) {
+    return refusal("EmptyBatchRequest", "There should be at least one entry in the request.");
+  }
+  if (call.input[member].size() > kEntriesMax) {
+    return refusal("TooManyEntriesInBatchRequest", "Maximum number of entries per request are 10.");
+  }
+  std::set<std::string> ids;
+  for (const Json& entry : call.input[member]) {
+    const std::string id = entry.value("Id", "");
+    if (!is_plain_name(id, 80)) {
+      return refusal("InvalidBatchEntryId",
+                     "A batch entry id can only contain alphanumeric characters, hyphens and "
+                     "underscores. It can be at most 80 letters long.");
+    }
+    if (!ids.insert(id).second)
+      return refusal("BatchEntryIdsNotDistinct", "Id " + id + " repeated.");
+    made.entries_.push_back(&entry);
+  }
+  return made;
+}
+
+void Entries::succeed(const Json& entry, Json result) {
+  if (batch_) result["Id"] = entry["Id"];
+  successful_.push_back(std::move(result));
+}
+
+void Entries::fail(const Json& entry, const Error& error) {
+  error_ = error;
+  failed_.push_back({{"Id", entry.value("Id", "")},
+                     {"SenderFault", true},
+                     {"Code", std::string(to_api_error(sqs_, error).code)},
+                     {"Message", error.message}});
+}
+
+Result<Json> Entries::finish() {
+  if (batch_) return Json{{"Successful", successful_}, {"Failed", failed_}};
+  if (error_) return *error_;
+  return std::move(successful_.front());
+}
+
+}  // namespace strata::queues

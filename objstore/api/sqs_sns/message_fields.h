@@ -1,0 +1,41 @@
+// Message attributes, digests and batch entries in SQS and SNS requests and responses.
+#pragma once
+
+#include "objstore/api/sqs_sns/call.h"
+
+namespace strata::queues {
+
+// Only characters that XML can hold.
+[[nodiscard]] bool is_message_text(std::string_view text) noexcept;
+
+// The entry's member of that name; none if it is not there.
+[[nodiscard]] Result<MessageAttributes> read_attributes(const Json& entry, const char* name);
+[[nodiscard]] Json attributes_as_json(const MessageAttributes& attributes);
+// In hex. Source: Amazon SQS developer guide, "Calculating the MD5 message digest for message
+// attributes".
+[[nodiscard]] std::string md5_of(const MessageAttributes& attributes);
+[[nodiscard]] std::string md5_of(std::string_view body);
+// What counts towards the limits of size.
+[[nodiscard]] uint64_t counted_bytes(const Message& message);
+
+// The entries of a batch call and their results. A non-batch call is treated as a single entry.
+class Entries {
+ public:
+  // member: of the entries; null for a call that is no batch. The call outlives this.
+  [[nodiscard]] static Result<Entries> of(const Call& call, const char* member);
+
+  [[nodiscard]] const std::vector<const Json*>& all() const noexcept { return entries_; }
+  void succeed(const Json& entry, Json result);
+  void fail(const Json& entry, const Error& error);
+  [[nodiscard]] Result<Json> finish();
+
+ private:
+  bool sqs_ = true;
+  bool batch_ = false;
+  std::vector<const Json*> entries_;
+  std::vector<Json> successful_;
+  std::vector<Json> failed_;
+  std::optional<Error> error_;
+};
+
+}  // namespace strata::queues

@@ -1,0 +1,40 @@
+// The table of supported SQS and SNS operations.
+#pragma once
+
+#include <cstdint>
+#include <nlohmann/json_fwd.hpp>
+#include <span>
+#include <string_view>
+
+#include "common/base/result.h"
+#include "common/runtime/async/task.h"
+
+namespace strata::queues {
+
+struct Call;
+using Reply = async::Task<Result<nlohmann::json>>;
+
+// How an operation names its resource.
+enum class Subject : uint8_t {
+  kAccount,
+  kNewName,  // a queue or topic that need not be there
+  kQueueName,
+  kQueueUrl,
+  kTopic,
+  kTaggedTopic,
+  kSubscription,
+};
+
+struct Operation {
+  std::string_view name;
+  Subject subject;
+  Reply (*run)(const Call& call);  // the call outlives the task
+};
+
+// service: "sqs" or "sns".
+[[nodiscard]] std::span<const Operation> operations(std::string_view service) noexcept;
+// AWS's error for an operation that is not there.
+[[nodiscard]] Result<const Operation*> find_operation(std::string_view service,
+                                                      std::string_view name);
+
+}  // namespace strata::queues

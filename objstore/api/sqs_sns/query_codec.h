@@ -1,0 +1,37 @@
+// Translates between AWS's query protocol (forms and XML) and its JSON protocol, so that the
+// operations deal only with JSON.
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+#include <string>
+#include <string_view>
+
+#include "common/base/result.h"
+#include "common/gateway/response.h"
+
+namespace strata::queues {
+
+using Json = nlohmann::json;
+
+// Of a request, in either protocol. Ten messages with ten attributes each have less than 1,000.
+inline constexpr size_t kCallValuesMax = 10'000;
+
+// A form, with "Attribute.1.Name" and "Tags.member.1.Key" as maps and lists.
+[[nodiscard]] Result<Json> read_form(std::string_view text);
+
+// Gives each member the one type that its name has in SQS and SNS, or refuses it. Afterwards
+// Json::value() does not throw.
+[[nodiscard]] Status normalize_types(Json& input);
+
+// result: null for an operation without one.
+[[nodiscard]] std::string render_xml(bool sqs, std::string_view operation, const Json& result,
+                                     std::string_view request_id);
+
+// With the code of the query protocol.
+[[nodiscard]] front::ApiError to_api_error(bool sqs, const Error& error);
+[[nodiscard]] front::Response render_error(bool sqs, bool as_json, const front::ApiError& error,
+                                           std::string_view request_id);
+
+inline constexpr std::string_view kJsonType = "application/x-amz-json-1.0";
+
+}  // namespace strata::queues

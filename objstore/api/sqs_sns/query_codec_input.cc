@@ -1,0 +1,152 @@
+// Decodes query protocol forms into JSON and normalizes the types of their members.
+#include <algorithm>
+#include <charconv>
+#include <nlohmann/json.hpp>
+
+#include "common/base/codec/text.h"
+#include "common/base/parse.h"
+#include "objstore/api/sqs_sns/deps.h"
+#include "objstore/api/sqs_sns/query_codec.h"
+
+namespace strata::queues {
+namespace {
+
+constexpr size_t kFormFieldsMax = 2000;
+constexpr size_t kFormNameBytesMax = 160;  // and so the depth
+
+bool is_among(std::string_view name, std::initializer_list<std::string_view> names) {
+  return std::ranges::find(names, name) != names.end();
+}
+
+// values: how many the tree has.
+Status put_field(Json& tree, size_t& values, std::string_view name, std::string value) {
+  Json* at = &tree;
+  for (std::string_view rest = name; !rest.empty() && !at->is_string();) {
+    const std::string part(rest.substr(0, rest.find('.')));
+    rest.remove_prefix(std::min(rest.size(), part.size() + 1));
+    at = &(*at)[part];
+    if (at->is_null() && ++values > kCallValuesMax) {
+      return bad_parameter("The names of the parameters have more than " +
+                           std::to_string(kCallValuesMax) + " parts.");
+    }
+  }
+  if (!at->is_null()) return bad_parameter("The parameter " + clipped(name) + " comes twice.");
+  *at = std::move(value);
+  return {};
+}
+
+// {"1": a, "2": b} in order. Without numbers it is the only one.
+Json as_list(Json numbered) {
+  std::map<uint64_t, Json> ordered;
+  for (const auto& item : numbered.items()) {
+    const std::optional<uint64_t> number = parse_u64(item.key());
+    if (!number) return Json::array({std::move(numbered)});
+    ordered[*number] = item.value();
+  }
+  Json list = Json::array();
+  for (auto& one : ordered) list.push_back(std::move(one.second));
+  return list;
+}
+
+// A list of pairs as a map. What is none stays as it is, for normalize_types to refuse.
+Json as_map(Json list) {
+  Json map = Json::object();
+  for (const Json& pair : list) {
+    if (!pair.is_object()) return list;
+    const Json name = pair.value("Name", pair.value("Key", pair.value("key", Json())));
+    if (!name.is_string()) return list;
+    map[name.get<std::string>()] = pair.value("Value", pair.value("value", Json("")));
+  }
+  return map;
+}
+
+Json reshaped(Json tree) {
+  if (!tree.is_object()) return tree;
+  Json out = Json::object();
+  for (const auto& item : tree.items()) {
+    const std::string& name = item.key();
+    Json value = reshaped(std::move(item.value()));
+    if (name == "member") return as_list(std::move(value));
+    if (name == "entry") return as_map(as_list(std::move(value)));
+    if (name.ends_with("BatchRequestEntry")) {
+      out["Entries"] = as_list(std::move(value));
+    } else if (is_among(name, {"Attribute", "MessageAttribute", "MessageSystemAttribute", "Tag"})) {
+      out[name + "s"] = as_map(as_list(std::move(value)));
+    } else if (value.is_object() && (name.ends_with("AttributeName") || name == "TagKey")) {
+      out[name + "s"] = as_list(std::move(value));
+    } else {
+      out[name] = std::move(value);
+    }
+  }
+  return out;
+}
+
+bool settle_number(Json& value) {
+  if (!value.is_string()) return value.is_number_integer();
+  const std::string text = value.get<std::string>();
+  int64_t number = 0;
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
+  value = number;
+  return parsed.ec == std::errc() && parsed.ptr == text.data() + text.size();
+}
+
+bool settle_member(const std::string& name, Json& value) {
+  if (is_among(name, {"DelaySeconds", "MaxNumberOfMessages", "VisibilityTimeout", "WaitTimeSeconds",
+                      "MaxResults"})) {
+    return settle_number(value);
+  }
+  const bool of_texts = name.ends_with("AttributeNames") || name == "TagKeys" ||
+                        is_among(name, {"Attributes", "Tags", "tags"});
+  const bool is_list = name.ends_with("Names") || name == "TagKeys" || name.ends_with("Entries");
+  if (!of_texts && !is_list && !name.ends_with("Attributes")) {
+    if (value.is_boolean()) value = value.get<bool>() ? "true" : "false";
+    return value.is_string() || (name.ends_with("ListValues") && value.empty());
+  }
+  // This is how a form encodes an empty value.
+  if (value.is_string() && value.get<std::string>().empty()) {
+    value = is_list ? Json::array() : Json::object();
+  }
+  if (name == "Tags" && value.is_array()) value = as_map(std::move(value));
+  if (is_list ? !value.is_array() : !value.is_object()) return false;
+  return std::all_of(value.begin(), value.end(), [of_texts](Json& one) {
+    return of_texts ? one.is_string() : normalize_types(one).ok();
+  });
+}
+
+}  // namespace
+
+Result<Json> read_form(std::string_view text) {
+  Json tree = Json::object();
+  size_t values = 1;
+  for (size_t count = 0; !text.empty(); ++count) {
+    const std::string_view field = text.substr(0, text.find('&'));
+    text.remove_prefix(std::min(text.size(), field.size() + 1));
+    const std::string_view raw_name = field.substr(0, field.find('='));
+    const std::optional<std::string> name = codec::uri_decode(raw_name, true);
+    std::optional<std::string> value =
+        codec::uri_decode(field.substr(std::min(field.size(), raw_name.size() + 1)), true);
+    if (!name || !value || !codec::is_utf8(*name) || !codec::is_utf8(*value) ||
+        name->size() > kFormNameBytesMax || count == kFormFieldsMax) {
+      return refusal("MalformedQueryString",
+                     "The request is not a percent-encoded UTF-8 form of at most 2000 parameters.");
+    }
+    if (!name->empty()) TRY(put_field(tree, values, *name, std::move(*value)));
+  }
+  return reshaped(std::move(tree));
+}
+
+Status normalize_types(Json& input) {
+  if (!input.is_object()) return bad_parameter("The request is not a structure.");
+  for (auto member = input.begin(); member != input.end();) {
+    if (member->is_null()) {
+      member = input.erase(member);
+    } else if (settle_member(member.key(), member.value())) {
+      ++member;
+    } else {
+      return bad_parameter("The parameter " + clipped(member.key()) + " has the wrong type.");
+    }
+  }
+  return {};
+}
+
+}  // namespace strata::queues

@@ -1,0 +1,161 @@
+// Renders SQS and SNS results as XML, and errors as XML or JSON.
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "common/base/codec/json.h"
+#include "common/base/codec/xml.h"
+#include "objstore/api/sqs_sns/deps.h"
+#include "objstore/api/sqs_sns/query_codec.h"
+
+namespace strata::queues {
+namespace {
+
+// Errors of SQS that its two protocols call differently: JSON's name, then the query protocol's.
+constexpr std::pair<std::string_view, std::string_view> kSqsErrorNames[] = {
+    {"QueueDoesNotExist", "AWS.SimpleQueueService.NonExistentQueue"},
+    {"QueueNameExists", "QueueAlreadyExists"},
+    {"BatchEntryIdsNotDistinct", "AWS.SimpleQueueService.BatchEntryIdsNotDistinct"},
+    {"BatchRequestTooLong", "AWS.SimpleQueueService.BatchRequestTooLong"},
+    {"EmptyBatchRequest", "AWS.SimpleQueueService.EmptyBatchRequest"},
+    {"InvalidBatchEntryId", "AWS.SimpleQueueService.InvalidBatchEntryId"},
+    {"TooManyEntriesInBatchRequest", "AWS.SimpleQueueService.TooManyEntriesInBatchRequest"},
+    {"MessageNotInflight", "AWS.SimpleQueueService.MessageNotInflight"},
+    {"UnsupportedOperation", "AWS.SimpleQueueService.UnsupportedOperation"},
+};
+
+std::string_view xml_namespace(bool sqs) {
+  return sqs ? "http://queue.amazonaws.com/doc/2012-11-05/"
+             : "http://sns.amazonaws.com/doc/2010-03-31/";
+}
+
+class ResultWriter {
+ public:
+  ResultWriter(codec::XmlWriter& xml, bool sqs, std::string_view operation)
+      : xml_(xml), sqs_(sqs), operation_(operation) {}
+
+  void members(const Json& structure) {
+    for (const auto& item : structure.items()) {
+      const std::string& name = item.key();
+      if (item.value().is_array()) {
+        list(name, item.value());
+      } else if (item.value().is_object()) {
+        map(name, item.value());
+      } else {
+        element(name, item.value());
+      }
+    }
+  }
+
+ private:
+  void element(std::string_view name, const Json& value) {
+    xml_.open(name);
+    if (value.is_object()) {
+      members(value);
+    } else {
+      xml_.text(value.is_string() ? value.get<std::string>() : value.dump());
+    }
+    xml_.close();
+  }
+
+  // SQS repeats an element where SNS wraps members.
+  [[nodiscard]] std::string item_name(const std::string& plural) const {
+    if (plural == "Successful") return std::string(operation_) + "ResultEntry";
+    if (plural == "Failed") return "BatchResultErrorEntry";
+    return plural == "queueUrls" ? "QueueUrl" : plural.substr(0, plural.size() - 1);
+  }
+
+  void list(const std::string& name, const Json& values) {
+    if (!sqs_) xml_.open(name);
+    for (const Json& one : values) element(sqs_ ? item_name(name) : "member", one);
+    if (!sqs_) xml_.close();
+  }
+
+  void map(const std::string& name, const Json& values) {
+    const std::string_view key = name == "Tags" ? "Key" : "Name";
+    if (!sqs_) xml_.open(name);
+    for (const auto& item : values.items()) {
+      xml_.open(sqs_ ? item_name(name) : "entry").element(sqs_ ? key : "key", item.key());
+      element(sqs_ ? "Value" : "value", item.value());
+      xml_.close();
+    }
+    if (!sqs_) xml_.close();
+  }
+
+  codec::XmlWriter& xml_;
+  const bool sqs_;
+  const std::string_view operation_;
+};
+
+// Whether the reason is a code of AWS, as refusal() and the check of signatures give them.
+bool is_aws_code(std::string_view reason) {
+  return !reason.empty() && reason.front() >= 'A' && reason.front() <= 'Z';
+}
+
+front::ApiError map_client_error(bool sqs, const Error& error) {
+  std::string_view code = is_aws_code(error.reason) ? error.reason : kBadParameter;
+  if (!sqs && code == kBadParameter) code = "InvalidParameter";
+  for (const auto& names : kSqsErrorNames) {
+    if (sqs && names.first == code) code = names.second;
+  }
+  return {!sqs && error.code == Code::kNotFound ? 404 : 400, code, error.message};
+}
+
+}  // namespace
+
+std::string render_xml(bool sqs, std::string_view operation, const Json& result,
+                       std::string_view request_id) {
+  codec::XmlWriter xml(std::string(operation) + "Response", xml_namespace(sqs));
+  if (!result.is_null()) {
+    xml.open(std::string(operation) + "Result");
+    ResultWriter(xml, sqs, operation).members(result);
+    xml.close();
+  }
+  xml.open("ResponseMetadata").element("RequestId", request_id);
+  return xml.finish();
+}
+
+front::ApiError to_api_error(bool sqs, const Error& error) {
+  if (error.reason == kQueueFull) return {403, sqs ? "OverLimit" : "Throttled", error.message};
+  switch (error.code) {
+    case Code::kUnauthenticated:
+    case Code::kPermissionDenied:
+      if (error.reason == "InvalidAccessKeyId") return {403, "InvalidClientTokenId", error.message};
+      if (is_aws_code(error.reason)) return {403, error.reason, error.message};
+      if (error.code == Code::kUnauthenticated)
+        return {403, "SignatureDoesNotMatch", error.message};
+      return {403, sqs ? "AccessDenied" : "AuthorizationError", error.message};
+    case Code::kBusy:
+    case Code::kTimeout:
+    case Code::kClosed:
+      return {503, "ServiceUnavailable", error.message};
+    case Code::kNoSpace:
+      return {507, "InsufficientStorage", "The server's storage is full."};
+    case Code::kIo:
+    case Code::kCorrupt:
+    case Code::kInternal:
+      return {500, "InternalError", "The request could not be carried out."};
+    default:
+      return map_client_error(sqs, error);
+  }
+}
+
+front::Response render_error(bool sqs, bool as_json, const front::ApiError& error,
+                             std::string_view request_id) {
+  const char* const side = error.status >= 500 ? "Receiver" : "Sender";
+  if (!as_json) {
+    codec::XmlWriter xml("ErrorResponse", xml_namespace(sqs));
+    xml.open("Error").element("Type", side).element("Code", error.code);
+    xml.element("Message", error.message).close().element("RequestId", request_id);
+    return front::text_response(error.status, "text/xml", xml.finish());
+  }
+  std::string type(error.code);
+  for (const auto& names : kSqsErrorNames) {
+    if (names.second == error.code) type = names.first;
+  }
+  const Json body{{"__type", "com.amazonaws.sqs#" + type}, {"message", error.message}};
+  front::Response response = front::text_response(error.status, kJsonType, codec::dump_json(body));
+  response.head.headers.add("x-amzn-query-error", std::string(error.code) + ";" + side);
+  return response;
+}
+
+}  // namespace strata::queues

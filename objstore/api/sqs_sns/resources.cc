@@ -1,0 +1,112 @@
+// Operations shared by queues and topics: create, delete, list and tagging.
+#include "common/base/codec/text.h"
+#include "objstore/api/sqs_sns/attributes.h"
+#include "objstore/api/sqs_sns/call.h"
+
+namespace strata::queues {
+namespace {
+
+constexpr size_t kResourcesMax = 1000;  // of a kind, for an account in a region
+constexpr size_t kResourceTagsMax = 50;
+
+Status merge_tags(Texts& tags, const Texts& more) {
+  for (const auto& [key, value] : more) {
+    if (key.empty() || key.size() > 128 || value.size() > 256) {
+      return bad_parameter("A tag has a key of 1 to 128 characters and a value of at most 256.");
+    }
+    tags[key] = value;
+  }
+  return tags.size() <= kResourceTagsMax ? Status() : bad_parameter("There are more than 50 tags.");
+}
+
+// SNS returns an empty result for these, SQS none.
+Json tagged(const Call& call) {
+  return call.service == "sns" ? Json::object() : Json();
+}
+
+}  // namespace
+
+async::Task<Status> create_resource(const Call& call, Resource fresh, Texts asked, Error differs) {
+  CO_TRY(merge_tags(fresh.tags, call.texts(call.input.contains("tags") ? "tags" : "Tags")));
+  if (call.resource.arn.empty()) {
+    const std::string from_start;
+    CO_TRY_ASSIGN(const std::vector<Resource> all,
+                  co_await call.deps.catalog.list(call.arn_prefix(), from_start, kResourcesMax));
+    if (all.size() == kResourcesMax) {
+      co_return refusal(call.service == "sqs" ? "OverLimit" : "TopicLimitExceeded",
+                        "An account has at most 1000 queues and 1000 topics in a region.");
+    }
+  }
+  apply_attributes(fresh.attributes, asked);
+  Catalog::Change make = [&](std::optional<Resource>& found) -> Status {
+    if (!found) found = fresh;
+    for (const auto& one : asked) {
+      if (text_at(found->attributes, one.first) == one.second) continue;
+      return Error(differs.code, differs.reason, differs.message + one.first);
+    }
+    return {};
+  };
+  CO_TRY(co_await call.deps.catalog.edit(fresh.arn, std::move(make)));
+  co_return Status();
+}
+
+async::Task<Status> delete_resource(const Call& call) {
+  std::optional<Resource> gone;
+  Catalog::Change erase = [&gone](std::optional<Resource>& found) {
+    gone = std::exchange(found, std::nullopt);
+    return Status();
+  };
+  CO_TRY(co_await call.deps.catalog.edit(call.arn.text(), std::move(erase)));
+  if (!gone) co_return Status();
+  if (!gone->queue_id.empty()) call.deps.schedule(gone->queue_id);
+  for (const Subscriber& one : gone->subscribers) {
+    if (one.protocol != "sqs") call.deps.schedule(one.arn);
+  }
+  co_return Status();
+}
+
+async::Task<Result<Page>> list_page(const Call& call, std::string name_prefix, size_t count) {
+  const std::optional<std::string> after = codec::from_hex(call.text("NextToken"));
+  if (!after || after->size() > 512) co_return bad_parameter("Invalid NextToken value.");
+  Page page;
+  if (name_prefix.size() > 256) co_return std::move(page);
+  CO_TRY_ASSIGN(page.resources, co_await call.deps.catalog.list(call.arn_prefix() + name_prefix,
+                                                                *after, count + 1));
+  if (page.resources.size() > count) {
+    page.resources.pop_back();
+    page.next_token = codec::to_hex(page.resources.back().arn);
+  }
+  co_return std::move(page);
+}
+
+Reply add_tags(const Call& call) {
+  const auto change = [&call](Resource& one) { return merge_tags(one.tags, call.texts("Tags")); };
+  CO_TRY(co_await call.edit(change));
+  co_return tagged(call);
+}
+
+Reply remove_tags(const Call& call) {
+  const auto change = [&call](Resource& one) {
+    for (const Json& key : call.input.value("TagKeys", Json::array())) {
+      one.tags.erase(key.get<std::string>());
+    }
+    return Status();
+  };
+  CO_TRY(co_await call.edit(change));
+  co_return tagged(call);
+}
+
+Reply list_tags(const Call& call) {
+  Json result = Json::object();
+  if (call.service == "sns") {
+    result["Tags"] = Json::array();
+    for (const auto& tag : call.resource.tags) {
+      result["Tags"].push_back({{"Key", tag.first}, {"Value", tag.second}});
+    }
+  } else if (!call.resource.tags.empty()) {
+    result["Tags"] = call.resource.tags;
+  }
+  co_return std::move(result);
+}
+
+}  // namespace strata::queues

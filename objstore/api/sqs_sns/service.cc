@@ -1,0 +1,85 @@
+// Constructs the parts of SQS and SNS and picks the protocol for a request.
+#include "objstore/api/sqs_sns/service.h"
+
+#include "objstore/api/sqs_sns/call.h"
+#include "objstore/api/sqs_sns/dispatcher.h"
+#include "objstore/api/sqs_sns/event_targets.h"
+#include "objstore/api/sqs_sns/queue_protocol.h"
+#include "objstore/services/events/hub.h"
+
+namespace strata::queues {
+
+struct Service::Impl {
+  explicit Impl(const Parts& parts)
+      : catalog(parts.store),
+        message_store(parts.store, parts.clock),
+        deps{catalog, message_store, parts.clock, parts.random, parts.owner_account, parts.region},
+        sqs("sqs", deps, parts.authenticate_sqs, &parts.memory),
+        sns("sns", deps, parts.authenticate_sns, &parts.memory),
+        address(parts.address),
+        dispatcher(deps) {}
+
+  Catalog catalog;
+  MessageStore message_store;
+  Deps deps;
+  QueueProtocol sqs;
+  QueueProtocol sns;
+  std::function<std::string()> address;
+  Dispatcher dispatcher;
+};
+
+Service::Service(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
+Service::~Service() = default;
+
+Result<std::unique_ptr<Service>> Service::open(Parts parts) {
+  auto impl = std::make_unique<Impl>(parts);
+  impl->deps.schedule = std::bind_front(&Dispatcher::schedule, &impl->dispatcher);
+  TRY(impl->dispatcher.start());
+  add_event_targets(impl->deps, parts.events.targets, parts.events.formats);
+  return std::unique_ptr<Service>(new Service(std::move(impl)));
+}
+
+void Service::begin() {
+  impl_->dispatcher.begin_rounds();
+}
+
+front::Protocol* Service::protocol_for(const http::RequestHead& head, std::string_view signed_for) {
+  if (signed_for == "sqs") return &impl_->sqs;
+  if (signed_for == "sns") return &impl_->sns;
+  if (!signed_for.empty() || head.path != "/") return nullptr;
+  if (head.headers.get("x-amz-target").starts_with(kSqsTarget)) return &impl_->sqs;
+  const bool is_link = head.query.starts_with("Action=ConfirmSubscription&") ||
+                       head.query.starts_with("Action=Unsubscribe&");
+  return is_link ? &impl_->sns : nullptr;
+}
+
+Reply Service::call_as_owner(std::string service, std::string operation, Json input) {
+  const Deps& deps = impl_->deps;
+  CO_TRY(normalize_types(input));
+  Call call{deps, std::move(service)};
+  CO_TRY_ASSIGN(call.operation, find_operation(call.service, operation));
+  call.input = std::move(input);
+  call.caller = access::Caller::root(deps.owner_account);
+  call.region = deps.region;
+  call.address = impl_->address();
+  CO_TRY(co_await call.admit());
+  Result<Json> result = co_await call.operation->run(call);
+  co_return std::move(result);
+}
+
+std::string Service::own_arn(std::string service, std::string name) const {
+  const Deps& deps = impl_->deps;
+  return Arn{std::move(service), deps.region, deps.owner_account, std::move(name)}.text();
+}
+
+async::Task<Status> Service::wipe() {
+  CO_TRY(co_await impl_->catalog.wipe());
+  CO_TRY(co_await impl_->message_store.wipe());
+  co_return Status();
+}
+
+void Service::stop() {
+  impl_->dispatcher.stop();
+}
+
+}  // namespace strata::queues

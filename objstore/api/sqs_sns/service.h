@@ -1,0 +1,66 @@
+// Service: the built-in SQS and SNS, with their storage, APIs and background worker.
+//
+// Thread rule: opened, stopped and destroyed by one thread that is no loop; the rest from any.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <nlohmann/json_fwd.hpp>
+#include <string>
+
+#include "common/base/random.h"
+#include "common/gateway/protocol.h"
+#include "common/runtime/io/clock.h"
+#include "objstore/store/store.h"
+
+namespace strata::events {
+struct Hub;
+}
+
+namespace strata::queues {
+
+class Service {
+ public:
+  // All that is referred to outlives the service.
+  struct Parts {
+    replica::Store& store;
+    const io::Clock& clock;
+    RandomSource& random;  // safe from any thread
+    MemoryAccount& memory;
+    events::Hub& events;  // gets the targets "sqs" and "sns"
+    std::string owner_account;
+    std::string region;
+    front::Authenticate authenticate_sqs;
+    front::Authenticate authenticate_sns;
+    std::function<std::string()> address;  // of the S3 port, for links where no request tells it
+  };
+
+  [[nodiscard]] static Result<std::unique_ptr<Service>> open(Parts parts);
+  ~Service();
+  Service(const Service&) = delete;
+  Service& operator=(const Service&) = delete;
+
+  // Null if the request is for neither. signed_for: the service that its signature names.
+  [[nodiscard]] front::Protocol* protocol_for(const http::RequestHead& head,
+                                              std::string_view signed_for);
+
+  // Any operation of "sqs" or "sns", with its input and result in the shape of AWS's JSON.
+  [[nodiscard]] async::Task<Result<nlohmann::json>> call_as_owner(std::string service,
+                                                                  std::string operation,
+                                                                  nlohmann::json input);
+  [[nodiscard]] std::string own_arn(std::string service, std::string name) const;
+
+  // Removes every queue and topic.
+  [[nodiscard]] async::Task<Status> wipe();
+  // Starts the background work. Call it once, after the server has started.
+  void begin();
+  // Ends it.
+  void stop();
+
+ private:
+  struct Impl;
+  explicit Service(std::unique_ptr<Impl> impl);
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace strata::queues

@@ -1,0 +1,160 @@
+// SNS's operations on topics, and publishing.
+#include <algorithm>
+
+#include "common/base/codec/json.h"
+#include "objstore/api/sqs_sns/attributes.h"
+#include "objstore/api/sqs_sns/fan_out.h"
+#include "objstore/api/sqs_sns/message_fields.h"
+
+namespace strata::queues {
+namespace {
+
+constexpr uint64_t kTopicMessageBytesMax = 256 * kKiB;
+
+// What SNS shows of a topic that was given none.
+std::string default_policy(const Arn& arn) {
+  Json statement{{"Sid", "__default_statement_ID"}, {"Effect", "Allow"}, {"Resource", arn.text()}};
+  statement["Principal"]["AWS"] = "*";
+  statement["Action"] = {"SNS:GetTopicAttributes",
+                         "SNS:SetTopicAttributes",
+                         "SNS:AddPermission",
+                         "SNS:RemovePermission",
+                         "SNS:DeleteTopic",
+                         "SNS:Subscribe",
+                         "SNS:Publish",
+                         "SNS:ListSubscriptionsByTopic"};
+  statement["Condition"]["StringEquals"]["AWS:SourceOwner"] = arn.account;
+  return codec::dump_json({{"Version", "2008-10-17"},
+                           {"Id", "__default_policy_ID"},
+                           {"Statement", Json::array({statement})}});
+}
+
+// A message that is a JSON object with a text for each protocol.
+Status split_by_protocol(Publication& one) {
+  const Result<Json> texts = codec::parse_json(one.message.body, kTopicMessageBytesMax);
+  if (!texts.ok() || !texts->contains("default") || !(*texts)["default"].is_string()) {
+    return bad_parameter(
+        "Invalid parameter: Message Structure - No default entry in JSON message body");
+  }
+  for (const auto& item : texts->items()) {
+    if (item.value().is_string()) one.bodies[item.key()] = item.value().get<std::string>();
+  }
+  one.message.body = one.bodies["default"];
+  return {};
+}
+
+Result<Publication> read_publication(const Call& call, const Json& entry) {
+  Publication one{{call.deps.new_uuid(), entry.value("Message", "")}, entry.value("Subject", "")};
+  if (one.message.body.empty()) return bad_parameter("Invalid parameter: Empty message");
+  if (one.subject.size() > 100 || one.subject.find_first_of("\r\n") != std::string::npos) {
+    return bad_parameter("Invalid parameter: Subject");
+  }
+  if (entry.contains("MessageGroupId") || entry.contains("MessageDeduplicationId")) {
+    return bad_parameter(
+        "Invalid parameter: MessageGroupId, MessageDeduplicationId: this server has no FIFO "
+        "topics.");
+  }
+  TRY_ASSIGN(one.message.attributes, read_attributes(entry, "MessageAttributes"));
+  if (counted_bytes(one.message) > kTopicMessageBytesMax) {
+    return bad_parameter("Invalid parameter: Message too long");
+  }
+  if (!entry.contains("MessageStructure")) return one;
+  if (entry["MessageStructure"] != "json")
+    return bad_parameter("Invalid parameter: MessageStructure");
+  TRY(split_by_protocol(one));
+  return one;
+}
+
+Reply publish_entries(const Call& call, const char* member) {
+  CO_TRY_ASSIGN(Entries entries, Entries::of(call, member));
+  std::vector<Publication> publications;
+  uint64_t bytes = 0;
+  for (const Json* const entry : entries.all()) {
+    Result<Publication> one = read_publication(call, *entry);
+    if (!one.ok()) {
+      entries.fail(*entry, one.error());
+      continue;
+    }
+    bytes += counted_bytes(one->message);
+    Json result;
+    result["MessageId"] = one->message.id;
+    entries.succeed(*entry, std::move(result));
+    publications.push_back(std::move(*one));
+  }
+  if (bytes > kTopicMessageBytesMax) {
+    co_return refusal("BatchRequestTooLong", "Batch requests cannot be longer than 262144 bytes.");
+  }
+  CO_TRY(co_await fan_out(call.deps, call.resource, publications));
+  co_return entries.finish();
+}
+
+}  // namespace
+
+Reply create_topic(const Call& call) {
+  Texts asked = call.texts("Attributes");
+  CO_TRY(check_attributes(ResourceKind::kTopic, asked));
+  if (call.input.contains("DataProtectionPolicy")) {
+    co_return bad_parameter("DataProtectionPolicy: this server does not have that feature.");
+  }
+  Resource fresh{call.arn.text()};
+  Error differs = bad_parameter("Topic already exists with different attributes: ");
+  CO_TRY(co_await create_resource(call, std::move(fresh), std::move(asked), std::move(differs)));
+  Json result;
+  result["TopicArn"] = call.arn.text();
+  co_return std::move(result);
+}
+
+Reply list_topics(const Call& call) {
+  const std::string any_name;
+  CO_TRY_ASSIGN(const Page page, co_await list_page(call, any_name, 100));
+  Json result;
+  result["Topics"] = Json::array();
+  for (const Resource& topic : page.resources)
+    result["Topics"].emplace_back()["TopicArn"] = topic.arn;
+  if (!page.next_token.empty()) result["NextToken"] = page.next_token;
+  co_return std::move(result);
+}
+
+Reply delete_topic(const Call& call) {
+  CO_TRY(co_await delete_resource(call));
+  co_return Json();
+}
+
+Reply get_topic_attributes(const Call& call) {
+  const Resource& topic = call.resource;
+  const auto pending =
+      static_cast<size_t>(std::ranges::count_if(topic.subscribers, &Subscriber::pending));
+  Texts all = topic.attributes;
+  all.emplace("Policy", default_policy(call.arn));
+  all.emplace("DisplayName", "");
+  all["TopicArn"] = topic.arn;
+  all["Owner"] = call.arn.account;
+  all["SubscriptionsPending"] = std::to_string(pending);
+  all["SubscriptionsConfirmed"] = std::to_string(topic.subscribers.size() - pending);
+  all["SubscriptionsDeleted"] = "0";
+  Json result;
+  result["Attributes"] = all;
+  co_return std::move(result);
+}
+
+Reply set_topic_attributes(const Call& call) {
+  Texts asked;
+  asked[call.text("AttributeName")] = call.text("AttributeValue");
+  CO_TRY(check_attributes(ResourceKind::kTopic, asked));
+  const auto change = [&asked](Resource& topic) {
+    apply_attributes(topic.attributes, asked);
+    return Status();
+  };
+  CO_TRY(co_await call.edit(change));
+  co_return Json();
+}
+
+Reply publish(const Call& call) {
+  return publish_entries(call, nullptr);
+}
+
+Reply publish_batch(const Call& call) {
+  return publish_entries(call, "PublishBatchRequestEntries");
+}
+
+}  // namespace strata::queues

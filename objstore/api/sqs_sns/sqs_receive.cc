@@ -1,0 +1,208 @@
+// ReceiveMessage, DeleteMessage and ChangeMessageVisibility, with their batch forms.
+#include <algorithm>
+
+#include "common/base/codec/text.h"
+#include "common/base/log.h"
+#include "objstore/api/sqs_sns/attributes.h"
+#include "objstore/api/sqs_sns/message_fields.h"
+
+namespace strata::queues {
+namespace {
+
+// A long poll notices a message that this process sent within the first, and one that became due
+// or came through another server within the second.
+constexpr std::chrono::milliseconds kLocalPollInterval{20};
+constexpr std::chrono::milliseconds kPollLook{250};
+
+// A receipt handle: the message key, the receive count, and a hash that binds both to the queue.
+std::string handle_of(const Call& call, const std::string& key_and_count) {
+  return codec::to_hex(key_and_count) + md5_of(call.resource.arn + key_and_count);
+}
+
+Result<std::string> key_in_handle(const Call& call, const Json& entry) {
+  const std::string handle = entry.value("ReceiptHandle", "");
+  if (handle.empty()) return missing_parameter("ReceiptHandle");
+  const size_t bytes = kMessageKeyBytes + sizeof(uint64_t);
+  const std::string raw = codec::from_hex(handle.substr(0, 2 * bytes)).value_or("");
+  if (raw.size() == bytes && handle == handle_of(call, raw)) return raw.substr(0, kMessageKeyBytes);
+  return refusal("ReceiptHandleIsInvalid", "The input receipt handle \"" + clipped(handle) +
+                                               "\" is not a valid receipt handle.");
+}
+
+bool is_asked_for(const Call& call, const char* member, const std::string& name) {
+  if (!call.input.contains(member)) return false;
+  const Json& patterns = call.input[member];
+  return std::any_of(patterns.begin(), patterns.end(), [&name](const Json& one) {
+    const auto& pattern = one.get_ref<const std::string&>();
+    return pattern == name || pattern == "All" || pattern == "*" ||
+           (pattern.ends_with(".*") && name.starts_with(pattern.substr(0, pattern.size() - 2)));
+  });
+}
+
+Json received_as_json(const Call& call, Received one) {
+  Message& message = one.message;
+  Json out{{"MessageId", message.id},
+           {"ReceiptHandle", handle_of(call, one.message_key + sortable(one.head.receives))},
+           {"MD5OfBody", md5_of(message.body)}};
+  out["Body"] = std::move(message.body);
+  message.system["SentTimestamp"] = std::to_string(message.sent_ms);
+  message.system["ApproximateReceiveCount"] = std::to_string(one.head.receives);
+  message.system["ApproximateFirstReceiveTimestamp"] = std::to_string(one.head.first_received_ms);
+  for (const auto& [name, value] : message.system) {
+    if (is_asked_for(call, "AttributeNames", name) ||
+        is_asked_for(call, "MessageSystemAttributeNames", name)) {
+      out["Attributes"][name] = value;
+    }
+  }
+  std::erase_if(message.attributes, [&call](const auto& attribute) {
+    return !is_asked_for(call, "MessageAttributeNames", attribute.first);
+  });
+  if (!message.attributes.empty()) {
+    out["MessageAttributes"] = attributes_as_json(message.attributes);
+    out["MD5OfMessageAttributes"] = md5_of(message.attributes);
+  }
+  return out;
+}
+
+// First there, then gone here: a failure in between leaves the message in both.
+async::Task<Status> move_dead(MessageStore& message_store, const Resource& from, const Resource& to,
+                              std::vector<Received>& taken) {
+  std::vector<Message> letters;
+  std::vector<std::string> message_keys;
+  for (Received& one : taken) {
+    if (!one.dead) continue;
+    one.message.system["DeadLetterQueueSourceArn"] = from.arn;
+    letters.push_back(std::move(one.message));
+    message_keys.push_back(one.message_key);
+  }
+  CO_TRY(co_await message_store.send(to.queue_id, letters));
+  CO_TRY(co_await message_store.remove(from.queue_id, std::move(message_keys)));
+  co_return Status();
+}
+
+async::Task<Result<std::vector<Received>>> receive_now(const Deps& deps, const Resource& queue,
+                                                       ReceiveOptions how, Deadline end) {
+  const uint64_t age_ms = 1000 * number_at(queue, "MessageRetentionPeriod");
+  CO_TRY(co_await deps.message_store.expire(queue.queue_id, age_ms));
+  const Redrive redrive = redrive_of(queue.attributes);
+  std::optional<Resource> target;
+  if (!redrive.queue_arn.empty()) {
+    CO_TRY_ASSIGN(target, co_await deps.catalog.find(redrive.queue_arn));
+    if (target) how.receives_max = redrive.receives_max;
+  }
+  while (true) {
+    CO_TRY_ASSIGN(auto taken, co_await deps.message_store.receive(queue.queue_id, how));
+    if (!target || std::ranges::none_of(taken, &Received::dead)) co_return std::move(taken);
+    const Status moved = co_await move_dead(deps.message_store, queue, *target, taken);
+    if (!moved.ok()) {
+      log::warning("queue.dead_letter", {{"queue", queue.arn}, {"error", moved.error().message}});
+    }
+    std::erase_if(taken, [](const Received& one) { return one.dead; });
+    if (!taken.empty() || end.passed(std::chrono::steady_clock::now())) co_return std::move(taken);
+  }
+}
+
+// Whether to look again.
+async::Task<bool> await_arrival(const Call& call, const std::atomic<uint64_t>& arrivals,
+                                uint64_t seen, Deadline end) {
+  if (!call.pause || end.passed(std::chrono::steady_clock::now())) co_return false;
+  const Deadline look = end.earlier(Deadline::after(kPollLook));
+  while (true) {
+    const bool still_there = co_await call.pause(kLocalPollInterval);
+    if (!still_there) co_return false;
+    if (arrivals.load() != seen || look.passed(std::chrono::steady_clock::now())) co_return true;
+  }
+}
+
+Reply delete_entries(const Call& call, const char* member) {
+  CO_TRY_ASSIGN(Entries entries, Entries::of(call, member));
+  std::vector<std::string> message_keys;
+  for (const Json* const entry : entries.all()) {
+    Result<std::string> message_key = key_in_handle(call, *entry);
+    if (message_key.ok()) {
+      message_keys.push_back(std::move(*message_key));
+      entries.succeed(*entry, Json());
+    } else {
+      entries.fail(*entry, message_key.error());
+    }
+  }
+  CO_TRY(co_await call.deps.message_store.remove(call.resource.queue_id, std::move(message_keys)));
+  co_return entries.finish();
+}
+
+Result<VisibilityChange> read_visibility_change(const Call& call, const Json& entry) {
+  TRY_ASSIGN(std::string message_key, key_in_handle(call, entry));
+  if (!entry.contains("VisibilityTimeout")) return missing_parameter("VisibilityTimeout");
+  TRY_ASSIGN(const uint64_t seconds,
+             number_of(entry, "VisibilityTimeout", 0, kVisibilitySecondsMax, 0));
+  return VisibilityChange{std::move(message_key), 1000 * seconds};
+}
+
+Reply hide_entries(const Call& call, const char* member) {
+  CO_TRY_ASSIGN(Entries entries, Entries::of(call, member));
+  std::vector<VisibilityChange> changes;
+  for (const Json* const entry : entries.all()) {
+    Result<VisibilityChange> one = read_visibility_change(call, *entry);
+    if (one.ok()) changes.push_back(std::move(*one));
+  }
+  CO_TRY_ASSIGN(
+      const std::vector<std::string> refused,
+      co_await call.deps.message_store.set_visibility(call.resource.queue_id, std::move(changes)));
+  for (const Json* const entry : entries.all()) {
+    const Result<VisibilityChange> one = read_visibility_change(call, *entry);
+    if (!one.ok()) {
+      entries.fail(*entry, one.error());
+    } else if (std::ranges::count(refused, one->message_key) != 0) {
+      entries.fail(*entry, refusal("MessageNotInflight", "The message is not in flight."));
+    } else {
+      entries.succeed(*entry, Json());
+    }
+  }
+  co_return entries.finish();
+}
+
+}  // namespace
+
+Reply receive_message(const Call& call) {
+  std::optional<Resource> queue = call.resource;
+  CO_TRY_ASSIGN(const uint64_t count, number_of(call.input, "MaxNumberOfMessages", 1, 10, 1));
+  CO_TRY_ASSIGN(const uint64_t hide,
+                number_of(call.input, "VisibilityTimeout", 0, kVisibilitySecondsMax,
+                          number_at(*queue, "VisibilityTimeout")));
+  CO_TRY_ASSIGN(const uint64_t wait, number_of(call.input, "WaitTimeSeconds", 0, kWaitSecondsMax,
+                                               number_at(*queue, "ReceiveMessageWaitTimeSeconds")));
+  const Deadline end = Deadline::after(std::chrono::seconds(wait));
+  const Deadline moving_end = Deadline::after(std::chrono::seconds(1));
+  const ReceiveOptions how{count, 1000 * hide};
+  Json result = Json::object();
+  while (queue) {
+    const std::atomic<uint64_t>& arrivals = call.deps.message_store.arrivals(queue->queue_id);
+    const uint64_t seen = arrivals.load();
+    CO_TRY_ASSIGN(auto taken, co_await receive_now(call.deps, *queue, how, moving_end));
+    for (Received& one : taken)
+      result["Messages"].push_back(received_as_json(call, std::move(one)));
+    if (!taken.empty()) co_return std::move(result);
+    const bool again = co_await await_arrival(call, arrivals, seen, end);
+    if (!again) co_return std::move(result);
+    CO_TRY_ASSIGN(queue, co_await call.deps.catalog.find(call.resource.arn));
+  }
+  co_return resource_not_found(call.resource.arn);
+}
+
+Reply delete_message(const Call& call) {
+  return delete_entries(call, nullptr);
+}
+
+Reply delete_message_batch(const Call& call) {
+  return delete_entries(call, "Entries");
+}
+
+Reply change_message_visibility(const Call& call) {
+  return hide_entries(call, nullptr);
+}
+
+Reply change_message_visibility_batch(const Call& call) {
+  return hide_entries(call, "Entries");
+}
+
+}  // namespace strata::queues

@@ -1,0 +1,2 @@
+strata_library(objstore_api_test_api DEPS objstore_api_s3_request objstore_api_shared common_gateway common_net_http
+  common_auth_access common_base_codec common_base)

@@ -1,0 +1,185 @@
+// The table of test endpoints, and their access checks.
+#include "objstore/api/test_api/test_api_protocol.h"
+
+#include <algorithm>
+#include <array>
+
+#include "common/auth/access/owner.h"
+#include "common/base/codec/json.h"
+#include "common/gateway/control_route.h"
+#include "objstore/api/s3/request/parsed_request.h"
+
+namespace strata::doors {
+namespace {
+
+enum class Reach : uint8_t {
+  kOwn,    // with all that is below it; also without --testing
+  kBelow,  // with all that is below it
+  kExact,
+  kPost,  // a POST without a query, which means nothing to S3: a bucket can have that name
+  kRoot,  // a GET that does not ask for the list of buckets as Google's clients do
+};
+
+struct Endpoint {
+  Port port;
+  std::string_view path;
+  Reach reach;
+  std::string_view route;  // replaces the path; empty: respond "OK"
+  std::string_view operation;
+};
+
+constexpr std::string_view kOwnPaths = "/_strata/v1";
+constexpr std::string_view kResetRoute = "/v1/reset";
+
+constexpr auto kEndpoints = std::to_array<Endpoint>({
+    {Port::kS3, kOwnPaths, Reach::kOwn, "/v1", "Control"},
+    {Port::kS3, "/moto-api/reset", Reach::kPost, kResetRoute, "Reset"},
+    {Port::kS3, "/_localstack/state/reset", Reach::kExact, kResetRoute, "Reset"},
+    {Port::kS3, "/_localstack/state/s3/reset", Reach::kExact, kResetRoute, "Reset"},
+    {Port::kS3, "/_floci/state/reset", Reach::kExact, kResetRoute, "Reset"},
+    {Port::kS3, "/_ministack/reset", Reach::kExact, kResetRoute, "Reset"},
+    {Port::kS3, "/_localstack/chaos", Reach::kBelow, "/v1/chaos", "Chaos"},
+    {Port::kGcs, "/_internal/delete_all", Reach::kExact, kResetRoute, "Reset"},
+    {Port::kGcs, "/_internal/reseed", Reach::kExact, kResetRoute, "Reset"},
+    {Port::kGcs, "/retry_test", Reach::kBelow, "/v1/retry_test", "RetryTest"},
+    {Port::kGcs, "/retry_tests", Reach::kExact, "/v1/retry_tests", "RetryTest"},
+    {Port::kGcs, "/", Reach::kRoot, "", "Alive"},
+});
+
+// The other control routes are for the control socket and the console alone.
+constexpr auto kOwnRoutes = std::to_array<std::string_view>(
+    {"/v1/faults", "/v1/profiles", "/v1/requests", "/v1/cost", "/v1/clock", kResetRoute});
+
+bool is_at_or_below(std::string_view path, std::string_view prefix) {
+  return path.starts_with(prefix) && (path.size() == prefix.size() || path[prefix.size()] == '/');
+}
+
+bool has_header(const http::RequestHead& head, std::string_view name) {
+  return head.headers.find(name) != nullptr;
+}
+
+bool matches_endpoint(const Endpoint& endpoint, const http::RequestHead& head) {
+  if (endpoint.reach == Reach::kOwn || endpoint.reach == Reach::kBelow) {
+    return is_at_or_below(head.path, endpoint.path);
+  }
+  if (head.path != endpoint.path) return false;
+  if (endpoint.reach == Reach::kExact) return true;
+  if (!head.query.empty()) return false;
+  if (endpoint.reach == Reach::kPost) return head.method == "POST";
+  return head.method == "GET" && !has_header(head, "authorization") &&
+         !has_header(head, "x-goog-project-id");
+}
+
+const Endpoint* find_endpoint(Port port, const Config& config, const http::RequestHead& head) {
+  if (!config.testing && !head.path.starts_with(kOwnPaths)) return nullptr;
+  const auto endpoint = std::ranges::find_if(kEndpoints, [&](const Endpoint& one) {
+    return one.port == port && matches_endpoint(one, head);
+  });
+  if (endpoint == kEndpoints.end()) return nullptr;
+  // Where the host names a bucket, the whole path is a key.
+  const bool is_key = port == Port::kS3 &&
+                      !s3::bucket_of_host(head.headers.get("host"), config.local.domains).empty();
+  return is_key ? nullptr : &*endpoint;
+}
+
+// Web pages may not call, not even same-origin ones, which could be objects uploaded by anyone.
+bool is_from_page(const http::RequestHead& head) {
+  const std::string_view site = head.headers.get("sec-fetch-site");
+  if (has_header(head, "origin") || has_header(head, "referer")) return true;
+  if (!site.empty() && site != "none") return true;
+  // Old browsers send a form with none of these. Its content type does not tell: `curl -d` has it.
+  return head.method == "POST" && head.headers.get("user-agent").starts_with("Mozilla/") &&
+         head.headers.get("accept").find("text/html") != std::string_view::npos;
+}
+
+class EndpointHandler final : public front::Handler {
+ public:
+  EndpointHandler(front::Request& request, const Endpoint& endpoint, const Config& config)
+      : Handler(request, "control"), endpoint_(endpoint), config_(config) {}
+
+  async::Task<Status> identify() override {
+    const http::RequestHead& head = request_.head;
+    request_.summary.operation = endpoint_.operation;
+    request_.is_public = endpoint_.route.empty();
+    if (request_.is_public) co_return Status();
+    if (is_from_page(head)) {
+      co_return Error(Code::kPermissionDenied, "Web pages may not call this API.");
+    }
+    route_ = std::string(endpoint_.route) + head.path.substr(endpoint_.path.size());
+    if (endpoint_.reach == Reach::kOwn) CO_TRY(check_own_route());
+    why_signed_ = config_.testing ? wire::why_not_local(config_.local, head)
+                                  : "Sign this request with the owner's key (curl --aws-sigv4 "
+                                    "aws:amz:us-east-1:s3), or start the server with --testing.";
+    request_.is_public = why_signed_.empty();
+    CO_TRY_ASSIGN(body_, co_await http::read_all(request_.body, codec::kJsonRequestBytesMax));
+    co_return Status();
+  }
+
+  Status authenticate() override {
+    if (!request_.head.headers.get("authorization").starts_with("AWS4-")) {
+      return Error(Code::kPermissionDenied, why_signed_);
+    }
+    TRY_ASSIGN(front::Sender sender, config_.authenticate(request_.head, body_));
+    request_.caller = std::move(sender.caller);
+    return {};
+  }
+
+  async::Task<Status> authorize() override {
+    if (access::is_owner(*request_.caller.principal, config_.owner)) co_return Status();
+    co_return Error(Code::kPermissionDenied, "Only the owner's own key may call this API.");
+  }
+
+  front::ResponseTask run() override {
+    if (endpoint_.route.empty()) co_return front::text_response(200, "text/plain", "OK");
+    async::MemorySource body{as_bytes(body_)};
+    Result<front::Response> response = co_await config_.call(request_.head.method, route_, body);
+    co_return std::move(response);
+  }
+
+  [[nodiscard]] front::ApiError map_error(const Error& error) const override {
+    const bool unknown = error.code == Code::kUnauthenticated;
+    return {unknown ? 403 : front::control_status(error.code), code_name(error.code),
+            error.message};
+  }
+
+  [[nodiscard]] front::Response render(const front::ApiError& error,
+                                       const http::Headers& /*told*/) const override {
+    return front::text_response(error.status, "application/json",
+                                front::control_error_body(error.code, error.message));
+  }
+
+ private:
+  [[nodiscard]] Status check_own_route() const {
+    const auto is_it = [this](std::string_view route) { return is_at_or_below(route_, route); };
+    if (std::ranges::none_of(kOwnRoutes, is_it)) {
+      return Error(
+          Code::kNotFound,
+          "Below /_strata/v1/ there are faults, profiles, requests, cost, clock and reset.");
+    }
+    if (request_.head.query.empty()) return {};
+    return Error(Code::kInvalidArgument, "This API takes no query: send JSON in the body.");
+  }
+
+  const Endpoint& endpoint_;
+  const Config& config_;
+  std::string route_;
+  std::string why_signed_;  // why a signature is required; empty: it is not
+  std::string body_;
+};
+
+}  // namespace
+
+async::Task<front::Protocol*> TestApiProtocol::choose(const http::RequestHead& head) {
+  // No coroutine of its own: nearly every request is the API's.
+  return find_endpoint(port_, config_, head) == nullptr ? api_.choose(head)
+                                                        : Protocol::choose(head);
+}
+
+std::unique_ptr<front::Handler> TestApiProtocol::begin(front::Request& request) {
+  const Endpoint* const endpoint = find_endpoint(port_, config_, request.head);
+  // A request rejected by the HTTP layer has no path, and gets the API's error format.
+  if (endpoint == nullptr) return api_.begin(request);
+  return std::make_unique<EndpointHandler>(request, *endpoint, config_);
+}
+
+}  // namespace strata::doors

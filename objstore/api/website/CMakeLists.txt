@@ -1,0 +1,2 @@
+strata_library(objstore_api_website DEPS objstore_object_bucket_config common_net_http common_base_codec common_base
+  objstore_api_s3_request objstore_api_s3_call objstore_api_shared common_gateway)

@@ -1,3 +1,0 @@
-strata_room(objstore_azure_call DEPS objstore_azure_request objstore_wire objstore_rules objstore_object
-  objstore_object_records objstore_encryption common_http common_digest common_codec common_async common_io common_base common_front
-  objstore_events)

@@ -1,2 +1,0 @@
-strata_room(objstore_azure_container DEPS objstore_azure_call objstore_azure_request objstore_settings objstore_object
-  objstore_object_records common_access common_http common_digest common_codec common_async common_io common_base objstore_wire)

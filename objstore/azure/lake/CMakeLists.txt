@@ -1,2 +1,0 @@
-strata_room(objstore_azure_lake DEPS objstore_azure_call objstore_azure_request objstore_object_records common_codec
-  common_http common_async common_base objstore_object objstore_wire)

@@ -1,2 +1,0 @@
-strata_room(objstore_azure_request DEPS objstore_wire objstore_object_records objstore_encryption common_access
-  common_http common_digest common_crypto common_codec common_io common_base common_front)

@@ -1,1 +1,0 @@
-strata_room(objstore_cluster DEPS objstore_replica common_ceph common_worker common_digest common_codec common_async common_io common_base)

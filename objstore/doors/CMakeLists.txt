@@ -1,2 +1,0 @@
-strata_room(objstore_doors DEPS objstore_s3_request objstore_wire common_front common_http common_access
-  common_codec common_base)

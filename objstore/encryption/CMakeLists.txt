@@ -1,1 +1,0 @@
-strata_room(objstore_encryption DEPS common_crypto common_async common_io common_digest common_codec common_base)

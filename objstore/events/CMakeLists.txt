@@ -1,2 +1,0 @@
-strata_room(objstore_events DEPS objstore_object objstore_object_records objstore_replica common_emulation common_front
-  common_async common_access common_metrics common_io common_digest common_codec common_base nlohmann_json::nlohmann_json)

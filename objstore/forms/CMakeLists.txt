@@ -1,1 +1,0 @@
-strata_room(objstore_forms DEPS common_http common_codec common_async common_io common_base)

@@ -1,2 +1,0 @@
-strata_room(objstore_gcs_bucket DEPS objstore_gcs_call objstore_gcs_request objstore_object_records objstore_iam
-  common_access common_digest common_codec common_front common_base objstore_events)

@@ -1,3 +1,0 @@
-strata_room(objstore_gcs_call DEPS objstore_gcs_request objstore_wire objstore_rules objstore_settings objstore_object
-  objstore_object_records objstore_iam objstore_encryption common_access common_http common_digest common_crypto
-  common_codec common_async common_io common_base common_front objstore_events PkgConfig::RE2)

@@ -1,2 +1,0 @@
-strata_room(objstore_gcs_object DEPS objstore_gcs_call objstore_gcs_request objstore_object objstore_object_records
-  common_http common_codec common_async common_base common_front objstore_wire PkgConfig::RE2)

@@ -1,2 +1,0 @@
-strata_room(objstore_gcs_xml DEPS objstore_wire objstore_gcs_object objstore_gcs_call objstore_gcs_request objstore_forms
-  objstore_object objstore_object_records common_access common_http common_codec common_async common_base common_front)

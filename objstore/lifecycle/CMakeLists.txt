@@ -1,1 +1,0 @@
-strata_room(objstore_lifecycle DEPS objstore_object objstore_settings common_worker common_async common_io common_codec common_base)

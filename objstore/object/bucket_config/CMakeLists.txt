@@ -1,0 +1,1 @@
+strata_library(objstore_object_bucket_config DEPS common_base_codec common_base)

@@ -1,0 +1,2 @@
+strata_library(objstore_object_bucket_config_cache DEPS objstore_object_bucket_config objstore_object_records
+  objstore_object_encryption common_auth_access common_base_codec common_base)

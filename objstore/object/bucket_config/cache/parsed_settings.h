@@ -1,0 +1,51 @@
+// ParsedSettings: a bucket's CORS, lifecycle, encryption and website settings, parsed and cached
+// until they change.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "common/base/mutex.h"
+#include "objstore/object/bucket_config/cors.h"
+#include "objstore/object/bucket_config/default_encryption.h"
+#include "objstore/object/bucket_config/lifecycle.h"
+#include "objstore/object/bucket_config/website.h"
+#include "objstore/object/records/bucket_settings.h"
+#include "objstore/object/records/types.h"
+
+namespace strata::rules {
+
+struct BucketRestrictions;
+
+// Immutable. A document that does not parse (a newer program wrote it) counts as absent but for the
+// default encryption, where writing in the clear would break a promise: see unreadable_encryption.
+struct ParsedSettings {
+  std::optional<settings::CorsConfiguration> cors;
+  std::optional<settings::LifecycleConfiguration> lifecycle;
+  std::optional<settings::DefaultEncryption> encryption;
+  std::optional<settings::WebsiteConfiguration> website;
+  bool unreadable_encryption = false;
+  std::shared_ptr<const BucketRestrictions> restrictions{};  // null: none
+};
+
+// Thread rule: any thread.
+class SettingsCache {
+ public:
+  // Never null. A bucket without any such setting costs no look-up.
+  [[nodiscard]] std::shared_ptr<const ParsedSettings> of(const object::BucketInfo& bucket);
+
+ private:
+  struct Entry {
+    std::weak_ptr<const object::BucketSettings> source;
+    std::shared_ptr<const ParsedSettings> parsed;
+  };
+  static constexpr size_t kEntriesMax = 1000;  // beyond, one is dropped for each that comes
+
+  const std::shared_ptr<const ParsedSettings> nothing_ = std::make_shared<ParsedSettings>();
+  Mutex mutex_;
+  std::map<std::string, Entry, std::less<>> by_bucket_ GUARDED_BY(mutex_);
+};
+
+}  // namespace strata::rules

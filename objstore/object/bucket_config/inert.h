@@ -1,0 +1,57 @@
+// S3's configurations that concern only AWS's own infrastructure: acceleration, analytics,
+// intelligent tiering, metrics, and inventories that are turned off. They are checked and kept, and
+// have no effect.
+//
+// Source: Amazon S3 API reference, PutBucketAnalyticsConfiguration and its like. Thread rule: any
+// thread.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/base/result.h"
+#include "objstore/object/bucket_config/xml_reading.h"
+
+namespace strata::settings {
+
+inline constexpr size_t kInertOfKindMax = 1000;
+inline constexpr size_t kInertIdBytesMax = 64;
+
+struct InertKind {
+  std::string_view selector;    // the subresource: "metrics"
+  std::string_view root;        // of its document
+  std::string_view list_root;   // empty: a bucket has one, without an id
+  std::string_view wrong_id{};  // the code if the document's id is another; empty: MalformedXML
+};
+
+// The selector is one of theirs (CHECK).
+[[nodiscard]] const InertKind& inert_kind(std::string_view selector);
+
+// A client's document for this id. NotImplemented for an inventory that is turned on.
+[[nodiscard]] Result<codec::XmlElement> parse_inert(const InertKind& kind, std::string_view id,
+                                                    std::string_view xml);
+// Writes the contents of an element.
+void write_children(codec::XmlWriter& xml, const codec::XmlElement& element);
+
+// All such configurations of a bucket, in the order of their kinds and ids.
+class InertSet {
+ public:
+  // Parses the output of render(); null: none. kCorrupt otherwise.
+  [[nodiscard]] static Result<InertSet> parse(const std::string* kept, size_t bytes_max);
+  [[nodiscard]] std::string render() const;
+
+  [[nodiscard]] const std::vector<codec::XmlElement>& all() const noexcept { return all_; }
+  [[nodiscard]] const codec::XmlElement* find(const InertKind& kind, std::string_view id) const;
+  // Replaces a configuration with the same kind and id. Fails with TooManyConfigurations.
+  [[nodiscard]] Status put(codec::XmlElement configuration);
+  // Whether it was there.
+  [[nodiscard]] bool erase(const InertKind& kind, std::string_view id);
+
+ private:
+  std::vector<codec::XmlElement> all_;
+};
+
+[[nodiscard]] Error too_many_configurations();
+
+}  // namespace strata::settings

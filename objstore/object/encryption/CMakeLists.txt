@@ -1,0 +1,2 @@
+strata_library(objstore_object_encryption DEPS common_base_crypto common_runtime_async common_runtime_io
+  common_base_digest common_base_codec common_base)

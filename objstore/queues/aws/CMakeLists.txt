@@ -1,2 +1,0 @@
-strata_room(objstore_queues_aws DEPS objstore_queues objstore_events common_post common_front common_http common_async
-  common_access common_io common_digest common_codec common_base)

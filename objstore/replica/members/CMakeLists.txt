@@ -1,2 +1,0 @@
-strata_room(objstore_replica_members DEPS objstore_replica_scrub objstore_replica objstore_drive common_worker
-  common_digest common_codec common_async common_base)

@@ -1,2 +1,0 @@
-strata_room(objstore_replica_scrub DEPS objstore_replica objstore_drive common_worker common_io common_digest
-  common_codec common_base)

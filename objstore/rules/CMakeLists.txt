@@ -1,2 +1,0 @@
-strata_room(objstore_rules DEPS objstore_settings objstore_object_records objstore_encryption common_access common_codec
-  common_base)

@@ -1,2 +1,0 @@
-strata_room(objstore_s3_bucket DEPS objstore_hooks objstore_events objstore_s3_call objstore_s3_request objstore_settings objstore_rules
-  objstore_object_records objstore_iam common_access common_http common_codec common_base objstore_wire)

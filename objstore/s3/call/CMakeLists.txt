@@ -1,3 +1,0 @@
-strata_room(objstore_s3_call DEPS objstore_s3_request objstore_rules objstore_settings objstore_object
-  objstore_object_records objstore_iam objstore_encryption common_access common_http common_digest common_codec
-  common_async common_io common_base objstore_wire common_front)

@@ -1,2 +1,0 @@
-strata_room(objstore_s3_object DEPS objstore_s3_call objstore_s3_request objstore_forms objstore_object objstore_rules
-  objstore_object_records common_access common_http common_codec common_async common_base objstore_wire)

@@ -1,3 +1,0 @@
-strata_room(objstore_s3_request DEPS objstore_forms objstore_settings objstore_object objstore_object_records
-  objstore_encryption common_access common_sigv4 common_http common_digest common_codec common_async common_io
-  common_base common_front)

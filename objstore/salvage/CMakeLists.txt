@@ -1,1 +1,0 @@
-strata_room(objstore_salvage DEPS objstore_object_records objstore_drive common_io common_digest common_base)

@@ -1,0 +1,3 @@
+strata_library(objstore_services_events DEPS objstore_store objstore_object objstore_object_records
+  common_gateway_faults common_gateway common_runtime_async common_auth_access common_base_metrics common_runtime_io
+  common_base_digest common_base_codec common_base nlohmann_json::nlohmann_json)

@@ -1,0 +1,96 @@
+// DeliveryQueue: delivers one target's pending events in batches, retrying with backoff, until none
+// is due.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "objstore/services/events/hub.h"
+#include "objstore/services/events/notifier.h"
+#include "objstore/services/events/pending_events.h"
+
+namespace strata::emulation {
+class Faults;
+}  // namespace strata::emulation
+
+namespace strata::events {
+
+// Receives the progress of delivery queues.
+class DeliveryObserver {
+ public:
+  virtual ~DeliveryObserver() = default;
+  virtual void delivered(size_t events) = 0;
+  // Reports each attempt. An ok outcome ends the target's failure state.
+  virtual void tried(const std::string& target, const Status& outcome) = 0;
+};
+
+// Thread rule: one loop.
+class DeliveryQueue {
+ public:
+  // All outlive the queue.
+  struct Deps {
+    Hub& hub;
+    PendingEvents& rows;
+    DeliveryObserver& observer;
+    const emulation::Faults* faults;  // or null
+  };
+  DeliveryQueue(const Deps& deps, std::string target) : deps_(deps), name_(std::move(target)) {}
+
+  [[nodiscard]] async::Task<void> run();
+
+  // Signals that more events are due. Does not shorten a retry backoff.
+  void wake();
+  // Rereads the rows at once, because some were deleted or the target may have recovered.
+  void restart();
+  void stop();
+
+ private:
+  static constexpr size_t kFirstBatchRows = 64;
+  // In the order of delivery. The name is empty for a repetition that a fault rule asked for.
+  struct Batch {
+    std::vector<Notice> notices;
+    std::vector<std::string> names;
+    void add(Notice notice, std::string name, bool twice);
+  };
+  // Kept back by a fault rule. Its row stays until it is delivered.
+  struct Held {
+    Notice notice;
+    Deadline until = Deadline::never();
+    bool until_overtaken = false;
+    bool twice = false;
+  };
+
+  [[nodiscard]] async::Task<Status> step();
+  // False: another server delivers now.
+  [[nodiscard]] async::Task<Result<bool>> take_lease();
+  // Takes the front off numbers_.
+  [[nodiscard]] async::Task<Result<Batch>> fetch();
+  void size_next_batch(const std::vector<replica::Row>& rows);
+  // Puts the notice into the batch, or holds it back.
+  void admit(Notice notice, std::string name, Batch& batch);
+  void release_held(Batch& batch);
+  [[nodiscard]] Deadline next_release() const;
+  [[nodiscard]] async::Task<Status> deliver_batch(const Batch& batch);
+  [[nodiscard]] async::Task<Status> remove_delivered();
+  // Returns undelivered events to the outbox, where they are due again.
+  void requeue();
+
+  const Deps deps_;
+  const std::string name_;
+  Notifier notifier_;
+  std::optional<object::Outbox::Numbers> numbers_;  // taken from the outbox, and not read yet
+  std::optional<uint64_t> unsent_;                  // the lowest number read but not delivered
+  std::map<std::string, Held> held_;                // by the name of the row
+  std::vector<std::string> delivered_;              // and not removed yet
+  size_t batch_rows_ = kFirstBatchRows;
+  std::unique_ptr<replica::Lease> lease_;
+  std::shared_ptr<Target> target_;  // while it is being called
+  bool idle_ = false;
+  bool stale_ = false;  // what was read may be gone
+  bool stopped_ = false;
+};
+
+}  // namespace strata::events

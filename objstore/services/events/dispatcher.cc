@@ -1,0 +1,203 @@
+// Runs the delivery queues, recounts pending events and keeps delivery statistics.
+#include "objstore/services/events/dispatcher.h"
+
+#include <algorithm>
+#include <future>
+
+#include "common/base/log.h"
+
+namespace strata::events {
+namespace {
+
+// If the outbox may not know of all rows, they are recounted periodically. The pause grows with the
+// duration of a count, which keeps counting a small share of the time.
+constexpr Duration kCountPauseMin = std::chrono::seconds(2);
+constexpr int kCountPauseFactor = 20;
+
+async::detail::Detached run_then_tell(async::Task<void> task, std::promise<void> ended) {
+  {
+    async::Task<void> mine = std::move(task);
+    co_await std::move(mine);
+  }
+  ended.set_value();
+}
+
+}  // namespace
+
+Dispatcher::Dispatcher(Hub& hub, GroupOf group_of, const emulation::Faults* faults,
+                       std::unique_ptr<async::LoopThread> thread)
+    : hub_(hub),
+      rows_(hub.outbox, std::move(group_of)),
+      faults_(faults),
+      thread_(std::move(thread)) {}
+
+Result<std::unique_ptr<Dispatcher>> Dispatcher::open(Hub& hub, GroupOf group_of,
+                                                     const emulation::Faults* faults) {
+  TRY_ASSIGN(std::unique_ptr<async::LoopThread> thread, async::LoopThread::start("events"));
+  std::unique_ptr<Dispatcher> made(
+      new Dispatcher(hub, std::move(group_of), faults, std::move(thread)));
+  Dispatcher* const self = made.get();
+  // First, so that the bound holds from the first request on.
+  self->run_and_wait([self] { return self->count(); });
+  return made;
+}
+
+void Dispatcher::begin() {
+  async::EventLoop& loop = thread_->loop();
+  loop.post([this] {
+    on_loop_.check();
+    async::spawn(tasks_, keep_counting());
+  });
+  hub_.outbox.set_wake(
+      [this, &loop](const std::string& target) { loop.post([this, target] { wake(target); }); });
+}
+
+Result<std::unique_ptr<Dispatcher>> Dispatcher::start(Hub& hub, GroupOf group_of,
+                                                      const emulation::Faults* faults) {
+  TRY_ASSIGN(std::unique_ptr<Dispatcher> made, open(hub, std::move(group_of), faults));
+  made->begin();
+  return made;
+}
+
+Dispatcher::~Dispatcher() {
+  stop();
+}
+
+void Dispatcher::stop() {
+  hub_.outbox.set_wake(nullptr);
+  run_and_wait([this] { return end_all(); });
+}
+
+void Dispatcher::run_and_wait(const std::function<async::Task<void>()>& make_task) {
+  std::promise<void> ended;
+  const std::future<void> end = ended.get_future();
+  thread_->loop().post([&] { run_then_tell(make_task(), std::move(ended)); });
+  end.wait();
+}
+
+async::Task<void> Dispatcher::end_all() {
+  on_loop_.check();
+  stopped_ = true;
+  tasks_.close();
+  count_notifier_.notify();
+  for (auto& queue : queues_) queue.second.stop();
+  co_await tasks_.empty();
+}
+
+void Dispatcher::wake(const std::string& target) {
+  on_loop_.check();
+  const auto queue = queues_.find(target);
+  if (queue == queues_.end()) {
+    async::spawn(tasks_, run_queue(target));
+  } else {
+    queue->second.wake();
+  }
+}
+
+async::Task<void> Dispatcher::run_queue(std::string target) {
+  const DeliveryQueue::Deps deps{hub_, rows_, *this, faults_};
+  DeliveryQueue& queue = queues_.try_emplace(target, deps, target).first->second;
+  co_await queue.run();
+  queues_.erase(target);
+}
+
+async::Task<void> Dispatcher::count() {
+  on_loop_.check();
+  const Status done = co_await rows_.count(stopped_);
+  if (!done.ok() && !stopped_ && !count_failed_) {
+    log::warning("events.count", {{"error", done.error().to_string()}});
+  }
+  count_failed_ = !done.ok();
+}
+
+async::Task<void> Dispatcher::keep_counting() {
+  on_loop_.check();
+  Duration pause = kCountPauseMin;
+  while (!stopped_) {
+    co_await count_notifier_.wait_until(Deadline::after(pause));
+    const bool shared = hub_.outbox.store().coordinator() != nullptr;
+    if (stopped_ || !(shared || count_failed_ || hub_.outbox.needs_recount())) continue;
+    const SteadyTime begun = std::chrono::steady_clock::now();
+    co_await count();
+    const Duration took =
+        std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - begun);
+    pause = count_failed_ ? kCountPauseMin : std::max(kCountPauseMin, kCountPauseFactor * took);
+  }
+}
+
+async::Task<void> Dispatcher::drop_rows(const std::string& target, Result<uint64_t>& dropped) {
+  on_loop_.check();
+  if (stopped_) co_return;
+  tasks_.enter();
+  dropped = co_await rows_.remove_all(target, stopped_);
+  if (const auto queue = queues_.find(target); queue != queues_.end()) queue->second.restart();
+  tasks_.leave();
+}
+
+Result<uint64_t> Dispatcher::drop(const std::string& target) {
+  if (target.empty() || target.size() > object::kTargetNameBytesMax ||
+      target.find('\0') != std::string::npos) {
+    return Error(Code::kInvalidArgument, "that is not the name of a target");
+  }
+  Result<uint64_t> dropped = Error(Code::kClosed, "the server stops");
+  run_and_wait([&] { return drop_rows(target, dropped); });
+  if (!dropped.ok() || *dropped == 0) return dropped;
+  log::warning("events.dropped", {{"target", target}, {"events", *dropped}});
+  const MutexLock lock(mutex_);
+  sums_.dropped += *dropped;
+  return dropped;
+}
+
+async::Task<void> Dispatcher::restart_queues() {
+  on_loop_.check();
+  for (auto& queue : queues_) queue.second.restart();
+  co_return;
+}
+
+void Dispatcher::retry() {
+  run_and_wait([this] { return restart_queues(); });
+}
+
+void Dispatcher::forget() {
+  hub_.outbox.forget();
+  retry();
+}
+
+void Dispatcher::delivered(size_t events) {
+  const MutexLock lock(mutex_);
+  sums_.delivered += events;
+}
+
+void Dispatcher::tried(const std::string& target, const Status& outcome) {
+  const MutexLock lock(mutex_);
+  if (outcome.ok()) {
+    if (failing_.erase(target) != 0) log::info("events.target_back", {{"target", target}});
+    return;
+  }
+  ++sums_.failures;
+  TargetState& state = failing_[target];
+  state.error = outcome.error().message;
+  if (state.failures++ != 0) return;
+  log::warning("events.target_fails", {{"target", target}, {"error", state.error}});
+}
+
+DispatcherState Dispatcher::state() const {
+  const std::map<std::string, object::Outbox::Backlog> backlogs = hub_.outbox.backlogs();
+  const MutexLock lock(mutex_);
+  DispatcherState out = sums_;
+  out.limit = hub_.outbox.limit();
+  out.refused = hub_.outbox.refused();
+  for (const auto& [target, backlog] : backlogs) {
+    if (backlog.waiting == 0) continue;
+    const auto failing = failing_.find(target);
+    TargetState state = failing == failing_.end() ? TargetState() : failing->second;
+    state.target = target;
+    state.waiting = backlog.waiting;
+    state.refused = backlog.refused;
+    out.waiting += backlog.waiting;
+    out.targets.push_back(std::move(state));
+  }
+  return out;
+}
+
+}  // namespace strata::events

@@ -1,0 +1,93 @@
+// Dispatcher: delivers pending events on its own thread, with one DeliveryQueue per target.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "common/base/mutex.h"
+#include "common/base/thread_checker.h"
+#include "common/runtime/async/loop_thread.h"
+#include "common/runtime/async/task_group.h"
+#include "objstore/services/events/delivery_queue.h"
+
+namespace strata::events {
+
+struct TargetState {
+  std::string target;
+  uint64_t waiting = 0;
+  uint64_t refused = 0;   // changes, since the backlog was last empty
+  uint64_t failures = 0;  // in a row
+  std::string error;      // of the last one
+};
+// The counters are cumulative since the server started.
+struct DispatcherState {
+  uint64_t limit = 0;  // of events that wait for one target
+  uint64_t waiting = 0;
+  uint64_t delivered = 0;
+  uint64_t failures = 0;
+  uint64_t refused = 0;
+  uint64_t dropped = 0;
+  std::vector<TargetState> targets;  // those with pending events, sorted by name
+};
+
+// Thread rule: any thread that is no event loop; all but state() block.
+class Dispatcher final : DeliveryObserver {
+ public:
+  // Counts the pending events, but delivers none yet. Hub and faults (or null) outlive this.
+  [[nodiscard]] static Result<std::unique_ptr<Dispatcher>> open(Hub& hub, GroupOf group_of,
+                                                                const emulation::Faults* faults);
+  // Begins to deliver; once.
+  void begin();
+  // open(), then begin().
+  [[nodiscard]] static Result<std::unique_ptr<Dispatcher>> start(Hub& hub, GroupOf group_of,
+                                                                 const emulation::Faults* faults);
+  ~Dispatcher() override;
+  Dispatcher(const Dispatcher&) = delete;
+  Dispatcher& operator=(const Dispatcher&) = delete;
+
+  // Undelivered events stay stored for the next start.
+  void stop();
+
+  [[nodiscard]] DispatcherState state() const;
+  // Deletes the target's pending events and returns their number.
+  [[nodiscard]] Result<uint64_t> drop(const std::string& target);
+  // Cuts every retry backoff short.
+  void retry();
+  // Resets the state in memory after all rows were wiped.
+  void forget();
+
+ private:
+  Dispatcher(Hub& hub, GroupOf group_of, const emulation::Faults* faults,
+             std::unique_ptr<async::LoopThread> thread);
+  void run_and_wait(const std::function<async::Task<void>()>& make_task);
+  // These run on the loop.
+  void wake(const std::string& target);
+  [[nodiscard]] async::Task<void> run_queue(std::string target) REQUIRES(on_loop_);
+  [[nodiscard]] async::Task<void> count();
+  [[nodiscard]] async::Task<void> keep_counting();
+  [[nodiscard]] async::Task<void> drop_rows(const std::string& target, Result<uint64_t>& dropped);
+  [[nodiscard]] async::Task<void> restart_queues();
+  [[nodiscard]] async::Task<void> end_all();
+  void delivered(size_t events) override;
+  void tried(const std::string& target, const Status& outcome) override;
+
+  Hub& hub_;
+  PendingEvents rows_;
+  const emulation::Faults* const faults_;
+  ThreadChecker on_loop_;
+  std::map<std::string, DeliveryQueue> queues_ GUARDED_BY(on_loop_);
+  async::TaskGroup tasks_ GUARDED_BY(on_loop_);
+  Notifier count_notifier_ GUARDED_BY(on_loop_);
+  bool count_failed_ GUARDED_BY(on_loop_) = false;
+  bool stopped_ GUARDED_BY(on_loop_) = false;
+
+  mutable Mutex mutex_;
+  DispatcherState sums_ GUARDED_BY(mutex_);
+  std::map<std::string, TargetState> failing_ GUARDED_BY(mutex_);  // by target
+
+  std::unique_ptr<async::LoopThread> thread_;  // last: it ends first
+};
+
+}  // namespace strata::events

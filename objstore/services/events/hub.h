@@ -1,0 +1,24 @@
+// Hub: the entry point to events for the APIs and the server: outbox, targets, formats and feed.
+#pragma once
+
+#include "objstore/services/events/feed.h"
+#include "objstore/services/events/target.h"
+
+namespace strata::events {
+
+// Thread rule: that of each member.
+struct Hub {
+  // The outbox outlives this.
+  explicit Hub(object::Outbox& the_outbox) : outbox(the_outbox), feed(the_outbox) {}
+
+  // Stores an event of the kind kTest for this subscription; it is delivered as any other.
+  [[nodiscard]] async::Task<Status> send_test(object::BucketInfo bucket, Subscription subscription,
+                                              const object::CauseSource* cause);
+
+  object::Outbox& outbox;
+  Targets targets;
+  Formats formats;
+  Feed feed;
+};
+
+}  // namespace strata::events

@@ -1,0 +1,86 @@
+// Target: the interface of an event destination. Also registries of targets and payload formats.
+#pragma once
+
+#include <array>
+#include <functional>
+#include <map>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "common/base/result.h"
+#include "common/runtime/async/task.h"
+#include "objstore/object/records/event.h"
+
+namespace strata::events {
+
+using object::Event;
+using object::EventKind;
+using object::Notice;
+using object::PayloadFormat;
+using object::Subscription;
+
+// Of one call of Target::deliver.
+inline constexpr size_t kBatchNoticesMax = 512;
+
+struct Delivered {
+  size_t taken = 0;  // the first `taken` notices were accepted and are not offered again
+  Status failure{};  // why the next one was not; shown in `strata status`, so without secrets
+};
+
+// Thread rule: on the loop that delivers, one call at a time for each name. It must not block.
+class Target {
+ public:
+  virtual ~Target() = default;
+  // Must deliver in order, at least per key, and finish in bounded time. It may accept only some
+  // notices without failing: the rest are offered again at once. The notices outlive the task.
+  [[nodiscard]] virtual async::Task<Delivered> deliver(std::span<const Notice> notices) = 0;
+  // Whether it exists and takes the events of this bucket. owner: as BucketInfo::owner. On any
+  // loop.
+  [[nodiscard]] virtual async::Task<Status> check(std::string /*bucket*/, std::string /*owner*/) {
+    co_return Status();
+  }
+  // Called at shutdown: a delivery in flight should end now.
+  virtual void interrupt() {}
+};
+
+// Thread rule: filled before anything is served; then from any thread.
+class Targets {
+ public:
+  // rest: the text after "SCHEME:". Called before each batch, so it must be fast and not block.
+  using Resolver = std::function<Result<std::shared_ptr<Target>>(std::string_view rest)>;
+
+  void add(std::string scheme, Resolver resolver) {
+    resolvers_.insert_or_assign(std::move(scheme), std::move(resolver));
+  }
+  // kNotFound for a scheme that nobody added; the resolver's error.
+  [[nodiscard]] Result<std::shared_ptr<Target>> find(std::string_view name) const;
+
+ private:
+  std::map<std::string, Resolver, std::less<>> resolvers_;
+};
+
+struct Payload {
+  std::string body{};
+  std::vector<std::pair<std::string, std::string>> attributes{};  // Pub/Sub's, or HTTP headers
+};
+
+// Thread rule: as Targets.
+class Formats {
+ public:
+  using Format = std::function<Payload(const Event& event, const Subscription& subscription)>;
+
+  void add(PayloadFormat name, Format format) {
+    formats_.at(static_cast<size_t>(name) - 1) = std::move(format);
+  }
+  // In the subscription's format. kUnsupported if nobody added it.
+  [[nodiscard]] Result<Payload> render(const Notice& notice) const;
+
+ private:
+  std::array<Format, static_cast<size_t>(PayloadFormat::kAzure)> formats_;
+};
+
+}  // namespace strata::events

@@ -1,0 +1,106 @@
+// Directory: the IAM database of accounts, users, groups, roles, policies and sessions, persisted
+// as store rows and cached in memory.
+//
+// A successful change is durable on the replicas before it can authenticate a request. A failed
+// change is applied fully or not at all, and memory matches the store. Readers see a consistent
+// snapshot.
+//
+// Thread rule: load() once before anything else; then every method from any thread, tasks on any
+// event loop.
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "common/auth/access/credentials.h"
+#include "common/base/mutex.h"
+#include "common/base/result.h"
+#include "common/runtime/async/key_mutex.h"
+#include "common/runtime/async/task.h"
+#include "objstore/services/iam/principals.h"
+#include "objstore/services/iam/state.h"
+#include "objstore/store/store.h"
+
+namespace strata::iam {
+
+// The key prefix and shared placement of all directory rows. objstore/object does not use this
+// prefix.
+inline constexpr char kRowKind = 'i';
+inline constexpr std::string_view kPlacement = "strata:directory";
+// In a store shared by several servers, this row gets a new value with every change.
+inline constexpr std::string_view kRevisionRow = "i=";
+
+// The owner account from the server's options. Neither it nor its keys are stored.
+struct OwnerKey {
+  std::string account;
+  std::string access_key;
+  std::string secret;
+  // Further access keys of the owner, with their secrets.
+  std::vector<std::pair<std::string, std::string>> others{};
+};
+
+class Directory final : public access::CredentialSource {
+ public:
+  // The store outlives this.
+  Directory(replica::Store& store, OwnerKey owner);
+  ~Directory() override;
+  Directory(const Directory&) = delete;
+  Directory& operator=(const Directory&) = delete;
+
+  // Reads every row. kCorrupt when one cannot be understood.
+  [[nodiscard]] async::Task<Status> load();
+
+  [[nodiscard]] std::shared_ptr<const State> state() const;
+  [[nodiscard]] const std::string& owner_account() const noexcept { return owner_.account; }
+
+  // Applies the edit to a draft under an exclusive lock, persists it, then publishes it. A failed
+  // edit changes nothing. The edit may run on any thread and must not block.
+  using Edit = std::function<Status(State& draft)>;
+  [[nodiscard]] async::Task<Status> change(Edit edit);
+  // Removes everything. The owner's keys, which are in no row, stay.
+  [[nodiscard]] async::Task<Status> wipe();
+
+  [[nodiscard]] std::shared_ptr<const access::Credential> find(
+      std::string_view access_key) const override;
+  [[nodiscard]] std::string canonical_id(std::string_view account) const;
+  // The account's name: "root" for the owner account, "" if unknown.
+  [[nodiscard]] std::string name_of(std::string_view account) const;
+  // The account of a canonical id; "" if there is none.
+  [[nodiscard]] std::string account_of(std::string_view canonical_id) const;
+
+ private:
+  struct View {
+    std::shared_ptr<const State> state;
+    CredentialIndex credentials;
+  };
+  [[nodiscard]] std::shared_ptr<const View> view() const;
+  void publish(std::shared_ptr<const State> state);
+  struct Rows {
+    std::shared_ptr<State> state;
+    std::optional<replica::Row> revision;
+  };
+  [[nodiscard]] async::Task<Result<Rows>> read_rows();
+  // Both require changing_ to be held. The Row is the revision row.
+  [[nodiscard]] async::Task<Result<std::optional<replica::Row>>> publish_rows();
+  [[nodiscard]] async::Task<Status> commit(std::shared_ptr<State> draft,
+                                           std::optional<replica::Row> revision);
+  // Reloads after a peer has seen or made that revision. Empty: anything may have changed.
+  [[nodiscard]] async::Task<void> read_again(std::string revision);
+
+  replica::Store& store_;
+  const OwnerKey owner_;
+  async::KeyMutex changing_;
+  std::atomic<bool> ending_{false};
+  bool uncertain_ = false;  // held by changing_: a commit failed, so the rows have to be read again
+  std::string revision_;    // held by changing_: of the published state
+  mutable Mutex mutex_;
+  std::shared_ptr<const View> view_ GUARDED_BY(mutex_);
+};
+
+}  // namespace strata::iam

@@ -1,0 +1,35 @@
+// Builds principals, with their policies, and the access key index from the IAM directory.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <unordered_map>
+
+#include "common/auth/access/credentials.h"
+#include "objstore/services/iam/state.h"
+
+namespace strata::iam {
+
+// An account's canonical user id: 64 opaque hex digits.
+[[nodiscard]] std::string canonical_id_of(const State& state, std::string_view account);
+
+[[nodiscard]] std::shared_ptr<const access::Principal> root_principal(const State& state,
+                                                                      const std::string& account);
+[[nodiscard]] std::shared_ptr<const access::Principal> user_principal(const State& state,
+                                                                      const User& user);
+[[nodiscard]] std::shared_ptr<const access::Principal> role_principal(const State& state,
+                                                                      const Role& role,
+                                                                      const std::string& session);
+// Null if the session's user or role no longer exists.
+[[nodiscard]] std::shared_ptr<const access::Principal> session_principal(const State& state,
+                                                                         const Session& session);
+
+// Whether the ARN names an existing user, role or role session. No caller can match an ARN of any
+// other form.
+[[nodiscard]] bool is_known_principal(const State& state, std::string_view arn);
+
+using CredentialIndex = std::unordered_map<std::string, std::shared_ptr<const access::Credential>>;
+// Indexes all usable keys except those from the server's options. Linear in the directory's size.
+[[nodiscard]] CredentialIndex index_credentials(const State& state);
+
+}  // namespace strata::iam

@@ -1,0 +1,202 @@
+// Dispatches, authorizes and runs IAM and STS calls, and maps their errors.
+#include "objstore/services/iam/query_api.h"
+
+#include "common/auth/access/authorize.h"
+#include "common/auth/access/federated.h"
+#include "common/base/codec/text.h"
+#include "common/runtime/io/movable_clock.h"
+#include "objstore/services/iam/accounts.h"
+#include "objstore/services/iam/call_context.h"
+#include "objstore/services/iam/operation_table.h"
+#include "objstore/services/iam/tags.h"
+
+namespace strata::iam {
+
+namespace {
+
+constexpr std::string_view kIamNamespace = "https://iam.amazonaws.com/doc/2010-05-08/";
+constexpr std::string_view kStsNamespace = "https://sts.amazonaws.com/doc/2011-06-15/";
+
+std::string_view namespace_of(QueryService service) {
+  return service == QueryService::kIam ? kIamNamespace : kStsNamespace;
+}
+
+// Adds account and time. IAM calls get the region of IAM's single global endpoint.
+access::RequestInfo request_info_of_call(access::RequestInfo request_info, QueryService service,
+                                         const access::Caller& caller, io::WallTime now) {
+  constexpr std::string_view kGlobalRegion = "us-east-1";
+  if (service == QueryService::kIam) request_info.region = kGlobalRegion;
+  request_info.resource_account = caller.account;
+  request_info.now_ms = now.time_since_epoch().count();
+  return request_info;
+}
+
+Status check_allowed(const QueryOperation& operation, const access::Caller& caller,
+                     const Parameters& parameters, const State& state,
+                     const access::RequestInfo& request_info) {
+  if (caller.is_anonymous()) {
+    return Error(Code::kPermissionDenied, "MissingAuthenticationToken",
+                 "Request is missing Authentication Token");
+  }
+  if (access::is_federated(*caller.principal) && operation.name != "GetCallerIdentity") {
+    return Error(
+        Code::kPermissionDenied, code::kAccessDenied,
+        "Cannot call " + std::string(operation.name) + " with the credentials of a federated user");
+  }
+  if (operation.for_everybody) return {};
+  const std::string resource = resource_of(operation, caller, parameters, state);
+  const Tags* const tags = tags_of_resource(operation, caller, parameters, state);
+  const CallContext context(*caller.principal, request_info, parameters, tags);
+  const std::string action =
+      (operation.service == QueryService::kIam ? "iam:" : "sts:") + std::string(operation.name);
+  const access::Decision decision = access::authorize_own(caller, action, resource, context);
+  if (decision.allowed) return {};
+  return Error(Code::kPermissionDenied, code::kAccessDenied,
+               "User: " + caller.principal->arn + " is not authorized to perform: " + action +
+                   " on resource: " + resource);
+}
+
+// Rejects unsupported parameters. Ignoring them would grant more rights than the caller intended.
+Status refuse_unserved(const Parameters& parameters) {
+  constexpr std::string_view kUnserved[] = {"PermissionsBoundary",
+                                            "SerialNumber",
+                                            "TokenCode",
+                                            "SourceIdentity",
+                                            "TransitiveTagKeys.member.1",
+                                            "ProvidedContexts.member.1.ProviderArn"};
+  for (const std::string_view name : kUnserved) {
+    if (parameters.find(name) == parameters.end()) continue;
+    return error(code::kValidationError,
+                 "The parameter " + std::string(name) + " is not supported by this server.");
+  }
+  return {};
+}
+
+// Whether the error comes from common/auth/sigv4.
+bool is_of_signatures(const Error& error) {
+  return !error.reason.empty() && error.reason.front() >= 'a' && error.reason.front() <= 'z';
+}
+
+int http_status_of(const Error& error) {
+  if (error.reason == "SignatureDoesNotMatch" || error.reason == "InvalidToken" ||
+      error.reason == "ExpiredToken") {
+    return 403;
+  }
+  if (error.reason == code::kNoSuchEntity) return 404;
+  if (error.reason == code::kEntityAlreadyExists || error.reason == code::kDeleteConflict ||
+      error.reason == code::kLimitExceeded) {
+    return 409;
+  }
+  switch (error.code) {
+    case Code::kPermissionDenied:
+    case Code::kUnauthenticated:
+      return 403;
+    case Code::kInvalidArgument:
+    case Code::kUnsupported:
+    case Code::kTooLarge:
+      return 400;
+    case Code::kBusy:
+    case Code::kClosed:
+    case Code::kNoSpace:
+      return 503;
+    default:
+      return 500;
+  }
+}
+
+std::string_view code_of(const Error& error, int status) {
+  if (status == 503) return "ServiceUnavailable";
+  if (status >= 500) return "ServiceFailure";
+  if (error.reason == "InvalidAccessKeyId" || error.reason == "InvalidToken") {
+    return "InvalidClientTokenId";
+  }
+  if (error.reason == "AuthorizationHeaderMalformed") return "IncompleteSignature";
+  if (is_of_signatures(error)) {
+    return status == 403 ? "SignatureDoesNotMatch" : "IncompleteSignature";
+  }
+  if (!error.reason.empty()) return error.reason;
+  return status == 403 ? code::kAccessDenied : code::kValidationError;
+}
+
+}  // namespace
+
+QueryService service_of(const Parameters& parameters) noexcept {
+  const auto version = parameters.find("Version");
+  return version != parameters.end() && version->second.starts_with("2011-") ? QueryService::kSts
+                                                                             : QueryService::kIam;
+}
+
+front::ApiError to_api_error(const Error& failure) {
+  const int status = http_status_of(failure);
+  return {status, code_of(failure, status),
+          status >= 500 ? "The request could not be carried out." : failure.message};
+}
+
+std::string render_error(QueryService service, const front::ApiError& failure,
+                         std::string_view request_id) {
+  codec::XmlWriter xml("ErrorResponse", namespace_of(service));
+  xml.open("Error").element("Type", failure.status >= 500 ? "Receiver" : "Sender");
+  xml.element("Code", failure.code).element("Message", failure.message);
+  xml.close().element("RequestId", request_id);
+  return xml.finish();
+}
+
+async::Task<Status> QueryApi::make_account(std::string id) {
+  if (id == directory_.owner_account() || directory_.state()->account(id) != nullptr ||
+      directory_.find(id) != nullptr) {
+    co_return Status();
+  }
+  NewAccount wanted;
+  wanted.name = id;
+  wanted.id = std::move(id);
+  const Result<Account> made =
+      co_await create_account(directory_, std::move(wanted), clock_.wall_now(), random_);
+  // Another request was faster.
+  if (made.ok() || made.error().code == Code::kAlreadyExists) co_return Status();
+  co_return made.error();
+}
+
+async::Task<Result<std::string>> QueryApi::handle(const Parameters& parameters,
+                                                  const access::Caller& caller,
+                                                  const std::string& request_id,
+                                                  const access::RequestInfo& connection) {
+  const auto action = parameters.find("Action");
+  if (action == parameters.end()) {
+    co_return error("MissingAction", "The request names no Action.");
+  }
+  const QueryOperation* operation = find_operation(action->second, service_of(parameters));
+  if (operation == nullptr) {
+    const bool iam = service_of(parameters) == QueryService::kIam;
+    co_return error(code::kInvalidAction,
+                    "Could not find operation " + action->second.substr(0, 64) + " of " +
+                        (iam ? "IAM" : "STS") + ": this server does not have it.");
+  }
+  CO_TRY(refuse_unserved(parameters));
+  const io::WallTime now = clock_.wall_now();
+  const access::RequestInfo request_info =
+      request_info_of_call(connection, operation->service, caller, now);
+  const std::string name(operation->name);
+  std::string body;
+  const auto run = [&](const State& state, State* draft) -> Status {
+    TRY(check_allowed(*operation, caller, parameters, state, request_info));
+    codec::XmlWriter xml(name + "Response", namespace_of(operation->service));
+    if (operation->has_result) xml.open(name + "Result");
+    ApiCall call{parameters, caller, request_info, now, random_, state, draft, xml, any_role_};
+    call.clock_offset = io::offset_of(clock_);
+    TRY(operation->run(call));
+    if (operation->has_result) xml.close();
+    xml.open("ResponseMetadata").element("RequestId", request_id).close();
+    body = xml.finish();
+    return {};
+  };
+  if (!operation->changes) {
+    const std::shared_ptr<const State> state = directory_.state();
+    CO_TRY(run(*state, nullptr));
+    co_return std::move(body);
+  }
+  Directory::Edit edit = [&run](State& draft) { return run(draft, &draft); };
+  CO_TRY(co_await directory_.change(std::move(edit)));
+  co_return std::move(body);
+}
+
+}  // namespace strata::iam

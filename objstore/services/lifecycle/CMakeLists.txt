@@ -1,0 +1,2 @@
+strata_library(objstore_services_lifecycle DEPS objstore_object objstore_object_bucket_config common_runtime_worker
+  common_runtime_async common_runtime_io common_base_codec common_base)

@@ -1,0 +1,31 @@
+// Advances the movable clock and runs the lifecycle rules and upload expiry that fall due
+// meanwhile.
+//
+// Thread rule: any thread that may block; not an event loop.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <optional>
+
+#include "common/runtime/io/movable_clock.h"
+#include "objstore/services/lifecycle/lifecycle_worker.h"
+
+namespace strata::lifecycle {
+
+// The same arguments that the background LifecycleWorker and UploadExpiry were given.
+struct AdvanceDeps {
+  object::ObjectStore& store;
+  io::MovableClock& clock;
+  settings::DayLength day;
+  std::optional<Duration> upload_age;  // absent: uploads stay
+  LifecycleWorker::RunOnLoop run;
+};
+
+// Goes day by day, so that what one rule does on its day starts the count of the next: a version
+// that expires becomes noncurrent, and is then deleted. `may_go_on` is asked with the name of each
+// worker whose work is done, before the clock moves and between steps; its error ends the work.
+[[nodiscard]] Status advance(const AdvanceDeps& deps, std::chrono::seconds by,
+                             const std::function<Status(std::string_view worker)>& may_go_on);
+
+}  // namespace strata::lifecycle

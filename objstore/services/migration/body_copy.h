@@ -1,0 +1,57 @@
+// Copies blobs to the target store of a migration, and verifies each by reading it back.
+//
+// Reference arguments outlive the tasks.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "common/base/result.h"
+#include "common/runtime/async/task.h"
+#include "objstore/object/records/record_format.h"
+#include "objstore/store/store.h"
+
+namespace strata::transfer {
+
+// Thread rule: any thread.
+struct Counts {
+  std::atomic<uint64_t> rows{0};     // copied or replaced
+  std::atomic<uint64_t> removed{0};  // that only the target had
+  std::atomic<uint64_t> bytes{0};    // of bodies, copied and compared
+};
+
+struct Stores {
+  replica::Store& from;
+  replica::Store& to;
+  Counts& counts;
+};
+
+// Maps source blob ids to their copies in the target.
+using BodyNames = std::map<replica::BlobId, replica::BlobRef>;
+
+struct CopiedBody {
+  std::shared_ptr<replica::BlobWriter> writer;  // for the commit that is to own it
+  replica::BlobRef blob;
+  std::string checksum;
+};
+
+[[nodiscard]] async::Task<Result<CopiedBody>> copy_body(Stores stores, const std::string& placement,
+                                                        replica::BlobRef blob);
+
+// Commits the mutation, whose last row names the body, and compares the body. If that fails the row
+// is removed again: a later pass would take it for a good copy.
+[[nodiscard]] async::Task<Status> commit_with_body(Stores stores, replica::Mutation mutation,
+                                                   const CopiedBody& body);
+
+// Makes the record name bodies of the target. Those that `names` lacks are copied, one commit each,
+// as parts of uploads that no client has; `last`, which is to put the record, deletes these parts.
+// An interrupted copy leaves them, and the next pass removes them.
+[[nodiscard]] async::Task<Status> copy_segments(Stores stores, const object::rows::RowName& name,
+                                                object::ObjectRecord& record, BodyNames& names,
+                                                replica::Mutation& last);
+
+}  // namespace strata::transfer

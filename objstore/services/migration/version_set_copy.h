@@ -1,0 +1,18 @@
+// Migrates a key's version set: its object, older versions, snapshots and soft-deleted versions.
+// Rows that share blobs are copied together so that they share them in the target too, since the
+// diff of two versions is computed from that sharing.
+#pragma once
+
+#include <string>
+
+#include "objstore/services/migration/body_copy.h"
+
+namespace strata::transfer {
+
+// Makes the key's version set in the target match the source's; nothing else may change the target
+// meanwhile. `recent` remembers bodies from call to call, so that a page written to a large blob
+// does not have all of it copied again. It outlives the task.
+[[nodiscard]] async::Task<Status> copy_version_set(Stores stores, std::string bucket,
+                                                   std::string key, BodyNames& recent);
+
+}  // namespace strata::transfer

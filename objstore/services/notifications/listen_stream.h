@@ -1,0 +1,20 @@
+// Streams the response to MinIO's listen call: one line per event, until client or server stops.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "common/gateway/parameters.h"
+#include "common/runtime/async/byte_source.h"
+#include "objstore/services/events/feed.h"
+#include "objstore/services/notifications/payloads.h"
+
+namespace strata::hooks {
+
+// query: events (repeated), prefix, suffix, ping. Errors have S3's code as their reason; kBusy
+// where too many listen. The feed outlives the stream.
+[[nodiscard]] Result<std::unique_ptr<async::ByteSource>> open_listen_stream(
+    events::Feed& feed, const object::BucketInfo& bucket, const front::Parameters& query,
+    Origin origin);
+
+}  // namespace strata::hooks

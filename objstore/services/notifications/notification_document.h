@@ -1,0 +1,37 @@
+// Converts between S3's NotificationConfiguration XML and subscriptions. Does no I/O.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/base/codec/xml.h"
+#include "objstore/object/records/event.h"
+
+namespace strata::hooks {
+
+inline constexpr size_t kNotificationRulesMax = 100;
+
+// "arn:PARTITION:SERVICE:REGION:ACCOUNT:NAME". MinIO has a target's id as the account, and its kind
+// as the name.
+struct Arn {
+  std::string partition;
+  std::string service;
+  std::string region;
+  std::string account;
+  std::string name;
+};
+[[nodiscard]] std::optional<Arn> split_arn(std::string_view text);
+
+// The subscriptions, in the formats kAws and kMinio, that the document's root asks for. Whether
+// their targets exist is not asked. Errors have S3's code as their reason.
+[[nodiscard]] Result<std::vector<object::Subscription>> subscriptions_of(
+    const codec::XmlElement& root);
+
+// The root's children, for those of the subscriptions that have these two formats.
+void write_notification_rules(codec::XmlWriter& xml,
+                              std::span<const object::Subscription> subscriptions);
+
+}  // namespace strata::hooks

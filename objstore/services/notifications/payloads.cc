@@ -1,0 +1,211 @@
+// Builds the JSON event records of AWS and MinIO.
+#include "objstore/services/notifications/payloads.h"
+
+#include <fmt/format.h>
+
+#include <nlohmann/json.hpp>
+
+#include "common/base/codec/http_date.h"
+#include "common/base/codec/text.h"
+#include "common/base/digest/checksum.h"
+#include "objstore/services/notifications/event_names.h"
+
+namespace strata::hooks {
+namespace {
+
+using events::Event;
+using events::EventKind;
+using events::PayloadFormat;
+// Members keep the order in which AWS and MinIO write them.
+using Record = nlohmann::ordered_json;
+
+constexpr const char* kS3Itself = "s3.amazonaws.com";
+constexpr const char* kEtagOfNothing = "d41d8cd98f00b204e9800998ecf8427e";
+constexpr object::EventKinds kMarkers = {EventKind::kDeleteMarker, EventKind::kExpireMarker};
+constexpr object::EventKinds kRemovals = {EventKind::kDelete, EventKind::kExpire};
+constexpr object::EventKinds kAnnotations = {EventKind::kTagsPut, EventKind::kTagsDelete,
+                                             EventKind::kAclPut};
+// With the annotations, these have version 2.3 of AWS's record.
+constexpr object::EventKinds kOfLifecycle = {EventKind::kExpire, EventKind::kExpireMarker,
+                                             EventKind::kTransition, EventKind::kRestoreExpired};
+
+std::string record_text(const Record& record) {
+  return record.dump(-1, ' ', false, Record::error_handler_t::replace);
+}
+
+std::string record_time(object::WallTime time) {
+  return codec::format_iso8601(std::chrono::floor<std::chrono::milliseconds>(time));
+}
+
+// As in a form. AWS keeps '/' and '*' and encodes '~'; MinIO does the opposite.
+std::string form_encoded(std::string_view key, PayloadFormat format) {
+  const bool aws = format == PayloadFormat::kAws;
+  std::string out;
+  for (const char c : key) {
+    if (c == ' ') {
+      out += '+';
+    } else if (aws && (c == '*' || c == '~')) {
+      out += c == '*' ? "*" : "%7E";
+    } else {
+      codec::append_uri_encoded(out, std::string_view(&c, 1), !aws);
+    }
+  }
+  return out;
+}
+
+// A change without a request gets an id derived from its position in the event order.
+std::string request_id_of(const Event& event) {
+  const std::string& id = event.cause.request_id;
+  return id.empty() ? fmt::format("{:016X}", event.sequencer) : id;
+}
+
+std::string host_id_of(const Event& event) {
+  return codec::to_base64(digest::sha256(as_bytes(request_id_of(event))));
+}
+
+std::string region_told(const Event& event, const Origin& origin) {
+  if (!origin.region.empty()) return origin.region;
+  return event.region == "EU" ? "eu-west-1" : event.region;
+}
+
+Record entity_of(const Event& event, std::string_view rule, Record object, const Origin& origin) {
+  if (event.versioned && event.object.version_id != "null") {
+    object["versionId"] = event.object.version_id;
+  }
+  object["sequencer"] = fmt::format("{:018X}", event.sequencer);
+  return {{"s3SchemaVersion", "1.0"},
+          {"configurationId", rule},
+          {"bucket",
+           {{"name", event.bucket},
+            {"ownerIdentity", {{"principalId", origin.canonical_id(event.bucket_owner)}}},
+            {"arn", "arn:aws:s3:::" + event.bucket}}},
+          {"object", std::move(object)}};
+}
+
+Record aws_object(const Event& event) {
+  Record object = {{"key", form_encoded(event.object.key, PayloadFormat::kAws)}};
+  if (kRemovals.has(event.kind)) return object;
+  const bool marker = kMarkers.has(event.kind);
+  if (!marker && !kAnnotations.has(event.kind)) object["size"] = event.object.size_bytes;
+  object["eTag"] = marker ? kEtagOfNothing : event.object.etag;
+  return object;
+}
+
+void add_storage_data(const Event& event, Record& record) {
+  const std::string& storage_class = event.object.attributes.storage_class;
+  if (event.kind == EventKind::kTransition) {
+    record["lifecycleEventData"]["transitionEventData"]["destinationStorageClass"] = storage_class;
+  }
+  const std::optional<object::Restore>& restore = event.object.extras.restore;
+  if (event.kind == EventKind::kRestoreCompleted && restore) {
+    record["glacierEventData"]["restoreEventData"] = {
+        {"lifecycleRestorationExpiryTime", record_time(restore->until)},
+        {"lifecycleRestoreStorageClass", storage_class}};
+  }
+}
+
+Record aws_record(const Event& event, const std::string& rule, const Origin& origin) {
+  const object::Cause& cause = event.cause;
+  const bool by_itself = cause.request_id.empty();
+  const std::string caller = cause.account.empty() ? "Anonymous" : "AWS:" + cause.principal;
+  const bool newer = kAnnotations.has(event.kind) || kOfLifecycle.has(event.kind);
+  std::string_view name = event_name(event.kind, PayloadFormat::kAws);
+  if (!name.empty()) name.remove_prefix(std::string_view("s3:").size());
+  Record record = {
+      {"eventVersion", newer ? "2.3" : "2.1"},
+      {"eventSource", "aws:s3"},
+      {"awsRegion", region_told(event, origin)},
+      {"eventTime", record_time(event.time)},
+      {"eventName", name},
+      {"userIdentity", {{"principalId", by_itself ? kS3Itself : caller}}},
+      {"requestParameters", {{"sourceIPAddress", by_itself ? kS3Itself : cause.address}}},
+      {"responseElements",
+       {{"x-amz-request-id", request_id_of(event)}, {"x-amz-id-2", host_id_of(event)}}},
+      {"s3", entity_of(event, rule, aws_object(event), origin)}};
+  if (kAnnotations.has(event.kind)) record["s3"]["object"].erase("sequencer");
+  add_storage_data(event, record);
+  return record;
+}
+
+Record aws_test_message(const Event& event) {
+  return {{"Service", "Amazon S3"},
+          {"Event", "s3:TestEvent"},
+          {"Time", record_time(event.time)},
+          {"Bucket", event.bucket},
+          {"RequestId", request_id_of(event)},
+          {"HostId", host_id_of(event)}};
+}
+
+// Capitalizes a header name as Go does: "X-Amz-Meta-Two-Words".
+std::string capitalised(std::string name) {
+  for (size_t i = 0; i < name.size(); ++i) {
+    const bool first = i == 0 || name[i - 1] == '-';
+    if (first && name[i] >= 'a' && name[i] <= 'z') name[i] = static_cast<char>(name[i] - 'a' + 'A');
+  }
+  return name;
+}
+
+Record minio_object(const Event& event, const std::string& key) {
+  const object::ObjectInfo& info = event.object;
+  Record object = {{"key", key}};
+  if (kRemovals.has(event.kind) || kMarkers.has(event.kind)) return object;
+  const std::string& stored = info.attributes.content_type;
+  const std::string type = stored.empty() ? "binary/octet-stream" : stored;
+  object["size"] = info.size_bytes;
+  object["eTag"] = info.etag;
+  object["contentType"] = type;
+  Record metadata = {{"content-type", type}};
+  for (const auto& [name, value] : info.attributes.user_metadata) {
+    metadata[capitalised("x-amz-meta-" + name)] = value;
+  }
+  object["userMetadata"] = std::move(metadata);
+  return object;
+}
+
+Record minio_record(const Event& event, const std::string& key, const Origin& origin) {
+  const object::Cause& cause = event.cause;
+  const std::string region = region_told(event, origin);
+  return {
+      {"eventVersion", "2.0"},
+      {"eventSource", "minio:s3"},
+      {"awsRegion", region},
+      {"eventTime", record_time(event.time)},
+      {"eventName", event_name(event.kind, PayloadFormat::kMinio)},
+      {"userIdentity", {{"principalId", cause.principal}}},
+      {"requestParameters",
+       {{"principalId", cause.principal}, {"region", region}, {"sourceIPAddress", cause.address}}},
+      {"responseElements",
+       {{"x-amz-id-2", host_id_of(event)},
+        {"x-amz-request-id", request_id_of(event)},
+        {"x-minio-origin-endpoint", cause.host}}},
+      {"s3", entity_of(event, "Config", minio_object(event, key), origin)},
+      {"source", {{"host", cause.address}, {"port", ""}, {"userAgent", cause.user_agent}}}};
+}
+
+}  // namespace
+
+void add_s3_formats(events::Formats& formats, const Origin& origin) {
+  formats.add(PayloadFormat::kAws, [origin](const Event& event, const events::Subscription& rule) {
+    if (event.kind == EventKind::kTest) {
+      return events::Payload{.body = record_text(aws_test_message(event))};
+    }
+    Record message;
+    message["Records"].push_back(aws_record(event, rule.id, origin));
+    return events::Payload{.body = record_text(message)};
+  });
+  formats.add(PayloadFormat::kMinio, [origin](const Event& event, const events::Subscription&) {
+    Record message = {{"EventName", event_name(event.kind, PayloadFormat::kMinio)},
+                      {"Key", event.bucket + "/" + event.object.key}};
+    message["Records"].push_back(
+        minio_record(event, form_encoded(event.object.key, PayloadFormat::kMinio), origin));
+    return events::Payload{.body = record_text(message)};
+  });
+}
+
+std::string listen_line(const Event& event, const Origin& origin) {
+  Record message;
+  message["Records"].push_back(minio_record(event, event.object.key, origin));
+  return record_text(message);
+}
+
+}  // namespace strata::hooks

@@ -1,0 +1,71 @@
+// Posts events to a webhook, one request at a time.
+#include "objstore/services/notifications/webhook_target.h"
+
+#include <fmt/format.h>
+
+#include "common/base/deadline.h"
+
+namespace strata::hooks {
+namespace {
+
+// After so long a slow webhook's progress is stored, so that a crash repeats little.
+constexpr std::chrono::seconds kWebhookTurn{1};
+
+class WebhookTarget final : public events::Target {
+ public:
+  WebhookTarget(Webhook webhook, const events::Formats& formats, post::HttpClient& http_client)
+      : webhook_(std::move(webhook)), formats_(formats), http_client_(http_client) {}
+
+  async::Task<events::Delivered> deliver(std::span<const events::Notice> notices) override {
+    const Deadline end = Deadline::after(kWebhookTurn);
+    events::Delivered done;
+    for (const events::Notice& notice : notices) {
+      done.failure = co_await send(notice);
+      if (!done.failure.ok()) break;
+      ++done.taken;
+      if (end.passed(std::chrono::steady_clock::now())) break;
+    }
+    co_return done;
+  }
+
+ private:
+  async::Task<Status> send(const events::Notice& notice) {
+    CO_TRY_ASSIGN(events::Payload payload, formats_.render(notice));
+    post::Request request{.url = webhook_.url,
+                          .headers = std::move(payload.attributes),
+                          .body = std::move(payload.body),
+                          .client_certificate = webhook_.client_certificate,
+                          .client_key = webhook_.client_key};
+    request.headers.emplace_back("Content-Type", "application/json");
+    request.headers.emplace_back("User-Agent", "Strata");
+    if (!webhook_.token.empty()) {
+      // As MinIO: a token of two words names its own scheme.
+      const bool has_scheme = webhook_.token.find(' ') != std::string::npos;
+      request.headers.emplace_back("Authorization", (has_scheme ? "" : "Bearer ") + webhook_.token);
+    }
+    Status sent = co_await http_client_.deliver(std::move(request));
+    co_return sent;
+  }
+
+  const Webhook webhook_;
+  const events::Formats& formats_;
+  post::HttpClient& http_client_;
+};
+
+}  // namespace
+
+events::Targets::Resolver webhook_resolver(const Webhooks& webhooks, const events::Formats& formats,
+                                           post::HttpClient& http_client) {
+  std::map<std::string, std::shared_ptr<events::Target>, std::less<>> targets;
+  for (const auto& [id, webhook] : webhooks) {
+    targets[id] = std::make_shared<WebhookTarget>(webhook, formats, http_client);
+  }
+  return [all =
+              std::move(targets)](std::string_view id) -> Result<std::shared_ptr<events::Target>> {
+    if (const auto found = all.find(id); found != all.end()) return found->second;
+    return Error(Code::kNotFound,
+                 fmt::format("the server has no webhook {0}: start it with --webhook {0}=URL", id));
+  };
+}
+
+}  // namespace strata::hooks

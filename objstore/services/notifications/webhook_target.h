@@ -1,0 +1,15 @@
+// The event target "webhook:ID": one POST per event, with the payload's attributes as headers.
+#pragma once
+
+#include "common/net/http_client/http_client.h"
+#include "objstore/services/events/target.h"
+#include "objstore/services/notifications/webhook_list.h"
+
+namespace strata::hooks {
+
+// The formats and the HTTP client outlive the resolver. Stopping the client interrupts the targets.
+[[nodiscard]] events::Targets::Resolver webhook_resolver(const Webhooks& webhooks,
+                                                         const events::Formats& formats,
+                                                         post::HttpClient& http_client);
+
+}  // namespace strata::hooks

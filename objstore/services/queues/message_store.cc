@@ -1,0 +1,329 @@
+// Sends, receives, deletes and expires messages under a per-queue lock.
+#include "objstore/services/queues/message_store.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "common/base/log.h"
+#include "common/base/parse.h"
+#include "objstore/services/queues/catalog.h"
+#include "objstore/services/queues/queue_repair.h"
+
+namespace strata::queues {
+namespace {
+
+constexpr size_t kRemovedAtOnce = 2000;
+constexpr uint64_t kReceivedBytesEnough = kMiB;
+constexpr uint64_t kDeadHiddenMs = 30'000;
+constexpr uint64_t kHiddenCountedMax = 120'000;  // as many as SQS lets be in flight
+constexpr size_t kRaisedMax = 4096;
+constexpr size_t kCheckedMax = 250'000;
+
+bool needs_repair(const Status& done) {
+  return !done.ok() && done.error().reason == kRowsDisagree;
+}
+
+// In all of these, what is referred to outlives the task.
+
+async::Task<Status> take_due(QueueTransaction& change, const ReceiveOptions& how,
+                             std::vector<Received>& taken) {
+  taken.clear();
+  const uint64_t now = change.now_ms();
+  CO_TRY_ASSIGN(const auto rows,
+                co_await change.oldest(RowKind::kDue, sortable(now + 1), how.count));
+  uint64_t bytes = 0;
+  for (const replica::Row& row : rows) {
+    if (bytes >= kReceivedBytesEnough) break;
+    Received one;
+    one.message_key = row.key.substr(sizeof(uint64_t));
+    CO_TRY_ASSIGN(const std::optional<MessageHead> head, co_await change.head(one.message_key));
+    if (!head || head->due_ms != number_in(row.key)) co_return rows_disagree();
+    CO_TRY_ASSIGN(one.message, co_await change.message(one.message_key));
+    one.head = *head;
+    one.dead = how.receives_max != 0 && head->receives >= how.receives_max;
+    one.head.due_ms = now + (one.dead ? kDeadHiddenMs : how.visibility_ms);
+    if (!one.dead && one.head.receives++ == 0) one.head.first_received_ms = now;
+    change.update(one.message_key, head->due_ms, one.head);
+    bytes += head->bytes;
+    taken.push_back(std::move(one));
+  }
+  co_return Status();
+}
+
+async::Task<Status> remove_by_keys(QueueTransaction& change,
+                                   const std::vector<std::string>& message_keys) {
+  for (const std::string& message_key : message_keys) {
+    CO_TRY_ASSIGN(const std::optional<MessageHead> head, co_await change.head(message_key));
+    if (head) change.remove(message_key, *head);
+  }
+  co_return Status();
+}
+
+async::Task<Status> hide_messages(QueueTransaction& change,
+                                  const std::map<std::string, uint64_t>& times,
+                                  std::vector<std::string>& refused) {
+  refused.clear();
+  for (const auto& one : times) {
+    CO_TRY_ASSIGN(std::optional<MessageHead> head, co_await change.head(one.first));
+    if (!head || head->receives == 0 || head->due_ms <= change.now_ms()) {
+      refused.push_back(one.first);
+      continue;
+    }
+    const uint64_t before = std::exchange(head->due_ms, change.now_ms() + one.second);
+    change.update(one.first, before, *head);
+  }
+  co_return Status();
+}
+
+async::Task<Status> remove_oldest(QueueTransaction& change, std::string end, bool closes,
+                                  bool& more) {
+  CO_TRY_ASSIGN(const auto rows, co_await change.oldest(RowKind::kHead, end, kRemovedAtOnce));
+  for (const replica::Row& row : rows) {
+    CO_TRY_ASSIGN(const MessageHead head, decode_head(row.value));
+    change.remove(row.key, head);
+  }
+  more = rows.size() == kRemovedAtOnce;
+  if (closes && !more) change.close();
+  co_return Status();
+}
+
+async::Task<Status> at_once(Status status) {
+  co_return status;
+}
+
+}  // namespace
+
+uint64_t MessageStore::now_ms() const {
+  return static_cast<uint64_t>(clock_.wall_now().time_since_epoch().count());
+}
+
+Result<Totals> MessageStore::take_totals(const std::string& queue_id,
+                                         const std::optional<replica::Row>& row) {
+  const MutexLock lock(raised_mutex_);
+  const auto known = raised_.extract(queue_id);
+  if (!row) return Totals();
+  if (known && known.mapped().row.sequence == row->sequence &&
+      known.mapped().row.value == row->value) {
+    return known.mapped().totals;
+  }
+  return decode_totals(row->value);
+}
+
+void MessageStore::keep_floors(const std::string& queue_id, const replica::Row& row,
+                               const Totals& totals) {
+  const MutexLock lock(raised_mutex_);
+  if (raised_.size() == kRaisedMax) raised_.clear();
+  raised_.insert_or_assign(queue_id, Raised{row, totals});
+}
+
+async::Task<Status> MessageStore::change_once(const std::string& queue_id, const Step& step) {
+  CO_TRY_ASSIGN(const auto row,
+                co_await store_.get(placement_of(queue_id), row_name(RowKind::kTotals, queue_id)));
+  CO_TRY_ASSIGN(Totals totals, take_totals(queue_id, row));
+  QueueTransaction made(store_, queue_id, row, std::move(totals), now_ms());
+  const Status stepped = co_await step(made);
+  if (needs_repair(stepped)) {
+    // Every change rewrites the totals: if they are the same, nobody else was at work.
+    CO_TRY_ASSIGN(const auto now, co_await store_.get(placement_of(queue_id),
+                                                      row_name(RowKind::kTotals, queue_id)));
+    const bool same =
+        row && now ? row->sequence == now->sequence && row->value == now->value : !row && !now;
+    if (!same) co_return Error(Code::kConflict, replica::kReasonRaced, "another server was faster");
+  }
+  CO_TRY(stepped);
+  if (!made.is_empty()) {
+    CO_TRY(co_await made.commit());
+  } else if (row) {
+    keep_floors(queue_id, *row, made.totals());
+  }
+  co_return Status();
+}
+
+async::Task<Status> MessageStore::change(const std::string& queue_id, const Step& step) {
+  const async::KeyMutex::Guard guard = co_await locks_.lock(queue_id);
+  CO_TRY(co_await check_at_first_use(queue_id));
+  Status done = co_await change_with_retries(queue_id, step);
+  if (!needs_repair(done)) co_return done;
+  CO_TRY(co_await repair(queue_id));
+  done = co_await change_with_retries(queue_id, step);
+  co_return done;
+}
+
+// No receive would meet a message whose due row is lost, or that the totals do not count. Only
+// drives are salvaged, and only while their one server is stopped: so once a run is enough.
+async::Task<Status> MessageStore::check_at_first_use(const std::string& queue_id) {
+  if (store_.coordinator() != nullptr) co_return Status();
+  const size_t hash = std::hash<std::string>{}(queue_id);
+  {
+    const MutexLock lock(checked_mutex_);
+    if (checked_.contains(hash)) co_return Status();
+  }
+  const Step step = check_counts;
+  Status checked = co_await change_with_retries(queue_id, step);
+  if (needs_repair(checked)) checked = co_await repair(queue_id);
+  if (!checked.ok()) {
+    if (checked.error().code != Code::kCorrupt) co_return checked;
+    // Damage in one part of the queue does not keep the rest from being used.
+    log::error("corrupt", {{"queue", queue_id}, {"error", checked.error().to_string()}});
+  }
+  const MutexLock lock(checked_mutex_);
+  if (checked_.size() == kCheckedMax) checked_.clear();
+  checked_.insert(hash);
+  co_return Status();
+}
+
+async::Task<Status> MessageStore::repair(const std::string& queue_id) {
+  QueueRepair reached;
+  QueueRepair next;
+  const Step step = [&](QueueTransaction& made) {
+    next = reached;
+    return repair_some(made, next);
+  };
+  size_t restored = 0;
+  while (!reached.is_done()) {
+    CO_TRY(co_await change_with_retries(queue_id, step));
+    reached = next;
+    restored += reached.restored;
+    if (reached.lost > 0) {
+      log::error("queue.messages_lost", {{"queue", queue_id}, {"messages", reached.lost}});
+    }
+  }
+  log::warning("queue.repaired", {{"queue", queue_id}, {"rows_restored", restored}});
+  ++arrivals(queue_id);
+  co_return Status();
+}
+
+async::Task<Status> MessageStore::change_with_retries(const std::string& queue_id,
+                                                      const Step& step) {
+  for (int attempt = 0; attempt < kRacesMax; ++attempt) {
+    Status done = co_await change_once(queue_id, step);
+    if (!was_raced(done)) co_return done;
+    // Jitter, so that a slow change can get in between a peer's fast ones.
+    const auto noise = static_cast<uint64_t>(clock_.steady_now().time_since_epoch().count());
+    co_await async::sleep_until(Deadline::after(std::chrono::microseconds(noise % 4999)));
+  }
+  co_return too_many_races();
+}
+
+async::Task<Result<Totals>> MessageStore::totals_of(std::string queue_id) {
+  CO_TRY_ASSIGN(const auto row,
+                co_await store_.get(placement_of(queue_id), row_name(RowKind::kTotals, queue_id)));
+  if (!row) co_return Totals();
+  co_return decode_totals(row->value);
+}
+
+Status MessageStore::check_limits(const Totals& totals) const {
+  if (totals.messages <= limits_.messages && totals.bytes <= limits_.bytes) return {};
+  return Error(Code::kTooLarge, kQueueFull,
+               fmt::format("The queue is full: it holds at most {} messages and {}.",
+                           limits_.messages, format_size(limits_.bytes)));
+}
+
+async::Task<Status> MessageStore::check_capacity(std::string queue_id,
+                                                 std::span<const Message> messages) {
+  CO_TRY_ASSIGN(Totals totals, co_await totals_of(queue_id));
+  totals.messages += messages.size();
+  for (const Message& message : messages) totals.bytes += encode(message).size();
+  co_return check_limits(totals);
+}
+
+async::Task<Status> MessageStore::send(std::string queue_id, std::span<const Message> messages) {
+  uint64_t bytes = 0;
+  for (const Message& message : messages) bytes += message.body.size();
+  // Check space right before the commit that uses it, not while waiting for the lock.
+  const Step step = [&](QueueTransaction& made) {
+    for (const Message& message : messages) made.add(message);
+    Status within = check_limits(made.totals());
+    return within.ok() ? check_space(store_, queue_id, bytes) : at_once(std::move(within));
+  };
+  CO_TRY(co_await change(queue_id, step));
+  ++arrivals(queue_id);
+  co_return Status();
+}
+
+async::Task<Result<std::vector<Received>>> MessageStore::receive(std::string queue_id,
+                                                                 ReceiveOptions how) {
+  std::vector<Received> taken;
+  const Step step = [&](QueueTransaction& made) { return take_due(made, how, taken); };
+  CO_TRY(co_await change(queue_id, step));
+  co_return std::move(taken);
+}
+
+async::Task<Status> MessageStore::remove(std::string queue_id,
+                                         std::vector<std::string> message_keys) {
+  std::ranges::sort(message_keys);
+  message_keys.erase(std::unique(message_keys.begin(), message_keys.end()), message_keys.end());
+  const Step step = [&](QueueTransaction& made) { return remove_by_keys(made, message_keys); };
+  CO_TRY(co_await change(queue_id, step));
+  co_return Status();
+}
+
+async::Task<Result<std::vector<std::string>>> MessageStore::set_visibility(
+    std::string queue_id, std::vector<VisibilityChange> changes) {
+  std::map<std::string, uint64_t> times;
+  for (const VisibilityChange& one : changes) times[one.message_key] = one.visibility_ms;
+  std::vector<std::string> refused;
+  const Step step = [&](QueueTransaction& made) { return hide_messages(made, times, refused); };
+  CO_TRY(co_await change(queue_id, step));
+  if (std::ranges::count(changes, 0U, &VisibilityChange::visibility_ms) != 0) ++arrivals(queue_id);
+  co_return std::move(refused);
+}
+
+async::Task<Status> MessageStore::expire(std::string queue_id, uint64_t age_ms) {
+  bool more = true;
+  const Step step = [&](QueueTransaction& made) {
+    const uint64_t newest = made.now_ms() - std::min(made.now_ms(), age_ms);
+    return remove_oldest(made, sortable(newest + 1), false, more);
+  };
+  while (more) CO_TRY(co_await change(queue_id, step));
+  co_return Status();
+}
+
+async::Task<Result<bool>> MessageStore::discard_some(std::string queue_id) {
+  bool more = false;
+  const Step step = [&](QueueTransaction& made) { return remove_oldest(made, "\xff", true, more); };
+  CO_TRY(co_await change(queue_id, step));
+  co_return !more;
+}
+
+async::Task<Result<MessageCounts>> MessageStore::count(std::string queue_id) {
+  CO_TRY_ASSIGN(const Totals totals, co_await totals_of(queue_id));
+  MessageCounts counts;
+  const std::string start = row_name(RowKind::kDue, queue_id);
+  replica::ScanRequest scan{start + sortable(now_ms() + 1), start + '\xff', kRemovedAtOnce,
+                            placement_of(queue_id)};
+  uint64_t hidden = 0;
+  while (hidden < std::min(totals.messages, kHiddenCountedMax)) {
+    CO_TRY_ASSIGN(const std::vector<replica::Row> rows, co_await store_.scan(scan));
+    for (const replica::Row& row : rows) {
+      ++(row.value == kWasReceived ? counts.in_flight : counts.delayed);
+    }
+    hidden += rows.size();
+    if (rows.size() < scan.rows_max) break;
+    scan.from = rows.back().key + '\0';
+  }
+  counts.visible = totals.messages - std::min(totals.messages, hidden);
+  co_return counts;
+}
+
+async::Task<Result<std::vector<std::string>>> MessageStore::names(std::string after) {
+  const std::string start = rows_of_kind(RowKind::kTotals);
+  replica::ScanRequest scan{start + after + '\1', start + '\xff'};
+  CO_TRY_ASSIGN(const std::vector<replica::Row> rows, co_await store_.scan(std::move(scan)));
+  std::vector<std::string> found;
+  found.reserve(rows.size());
+  for (const replica::Row& row : rows) found.push_back(name_in_row(row.key));
+  co_return std::move(found);
+}
+
+async::Task<Status> MessageStore::wipe() {
+  const std::string from_start;
+  while (true) {
+    CO_TRY_ASSIGN(const std::vector<std::string> some, co_await names(from_start));
+    if (some.empty()) co_return Status();
+    for (const std::string& queue_id : some) CO_TRY(co_await discard_some(queue_id));
+  }
+}
+
+}  // namespace strata::queues

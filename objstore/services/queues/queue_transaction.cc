@@ -1,0 +1,129 @@
+// Reads a queue's rows and assembles the mutation of a QueueTransaction.
+#include "objstore/services/queues/queue_transaction.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace strata::queues {
+
+Error rows_disagree() {
+  return {Code::kCorrupt, kRowsDisagree, "a row of a message is missing"};
+}
+
+QueueTransaction::QueueTransaction(replica::Store& store, std::string queue_id,
+                                   std::optional<replica::Row> seen, Totals totals, uint64_t now_ms)
+    : store_(store), queue_id_(std::move(queue_id)), now_ms_(now_ms), totals_(std::move(totals)) {
+  mutation_.placement = placement_of(queue_id_);
+  mutation_.seen.push_back({row_name(RowKind::kTotals, queue_id_), std::move(seen)});
+}
+
+async::Task<Result<std::optional<replica::Row>>> QueueTransaction::row(RowKind kind,
+                                                                       std::string tail) {
+  return store_.get(mutation_.placement, row_name(kind, queue_id_, tail));
+}
+
+async::Task<Result<std::optional<MessageHead>>> QueueTransaction::head(std::string message_key) {
+  CO_TRY_ASSIGN(const auto stored, co_await row(RowKind::kHead, std::move(message_key)));
+  if (!stored) co_return std::optional<MessageHead>();
+  CO_TRY_ASSIGN(const MessageHead found, decode_head(stored->value));
+  co_return std::optional(found);
+}
+
+async::Task<Result<Message>> QueueTransaction::message(std::string message_key) {
+  CO_TRY_ASSIGN(const auto stored, co_await row(RowKind::kBody, message_key));
+  if (!stored) co_return rows_disagree();
+  CO_TRY_ASSIGN(Message found, decode_message(stored->value));
+  found.sent_ms = number_in(message_key);
+  co_return std::move(found);
+}
+
+async::Task<Result<std::vector<replica::Row>>> QueueTransaction::oldest(RowKind kind,
+                                                                        std::string end,
+                                                                        size_t count) {
+  std::string& floor = kind == RowKind::kDue ? totals_.due_floor : totals_.head_floor;
+  if (totals_.messages == 0 || floor >= end) co_return std::vector<replica::Row>();
+  CO_TRY_ASSIGN(std::vector<replica::Row> rows, co_await scan(kind, floor, end, count));
+  floor = rows.empty() ? end : rows.front().key;
+  co_return std::move(rows);
+}
+
+async::Task<Result<std::vector<replica::Row>>> QueueTransaction::rows_from(RowKind kind,
+                                                                           std::string from,
+                                                                           size_t count) {
+  return scan(kind, std::move(from), "\xff", count);
+}
+
+async::Task<Result<std::vector<replica::Row>>> QueueTransaction::scan(RowKind kind,
+                                                                      std::string from,
+                                                                      std::string end,
+                                                                      size_t count) {
+  if (from >= end) co_return std::vector<replica::Row>();
+  const std::string start = row_name(kind, queue_id_);
+  replica::ScanRequest request{start + from, start + end, count, mutation_.placement};
+  CO_TRY_ASSIGN(std::vector<replica::Row> rows, co_await store_.scan(std::move(request)));
+  const size_t tail_bytes = kMessageKeyBytes + (kind == RowKind::kDue ? sizeof(uint64_t) : 0);
+  for (replica::Row& one : rows) {
+    one.key.erase(0, start.size());
+    if (one.key.size() != tail_bytes) co_return Error(Code::kCorrupt, "a message has a bad name");
+  }
+  co_return std::move(rows);
+}
+
+void QueueTransaction::put_head(const std::string& message_key, const MessageHead& head) {
+  const std::string due = sortable(head.due_ms) + message_key;
+  mutation_.puts.push_back({row_name(RowKind::kHead, queue_id_, message_key), encode(head)});
+  mutation_.puts.push_back({row_name(RowKind::kDue, queue_id_, due),
+                            std::string(head.receives == 0 ? kNeverReceived : kWasReceived)});
+  totals_.due_floor = std::min(totals_.due_floor, due);
+}
+
+void QueueTransaction::add(const Message& message) {
+  const std::string message_key =
+      sortable(message.sent_ms != 0 ? message.sent_ms : now_ms_) + sortable(totals_.next_number++);
+  std::string value = encode(message);
+  if (totals_.messages++ == 0) totals_.due_floor = totals_.head_floor = "\xff";
+  totals_.bytes += value.size();
+  totals_.head_floor = std::min(totals_.head_floor, message_key);
+  put_head(message_key, {.due_ms = now_ms_ + message.delay_ms, .bytes = value.size()});
+  mutation_.puts.push_back({row_name(RowKind::kBody, queue_id_, message_key), std::move(value)});
+}
+
+void QueueTransaction::update(const std::string& message_key, uint64_t due_before_ms,
+                              const MessageHead& head) {
+  if (due_before_ms != head.due_ms) {
+    mutation_.deletes.push_back(
+        row_name(RowKind::kDue, queue_id_, sortable(due_before_ms) + message_key));
+  }
+  put_head(message_key, head);
+}
+
+void QueueTransaction::remove(const std::string& message_key, const MessageHead& head) {
+  mutation_.deletes.push_back(
+      row_name(RowKind::kDue, queue_id_, sortable(head.due_ms) + message_key));
+  mutation_.deletes.push_back(row_name(RowKind::kHead, queue_id_, message_key));
+  mutation_.deletes.push_back(row_name(RowKind::kBody, queue_id_, message_key));
+  totals_.messages -= std::min<uint64_t>(totals_.messages, 1);
+  totals_.bytes -= std::min(totals_.bytes, head.bytes);
+}
+
+void QueueTransaction::remove_row(RowKind kind, const std::string& tail) {
+  mutation_.deletes.push_back(row_name(kind, queue_id_, tail));
+}
+
+void QueueTransaction::set_totals(Totals totals) {
+  totals_ = std::move(totals);
+  counted_anew_ = true;
+}
+
+void QueueTransaction::close() {
+  closed_ = true;
+  mutation_.deletes.push_back(row_name(RowKind::kTotals, queue_id_));
+}
+
+async::Task<Status> QueueTransaction::commit() {
+  if (!closed_) mutation_.puts.push_back({row_name(RowKind::kTotals, queue_id_), encode(totals_)});
+  CO_TRY(co_await store_.commit(std::move(mutation_)));
+  co_return Status();
+}
+
+}  // namespace strata::queues

@@ -1,0 +1,76 @@
+// QueueTransaction: builds one commit to a stored queue, keeping its totals and floors consistent.
+//
+// Thread rule: one task.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "objstore/services/queues/message.h"
+#include "objstore/services/queues/rows.h"
+
+namespace strata::queues {
+
+class QueueTransaction {
+ public:
+  // The store outlives this. seen: the totals row, read before any other row of the queue.
+  QueueTransaction(replica::Store& store, std::string queue_id, std::optional<replica::Row> seen,
+                   Totals totals, uint64_t now_ms);
+
+  [[nodiscard]] const Totals& totals() const noexcept { return totals_; }
+  [[nodiscard]] uint64_t now_ms() const noexcept { return now_ms_; }
+  [[nodiscard]] bool is_empty() const noexcept {
+    return !counted_anew_ && mutation_.puts.empty() && mutation_.deletes.empty();
+  }
+
+  // These read the state from before this transaction.
+  [[nodiscard]] async::Task<Result<std::optional<replica::Row>>> row(RowKind kind,
+                                                                     std::string tail);
+  [[nodiscard]] async::Task<Result<std::optional<MessageHead>>> head(std::string message_key);
+  [[nodiscard]] async::Task<Result<Message>> message(std::string message_key);
+  // Rows of kDue or kHead from the floor to `end`, with their tails as keys. Raises the floor past
+  // the deleted rows before the first.
+  [[nodiscard]] async::Task<Result<std::vector<replica::Row>>> oldest(RowKind kind, std::string end,
+                                                                      size_t count);
+  // Rows of kDue, kHead or kBody, whatever the totals say, with their tails as keys.
+  [[nodiscard]] async::Task<Result<std::vector<replica::Row>>> rows_from(RowKind kind,
+                                                                         std::string from,
+                                                                         size_t count);
+
+  void add(const Message& message);
+  void update(const std::string& message_key, uint64_t due_before_ms, const MessageHead& head);
+  void remove(const std::string& message_key, const MessageHead& head);
+  // Deletes the last row of a queue that has no messages.
+  void close();
+
+  // For a repair: these leave the counts to the caller.
+  void put_head(const std::string& message_key, const MessageHead& head);  // and its due row
+  void remove_row(RowKind kind, const std::string& tail);
+  void set_totals(Totals totals);
+
+  // Fails with kReasonRaced if a peer has changed the queue since `seen` was read.
+  [[nodiscard]] async::Task<Status> commit();
+
+ private:
+  [[nodiscard]] async::Task<Result<std::vector<replica::Row>>> scan(RowKind kind, std::string from,
+                                                                    std::string end, size_t count);
+
+  replica::Store& store_;
+  const std::string queue_id_;
+  const uint64_t now_ms_;
+  Totals totals_;
+  bool closed_ = false;
+  bool counted_anew_ = false;
+  replica::Mutation mutation_;
+};
+
+// The value of a row of kDue.
+inline constexpr std::string_view kNeverReceived = "n";
+inline constexpr std::string_view kWasReceived = "r";
+
+// A queue's rows are inconsistent: a peer is changing them, or some are lost.
+inline constexpr std::string_view kRowsDisagree = "rows_disagree";  // with kCorrupt
+[[nodiscard]] Error rows_disagree();
+
+}  // namespace strata::queues

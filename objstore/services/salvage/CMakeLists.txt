@@ -1,0 +1,2 @@
+strata_library(objstore_services_salvage DEPS objstore_object_records objstore_store_local_drive common_runtime_io
+  common_base_digest common_base)

@@ -1,0 +1,23 @@
+// The second phase of a salvage: writes the new drive's index and blob files from the surviving
+// records (traces.h), and reports the losses.
+#pragma once
+
+#include "objstore/services/salvage/blob_bytes.h"
+#include "objstore/services/salvage/salvage.h"
+#include "objstore/services/salvage/survey.h"
+
+namespace strata::salvage {
+
+struct CopyJob {
+  DrivePath from;
+  DrivePath to;
+  const drive::Identity& identity;
+  const Survey& survey;
+  Traces& traces;
+  const std::function<void(const Loss&)>& lost;
+};
+
+// All of it is durable afterwards. The identity is left to the caller.
+[[nodiscard]] Result<Salvaged> copy_drive(const CopyJob& job);
+
+}  // namespace strata::salvage

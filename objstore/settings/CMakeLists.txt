@@ -1,1 +1,0 @@
-strata_room(objstore_settings DEPS common_codec common_base)

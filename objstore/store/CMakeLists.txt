@@ -1,0 +1,1 @@
+strata_library(objstore_store DEPS common_base common_runtime_async)

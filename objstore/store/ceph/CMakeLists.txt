@@ -1,0 +1,2 @@
+strata_library(objstore_store_ceph DEPS objstore_store common_net_ceph common_runtime_worker common_base_digest
+  common_base_codec common_runtime_async common_runtime_io common_base)

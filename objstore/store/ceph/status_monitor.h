@@ -1,0 +1,51 @@
+// StatusMonitor: polls and caches Ceph's health and pool usage every few seconds, so that callers
+// never wait for a Ceph monitor.
+//
+// The status lists the pools in use as its drives, with their space and whether they are full.
+//
+// Thread rule: start and stop by one thread; now() from any thread.
+#pragma once
+
+#include <condition_variable>
+#include <string>
+#include <thread>
+
+#include "common/base/mutex.h"
+#include "objstore/store/ceph/core.h"
+
+namespace strata::cluster {
+
+class StatusMonitor {
+ public:
+  // volume_pool: is shown too; may be empty, or the store's.
+  StatusMonitor(Core& core, std::string volume_pool)
+      : core_(core), volume_pool_(std::move(volume_pool)) {}
+  ~StatusMonitor() { stop(); }
+  StatusMonitor(const StatusMonitor&) = delete;
+  StatusMonitor& operator=(const StatusMonitor&) = delete;
+
+  // Polls once, then periodically.
+  [[nodiscard]] Status start();
+  void stop();
+  [[nodiscard]] replica::StoreStatus now() const;
+
+ private:
+  struct Seen {
+    replica::StoreStatus status;
+    size_t body_pool = 0;  // of status.drives: the one for large bodies; the index comes first
+  };
+  void run();
+  void look();
+  [[nodiscard]] Status ask(ceph::PoolConnection& connection, Seen& next);
+  [[nodiscard]] Status query_pools(ceph::PoolConnection& connection, Seen& next);
+  [[nodiscard]] async::Task<Status> count_peers(uint64_t& servers);
+  Core& core_;
+  const std::string volume_pool_;
+  std::thread thread_;
+  mutable Mutex mutex_;
+  std::condition_variable stopped_;
+  bool stopping_ GUARDED_BY(mutex_) = false;
+  Seen seen_ GUARDED_BY(mutex_);
+};
+
+}  // namespace strata::cluster

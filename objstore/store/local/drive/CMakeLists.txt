@@ -1,0 +1,3 @@
+find_package(RocksDB REQUIRED CONFIG)
+strata_library(objstore_store_local_drive DEPS common_runtime_io common_runtime_async common_base_digest
+  common_base_codec common_base RocksDB::rocksdb-shared)

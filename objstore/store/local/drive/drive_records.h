@@ -1,0 +1,68 @@
+// DriveRecords: reads and verifies the records in a drive's index: rows, blobs, the log and marks.
+//
+// kCorrupt: this drive's copy is bad. kIo: it cannot be read.
+// Thread rule: any thread. Calls may block, unless their Tier forbids it.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "objstore/store/local/drive/drive_health.h"
+#include "objstore/store/local/drive/index.h"
+#include "objstore/store/local/drive/record_format.h"
+#include "objstore/store/local/drive/small_blob.h"
+
+namespace strata::drive {
+
+// Marks. filling: the drive is being filled, what it holds is no state of its own. strays: there
+// may be rows and blobs whose placement is not this drive's.
+inline constexpr std::string_view kFillingName = "filling";
+inline constexpr std::string_view kFillingAtStart = "2";  // its value then; else "1"
+inline constexpr std::string_view kStraysName = "strays";
+
+// A view that is cheap to copy; the drive outlives it.
+class DriveRecords {
+ public:
+  DriveRecords(const Index& index, RecordSeed seed, const DriveHealth& health) noexcept
+      : index_(index), seed_(seed), health_(health) {}
+
+  struct RowFound {
+    bool would_block = false;
+    std::optional<RowRecord> row;
+  };
+  [[nodiscard]] Result<RowFound> get_row(std::string_view key, Tier tier) const;
+  // SmallRead::run on this drive.
+  [[nodiscard]] Result<bool> read_small(SmallRead& read, Tier tier, MutableBytes buffer = {}) const;
+  // The record of a small blob (small_blob.h), checked.
+  [[nodiscard]] Result<std::string> small_record(const BlobName& blob) const;
+  [[nodiscard]] Result<std::optional<BlobRecord>> blob_record(const Id128& id) const;
+  // Whether two different reads of the index agree that the blob has no record.
+  [[nodiscard]] Result<bool> is_unowned(const Id128& id) const;
+
+  // The last sequence in the log and what that entry says was agreed; both 0 for an empty log.
+  struct Position {
+    uint64_t sequence = 0;
+    uint64_t agreed = 0;
+  };
+  [[nodiscard]] Result<Position> position() const;
+  // Entries after `after`, in order; stops early when the function returns an error.
+  [[nodiscard]] Status read_log(uint64_t after,
+                                const std::function<Status(const LogRecord&)>& each) const;
+  // Log entries up to this one may be missing.
+  [[nodiscard]] Result<uint64_t> stored_log_start() const;
+
+  // Marks are named flags in Table::kMeta; Drive::set_mark writes them.
+  [[nodiscard]] Result<bool> has_mark(std::string_view name) const;
+  // Whether the drive is being filled from others, so that its content is not yet consistent.
+  [[nodiscard]] Result<bool> filling() const;
+  // Whether that is because a start was interrupted while it compared the drive with others.
+  [[nodiscard]] Result<bool> is_filled_at_start() const;
+
+ private:
+  const Index& index_;
+  const RecordSeed seed_;
+  const DriveHealth& health_;
+};
+
+}  // namespace strata::drive

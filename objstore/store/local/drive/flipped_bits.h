@@ -1,0 +1,29 @@
+// Finds and corrects single flipped bits in the files that an index needs in order to open.
+//
+// A checksum tells which bit is wrong if only one is: CRC32C by its remainder, a short header by
+// trying each. One bit is found in each table, each record of the manifest, each header and list of
+// operations that a start replays, and in CURRENT.
+//
+// Every call may block.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "common/runtime/io/file_system.h"
+
+namespace strata::drive {
+
+struct FlippedBit {
+  std::string path;
+  uint64_t offset = 0;
+  std::byte right{};  // the whole byte, so that a read that was wrong once changes nothing
+};
+
+// Writes nothing. Other damage and errors end the search where it would have gone on from there.
+[[nodiscard]] std::vector<FlippedBit> find_flipped_bits(io::FileSystem& files,
+                                                        const std::string& index_path);
+// Writes the right bytes, flushed. The index is closed.
+[[nodiscard]] Status correct_bits(io::FileSystem& files, const std::vector<FlippedBit>& bits);
+
+}  // namespace strata::drive

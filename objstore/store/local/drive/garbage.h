@@ -1,0 +1,55 @@
+// GarbageCollector: frees space in an index by rewriting the tables and segments that hold enough
+// garbage.
+//
+// What was deleted takes space in two places: in a table, until a merge brings the deletion and the
+// record together; and in a segment, until its other values have moved (segment_cleaner.h). Each is
+// rewritten only when a fixed share of it is garbage, so the work is in proportion to the garbage.
+// The garbage is read from the index, so what a crash or an older program left is found too.
+//
+// Thread rule: one thread at a time, except dropped(). Every other call may block.
+#pragma once
+
+#include <array>
+#include <atomic>
+
+#include "objstore/store/local/drive/segment_cleaner.h"
+
+namespace strata::drive {
+
+class GarbageCollector {
+ public:
+  using Deps = CleanerDeps;
+  explicit GarbageCollector(Deps deps) : deps_(std::move(deps)) {}
+
+  // Small blobs of so many bytes were removed. Without this they count as of the mean size.
+  void dropped(uint64_t bytes) noexcept {
+    dropped_bytes_ += bytes;
+    cleaner_.dropped(bytes);
+  }
+  // False when nothing was worth doing; kNoSpace when something was, and there is no space for it.
+  [[nodiscard]] Result<bool> step(Urgency urgency);
+  // Index::merge, if there is space for it; else kNoSpace.
+  [[nodiscard]] Status merge_rows(std::string_view from, std::string_view to);
+  // For an index that lives on its reserve: writes out and merges every table that has space.
+  [[nodiscard]] Status squeeze();
+
+ private:
+  [[nodiscard]] Tolerance tolerance(Urgency urgency) const;
+  [[nodiscard]] Result<std::array<TableUsage, kFamilies>> survey() const;
+  [[nodiscard]] uint64_t garbage_of_values(const TableUsage& data);
+  [[nodiscard]] bool can_merge(const TableUsage& table) const;
+  [[nodiscard]] Status merge_table(Table table);
+  [[nodiscard]] Result<bool> merge_tables(Tolerance tolerated);
+  [[nodiscard]] Result<bool> finish(Tolerance tolerated);
+  [[nodiscard]] Status checkpoint_and_merge(uint64_t table_bytes_max);
+
+  const Deps deps_;
+  SegmentCleaner cleaner_{deps_};
+  std::atomic<uint64_t> dropped_bytes_{0};  // since the table of small blobs was merged
+  bool first_look_ = true;
+  bool lacked_space_ = false;              // in this step
+  uint64_t freed_bytes_ = 0;               // since the last checkpoint
+  std::array<bool, kFamilies> damaged_{};  // tables that cannot be merged
+};
+
+}  // namespace strata::drive

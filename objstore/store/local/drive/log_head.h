@@ -1,0 +1,49 @@
+// The file `head` of an index: how far its segments have been flushed.
+//
+// Segments cannot tell that their own end is gone. This file is the second source for that. It is
+// written after the flush that it names, so it may lag but is never ahead.
+//
+// Thread rule: one thread at a time. Every call may block.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "common/runtime/io/file_system.h"
+#include "objstore/store/local/drive/segment_format.h"
+
+namespace strata::drive {
+
+class ReserveFile;
+
+inline constexpr std::string_view kLogHeadName = "head";
+
+struct LogHead {
+  SegmentPoint flushed;
+  bool closed = false;  // the index was closed there, and its tables hold every record
+  friend bool operator==(const LogHead&, const LogHead&) = default;
+};
+
+[[nodiscard]] std::string encode_log_head(const LogHead& head);
+// Absent if there is no such file: an older program wrote the index. kCorrupt if it is damaged.
+[[nodiscard]] Result<std::optional<LogHead>> read_log_head(io::FileSystem& files,
+                                                           const std::string& index_path);
+
+class LogHeadFile {
+ public:
+  // Makes the file say this, flushed. On a disk without space for it there is no file afterwards,
+  // and note() does nothing. reserve: may be null.
+  [[nodiscard]] Status open(io::FileSystem& files, const std::string& index_path,
+                            ReserveFile* reserve, const LogHead& head);
+  // Flushed only if the head is closed. A full disk is no error: the file then lags.
+  [[nodiscard]] Status note(const LogHead& head);
+  void close() { file_.reset(); }
+
+ private:
+  std::unique_ptr<io::File> file_;
+  LogHead noted_;
+};
+
+}  // namespace strata::drive

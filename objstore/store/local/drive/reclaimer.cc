@@ -1,0 +1,151 @@
+// Schedules and paces garbage collection and the merges of ranges with many deleted rows.
+#include "objstore/store/local/drive/reclaimer.h"
+
+#include <pthread.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "common/base/deadline.h"
+#include "common/base/thread.h"
+
+namespace strata::drive {
+namespace {
+
+// A merge writes whole files again, however few rows were deleted: it rests so many times as long
+// as it took.
+constexpr int kRestsPerMerge = 9;
+// The same for garbage on a busy drive, up to a limit.
+constexpr int kRestsPerStep = 3;
+constexpr Duration kRestMax = std::chrono::seconds(3);
+constexpr Duration kGarbagePollInterval = std::chrono::milliseconds(500);
+// After each failure in a row the wait is one look longer, up to so many.
+constexpr int kLooksSkippedMax = 20;
+// A drive that wrote no more records between two looks counts as idle: a few requests.
+constexpr uint64_t kIdleRecordsMax = 32;
+
+}  // namespace
+
+Reclaimer::~Reclaimer() {
+  {
+    const MutexLock lock(mutex_);
+    stopping_ = true;
+  }
+  deps_.collector.index.stop_reclaiming();
+  asked_changed_.notify_all();
+  if (thread_.joinable()) thread_.join();
+}
+
+void Reclaimer::begin() {
+  {
+    const MutexLock lock(mutex_);
+    begun_ = true;
+  }
+  asked_changed_.notify_all();
+}
+
+void Reclaimer::ask() {
+  {
+    const MutexLock lock(mutex_);
+    if (stopping_ || asked_) return;
+    asked_ = true;
+  }
+  asked_changed_.notify_all();
+}
+
+void Reclaimer::walked_over(uint64_t deleted, std::string_view from, std::string_view to) {
+  if (deleted == 0) return;
+  deleted_passed_.fetch_add(deleted);
+  if (deleted < kDeletedAtOnceMin) return;
+  {
+    const MutexLock lock(mutex_);
+    passed_since_merge_ += deleted;
+    if (stopping_ || to_merge_ || passed_since_merge_ < kDeletedPassedMax) return;
+    passed_since_merge_ = 0;
+    to_merge_ = Range{std::string(from), std::string(to)};
+  }
+  asked_changed_.notify_all();
+}
+
+Status Reclaimer::start() {
+  TRY_ASSIGN(thread_, start_thread("making room in an index", [this] { work(); }));
+  return {};
+}
+
+void Reclaimer::report(const Status& done) const {
+  if (done.ok()) return;
+  const Code code = done.error().code;
+  if (code == Code::kClosed || code == Code::kNoSpace || code == Code::kBusy) return;
+  deps_.failed(done.error());
+}
+
+Duration Reclaimer::look() {
+  report(deps_.collector.index.suspend_failing_merges());
+  const Index::Activity now = deps_.collector.index.activity();
+  const bool busy = now.records - std::exchange(records_seen_, now.records) > kIdleRecordsMax;
+  Urgency urgency = busy ? Urgency::kBusy : Urgency::kIdle;
+  if (deps_.short_of_space()) urgency = Urgency::kShortOfSpace;
+  if (settled_ && settled_->first == now.removals && settled_->second >= urgency) {
+    return kGarbagePollInterval;
+  }
+  const SteadyTime began = std::chrono::steady_clock::now();
+  const Result<bool> worked = collector_.step(urgency);
+  if (!worked.ok()) {
+    report(worked.error());
+    failures_ = std::min(failures_ + 1, kLooksSkippedMax);
+    return failures_ * kGarbagePollInterval;
+  }
+  failures_ = 0;
+  if (!*worked) {
+    settled_.emplace(now.removals, urgency);
+    return kGarbagePollInterval;
+  }
+  const Duration took = std::chrono::steady_clock::now() - began;
+  if (urgency == Urgency::kBusy)
+    return std::clamp(kRestsPerStep * took, kGarbagePollInterval, kRestMax);
+  // While deletes go on, what would be copied now may be garbage in a moment.
+  const bool deleting = deps_.collector.index.activity().removals != now.removals;
+  return deleting ? kGarbagePollInterval : Duration();
+}
+
+void Reclaimer::work() {
+  pthread_setname_np(pthread_self(), "reclaimer");
+  own_thread_.check();
+  {
+    UniqueLock lock(mutex_);
+    asked_changed_.wait(lock, [this]() REQUIRES(mutex_) { return begun_ || stopping_; });
+  }
+  const auto now = [] { return std::chrono::steady_clock::now(); };
+  SteadyTime may_merge = now();
+  SteadyTime next_look = now() + kGarbagePollInterval;
+  const auto merge_is_due = [&]() REQUIRES(mutex_) { return to_merge_ && now() >= may_merge; };
+  for (;;) {
+    bool squeeze = false;
+    std::optional<Range> merge;
+    {
+      UniqueLock lock(mutex_);
+      asked_changed_.wait_until(lock, next_look, [&]() REQUIRES(mutex_) {
+        return stopping_ || asked_ || merge_is_due();
+      });
+      if (stopping_) return;
+      squeeze = std::exchange(asked_, false);
+      if (merge_is_due()) merge = std::exchange(to_merge_, std::nullopt);
+    }
+    if (merge) {
+      const SteadyTime began = now();
+      report(collector_.merge_rows(merge->from, merge->to));
+      may_merge = now() + kRestsPerMerge * (now() - began);
+    }
+    if (squeeze) {
+      report(collector_.squeeze());
+      settled_.reset();
+    }
+    if (squeeze || now() >= next_look) {
+      const Duration wait = look();
+      next_look = now() + wait;
+    }
+  }
+}
+
+}  // namespace strata::drive

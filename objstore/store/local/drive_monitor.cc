@@ -1,0 +1,27 @@
+// Starts and stops the timer of the periodic drive check.
+#include "objstore/store/local/drive_monitor.h"
+
+#include <future>
+
+namespace strata::replica {
+
+DriveMonitor::DriveMonitor(async::EventLoop& loop, Duration period, std::function<void()> look)
+    : loop_(loop), period_(period), look_(std::move(look)) {
+  loop_.post([this] { loop_.set_timer(*this, Deadline::after(period_)); });
+}
+
+DriveMonitor::~DriveMonitor() {
+  std::promise<void> cleared;
+  loop_.post([this, &cleared] {
+    loop_.clear_timer(*this);
+    cleared.set_value();
+  });
+  cleared.get_future().wait();
+}
+
+void DriveMonitor::expired() noexcept {
+  look_();
+  loop_.set_timer(*this, Deadline::after(period_));
+}
+
+}  // namespace strata::replica

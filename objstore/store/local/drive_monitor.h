@@ -1,0 +1,30 @@
+// DriveMonitor: runs a periodic health check of the drives, on an event loop that no drive can
+// block.
+//
+// Thread rule: made and destroyed outside the loop, while the loop runs.
+#pragma once
+
+#include <functional>
+
+#include "common/runtime/async/event_loop.h"
+
+namespace strata::replica {
+
+class DriveMonitor final : private async::Timer {
+ public:
+  // look: called on the loop, every `period`; it does not block.
+  DriveMonitor(async::EventLoop& loop, Duration period, std::function<void()> look);
+  // look is not called any more when this returns.
+  ~DriveMonitor();
+  DriveMonitor(const DriveMonitor&) = delete;
+  DriveMonitor& operator=(const DriveMonitor&) = delete;
+
+ private:
+  void expired() noexcept override;
+
+  async::EventLoop& loop_;
+  const Duration period_;
+  const std::function<void()> look_;
+};
+
+}  // namespace strata::replica

@@ -1,0 +1,101 @@
+// Sends a marker to all drives and waits for it; runs tasks on a drive's committer.
+#include "objstore/store/local/members/barrier.h"
+
+#include <algorithm>
+#include <condition_variable>
+#include <future>
+
+#include "common/base/mutex.h"
+
+namespace strata::replica {
+
+namespace {
+
+class Barrier final : public drive::PendingChange {
+ public:
+  explicit Barrier(Core& core) : core_(core) { change_.marker = true; }
+  [[nodiscard]] const drive::Change& change() const noexcept override { return change_; }
+  [[nodiscard]] drive::Change& numbered() noexcept { return change_; }
+
+  void expect(size_t drives) {
+    const MutexLock lock(mutex_);
+    left_ = drives;
+    left_to_flush_ = drives;
+  }
+  void ended(size_t, const Status&) noexcept override {
+    const MutexLock lock(mutex_);
+    if (--left_ > 0) return;
+    core_.order.ended(change_);
+    done_.notify_all();
+  }
+  void flushed(size_t) noexcept override {
+    const MutexLock lock(mutex_);
+    if (--left_to_flush_ == 0) core_.order.flushed(change_);
+  }
+  [[nodiscard]] bool wait(Deadline deadline) {
+    UniqueLock lock(mutex_);
+    return done_.wait_until(lock, deadline.when(),
+                            [this]() REQUIRES(mutex_) { return left_ == 0; });
+  }
+
+ private:
+  Core& core_;
+  drive::Change change_;
+  Mutex mutex_;
+  std::condition_variable done_;
+  size_t left_ GUARDED_BY(mutex_) = 0;
+  size_t left_to_flush_ GUARDED_BY(mutex_) = 0;
+};
+
+std::vector<size_t> drives_of(const Core& core, const View& view) {
+  std::vector<size_t> instances;
+  const auto add = [&](const Plan& plan) {
+    for (const Assignment& assignment : plan.assignments) {
+      if (!core.instance(assignment.instance).in_service()) continue;
+      if (std::ranges::find(instances, assignment.instance) == instances.end())
+        instances.push_back(assignment.instance);
+    }
+  };
+  add(view.current);
+  if (view.next) add(*view.next);
+  return instances;
+}
+
+}  // namespace
+
+Status pass_barrier(Core& core, std::unique_ptr<View> view) {
+  const std::vector<size_t> instances = drives_of(core, *view);
+  if (instances.empty()) return Error(Code::kIo, "no drive is in service");
+  const auto milestone = std::make_shared<Barrier>(core);
+  milestone->expect(instances.size());
+  const bool all_in = core.all_in_service(*view);
+  const auto enter = [&] {
+    core.set_view(std::move(view));
+    return true;
+  };
+  (void)core.order.begin(milestone->numbered(), all_in, enter, [&] {
+    for (const size_t instance : instances) core.drive(instance).committer().submit(milestone);
+  });
+  if (milestone->wait(Deadline::after(kDriveWait))) return {};
+  return Error(Code::kTimeout, "a drive takes very long to flush what was written");
+}
+
+Status run_on_drive(Core& core, size_t instance, std::function<Status(drive::Index&)> function) {
+  drive::Drive& drive = core.drive(instance);
+  TRY(drive.health().check());
+  const auto done = std::make_shared<std::promise<Status>>();
+  std::future<Status> outcome = done->get_future();
+  const bool queued =
+      drive.committer().run([&drive, done, function = std::move(function)](drive::Index& index) {
+        Status status = drive.health().check();
+        if (status.ok()) status = function(index);
+        done->set_value(std::move(status));
+      });
+  if (!queued) return Error(Code::kBusy, "too much is waiting for drive " + drive.path());
+  if (outcome.wait_for(kDriveWait) != std::future_status::ready) {
+    return Error(Code::kTimeout, "drive " + drive.path() + " takes very long to answer");
+  }
+  return outcome.get();
+}
+
+}  // namespace strata::replica

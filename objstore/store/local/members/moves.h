@@ -1,0 +1,75 @@
+// Moves: the operations that add, drain, replace and return drives. Each either readmits a drive or
+// begins a move: a redistribution of data that the resync worker carries out.
+//
+// One move at a time. It begins with its list of members written on the drives, so that a restart
+// goes on with it.
+//
+// Thread rule: any thread that may block.
+#pragma once
+
+#include <string>
+
+#include "objstore/store/local/core.h"
+#include "objstore/store/local/members/resync.h"
+
+namespace strata::replica {
+
+inline constexpr std::string_view kReasonOlderCopy = "older_copy";
+
+class Moves {
+ public:
+  Moves(Core& core, Resync& resync, drive::IndexCache& cache)
+      : core_(core), resync_(resync), cache_(cache) {}
+
+  // See ReplicaSet.
+  [[nodiscard]] Status add(DriveFolderOption folder);
+  [[nodiscard]] Status drain(const std::string& which);
+  [[nodiscard]] Status replace(const std::string& which, DriveFolderOption folder);
+  // What to do with an out-of-date copy of a drive's folder, when no other drive has what it lacks.
+  // A refusal has kReasonOlderCopy.
+  enum class OlderCopy : uint8_t { kRefuse, kAccept };
+  [[nodiscard]] Status bring_back(const DriveFolderOption& folder, OlderCopy older_copy);
+  [[nodiscard]] Status accept_loss(const std::string& which);
+
+ private:
+  // "drive PATH (ID)"
+  [[nodiscard]] std::string called(const Assignment& assignment) const;
+  // Finds a member or an incoming drive by id, id prefix or path.
+  [[nodiscard]] Result<Assignment> find(const std::string& which) const;
+  [[nodiscard]] Status check_no_move() const REQUIRES(resync_.members_mutex());
+  // kIo when what is only on this drive, which is not in service, could be missed without it.
+  [[nodiscard]] Status check_known_without(const Assignment& leaving) const;
+  // An empty folder, locked.
+  [[nodiscard]] Result<drive::DriveFolder> lock_new_folder(const DriveFolderOption& folder)
+      REQUIRES(resync_.members_mutex());
+  [[nodiscard]] Result<std::unique_ptr<drive::Drive>> open_drive(const DriveFolderOption& folder,
+                                                                 drive::DriveFolder found,
+                                                                 const drive::Identity& identity)
+      REQUIRES(resync_.members_mutex());
+  // Makes a new drive in the folder, which is a member of the move's `next`, and begins the move.
+  [[nodiscard]] Status begin_move_to(const DriveFolderOption& folder, drive::DriveFolder found,
+                                     std::unique_ptr<View> move, const drive::MemberRecord& record)
+      REQUIRES(resync_.members_mutex());
+  // Puts the move into force: marks, identities, view.
+  [[nodiscard]] Status begin_move(std::unique_ptr<View> move) REQUIRES(resync_.members_mutex());
+  [[nodiscard]] Status give_up_move() REQUIRES(resync_.members_mutex());
+  [[nodiscard]] Status check_space_without(const Assignment& leaving) const;
+  // A drive that is out of service closes its files and unlocks its folder, so that what is there
+  // is read again. kBusy when something in progress does not end.
+  [[nodiscard]] Status close_drive(const Assignment& assignment) REQUIRES(resync_.members_mutex());
+  // The same for the drive that was at this path, and for the one whose identity is there now.
+  [[nodiscard]] Status close_drives_at(const DriveFolderOption& folder)
+      REQUIRES(resync_.members_mutex());
+  // Whether the folder of a drive that comes back may be used, and for whom.
+  [[nodiscard]] Result<Assignment> assignment_of_returned(const DriveFolderOption& folder,
+                                                          const drive::DriveFolder& found) const;
+  // The drive that was just opened stands in for the one at the old instance.
+  [[nodiscard]] Status replace_instance(size_t old_instance, size_t new_instance, Role role,
+                                        bool strays) REQUIRES(resync_.members_mutex());
+
+  Core& core_;
+  Resync& resync_;
+  drive::IndexCache& cache_;
+};
+
+}  // namespace strata::replica

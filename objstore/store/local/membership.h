@@ -1,0 +1,115 @@
+// Opens a store's drives at startup: matches the given folders to the recorded members, and
+// explains mismatches. Also declares the options of a ReplicaSet.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "common/base/memory_account.h"
+#include "common/base/random.h"
+#include "common/runtime/io/file_system.h"
+#include "objstore/store/local/drive/drive.h"
+#include "objstore/store/local/suspects.h"
+#include "objstore/store/local/worker_options.h"
+
+namespace strata::replica {
+
+struct DriveFolderOption {
+  io::FileSystem* files = nullptr;  // outlives the store
+  std::string path;
+};
+
+struct ReplicaSetOptions {
+  std::vector<DriveFolderOption> drives;  // 1 to drive::kDrivesMax
+  // Copies of everything: 1 to the number of drives. Fixed when the cluster is made.
+  uint32_t replicas = 3;
+  // If true, drives with a different replica count are refused. Otherwise `replicas` applies only
+  // to a new cluster.
+  bool replicas_asked = true;
+  // An empty folder given together with drives of a cluster takes the place of a missing drive and
+  // is filled from the others. Off by default: a folder may be empty because nothing is mounted.
+  bool fill_empty_drives = false;
+  // Ids or id prefixes of drives that are permanently gone; data that only they held is lost. The
+  // decision is stored, so these drives are refused if they reappear. Ids of former members are
+  // ignored.
+  std::vector<std::string> accept_loss{};
+  // A drive that takes longer for a write or a flush goes out of service.
+  Duration drive_timeout = drive::kDriveTimeout;
+  // A read that takes longer is also sent to another drive.
+  Duration read_wait_max = kReadWaitMax;
+  size_t index_cache_bytes = 64 * kMiB;  // shared by all drives
+  // Write buffer size of each drive's index; 0: sized for speed.
+  size_t index_write_bytes = 0;
+  MemoryAccount* memory = nullptr;  // for buffers of requests; outlives the store; null: no limit
+  // Applies to all drives. It is not stored, so it may differ between starts.
+  drive::Durability durability = drive::Durability::kStrict;
+  // The free space of the filesystems, shared with others who write to them; null: one of its own.
+  std::shared_ptr<io::SpaceLedger> ledger{};
+  // Size limit of each drive's reserve file (reserve_file.h).
+  uint64_t reserve_file_bytes_max = drive::kReserveFileBytes;
+  // Longer blobs get files. From drive::kWholeBlobBytesMax to this default.
+  uint64_t small_blob_bytes_max = drive::kSmallBlobBytesMax;
+  // Called with the folder of each drive that has been drained or replaced, when it has left, and
+  // once more by a start that is given it all the same. From a thread that may block; may be null.
+  std::function<void(const std::string& path)> drive_left{};
+  WorkerOptions workers;
+};
+
+// Why a member has no drive.
+enum class Away : uint8_t {
+  kMissing,  // no folder of it was found
+  kWaiting,  // its folder exists, but gave a transient error (drive/usable.h)
+  kFailed,
+};
+
+// One drive of the cluster, there or not.
+struct Member {
+  drive::MemberRecord record;
+  std::string path;                     // empty when no folder of it was given
+  std::string state;                    // why it is away, in words
+  Away away = Away::kMissing;           // of one without a drive
+  std::unique_ptr<drive::Drive> drive;  // null when it is away
+  [[nodiscard]] bool in_service() const noexcept { return drive && drive->in_service(); }
+};
+
+// A folder that was given and is not used.
+struct LeftOut {
+  std::string path;
+  std::string why;
+  bool has_left = false;  // it was a drive of the cluster
+};
+
+struct Members {
+  drive::Id128 cluster;
+  uint32_t replicas = 0;
+  uint64_t layout = 1;
+  std::vector<Member> all;                // in the order in which the identities list them
+  std::vector<drive::MemberRecord> next;  // the members after the move in progress, or empty
+  std::vector<Member> incoming;           // drives of `next` that are not members yet
+  std::vector<LeftOut> left_out;
+  uint64_t rebuilt = 0;           // drives whose damaged index was rebuilt just now
+  uint64_t repaired_at_open = 0;  // as Drive::repaired_at_open has it
+
+  // The expected content of the drive's identity file.
+  [[nodiscard]] drive::Identity identity_of(const drive::Id128& drive) const;
+};
+
+// Opens the drives; makes a new cluster when every folder is empty. Refuses drives of different
+// clusters, two folders with the same drive, and numbers that do not fit the cluster. A drive that
+// has left the cluster is left out, with advice.
+[[nodiscard]] Result<Members> open_members(const ReplicaSetOptions& options,
+                                           drive::IndexCache& cache, RandomSource& random);
+
+// Records in the member why its drive cannot be used, and whether the error is transient.
+void record_open_error(Member& member, io::FileSystem& files, const Error& error);
+// The status text of a member that was declared lost.
+[[nodiscard]] std::string lost_state(const drive::MemberRecord& record);
+// The shortest id prefix that may name a drive.
+inline constexpr size_t kIdPrefixMin = 4;
+
+// The weight of a drive in this folder.
+[[nodiscard]] Result<uint64_t> weight_of_folder(const DriveFolderOption& folder);
+
+}  // namespace strata::replica

@@ -1,0 +1,454 @@
+// Compares the drives' logs, catches up the drives that lag, and begins a new epoch.
+#include "objstore/store/local/recovery.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "common/base/log.h"
+#include "objstore/store/local/drive_union.h"
+#include "objstore/store/local/order.h"
+#include "objstore/store/local/reconcile.h"
+
+namespace strata::replica {
+
+namespace {
+
+using drive::LogRecord;
+using drive::Table;
+
+// A record is damaged, not a file of the index: what the drive holds can be compared with others.
+bool is_damaged_record(const Error& error) {
+  return error.code == Code::kCorrupt && error.reason != drive::kReasonIndexDamaged;
+}
+
+// Nothing says that it failed, or is gone.
+bool only_waits(const Member& member) {
+  return member.drive ? member.drive->health().waits() : member.away == Away::kWaiting;
+}
+
+// The sequence of the last entry, by its key alone.
+uint64_t last_log_key(const drive::Drive& drive) {
+  drive::Cursor cursor = drive.index().cursor(Table::kLog);
+  cursor.seek_last();
+  const auto sequence =
+      cursor.valid() ? drive::decode_log_key(cursor.key()) : Result<uint64_t>(uint64_t{0});
+  return sequence.ok() ? *sequence : 0;
+}
+
+class Recovery {
+ public:
+  Recovery(Members& members, const Placement& placement)
+      : members_(members),
+        placement_(placement),
+        log_state_(members.all.size()),
+        filled_before_(members.all.size()),
+        damage_(members.all.size()) {}
+  Result<Recovered> run();
+
+ private:
+  [[nodiscard]] drive::Drive& drive(size_t member) { return *members_.all[member].drive; }
+  [[nodiscard]] bool usable(size_t member) const {
+    return log_state_[member].present && members_.all[member].in_service();
+  }
+  void survey();
+  void handle_unreadable_log(size_t number, const Error& error);
+  [[nodiscard]] bool was_needed(size_t member) const;
+  [[nodiscard]] bool no_authority_left() const;
+  [[nodiscard]] bool only_a_union_knows() const;
+  [[nodiscard]] Status unite_if_needed();
+  [[nodiscard]] bool has_enough_authorities() const;
+  [[nodiscard]] bool one_authority_for_all() const;
+  [[nodiscard]] bool can_do_without(size_t member);
+  [[nodiscard]] Status check_quorum() const;
+  [[nodiscard]] bool logs_reach(size_t target) const;
+  void bring_up_all(uint64_t furthest);
+  [[nodiscard]] Result<bool> by_log(size_t target, OnNoSpace on_no_space);
+  [[nodiscard]] Status by_comparison(size_t target);
+  [[nodiscard]] Status compare_table(size_t target, size_t source, Table table,
+                                     Reconciler& reconciler);
+  void write_markers(uint64_t start);
+
+  Members& members_;
+  const Placement& placement_;
+  std::vector<LogState> log_state_;
+  std::vector<bool> filled_before_;  // by member: marked as being filled since an earlier start
+  std::vector<std::string> damage_;  // by member: why it cannot say where it stands; else empty
+};
+
+// A drive whose log cannot be read: by a single record, the others may know what it should hold.
+void Recovery::handle_unreadable_log(size_t number, const Error& error) {
+  Member& member = members_.all[number];
+  if (placement_.replicas() > 1 && is_damaged_record(error)) {
+    damage_[number] = "its log is damaged: " + error.message;
+    log::error("corrupt", {{"drive", member.path}, {"error", damage_[number]}});
+    log_state_[number] =
+        LogState{.present = true, .filling = true, .position = last_log_key(*member.drive)};
+    return;
+  }
+  member.drive->mark_index_damaged(error);
+  member.drive->health().take_out("its log cannot be read: " + error.to_string());
+}
+
+void Recovery::survey() {
+  uint64_t furthest = 0;
+  for (size_t i = 0; i < members_.all.size(); ++i) {
+    Member& member = members_.all[i];
+    if (!member.in_service()) continue;
+    const auto position = member.drive->records().position();
+    const auto log_start = member.drive->records().stored_log_start();
+    const auto filling = member.drive->records().filling();
+    if (!position.ok() || !log_start.ok() || !filling.ok()) {
+      const Error& error = !position.ok()    ? position.error()
+                           : !log_start.ok() ? log_start.error()
+                                             : filling.error();
+      handle_unreadable_log(i, error);
+      continue;
+    }
+    log_state_[i] = LogState{.present = true,
+                             .filling = *filling,
+                             .position = position->sequence,
+                             .agreed = position->agreed,
+                             .log_start = *log_start};
+    filled_before_[i] = *filling && position->sequence > 0 && !was_needed(i);
+    furthest = std::max(furthest, position->sequence);
+  }
+  // A drive without a marker took part in no start that came to its end. If the others have nothing
+  // but the very first marker, none did, and there is nothing that it could lack.
+  for (LogState& log_state : log_state_) {
+    const bool others = placement_.replicas() > 1 && furthest > epoch_start(1);
+    if (others && log_state.position == 0) log_state.filling = true;
+  }
+}
+
+// Whether it is marked because a start was cut short that compared it, and that needed it. Then it
+// may have what no other drive has, unless each holds everything and one of them stood further.
+bool Recovery::was_needed(size_t member) const {
+  if (placement_.replicas() >= members_.all.size()) return false;
+  const auto by_start = members_.all[member].drive->records().is_filled_at_start();
+  return !by_start.ok() || *by_start;
+}
+
+// Drives are lost, and every drive that is left was being filled from them.
+bool Recovery::no_authority_left() const {
+  bool some_lost = false;
+  bool some_fill = false;
+  for (size_t i = 0; i < members_.all.size(); ++i) {
+    const bool lost = members_.all[i].record.is_lost();
+    const bool fills = usable(i) && log_state_[i].filling;
+    if (!lost && !fills) return false;
+    some_lost = some_lost || lost;
+    some_fill = some_fill || fills;
+  }
+  return some_lost && some_fill;
+}
+
+// No drive is to be waited for, and too many are incomplete or lost: salvages have left them so.
+// Drives that are empty, or whose log is damaged, need the operator's decision.
+bool Recovery::only_a_union_knows() const {
+  const bool enough = has_enough_authorities();
+  const auto is_lost = [](const Member& member) { return member.record.is_lost(); };
+  if (enough && std::ranges::none_of(members_.all, is_lost)) return false;
+  uint64_t complete = UINT64_MAX;  // of the one furthest behind: a placement may have no other
+  uint64_t salvaged = 0;           // of the one furthest ahead
+  for (size_t i = 0; i < members_.all.size(); ++i) {
+    if (members_.all[i].record.is_lost()) continue;
+    const LogState& log_state = log_state_[i];
+    if (!usable(i) || !damage_[i].empty() || log_state.position == 0) return false;
+    if (!log_state.filling) complete = std::min(complete, log_state.position);
+    // A salvage that is in doubt lets nobody rely on any of the log.
+    if (log_state.filling && log_state.log_start >= log_state.position) {
+      salvaged = std::max(salvaged, log_state.position);
+    }
+  }
+  // The complete ones may have been away while those served that were salvaged later.
+  return (!enough && !one_authority_for_all()) || salvaged > complete;
+}
+
+// What the drives hold is then all that there is.
+Status Recovery::unite_if_needed() {
+  if (!no_authority_left() && (placement_.replicas() == 1 || !only_a_union_knows())) return {};
+  if (placement_.replicas() == 1 || std::ranges::count_if(members_.all, &Member::in_service) < 2) {
+    for (LogState& log_state : log_state_) log_state.filling = false;
+    return {};
+  }
+  const Status united = unite_drives(members_, placement_, log_state_);
+  if (!united.ok()) return united.error().with_context("the drives cannot complete each other");
+  survey();
+  return {};
+}
+
+// All missing drives may belong to one placement, and of the drives that have a change any one may
+// be the last: a change that succeeded is on a quorum. With one copy of everything a drive knows
+// all of what is its own; the rest is refused until its drive is back.
+bool Recovery::has_enough_authorities() const {
+  size_t authoritative = 0;
+  size_t away = 0;
+  for (size_t i = 0; i < members_.all.size(); ++i) {
+    const bool is_authoritative = usable(i) && !log_state_[i].filling;
+    authoritative += is_authoritative ? 1 : 0;
+    away += is_authoritative || members_.all[i].record.is_lost() ? 0 : 1;
+  }
+  return authoritative > 0 && (away < placement_.quorum() || placement_.replicas() == 1);
+}
+
+// A drive is filled only from drives that know everything, and until that has ended no change
+// counts on it. So when all drives are there, those that are not being filled know everything, few
+// as they may be. A drive without a marker took no part in an earlier start: it proves nothing.
+bool Recovery::one_authority_for_all() const {
+  size_t authoritative = 0;
+  for (size_t i = 0; i < members_.all.size(); ++i) {
+    if (!usable(i) || members_.all[i].record.is_lost()) return false;
+    if (log_state_[i].filling && !filled_before_[i]) return false;
+    authoritative += log_state_[i].filling ? 0 : 1;
+  }
+  return authoritative > 0 && authoritative + placement_.replicas() > members_.all.size();
+}
+
+// Whether the others are enough while it is filled.
+bool Recovery::can_do_without(size_t member) {
+  log_state_[member].filling = true;
+  const bool enough = has_enough_authorities();
+  log_state_[member].filling = false;
+  return enough;
+}
+
+Status Recovery::check_quorum() const {
+  if (has_enough_authorities() || one_authority_for_all()) return {};
+  std::string reasons;
+  size_t authoritative = 0;
+  size_t waiting = 0;
+  size_t gone = 0;
+  for (size_t i = 0; i < members_.all.size(); ++i) {
+    const Member& member = members_.all[i];
+    if (usable(i) && !log_state_[i].filling) {
+      ++authoritative;
+      continue;
+    }
+    if (member.record.is_lost()) continue;
+    if (!usable(i)) ++(only_waits(member) ? waiting : gone);
+    std::string state = member.state;
+    if (member.drive) {
+      const Status health = member.drive->health().check();
+      state = !health.ok()         ? health.error().message
+              : damage_[i].empty() ? "was salvaged, or was being filled when strata stopped"
+                                   : damage_[i];
+    }
+    reasons += fmt::format("; drive {} ({}): {}", member.record.drive.to_hex(),
+                           member.path.empty() ? "no folder" : member.path, state);
+  }
+  constexpr std::string_view kWhenGone =
+      "bring the others back, or, if drives are gone for good, start with `--accept-loss ID` for "
+      "each of those: what only they had is lost";
+  constexpr std::string_view kWhenWaiting =
+      "nothing is lost: end what hinders the others, then start again";
+  constexpr std::string_view kWhenAllAreThere =
+      "`strata drive salvage` a drive that is damaged; if one has nothing of use, take its folder "
+      "away and start with `--accept-loss ID`";
+  const std::string_view advice = gone > 0      ? kWhenGone
+                                  : waiting > 0 ? kWhenWaiting
+                                                : kWhenAllAreThere;
+  return Error(
+      Code::kIo,
+      fmt::format("only {} of {} drives can be used, too few to know the current state; {}{}",
+                  authoritative, members_.all.size(), advice, reasons));
+}
+
+bool Recovery::logs_reach(size_t target) const {
+  for (size_t i = 0; i < log_state_.size(); ++i) {
+    if (usable(i) && !log_state_[i].filling &&
+        log_state_[i].log_start > log_state_[target].agreed) {
+      return false;
+    }
+  }
+  return true;
+}
+
+// False when too much has changed for this way, or a log is damaged.
+Result<bool> Recovery::by_log(size_t target, OnNoSpace on_no_space) {
+  const uint64_t after = log_state_[target].agreed;
+  Reconciler reconciler(members_, placement_, log_state_, target, on_no_space);
+  std::map<std::string, uint64_t> rows;
+  std::map<drive::Id128, uint64_t> blobs;
+  std::set<uint64_t> true_entries;
+  bool too_many = false;
+  const auto remember = [&](const LogRecord& entry) {
+    for (const std::string& key : entry.rows) rows.emplace(key, entry.placement);
+    for (const drive::BlobName& blob : entry.blobs) blobs.emplace(blob.id, entry.placement);
+    too_many = rows.size() + blobs.size() > kReconcileKeysMax;
+  };
+  for (size_t source = 0; source < log_state_.size(); ++source) {
+    if (source == target || !usable(source) || log_state_[source].filling) continue;
+    const Status read =
+        drive(source).records().read_log(after, [&](const LogRecord& entry) -> Status {
+          if (too_many || (!entry.marker && !reconciler.belongs(entry.placement))) return {};
+          if (!entry.marker) {
+            const std::vector<size_t> authorities = reconciler.authorities(entry.placement);
+            if (std::ranges::find(authorities, source) != authorities.end()) {
+              if (true_entries.insert(entry.sequence).second) reconciler.put_log(entry);
+            }
+          }
+          remember(entry);
+          return {};
+        });
+    // The target is not to blame for the damage of another drive.
+    if (!read.ok() && read.error().code == Code::kCorrupt) {
+      drive(source).mark_index_damaged(read.error());
+      return false;
+    }
+    TRY(read);
+  }
+  const Status own = drive(target).records().read_log(after, [&](const LogRecord& entry) -> Status {
+    // What it holds beyond its own placements is the business of the move that put it there.
+    if (too_many || entry.marker || !reconciler.belongs(entry.placement)) return {};
+    const std::vector<size_t> authorities = reconciler.authorities(entry.placement);
+    const bool is_authoritative = std::ranges::find(authorities, target) != authorities.end();
+    if (!is_authoritative && !true_entries.contains(entry.sequence))
+      reconciler.remove_log(entry.sequence);
+    remember(entry);
+    return {};
+  });
+  if (!own.ok() && is_damaged_record(own.error())) return false;
+  TRY(own);
+  if (too_many) return false;
+  for (const auto& [id, placement] : blobs) TRY(reconciler.blob(id, placement));
+  for (const auto& [key, placement] : rows) TRY(reconciler.row(key, placement));
+  TRY(reconciler.finish());
+  if (reconciler.changed() > 0) {
+    log::info("drive.caught_up",
+              {{"path", members_.all[target].path}, {"changes", reconciler.changed()}});
+  }
+  return true;
+}
+
+Status Recovery::compare_table(size_t target, size_t source, Table table, Reconciler& reconciler) {
+  drive::Cursor cursor = drive(source).index().cursor(table);
+  for (cursor.seek(""); cursor.valid(); cursor.next()) {
+    const std::string key(cursor.key());
+    if (table == Table::kRows) {
+      const auto row = drive::decode_row(drive(source).seed(), key, cursor.value());
+      if (!row.ok()) continue;  // met again, and healed, by a read
+      if (reconciler.belongs(row->placement)) {
+        TRY(reconciler.row(key, row->placement));
+      } else if (source == target) {
+        reconciler.batch().remove(Table::kRows, key);
+      }
+      continue;
+    }
+    const auto id = drive::Id128::from_key(key);
+    if (!id) continue;
+    const auto blob = drive::decode_blob(drive(source).seed(), *id, cursor.value());
+    if (blob.ok() && reconciler.belongs(blob->placement)) {
+      TRY(reconciler.blob(*id, blob->placement));
+    }
+  }
+  return cursor.status();
+}
+
+Status Recovery::by_comparison(size_t target) {
+  log::warning("drive.compare", {{"path", members_.all[target].path}});
+  Reconciler reconciler(members_, placement_, log_state_, target, OnNoSpace::kSkip);
+  TRY(reconciler.mark_filling());
+  for (const Table table : {Table::kBlobs, Table::kRows}) {
+    for (size_t source = 0; source < log_state_.size(); ++source) {
+      if (!usable(source) || (log_state_[source].filling && source != target)) continue;
+      TRY(compare_table(target, source, table, reconciler));
+    }
+  }
+  reconciler.reset_log();
+  TRY(reconciler.finish());
+  log::info("drive.filled",
+            {{"path", members_.all[target].path}, {"changes", reconciler.changed()}});
+  return {};
+}
+
+// Logs first: a comparison ends the log of the drive that was compared.
+void Recovery::bring_up_all(uint64_t furthest) {
+  if (placement_.replicas() == 1) return;  // each drive is authoritative
+  std::vector<size_t> to_compare;
+  const auto must = [this](size_t target, const Status& up) {
+    if (up.ok()) return;
+    const std::string reason = "it could not be brought up to date: " + up.error().message;
+    if (up.error().code == Code::kNoSpace) {
+      drive(target).health().let_wait(reason);
+    } else {
+      drive(target).health().take_out(reason);
+    }
+  };
+  const auto lacks_space = [](const Result<bool>& done) {
+    return !done.ok() && done.error().code == Code::kNoSpace;
+  };
+  for (size_t i = 0; i < log_state_.size(); ++i) {
+    if (!usable(i) || log_state_[i].filling) continue;
+    if (log_state_[i].position == furthest) continue;  // it is authoritative
+    if (!logs_reach(i)) {
+      to_compare.push_back(i);
+      continue;
+    }
+    // Without space for it now, it is filled while the store serves, if the others are enough.
+    auto done = by_log(i, OnNoSpace::kFail);
+    if (lacks_space(done) && !can_do_without(i)) done = by_log(i, OnNoSpace::kSkip);
+    if (!done.ok() && !lacks_space(done)) must(i, done.error());
+    if (lacks_space(done) || (done.ok() && !*done)) to_compare.push_back(i);
+  }
+  for (const size_t target : to_compare) {
+    if (can_do_without(target)) {
+      log_state_[target].filling = true;
+      must(target, drive(target).set_mark(drive::kFillingName, true));
+    } else {
+      must(target, by_comparison(target));
+    }
+  }
+}
+
+void Recovery::write_markers(uint64_t start) {
+  const LogRecord marker{
+      .sequence = start, .agreed = start, .placement = 0, .marker = true, .rows = {}, .blobs = {}};
+  for (size_t i = 0; i < log_state_.size(); ++i) {
+    if (!usable(i)) continue;
+    drive::Batch batch = drive(i).index().batch();
+    batch.put(Table::kLog, drive::encode_log_key(start),
+              drive::encode_log(drive(i).seed(), marker));
+    (void)drive(i).write_now(batch);  // a failure takes the drive out; counted below
+  }
+}
+
+Result<Recovered> Recovery::run() {
+  survey();
+  TRY(unite_if_needed());
+  TRY(check_quorum());
+  uint64_t furthest = 0;
+  for (size_t i = 0; i < log_state_.size(); ++i) {
+    if (usable(i) && !log_state_[i].filling) furthest = std::max(furthest, log_state_[i].position);
+  }
+  if (furthest > 0) bring_up_all(furthest);
+  TRY(check_quorum());
+  // A drive that is to be filled keeps its mark until that is done, whatever its log says
+  // meanwhile.
+  for (size_t i = 0; i < log_state_.size(); ++i) {
+    if (!usable(i) || !log_state_[i].filling) continue;
+    furthest = std::max(furthest, log_state_[i].position);
+    (void)drive(i).set_mark(drive::kFillingName, true);  // a failure takes it out
+  }
+  for (const Member& coming : members_.incoming) {
+    if (!coming.in_service()) continue;
+    TRY_ASSIGN(const drive::DriveRecords::Position position, coming.drive->records().position());
+    furthest = std::max(furthest, position.sequence);
+  }
+  const uint64_t start = epoch_start(epoch_of(furthest) + 1);
+  write_markers(start);
+  TRY(check_quorum());
+  Recovered recovered{.start = start, .joining = {}, .damaged = 0};
+  for (const LogState& log_state : log_state_) recovered.joining.push_back(log_state.filling);
+  for (const std::string& damage : damage_) recovered.damaged += damage.empty() ? 0 : 1;
+  return recovered;
+}
+
+}  // namespace
+
+Result<Recovered> recover(Members& members, const Placement& placement) {
+  return Recovery(members, placement).run();
+}
+
+}  // namespace strata::replica

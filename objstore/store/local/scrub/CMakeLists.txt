@@ -1,0 +1,2 @@
+strata_library(objstore_store_local_scrub DEPS objstore_store objstore_store_local objstore_store_local_drive
+  common_runtime_worker common_runtime_io common_base_digest common_base_codec common_base)

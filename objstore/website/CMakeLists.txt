@@ -1,2 +1,0 @@
-strata_room(objstore_website DEPS objstore_settings common_http common_codec common_base objstore_s3_request
-  objstore_s3_call objstore_wire common_front)

@@ -1,2 +1,0 @@
-strata_room(objstore_wire DEPS objstore_rules objstore_object objstore_object_records objstore_encryption common_access
-  common_http common_crypto common_codec common_io common_base common_front objstore_iam)

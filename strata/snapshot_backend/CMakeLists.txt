@@ -1,0 +1,2 @@
+strata_library(strata_snapshot_backend DEPS strata_options objstore_object common_auth_sigv4 common_runtime_io
+  common_base_digest common_base_codec common_base common_runtime_async blockdev_volume_snapshot_repository fmt::fmt)

@@ -1,0 +1,2 @@
+strata_tests(test_gateway LABELS unit DEPS common_gateway common_auth_access common_net_http common_base_metrics
+  common_runtime_async common_runtime_ring common_base)
