@@ -38,7 +38,7 @@ file(WRITE ${INTO}/page_files.cc.new "// Made by cmake/bundle_page.cmake.
 #include \"strata/console/page_files.h\"
 
 ${bytes}
-namespace strata::roof {
+namespace strata::app {
 
 std::vector<PageFile> page_files() {
   return {
@@ -47,6 +47,6 @@ ${rows}  };
 
 std::string_view page_missing() { return {}; }
 
-}  // namespace strata::roof
+}  // namespace strata::app
 ")
 file(RENAME ${INTO}/page_files.cc.new ${INTO}/page_files.cc)

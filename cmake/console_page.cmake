@@ -20,7 +20,7 @@ else()
   file(CONFIGURE OUTPUT ${page_into}/page_files.cc @ONLY CONTENT [[
 #include "strata/console/page_files.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 std::vector<PageFile> page_files() { return {}; }
 
@@ -29,7 +29,7 @@ std::string_view page_missing() {
          "and node-react-dom, and build it again.";
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app
 ]])
 endif()
 add_library(console_page STATIC ${page_into}/page_files.cc)

@@ -12,7 +12,7 @@
 #include "strata/base/version.h"
 #include "strata/serve/emulator_arguments.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // The order in which --help shows them.
@@ -95,4 +95,4 @@ ExitCode run_command_line(std::vector<std::string> arguments) {
   return chosen ? chosen() : ExitCode::kUsage;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -6,9 +6,9 @@
 
 #include "strata/base/exit_codes.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Parses the arguments (without the program's name) and runs the command they name.
 [[nodiscard]] ExitCode run_command_line(std::vector<std::string> arguments);
 
-}  // namespace strata::roof
+}  // namespace strata::app

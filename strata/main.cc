@@ -3,7 +3,7 @@
 #include "strata/serve/process.h"
 
 int main(int argc, char** argv) {
-  strata::roof::record_program_start(argc > 0 ? argv[0] : "strata");
+  strata::app::record_program_start(argc > 0 ? argv[0] : "strata");
   std::vector<std::string> arguments(argv + 1, argv + argc);
-  return static_cast<int>(strata::roof::run_command_line(std::move(arguments)));
+  return static_cast<int>(strata::app::run_command_line(std::move(arguments)));
 }

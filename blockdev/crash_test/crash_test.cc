@@ -21,7 +21,7 @@
 #include "blockdev/export/host/command.h"
 #include "common/base/parse.h"
 
-namespace strata::crash {
+namespace strata::crash_test {
 namespace {
 
 constexpr uint64_t kStatesPerNote = 25;
@@ -339,4 +339,4 @@ int run_crash_test(const CrashArguments& arguments, const CrashOutput& output) {
   return 1;
 }
 
-}  // namespace strata::crash
+}  // namespace strata::crash_test

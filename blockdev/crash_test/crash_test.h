@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-namespace strata::crash {
+namespace strata::crash_test {
 
 // The options as the user wrote them; empty: not given.
 struct CrashArguments {
@@ -42,4 +42,4 @@ struct CrashOutput {
 // 2 for wrong arguments. It forks: no thread may have been started.
 [[nodiscard]] int run_crash_test(const CrashArguments& arguments, const CrashOutput& output);
 
-}  // namespace strata::crash
+}  // namespace strata::crash_test

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-namespace strata::crash {
+namespace strata::crash_test {
 
 DiskMap::Pieces::iterator DiskMap::split_at(uint64_t offset) {
   const auto after = pieces_.lower_bound(offset);
@@ -39,4 +39,4 @@ Status DiskMap::read(uint64_t offset, MutableBytes into) const {
   return {};
 }
 
-}  // namespace strata::crash
+}  // namespace strata::crash_test

@@ -8,7 +8,7 @@
 
 #include "blockdev/crash_test/recording.h"
 
-namespace strata::crash {
+namespace strata::crash_test {
 
 class DiskMap {
  public:
@@ -29,4 +29,4 @@ class DiskMap {
   Pieces pieces_;
 };
 
-}  // namespace strata::crash
+}  // namespace strata::crash_test

@@ -7,7 +7,7 @@
 
 #include "common/base/zeros.h"
 
-namespace strata::crash {
+namespace strata::crash_test {
 namespace {
 
 class LogQueue final : public device::BlockQueue {
@@ -88,4 +88,4 @@ Status LogDevice::finish() {
   return {};
 }
 
-}  // namespace strata::crash
+}  // namespace strata::crash_test

@@ -14,7 +14,7 @@
 #include "blockdev/device/block_device.h"
 #include "common/base/mutex.h"
 
-namespace strata::crash {
+namespace strata::crash_test {
 
 class LogDevice final : public device::BlockDevice {
  public:
@@ -50,4 +50,4 @@ class LogDevice final : public device::BlockDevice {
   Status health_ GUARDED_BY(mutex_);
 };
 
-}  // namespace strata::crash
+}  // namespace strata::crash_test

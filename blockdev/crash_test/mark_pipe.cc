@@ -10,7 +10,7 @@
 
 #include "blockdev/crash_test/recording.h"
 
-namespace strata::crash {
+namespace strata::crash_test {
 
 Result<MarkPipe> MarkPipe::create(const std::string& path) {
   if (mkfifo(path.c_str(), 0600) != 0) return errno_error(errno, "making " + path);
@@ -48,4 +48,4 @@ Status MarkPipe::check_complete() const {
                fmt::format("the mark '{}' does not end with a newline", line_.substr(0, 40)));
 }
 
-}  // namespace strata::crash
+}  // namespace strata::crash_test

@@ -9,7 +9,7 @@
 #include "common/base/result.h"
 #include "common/base/unique_fd.h"
 
-namespace strata::crash {
+namespace strata::crash_test {
 
 class MarkPipe {
  public:
@@ -27,4 +27,4 @@ class MarkPipe {
   std::string line_;
 };
 
-}  // namespace strata::crash
+}  // namespace strata::crash_test

@@ -19,7 +19,7 @@
 #include "common/base/deadline.h"
 #include "common/base/parse.h"
 
-namespace strata::crash {
+namespace strata::crash_test {
 namespace {
 
 constexpr int kCommandLookMs = 5;
@@ -153,4 +153,4 @@ Result<CommandResult> run_user_command(const UserCommand& command) {
   return CommandResult{.failure = *failure, .output = tail_of_output(command.output_file)};
 }
 
-}  // namespace strata::crash
+}  // namespace strata::crash_test

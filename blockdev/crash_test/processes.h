@@ -10,7 +10,7 @@
 
 #include "common/base/result.h"
 
-namespace strata::crash {
+namespace strata::crash_test {
 
 // Runs `work` in a child process and returns its exit status. SIGINT, SIGTERM, SIGHUP and SIGQUIT,
 // and the death of this process, make check_interrupt() fail there. No thread may have been
@@ -37,4 +37,4 @@ struct CommandResult {
 // In the worker only. When the command has ended, every process that it has left is killed.
 [[nodiscard]] Result<CommandResult> run_user_command(const UserCommand& command);
 
-}  // namespace strata::crash
+}  // namespace strata::crash_test

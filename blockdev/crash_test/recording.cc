@@ -14,7 +14,7 @@
 #include "common/base/digest/crc32c.h"
 #include "common/base/parse.h"
 
-namespace strata::crash {
+namespace strata::crash_test {
 namespace {
 
 constexpr std::string_view kRecordingMagic = "strata-record-1\n";
@@ -231,4 +231,4 @@ Status read_exactly(int file, uint64_t position, MutableBytes into) {
   return {};
 }
 
-}  // namespace strata::crash
+}  // namespace strata::crash_test

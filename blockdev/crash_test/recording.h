@@ -10,7 +10,7 @@
 #include "common/base/result.h"
 #include "common/base/unique_fd.h"
 
-namespace strata::crash {
+namespace strata::crash_test {
 
 inline constexpr uint64_t kEntriesMax = uint64_t{1} << 24;
 inline constexpr uint64_t kMarkBytesMax = 4095;  // with its newline, what a pipe takes in one piece
@@ -75,4 +75,4 @@ struct Recording {
 // kCorrupt if the file ends before.
 [[nodiscard]] Status read_exactly(int file, uint64_t position, MutableBytes into);
 
-}  // namespace strata::crash
+}  // namespace strata::crash_test

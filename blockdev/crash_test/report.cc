@@ -11,7 +11,7 @@
 #include "common/base/codec/json.h"
 #include "common/base/parse.h"
 
-namespace strata::crash {
+namespace strata::crash_test {
 namespace {
 
 constexpr size_t kLostShownMax = 12;
@@ -129,4 +129,4 @@ std::string report_json(const CrashReport& report, const Recording& recording) {
   return codec::dump_json(out, 2) + "\n";
 }
 
-}  // namespace strata::crash
+}  // namespace strata::crash_test

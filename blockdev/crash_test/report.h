@@ -7,7 +7,7 @@
 
 #include "blockdev/crash_test/states.h"
 
-namespace strata::crash {
+namespace strata::crash_test {
 
 struct FailedState {
   CrashState state;
@@ -33,4 +33,4 @@ struct CrashReport {
 [[nodiscard]] std::string report_text(const CrashReport& report);
 [[nodiscard]] std::string report_json(const CrashReport& report, const Recording& recording);
 
-}  // namespace strata::crash
+}  // namespace strata::crash_test

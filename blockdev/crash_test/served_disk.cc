@@ -21,7 +21,7 @@
 #include "blockdev/export/host/fuse_file.h"
 #include "common/base/thread.h"
 
-namespace strata::crash {
+namespace strata::crash_test {
 namespace {
 
 constexpr const char* kCrashExport = "disk";
@@ -210,4 +210,4 @@ Status ServedDisk::mount(const VolumeSpec& volume) const {
   return {};
 }
 
-}  // namespace strata::crash
+}  // namespace strata::crash_test

@@ -19,7 +19,7 @@
 #include "blockdev/export/host/nbd_connection.h"
 #include "blockdev/export/nbd/server.h"
 
-namespace strata::crash {
+namespace strata::crash_test {
 
 // The temporary folder of one run, and what is in it.
 struct WorkFolder {
@@ -80,4 +80,4 @@ class ServedDisk final : public device::ExportTable {
   std::string loop_;
 };
 
-}  // namespace strata::crash
+}  // namespace strata::crash_test

@@ -5,7 +5,7 @@
 
 #include "common/base/parse.h"
 
-namespace strata::crash {
+namespace strata::crash_test {
 namespace {
 
 constexpr uint64_t kStatesMax = 1'000'000;
@@ -75,4 +75,4 @@ Result<CrashSettings> parse_settings(const CrashArguments& arguments,
   return out;
 }
 
-}  // namespace strata::crash
+}  // namespace strata::crash_test

@@ -7,7 +7,7 @@
 #include "blockdev/crash_test/crash_test.h"
 #include "blockdev/crash_test/states.h"
 
-namespace strata::crash {
+namespace strata::crash_test {
 
 struct CrashSettings {
   VolumeSpec volume;  // to record; a replay has its recording's
@@ -22,4 +22,4 @@ struct CrashSettings {
 [[nodiscard]] Result<CrashSettings> parse_settings(const CrashArguments& arguments,
                                                    const std::string& no_mounts);
 
-}  // namespace strata::crash
+}  // namespace strata::crash_test

@@ -8,7 +8,7 @@
 #include "common/base/fault_sampling.h"
 #include "common/base/parse.h"
 
-namespace strata::crash {
+namespace strata::crash_test {
 namespace {
 
 using layers::Keep;
@@ -150,4 +150,4 @@ std::optional<CrashState> StatePicker::next() {
   return std::nullopt;
 }
 
-}  // namespace strata::crash
+}  // namespace strata::crash_test

@@ -11,7 +11,7 @@
 #include "blockdev/crash_test/recording.h"
 #include "blockdev/device/layers/survivors.h"
 
-namespace strata::crash {
+namespace strata::crash_test {
 
 struct CrashState {
   uint64_t point = 0;  // the power fails after so many entries of the workload
@@ -62,4 +62,4 @@ class StatePicker {
   std::set<uint64_t> seen_;
 };
 
-}  // namespace strata::crash
+}  // namespace strata::crash_test

@@ -9,7 +9,7 @@
 #include "common/net/http/multipart.h"
 #include "common/runtime/async/take_memory.h"
 
-namespace strata::front {
+namespace strata::gateway {
 namespace {
 
 constexpr size_t kHeadersOfCallMax = 100;
@@ -149,4 +149,4 @@ ResponseTask handle_batch(Request& batch, const BatchFormat& form, MemoryAccount
   co_return std::move(out);
 }
 
-}  // namespace strata::front
+}  // namespace strata::gateway

@@ -9,7 +9,7 @@
 
 #include "common/gateway/protocol.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 // An API's batch limits and conventions.
 struct BatchFormat {
@@ -32,4 +32,4 @@ using CallFilter = std::function<std::optional<Response>(const http::RequestHead
 [[nodiscard]] ResponseTask handle_batch(Request& batch, const BatchFormat& form,
                                         MemoryAccount* memory, CallFilter refusal = {});
 
-}  // namespace strata::front
+}  // namespace strata::gateway

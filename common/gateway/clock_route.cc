@@ -9,7 +9,7 @@
 #include "common/base/codec/json_reader.h"
 #include "common/base/parse.h"
 
-namespace strata::front {
+namespace strata::gateway {
 namespace {
 
 constexpr codec::JsonLimits kClockRequest{.bytes_max = 1024, .depth_max = 1, .values_max = 16};
@@ -58,4 +58,4 @@ ControlRoute clock_route(const io::MovableClock& clock,
   };
 }
 
-}  // namespace strata::front
+}  // namespace strata::gateway

@@ -8,11 +8,11 @@
 #include "common/gateway/control_route.h"
 #include "common/runtime/io/movable_clock.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 // advance: fails, or moves the clock and returns once all work that became due is done. The clock
 // outlives the route.
 [[nodiscard]] ControlRoute clock_route(const io::MovableClock& clock,
                                        std::function<Status(std::chrono::seconds)> advance);
 
-}  // namespace strata::front
+}  // namespace strata::gateway

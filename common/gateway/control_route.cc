@@ -5,7 +5,7 @@
 
 #include "common/base/codec/json.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 std::string control_error_body(std::string_view code, std::string_view message) {
   return codec::dump_json({{"error", {{"code", code}, {"message", message}}}});
@@ -43,4 +43,4 @@ int control_status(Code code) noexcept {
   }
 }
 
-}  // namespace strata::front
+}  // namespace strata::gateway

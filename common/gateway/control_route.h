@@ -7,7 +7,7 @@
 
 #include "common/base/result.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 struct ControlResponse {
   int status = 200;
@@ -26,4 +26,4 @@ using ControlRoute = std::function<ControlResponse(
 // {"error": {"code": ..., "message": ...}}
 [[nodiscard]] std::string control_error_body(std::string_view code, std::string_view message);
 
-}  // namespace strata::front
+}  // namespace strata::gateway

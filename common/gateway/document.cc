@@ -5,7 +5,7 @@
 
 #include "common/runtime/async/take_memory.h"
 
-namespace strata::front {
+namespace strata::gateway {
 namespace {
 
 // Read before reserving memory, so that a short body of unknown length does not reserve the
@@ -43,4 +43,4 @@ async::Task<Result<Document>> read_document(async::ByteSource& body, std::option
   co_return std::move(document);
 }
 
-}  // namespace strata::front
+}  // namespace strata::gateway

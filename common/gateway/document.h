@@ -11,7 +11,7 @@
 #include "common/runtime/async/byte_source.h"
 #include "common/runtime/async/task.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 // Copies of the text: as received, in the parser, in the tree and in the decoded result.
 inline constexpr uint64_t kDocumentCopies = 4;
@@ -48,4 +48,4 @@ struct Document {
                                                           DocumentLimits limits,
                                                           MemoryAccount* account);
 
-}  // namespace strata::front
+}  // namespace strata::gateway

@@ -8,7 +8,7 @@
 #include "common/gateway/response.h"
 #include "common/net/http/server.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 struct Request;
 class Handler;
@@ -45,4 +45,4 @@ class FaultInjector {
                                                             bool within) = 0;
 };
 
-}  // namespace strata::front
+}  // namespace strata::gateway

@@ -7,7 +7,7 @@
 
 #include "common/base/codec/json_reader.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 namespace {
 
@@ -78,4 +78,4 @@ Result<std::string> select_fields(const std::string& document, std::string_view 
   return select(whole, wanted).dump();
 }
 
-}  // namespace strata::front
+}  // namespace strata::gateway

@@ -8,11 +8,11 @@
 
 #include "common/base/result.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 // Returns the document reduced to the named members; "*" selects all. Unknown names select nothing.
 // Fails with the reason "invalid" if the mask is malformed or too long.
 [[nodiscard]] Result<std::string> select_fields(const std::string& document,
                                                 std::string_view fields);
 
-}  // namespace strata::front
+}  // namespace strata::gateway

@@ -8,7 +8,7 @@
 
 #include "common/net/http/in_flight_request.h"
 
-namespace strata::front {
+namespace strata::gateway {
 namespace {
 
 constexpr std::chrono::milliseconds kSettleTimeMax{200};
@@ -169,4 +169,4 @@ void Journal::clear() {
   gone_ = cleared_ = last_id();
 }
 
-}  // namespace strata::front
+}  // namespace strata::gateway

@@ -19,7 +19,7 @@
 #include "common/net/http/server.h"
 #include "common/runtime/async/event_loop.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 // The fixed-size part of a record. The views have static storage.
 struct RecordInfo {
@@ -114,4 +114,4 @@ class Journal {
 // The unverified access key that a request names, in a header or the query. A view into `head`.
 [[nodiscard]] std::string_view claimed_access_key(const http::RequestHead& head) noexcept;
 
-}  // namespace strata::front
+}  // namespace strata::gateway

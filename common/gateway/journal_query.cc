@@ -10,7 +10,7 @@
 #include "common/base/codec/json.h"
 #include "common/base/parse.h"
 
-namespace strata::front {
+namespace strata::gateway {
 namespace {
 
 constexpr size_t kJournalPage = 128;
@@ -164,4 +164,4 @@ std::string JournalMatches::to_json() const {
                      last_id, lost);
 }
 
-}  // namespace strata::front
+}  // namespace strata::gateway

@@ -9,7 +9,7 @@
 #include "common/base/result.h"
 #include "common/gateway/journal.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 inline constexpr uint64_t kJournalWaitMsMax = 300'000;
 
@@ -44,4 +44,4 @@ struct JournalMatches {
 // Searches the current records. Locks the journal for only one page at a time.
 [[nodiscard]] JournalMatches find_in(const Journal& journal, const JournalQuery& query);
 
-}  // namespace strata::front
+}  // namespace strata::gateway

@@ -5,7 +5,7 @@
 
 #include "common/gateway/journal_query.h"
 
-namespace strata::front {
+namespace strata::gateway {
 namespace {
 
 // Waiters poll, so that recording a request never has to wake anyone.
@@ -89,4 +89,4 @@ AsyncControlRoute journal_route(Journal& journal, async::BlockingPool& pool,
   };
 }
 
-}  // namespace strata::front
+}  // namespace strata::gateway

@@ -14,7 +14,7 @@
 #include "common/runtime/async/blocking_pool.h"
 #include "common/runtime/async/task.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 inline constexpr const char* kRequestsPath = "/v1/requests";
 
@@ -26,4 +26,4 @@ using AsyncControlRoute = std::function<async::Task<ControlResponse>(
 [[nodiscard]] AsyncControlRoute journal_route(Journal& journal, async::BlockingPool& pool,
                                               const std::atomic<bool>& stopping);
 
-}  // namespace strata::front
+}  // namespace strata::gateway

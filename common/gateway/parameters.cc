@@ -7,7 +7,7 @@
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 namespace {
 
@@ -110,4 +110,4 @@ std::optional<uint64_t> parse_long(std::string_view text) noexcept {
   return number;
 }
 
-}  // namespace strata::front
+}  // namespace strata::gateway

@@ -13,7 +13,7 @@
 #include "common/base/bytes.h"
 #include "common/base/result.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 inline constexpr size_t kQueryBytesMax = 16384;
 inline constexpr size_t kQueryParametersMax = 128;
@@ -55,4 +55,4 @@ using Form = std::map<std::string, std::string, std::less<>>;
 // A number of 63 bits, in decimal digits.
 [[nodiscard]] std::optional<uint64_t> parse_long(std::string_view text) noexcept;
 
-}  // namespace strata::front
+}  // namespace strata::gateway

@@ -3,7 +3,7 @@
 
 #include <thread>
 
-namespace strata::front {
+namespace strata::gateway {
 namespace {
 
 constexpr std::chrono::milliseconds kBarrierPollInterval{2};
@@ -65,4 +65,4 @@ void PauseBarrier::open() {
   closed_ = false;
 }
 
-}  // namespace strata::front
+}  // namespace strata::gateway

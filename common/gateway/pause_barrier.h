@@ -11,7 +11,7 @@
 #include "common/base/mutex.h"
 #include "common/net/http/server.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 class PauseBarrier {
  public:
@@ -57,4 +57,4 @@ class PauseBarrier {
   std::map<uint64_t, Inside> inside_ GUARDED_BY(mutex_);
 };
 
-}  // namespace strata::front
+}  // namespace strata::gateway

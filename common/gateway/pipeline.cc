@@ -6,7 +6,7 @@
 #include "common/base/log.h"
 #include "common/runtime/async/lockstep.h"
 
-namespace strata::front {
+namespace strata::gateway {
 namespace {
 
 // Builds the API's error response.
@@ -100,7 +100,7 @@ async::Task<void> Pipeline::handle(http::Exchange& exchange) {
                   &exchange,
                   fault_plan.get()};
   Protocol* const protocol = co_await protocol_.choose(request.head);
-  const std::unique_ptr<front::Handler> handler = protocol->begin(request);
+  const std::unique_ptr<gateway::Handler> handler = protocol->begin(request);
   Result<Response> done = co_await run_stages(request, *handler, admit_);
   Response response = co_await conclude(request, *handler, done);
   co_await async::lockstep();
@@ -122,7 +122,7 @@ async::Task<Response> Pipeline::handle_nested(const Request& outer, const http::
   }
   Request request{*this, head, body, outer.id, summary, outer.exchange, fault_plan.get()};
   Protocol* const protocol = co_await protocol_.choose(head);
-  const std::unique_ptr<front::Handler> handler = protocol->begin(request);
+  const std::unique_ptr<gateway::Handler> handler = protocol->begin(request);
   Result<Response> done = co_await run_stages(request, *handler, outer.pipeline.admit_);
   Response response = co_await conclude(request, *handler, done);
   co_return std::move(response);
@@ -135,11 +135,11 @@ std::string Pipeline::refusal(int status, std::string_view why, std::string_view
   const std::string id(request_id);
   http::Summary summary;
   Request request{*this, nothing, no_body, id, summary};
-  const std::unique_ptr<front::Handler> handler = protocol_.begin(request);
+  const std::unique_ptr<gateway::Handler> handler = protocol_.begin(request);
   Response response = handler->render(handler->map_http_error(status, why), {});
   headers = std::move(response.head.headers);
   handler->add_common_headers(headers);
   return std::move(response.body);
 }
 
-}  // namespace strata::front
+}  // namespace strata::gateway

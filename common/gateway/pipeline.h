@@ -14,7 +14,7 @@
 #include "common/gateway/fault_injector.h"
 #include "common/gateway/protocol.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 // Delays or rejects a request while this server's keys and rules may be stale. Not called for
 // control and monitoring requests. Empty if they can never be stale.
@@ -44,4 +44,4 @@ class Pipeline final : public http::Handler {
   const Admit admit_;
 };
 
-}  // namespace strata::front
+}  // namespace strata::gateway

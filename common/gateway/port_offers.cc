@@ -11,7 +11,7 @@
 
 #include "common/base/thread.h"
 
-namespace strata::front {
+namespace strata::gateway {
 namespace {
 
 constexpr int kAskMs = 1000;  // from connecting to asking
@@ -92,4 +92,4 @@ void take_offered(uint16_t port) {
     (void)byte_comes(fd.get(), kGiveUpMs);
 }
 
-}  // namespace strata::front
+}  // namespace strata::gateway

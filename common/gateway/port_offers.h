@@ -14,7 +14,7 @@
 
 #include "common/base/unique_fd.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 // Thread rule: made and destroyed by one thread.
 class PortOffers {
@@ -42,4 +42,4 @@ class PortOffers {
 // Returns when the other server has given the port up, or after some seconds.
 void take_offered(uint16_t port);
 
-}  // namespace strata::front
+}  // namespace strata::gateway

@@ -1,7 +1,7 @@
 // Default implementations of the Protocol and Handler methods.
 #include "common/gateway/protocol.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 access::RequestInfo request_info_of(const http::RequestHead& head) {
   return {.client = head.client,
@@ -40,4 +40,4 @@ async::Task<Protocol*> Protocol::choose(const http::RequestHead& /*head*/) {
   co_return this;
 }
 
-}  // namespace strata::front
+}  // namespace strata::gateway

@@ -14,7 +14,7 @@
 #include "common/gateway/response.h"
 #include "common/net/http/server.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 class Pipeline;
 class FaultPlan;
@@ -93,4 +93,4 @@ struct Sender {
 using Authenticate =
     std::function<Result<Sender>(const http::RequestHead& head, std::string_view body)>;
 
-}  // namespace strata::front
+}  // namespace strata::gateway

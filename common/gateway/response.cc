@@ -3,7 +3,7 @@
 
 #include <utility>
 
-namespace strata::front {
+namespace strata::gateway {
 
 Response empty_response(int status) {
   // Enough for the response to a read of an object without metadata; more grow the list.
@@ -21,4 +21,4 @@ Response text_response(int status, std::string_view content_type, std::string bo
   return response;
 }
 
-}  // namespace strata::front
+}  // namespace strata::gateway

@@ -12,7 +12,7 @@
 #include "common/runtime/async/byte_source.h"
 #include "common/runtime/async/task.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 struct Response {
   http::ResponseHead head;
@@ -39,4 +39,4 @@ struct ApiError {
   std::string_view detail{};  // a second code, where the API has one
 };
 
-}  // namespace strata::front
+}  // namespace strata::gateway

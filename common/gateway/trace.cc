@@ -9,7 +9,7 @@
 #include "common/base/codec/json.h"
 #include "common/base/deadline.h"
 
-namespace strata::front {
+namespace strata::gateway {
 namespace {
 
 // This many maximum-size records fit within the command line's response limit.
@@ -82,4 +82,4 @@ std::string trace_line(const nlohmann::json& record) {
   return line;
 }
 
-}  // namespace strata::front
+}  // namespace strata::gateway

@@ -11,7 +11,7 @@
 
 #include "common/base/result.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 struct TraceOptions {
   std::map<std::string, std::string> filters;  // by the names of the journal's route
@@ -34,4 +34,4 @@ struct TraceCallbacks {
 // Formats a record as one line of text, including the newline.
 [[nodiscard]] std::string trace_line(const nlohmann::json& record);
 
-}  // namespace strata::front
+}  // namespace strata::gateway

@@ -3,7 +3,7 @@
 
 #include "common/base/log_batch.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 TrafficRecorder::TrafficRecorder(metrics::Registry& registry, std::string listener_name,
                                  log::Level level, Journal* journal)
@@ -83,4 +83,4 @@ void TrafficRecorder::exchange_done(const http::ExchangeRecord& record) noexcept
                       {"peer", record.peer}});
 }
 
-}  // namespace strata::front
+}  // namespace strata::gateway

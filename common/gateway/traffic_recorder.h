@@ -12,7 +12,7 @@
 #include "common/gateway/journal.h"
 #include "common/net/http/server.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 // Thread rule: called on the loops of its server; the registry outlives it.
 class TrafficRecorder final : public http::Observer {
@@ -51,4 +51,4 @@ class TrafficRecorder final : public http::Observer {
   std::map<std::string, Operation, std::less<>> operations_ GUARDED_BY(mutex_);
 };
 
-}  // namespace strata::front
+}  // namespace strata::gateway

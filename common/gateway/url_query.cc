@@ -8,7 +8,7 @@
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
 
-namespace strata::front {
+namespace strata::gateway {
 namespace {
 
 std::string without_unknown_repeats(std::string_view query, IsKnownName known) {
@@ -47,4 +47,4 @@ bool is_among(std::string_view name, std::string_view words) noexcept {
   return false;
 }
 
-}  // namespace strata::front
+}  // namespace strata::gateway

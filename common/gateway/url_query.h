@@ -6,7 +6,7 @@
 #include "common/base/result.h"
 #include "common/gateway/parameters.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 // Whether an API gives a parameter of this name a meaning.
 using IsKnownName = bool (*)(std::string_view name);
@@ -19,4 +19,4 @@ using IsKnownName = bool (*)(std::string_view name);
 // Whether `name` is in the list `words`, separated by single spaces. Ignores case.
 [[nodiscard]] bool is_among(std::string_view name, std::string_view words) noexcept;
 
-}  // namespace strata::front
+}  // namespace strata::gateway

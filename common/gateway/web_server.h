@@ -10,7 +10,7 @@
 #include "common/net/http/server.h"
 #include "common/runtime/async/loop_threads.h"
 
-namespace strata::front {
+namespace strata::gateway {
 
 class WebServer {
  public:
@@ -59,4 +59,4 @@ class WebServer {
   http::Server server_;
 };
 
-}  // namespace strata::front
+}  // namespace strata::gateway

@@ -37,10 +37,10 @@ struct BlockOps {
   ObjectStore::Impl& impl;
 
   async::Task<Result<std::optional<UploadRecord>>> read_begun(std::string bucket, std::string key,
-                                                              replica::Mutation* change) {
+                                                              store::Mutation* change) {
     std::string row_key = rows::upload(bucket, key, UploadId::of_blocks());
     std::string placement = rows::placement(bucket, key);
-    CO_TRY_ASSIGN(const std::optional<replica::Row> row,
+    CO_TRY_ASSIGN(const std::optional<store::Row> row,
                   co_await impl.read_row(std::move(placement), std::move(row_key), change));
     if (!row) co_return std::optional<UploadRecord>();
     CO_TRY_ASSIGN(UploadRecord record, decode_upload(row->value));
@@ -54,7 +54,7 @@ struct BlockOps {
                   co_await read_begun(request.bucket, request.key, nullptr));
     if (begun) co_return begun->extras.encryption;
     if (!request.encryption) co_return std::string();
-    replica::Mutation mutation;
+    store::Mutation mutation;
     mutation.placement = rows::placement(request.bucket, request.key);
     const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
     CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
@@ -81,8 +81,8 @@ struct BlockOps {
 
   async::Task<Result<PartInfo>> store_block(const PutBlockRequest& request,
                                             const std::string& encryption, PartRecord& record,
-                                            const std::shared_ptr<replica::BlobWriter>& writer) {
-    replica::Mutation mutation;
+                                            const std::shared_ptr<store::BlobWriter>& writer) {
+    store::Mutation mutation;
     mutation.placement = rows::placement(request.bucket, request.key);
     const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
     CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
@@ -107,7 +107,7 @@ struct BlockOps {
     }
     std::string row_key = rows::block(request.bucket, request.key, request.name);
     std::string placement = mutation.placement;
-    CO_TRY_ASSIGN(const std::optional<replica::Row> before,
+    CO_TRY_ASSIGN(const std::optional<store::Row> before,
                   co_await impl.read_row(std::move(placement), row_key, &mutation));
     if (before) {
       CO_TRY_ASSIGN(const PartRecord replaced, decode_part(before->value));
@@ -129,13 +129,13 @@ struct BlockOps {
 
   // All names of a key are of one length.
   async::Task<Status> check_name(const PutBlockRequest& request, std::string placement) {
-    replica::ScanRequest scan;
+    store::ScanRequest scan;
     scan.from = rows::blocks_prefix(request.bucket, request.key);
     scan.to = rows::prefix_end(scan.from);
     scan.rows_max = 1;
     scan.placement = std::move(placement);
     const size_t head = scan.from.size();
-    CO_TRY_ASSIGN(const std::vector<replica::Row> found, co_await impl.store.scan(std::move(scan)));
+    CO_TRY_ASSIGN(const std::vector<store::Row> found, co_await impl.store.scan(std::move(scan)));
     if (!found.empty() && found.front().key.size() - head != request.name.size()) {
       co_return invalid_block("the names of an object's blocks are of one length");
     }
@@ -144,7 +144,7 @@ struct BlockOps {
 
   async::Task<Result<UncommittedBlocks>> read_uncommitted(const std::string& bucket,
                                                           const std::string& key,
-                                                          replica::Mutation* change) {
+                                                          store::Mutation* change) {
     UncommittedBlocks uncommitted;
     CO_TRY_ASSIGN(const std::optional<UploadRecord> begun,
                   co_await read_begun(bucket, key, change));
@@ -160,15 +160,15 @@ struct BlockOps {
     const std::string head = rows::blocks_prefix(bucket, key);
     std::string from = head;
     for (bool more = true; more;) {
-      replica::ScanRequest scan;
+      store::ScanRequest scan;
       scan.from = from;
       scan.to = rows::prefix_end(head);
-      scan.rows_max = replica::kScanRowsMax;
+      scan.rows_max = store::kScanRowsMax;
       scan.placement = rows::placement(bucket, key);
-      CO_TRY_ASSIGN(std::vector<replica::Row> found, co_await impl.store.scan(std::move(scan)));
-      more = found.size() == replica::kScanRowsMax;
+      CO_TRY_ASSIGN(std::vector<store::Row> found, co_await impl.store.scan(std::move(scan)));
+      more = found.size() == store::kScanRowsMax;
       if (more) from = found.back().key + '\0';
-      for (replica::Row& row : found) {
+      for (store::Row& row : found) {
         CO_TRY_ASSIGN(PartRecord part, decode_part(row.value));
         uncommitted.blocks.emplace(row.key.substr(head.size()), std::move(part));
         uncommitted.rows.push_back(std::move(row.key));
@@ -260,7 +260,7 @@ struct Choice {
 };
 
 async::Task<Result<ObjectInfo>> BlockOps::commit(const CommitBlocksRequest& request) {
-  replica::Mutation mutation;
+  store::Mutation mutation;
   mutation.placement = rows::placement(request.bucket, request.key);
   const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
   CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
@@ -341,7 +341,7 @@ async::Task<Result<PartInfo>> ComposedObjects::put_block(PutBlockRequest request
   record.md5 = std::move(taken.md5);
   record.blob = taken.blob;
   record.sealed = data_key.has_value();
-  const std::shared_ptr<replica::BlobWriter> writer = std::move(taken.writer);
+  const std::shared_ptr<store::BlobWriter> writer = std::move(taken.writer);
   const auto attempt = [&] { return ops.store_block(request, encryption, record, writer); };
   Result<PartInfo> stored = co_await retry_on_race(attempt);
   co_return std::move(stored);
@@ -392,7 +392,7 @@ async::Task<Result<BlockLists>> ComposedObjects::list_blocks(VersionName name) {
 async::Task<Status> ComposedObjects::discard_blocks(std::string bucket, std::string key) {
   std::string row_key = rows::upload(bucket, key, UploadId::of_blocks());
   std::string placement = rows::placement(bucket, key);
-  CO_TRY_ASSIGN(const std::optional<replica::Row> row,
+  CO_TRY_ASSIGN(const std::optional<store::Row> row,
                 co_await impl_.store.get(std::move(placement), std::move(row_key)));
   if (!row) co_return Status();
   const std::string blocks = UploadId::of_blocks().to_text();

@@ -69,7 +69,7 @@ Error entity_too_large(uint64_t bytes_max) {
                            format_size(bytes_max), format_size(kPartBytesMax)));
 }
 
-async::Task<Result<IngestedBody>> ingest_body(replica::Store& store, Md5Batcher& batcher,
+async::Task<Result<IngestedBody>> ingest_body(store::Store& store, Md5Batcher& batcher,
                                               IngestOptions plan, async::ByteSource& body) {
   if (plan.size_bytes && *plan.size_bytes > plan.bytes_max) {
     co_return entity_too_large(plan.bytes_max);

@@ -37,16 +37,16 @@ struct IngestOptions {
 
 struct IngestedBody {
   uint64_t size_bytes = 0;
-  std::string md5;                              // raw; what entity tags are made of
-  std::vector<StoredChecksum> computed;         // of the plan's algorithms, in their order
-  std::unique_ptr<replica::BlobWriter> writer;  // finished; null for an empty body
-  std::optional<replica::BlobRef> blob;         // absent for an empty body
+  std::string md5;                            // raw; what entity tags are made of
+  std::vector<StoredChecksum> computed;       // of the plan's algorithms, in their order
+  std::unique_ptr<store::BlobWriter> writer;  // finished; null for an empty body
+  std::optional<store::BlobRef> blob;         // absent for an empty body
 };
 
 // Reads the body to its end. Errors: the body's own; kTooLarge/entity_too_large past bytes_max;
 // kInvalidArgument/incomplete_body; the store's. After an error nothing is left behind. The store,
 // the batcher and the body outlive the task.
-[[nodiscard]] async::Task<Result<IngestedBody>> ingest_body(replica::Store& store,
+[[nodiscard]] async::Task<Result<IngestedBody>> ingest_body(store::Store& store,
                                                             Md5Batcher& batcher, IngestOptions plan,
                                                             async::ByteSource& body);
 

@@ -36,7 +36,7 @@ Result<T> never_absent(Result<T> read) {
 
 }  // namespace
 
-BodyStream::BodyStream(replica::Store& store, std::unique_ptr<replica::ReadPin> pin,
+BodyStream::BodyStream(store::Store& store, std::unique_ptr<store::ReadPin> pin,
                        std::string placement, const ObjectRecord& record, Extent extent,
                        std::optional<crypto::Secret> data_key)
     : store_(store),
@@ -57,9 +57,9 @@ BodyStream::BodyStream(replica::Store& store, std::unique_ptr<replica::ReadPin> 
     start += segment.size_bytes;
   }
   // A slow client can keep this stream open: narrow the pin so that other blobs can be freed.
-  auto* const narrowing = dynamic_cast<replica::NarrowingPin*>(pin_.get());
+  auto* const narrowing = dynamic_cast<store::NarrowingPin*>(pin_.get());
   if (narrowing == nullptr) return;
-  std::vector<replica::BlobId> blobs;
+  std::vector<store::BlobId> blobs;
   for (const Run& run : runs_) {
     if (run.blob) blobs.push_back(run.blob->id);
   }

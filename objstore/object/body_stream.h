@@ -19,7 +19,7 @@ class BodyStream final : public async::ByteSource {
  public:
   // The extent lies inside the record (CHECK). The store outlives this. data_key: of a record that
   // is encrypted, and of no other.
-  BodyStream(replica::Store& store, std::unique_ptr<replica::ReadPin> pin, std::string placement,
+  BodyStream(store::Store& store, std::unique_ptr<store::ReadPin> pin, std::string placement,
              const ObjectRecord& record, Extent extent,
              std::optional<crypto::Secret> data_key = std::nullopt);
 
@@ -29,8 +29,8 @@ class BodyStream final : public async::ByteSource {
 
  private:
   struct Run {
-    std::optional<replica::BlobRef> blob;  // absent: zeroes
-    uint64_t offset = 0;                   // in the plain bytes
+    std::optional<store::BlobRef> blob;  // absent: zeroes
+    uint64_t offset = 0;                 // in the plain bytes
     uint64_t length = 0;
     uint64_t plain_bytes = 0;  // of the whole blob
   };
@@ -43,8 +43,8 @@ class BodyStream final : public async::ByteSource {
   [[nodiscard]] Status count(uint64_t piece_bytes);
   [[nodiscard]] async::Task<Result<crypto::Secret>> key_of_part(Run run);
 
-  replica::Store& store_;
-  std::unique_ptr<replica::ReadPin> pin_;
+  store::Store& store_;
+  std::unique_ptr<store::ReadPin> pin_;
   std::string placement_;
   std::optional<crypto::Secret> data_key_;
   bool parts_ = false;  // each blob is encrypted by itself

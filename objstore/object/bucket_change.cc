@@ -26,22 +26,22 @@ Error others_too_long() {
 
 }  // namespace
 
-async::Task<Result<BucketChange>> BucketChange::begin_new(replica::Store& store) {
+async::Task<Result<BucketChange>> BucketChange::begin_new(store::Store& store) {
   BucketChange change(store);
   if (store.coordinator() == nullptr) co_return std::move(change);
   CO_TRY_ASSIGN(change.lease_,
-                co_await replica::wait_for_lease(*store.coordinator(), std::string(kLeaseName)));
+                co_await store::wait_for_lease(*store.coordinator(), std::string(kLeaseName)));
   co_return std::move(change);
 }
 
-async::Task<Result<BucketChange>> BucketChange::begin(replica::Store& store, std::string bucket) {
+async::Task<Result<BucketChange>> BucketChange::begin(store::Store& store, std::string bucket) {
   CO_TRY_ASSIGN(BucketChange change, co_await begin_new(store));
   if (!change.lease_) co_return std::move(change);
   change.bucket_ = std::move(bucket);
   change.mark_.key = rows::bucket_change(change.bucket_);
   // The value is unique, so that the end of another change is not mistaken for this one's.
   change.mark_.value = fmt::format("{}", store.next_stamp().value());
-  replica::Mutation mutation;
+  store::Mutation mutation;
   mutation.placement = change.bucket_;
   mutation.puts.push_back({change.mark_.key, change.mark_.value});
   CO_TRY_ASSIGN(change.mark_.sequence, co_await commit_without_event(store, std::move(mutation)));
@@ -55,7 +55,7 @@ async::Task<Result<BucketChange>> BucketChange::begin(replica::Store& store, std
   co_return std::move(change);
 }
 
-void BucketChange::end_with(replica::Mutation& mutation) const {
+void BucketChange::end_with(store::Mutation& mutation) const {
   if (bucket_.empty()) return;
   mutation.seen.push_back({mark_.key, mark_});
   mutation.deletes.push_back(mark_.key);
@@ -63,21 +63,20 @@ void BucketChange::end_with(replica::Mutation& mutation) const {
 
 async::Task<void> BucketChange::cancel() {
   if (bucket_.empty()) co_return;
-  replica::Mutation mutation;
+  store::Mutation mutation;
   mutation.placement = bucket_;
   end_with(mutation);
-  const Result<replica::Sequence> ended =
-      co_await commit_without_event(*store_, std::move(mutation));
+  const Result<store::Sequence> ended = co_await commit_without_event(*store_, std::move(mutation));
   // On failure, a server that waits for the bucket removes the marker.
-  if (!ended.ok() && ended.error().reason != replica::kReasonRaced) {
+  if (!ended.ok() && ended.error().reason != store::kReasonRaced) {
     log::warning("bucket.change", {{"bucket", bucket_}, {"error", ended.error().to_string()}});
   }
 }
 
-ChangeWait::ChangeWait(replica::Store& store, std::string bucket)
+ChangeWait::ChangeWait(store::Store& store, std::string bucket)
     : store_(store),
       bucket_(std::move(bucket)),
-      end_(Deadline::after(replica::kLeaseWaitMax)),
+      end_(Deadline::after(store::kLeaseWaitMax)),
       look_(Deadline::after(kLookAfter)),
       pause_(kPauseMin) {}
 
@@ -88,21 +87,21 @@ async::Task<Status> ChangeWait::next() {
   if (!look_.passed(std::chrono::steady_clock::now())) co_return Status();
   look_ = Deadline::after(kLookAfter);
   std::string name(kLeaseName);
-  const Result<std::unique_ptr<replica::Lease>> lease =
+  const Result<std::unique_ptr<store::Lease>> lease =
       co_await store_.coordinator()->lease(std::move(name));
   // A live server holds the lease throughout its change.
   if (!lease.ok()) co_return Status();
-  replica::Mutation mutation;
+  store::Mutation mutation;
   mutation.placement = bucket_;
   mutation.deletes.push_back(rows::bucket_change(bucket_));
   CO_TRY(co_await commit_without_event(store_, std::move(mutation)));
   co_return Status();
 }
 
-async::Task<Status> check_no_change(replica::Store& store, std::string bucket) {
+async::Task<Status> check_no_change(store::Store& store, std::string bucket) {
   if (store.coordinator() == nullptr) co_return Status();
   std::string row_key = rows::bucket_change(bucket);
-  CO_TRY_ASSIGN(const std::optional<replica::Row> row,
+  CO_TRY_ASSIGN(const std::optional<store::Row> row,
                 co_await store.get(std::move(bucket), std::move(row_key)));
   if (!row) co_return Status();
   co_return Error(Code::kBusy, kReasonBucketChanging, "another server is changing the bucket");

@@ -23,33 +23,33 @@ inline constexpr std::string_view kBucketTopic = "bucket";
 class BucketChange {
  public:
   // kBusy if another process changes buckets for too long. The caller holds no per-bucket lock.
-  [[nodiscard]] static async::Task<Result<BucketChange>> begin(replica::Store& store,
+  [[nodiscard]] static async::Task<Result<BucketChange>> begin(store::Store& store,
                                                                std::string bucket);
   // For creating a bucket. Takes only the lease, since no peer can be using the bucket yet.
-  [[nodiscard]] static async::Task<Result<BucketChange>> begin_new(replica::Store& store);
+  [[nodiscard]] static async::Task<Result<BucketChange>> begin_new(store::Store& store);
 
   // Adds the marker's deletion to the mutation that makes the change.
-  void end_with(replica::Mutation& mutation) const;
+  void end_with(store::Mutation& mutation) const;
   // Removes the marker so that peers can continue. Do not call after a successful commit.
   [[nodiscard]] async::Task<void> cancel();
 
  private:
-  explicit BucketChange(replica::Store& store) : store_(&store) {}
-  replica::Store* store_;
-  std::unique_ptr<replica::Lease> lease_;  // null: a store of one process
+  explicit BucketChange(store::Store& store) : store_(&store) {}
+  store::Store* store_;
+  std::unique_ptr<store::Lease> lease_;  // null: a store of one process
   std::string bucket_;
-  replica::Row mark_;
+  store::Row mark_;
 };
 
 // Waits for a peer to finish changing a bucket.
 class ChangeWait {
  public:
-  ChangeWait(replica::Store& store, std::string bucket);
+  ChangeWait(store::Store& store, std::string bucket);
   // Sleeps briefly. kBusy once the total wait has timed out.
   [[nodiscard]] async::Task<Status> next();
 
  private:
-  replica::Store& store_;
+  store::Store& store_;
   std::string bucket_;
   Deadline end_;
   Deadline look_;  // when to check that the peer is still alive
@@ -58,6 +58,6 @@ class ChangeWait {
 
 // kReasonBucketChanging if another process changes the bucket now.
 inline constexpr std::string_view kReasonBucketChanging = "bucket_changing";
-[[nodiscard]] async::Task<Status> check_no_change(replica::Store& store, std::string bucket);
+[[nodiscard]] async::Task<Status> check_no_change(store::Store& store, std::string bucket);
 
 }  // namespace strata::object

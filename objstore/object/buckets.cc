@@ -27,7 +27,7 @@ Status read_subscriptions(BucketInfo& info) {
   return {};
 }
 
-async::Task<Status> commit_alone(replica::Store& store, replica::Mutation mutation) {
+async::Task<Status> commit_alone(store::Store& store, store::Mutation mutation) {
   CO_TRY(co_await commit_without_event(store, std::move(mutation)));
   co_return Status();
 }
@@ -38,23 +38,23 @@ BucketRecord record_of(const BucketInfo& info) {
 
 }  // namespace
 
-static_assert(kBucketsMax <= replica::kScanRowsMax, "one scan sees every bucket");
+static_assert(kBucketsMax <= store::kScanRowsMax, "one scan sees every bucket");
 
 Error no_such_bucket(std::string_view name) {
   return Error(Code::kNotFound, reason::kNoSuchBucket,
                fmt::format("there is no bucket {}: create it first", name));
 }
 
-Buckets::Buckets(replica::Store& store, const io::Clock& clock)
+Buckets::Buckets(store::Store& store, const io::Clock& clock)
     : store_(store), clock_(clock), outbox_(store, clock) {
-  replica::Coordinator* const others = store.coordinator();
+  store::Coordinator* const others = store.coordinator();
   if (others == nullptr) return;
   others->subscribe(std::string(kBucketTopic),
                     [this](std::string name) { return invalidate(std::move(name)); });
 }
 
 Buckets::~Buckets() {
-  if (replica::Coordinator* const others = store_.coordinator()) {
+  if (store::Coordinator* const others = store_.coordinator()) {
     others->subscribe(std::string(kBucketTopic), nullptr);
   }
 }
@@ -110,7 +110,7 @@ async::Task<Result<BucketInfo>> Buckets::find_locked(std::string name) {
 async::Task<Result<BucketInfo>> Buckets::find_to_change(std::string name) {
   if (std::optional<BucketInfo> info = known(name)) co_return std::move(*info);
   std::string row_key = rows::bucket(name);
-  CO_TRY_ASSIGN(std::optional<replica::Row> row, co_await store_.get(name, std::move(row_key)));
+  CO_TRY_ASSIGN(std::optional<store::Row> row, co_await store_.get(name, std::move(row_key)));
   if (!row) co_return no_such_bucket(name);
   CO_TRY_ASSIGN(BucketRecord record, decode_bucket(row->value));
   BucketInfo info = info_of(std::move(name), std::move(record));
@@ -143,7 +143,7 @@ async::Task<Result<Buckets::LockedBucket>> Buckets::lock_bucket(std::string buck
   }
 }
 
-async::Task<Status> Buckets::commit(const LockedBucket& locked, replica::Mutation mutation,
+async::Task<Status> Buckets::commit(const LockedBucket& locked, store::Mutation mutation,
                                     Change change) {
   if (change.reason.kind && outbox_.concerns(locked.info)) {
     return outbox_.commit(locked.info, std::move(mutation), change);
@@ -151,7 +151,7 @@ async::Task<Status> Buckets::commit(const LockedBucket& locked, replica::Mutatio
   return commit_alone(store_, std::move(mutation));
 }
 
-async::Task<Status> Buckets::commit(std::string bucket, replica::Mutation mutation) {
+async::Task<Status> Buckets::commit(std::string bucket, store::Mutation mutation) {
   CO_TRY_ASSIGN(const LockedBucket locked, co_await lock_bucket(std::move(bucket)));
   CO_TRY(co_await commit_without_event(store_, std::move(mutation)));
   co_return Status();
@@ -159,11 +159,11 @@ async::Task<Status> Buckets::commit(std::string bucket, replica::Mutation mutati
 
 async::Task<Result<size_t>> Buckets::count() {
   if (count_ && store_.coordinator() == nullptr) co_return *count_;
-  replica::ScanRequest request;
+  store::ScanRequest request;
   request.from = rows::buckets_prefix();
   request.to = rows::prefix_end(request.from);
-  request.rows_max = replica::kScanRowsMax;
-  CO_TRY_ASSIGN(std::vector<replica::Row> found, co_await store_.scan(std::move(request)));
+  request.rows_max = store::kScanRowsMax;
+  CO_TRY_ASSIGN(std::vector<store::Row> found, co_await store_.scan(std::move(request)));
   count_ = found.size();
   co_return *count_;
 }
@@ -198,7 +198,7 @@ async::Task<Status> Buckets::create(CreateBucketRequest request) {
       info_of(name, BucketRecord{clock_.wall_now(), std::move(request.region),
                                  std::move(request.owner), std::move(request.settings)});
   CO_TRY(read_subscriptions(info));
-  replica::Mutation mutation;
+  store::Mutation mutation;
   mutation.placement = name;
   // The lease may have run out since the name was found free.
   mutation.seen.push_back({rows::bucket(name), std::nullopt});
@@ -211,11 +211,11 @@ async::Task<Status> Buckets::create(CreateBucketRequest request) {
 }
 
 async::Task<Result<bool>> Buckets::has_rows(std::string head) {
-  replica::ScanRequest request;
+  store::ScanRequest request;
   request.to = rows::prefix_end(head);
   request.from = std::move(head);
   request.rows_max = 1;
-  CO_TRY_ASSIGN(std::vector<replica::Row> found, co_await store_.scan(std::move(request)));
+  CO_TRY_ASSIGN(std::vector<store::Row> found, co_await store_.scan(std::move(request)));
   co_return !found.empty();
 }
 
@@ -229,18 +229,18 @@ async::Task<Status> Buckets::remove(std::string name, ObjectStore::Markers marke
 }
 
 async::Task<Result<bool>> Buckets::walk_markers(std::string head, bool end_them) {
-  replica::ScanRequest request;
+  store::ScanRequest request;
   request.to = rows::prefix_end(head);
   request.from = std::move(head);
   for (;;) {
-    CO_TRY_ASSIGN(const std::vector<replica::Row> found, co_await store_.scan(request));
-    for (const replica::Row& row : found) {
+    CO_TRY_ASSIGN(const std::vector<store::Row> found, co_await store_.scan(request));
+    for (const store::Row& row : found) {
       CO_TRY_ASSIGN(const ListedObject listed, decode_listed({}, row.value));
       if (!listed.delete_marker) co_return false;
       if (!end_them) continue;
       const std::optional<rows::RowName> name = rows::parse(row.key);
       if (!name) co_return Error(Code::kCorrupt, "a row among the objects has no object's name");
-      replica::Mutation mutation;
+      store::Mutation mutation;
       mutation.placement = rows::placement(name->bucket, name->key);
       mutation.deletes.push_back(row.key);
       CO_TRY(co_await commit_without_event(store_, std::move(mutation)));
@@ -281,7 +281,7 @@ async::Task<Status> Buckets::remove_locked(std::string name, ObjectStore::Marker
   // First, so that no later bucket of that name has them.
   CO_TRY(co_await remove_all_uploads(store_, name));
   CO_TRY(co_await purge_all_soft_deleted(store_, name));
-  replica::Mutation mutation;
+  store::Mutation mutation;
   mutation.placement = name;
   mutation.deletes.push_back(rows::bucket(name));
   change.end_with(mutation);
@@ -345,7 +345,7 @@ async::Task<Status> Buckets::set_owner(std::string name, std::string owner) {
 
 async::Task<Status> Buckets::replace(BucketInfo info, const BucketChange& change) {
   CO_TRY(read_subscriptions(info));
-  replica::Mutation mutation;
+  store::Mutation mutation;
   mutation.placement = info.name;
   mutation.puts.push_back({rows::bucket(info.name), encode(record_of(info))});
   change.end_with(mutation);
@@ -357,14 +357,14 @@ async::Task<Status> Buckets::replace(BucketInfo info, const BucketChange& change
 }
 
 async::Task<Result<std::vector<BucketInfo>>> Buckets::list() {
-  replica::ScanRequest request;
+  store::ScanRequest request;
   request.from = rows::buckets_prefix();
   request.to = rows::prefix_end(request.from);
-  request.rows_max = replica::kScanRowsMax;
-  CO_TRY_ASSIGN(std::vector<replica::Row> found, co_await store_.scan(std::move(request)));
+  request.rows_max = store::kScanRowsMax;
+  CO_TRY_ASSIGN(std::vector<store::Row> found, co_await store_.scan(std::move(request)));
   std::vector<BucketInfo> buckets;
   buckets.reserve(found.size());
-  for (replica::Row& row : found) {
+  for (store::Row& row : found) {
     CO_TRY_ASSIGN(BucketRecord record, decode_bucket(row.value));
     buckets.push_back(info_of(row.key.substr(rows::buckets_prefix().size()), std::move(record)));
     CO_TRY(read_subscriptions(buckets.back()));

@@ -22,7 +22,7 @@ namespace strata::object {
 class Buckets {
  public:
   // Both outlive this.
-  Buckets(replica::Store& store, const io::Clock& clock);
+  Buckets(store::Store& store, const io::Clock& clock);
   ~Buckets();
   Buckets(const Buckets&) = delete;
   Buckets& operator=(const Buckets&) = delete;
@@ -51,14 +51,14 @@ class Buckets {
   // While it holds the result, a task may read and commit but must not wait for another lock.
   [[nodiscard]] async::Task<Result<LockedBucket>> lock_bucket(std::string bucket);
   // With the events of the change: see Outbox::commit.
-  [[nodiscard]] async::Task<Status> commit(const LockedBucket& locked, replica::Mutation mutation,
+  [[nodiscard]] async::Task<Status> commit(const LockedBucket& locked, store::Mutation mutation,
                                            Change change);
   [[nodiscard]] Outbox& outbox() noexcept { return outbox_; }
 
   // Commits if the bucket exists; it cannot be deleted in between. Every commit inside a bucket
   // goes through here, so that a bucket found empty stays empty while it is deleted. No object
   // changes.
-  [[nodiscard]] async::Task<Status> commit(std::string bucket, replica::Mutation mutation);
+  [[nodiscard]] async::Task<Status> commit(std::string bucket, store::Mutation mutation);
 
  private:
   [[nodiscard]] std::optional<BucketInfo> known(const std::string& name) const;
@@ -90,7 +90,7 @@ class Buckets {
   // The number of buckets. The caller holds administration_.
   [[nodiscard]] async::Task<Result<size_t>> count();
 
-  replica::Store& store_;
+  store::Store& store_;
   const io::Clock& clock_;
   Outbox outbox_;
   BucketLocks locks_;

@@ -39,7 +39,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_change_version(const Vers
                                                                       const RecordChange& change,
                                                                       EventTrigger why,
                                                                       bool counts) {
-  replica::Mutation mutation;
+  store::Mutation mutation;
   mutation.placement = rows::placement(name.bucket, name.key);
   const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
   CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(name.bucket));

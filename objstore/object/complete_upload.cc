@@ -15,8 +15,8 @@
 
 namespace strata::object {
 
-static_assert(kPartNumberMax <= replica::kScanRowsMax, "one scan sees every part");
-static_assert(kPartNumberMax + 2 <= replica::kMutationRowsMax, "one commit ends an upload");
+static_assert(kPartNumberMax <= store::kScanRowsMax, "one scan sees every part");
+static_assert(kPartNumberMax + 2 <= store::kMutationRowsMax, "one commit ends an upload");
 
 namespace {
 
@@ -78,7 +78,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::complete_upload(CompleteReque
 
 async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_complete_upload(
     const CompleteRequest& request) {
-  replica::Mutation mutation;
+  store::Mutation mutation;
   mutation.placement = rows::placement(request.bucket, request.key);
   const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
   CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(request.bucket));
@@ -109,7 +109,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_complete_upload(
     CO_TRY(co_await read_row(mutation.placement, parts_mark, &mutation));
     mutation.deletes.push_back(std::move(parts_mark));
   }
-  CO_TRY_ASSIGN(std::vector<replica::Row> found,
+  CO_TRY_ASSIGN(std::vector<store::Row> found,
                 co_await read_part_rows(request.bucket, request.key, id, 0, kPartNumberMax));
   Result<Assembly> assembled = assemble(*upload, request.parts, found, request.any_part_size);
   if (!assembled.ok()) CO_TRY(co_await check_seen(mutation));
@@ -127,7 +127,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_complete_upload(
   mutation.drops = std::move(assembly.unused);
   CO_TRY(co_await make_current(locked.info, request.key, current, record, mutation));
   mutation.deletes.push_back(rows::upload(request.bucket, request.key, id));
-  for (replica::Row& row : found) mutation.deletes.push_back(std::move(row.key));
+  for (store::Row& row : found) mutation.deletes.push_back(std::move(row.key));
   const Change made{{EventKind::kComplete, request.cause}, request.key, &record, &current};
   CO_TRY(co_await buckets.commit(locked, std::move(mutation), made));
   co_return record.take_info(request.key);

@@ -135,13 +135,13 @@ std::string multipart_etag(std::span<const std::string> part_md5s) {
 }
 
 Result<Assembly> assemble(const UploadRecord& upload, const std::vector<CompletePart>& parts,
-                          std::span<const replica::Row> part_rows, bool any_part_size) {
+                          std::span<const store::Row> part_rows, bool any_part_size) {
   TRY(check_no_gaps(upload, parts));
   Assembly assembly;
   ObjectRecord& record = assembly.record;
   std::vector<std::string> md5s;
   size_t named = 0;  // both lists ascend: one walk over both
-  for (const replica::Row& row : part_rows) {
+  for (const store::Row& row : part_rows) {
     TRY_ASSIGN(const NumberedPart part, numbered_part(row));
     if (named < parts.size() && parts[named].number < part.number) break;
     if (named == parts.size() || parts[named].number > part.number) {

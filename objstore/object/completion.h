@@ -19,8 +19,8 @@ namespace strata::object {
 [[nodiscard]] std::string multipart_etag(std::span<const std::string> part_md5s);
 
 struct Assembly {
-  ObjectRecord record;                   // without stamp, time and upload id
-  std::vector<replica::BlobRef> unused;  // of parts that the client left out
+  ObjectRecord record;                 // without stamp, time and upload id
+  std::vector<store::BlobRef> unused;  // of parts that the client left out
 };
 
 // Builds the record from `parts`, already checked for order, and the upload's part rows. Fails with
@@ -31,7 +31,7 @@ struct Assembly {
 // and kTooLarge/entity_too_large past kObjectBytesMax. any_part_size: no part is too small.
 [[nodiscard]] Result<Assembly> assemble(const UploadRecord& upload,
                                         const std::vector<CompletePart>& parts,
-                                        std::span<const replica::Row> part_rows,
+                                        std::span<const store::Row> part_rows,
                                         bool any_part_size = false);
 
 }  // namespace strata::object

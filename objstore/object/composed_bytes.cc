@@ -66,13 +66,13 @@ struct ByteOps {
   ObjectStore::Impl& impl;
 
   struct Joined {
-    std::shared_ptr<replica::BlobWriter> writer;  // null: no compaction was needed
-    replica::BlobRef blob;
+    std::shared_ptr<store::BlobWriter> writer;  // null: no compaction was needed
+    store::BlobRef blob;
   };
   // Compacts small extents into one blob, if worthwhile, before another is added.
   async::Task<Result<Joined>> join(const ChangeBytesRequest& request, ObjectRecord& record,
                                    const std::optional<crypto::Secret>& data_key,
-                                   const replica::Mutation& mutation) {
+                                   const store::Mutation& mutation) {
     std::optional<Extent> range;
     if (request.kind == ChangeKind::kAppend) range = worth_joining_at_end(record.segments);
     if (request.kind == ChangeKind::kWrite)
@@ -93,14 +93,14 @@ struct ByteOps {
 
   async::Task<Result<ObjectInfo>> attempt(const ChangeBytesRequest& request,
                                           const std::string& encryption, const IngestedBody& taken,
-                                          const std::shared_ptr<replica::BlobWriter>& writer) {
-    replica::Mutation mutation;
+                                          const std::shared_ptr<store::BlobWriter>& writer) {
+    store::Mutation mutation;
     mutation.placement = rows::placement(request.bucket, request.key);
     const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
     CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
                   co_await impl.buckets.lock_bucket(request.bucket));
     // The key's lock does not keep another process from dropping the bytes that are joined.
-    const std::unique_ptr<replica::ReadPin> pin =
+    const std::unique_ptr<store::ReadPin> pin =
         impl.store.coordinator() != nullptr ? impl.store.pin() : nullptr;
     CO_TRY_ASSIGN(const MaybeRecord current,
                   co_await impl.read_current(request.bucket, request.key, &mutation));
@@ -117,7 +117,7 @@ struct ByteOps {
                                              request.key));
     CO_TRY_ASSIGN(Joined joint, co_await join(request, record, data_key, mutation));
     CO_TRY(apply(request, taken, record));
-    const std::vector<replica::BlobRef> used = record.blobs();
+    const std::vector<store::BlobRef> used = record.blobs();
     // All of it may have been written over.
     if (std::binary_search(used.begin(), used.end(), joint.blob)) {
       mutation.adopts.push_back(std::move(joint.writer));
@@ -127,12 +127,12 @@ struct ByteOps {
     record.later_crc32c.clear();
     record.modified = impl.clock.wall_now();
     ++record.marks.metageneration;
-    for (const replica::BlobRef& blob : current->blobs()) mutation.drops.push_back(blob);
+    for (const store::BlobRef& blob : current->blobs()) mutation.drops.push_back(blob);
     mutation.puts.push_back({rows::object(request.bucket, request.key), encode(record)});
     if (current->marks.shares_blobs) {
       CO_TRY(co_await keep_shared(impl.store, request.bucket, request.key, mutation));
     } else {
-      std::erase_if(mutation.drops, [&used](const replica::BlobRef& blob) {
+      std::erase_if(mutation.drops, [&used](const store::BlobRef& blob) {
         return std::binary_search(used.begin(), used.end(), blob);
       });
     }
@@ -198,7 +198,7 @@ async::Task<Result<ObjectInfo>> ComposedObjects::change_bytes(ChangeBytesRequest
   } else {
     taken.md5 = std::to_string(impl_.random_u64());
   }
-  const std::shared_ptr<replica::BlobWriter> writer = std::move(taken.writer);
+  const std::shared_ptr<store::BlobWriter> writer = std::move(taken.writer);
   ByteOps ops{impl_};
   const auto attempt = [&] { return ops.attempt(request, encryption, taken, writer); };
   Result<ObjectInfo> changed = co_await retry_on_race(attempt);

@@ -79,7 +79,7 @@ async::Task<Result<CopyResult>> ObjectStore::copy(CopyRequest request) {
   source_request.key = request.source_key;
   source_request.version_id = request.source_version_id;
   source_request.conditions = request.source_conditions;
-  std::unique_ptr<replica::ReadPin> pin = impl.store.pin();
+  std::unique_ptr<store::ReadPin> pin = impl.store.pin();
   Result<MaybeRecord> read = co_await impl.read_version(source_request);
   if (!read.ok()) co_return as_source_error(std::move(read).error());
   MaybeRecord& source = *read;

@@ -182,7 +182,7 @@ std::optional<Extent> worth_joining_around(const Extents& extents, uint64_t firs
   return written;
 }
 
-Extents joined(const Extents& extents, Extent range, const replica::BlobRef& blob, bool fill) {
+Extents joined(const Extents& extents, Extent range, const store::BlobRef& blob, bool fill) {
   const auto run_at = [&](const Extent& run) {
     Segment extent;
     extent.size_bytes = run.length;

@@ -37,7 +37,7 @@ struct ChangedRun {
 [[nodiscard]] std::optional<Extent> worth_joining_around(const Extents& extents, uint64_t first);
 // The extents of `range` after it has been compacted into `blob`, which covers the whole range.
 // With `fill`, holes become data too.
-[[nodiscard]] Extents joined(const Extents& extents, Extent range, const replica::BlobRef& blob,
+[[nodiscard]] Extents joined(const Extents& extents, Extent range, const store::BlobRef& blob,
                              bool fill);
 
 }  // namespace strata::object

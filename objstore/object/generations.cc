@@ -19,9 +19,9 @@ async::Task<Result<ObjectInfo>> ObjectStore::find_generation(std::string bucket,
   // A version replaced between the two reads is found by the second.
   CO_TRY_ASSIGN(MaybeRecord found, co_await impl.read_current(bucket, key));
   if (found && found->stamp.value() != generation) {
-    std::string row_key = rows::version(bucket, key, replica::Sequence(generation));
+    std::string row_key = rows::version(bucket, key, store::Sequence(generation));
     std::string placement = rows::placement(bucket, key);
-    CO_TRY_ASSIGN(const std::optional<replica::Row> row,
+    CO_TRY_ASSIGN(const std::optional<store::Row> row,
                   co_await impl.store.get(std::move(placement), std::move(row_key)));
     found = MaybeRecord();
     if (row) {

@@ -19,18 +19,18 @@ constexpr size_t kRowsMax = 1000;
 // most have none.
 class OlderVersions {
  public:
-  OlderVersions(replica::Store& store, std::string to, size_t rows_wanted)
+  OlderVersions(store::Store& store, std::string to, size_t rows_wanted)
       : store_(store),
         to_(std::move(to)),
         rows_wanted_(std::clamp(rows_wanted, kRowsMin, kRowsMax)) {}
 
   // The next row from `from` on that begins with `head`, or null. Both ascend from call to call.
   // The row lives until the next call.
-  async::Task<Result<replica::Row*>> next(std::string head, std::string from) {
+  async::Task<Result<store::Row*>> next(std::string head, std::string from) {
     for (;;) {
       while (at_ < batch_.size() && batch_[at_].key < from) ++at_;
       if (at_ < batch_.size()) {
-        replica::Row* const row = &batch_[at_];
+        store::Row* const row = &batch_[at_];
         if (!row->key.starts_with(head)) co_return nullptr;
         ++at_;
         co_return row;
@@ -42,7 +42,7 @@ class OlderVersions {
 
  private:
   async::Task<Status> fetch(const std::string& from) {
-    replica::ScanRequest request;
+    store::ScanRequest request;
     request.from = batch_.empty() ? from : std::max(batch_.back().key + '\0', from);
     request.to = to_;
     request.rows_max = rows_wanted_;
@@ -55,10 +55,10 @@ class OlderVersions {
     co_return Status();
   }
 
-  replica::Store& store_;
+  store::Store& store_;
   std::string to_;
   size_t rows_wanted_;
-  std::vector<replica::Row> batch_;
+  std::vector<store::Row> batch_;
   size_t at_ = 0;
   bool at_end_ = false;
 };
@@ -67,8 +67,8 @@ class OlderVersions {
 class VersionsPage {
  public:
   // after: with the key marker, the stamp of the version to go on behind.
-  VersionsPage(replica::Store& store, const ListVersionsRequest& request,
-               std::optional<replica::Sequence> after, size_t entries_max)
+  VersionsPage(store::Store& store, const ListVersionsRequest& request,
+               std::optional<store::Sequence> after, size_t entries_max)
       : store_(store),
         request_(request),
         after_(after),
@@ -130,16 +130,16 @@ class VersionsPage {
 
   async::Task<Status> add_key(const ListingWalk::Entry& key) {
     CO_TRY_ASSIGN(ObjectRecord current, decode_object(key.row.value, ObjectDepth::kSummary));
-    const replica::Sequence newest = current.stamp;
+    const store::Sequence newest = current.stamp;
     const bool goes_on = after_ && key.name == request_.key_marker;
     if (!goes_on || newest < *after_) add(key.name, std::move(current), true);
     const std::string head = rows::versions_prefix(request_.bucket, key.name);
     // What is newer than the current version was deleted, or was current a moment ago and is
     // listed.
-    const replica::Sequence before = goes_on ? std::min(newest, *after_) : newest;
+    const store::Sequence before = goes_on ? std::min(newest, *after_) : newest;
     const std::string from = rows::version(request_.bucket, key.name, before) + '\0';
     for (;;) {
-      CO_TRY_ASSIGN(const replica::Row* const row, co_await older_.next(head, from));
+      CO_TRY_ASSIGN(const store::Row* const row, co_await older_.next(head, from));
       if (row == nullptr) co_return Status();
       CO_TRY_ASSIGN(ObjectRecord record, decode_object(row->value, ObjectDepth::kSummary));
       if (full()) co_return Status();
@@ -153,9 +153,9 @@ class VersionsPage {
     page_.versions.push_back({record.take_info(key), latest});
   }
 
-  replica::Store& store_;
+  store::Store& store_;
   const ListVersionsRequest& request_;
-  const std::optional<replica::Sequence> after_;
+  const std::optional<store::Sequence> after_;
   const size_t entries_max_;
   OlderVersions older_;
   std::vector<ListingWalk::Entry> keys_;
@@ -166,9 +166,9 @@ class VersionsPage {
 
 }  // namespace
 
-async::Task<Result<std::optional<replica::Sequence>>> ObjectStore::Impl::stamp_of_marker(
+async::Task<Result<std::optional<store::Sequence>>> ObjectStore::Impl::stamp_of_marker(
     const ListVersionsRequest& request) {
-  using Stamp = std::optional<replica::Sequence>;
+  using Stamp = std::optional<store::Sequence>;
   if (request.version_id_marker.empty()) co_return Stamp();
   if (request.key_marker.empty()) {
     co_return Error(Code::kInvalidArgument,
@@ -190,8 +190,7 @@ async::Task<Result<ListVersionsPage>> ObjectStore::list_versions(ListVersionsReq
   Impl& impl = *impl_;
   CO_TRY_ASSIGN(const BucketInfo bucket, co_await impl.buckets.find(request.bucket));
   const bool has_versions = versioning_of(bucket) != Versioning::kNever;
-  CO_TRY_ASSIGN(const std::optional<replica::Sequence> after,
-                co_await impl.stamp_of_marker(request));
+  CO_TRY_ASSIGN(const std::optional<store::Sequence> after, co_await impl.stamp_of_marker(request));
   const size_t entries_max = std::min(request.versions_max, kListKeysMax);
   if (entries_max == 0) co_return ListVersionsPage();
   for (int attempt = 1;; ++attempt) {

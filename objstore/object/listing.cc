@@ -9,15 +9,15 @@ namespace strata::object {
 namespace {
 
 // A delete marker hides its key from this listing, and a common prefix with nothing else in it.
-Result<bool> is_listed(const replica::Row& row) {
+Result<bool> is_listed(const store::Row& row) {
   TRY_ASSIGN(const ListedObject object, decode_listed({}, row.value));
   return !object.delete_marker;
 }
 
 // Takes the row of a key into the page, unless its key is deleted.
-Status add_object(const ListingWalk& walk, replica::Row& found, ListPage& page) {
+Status add_object(const ListingWalk& walk, store::Row& found, ListPage& page) {
   CHECK(page.rows.size() < page.rows.capacity(), "a page's texts must stay where they are");
-  const replica::Row& row = page.rows.emplace_back(std::move(found));
+  const store::Row& row = page.rows.emplace_back(std::move(found));
   TRY_ASSIGN(const ListedObject object,
              decode_listed(rows::key_of_tail(walk.tail(row)), row.value));
   if (object.delete_marker) {

@@ -40,7 +40,7 @@ std::string listing_start(std::string_view prefix, std::string_view delimiter,
   return std::string(after) + '\x01';
 }
 
-ListingWalk::ListingWalk(replica::Store& store, std::string head, std::string prefix,
+ListingWalk::ListingWalk(store::Store& store, std::string head, std::string prefix,
                          std::string delimiter, std::string_view start, size_t entries_hint,
                          Counts counts)
     : store_(store),
@@ -75,7 +75,7 @@ async::Task<Status> ListingWalk::fetch() {
     at_end_ = true;
     co_return Status();
   }
-  replica::ScanRequest request;
+  store::ScanRequest request;
   request.from = from_;
   request.to = to_;
   request.rows_max = rows_wanted_;
@@ -93,7 +93,7 @@ std::string_view ListingWalk::common_prefix_of(std::string_view key) const {
 
 Result<ListingWalk::Step> ListingWalk::step() {
   for (; at_ < batch_.size(); ++at_) {
-    replica::Row& row = batch_[at_];
+    store::Row& row = batch_[at_];
     if (row.key < from_) {
       ++passed_over_;
       continue;

@@ -27,7 +27,7 @@ class ListingWalk {
   struct Entry {
     bool is_common_prefix = false;
     std::string name;  // the key, or the common prefix
-    replica::Row row;  // of a key
+    store::Row row;    // of a key
   };
 
   // An Entry as views, valid until the next call.
@@ -35,15 +35,15 @@ class ListingWalk {
     enum class Kind { kKey, kCommonPrefix, kFetch, kEnd };  // kFetch: fetch() has to come first
     Kind kind = Kind::kEnd;
     std::string_view name;
-    replica::Row* row = nullptr;  // of a key; may be moved away, which ends `name`
+    store::Row* row = nullptr;  // of a key; may be moved away, which ends `name`
   };
 
   // Row filter. A rejected row produces no common prefix.
-  using Counts = Result<bool> (*)(const replica::Row& row);
+  using Counts = Result<bool> (*)(const store::Row& row);
 
   // head: what every row of the walk begins with. start: see listing_start. The store outlives
   // this. entries_hint: how many will probably be wanted. counts: null if all rows do.
-  ListingWalk(replica::Store& store, std::string head, std::string prefix, std::string delimiter,
+  ListingWalk(store::Store& store, std::string head, std::string prefix, std::string delimiter,
               std::string_view start, size_t entries_hint, Counts counts = nullptr);
 
   // The next entry, or nothing at the end. The row name past its head is tail(entry.row).
@@ -52,7 +52,7 @@ class ListingWalk {
   // entry.
   [[nodiscard]] Result<Step> step();
   [[nodiscard]] async::Task<Status> fetch();
-  [[nodiscard]] std::string_view tail(const replica::Row& row) const noexcept {
+  [[nodiscard]] std::string_view tail(const store::Row& row) const noexcept {
     return std::string_view(row.key).substr(head_.size());
   }
 
@@ -66,13 +66,13 @@ class ListingWalk {
   static constexpr size_t kRowsMax = kListKeysMax + 1;
   static constexpr size_t kRowsToRollUp = 64;
 
-  replica::Store& store_;
+  store::Store& store_;
   std::string head_;
   std::string prefix_;
   std::string delimiter_;
   std::string from_;  // rows below it have been passed, those of the batch up to at_ too
   std::string to_;    // exclusive end
-  std::vector<replica::Row> batch_;
+  std::vector<store::Row> batch_;
   size_t at_ = 0;              // the next row of the batch
   size_t passed_over_ = 0;     // rows of the batch that were read for nothing
   std::string common_prefix_;  // of the last step

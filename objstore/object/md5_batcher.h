@@ -28,7 +28,7 @@ class Md5Batcher {
   static constexpr size_t kOffloadBytesMin = 32 * kKiB;
 
   // The input of one MD5, from new_stream(). Fed piece by piece, by one thread at a time.
-  class Stream final : public replica::BlobObserver, public std::enable_shared_from_this<Stream> {
+  class Stream final : public store::BlobObserver, public std::enable_shared_from_this<Stream> {
    public:
     explicit Stream(Md5Batcher& batcher) : batcher_(batcher) {}
     void observe(Bytes bytes, std::function<void()> seen) override;

@@ -29,8 +29,8 @@ struct Change {
 inline constexpr Change kNoChange{};
 
 // For commits that change no object, such as those of buckets and metadata records.
-[[nodiscard]] inline async::Task<Result<replica::Sequence>> commit_without_event(
-    replica::Store& store, replica::Mutation mutation) {
+[[nodiscard]] inline async::Task<Result<store::Sequence>> commit_without_event(
+    store::Store& store, store::Mutation mutation) {
   return store.commit(std::move(mutation));
 }
 

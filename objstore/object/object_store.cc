@@ -6,7 +6,7 @@
 
 namespace strata::object {
 
-ObjectStore::ObjectStore(replica::Store& store, const io::Clock& clock, RandomSource& random,
+ObjectStore::ObjectStore(store::Store& store, const io::Clock& clock, RandomSource& random,
                          encryption::KeyRing* keys)
     : impl_(std::make_unique<Impl>(store, clock, random, keys)) {}
 
@@ -41,7 +41,7 @@ async::Task<Result<std::vector<BucketInfo>>> ObjectStore::list_buckets() {
 async::Task<Result<std::optional<std::string>>> ObjectStore::metadata_record(std::string name) {
   std::string row_key = rows::metadata_record(name);
   std::string placement(rows::kMetadataPlacement);
-  CO_TRY_ASSIGN(std::optional<replica::Row> row,
+  CO_TRY_ASSIGN(std::optional<store::Row> row,
                 co_await impl_->store.get(std::move(placement), std::move(row_key)));
   if (!row) co_return std::optional<std::string>();
   co_return std::optional<std::string>(std::move(row->value));
@@ -51,14 +51,14 @@ async::Task<Status> ObjectStore::replace_metadata_record(std::string name,
                                                          std::optional<std::string> before,
                                                          std::string text) {
   if (text.size() > kBucketSettingBytesMax) co_return Error(Code::kTooLarge, "the document");
-  replica::Mutation mutation;
+  store::Mutation mutation;
   mutation.placement = rows::kMetadataPlacement;
   const std::string row_key = rows::metadata_record(name);
   const async::KeyMutex::Guard alone = co_await impl_->keys.lock(mutation.placement);
-  CO_TRY_ASSIGN(const std::optional<replica::Row> row,
+  CO_TRY_ASSIGN(const std::optional<store::Row> row,
                 co_await impl_->read_row(mutation.placement, row_key, &mutation));
   if (row ? before != row->value : before.has_value()) {
-    co_return Error(Code::kBusy, replica::kReasonRaced, "the document was just changed; try again");
+    co_return Error(Code::kBusy, store::kReasonRaced, "the document was just changed; try again");
   }
   mutation.puts.push_back({row_key, std::move(text)});
   CO_TRY(co_await commit_without_event(impl_->store, std::move(mutation)));

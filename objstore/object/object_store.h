@@ -154,8 +154,8 @@ struct ListPage {
   std::vector<ListedObject> objects;         // in byte order of the key
   std::vector<std::string> common_prefixes;  // likewise; together at most keys_max
   bool truncated = false;
-  std::string next;                // the `after` of the next page, when truncated
-  std::vector<replica::Row> rows;  // backs the views in `objects`; never reallocated
+  std::string next;              // the `after` of the next page, when truncated
+  std::vector<store::Row> rows;  // backs the views in `objects`; never reallocated
 
   ListPage() = default;
   ListPage(ListPage&&) noexcept = default;
@@ -310,7 +310,7 @@ class ObjectStore {
  public:
   // The store, clock, random source and keys outlive this. Where something is encrypted, random is
   // cryptographically secure and safe from any thread. keys: null where there is no key file.
-  ObjectStore(replica::Store& store, const io::Clock& clock, RandomSource& random,
+  ObjectStore(store::Store& store, const io::Clock& clock, RandomSource& random,
               encryption::KeyRing* keys = nullptr);
   ~ObjectStore();
   ObjectStore(const ObjectStore&) = delete;

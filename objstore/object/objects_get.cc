@@ -11,7 +11,7 @@
 
 namespace strata::object {
 
-static_assert(reason::kTooFewDrives == replica::kReasonTooFewDrives);
+static_assert(reason::kTooFewDrives == store::kReasonTooFewDrives);
 
 async::Task<Result<MaybeRecord>> ObjectStore::Impl::read_version(const GetRequest& request) {
   if (request.range && request.part_number) {
@@ -84,7 +84,7 @@ async::Task<Result<OpenObject>> ObjectStore::get(GetRequest request) {
   Impl& impl = *impl_;
   co_await async::lockstep();
   // Before the record is read: its blobs then stay readable whatever happens to the key.
-  std::unique_ptr<replica::ReadPin> pin = impl.store.pin();
+  std::unique_ptr<store::ReadPin> pin = impl.store.pin();
   CO_TRY_ASSIGN(MaybeRecord found, co_await impl.read_version(request));
   co_await async::lockstep();
   ObjectRecord& record = *found;

@@ -19,7 +19,7 @@ constexpr EventKinds kRemovals = {EventKind::kDelete, EventKind::kDeleteMarker, 
 
 }  // namespace
 
-async::Task<Status> Outbox::commit(const BucketInfo& bucket, replica::Mutation mutation,
+async::Task<Status> Outbox::commit(const BucketInfo& bucket, store::Mutation mutation,
                                    Change change) {
   std::vector<Event> events = events_of(bucket, change, clock_.wall_now());
   std::vector<Entry> entries;
@@ -40,7 +40,7 @@ async::Task<Status> Outbox::commit_test(BucketInfo bucket, Subscription subscrip
   std::vector<Event> events = events_of(bucket, change, clock_.wall_now());
   std::vector<Entry> entries;
   entries.push_back({&events.front(), &subscription});
-  replica::Mutation mutation;
+  store::Mutation mutation;
   mutation.placement = rows::placement(bucket.name, {});
   Status done = co_await commit_entries(std::move(mutation), events, std::move(entries));
   co_return done;
@@ -49,20 +49,20 @@ async::Task<Status> Outbox::commit_test(BucketInfo bucket, Subscription subscrip
 // Servers' clocks differ, and their commits overtake each other: a row for each key and target
 // says which number the next one has to pass.
 async::Task<Result<Outbox::Lasts>> Outbox::read_lasts(const std::vector<Entry>& entries,
-                                                      replica::Mutation& mutation) {
+                                                      store::Mutation& mutation) {
   Lasts lasts;
   for (const Entry& entry : entries) {
     const std::string& target = entry.subscription->target;
     if (entry.event->kind == EventKind::kTest || lasts.contains(target)) continue;
     std::string name = rows::last_event(target, entry.event->bucket, entry.event->object.key);
-    CO_TRY_ASSIGN(std::optional<replica::Row> row, co_await store_.get(mutation.placement, name));
+    CO_TRY_ASSIGN(std::optional<store::Row> row, co_await store_.get(mutation.placement, name));
     lasts[target] = row ? parse_u64(row->value).value_or(0) : 0;
     mutation.seen.push_back({std::move(name), std::move(row)});
   }
   co_return std::move(lasts);
 }
 
-async::Task<Status> Outbox::commit_entries(replica::Mutation mutation, std::vector<Event>& events,
+async::Task<Status> Outbox::commit_entries(store::Mutation mutation, std::vector<Event>& events,
                                            std::vector<Entry> entries) {
   Lasts lasts;
   if (store_.coordinator() != nullptr) {
@@ -86,7 +86,7 @@ async::Task<Status> Outbox::commit_entries(replica::Mutation mutation, std::vect
          std::to_string(last.second)});
   }
   const std::string placement = mutation.placement;
-  const Result<replica::Sequence> done = co_await store_.commit(std::move(mutation));
+  const Result<store::Sequence> done = co_await store_.commit(std::move(mutation));
   const Status outcome = done.ok() ? Status() : Status(done.error());
   if (!entries.empty()) end(entries, placement, outcome);
   co_return outcome;

@@ -25,9 +25,9 @@ inline constexpr uint64_t kBacklogDefault = 1'000'000;
 class Outbox {
  public:
   // Both outlive this.
-  Outbox(replica::Store& store, const io::Clock& clock) : store_(store), clock_(clock) {}
+  Outbox(store::Store& store, const io::Clock& clock) : store_(store), clock_(clock) {}
 
-  [[nodiscard]] replica::Store& store() const noexcept { return store_; }
+  [[nodiscard]] store::Store& store() const noexcept { return store_; }
 
   // Whether a change in this bucket may have a subscriber or listener.
   [[nodiscard]] bool concerns(const BucketInfo& bucket) const noexcept {
@@ -35,7 +35,7 @@ class Outbox {
   }
   // The caller has the key's lock. kBusy/event_backlog, and nothing is changed, if a target has a
   // full backlog, unless the change removes something. The bucket outlives the task.
-  [[nodiscard]] async::Task<Status> commit(const BucketInfo& bucket, replica::Mutation mutation,
+  [[nodiscard]] async::Task<Status> commit(const BucketInfo& bucket, store::Mutation mutation,
                                            Change change);
   // An event of the kind kTest, in a commit of its own.
   [[nodiscard]] async::Task<Status> commit_test(BucketInfo bucket, Subscription subscription,
@@ -97,11 +97,11 @@ class Outbox {
   };
   using Lasts = std::map<std::string_view, uint64_t>;  // by target
 
-  [[nodiscard]] async::Task<Status> commit_entries(replica::Mutation mutation,
+  [[nodiscard]] async::Task<Status> commit_entries(store::Mutation mutation,
                                                    std::vector<Event>& events,
                                                    std::vector<Entry> entries);
   [[nodiscard]] async::Task<Result<Lasts>> read_lasts(const std::vector<Entry>& entries,
-                                                      replica::Mutation& mutation);
+                                                      store::Mutation& mutation);
   // Numbers events and entries, above `floor`, and counts the entries as waiting.
   [[nodiscard]] Status begin(std::vector<Event>& events, std::vector<Entry>& entries,
                              uint64_t floor);
@@ -109,7 +109,7 @@ class Outbox {
   [[nodiscard]] Status check_backlog(const std::string& target) REQUIRES(mutex_);
   void lower_due(const std::string& target, TargetQueue& queue, uint64_t from) REQUIRES(mutex_);
 
-  replica::Store& store_;
+  store::Store& store_;
   const io::Clock& clock_;
   std::atomic<uint64_t> limit_{kBacklogDefault};
   std::atomic<uint64_t> refused_{0};

@@ -18,7 +18,7 @@
 
 namespace strata::object {
 
-Result<NumberedPart> numbered_part(const replica::Row& row) {
+Result<NumberedPart> numbered_part(const store::Row& row) {
   const std::string_view name(row.key);
   const std::string_view tail = name.substr(name.size() - std::min(name.size(), sizeof(uint32_t)));
   const std::optional<uint32_t> number = rows::part_number_of_tail(tail);
@@ -83,8 +83,8 @@ std::vector<digest::ChecksumAlgorithm> algorithms_of_part(const UploadRecord& up
 }  // namespace
 
 async::Task<Result<PartInfo>> ObjectStore::Impl::store_part(
-    PartTarget target, PartRecord record, std::unique_ptr<replica::BlobWriter> writer) {
-  const std::shared_ptr<replica::BlobWriter> body = std::move(writer);
+    PartTarget target, PartRecord record, std::unique_ptr<store::BlobWriter> writer) {
+  const std::shared_ptr<store::BlobWriter> body = std::move(writer);
   const auto attempt = [&] { return try_store_part(target, record, body); };
   Result<PartInfo> stored = co_await retry_on_race(attempt);
   co_return std::move(stored);
@@ -92,8 +92,8 @@ async::Task<Result<PartInfo>> ObjectStore::Impl::store_part(
 
 async::Task<Result<PartInfo>> ObjectStore::Impl::try_store_part(
     const PartTarget& target, PartRecord& record,
-    const std::shared_ptr<replica::BlobWriter>& writer) {
-  replica::Mutation mutation;
+    const std::shared_ptr<store::BlobWriter>& writer) {
+  store::Mutation mutation;
   mutation.placement = rows::placement(target.bucket, target.key);
   const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
   // Again: it may have been completed or aborted while the body came in, or have gone with its
@@ -104,7 +104,7 @@ async::Task<Result<PartInfo>> ObjectStore::Impl::try_store_part(
   const UploadId id = *UploadId::parse(target.upload_id);
   std::string row_key = rows::part(target.bucket, target.key, id, target.number);
   std::string placement = mutation.placement;
-  CO_TRY_ASSIGN(const std::optional<replica::Row> before,
+  CO_TRY_ASSIGN(const std::optional<store::Row> before,
                 co_await read_row(std::move(placement), row_key, &mutation));
   std::optional<uint64_t> replaced_bytes;
   if (before) {
@@ -248,7 +248,7 @@ async::Task<Result<CopyPartResult>> ObjectStore::Impl::copy_part(CopyPartRequest
   source_request.key = request.source_key;
   source_request.version_id = request.source_version_id;
   source_request.conditions = request.source_conditions;
-  std::unique_ptr<replica::ReadPin> pin = store.pin();
+  std::unique_ptr<store::ReadPin> pin = store.pin();
   Result<MaybeRecord> read = co_await read_version(source_request);
   if (!read.ok()) co_return as_source_error(std::move(read).error());
   MaybeRecord& source = *read;

@@ -14,7 +14,7 @@ struct NumberedPart {
 };
 
 // A part's row: the number is in its name. kCorrupt if it is not such a row.
-[[nodiscard]] Result<NumberedPart> numbered_part(const replica::Row& row);
+[[nodiscard]] Result<NumberedPart> numbered_part(const store::Row& row);
 [[nodiscard]] PartInfo part_info(uint32_t number, const PartRecord& record);
 // kInvalidArgument/invalid_part_number unless 1 to kPartNumberMax.
 [[nodiscard]] Status check_part_number(uint32_t number);

@@ -18,7 +18,7 @@ template <typename Attempt>
 auto retry_on_race(const Attempt& attempt) -> decltype(attempt()) {
   for (int left = kRaceAttemptsMax; left > 0; --left) {
     auto outcome = co_await attempt();
-    if (outcome.ok() || outcome.error().reason != replica::kReasonRaced) {
+    if (outcome.ok() || outcome.error().reason != store::kReasonRaced) {
       co_return std::move(outcome);
     }
   }

@@ -15,22 +15,22 @@
 namespace strata::object {
 namespace {
 
-using State = replica::CopyReport::State;
+using State = store::CopyReport::State;
 
 // An object that changes while it is read is read anew.
 constexpr int kReceiptAttempts = 5;
 
 // The newest good copy of a row, or null.
-const replica::CopyReport* truth_of(const std::vector<replica::CopyReport>& rows) {
-  const replica::CopyReport* truth = nullptr;
-  for (const replica::CopyReport& row : rows) {
+const store::CopyReport* truth_of(const std::vector<store::CopyReport>& rows) {
+  const store::CopyReport* truth = nullptr;
+  for (const store::CopyReport& row : rows) {
     if (row.state != State::kGood) continue;
     if (truth == nullptr || row.sequence > truth->sequence) truth = &row;
   }
   return truth;
 }
 
-void add_row(CopyReceipt& copy, const replica::CopyReport& row, uint64_t truth) {
+void add_row(CopyReceipt& copy, const store::CopyReport& row, uint64_t truth) {
   copy.drive_path = row.drive_path;
   copy.drive_id = row.drive_id;
   copy.row = row.state;
@@ -48,7 +48,7 @@ void add_row(CopyReceipt& copy, const replica::CopyReport& row, uint64_t truth) 
   if (row.state == State::kMissing) copy.error = "the record is missing";
 }
 
-void add_blob(CopyReceipt& copy, const replica::CopyReport& blob) {
+void add_blob(CopyReceipt& copy, const store::CopyReport& blob) {
   copy.verified_ms = std::min(copy.verified_ms, blob.verified_ms);
   if (blob.state == State::kGood) return;
   copy.data = blob.state;
@@ -59,7 +59,7 @@ void add_blob(CopyReceipt& copy, const replica::CopyReport& blob) {
 
 class ReceiptMaker {
  public:
-  ReceiptMaker(replica::Inspector& inspector, const ShouldContinue& go_on)
+  ReceiptMaker(store::Inspector& inspector, const ShouldContinue& go_on)
       : inspector_(inspector), go_on_(go_on) {}
 
   // Fills the receipt from the record's blobs.
@@ -75,7 +75,7 @@ class ReceiptMaker {
       receipt.bytes_read += bytes.size();
       return go_on_();
     };
-    for (const replica::BlobRef& ref : record.blobs()) {
+    for (const store::BlobRef& ref : record.blobs()) {
       TRY_ASSIGN(const auto blobs, inspector_.blob(placement, ref, sink));
       for (size_t i = 0; i < blobs.size() && i < receipt.copies.size(); ++i) {
         add_blob(receipt.copies[i], blobs[i]);
@@ -89,13 +89,13 @@ class ReceiptMaker {
   }
 
  private:
-  replica::Inspector& inspector_;
+  store::Inspector& inspector_;
   const ShouldContinue& go_on_;
 };
 
 // The rows are still what they were.
-bool unchanged(const std::vector<replica::CopyReport>& before,
-               const std::vector<replica::CopyReport>& now) {
+bool unchanged(const std::vector<store::CopyReport>& before,
+               const std::vector<store::CopyReport>& now) {
   return std::ranges::equal(before, now, [](const auto& a, const auto& b) {
     return a.state == b.state && a.checksum == b.checksum && a.drive_id == b.drive_id;
   });
@@ -108,23 +108,23 @@ size_t ObjectReceipt::good_copies() const noexcept {
       std::ranges::count_if(copies, [](const CopyReceipt& copy) { return copy.good(); }));
 }
 
-Result<ObjectReceipt> make_receipt(replica::Inspector& inspector, const std::string& bucket,
+Result<ObjectReceipt> make_receipt(store::Inspector& inspector, const std::string& bucket,
                                    const std::string& key, const ShouldContinue& go_on) {
   TRY(check_names(bucket, key));
   const std::string row_key = rows::object(bucket, key);
   const std::string placement = rows::placement(bucket, key);
   for (int attempt = 0;; ++attempt) {
-    const std::unique_ptr<replica::ReadPin> pin = inspector.pin();
-    TRY_ASSIGN(const std::vector<replica::CopyReport> found, inspector.row(placement, row_key));
-    const bool any = std::ranges::any_of(found, [](const replica::CopyReport& row) {
+    const std::unique_ptr<store::ReadPin> pin = inspector.pin();
+    TRY_ASSIGN(const std::vector<store::CopyReport> found, inspector.row(placement, row_key));
+    const bool any = std::ranges::any_of(found, [](const store::CopyReport& row) {
       return row.state == State::kGood || row.state == State::kBad;
     });
     if (!any) return no_such_key(key);
     ObjectReceipt receipt;
     receipt.bucket = bucket;
     receipt.key = key;
-    const replica::CopyReport* const truth = truth_of(found);
-    for (const replica::CopyReport& row : found) {
+    const store::CopyReport* const truth = truth_of(found);
+    for (const store::CopyReport& row : found) {
       receipt.copies.emplace_back();
       add_row(receipt.copies.back(), row, truth == nullptr ? 0 : truth->sequence);
       receipt.bytes_read += row.value ? row.value->size() : 0;
@@ -140,7 +140,7 @@ Result<ObjectReceipt> make_receipt(replica::Inspector& inspector, const std::str
     }
     if (receipt.good()) return receipt;
     // What looks bad may be a change that came in between.
-    TRY_ASSIGN(const std::vector<replica::CopyReport> again, inspector.row(placement, row_key));
+    TRY_ASSIGN(const std::vector<store::CopyReport> again, inspector.row(placement, row_key));
     if (unchanged(found, again)) return receipt;
     if (attempt + 1 == kReceiptAttempts) {
       return Error(Code::kBusy, fmt::format("'{}' changes all the time; try again", key));
@@ -148,7 +148,7 @@ Result<ObjectReceipt> make_receipt(replica::Inspector& inspector, const std::str
   }
 }
 
-Result<std::vector<std::string>> keys_for_receipts(replica::Inspector& inspector,
+Result<std::vector<std::string>> keys_for_receipts(store::Inspector& inspector,
                                                    const std::string& bucket,
                                                    const std::string& after, size_t most) {
   TRY(check_bucket_name(bucket));

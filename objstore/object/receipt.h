@@ -16,8 +16,8 @@ namespace strata::object {
 struct CopyReceipt {
   std::string drive_path;
   std::string drive_id;
-  replica::CopyReport::State row = replica::CopyReport::State::kMissing;
-  replica::CopyReport::State data = replica::CopyReport::State::kMissing;
+  store::CopyReport::State row = store::CopyReport::State::kMissing;
+  store::CopyReport::State data = store::CopyReport::State::kMissing;
   std::string error;           // for people, unless both are good
   uint64_t row_checksum = 0;   // xxh3 of the record as stored
   uint64_t data_checksum = 0;  // xxh3 of the object's bytes, when they are good
@@ -25,7 +25,7 @@ struct CopyReceipt {
   bool flushed = true;         // false: with relaxed durability, it may not be flushed yet
   int64_t verified_ms = 0;     // the scrub has verified all of it after this time; 0: not yet
   [[nodiscard]] bool good() const noexcept {
-    return row == replica::CopyReport::State::kGood && data == replica::CopyReport::State::kGood;
+    return row == store::CopyReport::State::kGood && data == store::CopyReport::State::kGood;
   }
 };
 
@@ -46,13 +46,13 @@ struct ObjectReceipt {
 // kNotFound/no_such_key when no drive has the object. go_on: asked often; false ends it with
 // kClosed.
 using ShouldContinue = std::function<bool()>;
-[[nodiscard]] Result<ObjectReceipt> make_receipt(replica::Inspector& inspector,
+[[nodiscard]] Result<ObjectReceipt> make_receipt(store::Inspector& inspector,
                                                  const std::string& bucket, const std::string& key,
                                                  const ShouldContinue& go_on);
 
 // Keys of the bucket's objects after `after`, also of those that no drive can read; at most `most`.
 // kNotFound/no_such_bucket.
-[[nodiscard]] Result<std::vector<std::string>> keys_for_receipts(replica::Inspector& inspector,
+[[nodiscard]] Result<std::vector<std::string>> keys_for_receipts(store::Inspector& inspector,
                                                                  const std::string& bucket,
                                                                  const std::string& after,
                                                                  size_t most);

@@ -52,7 +52,7 @@ Removal removal_of(const ObjectRecord& record) {
 
 // Removes the current version and promotes the newest older one. The rows outlive the call.
 Status end_current(const RemoveRequest& request, const ObjectRecord& current,
-                   const std::vector<replica::Row>& next, replica::Mutation& mutation) {
+                   const std::vector<store::Row>& next, store::Mutation& mutation) {
   const std::string row = rows::object(request.bucket, request.key);
   if (next.empty()) {
     mutation.deletes.push_back(row);
@@ -68,7 +68,7 @@ Status end_current(const RemoveRequest& request, const ObjectRecord& current,
 
 // Removes a noncurrent version.
 void end_older(const RemoveRequest& request, const MaybeRecord& current, const ObjectRecord& older,
-               replica::Mutation& mutation) {
+               store::Mutation& mutation) {
   mutation.deletes.push_back(row_of_older(request.bucket, request.key, older));
   if (older.version_id != kNullVersion || !current) return;
   ObjectRecord without = *current;
@@ -82,7 +82,7 @@ void end_older(const RemoveRequest& request, const MaybeRecord& current, const O
 async::Task<Result<Removal>> ObjectStore::Impl::remove_version(const Buckets::LockedBucket& locked,
                                                                const RemoveRequest& request,
                                                                const MaybeRecord& current,
-                                                               replica::Mutation mutation) {
+                                                               store::Mutation mutation) {
   CO_TRY_ASSIGN(
       const MaybeRecord target,
       co_await find_version(request.bucket, request.key, *request.version_id, current, &mutation));
@@ -103,9 +103,9 @@ async::Task<Result<Removal>> ObjectStore::Impl::remove_version(const Buckets::Lo
     CO_TRY(co_await buckets.commit(locked, std::move(mutation), made));
     co_return removal_of(*target);
   }
-  std::vector<replica::Row> next;
+  std::vector<store::Row> next;
   if (versioning_of(locked.info) != Versioning::kNever) {
-    replica::ScanRequest scan;
+    store::ScanRequest scan;
     // All others are older. What lies before was deleted, perhaps by the thousand, the newest
     // first.
     scan.from = rows::version(request.bucket, request.key, current->stamp);
@@ -113,7 +113,7 @@ async::Task<Result<Removal>> ObjectStore::Impl::remove_version(const Buckets::Lo
     scan.rows_max = 1;
     scan.placement = mutation.placement;
     CO_TRY_ASSIGN(next, co_await store.scan(std::move(scan)));
-    for (const replica::Row& row : next) mutation.seen.push_back({row.key, row});
+    for (const store::Row& row : next) mutation.seen.push_back({row.key, row});
   }
   CO_TRY(end_current(request, *current, next, mutation));
   if (next.empty() && current->marks.snapshots) {
@@ -134,7 +134,7 @@ async::Task<Result<Removal>> ObjectStore::remove(RemoveRequest request) {
 }
 
 async::Task<Result<Removal>> ObjectStore::Impl::try_remove(const RemoveRequest& request) {
-  replica::Mutation mutation;
+  store::Mutation mutation;
   mutation.placement = rows::placement(request.bucket, request.key);
   const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
   CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(request.bucket));

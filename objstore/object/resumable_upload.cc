@@ -39,7 +39,7 @@ class BodyWithMd5 final : public async::ByteSource {
 
 struct UploadWithParts {
   UploadRecord record;
-  std::vector<replica::Row> rows;
+  std::vector<store::Row> rows;
 };
 
 // The upload last: if it is still there, its parts were too.
@@ -74,7 +74,7 @@ async::Task<Status> ResumableUpload::refresh() {
   if (!progress) {
     CO_TRY_ASSIGN(const UploadWithParts found, co_await read_with_parts(impl_, name_));
     progress = found.record.progress;
-    for (const replica::Row& row : found.rows) {
+    for (const store::Row& row : found.rows) {
       CO_TRY_ASSIGN(const NumberedPart part, numbered_part(row));
       counted.parts = part.number;
       counted.bytes += part.record.size_bytes;
@@ -89,7 +89,7 @@ async::Task<Result<ResumableUpload::Stored>> ResumableUpload::read_stored() {
   Stored stored;
   CO_TRY_ASSIGN(stored.upload, co_await read_with_parts(impl_, name_));
   uint64_t stored_bytes = 0;
-  for (const replica::Row& row : stored.upload.rows) {
+  for (const store::Row& row : stored.upload.rows) {
     CO_TRY_ASSIGN(const NumberedPart part, numbered_part(row));
     if (part.number > progress_.parts) break;
     stored.parts.push_back({part.number, codec::to_hex(std::string_view(part.record.md5)), {}});
@@ -106,7 +106,7 @@ async::Task<Status> ResumableUpload::catch_up_md5() {
   if (md5_ || rest.length > kReadAgainBytesMax) co_return Status();
   auto hasher = std::make_unique<digest::Md5>(progress_.md5);
   if (rest.length > 0) {
-    std::unique_ptr<replica::ReadPin> pin = impl_.store.pin();
+    std::unique_ptr<store::ReadPin> pin = impl_.store.pin();
     CO_TRY_ASSIGN(const Stored stored, co_await read_stored());
     UploadRecord unchecked;
     CO_TRY_ASSIGN(const Assembly so_far,

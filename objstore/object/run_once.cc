@@ -11,17 +11,17 @@ namespace {
 void record_edition(const RunOnce& once, std::optional<std::string> before) {
   const Status noted = once.loops.run(
       once.objects.replace_metadata_record(once.name, std::move(before), once.edition));
-  if (noted.ok() || noted.error().reason == replica::kReasonRaced) return;
+  if (noted.ok() || noted.error().reason == store::kReasonRaced) return;
   log::warning("store.not_noted", {{"note", once.name}, {"error", noted.error().to_string()}});
 }
 
 }  // namespace
 
 Status RunOnce::run(const std::function<Status(bool done_before)>& work) const {
-  replica::Coordinator* const others = objects.outbox().store().coordinator();
-  std::unique_ptr<replica::Lease> lease;
+  store::Coordinator* const others = objects.outbox().store().coordinator();
+  std::unique_ptr<store::Lease> lease;
   if (others != nullptr) {
-    TRY_ASSIGN(lease, loops.run(replica::wait_for_lease(*others, name)));
+    TRY_ASSIGN(lease, loops.run(store::wait_for_lease(*others, name)));
   }
   const Result<std::optional<std::string>> before = loops.run(objects.metadata_record(name));
   if (others != nullptr && !before.ok()) return before.error();

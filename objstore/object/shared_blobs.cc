@@ -24,51 +24,50 @@ bool holds_object(std::string_view row) {
 // Collects the blobs referenced by the rows that remain after the mutation.
 class References {
  public:
-  explicit References(replica::Mutation& mutation) : mutation_(mutation) {
+  explicit References(store::Mutation& mutation) : mutation_(mutation) {
     for (const std::string& row : mutation.deletes) changed_.insert(row);
-    for (const replica::Mutation::Put& put : mutation.puts) changed_.insert(put.key);
+    for (const store::Mutation::Put& put : mutation.puts) changed_.insert(put.key);
   }
 
   Status add(std::string_view record) {
     TRY_ASSIGN(const ObjectRecord object, decode_object(record));
-    for (const replica::BlobRef& blob : object.blobs()) needed_.insert(blob.id);
+    for (const store::BlobRef& blob : object.blobs()) needed_.insert(blob.id);
     return {};
   }
-  Status add_unchanged(const replica::Row& row) {
+  Status add_unchanged(const store::Row& row) {
     if (changed_.contains(row.key)) return {};
     mutation_.seen.push_back({row.key, row});
     return add(row.value);
   }
   Status add_new() {
-    for (const replica::Mutation::Put& put : mutation_.puts) {
+    for (const store::Mutation::Put& put : mutation_.puts) {
       if (holds_object(put.key)) TRY(add(put.value));
     }
     return {};
   }
   void thin_out() {
-    std::vector<replica::BlobRef>& drops = mutation_.drops;
+    std::vector<store::BlobRef>& drops = mutation_.drops;
     std::sort(drops.begin(), drops.end());
     drops.erase(std::unique(drops.begin(), drops.end()), drops.end());
-    std::erase_if(drops,
-                  [this](const replica::BlobRef& blob) { return needed_.contains(blob.id); });
+    std::erase_if(drops, [this](const store::BlobRef& blob) { return needed_.contains(blob.id); });
   }
 
  private:
-  replica::Mutation& mutation_;
+  store::Mutation& mutation_;
   std::set<std::string, std::less<>> changed_;
-  std::set<replica::BlobId> needed_;
+  std::set<store::BlobId> needed_;
 };
 
 }  // namespace
 
-async::Task<Status> keep_shared(replica::Store& store, std::string bucket, std::string key,
-                                replica::Mutation& mutation) {
+async::Task<Status> keep_shared(store::Store& store, std::string bucket, std::string key,
+                                store::Mutation& mutation) {
   if (mutation.drops.empty()) co_return Status();
   References references(mutation);
   CO_TRY(references.add_new());
   std::string current = rows::object(bucket, key);
   std::string placement = mutation.placement;
-  CO_TRY_ASSIGN(const std::optional<replica::Row> row,
+  CO_TRY_ASSIGN(const std::optional<store::Row> row,
                 co_await store.get(std::move(placement), std::move(current)));
   if (row) CO_TRY(references.add_unchanged(*row));
   std::array<std::string, 3> heads = {rows::versions_prefix(bucket, key),
@@ -77,13 +76,13 @@ async::Task<Status> keep_shared(replica::Store& store, std::string bucket, std::
   for (std::string& head : heads) {
     const std::string end = rows::prefix_end(head);
     for (bool more = true; more;) {
-      replica::ScanRequest request;
+      store::ScanRequest request;
       request.from = head;
       request.to = end;
       request.rows_max = kRowsAtOnce;
       request.placement = mutation.placement;
-      CO_TRY_ASSIGN(const std::vector<replica::Row> found, co_await store.scan(std::move(request)));
-      for (const replica::Row& older : found) CO_TRY(references.add_unchanged(older));
+      CO_TRY_ASSIGN(const std::vector<store::Row> found, co_await store.scan(std::move(request)));
+      for (const store::Row& older : found) CO_TRY(references.add_unchanged(older));
       more = found.size() == kRowsAtOnce;
       if (more) head = found.back().key + '\0';
     }
@@ -94,16 +93,16 @@ async::Task<Status> keep_shared(replica::Store& store, std::string bucket, std::
 
 async::Task<Result<size_t>> ObjectStore::Impl::remove_snapshots(const std::string& bucket,
                                                                 const std::string& key,
-                                                                replica::Mutation& mutation) {
-  replica::ScanRequest request;
+                                                                store::Mutation& mutation) {
+  store::ScanRequest request;
   request.from = rows::snapshots_prefix(bucket, key);
   request.to = rows::prefix_end(request.from);
-  request.rows_max = replica::kScanRowsMax;
+  request.rows_max = store::kScanRowsMax;
   request.placement = mutation.placement;
-  CO_TRY_ASSIGN(const std::vector<replica::Row> found, co_await store.scan(std::move(request)));
-  for (const replica::Row& row : found) {
+  CO_TRY_ASSIGN(const std::vector<store::Row> found, co_await store.scan(std::move(request)));
+  for (const store::Row& row : found) {
     CO_TRY_ASSIGN(const ObjectRecord record, decode_object(row.value));
-    for (const replica::BlobRef& blob : record.blobs()) mutation.drops.push_back(blob);
+    for (const store::BlobRef& blob : record.blobs()) mutation.drops.push_back(blob);
     mutation.deletes.push_back(row.key);
   }
   CO_TRY(co_await keep_shared(store, bucket, key, mutation));

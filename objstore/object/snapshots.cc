@@ -18,16 +18,15 @@ struct SnapshotOps {
 
   // A moment that no snapshot of the key has yet.
   async::Task<Result<uint64_t>> next_tick(const SnapshotRequest& request,
-                                          replica::Mutation& mutation) {
+                                          store::Mutation& mutation) {
     const int64_t now_ms = impl.clock.wall_now().time_since_epoch().count();
     uint64_t tick = static_cast<uint64_t>(std::max<int64_t>(now_ms, 1)) * kTicksInMillisecond;
-    replica::ScanRequest newest;
+    store::ScanRequest newest;
     newest.from = rows::snapshots_prefix(request.bucket, request.key);
     newest.to = rows::prefix_end(newest.from);
     newest.rows_max = 1;
     newest.placement = mutation.placement;
-    CO_TRY_ASSIGN(const std::vector<replica::Row> found,
-                  co_await impl.store.scan(std::move(newest)));
+    CO_TRY_ASSIGN(const std::vector<store::Row> found, co_await impl.store.scan(std::move(newest)));
     if (!found.empty()) {
       const std::optional<rows::RowName> name = rows::parse(found.front().key);
       if (!name) co_return Error(Code::kCorrupt, "a row among the snapshots has no such name");
@@ -39,7 +38,7 @@ struct SnapshotOps {
   }
 
   async::Task<Result<ObjectInfo>> attempt(const SnapshotRequest& request) {
-    replica::Mutation mutation;
+    store::Mutation mutation;
     mutation.placement = rows::placement(request.bucket, request.key);
     const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
     CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
@@ -81,13 +80,12 @@ async::Task<Result<ObjectInfo>> ComposedObjects::snapshot(SnapshotRequest reques
 async::Task<Result<std::vector<ObjectInfo>>> ComposedObjects::snapshots(std::string bucket,
                                                                         std::string key) {
   CO_TRY(check_names(bucket, key));
-  replica::ScanRequest request;
+  store::ScanRequest request;
   request.from = rows::snapshots_prefix(bucket, key);
   request.to = rows::prefix_end(request.from);
-  request.rows_max = replica::kScanRowsMax;
+  request.rows_max = store::kScanRowsMax;
   request.placement = rows::placement(bucket, key);
-  CO_TRY_ASSIGN(const std::vector<replica::Row> found,
-                co_await impl_.store.scan(std::move(request)));
+  CO_TRY_ASSIGN(const std::vector<store::Row> found, co_await impl_.store.scan(std::move(request)));
   std::vector<ObjectInfo> infos;
   infos.reserve(found.size());
   for (auto row = found.rbegin(); row != found.rend(); ++row) {

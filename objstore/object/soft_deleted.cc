@@ -17,7 +17,7 @@ namespace {
 constexpr size_t kEndedAtOnce = 100;  // records held in memory
 
 std::string row_of(const SoftDeletedName& name) {
-  return rows::soft_deleted(name.bucket, name.key, replica::Sequence(name.generation));
+  return rows::soft_deleted(name.bucket, name.key, store::Sequence(name.generation));
 }
 
 std::string start_of(const ListSoftDeletedRequest& request, const std::string& head) {
@@ -29,11 +29,11 @@ std::string start_of(const ListSoftDeletedRequest& request, const std::string& h
 }
 
 // Purges the version whose row was read. The arguments outlive the task.
-async::Task<Result<replica::Mutation>> ending(replica::Store& store, const replica::Row& row) {
+async::Task<Result<store::Mutation>> ending(store::Store& store, const store::Row& row) {
   const std::optional<rows::RowName> name = rows::parse(row.key);
   if (!name) co_return Error(Code::kCorrupt, "a row among the soft-deleted has no such name");
   CO_TRY_ASSIGN(const ObjectRecord record, decode_object(row.value));
-  replica::Mutation mutation;
+  store::Mutation mutation;
   mutation.placement = rows::placement(name->bucket, name->key);
   mutation.deletes.push_back(row.key);
   mutation.drops = record.blobs();
@@ -50,10 +50,10 @@ async::Task<Result<replica::Mutation>> ending(replica::Store& store, const repli
 async::Task<Status> ObjectStore::Impl::retire_version(const BucketInfo& bucket,
                                                       const std::string& key,
                                                       const ObjectRecord& record,
-                                                      replica::Mutation& mutation, bool shares) {
+                                                      store::Mutation& mutation, bool shares) {
   const std::chrono::seconds keep = soft_delete_of(*bucket.settings);
   if (keep.count() == 0 || record.marks.delete_marker) {
-    for (const replica::BlobRef& blob : record.blobs()) mutation.drops.push_back(blob);
+    for (const store::BlobRef& blob : record.blobs()) mutation.drops.push_back(blob);
     co_return Status();
   }
   ObjectRecord kept = record;
@@ -65,10 +65,10 @@ async::Task<Status> ObjectStore::Impl::retire_version(const BucketInfo& bucket,
   std::string row = rows::soft_deleted(bucket.name, key, kept.stamp);
   // Stamps of several servers may collide, once a key has no current version to count on from.
   while (store.coordinator() != nullptr) {
-    CO_TRY_ASSIGN(const std::optional<replica::Row> there,
+    CO_TRY_ASSIGN(const std::optional<store::Row> there,
                   co_await read_row(mutation.placement, row, &mutation));
     if (!there) break;
-    kept.stamp = replica::Sequence(kept.stamp.value() + 1);
+    kept.stamp = store::Sequence(kept.stamp.value() + 1);
     row = rows::soft_deleted(bucket.name, key, kept.stamp);
   }
   mutation.puts.push_back({std::move(row), encode(kept)});
@@ -105,11 +105,11 @@ async::Task<Result<ListSoftDeletedPage>> ObjectStore::list_soft_deleted(
 }
 
 async::Task<Result<MaybeRecord>> ObjectStore::Impl::find_soft_deleted(const SoftDeletedName& name,
-                                                                      replica::Mutation* change) {
+                                                                      store::Mutation* change) {
   CO_TRY(check_names(name.bucket, name.key));
   std::string placement = rows::placement(name.bucket, name.key);
   std::string row_key = row_of(name);
-  CO_TRY_ASSIGN(const std::optional<replica::Row> row,
+  CO_TRY_ASSIGN(const std::optional<store::Row> row,
                 co_await read_row(std::move(placement), std::move(row_key), change));
   if (!row) co_return no_such_key(name.key);
   CO_TRY_ASSIGN(ObjectRecord record, decode_object(row->value));
@@ -131,7 +131,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::restore(RestoreRequest request) {
 async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_restore(const RestoreRequest& request) {
   const SoftDeletedName& name = request.name;
   CO_TRY(check_names(name.bucket, name.key));
-  replica::Mutation mutation;
+  store::Mutation mutation;
   mutation.placement = rows::placement(name.bucket, name.key);
   const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
   CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(name.bucket));
@@ -164,27 +164,27 @@ async::Task<Status> ObjectStore::Impl::try_purge_soft_deleted(const SoftDeletedN
   const std::string placement = rows::placement(name.bucket, name.key);
   const async::KeyMutex::Guard guard = co_await keys.lock(placement);
   CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(name.bucket));
-  replica::Mutation seen;
+  store::Mutation seen;
   std::string row_key = row_of(name);
-  CO_TRY_ASSIGN(const std::optional<replica::Row> row,
+  CO_TRY_ASSIGN(const std::optional<store::Row> row,
                 co_await read_row(placement, std::move(row_key), &seen));
   if (!row) co_return no_such_key(name.key);
-  CO_TRY_ASSIGN(replica::Mutation mutation, co_await ending(store, *row));
+  CO_TRY_ASSIGN(store::Mutation mutation, co_await ending(store, *row));
   for (auto& one : seen.seen) mutation.seen.push_back(std::move(one));
   CO_TRY(co_await buckets.commit(locked, std::move(mutation), kNoChange));
   co_return Status();
 }
 
-async::Task<Status> purge_all_soft_deleted(replica::Store& store, std::string bucket) {
+async::Task<Status> purge_all_soft_deleted(store::Store& store, std::string bucket) {
   for (;;) {
-    replica::ScanRequest request;
+    store::ScanRequest request;
     request.from = rows::soft_deleted_prefix(bucket);
     request.to = rows::prefix_end(request.from);
     request.rows_max = kEndedAtOnce;
-    CO_TRY_ASSIGN(const std::vector<replica::Row> found, co_await store.scan(std::move(request)));
+    CO_TRY_ASSIGN(const std::vector<store::Row> found, co_await store.scan(std::move(request)));
     if (found.empty()) co_return Status();
-    for (const replica::Row& row : found) {
-      CO_TRY_ASSIGN(replica::Mutation mutation, co_await ending(store, row));
+    for (const store::Row& row : found) {
+      CO_TRY_ASSIGN(store::Mutation mutation, co_await ending(store, row));
       CO_TRY(co_await commit_without_event(store, std::move(mutation)));
     }
   }

@@ -21,18 +21,18 @@ namespace strata::object {
 // Order of locks: a key's, then (inside Buckets::commit) its bucket's. Neither is held while a body
 // is read from a client.
 struct ObjectStore::Impl {
-  Impl(replica::Store& the_store, const io::Clock& the_clock, RandomSource& the_random,
+  Impl(store::Store& the_store, const io::Clock& the_clock, RandomSource& the_random,
        encryption::KeyRing* keys_or_null)
       : store(the_store),
         clock(the_clock),
-        hints(dynamic_cast<replica::AbsenceHint*>(&the_store)),
+        hints(dynamic_cast<store::AbsenceHint*>(&the_store)),
         buckets(the_store, the_clock),
         vault(keys_or_null, the_random),
         random_(the_random) {}
 
-  replica::Store& store;
+  store::Store& store;
   const io::Clock& clock;
-  replica::AbsenceHint* const hints;  // or null
+  store::AbsenceHint* const hints;  // or null
   Buckets buckets;
   encryption::Vault vault;
   Md5Batcher md5s;
@@ -53,26 +53,27 @@ struct ObjectStore::Impl {
 
   // Reads a row. In a shared store, also adds it to the read set of `change`, which the commit
   // validates.
-  [[nodiscard]] async::Task<Result<std::optional<replica::Row>>> read_row(
-      std::string placement, std::string row_key, replica::Mutation* change);
+  [[nodiscard]] async::Task<Result<std::optional<store::Row>>> read_row(std::string placement,
+                                                                        std::string row_key,
+                                                                        store::Mutation* change);
   // kReasonRaced if a peer has changed the mutation's read set. Call it before returning, without a
   // commit, a result that depends on several reads.
-  [[nodiscard]] async::Task<Status> check_seen(const replica::Mutation& change);
+  [[nodiscard]] async::Task<Status> check_seen(const store::Mutation& change);
   // The key's current record, which may be a delete marker or absent.
   [[nodiscard]] async::Task<Result<MaybeRecord>> read_current(std::string_view bucket,
                                                               std::string_view key,
-                                                              replica::Mutation* change = nullptr);
+                                                              store::Mutation* change = nullptr);
   // The record in a row, as read_row.
   [[nodiscard]] async::Task<Result<MaybeRecord>> read_record(std::string placement,
                                                              std::string row_key,
-                                                             replica::Mutation* change);
+                                                             store::Mutation* change);
   // The named one among the versions of a key whose current one is `current`. Absent: it is not
   // there. kInvalidArgument/invalid_version_id for what cannot be an id. The record outlives the
   // task.
   [[nodiscard]] async::Task<Result<MaybeRecord>> find_version(std::string bucket, std::string key,
                                                               std::string version_id,
                                                               const MaybeRecord& current,
-                                                              replica::Mutation* change = nullptr);
+                                                              store::Mutation* change = nullptr);
   // The named version, or the current one; may be a delete marker, never empty. The arguments
   // outlive the task.
   [[nodiscard]] async::Task<Result<MaybeRecord>> named_version(
@@ -88,34 +89,33 @@ struct ObjectStore::Impl {
   // key's lock. `writer`: the finished blob of the record, if any.
   [[nodiscard]] async::Task<Result<ObjectInfo>> add_version(
       std::string bucket, std::string key, ObjectRecord record,
-      std::unique_ptr<replica::BlobWriter> writer, Conditions conditions, EventTrigger why);
+      std::unique_ptr<store::BlobWriter> writer, Conditions conditions, EventTrigger why);
   // One attempt of add_version(); the arguments outlive it. With `guess`, assumes that the key is
   // new.
   [[nodiscard]] async::Task<Status> try_add_version(
       const std::string& bucket, const std::string& key, ObjectRecord& record,
-      const std::shared_ptr<replica::BlobWriter>& writer, const Conditions& conditions,
+      const std::shared_ptr<store::BlobWriter>& writer, const Conditions& conditions,
       EventTrigger why, bool guess);
   // Gives the record its stamp, time and id, and puts into the mutation what makes it the current
   // version and what becomes of the one before: kept as an old version, or removed. The caller has
   // the key's lock and the bucket's; the arguments outlive the task.
   [[nodiscard]] async::Task<Status> make_current(const BucketInfo& bucket, const std::string& key,
                                                  const MaybeRecord& current, ObjectRecord& record,
-                                                 replica::Mutation& mutation);
+                                                 store::Mutation& mutation);
 
   // Adds the removal of all the key's snapshots to the mutation, and returns their number.
   [[nodiscard]] async::Task<Result<size_t>> remove_snapshots(const std::string& bucket,
                                                              const std::string& key,
-                                                             replica::Mutation& mutation);
+                                                             store::Mutation& mutation);
   // Extends the mutation for a version that is being removed: drops its blobs, or keeps it as
   // soft-deleted. `shares`: its successor may refer to the same blobs. The arguments outlive the
   // task.
   [[nodiscard]] async::Task<Status> retire_version(const BucketInfo& bucket, const std::string& key,
                                                    const ObjectRecord& record,
-                                                   replica::Mutation& mutation,
-                                                   bool shares = false);
+                                                   store::Mutation& mutation, bool shares = false);
   // Never none: kNotFound/no_such_key. The name outlives the task.
   [[nodiscard]] async::Task<Result<MaybeRecord>> find_soft_deleted(const SoftDeletedName& name,
-                                                                   replica::Mutation* change);
+                                                                   store::Mutation* change);
   [[nodiscard]] async::Task<Result<ObjectInfo>> try_restore(const RestoreRequest& request);
   [[nodiscard]] async::Task<Status> try_purge_soft_deleted(const SoftDeletedName& name);
 
@@ -123,7 +123,7 @@ struct ObjectStore::Impl {
   [[nodiscard]] async::Task<Result<Removal>> remove_version(const Buckets::LockedBucket& locked,
                                                             const RemoveRequest& request,
                                                             const MaybeRecord& current,
-                                                            replica::Mutation mutation);
+                                                            store::Mutation mutation);
   [[nodiscard]] async::Task<Result<Removal>> try_remove(const RemoveRequest& request);
   [[nodiscard]] async::Task<Result<ObjectInfo>> complete_upload(CompleteRequest request);
   [[nodiscard]] async::Task<Result<ObjectInfo>> try_complete_upload(const CompleteRequest& request);
@@ -143,7 +143,7 @@ struct ObjectStore::Impl {
                                                                    EventTrigger why, bool counts);
   // The stamp after which the key marker's versions resume; absent: resume with the next key. The
   // request outlives the task.
-  [[nodiscard]] async::Task<Result<std::optional<replica::Sequence>>> stamp_of_marker(
+  [[nodiscard]] async::Task<Result<std::optional<store::Sequence>>> stamp_of_marker(
       const ListVersionsRequest& request);
 
   // Deletions that make an older version current: between the start and the end of one, two scans
@@ -170,17 +170,17 @@ struct ObjectStore::Impl {
   };
   // Stores a part, replacing any with the same number. Takes the key's lock. `writer`: as in
   // add_version.
-  [[nodiscard]] async::Task<Result<PartInfo>> store_part(
-      PartTarget target, PartRecord record, std::unique_ptr<replica::BlobWriter> writer);
+  [[nodiscard]] async::Task<Result<PartInfo>> store_part(PartTarget target, PartRecord record,
+                                                         std::unique_ptr<store::BlobWriter> writer);
   [[nodiscard]] async::Task<Result<PartInfo>> try_store_part(
       const PartTarget& target, PartRecord& record,
-      const std::shared_ptr<replica::BlobWriter>& writer);
+      const std::shared_ptr<store::BlobWriter>& writer);
   // kNotFound/no_such_upload for what is no upload's name or is not there any more.
   [[nodiscard]] async::Task<Result<UploadRecord>> read_upload(std::string bucket, std::string key,
                                                               std::string upload_id,
-                                                              replica::Mutation* change = nullptr);
+                                                              store::Mutation* change = nullptr);
   // Rows of an upload's parts with numbers above `after_number`, ascending.
-  [[nodiscard]] async::Task<Result<std::vector<replica::Row>>> read_part_rows(
+  [[nodiscard]] async::Task<Result<std::vector<store::Row>>> read_part_rows(
       std::string bucket, std::string key, UploadId id, uint32_t after_number, size_t rows_max);
 
  private:
@@ -203,12 +203,12 @@ struct ObjectStore::Impl {
 
 // Removes from the mutation's drops the blobs that another version or snapshot of the key refers
 // to. The key is locked; the mutation outlives the task.
-[[nodiscard]] async::Task<Status> keep_shared(replica::Store& store, std::string bucket,
-                                              std::string key, replica::Mutation& mutation);
+[[nodiscard]] async::Task<Status> keep_shared(store::Store& store, std::string bucket,
+                                              std::string key, store::Mutation& mutation);
 
 // Purges all soft-deleted versions of a bucket, each in a commit of its own. The caller holds the
 // bucket's lock exclusively.
-[[nodiscard]] async::Task<Status> purge_all_soft_deleted(replica::Store& store, std::string bucket);
+[[nodiscard]] async::Task<Status> purge_all_soft_deleted(store::Store& store, std::string bucket);
 
 [[nodiscard]] Validators validators_of(const ObjectRecord& record) noexcept;
 

@@ -12,18 +12,18 @@ constexpr std::string_view kKeysTopic = "keys";
 constexpr std::string_view kKeysPlacement = "strata:keys";
 constexpr std::string_view kKeysRow = "k";
 
-async::Task<Result<std::optional<replica::Row>>> read_keys(replica::Store& store) {
+async::Task<Result<std::optional<store::Row>>> read_keys(store::Store& store) {
   return store.get(std::string(kKeysPlacement), std::string(kKeysRow));
 }
 
-async::Task<Status> write_keys(replica::Store& store, std::optional<replica::Row> before,
+async::Task<Status> write_keys(store::Store& store, std::optional<store::Row> before,
                                std::string text) {
-  replica::Mutation mutation;
+  store::Mutation mutation;
   mutation.placement = kKeysPlacement;
   mutation.seen.push_back({std::string(kKeysRow), std::move(before)});
   mutation.puts.push_back({std::string(kKeysRow), std::move(text)});
-  const Result<replica::Sequence> done = co_await store.commit(std::move(mutation));
-  if (!done.ok() && done.error().reason == replica::kReasonRaced) {
+  const Result<store::Sequence> done = co_await store.commit(std::move(mutation));
+  if (!done.ok() && done.error().reason == store::kReasonRaced) {
     co_return Error(Code::kConflict, "another server has written the keys");
   }
   if (!done.ok()) co_return done.error();
@@ -32,7 +32,7 @@ async::Task<Status> write_keys(replica::Store& store, std::optional<replica::Row
 
 class KeysInRow final : public encryption::KeyStorage {
  public:
-  KeysInRow(replica::Store& store, async::LoopThreads& loops) : store_(store), loops_(loops) {}
+  KeysInRow(store::Store& store, async::LoopThreads& loops) : store_(store), loops_(loops) {}
   [[nodiscard]] Result<ByteVector> read() override {
     TRY_ASSIGN(before_, loops_.run(read_keys(store_)));
     if (!before_) return Error(Code::kNotFound, "there are no keys yet");
@@ -45,16 +45,16 @@ class KeysInRow final : public encryption::KeyStorage {
   [[nodiscard]] std::string name() const override { return "the keys in the store"; }
 
  private:
-  replica::Store& store_;
+  store::Store& store_;
   async::LoopThreads& loops_;
-  std::optional<replica::Row> before_;
+  std::optional<store::Row> before_;
 };
 
 // Tells the other servers, if there are any, of each write, so that they stop encrypting with an
 // older generation.
 class AnnouncedKeys final : public encryption::KeyStorage {
  public:
-  AnnouncedKeys(std::unique_ptr<KeyStorage> storage, replica::Coordinator* others,
+  AnnouncedKeys(std::unique_ptr<KeyStorage> storage, store::Coordinator* others,
                 async::LoopThreads& loops, const std::atomic<bool>& refuses)
       : storage_(std::move(storage)), others_(others), loops_(loops), refuses_(refuses) {}
   [[nodiscard]] Result<ByteVector> read() override { return storage_->read(); }
@@ -70,7 +70,7 @@ class AnnouncedKeys final : public encryption::KeyStorage {
 
  private:
   const std::unique_ptr<KeyStorage> storage_;
-  replica::Coordinator* const others_;
+  store::Coordinator* const others_;
   async::LoopThreads& loops_;
   const std::atomic<bool>& refuses_;
 };
@@ -82,13 +82,13 @@ async::Task<void> on_keys_changed(encryption::KeyRing& ring) {
 
 }  // namespace
 
-Result<std::unique_ptr<StoreKeys>> StoreKeys::open(replica::Store& store,
+Result<std::unique_ptr<StoreKeys>> StoreKeys::open(store::Store& store,
                                                    std::unique_ptr<encryption::KeyStorage> file,
                                                    async::LoopThreads& loops,
                                                    const io::Clock& clock, RandomSource& random) {
   std::unique_ptr<encryption::KeyStorage> storage = std::move(file);
   if (!storage) storage = std::make_unique<KeysInRow>(store, loops);
-  replica::Coordinator* const others = store.coordinator();
+  store::Coordinator* const others = store.coordinator();
   std::unique_ptr<StoreKeys> keys(new StoreKeys(store, loops));
   storage =
       std::make_unique<AnnouncedKeys>(std::move(storage), others, loops, keys->refuses_changes_);
@@ -101,7 +101,7 @@ Result<std::unique_ptr<StoreKeys>> StoreKeys::open(replica::Store& store,
 }
 
 StoreKeys::~StoreKeys() {
-  if (replica::Coordinator* const others = store_.coordinator()) {
+  if (store::Coordinator* const others = store_.coordinator()) {
     others->subscribe(std::string(kKeysTopic), nullptr);
   }
 }
@@ -118,7 +118,7 @@ Status StoreKeys::copy_to(encryption::KeyStorage& storage) {
   return written;
 }
 
-Status StoreKeys::copy_to(replica::Store& store) {
+Status StoreKeys::copy_to(store::Store& store) {
   KeysInRow storage(store, loops_);
   return copy_to(storage);
 }
@@ -143,7 +143,7 @@ Status StoreKeys::make_first_keys(ObjectStore& objects) {
   // A full disk does not stop the start: the next one tries again.
   const Status noted =
       loops_.run(objects.replace_metadata_record(kHasKeysRecord, std::nullopt, "yes"));
-  if (!noted.ok() && noted.error().reason != replica::kReasonRaced) {
+  if (!noted.ok() && noted.error().reason != store::kReasonRaced) {
     log::warning("keys.not_noted", {{"error", noted.error().to_string()}});
   }
   return {};

@@ -21,8 +21,8 @@ class StoreKeys {
  public:
   // Reads the keys and makes none. file: null for keys in the store. The rest outlives this.
   [[nodiscard]] static Result<std::unique_ptr<StoreKeys>> open(
-      replica::Store& store, std::unique_ptr<encryption::KeyStorage> file,
-      async::LoopThreads& loops, const io::Clock& clock, RandomSource& random);
+      store::Store& store, std::unique_ptr<encryption::KeyStorage> file, async::LoopThreads& loops,
+      const io::Clock& clock, RandomSource& random);
   ~StoreKeys();
   StoreKeys(const StoreKeys&) = delete;
   StoreKeys& operator=(const StoreKeys&) = delete;
@@ -35,14 +35,14 @@ class StoreKeys {
   // For migration: blocks or unblocks key creation, and copies the keys to the destination's store
   // or key file.
   void refuse_changes(bool refuse) noexcept { refuses_changes_ = refuse; }
-  [[nodiscard]] Status copy_to(replica::Store& store);
+  [[nodiscard]] Status copy_to(store::Store& store);
   [[nodiscard]] Status copy_to(io::FileSystem& files, const std::string& path);
 
  private:
-  StoreKeys(replica::Store& store, async::LoopThreads& loops) : store_(store), loops_(loops) {}
+  StoreKeys(store::Store& store, async::LoopThreads& loops) : store_(store), loops_(loops) {}
   [[nodiscard]] Status copy_to(encryption::KeyStorage& storage);
 
-  replica::Store& store_;
+  store::Store& store_;
   async::LoopThreads& loops_;
   std::atomic<bool> refuses_changes_{false};
   std::unique_ptr<encryption::KeyRing> ring_;

@@ -38,18 +38,18 @@ std::vector<SizedRows> sized_rows_of(std::string_view bucket) {
 
 }  // namespace
 
-async::Task<Status> walk_stored_sizes(replica::Store& store, std::string bucket,
+async::Task<Status> walk_stored_sizes(store::Store& store, std::string bucket,
                                       StoredSizeVisitor see) {
   const std::vector<SizedRows> kinds = sized_rows_of(bucket);
   for (const SizedRows& kind : kinds) {
     for (std::string from = kind.head;;) {
-      replica::ScanRequest request;
+      store::ScanRequest request;
       request.from = from;
       request.to = rows::prefix_end(kind.head);
       request.rows_max = kSizedRowsAtOnce;
-      CO_TRY_ASSIGN(const std::vector<replica::Row> found, co_await store.scan(std::move(request)));
+      CO_TRY_ASSIGN(const std::vector<store::Row> found, co_await store.scan(std::move(request)));
       if (found.empty()) break;
-      for (const replica::Row& row : found) CO_TRY(see_row(kind, row.value, see));
+      for (const store::Row& row : found) CO_TRY(see_row(kind, row.value, see));
       from = found.back().key + '\0';
     }
   }

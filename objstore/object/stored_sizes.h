@@ -18,7 +18,7 @@ using StoredSizeVisitor =
     std::function<Status(std::string_view kind, std::string_view storage_class, uint64_t bytes)>;
 
 // Delete markers are left out. The store outlives the task.
-[[nodiscard]] async::Task<Status> walk_stored_sizes(replica::Store& store, std::string bucket,
+[[nodiscard]] async::Task<Status> walk_stored_sizes(store::Store& store, std::string bucket,
                                                     StoredSizeVisitor see);
 
 }  // namespace strata::object

@@ -20,7 +20,7 @@ struct NamedUpload {
   UploadId id;
 };
 
-async::Task<Result<std::vector<NamedUpload>>> some_uploads(replica::Store& store,
+async::Task<Result<std::vector<NamedUpload>>> some_uploads(store::Store& store,
                                                            const std::string& bucket) {
   std::vector<NamedUpload> found;
   ListingWalk walk(store, rows::uploads_prefix(bucket), "", "", "", kUploadsAtOnce);
@@ -36,28 +36,28 @@ async::Task<Result<std::vector<NamedUpload>>> some_uploads(replica::Store& store
 
 }  // namespace
 
-async::Task<Result<replica::Mutation>> upload_removal(replica::Store& store, std::string bucket,
-                                                      std::string key, UploadId id,
-                                                      std::vector<replica::Mutation::Seen> seen) {
+async::Task<Result<store::Mutation>> upload_removal(store::Store& store, std::string bucket,
+                                                    std::string key, UploadId id,
+                                                    std::vector<store::Mutation::Seen> seen) {
   const bool of_blocks = id == UploadId::of_blocks();
   const bool shared = store.coordinator() != nullptr;
   const std::string mark = rows::upload_parts_mark(bucket, key, id);
-  replica::ScanRequest request;
+  store::ScanRequest request;
   request.from = of_blocks ? rows::blocks_prefix(bucket, key) : rows::parts_prefix(bucket, key, id);
   request.to = rows::prefix_end(request.from);
-  request.rows_max = replica::kScanRowsMax;
+  request.rows_max = store::kScanRowsMax;
   request.placement = rows::placement(bucket, key);
   for (;;) {
-    replica::Mutation mutation;
+    store::Mutation mutation;
     mutation.placement = request.placement;
     mutation.seen = seen;
     if (shared) {
       // Read the marker before the parts, so that a later part makes the commit fail.
-      CO_TRY_ASSIGN(std::optional<replica::Row> row, co_await store.get(request.placement, mark));
+      CO_TRY_ASSIGN(std::optional<store::Row> row, co_await store.get(request.placement, mark));
       mutation.seen.push_back({mark, std::move(row)});
     }
-    CO_TRY_ASSIGN(std::vector<replica::Row> parts, co_await store.scan(request));
-    for (replica::Row& row : parts) {
+    CO_TRY_ASSIGN(std::vector<store::Row> parts, co_await store.scan(request));
+    for (store::Row& row : parts) {
       CO_TRY_ASSIGN(const PartRecord part, decode_part(row.value));
       if (part.blob) mutation.drops.push_back(*part.blob);
       mutation.deletes.push_back(std::move(row.key));
@@ -74,13 +74,13 @@ async::Task<Result<replica::Mutation>> upload_removal(replica::Store& store, std
   }
 }
 
-async::Task<Status> remove_all_uploads(replica::Store& store, std::string bucket) {
+async::Task<Status> remove_all_uploads(store::Store& store, std::string bucket) {
   for (;;) {
     CO_TRY_ASSIGN(std::vector<NamedUpload> uploads, co_await some_uploads(store, bucket));
     if (uploads.empty()) co_return Status();
     for (NamedUpload& upload : uploads) {
-      std::vector<replica::Mutation::Seen> nothing;
-      CO_TRY_ASSIGN(replica::Mutation mutation,
+      std::vector<store::Mutation::Seen> nothing;
+      CO_TRY_ASSIGN(store::Mutation mutation,
                     co_await upload_removal(store, bucket, std::move(upload.key), upload.id,
                                             std::move(nothing)));
       CO_TRY(co_await commit_without_event(store, std::move(mutation)));

@@ -12,12 +12,12 @@ namespace strata::object {
 
 // Builds the mutation that removes the upload, conditional on `seen`. The caller prevents local
 // changes to the upload until the commit. kReasonRaced if a peer has changed it.
-[[nodiscard]] async::Task<Result<replica::Mutation>> upload_removal(
-    replica::Store& store, std::string bucket, std::string key, UploadId id,
-    std::vector<replica::Mutation::Seen> seen);
+[[nodiscard]] async::Task<Result<store::Mutation>> upload_removal(
+    store::Store& store, std::string bucket, std::string key, UploadId id,
+    std::vector<store::Mutation::Seen> seen);
 
 // Removes all uploads of a bucket, each in a commit of its own. The caller holds the bucket's lock
 // exclusively.
-[[nodiscard]] async::Task<Status> remove_all_uploads(replica::Store& store, std::string bucket);
+[[nodiscard]] async::Task<Status> remove_all_uploads(store::Store& store, std::string bucket);
 
 }  // namespace strata::object

@@ -53,13 +53,13 @@ Error no_such_upload() {
 async::Task<Result<UploadRecord>> ObjectStore::Impl::read_upload(std::string bucket,
                                                                  std::string key,
                                                                  std::string upload_id,
-                                                                 replica::Mutation* change) {
+                                                                 store::Mutation* change) {
   CO_TRY(check_names(bucket, key));
   const std::optional<UploadId> id = UploadId::parse(upload_id);
   if (id) {
     std::string row_key = rows::upload(bucket, key, *id);
     std::string placement = rows::placement(bucket, key);
-    CO_TRY_ASSIGN(const std::optional<replica::Row> row,
+    CO_TRY_ASSIGN(const std::optional<store::Row> row,
                   co_await read_row(std::move(placement), std::move(row_key), change));
     if (row) co_return decode_upload(row->value);
   }
@@ -67,15 +67,15 @@ async::Task<Result<UploadRecord>> ObjectStore::Impl::read_upload(std::string buc
   co_return no_such_upload();
 }
 
-async::Task<Result<std::vector<replica::Row>>> ObjectStore::Impl::read_part_rows(
+async::Task<Result<std::vector<store::Row>>> ObjectStore::Impl::read_part_rows(
     std::string bucket, std::string key, UploadId id, uint32_t after_number, size_t rows_max) {
-  if (after_number >= kPartNumberMax || rows_max == 0) co_return std::vector<replica::Row>();
-  replica::ScanRequest request;
+  if (after_number >= kPartNumberMax || rows_max == 0) co_return std::vector<store::Row>();
+  store::ScanRequest request;
   request.from = rows::part(bucket, key, id, after_number + 1);
   request.to = rows::prefix_end(rows::parts_prefix(bucket, key, id));
   request.rows_max = rows_max;
   request.placement = rows::placement(bucket, key);
-  Result<std::vector<replica::Row>> found = co_await store.scan(std::move(request));
+  Result<std::vector<store::Row>> found = co_await store.scan(std::move(request));
   co_return std::move(found);
 }
 
@@ -113,7 +113,7 @@ async::Task<Result<UploadInfo>> ObjectStore::create_upload(CreateUploadRequest r
       co_await impl.read_current(request.bucket, request.key, nullptr);
   const uint64_t random = random_of_upload(impl.random_u64(), current.ok() && is_object(*current));
   const UploadId id = UploadId::make(impl.store.next_stamp(), random);
-  replica::Mutation mutation;
+  store::Mutation mutation;
   mutation.placement = rows::placement(request.bucket, request.key);
   mutation.puts.push_back({rows::upload(request.bucket, request.key, id), encode(record)});
   CO_TRY(co_await impl.buckets.commit(request.bucket, std::move(mutation)));
@@ -134,10 +134,10 @@ async::Task<Status> ObjectStore::Impl::try_abort_upload(const std::string& bucke
   std::string placement = rows::placement(bucket, key);
   const async::KeyMutex::Guard guard = co_await keys.lock(placement);
   CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(bucket));
-  replica::Mutation read;
+  store::Mutation read;
   CO_TRY(co_await read_upload(bucket, key, upload_id, &read));
   const UploadId id = *UploadId::parse(upload_id);
-  CO_TRY_ASSIGN(replica::Mutation mutation,
+  CO_TRY_ASSIGN(store::Mutation mutation,
                 co_await upload_removal(store, bucket, key, id, std::move(read.seen)));
   CO_TRY(co_await buckets.commit(locked, std::move(mutation), kNoChange));
   co_return Status();
@@ -187,7 +187,7 @@ async::Task<Result<ListPartsPage>> ObjectStore::list_parts(std::string bucket, s
   CO_TRY(check_names(bucket, key));
   const std::optional<UploadId> id = UploadId::parse(upload_id);
   parts_max = std::min(parts_max, kListPartsMax);
-  std::vector<replica::Row> found;
+  std::vector<store::Row> found;
   if (id && parts_max > 0) {
     CO_TRY_ASSIGN(found,
                   co_await impl.read_part_rows(bucket, key, *id, after_number, parts_max + 1));
@@ -196,7 +196,7 @@ async::Task<Result<ListPartsPage>> ObjectStore::list_parts(std::string bucket, s
   CO_TRY_ASSIGN(UploadRecord record, co_await impl.read_upload(bucket, key, upload_id));
   ListPartsPage page;
   page.upload = upload_info(key, *id, std::move(record));
-  for (const replica::Row& row : found) {
+  for (const store::Row& row : found) {
     if (page.parts.size() == parts_max) {
       page.truncated = true;
       page.next_part_number = page.parts.back().number;

@@ -60,37 +60,37 @@ Error invalid_version_id() {
   return Error(Code::kInvalidArgument, reason::kInvalidVersionId, "Invalid version id specified");
 }
 
-async::Task<Result<std::optional<replica::Row>>> ObjectStore::Impl::read_row(
-    std::string placement, std::string row_key, replica::Mutation* change) {
+async::Task<Result<std::optional<store::Row>>> ObjectStore::Impl::read_row(
+    std::string placement, std::string row_key, store::Mutation* change) {
   const bool note = change != nullptr && store.coordinator() != nullptr;
   std::string noted = note ? row_key : std::string();
-  CO_TRY_ASSIGN(std::optional<replica::Row> row,
+  CO_TRY_ASSIGN(std::optional<store::Row> row,
                 co_await store.get(std::move(placement), std::move(row_key)));
   if (note) change->seen.push_back({std::move(noted), row});
   co_return std::move(row);
 }
 
-async::Task<Status> ObjectStore::Impl::check_seen(const replica::Mutation& change) {
+async::Task<Status> ObjectStore::Impl::check_seen(const store::Mutation& change) {
   if (store.coordinator() == nullptr) co_return Status();
-  for (const replica::Mutation::Seen& seen : change.seen) {
-    CO_TRY_ASSIGN(const std::optional<replica::Row> row,
+  for (const store::Mutation::Seen& seen : change.seen) {
+    CO_TRY_ASSIGN(const std::optional<store::Row> row,
                   co_await store.get(change.placement, seen.key));
     const bool same = row && seen.row
                           ? row->sequence == seen.row->sequence && row->value == seen.row->value
                           : !row && !seen.row;
     if (!same)
-      co_return Error(Code::kBusy, replica::kReasonRaced, "another server has changed the key");
+      co_return Error(Code::kBusy, store::kReasonRaced, "another server has changed the key");
   }
   co_return Status();
 }
 
 async::Task<Result<MaybeRecord>> ObjectStore::Impl::read_record(std::string placement,
                                                                 std::string row_key,
-                                                                replica::Mutation* change) {
+                                                                store::Mutation* change) {
   auto reading = change != nullptr && store.coordinator() != nullptr
                      ? read_row(std::move(placement), std::move(row_key), change)
                      : store.get(std::move(placement), std::move(row_key));
-  CO_TRY_ASSIGN(const std::optional<replica::Row>& row, co_await std::move(reading));
+  CO_TRY_ASSIGN(const std::optional<store::Row>& row, co_await std::move(reading));
   MaybeRecord record;
   if (row) CO_TRY(decode_object(row->value, ObjectDepth::kWhole, record.emplace()));
   co_return std::move(record);
@@ -98,7 +98,7 @@ async::Task<Result<MaybeRecord>> ObjectStore::Impl::read_record(std::string plac
 
 async::Task<Result<MaybeRecord>> ObjectStore::Impl::read_current(std::string_view bucket,
                                                                  std::string_view key,
-                                                                 replica::Mutation* change) {
+                                                                 store::Mutation* change) {
   return read_record(rows::placement(bucket, key), rows::object(bucket, key), change);
 }
 
@@ -106,10 +106,10 @@ async::Task<Result<MaybeRecord>> ObjectStore::Impl::find_version(std::string buc
                                                                  std::string key,
                                                                  std::string version_id,
                                                                  const MaybeRecord& current,
-                                                                 replica::Mutation* change) {
+                                                                 store::Mutation* change) {
   const bool null_version = version_id == kNullVersion;
   const std::optional<uint64_t> tick = tick_of_snapshot(version_id);
-  std::optional<replica::Sequence> stamp;
+  std::optional<store::Sequence> stamp;
   if (!null_version && !tick) {
     stamp = stamp_of_version_id(version_id);
     if (!stamp) co_return invalid_version_id();
@@ -159,12 +159,12 @@ async::Task<Status> ObjectStore::Impl::make_current(const BucketInfo& bucket,
                                                     const std::string& key,
                                                     const MaybeRecord& current,
                                                     ObjectRecord& record,
-                                                    replica::Mutation& mutation) {
+                                                    store::Mutation& mutation) {
   const Versioning versioning = versioning_of(bucket);
   record.stamp = store.next_stamp();
   // The current stamp may be ahead if it came from a peer's clock or from a migrated store.
   if (current && current->stamp >= record.stamp) {
-    record.stamp = replica::Sequence(current->stamp.value() + 1);
+    record.stamp = store::Sequence(current->stamp.value() + 1);
   }
   record.modified = clock.wall_now();
   record.version_id = versioning == Versioning::kEnabled
@@ -211,11 +211,11 @@ async::Task<Status> ObjectStore::Impl::make_current(const BucketInfo& bucket,
 
 async::Task<Result<ObjectInfo>> ObjectStore::Impl::add_version(
     std::string bucket, std::string key, ObjectRecord record,
-    std::unique_ptr<replica::BlobWriter> writer, Conditions conditions, EventTrigger why) {
-  const std::shared_ptr<replica::BlobWriter> body = std::move(writer);
+    std::unique_ptr<store::BlobWriter> writer, Conditions conditions, EventTrigger why) {
+  const std::shared_ptr<store::BlobWriter> body = std::move(writer);
   if (hints != nullptr && conditions.empty() && hints->probably_new()) {
     Status guessed = co_await try_add_version(bucket, key, record, body, conditions, why, true);
-    const bool raced = !guessed.ok() && guessed.error().reason == replica::kReasonRaced;
+    const bool raced = !guessed.ok() && guessed.error().reason == store::kReasonRaced;
     if (guessed.ok() || raced) hints->learn(!raced);
     if (guessed.ok()) co_return record.take_info(std::move(key));
     if (!raced) co_return std::move(guessed).error();
@@ -229,9 +229,9 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::add_version(
 
 async::Task<Status> ObjectStore::Impl::try_add_version(
     const std::string& bucket, const std::string& key, ObjectRecord& record,
-    const std::shared_ptr<replica::BlobWriter>& writer, const Conditions& conditions,
+    const std::shared_ptr<store::BlobWriter>& writer, const Conditions& conditions,
     EventTrigger why, bool guess) {
-  replica::Mutation mutation;
+  store::Mutation mutation;
   mutation.placement = rows::placement(bucket, key);
   const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
   CO_TRY_ASSIGN(const Buckets::LockedBucket& locked, co_await buckets.lock_bucket(bucket));

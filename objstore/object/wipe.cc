@@ -27,7 +27,7 @@ std::string placement_to_wipe(const rows::RowName& name) {
 }
 
 // A record that cannot be read goes too; the scrub finds its blobs.
-std::vector<replica::BlobRef> blobs_to_wipe(RowKind kind, const std::string& value) {
+std::vector<store::BlobRef> blobs_to_wipe(RowKind kind, const std::string& value) {
   if (kind == RowKind::kBucket || kind == RowKind::kMetadataRecord || kind == RowKind::kUpload)
     return {};
   if (kind == RowKind::kEvent) return {};
@@ -37,25 +37,25 @@ std::vector<replica::BlobRef> blobs_to_wipe(RowKind kind, const std::string& val
     return {};
   }
   const Result<ObjectRecord> record = decode_object(value);
-  return record.ok() ? record->blobs() : std::vector<replica::BlobRef>();
+  return record.ok() ? record->blobs() : std::vector<store::BlobRef>();
 }
 
-async::Task<Status> wipe_range(replica::Store& store, replica::ScanRequest scan,
+async::Task<Status> wipe_range(store::Store& store, store::ScanRequest scan,
                                const WipeRequest& request) {
-  std::map<std::string, replica::Mutation> groups;
+  std::map<std::string, store::Mutation> groups;
   for (bool more = true; more;) {
-    CO_TRY_ASSIGN(const std::vector<replica::Row> page, co_await store.scan(scan));
+    CO_TRY_ASSIGN(const std::vector<store::Row> page, co_await store.scan(scan));
     more = page.size() == scan.rows_max;
     if (more) scan.from = page.back().key + '\0';
-    for (const replica::Row& row : page) {
+    for (const store::Row& row : page) {
       const std::optional<rows::RowName> name = rows::parse(row.key);
       if (!name || request.keeps(*name)) continue;
       std::string placement = placement_to_wipe(*name);
-      const std::vector<replica::BlobRef> blobs = blobs_to_wipe(name->kind, row.value);
-      replica::Mutation& group = groups[request.group_of(placement)];
+      const std::vector<store::BlobRef> blobs = blobs_to_wipe(name->kind, row.value);
+      store::Mutation& group = groups[request.group_of(placement)];
       const size_t names = group.deletes.size() + group.drops.size();
       if (names != 0 && names + blobs.size() >= kWipeNamesMax) {
-        replica::Mutation full = std::exchange(group, replica::Mutation());
+        store::Mutation full = std::exchange(group, store::Mutation());
         CO_TRY(co_await commit_without_event(store, std::move(full)));
       }
       group.placement = std::move(placement);
@@ -83,7 +83,7 @@ async::Task<Status> Buckets::wipe(const WipeRequest& request) {
   count_.reset();
   for (const std::string& name : known_names()) forget(name);
   for (const auto& range : kWipeRanges) {
-    replica::ScanRequest scan{.from = range.first, .to = range.second, .rows_max = kWipePageRows};
+    store::ScanRequest scan{.from = range.first, .to = range.second, .rows_max = kWipePageRows};
     CO_TRY(co_await wipe_range(store_, std::move(scan), request));
   }
   co_return Status();

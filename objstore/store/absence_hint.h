@@ -4,7 +4,7 @@
 // costs a retry. Stores whose reads are expensive implement this interface.
 #pragma once
 
-namespace strata::replica {
+namespace strata::store {
 
 class AbsenceHint {
  public:
@@ -14,4 +14,4 @@ class AbsenceHint {
   virtual void learn(bool was_new) noexcept = 0;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store

@@ -3,7 +3,7 @@
 
 #include <memory>
 
-namespace strata::replica {
+namespace strata::store {
 
 class Background::Job final : public async::BlockingPool::Job {
  public:
@@ -51,4 +51,4 @@ void Background::drain() {
   idle_.wait(lock, [this]() REQUIRES(mutex_) { return running_ == 0; });
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store

@@ -10,7 +10,7 @@
 #include "common/base/mutex.h"
 #include "common/runtime/async/blocking_pool.h"
 
-namespace strata::replica {
+namespace strata::store {
 
 class Background {
  public:
@@ -38,4 +38,4 @@ class Background {
   size_t running_ GUARDED_BY(mutex_) = 0;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store

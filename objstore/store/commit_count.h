@@ -7,7 +7,7 @@
 #include <atomic>
 #include <cstdint>
 
-namespace strata::replica {
+namespace strata::store {
 
 class CommitCount {
  public:
@@ -31,4 +31,4 @@ class CommitCount {
   std::atomic<uint64_t> count_{0};
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store

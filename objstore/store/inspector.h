@@ -15,7 +15,7 @@
 #include "common/base/result.h"
 #include "objstore/store/store.h"
 
-namespace strata::replica {
+namespace strata::store {
 
 // One copy on one drive that should have it.
 struct CopyReport {
@@ -71,4 +71,4 @@ class Inspector {
   [[nodiscard]] virtual std::unique_ptr<ReadPin> pin() = 0;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store

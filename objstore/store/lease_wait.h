@@ -13,7 +13,7 @@
 #include "common/runtime/async/task.h"
 #include "objstore/store/store.h"
 
-namespace strata::replica {
+namespace strata::store {
 
 // Longer than the lease of a process that died.
 inline constexpr Duration kLeaseWaitMax = std::chrono::seconds(40);
@@ -37,4 +37,4 @@ inline constexpr Duration kLeaseWaitMax = std::chrono::seconds(40);
   }
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store

@@ -5,8 +5,8 @@
 
 #include <string_view>
 
-namespace strata::replica {
+namespace strata::store {
 
 inline constexpr std::string_view kMovePlacement = "strata:moving";
 
-}  // namespace strata::replica
+}  // namespace strata::store

@@ -6,7 +6,7 @@
 
 #include "objstore/store/store.h"
 
-namespace strata::replica {
+namespace strata::store {
 
 class NarrowingPin : public ReadPin {
  public:
@@ -14,4 +14,4 @@ class NarrowingPin : public ReadPin {
   virtual void hold_only(std::vector<BlobId> blobs) = 0;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store

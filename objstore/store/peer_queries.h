@@ -12,7 +12,7 @@
 #include "common/base/result.h"
 #include "common/runtime/async/task.h"
 
-namespace strata::replica {
+namespace strata::store {
 
 class PeerQueries {
  public:
@@ -26,4 +26,4 @@ class PeerQueries {
                                                                           std::string question) = 0;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store

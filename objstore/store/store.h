@@ -37,7 +37,7 @@
 #include "common/runtime/async/byte_source.h"
 #include "common/runtime/async/task.h"
 
-namespace strata::replica {
+namespace strata::store {
 
 // The reason of a kIo error when the drives that hold the data are out of service or missing.
 inline constexpr std::string_view kReasonTooFewDrives = "too_few_drives";
@@ -264,4 +264,4 @@ class Store {
   std::atomic<bool> refuses_changes_{false};
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store

@@ -16,7 +16,7 @@
 #include "strata/attach/volume_writer.h"
 #include "strata/base/control_client.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 std::string new_token() {
@@ -184,4 +184,4 @@ Result<bool> detach_volume(io::FileSystem& files, const std::string& data,
   return true;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

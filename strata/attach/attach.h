@@ -15,7 +15,7 @@
 #include "common/base/result.h"
 #include "strata/attach/attach_ublk.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 struct AttachRequest {
   std::string data;
@@ -62,4 +62,4 @@ struct VolumeInUse {
 [[nodiscard]] std::vector<VolumeInUse> attached_in_use(io::FileSystem& files,
                                                        const std::string& data);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -20,7 +20,7 @@
 #include "strata/base/comparison_package.h"
 #include "strata/base/control_client.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 namespace fs = std::filesystem;
@@ -176,4 +176,4 @@ std::string AttachJob::log_end() const {
   return text.ok() && !text->empty() ? to_string(*text) : "it said nothing";
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

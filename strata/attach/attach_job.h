@@ -17,7 +17,7 @@
 #include "strata/attach/attach_ublk.h"
 #include "strata/base/nbd_address.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Checks the user's privileges. With ublk the server creates the device, and mount reports by
 // itself that it needs root.
@@ -76,4 +76,4 @@ class AttachJob {
   std::optional<host::Attachment> known_;
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -6,7 +6,7 @@
 #include "blockdev/export/host/command.h"
 #include "strata/attach/attach.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 Result<std::string> choose_method(const std::string& wanted, std::string& why,
                                   std::string no_ublk) {
@@ -42,4 +42,4 @@ Result<std::string> choose_method(const std::string& wanted, std::string& why,
   return std::string("fuse");
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

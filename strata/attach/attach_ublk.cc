@@ -13,7 +13,7 @@
 #include "common/base/codec/json.h"
 #include "strata/base/control_client.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 namespace fs = std::filesystem;
@@ -85,4 +85,4 @@ Status release_ublk(io::FileSystem& files, const std::string& data, const std::s
   return ublk::Device::discard(*driver, record->number, record->identity);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -8,7 +8,7 @@
 #include "common/base/result.h"
 #include "common/runtime/io/file_system.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 struct UblkOptions {
   uint32_t queues = 0;  // 0: as many as fit the host
@@ -35,4 +35,4 @@ struct UblkOptions {
 [[nodiscard]] Status release_ublk(io::FileSystem& files, const std::string& data,
                                   const std::string& volume, bool force);
 
-}  // namespace strata::roof
+}  // namespace strata::app

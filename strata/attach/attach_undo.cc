@@ -19,7 +19,7 @@
 #include "strata/base/control_client.h"
 #include "strata/base/control_paths.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 namespace fs = std::filesystem;
@@ -182,4 +182,4 @@ pid_t AttachJob::process_with_argument(const std::string& argument) {
   return 0;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

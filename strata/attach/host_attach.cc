@@ -11,7 +11,7 @@
 #include "common/base/log.h"
 #include "strata/base/comparison_package.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 namespace fs = std::filesystem;
@@ -65,4 +65,4 @@ Status detach_from_host(const HostAttachment& there) {
   return {};
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -8,7 +8,7 @@
 
 #include "common/base/result.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 struct HostAttachment {
   const std::string& data;  // the server's folder
@@ -21,4 +21,4 @@ struct HostAttachment {
 [[nodiscard]] Result<std::string> attach_to_host(const HostAttachment& spec);
 [[nodiscard]] Status detach_from_host(const HostAttachment& there);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -6,7 +6,7 @@
 #include "common/base/wait_until.h"
 #include "strata/base/control_client.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 Result<std::string> writer_of(const std::string& data, const std::string& volume) {
   constexpr std::chrono::seconds kLeaveTime{2};
@@ -27,4 +27,4 @@ Status check_usable(const nlohmann::json& shown) {
                               "' cannot be used: " + shown.value("problem", ""));
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

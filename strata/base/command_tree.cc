@@ -10,7 +10,7 @@
 
 #include "common/base/user_input.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // What other programs call these actions.
@@ -110,4 +110,4 @@ std::optional<std::string> suggest_correction(const Command& program,
   return std::nullopt;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

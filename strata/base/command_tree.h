@@ -10,7 +10,7 @@ namespace CLI {
 class App;
 }
 
-namespace strata::roof {
+namespace strata::app {
 
 struct CommandOption {
   std::vector<std::string> names;  // "--data", "-d"; empty for a positional argument
@@ -36,4 +36,4 @@ struct Command {
 [[nodiscard]] std::optional<std::string> suggest_correction(const Command& program,
                                                             const std::vector<std::string>& words);
 
-}  // namespace strata::roof
+}  // namespace strata::app

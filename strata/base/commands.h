@@ -14,7 +14,7 @@ namespace CLI {
 class App;
 }
 
-namespace strata::roof {
+namespace strata::app {
 
 // Runs the chosen command after parsing. It prints its own errors, with advice, to standard error.
 using CommandAction = std::function<ExitCode()>;
@@ -58,4 +58,4 @@ void add_completion_command(CLI::App& program, CommandAction& chosen);
 void add_manual_command(CLI::App& program, CommandAction& chosen);
 void add_version_command(CLI::App& program, CommandAction& chosen);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -10,7 +10,7 @@
 #include <system_error>
 #include <vector>
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr const char* kFolderVariable = "STRATA_COMPARE_DIR";
@@ -57,4 +57,4 @@ Result<std::string> comparison_package() {
                   (beside / "../share/strata/bench").lexically_normal().string(), kFolderVariable));
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -5,7 +5,7 @@
 
 #include "common/base/result.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // The interpreter: STRATA_COMPARE_PYTHON (set by the wheel), else the system's, which has the
 // charting packages, else python3 on the PATH. kNotFound if there is none.
@@ -19,4 +19,4 @@ namespace strata::roof {
 // says where it could be put.
 [[nodiscard]] Result<std::string> comparison_package();
 
-}  // namespace strata::roof
+}  // namespace strata::app

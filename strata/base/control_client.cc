@@ -15,7 +15,7 @@
 #include "strata/base/terminal.h"
 #include "strata/options/options.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr std::string_view kUnreachable = "unreachable";
@@ -91,4 +91,4 @@ ExitCode report(const Error& error) {
   return ExitCode::kFailed;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -10,7 +10,7 @@
 #include "common/base/result.h"
 #include "strata/base/exit_codes.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 inline constexpr std::chrono::seconds kResponseTimeout{60};
 
@@ -32,4 +32,4 @@ enum class Reader { kPerson, kProgram };
 // Prints "strata: message" to standard error and gives the exit status that fits.
 [[nodiscard]] ExitCode report(const Error& error);
 
-}  // namespace strata::roof
+}  // namespace strata::app

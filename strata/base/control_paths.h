@@ -1,7 +1,7 @@
 // The paths of the control API: one for each control_NAME.h.
 #pragma once
 
-namespace strata::roof {
+namespace strata::app {
 
 inline constexpr const char* kAccountsPath = "/v1/accounts";
 inline constexpr const char* kAttachmentsPath = "/v1/attachments";
@@ -25,4 +25,4 @@ inline constexpr const char* kVerifyPath = "/v1/verify";
 inline constexpr const char* kVolumesPath = "/v1/volumes";
 inline constexpr const char* kWorkersPath = "/v1/workers";
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -5,7 +5,7 @@
 
 #include "common/base/parse.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr uint64_t kPidFileBytesMax = 32;
@@ -73,4 +73,4 @@ Result<std::unique_ptr<DataFolder>> DataFolder::open(io::FileSystem& files, cons
   return std::unique_ptr<DataFolder>(new DataFolder(files, data, std::move(*lock)));
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -24,7 +24,7 @@
 #include "common/base/result.h"
 #include "common/runtime/io/file_system.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 inline constexpr std::string_view kDataInUseReason = "data_in_use";
 
@@ -53,4 +53,4 @@ class DataFolder {
   std::unique_ptr<io::FileLock> lock_;
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

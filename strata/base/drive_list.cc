@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // The second form has lines of drives that have left, which begin with a word; paths begin with
@@ -125,4 +125,4 @@ Status DriveList::forget(const std::string& path) {
   return write();
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -13,7 +13,7 @@
 #include "common/base/result.h"
 #include "common/runtime/io/file_system.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 inline constexpr size_t kDriveListBytesMax = 256 * kKiB;
 inline constexpr size_t kRememberedMax = 64;
@@ -56,4 +56,4 @@ class DriveList {
 // The absolute path without "." and "..". Symbolic links are not resolved.
 [[nodiscard]] std::string absolute_path(const std::string& path);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -1,7 +1,7 @@
 // The program's exit codes; docs/reference/configuration.md lists the same.
 #pragma once
 
-namespace strata::roof {
+namespace strata::app {
 
 enum class ExitCode {
   kOk = 0,
@@ -11,4 +11,4 @@ enum class ExitCode {
   kDataInUse = 4,    // another server holds the data folder
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

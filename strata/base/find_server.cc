@@ -9,7 +9,7 @@
 #include "strata/options/normalize.h"
 #include "strata/options/options.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr const char* kDefaultDataFolder = "./strata-data";
@@ -62,4 +62,4 @@ void record_data_folder(const std::string& data) {
   }
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

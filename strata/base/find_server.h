@@ -5,7 +5,7 @@
 
 #include "common/base/result.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // The first of: `data` (--data); the folder that the server noted in STRATA_SERVER_FILE;
 // STRATA_DATA; the key `data` of `config` (--config) or STRATA_CONFIG; ./strata-data if it is
@@ -18,4 +18,4 @@ namespace strata::roof {
 // container images set it, so that a health check finds a server whose command names its folder.
 void record_data_folder(const std::string& data);
 
-}  // namespace strata::roof
+}  // namespace strata::app

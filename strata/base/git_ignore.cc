@@ -11,7 +11,7 @@
 #include "common/base/user_input.h"
 #include "common/runtime/io/quarantine.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr std::string_view kIgnoreFile = ".gitignore";
@@ -122,4 +122,4 @@ void write_gitignore(io::FileSystem& files, const std::string& data,
                  "the server a folder of its own with --data"}});
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

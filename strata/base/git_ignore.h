@@ -6,7 +6,7 @@
 
 #include "common/runtime/io/file_system.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Writes a .gitignore into the folder, unless it has one. It ignores everything, or only the
 // server's own names where the folder holds other files or is the current one. Call it before a
@@ -17,4 +17,4 @@ namespace strata::roof {
 void write_gitignore(io::FileSystem& files, const std::string& data,
                      const std::vector<std::string>& named);
 
-}  // namespace strata::roof
+}  // namespace strata::app

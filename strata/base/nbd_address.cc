@@ -18,7 +18,7 @@
 #include "common/runtime/io/file_system.h"
 #include "strata/base/control_client.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // The socket's path; encoded it may hold what JSON cannot.
@@ -99,4 +99,4 @@ std::vector<std::string> NbdAddress::client_arguments() const {
   return {tcp_.host, std::to_string(tcp_.port)};
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -8,7 +8,7 @@
 #include "common/base/result.h"
 #include "common/base/unique_fd.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // "nbd+unix:///EXPORT?socket=PATH", with reserved characters percent-encoded.
 [[nodiscard]] std::string nbd_unix_uri(const std::string& export_name, const std::string& socket);
@@ -37,4 +37,4 @@ class NbdAddress {
   UniqueFd folder_;  // keeps the shorter path valid
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // Prints one line instead of the further options, unless all help is requested.
@@ -39,4 +39,4 @@ void shorten_help(CLI::App& command) {
   command.formatter(std::make_shared<ShortHelp>());
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -5,7 +5,7 @@ namespace CLI {
 class App;
 }
 
-namespace strata::roof {
+namespace strata::app {
 
 // The group of the options that --help leaves out.
 inline constexpr const char* kMoreOptions = "More options";
@@ -13,4 +13,4 @@ inline constexpr const char* kMoreOptions = "More options";
 // Gives the command --help-all.
 void shorten_help(CLI::App& command);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -6,7 +6,7 @@
 #include <iostream>
 #include <nlohmann/json.hpp>
 
-namespace strata::roof {
+namespace strata::app {
 
 nlohmann::json shown_json(const nlohmann::json& value) {
   if (value.is_string()) return escape_text(value.get_ref<const std::string&>());
@@ -51,4 +51,4 @@ void end_progress() {
   if (isatty(STDERR_FILENO) != 0) std::cerr << '\n';
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -14,7 +14,7 @@
 
 #include "common/base/escape.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Escapes every string, including member names. Output for people is built from the result.
 [[nodiscard]] nlohmann::json shown_json(const nlohmann::json& value);
@@ -51,4 +51,4 @@ template <typename... Arguments>
   return fmt::format(layout, in_line(arguments)...);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

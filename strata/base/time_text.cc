@@ -6,7 +6,7 @@
 #include <array>
 #include <ctime>
 
-namespace strata::roof {
+namespace strata::app {
 
 std::string duration_text(int64_t milliseconds) {
   const int64_t seconds = milliseconds / 1000;
@@ -26,4 +26,4 @@ std::string utc_time(int64_t milliseconds) {
   return {text.data(), length};
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

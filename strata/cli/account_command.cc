@@ -12,7 +12,7 @@
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct AccountArguments {
@@ -236,4 +236,4 @@ void add_user_command(CLI::App& program, CommandAction& chosen) {
   }
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

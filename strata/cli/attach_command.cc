@@ -17,7 +17,7 @@
 #include "strata/cli/client_command.h"
 #include "strata/cli/volume_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // A volume that is made for a file goes again if it cannot be attached.
@@ -135,4 +135,4 @@ void add_attach_actions(CLI::App& command, const SharedVolumeArguments& argument
   file->add_option("FILE", arguments->other)->required();
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -14,7 +14,7 @@
 #include "strata/base/control_client.h"
 #include "strata/base/control_paths.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // "/x/My Disk.img" gives My-Disk, or My-Disk-2 if that is taken.
@@ -60,4 +60,4 @@ Result<AttachTarget> find_attach_target(const std::string& data, const std::stri
   return AttachTarget{free_name_for(path, names), path};
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -5,7 +5,7 @@
 
 #include "common/base/result.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 struct AttachTarget {
   std::string volume;
@@ -18,4 +18,4 @@ struct AttachTarget {
 [[nodiscard]] Result<AttachTarget> find_attach_target(const std::string& data,
                                                       const std::string& name_or_file);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -12,7 +12,7 @@
 #include "strata/base/time_text.h"
 #include "strata/cli/client_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct BucketArguments {
@@ -160,4 +160,4 @@ void add_bucket_command(CLI::App& program, CommandAction& chosen) {
   (void)add_bucket_action(*command, "private", "Take that back", arguments, chosen, make_private);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

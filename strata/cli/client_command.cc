@@ -8,7 +8,7 @@
 #include "strata/base/find_server.h"
 #include "strata/base/terminal.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 void find_server_first(CLI::App& command, std::string& data, CommandAction& chosen,
                        CommandAction run) {
@@ -45,4 +45,4 @@ ExitCode call_and_print(const std::string& data, std::string_view method, std::s
   });
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -13,7 +13,7 @@
 #include "strata/base/control_client.h"
 #include "strata/base/exit_codes.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Calls the data folder's server and prints the response, as JSON or formatted by `text`.
 [[nodiscard]] ExitCode call_and_print(const std::string& data, std::string_view method,
@@ -51,4 +51,4 @@ void add_json_flag(CLI::App& action, const std::shared_ptr<Arguments>& arguments
   action.add_flag("--json", arguments->json, "Print JSON");
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

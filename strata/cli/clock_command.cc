@@ -8,7 +8,7 @@
 #include "strata/base/time_text.h"
 #include "strata/cli/client_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct ClockArguments {
@@ -50,4 +50,4 @@ void add_clock_command(CLI::App& program, CommandAction& chosen) {
   advance->fallthrough();
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

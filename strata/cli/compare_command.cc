@@ -12,7 +12,7 @@
 #include "strata/base/comparison_package.h"
 #include "strata/base/terminal.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // Returns only if it cannot be done.
@@ -52,4 +52,4 @@ void add_compare_command(CLI::App& program, CommandAction& chosen) {
   });
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -6,7 +6,7 @@
 #include <functional>
 #include <set>
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 using Visit = std::function<void(const Command& command, const std::string& path)>;
@@ -177,4 +177,4 @@ Result<std::string> completion_script(const Command& program, const std::string&
                fmt::format("'{}' is none of the shells bash, zsh and fish", shell));
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

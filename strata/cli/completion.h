@@ -6,10 +6,10 @@
 #include "common/base/result.h"
 #include "strata/base/command_tree.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // shell: "bash", "zsh" or "fish"; kInvalidArgument for another one.
 [[nodiscard]] Result<std::string> completion_script(const Command& program,
                                                     const std::string& shell);
 
-}  // namespace strata::roof
+}  // namespace strata::app

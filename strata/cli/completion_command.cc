@@ -12,7 +12,7 @@
 #include "strata/cli/completion.h"
 #include "strata/cli/manual.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 ExitCode print_or_report(const Result<std::string>& text) {
@@ -81,4 +81,4 @@ void add_manual_command(CLI::App& program, CommandAction& chosen) {
   });
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -6,7 +6,7 @@
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct CostArguments {
@@ -45,4 +45,4 @@ void add_cost_command(CLI::App& program, CommandAction& chosen) {
   make_client_command(*command, arguments, chosen, run_cost);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

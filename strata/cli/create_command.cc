@@ -15,7 +15,7 @@
 #include "strata/cli/client_command.h"
 #include "strata/cli/volume_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // Creating a volume on Ceph returns only when all of the snapshot's data is copied.
@@ -242,4 +242,4 @@ void add_create_action(CLI::App& command, const SharedVolumeArguments& arguments
   create->add_flag("--read-only", arguments->read_only, "Never write to that file")->needs(file);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -13,7 +13,7 @@
 #include "strata/cli/client_command.h"
 #include "strata/offline/salvage_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct DriveArguments {
@@ -170,4 +170,4 @@ void add_drive_command(CLI::App& program, CommandAction& chosen) {
   add_salvage_action(*command, chosen);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

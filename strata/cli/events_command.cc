@@ -7,7 +7,7 @@
 #include "objstore/services/events/report.h"
 #include "strata/cli/client_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr std::chrono::seconds kDropTimeout{3600};
@@ -60,4 +60,4 @@ void add_events_command(CLI::App& program, CommandAction& chosen) {
       ->required();
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -9,7 +9,7 @@
 #include "strata/base/control_paths.h"
 #include "strata/cli/client_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct ExplainArguments {
@@ -80,4 +80,4 @@ void add_explain_access_command(CLI::App& program, CommandAction& chosen) {
   add_json_flag(*command, arguments);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

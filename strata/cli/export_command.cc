@@ -12,7 +12,7 @@
 #include "strata/cli/client_command.h"
 #include "strata/cli/volume_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // The server has a working folder of its own.
@@ -100,4 +100,4 @@ void add_export_actions(CLI::App& command, const SharedVolumeArguments& argument
   add_json_flag(*list, arguments);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

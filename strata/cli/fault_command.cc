@@ -10,11 +10,11 @@
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
-using emulation::kFaultsPath;
-using emulation::kProfilesPath;
+using faults::kFaultsPath;
+using faults::kProfilesPath;
 
 struct RuleArguments {
   std::string data;
@@ -49,7 +49,7 @@ std::string body_of(const RuleArguments& arguments) {
 
 std::string rules_text(const nlohmann::json& response) {
   const std::string text =
-      emulation::faults_text(response.value("faults", nlohmann::json::array({response})));
+      faults::faults_text(response.value("faults", nlohmann::json::array({response})));
   return text.empty() ? "no fault rules\n" : text;
 }
 
@@ -91,7 +91,7 @@ ExitCode choose_profile(const RuleArguments& arguments) {
   return call_and_print(arguments.data, asks ? "GET" : "POST", kProfilesPath,
                         asks ? "" : body_of(arguments), arguments.json,
                         [](const nlohmann::json& response) {
-                          const std::string text = emulation::emulation_text(response);
+                          const std::string text = faults::emulation_text(response);
                           return text.empty() ? "no object profile: full speed\n" : text;
                         });
 }
@@ -169,4 +169,4 @@ void add_profile_command(CLI::App& program, CommandAction& chosen) {
   rule_action(command, chosen, "show", "All profiles, as --profile-file takes them", show_profiles);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -6,7 +6,7 @@
 #include "strata/base/control_client.h"
 #include "strata/cli/client_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct HealthArguments {
@@ -46,4 +46,4 @@ void add_health_command(CLI::App& program, CommandAction& chosen) {
   make_client_command(*command, std::make_shared<HealthArguments>(), chosen, show_health);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

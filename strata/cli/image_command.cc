@@ -28,7 +28,7 @@
 #include "strata/cli/volume_command.h"
 #include "strata/control/control_volumes.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // The server only takes the finished image over, or encrypts it, or copies it to Ceph.
@@ -177,4 +177,4 @@ void add_image_actions(CLI::App& command, const SharedVolumeArguments& arguments
   out->add_flag("--read-only", arguments->read_only, "vhost-user: for reading; many may");
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

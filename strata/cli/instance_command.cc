@@ -9,7 +9,7 @@
 #include "strata/base/control_paths.h"
 #include "strata/cli/client_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct InstanceArguments {
@@ -94,4 +94,4 @@ void add_instance_command(CLI::App& program, CommandAction& chosen) {
             remove_instance);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -10,7 +10,7 @@
 #include "strata/base/time_text.h"
 #include "strata/cli/client_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct KeyArguments {
@@ -87,4 +87,4 @@ void add_key_command(CLI::App& program, CommandAction& chosen) {
                arguments);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // Text that troff prints as it is.
@@ -88,4 +88,4 @@ Result<std::string> manual_page(const Command& program, const std::string& comma
   return out;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -17,7 +17,7 @@
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct MoveArguments {
@@ -194,4 +194,4 @@ void add_move_command(CLI::App& program, CommandAction& chosen) {
   add_json_flag(*command, arguments);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

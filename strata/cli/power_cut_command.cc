@@ -13,7 +13,7 @@
 #include "strata/cli/client_command.h"
 #include "strata/cli/volume_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct PowerCutArguments {
@@ -98,4 +98,4 @@ void add_power_cut_action(CLI::App& command, CommandAction& chosen) {
   add_json_flag(*cut, given);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

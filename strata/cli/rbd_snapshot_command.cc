@@ -12,7 +12,7 @@
 #include "strata/cli/client_command.h"
 #include "strata/cli/volume_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 std::string rbd_snapshots_text(const nlohmann::json& response) {
@@ -63,4 +63,4 @@ void add_rbd_snapshot_action(CLI::App& command, const SharedVolumeArguments& arg
   add_json_flag(*action, arguments);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -4,7 +4,7 @@
 #include "strata/base/control_paths.h"
 #include "strata/cli/client_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 void add_reset_command(CLI::App& program, CommandAction& chosen) {
   CLI::App* command = program.add_subcommand(
@@ -18,4 +18,4 @@ void add_reset_command(CLI::App& program, CommandAction& chosen) {
   });
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

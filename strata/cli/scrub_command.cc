@@ -10,7 +10,7 @@
 #include "strata/base/time_text.h"
 #include "strata/cli/client_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct ScrubArguments {
@@ -84,4 +84,4 @@ void add_scrub_command(CLI::App& program, CommandAction& chosen) {
   }
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -14,7 +14,7 @@
 #include "strata/base/time_text.h"
 #include "strata/cli/client_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct SnapshotArguments {
@@ -313,4 +313,4 @@ void add_snapshot_command(CLI::App& program, CommandAction& chosen) {
                             arguments, chosen, show_hydration, false);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -6,7 +6,7 @@
 #include "strata/cli/client_command.h"
 #include "strata/control/server_status.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct StatusArguments {
@@ -31,4 +31,4 @@ void add_status_command(CLI::App& program, CommandAction& chosen) {
   add_json_flag(*command, arguments);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -8,12 +8,12 @@
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct TraceArguments {
   std::string data;
-  front::TraceOptions spec;
+  gateway::TraceOptions spec;
   bool json = false;
 };
 
@@ -29,13 +29,13 @@ constexpr std::pair<const char*, const char*> kTraceFilters[] = {
 
 ExitCode run_trace(const TraceArguments& arguments) {
   const auto find = [&](const std::string& body) {
-    return call_server(arguments.data, "POST", std::string(front::kRequestsPath) + "/find", body);
+    return call_server(arguments.data, "POST", std::string(gateway::kRequestsPath) + "/find", body);
   };
   const auto show = [&](const nlohmann::json& record) {
     if (arguments.json) return print_exact(record.dump() + "\n");
-    (void)print_response(record, Reader::kPerson, front::trace_line);
+    (void)print_response(record, Reader::kPerson, gateway::trace_line);
   };
-  const Status ended = front::follow_journal(arguments.spec, {find, show, print_note});
+  const Status ended = gateway::follow_journal(arguments.spec, {find, show, print_note});
   if (ended.ok()) return ExitCode::kOk;
   const ExitCode code = report(ended.error());
   if (ended.error().code == Code::kClosed) return ExitCode::kUnreachable;
@@ -51,7 +51,7 @@ void add_trace_command(CLI::App& program, CommandAction& chosen) {
       "Examples:\n  strata trace --bucket photos --status 4xx\n"
       "  strata trace --key 'done/*' --after 0 --count 1 --timeout 30s");
   const auto arguments = std::make_shared<TraceArguments>();
-  front::TraceOptions& spec = arguments->spec;
+  gateway::TraceOptions& spec = arguments->spec;
   for (const auto& [name, help] : kTraceFilters) {
     const auto keep = [&spec, key = name](const std::string& text) { spec.filters[key] = text; };
     command->add_option_function<std::string>(std::string("--") + name, keep, help);
@@ -73,4 +73,4 @@ void add_trace_command(CLI::App& program, CommandAction& chosen) {
   make_client_command(*command, arguments, chosen, run_trace);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -13,7 +13,7 @@
 #include "strata/base/time_text.h"
 #include "strata/cli/client_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // A single object may be read for long; a server that ends closes the connection.
@@ -153,4 +153,4 @@ void add_verify_command(CLI::App& program, CommandAction& chosen) {
   command->add_flag("--json", arguments->json, "Print JSON, one line an object");
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -5,7 +5,7 @@
 #include "strata/base/terminal.h"
 #include "strata/base/version.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 void add_version_command(CLI::App& program, CommandAction& chosen) {
   CLI::App* command = program.add_subcommand("version", "Print the version");
@@ -17,4 +17,4 @@ void add_version_command(CLI::App& program, CommandAction& chosen) {
   });
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

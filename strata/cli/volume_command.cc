@@ -16,7 +16,7 @@
 #include "strata/cli/client_command.h"
 #include "strata/control/server_status.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr const char* kVolumeFooter =
@@ -271,4 +271,4 @@ void add_volume_command(CLI::App& program, CommandAction& chosen) {
   add_attach_actions(*command, arguments, chosen);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

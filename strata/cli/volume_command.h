@@ -13,7 +13,7 @@
 #include "common/base/result.h"
 #include "strata/base/commands.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 struct VolumeArguments {
   std::string data;
@@ -98,4 +98,4 @@ void add_power_cut_action(CLI::App& command, CommandAction& chosen);
 void add_attach_actions(CLI::App& command, const SharedVolumeArguments& arguments,
                         CommandAction& chosen);
 
-}  // namespace strata::roof
+}  // namespace strata::app

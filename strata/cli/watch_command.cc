@@ -6,12 +6,12 @@
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct WatchArguments {
   std::string data;
-  hooks::WatchOptions spec;
+  notifications::WatchOptions spec;
   bool json = false;
 };
 
@@ -21,9 +21,9 @@ ExitCode run_watch(const WatchArguments& arguments) {
   };
   const auto show = [&](const nlohmann::json& event) {
     if (arguments.json) return print_exact(event.dump() + "\n");
-    (void)print_response(event, Reader::kPerson, hooks::watch_line);
+    (void)print_response(event, Reader::kPerson, notifications::watch_line);
   };
-  const Status ended = hooks::follow_watch(arguments.spec, {ask, show, print_note});
+  const Status ended = notifications::follow_watch(arguments.spec, {ask, show, print_note});
   if (ended.ok()) return ExitCode::kOk;
   const ExitCode code = report(ended.error());
   if (ended.error().code == Code::kClosed) return ExitCode::kUnreachable;
@@ -38,7 +38,7 @@ void add_watch_command(CLI::App& program, CommandAction& chosen) {
       "The exit status is 1 if fewer than --count events came.\n"
       "Example:\n  strata watch photos --suffix .jpg --event put --event delete");
   const auto arguments = std::make_shared<WatchArguments>();
-  hooks::WatchOptions& spec = arguments->spec;
+  notifications::WatchOptions& spec = arguments->spec;
   command->add_option("BUCKET", spec.bucket, "A bucket or container")->required();
   command->add_option("--prefix", spec.prefix, "Only keys that begin with this");
   command->add_option("--suffix", spec.suffix, "Only keys that end with this");
@@ -58,4 +58,4 @@ void add_watch_command(CLI::App& program, CommandAction& chosen) {
   make_client_command(*command, arguments, chosen, run_watch);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -13,7 +13,7 @@
 #include "strata/base/time_text.h"
 #include "strata/cli/client_command.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct WorkerArguments {
@@ -141,4 +141,4 @@ void add_worker_command(CLI::App& program, CommandAction& chosen) {
   rate->add_option("RATE", arguments->rate, "As in 20M; 'none' or 'default'")->required();
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -11,7 +11,7 @@
 
 #include "strata/base/comparison_package.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr size_t kReportBytesMax = 64 * kMiB;
@@ -141,4 +141,4 @@ Result<std::string> Comparison::read(std::string_view id, std::string_view file)
   return to_string(bytes);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -14,7 +14,7 @@
 #include "common/runtime/io/clock.h"
 #include "common/runtime/io/file_system.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 struct ComparisonReport {
   std::string id;  // "2026-12-23T163000Z-quick"
@@ -63,4 +63,4 @@ class Comparison {
   bool stopped_ GUARDED_BY(mutex_) = false;  // by request, which is no failure
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

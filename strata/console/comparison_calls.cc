@@ -6,7 +6,7 @@
 #include "common/base/codec/json.h"
 #include "strata/console/console_response.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr std::string_view kReportsPath = "/console/compare/reports/";
@@ -33,8 +33,8 @@ std::string_view type_of_report_file(std::string_view name) {
   return "text/plain; charset=utf-8";
 }
 
-front::ResponseTask show_report(std::string_view path, Comparison& comparison,
-                                async::BlockingPool& pool) {
+gateway::ResponseTask show_report(std::string_view path, Comparison& comparison,
+                                  async::BlockingPool& pool) {
   const std::string_view rest = path.substr(kReportsPath.size());
   const size_t slash = rest.find('/');
   const std::string id(rest.substr(0, slash));
@@ -42,7 +42,8 @@ front::ResponseTask show_report(std::string_view path, Comparison& comparison,
   if (file.empty()) file = "report.html";
   auto work = [&comparison, &id, &file] { return comparison.read(id, file); };
   CO_TRY_ASSIGN(std::string text, co_await pool.run(std::move(work)));
-  front::Response response = front::text_response(200, type_of_report_file(file), std::move(text));
+  gateway::Response response =
+      gateway::text_response(200, type_of_report_file(file), std::move(text));
   response.head.headers.add("content-security-policy", kReportMayLoad);
   co_return std::move(response);
 }
@@ -53,8 +54,8 @@ Status start_as_asked(Comparison& comparison, const std::string& body) {
   return comparison.start(quick);
 }
 
-front::ResponseTask steer(const front::Request& request, Comparison& comparison,
-                          async::BlockingPool& pool) {
+gateway::ResponseTask steer(const gateway::Request& request, Comparison& comparison,
+                            async::BlockingPool& pool) {
   CO_TRY_ASSIGN(const std::string body,
                 co_await http::read_all(request.body, codec::kJsonRequestBytesMax));
   auto work = [&]() -> Result<ComparisonState> {
@@ -68,11 +69,11 @@ front::ResponseTask steer(const front::Request& request, Comparison& comparison,
 
 }  // namespace
 
-front::ResponseTask handle_comparison(const front::Request& request, Comparison& comparison,
-                                      async::BlockingPool& pool) {
+gateway::ResponseTask handle_comparison(const gateway::Request& request, Comparison& comparison,
+                                        async::BlockingPool& pool) {
   const std::string_view path = request.head.path;
   return path.starts_with(kReportsPath) ? show_report(path, comparison, pool)
                                         : steer(request, comparison, pool);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

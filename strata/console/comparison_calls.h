@@ -10,13 +10,13 @@
 #include "common/runtime/async/blocking_pool.h"
 #include "strata/console/comparison.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 inline constexpr std::string_view kComparePath = "/console/compare";
 
 // All outlive the task.
-[[nodiscard]] front::ResponseTask handle_comparison(const front::Request& request,
-                                                    Comparison& comparison,
-                                                    async::BlockingPool& pool);
+[[nodiscard]] gateway::ResponseTask handle_comparison(const gateway::Request& request,
+                                                      Comparison& comparison,
+                                                      async::BlockingPool& pool);
 
-}  // namespace strata::roof
+}  // namespace strata::app

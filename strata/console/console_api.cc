@@ -16,7 +16,7 @@
 #include "strata/console/web_origin.h"
 #include "strata/console/zip_download.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr std::string_view kControlPrefix = "/console/control";
@@ -35,13 +35,13 @@ bool is_page_file(std::string_view path) {
   return path.find('/') == std::string_view::npos && path.find('.') != std::string_view::npos;
 }
 
-nlohmann::json requests_after(const front::Journal& requests, std::string_view query) {
-  const Result<front::Parameters> asked = front::Parameters::parse(query);
+nlohmann::json requests_after(const gateway::Journal& requests, std::string_view query) {
+  const Result<gateway::Parameters> asked = gateway::Parameters::parse(query);
   const uint64_t seen = asked.ok() ? parse_u64(asked->get("after")).value_or(0) : 0;
   const uint64_t older = std::max(requests.last_id(), kRequestsShown) - kRequestsShown;
-  const front::JournalPage page = requests.after(std::max(seen, older), kRequestsShown);
+  const gateway::JournalPage page = requests.after(std::max(seen, older), kRequestsShown);
   nlohmann::json list = nlohmann::json::array();
-  for (const front::JournalRecord& one : page.records) {
+  for (const gateway::JournalRecord& one : page.records) {
     list.push_back({{"id", one.id},
                     {"time_ms", one.time_ms},
                     {"api", one.api},
@@ -59,7 +59,7 @@ nlohmann::json requests_after(const front::Journal& requests, std::string_view q
   return {{"requests", std::move(list)}, {"last", page.last_id}};
 }
 
-front::ResponseTask at_once(Result<front::Response> response) {
+gateway::ResponseTask at_once(Result<gateway::Response> response) {
   co_return std::move(response);
 }
 
@@ -67,7 +67,7 @@ front::ResponseTask at_once(Result<front::Response> response) {
 
 class ConsoleApi::Handler final : public ControlApiHandler {
  public:
-  Handler(front::Request& request, ConsoleApi& console)
+  Handler(gateway::Request& request, ConsoleApi& console)
       : ControlApiHandler(request, "console"),
         console_(console),
         info_(console.info_),
@@ -119,7 +119,7 @@ class ConsoleApi::Handler final : public ControlApiHandler {
     co_return Status();
   }
 
-  front::ResponseTask run() override {
+  gateway::ResponseTask run() override {
     const ConsoleDeps& deps = console_.deps_;
     if (is_page_file(path_)) return at_once(show_page());
     if (path_ == "/console/info") return at_once(info_response());
@@ -143,7 +143,7 @@ class ConsoleApi::Handler final : public ControlApiHandler {
     return at_once(Error(Code::kNotFound, "the console has no " + path_));
   }
 
-  [[nodiscard]] front::ApiError map_error(const Error& error) const override {
+  [[nodiscard]] gateway::ApiError map_error(const Error& error) const override {
     constexpr auto kOwn =
         std::to_array<std::pair<std::string_view, int>>({{kInvalidRequestReason, 400},
                                                          {kSignedOutReason, 401},
@@ -166,9 +166,9 @@ class ConsoleApi::Handler final : public ControlApiHandler {
  private:
   [[nodiscard]] bool is_safe_enough() const { return info_.insecure || is_safe(head_); }
 
-  [[nodiscard]] front::Response show_page() const {
+  [[nodiscard]] gateway::Response show_page() const {
     const std::string_view host = head_.headers.get("host");
-    front::Response response;
+    gateway::Response response;
     if (path_ == "/" && info_.tls && !host.empty() && !is_safe_enough()) {
       response.head.status = 307;
       response.head.headers.add("location", fmt::format("https://{}/", host));
@@ -194,7 +194,7 @@ class ConsoleApi::Handler final : public ControlApiHandler {
     return (info_.s3_tls ? "https://" : "http://") + address.to_string();
   }
 
-  [[nodiscard]] front::Response info_response() const {
+  [[nodiscard]] gateway::Response info_response() const {
     return json_response(200, {{"version", info_.version},
                                {"secure", is_safe_enough()},
                                {"region", info_.region},
@@ -202,7 +202,7 @@ class ConsoleApi::Handler final : public ControlApiHandler {
                                {"s3_url", s3_url()}});
   }
 
-  [[nodiscard]] front::ResponseTask presign() const {
+  [[nodiscard]] gateway::ResponseTask presign() const {
     CO_TRY_ASSIGN(const std::string body,
                   co_await http::read_all(request_.body, codec::kJsonRequestBytesMax));
     const std::string base = s3_url();
@@ -230,14 +230,14 @@ ConsoleApi::ConsoleApi(ConsoleDeps deps, ConsoleInfo info)
       calls_(deps_.s3, deps_.clock, info_.region),
       sign_in_(calls_, *deps_.kv_store, deps_.random, deps_.secret, deps_.administers) {}
 
-async::Task<front::Protocol*> ConsoleApi::choose(const http::RequestHead& head) {
+async::Task<gateway::Protocol*> ConsoleApi::choose(const http::RequestHead& head) {
   co_return head.path == "/" || is_below(head.path, "/console") ? this : &deps_.others;
 }
 
-std::unique_ptr<front::Handler> ConsoleApi::begin(front::Request& request) {
+std::unique_ptr<gateway::Handler> ConsoleApi::begin(gateway::Request& request) {
   // A request that the HTTP layer rejected has no path; it fails as it would without the console.
   if (request.head.path.empty()) return deps_.others.begin(request);
   return std::make_unique<Handler>(request, *this);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -31,14 +31,14 @@
 #include "strata/console/signed_calls.h"
 #include "strata/console/volume_images.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // The console's dependencies; the referenced services outlive it.
 struct ConsoleDeps {
-  front::Protocol& others;  // serves all other paths, such as health and metrics
-  front::Protocol& s3;      // and IAM and STS
+  gateway::Protocol& others;  // serves all other paths, such as health and metrics
+  gateway::Protocol& s3;      // and IAM and STS
   const ControlApi& control;
-  const front::Journal& requests;
+  const gateway::Journal& requests;
   const io::Clock& clock;
   RandomSource& random;  // safe from any thread and fit for secrets
   async::BlockingPool& pool;
@@ -63,13 +63,13 @@ struct ConsoleInfo {
   bool insecure = false;  // passwords may come in the clear from anywhere
 };
 
-// Thread rule: as front::Protocol.
-class ConsoleApi final : public front::Protocol {
+// Thread rule: as gateway::Protocol.
+class ConsoleApi final : public gateway::Protocol {
  public:
   ConsoleApi(ConsoleDeps deps, ConsoleInfo info);
 
-  [[nodiscard]] async::Task<front::Protocol*> choose(const http::RequestHead& head) override;
-  [[nodiscard]] std::unique_ptr<front::Handler> begin(front::Request& request) override;
+  [[nodiscard]] async::Task<gateway::Protocol*> choose(const http::RequestHead& head) override;
+  [[nodiscard]] std::unique_ptr<gateway::Handler> begin(gateway::Request& request) override;
 
  private:
   class Handler;
@@ -83,4 +83,4 @@ class ConsoleApi final : public front::Protocol {
   SignIn sign_in_;
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -7,7 +7,7 @@
 #include "common/base/codec/json.h"
 #include "common/gateway/response.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Reasons of errors that the page tells apart: each is sent as the error's code.
 inline constexpr std::string_view kInsecureReason = "insecure_connection";
@@ -16,11 +16,11 @@ inline constexpr std::string_view kSignedOutReason = "signed_out";
 inline constexpr std::string_view kTooManyTriesReason = "too_many_tries";
 inline constexpr std::string_view kInvalidRequestReason = "invalid_request";
 
-[[nodiscard]] inline front::Response json_response(int status, const nlohmann::json& value) {
-  front::Response response =
-      front::text_response(status, "application/json", codec::dump_json(value));
+[[nodiscard]] inline gateway::Response json_response(int status, const nlohmann::json& value) {
+  gateway::Response response =
+      gateway::text_response(status, "application/json", codec::dump_json(value));
   response.head.headers.add("cache-control", "no-store");
   return response;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

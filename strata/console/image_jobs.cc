@@ -11,7 +11,7 @@
 #include "strata/base/comparison_package.h"
 #include "strata/control/control_volumes.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr size_t kSaidBytesMax = 64 * kKiB;
@@ -163,4 +163,4 @@ void ImageJobs::stop() {
   }
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -14,7 +14,7 @@
 #include "common/runtime/io/file_system.h"
 #include "objstore/services/sessions/job_list.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 struct ImageJobSpec {
   bool is_export = false;
@@ -69,4 +69,4 @@ class ImageJobs {
   std::deque<Running> jobs_ GUARDED_BY(mutex_);  // newest first
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr std::string_view kFolder = "/console/";
@@ -22,8 +22,8 @@ std::string_view page_type(std::string_view name) {
 
 }  // namespace
 
-front::Response Page::handle(std::string_view path) const {
-  front::Response out;
+gateway::Response Page::handle(std::string_view path) const {
+  gateway::Response out;
   const bool front = path == "/";
   if (path.starts_with(kFolder)) path.remove_prefix(kFolder.size());
   const auto file = std::ranges::find(files_, front ? "index.html" : path, &PageFile::name);
@@ -44,4 +44,4 @@ front::Response Page::handle(std::string_view path) const {
   return out;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

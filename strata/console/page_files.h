@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-namespace strata::roof {
+namespace strata::app {
 
 struct PageFile {
   std::string_view name;  // index.html, or NAME.HASH.EXTENSION, where the hash is of the content
@@ -15,4 +15,4 @@ struct PageFile {
 // What to install to have it; empty when the page is there.
 [[nodiscard]] std::string_view page_missing();
 
-}  // namespace strata::roof
+}  // namespace strata::app

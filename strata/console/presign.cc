@@ -8,7 +8,7 @@
 #include "common/base/codec/json.h"
 #include "common/base/codec/text.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr uint64_t kLinkSecondsMax = uint64_t{7} * 24 * 3600;
@@ -56,4 +56,4 @@ Result<std::string> presigned_link(const PresignSpec& spec, const std::string& b
   return fmt::format("{}{}?{}", base, spec.path, query);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -6,7 +6,7 @@
 
 #include "common/auth/sigv4/client.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 struct PresignSpec {
   std::string method = "GET";
@@ -22,4 +22,4 @@ struct PresignSpec {
                                                  const sigv4::Keys& keys, std::string_view region,
                                                  sigv4::Time now);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -6,7 +6,7 @@
 
 #include "common/base/codec/text.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr std::string_view kPathParameter = "strata-path=";
@@ -81,4 +81,4 @@ void sanitize_response(const S3Target& target, std::string_view method, http::Re
   head.headers.set("content-disposition", attachment_named(path ? *path : std::string()));
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

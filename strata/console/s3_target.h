@@ -10,7 +10,7 @@
 #include "common/base/result.h"
 #include "common/net/http/message.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 struct S3Target {
   std::string path;   // as S3 clients encode it
@@ -30,4 +30,4 @@ void sanitize_response(const S3Target& target, std::string_view method, http::Re
 // "attachment" with the last part of the path as the file's name (RFC 6266).
 [[nodiscard]] std::string attachment_named(std::string_view decoded_path);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -11,7 +11,7 @@
 #include "strata/console/console_response.h"
 #include "strata/console/web_origin.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr size_t kSignInBytesMax = 8 * kKiB;
@@ -46,23 +46,24 @@ async::Task<Result<std::shared_ptr<const SignedIn>>> SignIn::who(const http::Req
                         request.headers.get(kConsoleHeader) != kOnlyNews);
 }
 
-front::Response SignIn::session_response(const SignedIn& who, const http::RequestHead& head) const {
+gateway::Response SignIn::session_response(const SignedIn& who,
+                                           const http::RequestHead& head) const {
   return json_response(200, {{"user", who.user},
                              {"account", who.account},
                              {"root", who.is_root()},
                              {"administrator", is_administrator(who, head)}});
 }
 
-front::ResponseTask SignIn::handle(const front::Request& request) {
+gateway::ResponseTask SignIn::handle(const gateway::Request& request) {
   const http::RequestHead& head = request.head;
   if (head.method == "POST") {
-    Result<front::Response> response = co_await sign_in(request);
+    Result<gateway::Response> response = co_await sign_in(request);
     co_return std::move(response);
   }
   if (head.method == "DELETE") {
     const std::string token = session_token(head, shared_);
     CO_TRY(co_await sessions_.close(token));
-    front::Response response = json_response(200, nlohmann::json::object());
+    gateway::Response response = json_response(200, nlohmann::json::object());
     response.head.headers.add("set-cookie", session_header(head, ""));
     co_return std::move(response);
   }
@@ -71,10 +72,10 @@ front::ResponseTask SignIn::handle(const front::Request& request) {
   co_return session_response(*known, head);
 }
 
-async::Task<Result<SignedIn>> SignIn::identify(const front::Request& request,
+async::Task<Result<SignedIn>> SignIn::identify(const gateway::Request& request,
                                                sigv4::Keys keys) const {
   const InternalCall call{.method = "POST", .body = kWhoAmI, .service = "sts"};
-  CO_TRY_ASSIGN(const front::Response response, co_await calls_.ask(request, keys, call));
+  CO_TRY_ASSIGN(const gateway::Response response, co_await calls_.ask(request, keys, call));
   if (response.head.status != 200) {
     co_return Error(Code::kPermissionDenied, "the access key or its secret is wrong");
   }
@@ -89,13 +90,13 @@ async::Task<Result<SignedIn>> SignIn::identify(const front::Request& request,
   co_return std::move(who);
 }
 
-front::ResponseTask SignIn::sign_in(const front::Request& request) {
+gateway::ResponseTask SignIn::sign_in(const gateway::Request& request) {
   const std::string& address = request.head.client;
   CO_TRY_ASSIGN(const std::string body, co_await http::read_all(request.body, kSignInBytesMax));
   const async::KeyMutex::Guard turn = co_await tries_.lock_address(address);
   CO_TRY_ASSIGN(const std::chrono::seconds wait, co_await tries_.delay_for(address));
   if (wait.count() > 0) {
-    front::Response response;
+    gateway::Response response;
     response.head.headers.add("retry-after", std::to_string(wait.count()));
     response.error = Error(
         Code::kBusy, kTooManyTriesReason,
@@ -113,9 +114,9 @@ front::ResponseTask SignIn::sign_in(const front::Request& request) {
   CO_TRY(co_await tries_.succeeded(address));
   CO_TRY_ASSIGN(const std::string token, co_await sessions_.open(*who));
   log::info("console.signed_in", {{"peer", address}, {"who", who->arn}});
-  front::Response response = session_response(*who, request.head);
+  gateway::Response response = session_response(*who, request.head);
   response.head.headers.add("set-cookie", session_header(request.head, token));
   co_return std::move(response);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -17,7 +17,7 @@
 #include "objstore/services/sessions/sign_in_throttle.h"
 #include "strata/console/signed_calls.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 using sessions::SignedIn;
 
@@ -43,15 +43,15 @@ class SignIn {
     return administers_(who.keys.access_key, head);
   }
   // The request outlives the task.
-  [[nodiscard]] front::ResponseTask handle(const front::Request& request);
+  [[nodiscard]] gateway::ResponseTask handle(const gateway::Request& request);
 
  private:
-  [[nodiscard]] front::ResponseTask sign_in(const front::Request& request);
+  [[nodiscard]] gateway::ResponseTask sign_in(const gateway::Request& request);
   // Resolves the keys to an identity by calling this server; kPermissionDenied if they are invalid.
-  [[nodiscard]] async::Task<Result<SignedIn>> identify(const front::Request& request,
+  [[nodiscard]] async::Task<Result<SignedIn>> identify(const gateway::Request& request,
                                                        sigv4::Keys keys) const;
-  [[nodiscard]] front::Response session_response(const SignedIn& who,
-                                                 const http::RequestHead& head) const;
+  [[nodiscard]] gateway::Response session_response(const SignedIn& who,
+                                                   const http::RequestHead& head) const;
 
   const SignedCalls& calls_;
   const bool shared_;  // with other servers, which may have other ports
@@ -63,4 +63,4 @@ class SignIn {
 // The keys of the JSON above; kInvalidArgument says what is wrong.
 [[nodiscard]] Result<sigv4::Keys> read_sign_in(std::string_view json);
 
-}  // namespace strata::roof
+}  // namespace strata::app

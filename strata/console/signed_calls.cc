@@ -7,7 +7,7 @@
 #include "strata/console/console_response.h"
 #include "strata/console/s3_target.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr std::string_view kOwnHost = "localhost";
@@ -34,7 +34,7 @@ Result<http::RequestHead> SignedCalls::signed_head(const http::RequestHead& oute
   return head;
 }
 
-front::ResponseTask SignedCalls::pass(front::Request& outer, const sigv4::Keys& keys) const {
+gateway::ResponseTask SignedCalls::pass(gateway::Request& outer, const sigv4::Keys& keys) const {
   const http::RequestHead& from = outer.head;
   const Result<S3Target> target = read_s3_target(from.query);
   if (!target.ok()) {
@@ -49,20 +49,21 @@ front::ResponseTask SignedCalls::pass(front::Request& outer, const sigv4::Keys& 
   head.chunked = from.chunked;
   head.expect_continue = from.expect_continue;
   if (from.content_length) head.headers.add("content-length", std::to_string(*from.content_length));
-  front::Response response = co_await s3_.handle_nested(outer, head, outer.body, outer.summary);
+  gateway::Response response = co_await s3_.handle_nested(outer, head, outer.body, outer.summary);
   sanitize_response(*target, from.method, response.head);
   co_return std::move(response);
 }
 
-front::ResponseTask SignedCalls::pass_form(front::Request& outer, const sigv4::Keys& keys) const {
+gateway::ResponseTask SignedCalls::pass_form(gateway::Request& outer,
+                                             const sigv4::Keys& keys) const {
   InternalCall call{.method = "POST", .service = "iam"};
-  CO_TRY_ASSIGN(call.body, co_await http::read_all(outer.body, front::kFormBytesMax));
-  Result<front::Response> response = co_await ask(outer, keys, call, &outer.summary);
+  CO_TRY_ASSIGN(call.body, co_await http::read_all(outer.body, gateway::kFormBytesMax));
+  Result<gateway::Response> response = co_await ask(outer, keys, call, &outer.summary);
   co_return std::move(response);
 }
 
-front::ResponseTask SignedCalls::ask(const front::Request& outer, const sigv4::Keys& keys,
-                                     const InternalCall& call, http::Summary* summary) const {
+gateway::ResponseTask SignedCalls::ask(const gateway::Request& outer, const sigv4::Keys& keys,
+                                       const InternalCall& call, http::Summary* summary) const {
   http::Headers headers;
   if (call.service != "s3") headers.add("content-type", std::string(kFormType));
   CO_TRY_ASSIGN(http::RequestHead head, signed_head(outer.head, call, std::move(headers), keys));
@@ -70,8 +71,8 @@ front::ResponseTask SignedCalls::ask(const front::Request& outer, const sigv4::K
   async::MemorySource body(as_bytes(call.body));
   http::Summary unrecorded;
   http::Summary& noted = summary != nullptr ? *summary : unrecorded;
-  front::Response response = co_await s3_.handle_nested(outer, head, body, noted);
+  gateway::Response response = co_await s3_.handle_nested(outer, head, body, noted);
   co_return std::move(response);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

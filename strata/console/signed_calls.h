@@ -12,7 +12,7 @@
 #include "common/net/http/server.h"
 #include "common/runtime/io/clock.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 struct InternalCall {
   std::string method = "GET";
@@ -25,17 +25,18 @@ struct InternalCall {
 class SignedCalls {
  public:
   // s3 and clock outlive this.
-  SignedCalls(front::Protocol& s3, const io::Clock& clock, std::string region)
+  SignedCalls(gateway::Protocol& s3, const io::Clock& clock, std::string region)
       : s3_(s3), clock_(clock), region_(std::move(region)) {}
 
   // Forwards a request to /console/s3, streaming both ways.
-  [[nodiscard]] front::ResponseTask pass(front::Request& outer, const sigv4::Keys& keys) const;
+  [[nodiscard]] gateway::ResponseTask pass(gateway::Request& outer, const sigv4::Keys& keys) const;
   // Forwards an IAM or STS form.
-  [[nodiscard]] front::ResponseTask pass_form(front::Request& outer, const sigv4::Keys& keys) const;
+  [[nodiscard]] gateway::ResponseTask pass_form(gateway::Request& outer,
+                                                const sigv4::Keys& keys) const;
   // A call of the console's own. summary: where it is recorded; null: nowhere.
-  [[nodiscard]] front::ResponseTask ask(const front::Request& outer, const sigv4::Keys& keys,
-                                        const InternalCall& call,
-                                        http::Summary* summary = nullptr) const;
+  [[nodiscard]] gateway::ResponseTask ask(const gateway::Request& outer, const sigv4::Keys& keys,
+                                          const InternalCall& call,
+                                          http::Summary* summary = nullptr) const;
 
   [[nodiscard]] const std::string& region() const noexcept { return region_; }
 
@@ -45,9 +46,9 @@ class SignedCalls {
                                                       http::Headers headers,
                                                       const sigv4::Keys& keys) const;
 
-  const front::Pipeline s3_;
+  const gateway::Pipeline s3_;
   const io::Clock& clock_;
   const std::string region_;
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

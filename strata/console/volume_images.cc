@@ -13,7 +13,7 @@
 #include "strata/console/console_response.h"
 #include "strata/console/s3_target.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr size_t kPieceBytes = 1 * kMiB;
@@ -58,9 +58,9 @@ std::string volume_in_path(std::string_view path) {
 async::Task<Result<nlohmann::json>> describe_volume(const ImageDeps& deps,
                                                     const std::string& name) {
   async::MemorySource nothing{Bytes()};
-  front::ResponseTask asked =
+  gateway::ResponseTask asked =
       deps.control.call("GET", fmt::format("{}/{}", kVolumesPath, name), nothing);
-  CO_TRY_ASSIGN(const front::Response response, co_await std::move(asked));
+  CO_TRY_ASSIGN(const gateway::Response response, co_await std::move(asked));
   if (response.head.status >= 500) {
     co_return Error(Code::kBusy, fmt::format("the volume '{}' cannot be looked up now", name));
   }
@@ -70,8 +70,8 @@ async::Task<Result<nlohmann::json>> describe_volume(const ImageDeps& deps,
   co_return codec::parse_json(response.body, codec::kJsonBytesMax);
 }
 
-front::ResponseTask send_image(const front::Request& request, const ImageDeps& deps,
-                               std::string name) {
+gateway::ResponseTask send_image(const gateway::Request& request, const ImageDeps& deps,
+                                 std::string name) {
   CO_TRY_ASSIGN(const nlohmann::json volume, co_await describe_volume(deps, name));
   const std::string writer = volume.value("writer", "");
   if (!writer.empty() && request.head.query != "while_in_use=1") {
@@ -82,7 +82,7 @@ front::ResponseTask send_image(const front::Request& request, const ImageDeps& d
   }
   auto open = [&deps, &name] { return deps.open_volume(name); };
   CO_TRY_ASSIGN(std::unique_ptr<io::File> file, co_await deps.pool.run(std::move(open)));
-  front::Response response = front::text_response(200, "application/octet-stream", {});
+  gateway::Response response = gateway::text_response(200, "application/octet-stream", {});
   response.head.headers.add("content-disposition", attachment_named(name + ".raw"));
   response.head.headers.add("cache-control", "no-store");
   response.length = volume.value("size_bytes", uint64_t{0});
@@ -110,8 +110,8 @@ async::Task<Status> receive_image(async::ByteSource& body, const ImageDeps& deps
   }
 }
 
-front::ResponseTask import_body(const front::Request& request, const ImageDeps& deps,
-                                std::string name) {
+gateway::ResponseTask import_body(const gateway::Request& request, const ImageDeps& deps,
+                                  std::string name) {
   constexpr mode_t kOwnerOnly = 0600;
   constexpr std::string_view kSize = "size_bytes=";
   const std::string folder = volumes_path(deps.data);
@@ -135,7 +135,7 @@ front::ResponseTask import_body(const front::Request& request, const ImageDeps& 
   co_return json_response(201, volume);
 }
 
-front::ResponseTask begin_job(const front::Request& request, const ImageDeps& deps) {
+gateway::ResponseTask begin_job(const gateway::Request& request, const ImageDeps& deps) {
   CO_TRY_ASSIGN(const std::string body,
                 co_await http::read_all(request.body, codec::kJsonRequestBytesMax));
   CO_TRY_ASSIGN(ImageJobSpec spec, parse_image_job(body));
@@ -152,7 +152,7 @@ front::ResponseTask begin_job(const front::Request& request, const ImageDeps& de
   co_return json_response(202, told);
 }
 
-front::ResponseTask list_jobs(const ImageDeps& deps) {
+gateway::ResponseTask list_jobs(const ImageDeps& deps) {
   auto work = [&deps] { return deps.all_jobs.list(); };
   CO_TRY_ASSIGN(const std::vector<sessions::Job> jobs, co_await deps.pool.run(std::move(work)));
   nlohmann::json told;
@@ -170,17 +170,17 @@ front::ResponseTask list_jobs(const ImageDeps& deps) {
 
 }  // namespace
 
-front::ResponseTask handle_image_jobs(const front::Request& request, const ImageDeps& deps) {
+gateway::ResponseTask handle_image_jobs(const gateway::Request& request, const ImageDeps& deps) {
   return request.head.method == "POST" ? begin_job(request, deps) : list_jobs(deps);
 }
 
-front::ResponseTask handle_volume_image(const front::Request& request, const ImageDeps& deps) {
+gateway::ResponseTask handle_volume_image(const gateway::Request& request, const ImageDeps& deps) {
   const std::string name = volume_in_path(request.head.path);
   if (name.empty()) co_return Error(Code::kNotFound, "a volume has an image and nothing else");
-  front::ResponseTask work = request.head.method == "PUT" ? import_body(request, deps, name)
-                                                          : send_image(request, deps, name);
-  Result<front::Response> response = co_await std::move(work);
+  gateway::ResponseTask work = request.head.method == "PUT" ? import_body(request, deps, name)
+                                                            : send_image(request, deps, name);
+  Result<gateway::Response> response = co_await std::move(work);
   co_return std::move(response);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

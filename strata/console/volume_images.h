@@ -15,7 +15,7 @@
 #include "strata/console/image_jobs.h"
 #include "strata/control/control_api.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 inline constexpr std::string_view kImagesPath = "/console/images";
 inline constexpr std::string_view kVolumeImagesPath = "/console/volumes";
@@ -34,9 +34,9 @@ struct ImageDeps {
   OpenVolume open_volume;
 };
 
-[[nodiscard]] front::ResponseTask handle_image_jobs(const front::Request& request,
-                                                    const ImageDeps& deps);
-[[nodiscard]] front::ResponseTask handle_volume_image(const front::Request& request,
+[[nodiscard]] gateway::ResponseTask handle_image_jobs(const gateway::Request& request,
                                                       const ImageDeps& deps);
+[[nodiscard]] gateway::ResponseTask handle_volume_image(const gateway::Request& request,
+                                                        const ImageDeps& deps);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -4,7 +4,7 @@
 #include "common/base/parse.h"
 #include "common/net/http/site.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr std::string_view kNoCookie;
@@ -87,4 +87,4 @@ std::string session_token(const http::RequestHead& request, bool any_port) {
   return std::string(cookie_value(request.headers, kSessionCookie, true));
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

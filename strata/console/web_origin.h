@@ -10,7 +10,7 @@
 
 #include "common/net/http/message.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // A header that pages of other origins cannot set without a CORS preflight.
 inline constexpr std::string_view kConsoleHeader = "x-strata-console";
@@ -36,4 +36,4 @@ enum class SentBy { kScript, kForm };
 // The session cookie's value. any_port: fall back to the cookie of another port.
 [[nodiscard]] std::string session_token(const http::RequestHead& request, bool any_port);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -12,7 +12,7 @@
 #include "common/base/zip/zip_writer.h"
 #include "strata/console/s3_target.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr size_t kZipFormBytesMax = 8 * kMiB;
@@ -29,7 +29,7 @@ struct KeyPage {
   std::string next;  // the token of the next page; empty: this was the last
 };
 
-Result<KeyPage> read_key_page(const front::Response& response) {
+Result<KeyPage> read_key_page(const gateway::Response& response) {
   if (response.head.status != 200) {
     return Error(response.head.status == 403 ? Code::kPermissionDenied : Code::kNotFound,
                  "the bucket cannot be listed");
@@ -61,7 +61,7 @@ InternalCall list_call(const std::string& bucket, const std::string& prefix,
 // An archive that is made as it is pulled.
 class ZipSource final : public async::ByteSource {
  public:
-  ZipSource(const front::Request& request, const SignedCalls& calls, const sigv4::Keys& keys,
+  ZipSource(const gateway::Request& request, const SignedCalls& calls, const sigv4::Keys& keys,
             ZipSpec spec)
       : request_(request), calls_(calls), keys_(keys), spec_(std::move(spec)) {
     page_.keys = std::move(spec_.keys);
@@ -99,7 +99,7 @@ class ZipSource final : public async::ByteSource {
       co_return Status();
     }
     const InternalCall call = list_call(spec_.bucket, spec_.prefixes[next_prefix_], page_.next);
-    CO_TRY_ASSIGN(const front::Response response, co_await calls_.ask(request_, keys_, call));
+    CO_TRY_ASSIGN(const gateway::Response response, co_await calls_.ask(request_, keys_, call));
     CO_TRY_ASSIGN(page_, read_key_page(response));
     next_key_ = 0;
     if (page_.next.empty()) ++next_prefix_;
@@ -109,7 +109,7 @@ class ZipSource final : public async::ByteSource {
   [[nodiscard]] async::Task<Status> open_object(std::string_view key) {
     const InternalCall call{.path = fmt::format("/{}/{}", codec::uri_encode(spec_.bucket, true),
                                                 codec::uri_encode(key, false))};
-    CO_TRY_ASSIGN(front::Response response, co_await calls_.ask(request_, keys_, call));
+    CO_TRY_ASSIGN(gateway::Response response, co_await calls_.ask(request_, keys_, call));
     if (const int status = response.head.status; status != 200) {
       const char* const why = status == 403   ? "may not be read"
                               : status == 404 ? "was not there any more"
@@ -145,14 +145,14 @@ class ZipSource final : public async::ByteSource {
     piece_ += as_text(content);
   }
 
-  const front::Request& request_;
+  const gateway::Request& request_;
   const SignedCalls& calls_;
   const sigv4::Keys& keys_;
   ZipSpec spec_;
   KeyPage page_;  // first the keys that were named
   size_t next_key_ = 0;
   size_t next_prefix_ = 0;
-  std::optional<front::Response> object_;  // that is being read
+  std::optional<gateway::Response> object_;  // that is being read
   zip::ZipWriter zip_;
   std::string piece_;
   std::string unread_;
@@ -195,15 +195,15 @@ Result<ZipSpec> parse_zip_spec(std::string_view form) {
   return spec;
 }
 
-front::ResponseTask handle_zip(const front::Request& request, const SignedCalls& calls,
-                               const sigv4::Keys& keys) {
+gateway::ResponseTask handle_zip(const gateway::Request& request, const SignedCalls& calls,
+                                 const sigv4::Keys& keys) {
   CO_TRY_ASSIGN(const std::string form, co_await http::read_all(request.body, kZipFormBytesMax));
   CO_TRY_ASSIGN(ZipSpec spec, parse_zip_spec(form));
-  front::Response response = front::text_response(200, "application/zip", {});
+  gateway::Response response = gateway::text_response(200, "application/zip", {});
   response.head.headers.add("content-disposition", archive_name(spec));
   response.head.headers.add("cache-control", "no-store");
   response.stream = std::make_unique<ZipSource>(request, calls, keys, std::move(spec));
   co_return std::move(response);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

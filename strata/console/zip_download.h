@@ -14,7 +14,7 @@
 #include "common/net/http/server.h"
 #include "strata/console/signed_calls.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 struct ZipSpec {
   std::string bucket;
@@ -28,7 +28,7 @@ struct ZipSpec {
 [[nodiscard]] Result<ZipSpec> parse_zip_spec(std::string_view form);
 
 // All outlive the response.
-[[nodiscard]] front::ResponseTask handle_zip(const front::Request& request,
-                                             const SignedCalls& calls, const sigv4::Keys& keys);
+[[nodiscard]] gateway::ResponseTask handle_zip(const gateway::Request& request,
+                                               const SignedCalls& calls, const sigv4::Keys& keys);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -5,12 +5,12 @@
 
 #include "common/base/escape.h"
 
-namespace strata::roof {
+namespace strata::app {
 
-class AdminApi::Handler final : public front::Handler {
+class AdminApi::Handler final : public gateway::Handler {
  public:
-  Handler(front::Request& request, const AdminApi& admin)
-      : front::Handler(request, "admin"), admin_(admin) {}
+  Handler(gateway::Request& request, const AdminApi& admin)
+      : gateway::Handler(request, "admin"), admin_(admin) {}
 
   async::Task<Status> identify() override {
     const std::string_view path = request_.head.path;
@@ -28,27 +28,27 @@ class AdminApi::Handler final : public front::Handler {
     co_return Status();
   }
 
-  front::ResponseTask run() override {
+  gateway::ResponseTask run() override {
     const std::string_view operation = request_.summary.operation;
     if (operation == "HealthLive") co_return plain(200, "live\n");
     if (operation == "HealthReady") co_return readiness_response();
     if (operation == "Metrics") {
-      co_return front::text_response(200, "text/plain; version=0.0.4; charset=utf-8",
-                                     admin_.registry_.render());
+      co_return gateway::text_response(200, "text/plain; version=0.0.4; charset=utf-8",
+                                       admin_.registry_.render());
     }
     if (operation == "NotFound") {
       co_return plain(404, "not found: /health/live, /health/ready and /metrics are served here\n");
     }
-    front::Response response = plain(405, "use GET\n");
+    gateway::Response response = plain(405, "use GET\n");
     response.head.headers.add("allow", "GET, HEAD");
     co_return std::move(response);
   }
 
-  [[nodiscard]] front::ApiError map_error(const Error& error) const override {
+  [[nodiscard]] gateway::ApiError map_error(const Error& error) const override {
     return {503, code_name(error.code), error.message};
   }
-  [[nodiscard]] front::Response render(const front::ApiError& error,
-                                       const http::Headers& /*told*/) const override {
+  [[nodiscard]] gateway::Response render(const gateway::ApiError& error,
+                                         const http::Headers& /*told*/) const override {
     return plain(error.status,
                  fmt::format("{} {} (request {})\n", error.status, error.message, request_.id));
   }
@@ -56,11 +56,11 @@ class AdminApi::Handler final : public front::Handler {
  private:
   static constexpr std::string_view kReadable = "/minio/health/cluster/read";
 
-  static front::Response plain(int status, std::string text) {
-    return front::text_response(status, "text/plain; charset=utf-8", std::move(text));
+  static gateway::Response plain(int status, std::string text) {
+    return gateway::text_response(status, "text/plain; charset=utf-8", std::move(text));
   }
 
-  [[nodiscard]] front::Response readiness_response() const {
+  [[nodiscard]] gateway::Response readiness_response() const {
     const std::string_view path = request_.head.path;
     const Readiness state = admin_.readiness_();
     std::string text = state.why + "\n";
@@ -75,8 +75,8 @@ class AdminApi::Handler final : public front::Handler {
   const AdminApi& admin_;
 };
 
-std::unique_ptr<front::Handler> AdminApi::begin(front::Request& request) {
+std::unique_ptr<gateway::Handler> AdminApi::begin(gateway::Request& request) {
   return std::make_unique<Handler>(request, *this);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -15,7 +15,7 @@
 #include "common/base/metrics/metrics.h"
 #include "common/gateway/protocol.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 struct Readiness {
   bool ready = false;
@@ -25,13 +25,13 @@ struct Readiness {
   std::vector<std::string> volumes_failed = {};  // a line for each that is not ok, and why
 };
 
-// Thread rule: as front::Protocol; `readiness` is called on the loops and must not block.
-class AdminApi final : public front::Protocol {
+// Thread rule: as gateway::Protocol; `readiness` is called on the loops and must not block.
+class AdminApi final : public gateway::Protocol {
  public:
   AdminApi(const metrics::Registry& registry, std::function<Readiness()> readiness)
       : registry_(registry), readiness_(std::move(readiness)) {}
 
-  [[nodiscard]] std::unique_ptr<front::Handler> begin(front::Request& request) override;
+  [[nodiscard]] std::unique_ptr<gateway::Handler> begin(gateway::Request& request) override;
 
  private:
   class Handler;
@@ -40,4 +40,4 @@ class AdminApi final : public front::Protocol {
   const std::function<Readiness()> readiness_;
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -5,13 +5,13 @@
 #include "common/auth/access/global_context.h"
 #include "common/gateway/protocol.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 bool may_administer(const AccessDeps& deps, const std::string& access_key,
                     const http::RequestHead& head) {
   const std::shared_ptr<const access::Credential> credential = deps.directory.find(access_key);
   if (!credential || credential->caller.account != deps.directory.owner_account()) return false;
-  access::RequestInfo info = front::request_info_of(head);
+  access::RequestInfo info = gateway::request_info_of(head);
   info.now_ms = deps.clock.wall_now().time_since_epoch().count();
   if (credential->expires_ms != 0 && credential->expires_ms <= info.now_ms) return false;
   info.region = deps.region;
@@ -20,4 +20,4 @@ bool may_administer(const AccessDeps& deps, const std::string& access_key,
   return access::authorize_own(credential->caller, kAdministerAction, "*", context).allowed;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -6,7 +6,7 @@
 #include "common/net/http/message.h"
 #include "strata/control/control_access.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // The policy action that allows it, on the resource "*". "Action": "*" does so too.
 inline constexpr const char* kAdministerAction = "strata:Administer";
@@ -17,4 +17,4 @@ inline constexpr const char* kAdministerAction = "strata:Administer";
 [[nodiscard]] bool may_administer(const AccessDeps& deps, const std::string& access_key,
                                   const http::RequestHead& head);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -11,7 +11,7 @@
 #include "objstore/services/iam/principals.h"
 #include "strata/control/control_accounts.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 Result<access::Caller> find_caller(const iam::Directory& directory, const std::string& account,
@@ -91,14 +91,14 @@ access::Resource resource_of(std::string_view named) {
 Result<access::Decision> decide(const AccessDeps& deps, const access::Caller& caller,
                                 const std::string& action, const access::Resource& target,
                                 const access::Context& overrides, access::Trace& trace) {
-  const wire::Service service{deps.objects, deps.directory, deps.clock, deps.region};
-  wire::Bucket bucket;
+  const api::Service service{deps.objects, deps.directory, deps.clock, deps.region};
+  api::Bucket bucket;
   object::Extras object;
   if (!target.bucket.empty() && action != "s3:CreateBucket") {
     TRY_ASSIGN(bucket, deps.loops.run(service.find_bucket(std::string(target.bucket))));
     object = object_of(deps, target);
   }
-  return wire::decide(
+  return api::decide(
       {.service = service, .caller = caller, .overrides = &overrides},
       {.rules = bucket.rules, .action = action, .key = target.key, .new_bucket = target.bucket},
       &object, &trace);
@@ -138,4 +138,4 @@ ControlRoute explain_access_route(AccessDeps deps) {
   };
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -26,7 +26,7 @@
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // The routes' dependencies, which outlive them.
 struct AccessDeps {
@@ -42,4 +42,4 @@ struct AccessDeps {
 [[nodiscard]] ControlRoute accounts_route(AccessDeps deps);
 [[nodiscard]] ControlRoute users_route(AccessDeps deps);
 
-}  // namespace strata::roof
+}  // namespace strata::app

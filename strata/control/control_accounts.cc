@@ -10,7 +10,7 @@
 #include "objstore/services/iam/user_admin.h"
 #include "strata/control/control_access.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 ControlResponse access_response(const Result<nlohmann::json>& result, int status = 200) {
@@ -201,4 +201,4 @@ ControlRoute users_route(AccessDeps deps) {
   };
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -7,13 +7,13 @@
 
 #include "common/base/codec/json.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // The socket's mode has decided who may call.
 class ControlSocketHandler final : public ControlApiHandler {
  public:
-  ControlSocketHandler(front::Request& request, const ControlApi& handler)
+  ControlSocketHandler(gateway::Request& request, const ControlApi& handler)
       : ControlApiHandler(request, "control"), handler_(handler) {}
 
   async::Task<Status> identify() override {
@@ -21,7 +21,7 @@ class ControlSocketHandler final : public ControlApiHandler {
     request_.is_public = true;
     co_return Status();
   }
-  front::ResponseTask run() override {
+  gateway::ResponseTask run() override {
     return handler_.call(request_.head.method, request_.head.path, request_.body);
   }
 
@@ -43,7 +43,7 @@ void ControlApi::mount(std::string prefix, ControlRoute route) {
   routes_.emplace_back(std::move(prefix), std::move(route));
 }
 
-void ControlApi::mount_waiting(std::string prefix, front::AsyncControlRoute route) {
+void ControlApi::mount_waiting(std::string prefix, gateway::AsyncControlRoute route) {
   waiting_routes_.emplace_back(std::move(prefix), std::move(route));
 }
 
@@ -60,32 +60,32 @@ ControlResponse ControlApi::handle(const std::string& method, const std::string&
   return control_error(Error(Code::kUnsupported, path + " does not take " + method));
 }
 
-std::unique_ptr<front::Handler> ControlApi::begin(front::Request& request) {
+std::unique_ptr<gateway::Handler> ControlApi::begin(gateway::Request& request) {
   return std::make_unique<ControlSocketHandler>(request, *this);
 }
 
-front::ResponseTask ControlApi::call(std::string method, std::string path,
-                                     async::ByteSource& body) const {
+gateway::ResponseTask ControlApi::call(std::string method, std::string path,
+                                       async::ByteSource& body) const {
   CO_TRY_ASSIGN(const std::string text, co_await http::read_all(body, codec::kJsonRequestBytesMax));
   for (const auto& waiting : waiting_routes_) {
     if (!is_under(path, waiting.first)) continue;
     async::Task<ControlResponse> task = waiting.second(method, path, text);
     ControlResponse told = co_await std::move(task);
-    co_return front::text_response(told.status, "application/json", std::move(told.body));
+    co_return gateway::text_response(told.status, "application/json", std::move(told.body));
   }
   auto work = [&] { return handle(method, path, text); };
   ControlResponse out = co_await pool_.run(std::move(work));
-  co_return front::text_response(out.status, "application/json", std::move(out.body));
+  co_return gateway::text_response(out.status, "application/json", std::move(out.body));
 }
 
-front::ApiError ControlApiHandler::map_error(const Error& error) const {
+gateway::ApiError ControlApiHandler::map_error(const Error& error) const {
   return {control_status(error.code), code_name(error.code), error.message};
 }
 
-front::Response ControlApiHandler::render(const front::ApiError& error,
-                                          const http::Headers& /*told*/) const {
-  return front::text_response(error.status, "application/json",
-                              front::control_error_body(error.code, error.message));
+gateway::Response ControlApiHandler::render(const gateway::ApiError& error,
+                                            const http::Headers& /*told*/) const {
+  return gateway::text_response(error.status, "application/json",
+                                gateway::control_error_body(error.code, error.message));
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -18,37 +18,37 @@
 #include "common/gateway/protocol.h"
 #include "common/runtime/async/blocking_pool.h"
 
-namespace strata::roof {
+namespace strata::app {
 
-using front::control_error;
-using front::control_status;
-using front::ControlResponse;
-using front::ControlRoute;
+using gateway::control_error;
+using gateway::control_status;
+using gateway::ControlResponse;
+using gateway::ControlRoute;
 
 // A base handler that renders errors in this API's format. The console uses it too.
-class ControlApiHandler : public front::Handler {
+class ControlApiHandler : public gateway::Handler {
  public:
   using Handler::Handler;
-  [[nodiscard]] front::ApiError map_error(const Error& error) const override;
-  [[nodiscard]] front::Response render(const front::ApiError& error,
-                                       const http::Headers& told) const override;
+  [[nodiscard]] gateway::ApiError map_error(const Error& error) const override;
+  [[nodiscard]] gateway::Response render(const gateway::ApiError& error,
+                                         const http::Headers& told) const override;
 };
 
-// Thread rule: mounted before it serves; then as front::Protocol; `status` is called on a pool
+// Thread rule: mounted before it serves; then as gateway::Protocol; `status` is called on a pool
 // thread.
-class ControlApi final : public front::Protocol {
+class ControlApi final : public gateway::Protocol {
  public:
   // pool outlives the handler.
   ControlApi(async::BlockingPool& pool, std::function<nlohmann::json()> status);
 
   // The route handles `prefix` and everything below it ("/v1/workers", "/v1/workers/scrub").
   void mount(std::string prefix, ControlRoute route);
-  void mount_waiting(std::string prefix, front::AsyncControlRoute route);
+  void mount_waiting(std::string prefix, gateway::AsyncControlRoute route);
 
-  [[nodiscard]] std::unique_ptr<front::Handler> begin(front::Request& request) override;
+  [[nodiscard]] std::unique_ptr<gateway::Handler> begin(gateway::Request& request) override;
   // Runs a request that the caller has already authorized. The body outlives the task.
-  [[nodiscard]] front::ResponseTask call(std::string method, std::string path,
-                                         async::ByteSource& body) const;
+  [[nodiscard]] gateway::ResponseTask call(std::string method, std::string path,
+                                           async::ByteSource& body) const;
 
  private:
   // Blocks on files.
@@ -58,7 +58,7 @@ class ControlApi final : public front::Protocol {
   async::BlockingPool& pool_;
   const std::function<nlohmann::json()> status_;
   std::vector<std::pair<std::string, ControlRoute>> routes_;  // fixed once it serves
-  std::vector<std::pair<std::string, front::AsyncControlRoute>> waiting_routes_;
+  std::vector<std::pair<std::string, gateway::AsyncControlRoute>> waiting_routes_;
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -9,7 +9,7 @@
 #include "common/base/codec/json.h"
 #include "common/base/wait_until.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // For the disk to finish the requests of closed connections.
@@ -50,4 +50,4 @@ ControlRoute attachments_route(const volume::Catalog& volumes, DisconnectExport 
   };
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -12,7 +12,7 @@
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Closes the NBD connections that asked for this export, without waiting for that.
 using DisconnectExport = std::function<void(const std::string& export_name)>;
@@ -21,4 +21,4 @@ using DisconnectExport = std::function<void(const std::string& export_name)>;
 [[nodiscard]] ControlRoute attachments_route(const volume::Catalog& volumes,
                                              DisconnectExport disconnect);
 
-}  // namespace strata::roof
+}  // namespace strata::app

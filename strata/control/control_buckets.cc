@@ -12,7 +12,7 @@
 #include "strata/control/public_bucket.h"
 #include "strata/snapshot_backend/snapshot_bucket.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // Keeps each request short; the client repeats it.
@@ -162,4 +162,4 @@ ControlRoute buckets_route(BucketDeps deps) {
   };
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

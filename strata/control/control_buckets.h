@@ -19,7 +19,7 @@
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // The route's dependencies; objects and loops outlive it.
 struct BucketDeps {
@@ -31,4 +31,4 @@ struct BucketDeps {
 
 [[nodiscard]] ControlRoute buckets_route(BucketDeps deps);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -7,34 +7,34 @@
 #include "common/base/codec/json.h"
 #include "strata/options/drive_paths.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct DriveRouteDeps {
-  replica::ReplicaSet& store;
+  store::local::ReplicaSet& store;
   io::FileSystem& files;
   DriveList& list;
 };
 
-nlohmann::json drives_json(const replica::StoreStatus& status) {
+nlohmann::json drives_json(const store::StoreStatus& status) {
   nlohmann::json body;
   body["replicas"] = status.replicas;
   body["durability"] = status.relaxed ? "relaxed" : "strict";
   nlohmann::json& drives = body["drives"] = nlohmann::json::array();
-  for (const replica::DriveStatus& drive : status.drives) drives.push_back(drive_json(drive));
+  for (const store::DriveStatus& drive : status.drives) drives.push_back(drive_json(drive));
   return body;
 }
 
 // Whether a drive is listed by that very path.
 bool names_a_drive(const DriveRouteDeps& deps, const std::string& path) {
-  const replica::StoreStatus status = deps.store.status();
-  return std::ranges::find(status.drives, path, &replica::DriveStatus::path) != status.drives.end();
+  const store::StoreStatus status = deps.store.status();
+  return std::ranges::find(status.drives, path, &store::DriveStatus::path) != status.drives.end();
 }
 
 // The store knows a drive by the path that it was opened with, which may be a relative one.
 std::string name_in_store(const DriveRouteDeps& deps, const std::string& given) {
   const std::string wanted = absolute_path(given);
-  for (const replica::DriveStatus& drive : deps.store.status().drives) {
+  for (const store::DriveStatus& drive : deps.store.status().drives) {
     if (!drive.path.empty() && absolute_path(drive.path) == wanted) return drive.path;
   }
   return given;
@@ -43,7 +43,7 @@ std::string name_in_store(const DriveRouteDeps& deps, const std::string& given) 
 // A folder that is to become a drive is remembered first: a crash in between leaves a name too
 // many, which the next start passes over.
 Status with_new_folder(const DriveRouteDeps& deps, const std::string& path, bool& remembered,
-                       const std::function<Status(replica::DriveFolderOption)>& begin) {
+                       const std::function<Status(store::local::DriveFolderOption)>& begin) {
   TRY(check_one_drive(path));
   TRY_ASSIGN(remembered, deps.list.remember(path));
   Status begun = begin({.files = &deps.files, .path = name_in_store(deps, path)});
@@ -70,28 +70,29 @@ Status apply_drive_action(const DriveRouteDeps& deps, const std::string& text, b
     return Error(Code::kInvalidArgument, "the path of a drive begins with /");
   }
   if (action == "add") {
-    return with_new_folder(deps, path, remembered, [&](replica::DriveFolderOption folder) {
+    return with_new_folder(deps, path, remembered, [&](store::local::DriveFolderOption folder) {
       return deps.store.add_drive(std::move(folder));
     });
   }
   if (action == "replace") {
     TRY_ASSIGN(const std::string drive, codec::json_string(request, "drive"));
     const std::string old = name_in_store(deps, drive);
-    return with_new_folder(deps, path, remembered, [&](replica::DriveFolderOption folder) {
+    return with_new_folder(deps, path, remembered, [&](store::local::DriveFolderOption folder) {
       return deps.store.replace_drive(old, std::move(folder));
     });
   }
   if (action == "return") {
-    return with_new_folder(deps, path, remembered, [&](const replica::DriveFolderOption& folder) {
-      return deps.store.return_drive(folder);
-    });
+    return with_new_folder(deps, path, remembered,
+                           [&](const store::local::DriveFolderOption& folder) {
+                             return deps.store.return_drive(folder);
+                           });
   }
   return Error(Code::kInvalidArgument, "an action is add, drain, replace, return or accept_loss");
 }
 
 }  // namespace
 
-nlohmann::json drive_json(const replica::DriveStatus& drive) {
+nlohmann::json drive_json(const store::DriveStatus& drive) {
   return {{"path", drive.path},
           {"id", drive.id},
           {"slot", drive.slot},
@@ -108,7 +109,7 @@ nlohmann::json drive_json(const replica::DriveStatus& drive) {
           {"position", drive.position}};
 }
 
-ControlRoute drives_route(replica::ReplicaSet& store, io::FileSystem& files, DriveList& list) {
+ControlRoute drives_route(store::local::ReplicaSet& store, io::FileSystem& files, DriveList& list) {
   const DriveRouteDeps deps{store, files, list};
   return [deps](const std::string& method, const std::string& path, const std::string& body) {
     if (path != kDrivesPath) {
@@ -127,4 +128,4 @@ ControlRoute drives_route(replica::ReplicaSet& store, io::FileSystem& files, Dri
   };
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

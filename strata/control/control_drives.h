@@ -17,14 +17,14 @@
 #include "strata/base/drive_list.h"
 #include "strata/control/control_api.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // All outlive the route.
-[[nodiscard]] ControlRoute drives_route(replica::ReplicaSet& store, io::FileSystem& files,
+[[nodiscard]] ControlRoute drives_route(store::local::ReplicaSet& store, io::FileSystem& files,
                                         DriveList& list);
 
 // Members: path, id, slot, weight, in_service, state, joining, leaving, percent, capacity_bytes,
 // available_bytes, position.
-[[nodiscard]] nlohmann::json drive_json(const replica::DriveStatus& drive);
+[[nodiscard]] nlohmann::json drive_json(const store::DriveStatus& drive);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -7,7 +7,7 @@
 
 #include "common/base/codec/json.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 nlohmann::json export_json(const exports::VhostExport& one) {
@@ -69,4 +69,4 @@ ControlRoute exports_route(exports::VhostExports& exports) {
   };
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

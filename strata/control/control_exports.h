@@ -13,9 +13,9 @@
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // The exports outlive the route.
 [[nodiscard]] ControlRoute exports_route(exports::VhostExports& exports);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -5,7 +5,7 @@
 
 #include "common/base/codec/json.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 ControlRoute health_route(std::function<Readiness()> readiness) {
   return [readiness = std::move(readiness)](const std::string& method, const std::string&,
@@ -19,4 +19,4 @@ ControlRoute health_route(std::function<Readiness()> readiness) {
   };
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -12,8 +12,8 @@
 #include "strata/control/admin_api.h"
 #include "strata/control/control_api.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 [[nodiscard]] ControlRoute health_route(std::function<Readiness()> readiness);
 
-}  // namespace strata::roof
+}  // namespace strata::app

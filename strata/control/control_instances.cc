@@ -7,7 +7,7 @@
 
 #include "common/base/codec/json.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 nlohmann::json shown_instance(const exports::Instance& one, const exports::Instances& instances,
@@ -78,4 +78,4 @@ ControlRoute instances_route(exports::Instances& instances, const volume::Catalo
   };
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -15,10 +15,10 @@
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Instances and volumes outlive the routes. owner: the account of those that are made here.
 [[nodiscard]] ControlRoute instances_route(exports::Instances& instances,
                                            const volume::Catalog& volumes, std::string owner);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -5,7 +5,7 @@
 
 #include "common/base/codec/json.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 nlohmann::json key_json(const encryption::KeyInfo& key) {
@@ -57,4 +57,4 @@ ControlRoute keys_route(encryption::KeyRing& keys) {
   };
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

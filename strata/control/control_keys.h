@@ -8,9 +8,9 @@
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // The keys outlive the route.
 [[nodiscard]] ControlRoute keys_route(encryption::KeyRing& keys);
 
-}  // namespace strata::roof
+}  // namespace strata::app

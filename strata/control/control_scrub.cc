@@ -6,13 +6,13 @@
 #include "common/base/codec/json.h"
 #include "strata/control/control_workers.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
-ControlResponse show_scrub(const worker::Scheduler& scheduler, const replica::Scrub& scrub) {
+ControlResponse show_scrub(const worker::Scheduler& scheduler, const store::local::Scrub& scrub) {
   const Result<worker::WorkerStatus> status = scheduler.show(scrub.name());
   if (!status.ok()) return control_error(status.error());
-  const replica::ScrubCounts& counts = scrub.counts();
+  const store::local::ScrubCounts& counts = scrub.counts();
   nlohmann::json body = {
       {"worker", worker_json(*status)},
       {"period_ms", std::chrono::duration_cast<std::chrono::milliseconds>(scrub.period()).count()},
@@ -29,7 +29,7 @@ ControlResponse show_scrub(const worker::Scheduler& scheduler, const replica::Sc
 
 }  // namespace
 
-ControlRoute scrub_route(worker::Scheduler& scheduler, const replica::Scrub& scrub) {
+ControlRoute scrub_route(worker::Scheduler& scheduler, const store::local::Scrub& scrub) {
   return [&scheduler, &scrub](const std::string& method, const std::string&, const std::string&) {
     if (method == "POST") {
       const Status begun = scheduler.begin(scrub.name());
@@ -42,7 +42,7 @@ ControlRoute scrub_route(worker::Scheduler& scheduler, const replica::Scrub& scr
 }
 
 void add_worker_gauges(metrics::Registry& registry, const worker::Scheduler& scheduler,
-                       const replica::Scrub* scrub) {
+                       const store::local::Scrub* scrub) {
   for (const worker::WorkerStatus& status : scheduler.list()) {
     const metrics::Labels labels = {{"worker", status.name}};
     const auto ask = [&scheduler, name = status.name] {
@@ -60,7 +60,7 @@ void add_worker_gauges(metrics::Registry& registry, const worker::Scheduler& sch
                    [ask] { return static_cast<double>(ask().progress.pass_finished_ms) / 1000; });
   }
   if (scrub == nullptr) return;
-  const replica::ScrubCounts& counts = scrub->counts();
+  const store::local::ScrubCounts& counts = scrub->counts();
   const auto verified = [&](const char* kind, const std::atomic<uint64_t>& count) {
     registry.gauge("strata_scrub_verified", "Copies that the scrub has read since the start.",
                    {{"kind", kind}}, [&count] { return static_cast<double>(count.load()); });
@@ -75,4 +75,4 @@ void add_worker_gauges(metrics::Registry& registry, const worker::Scheduler& sch
   }
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -12,13 +12,14 @@
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Both outlive the route.
-[[nodiscard]] ControlRoute scrub_route(worker::Scheduler& scheduler, const replica::Scrub& scrub);
+[[nodiscard]] ControlRoute scrub_route(worker::Scheduler& scheduler,
+                                       const store::local::Scrub& scrub);
 
 // Registers the workers' gauges. Both sources outlive the registry's last scrape.
 void add_worker_gauges(metrics::Registry& registry, const worker::Scheduler& scheduler,
-                       const replica::Scrub* scrub);  // or null
+                       const store::local::Scrub* scrub);  // or null
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -7,7 +7,7 @@
 #include "common/base/log.h"
 #include "strata/control/control_volumes.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 using nlohmann::json;
@@ -104,7 +104,7 @@ ActionResult diff(const SnapshotRouteDeps& deps, const json& request) {
   json body;
   uint64_t bytes = 0;
   body["ranges"] = json::array();
-  for (const chunks::ChangedRange& range : ranges) {
+  for (const repository::ChangedRange& range : ranges) {
     bytes += range.length;
     if (body["ranges"].size() == kRangesMax) continue;
     body["ranges"].push_back({{"offset", range.offset}, {"length", range.length}});
@@ -216,4 +216,4 @@ ControlRoute snapshots_route(snapshot::SnapshotService& snapshots, worker::Sched
   };
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

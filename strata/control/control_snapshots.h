@@ -23,10 +23,10 @@
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Both outlive the route.
 [[nodiscard]] ControlRoute snapshots_route(snapshot::SnapshotService& snapshots,
                                            worker::Scheduler& scheduler);
 
-}  // namespace strata::roof
+}  // namespace strata::app

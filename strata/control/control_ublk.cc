@@ -7,7 +7,7 @@
 
 #include "common/base/codec/json.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 nlohmann::json device_json(const exports::UblkStatus& one) {
@@ -80,4 +80,4 @@ ControlRoute ublk_route(exports::UblkDevices& devices) {
   };
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -13,9 +13,9 @@
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // The devices outlive the route.
 [[nodiscard]] ControlRoute ublk_route(exports::UblkDevices& devices);
 
-}  // namespace strata::roof
+}  // namespace strata::app

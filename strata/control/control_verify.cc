@@ -10,10 +10,10 @@
 #include "common/base/mutex.h"
 #include "objstore/object/receipt.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
-using State = replica::CopyReport::State;
+using State = store::CopyReport::State;
 
 std::string_view state_name(State state) {
   switch (state) {
@@ -43,7 +43,7 @@ nlohmann::json copy_json(const object::CopyReceipt& copy) {
   return out;
 }
 
-nlohmann::json receipt_json(const replica::Inspector& inspector,
+nlohmann::json receipt_json(const store::Inspector& inspector,
                             const object::ObjectReceipt& receipt) {
   nlohmann::json out = {{"bucket", receipt.bucket},
                         {"key", receipt.key},
@@ -69,7 +69,7 @@ nlohmann::json failed_receipt(const std::string& bucket, const std::string& key,
           {"copies", nlohmann::json::array()}};
 }
 
-Result<nlohmann::json> verify_bucket(replica::Inspector& inspector, const std::string& bucket,
+Result<nlohmann::json> verify_bucket(store::Inspector& inspector, const std::string& bucket,
                                      const std::string& after,
                                      const object::ShouldContinue& go_on) {
   TRY_ASSIGN(const std::vector<std::string> keys,
@@ -97,7 +97,7 @@ Result<nlohmann::json> verify_bucket(replica::Inspector& inspector, const std::s
   return body;
 }
 
-Result<nlohmann::json> verify(replica::Inspector& inspector, const std::string& text,
+Result<nlohmann::json> verify(store::Inspector& inspector, const std::string& text,
                               const object::ShouldContinue& go_on) {
   TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   TRY_ASSIGN(const std::string bucket, codec::json_string(request, "bucket"));
@@ -115,8 +115,8 @@ Result<nlohmann::json> verify(replica::Inspector& inspector, const std::string& 
   }
   TRY_ASSIGN(nlohmann::json body, verify_bucket(inspector, bucket, after, go_on));
   if (!body["next"].is_null()) return body;
-  TRY_ASSIGN(const std::vector<replica::DriveDamage> drives, inspector.damaged_drives(go_on));
-  for (const replica::DriveDamage& drive : drives) {
+  TRY_ASSIGN(const std::vector<store::DriveDamage> drives, inspector.damaged_drives(go_on));
+  for (const store::DriveDamage& drive : drives) {
     body["damaged_drives"].push_back({{"drive", drive.drive_path},
                                       {"drive_id", drive.drive_id},
                                       {"good", false},
@@ -127,7 +127,7 @@ Result<nlohmann::json> verify(replica::Inspector& inspector, const std::string& 
 
 }  // namespace
 
-ControlRoute verify_route(replica::Inspector& inspector, const std::atomic<bool>& stopping) {
+ControlRoute verify_route(store::Inspector& inspector, const std::atomic<bool>& stopping) {
   // It holds a thread of the pool and reads as fast as the drives give: one at a time.
   const auto busy = std::make_shared<Mutex>();
   return [&inspector, &stopping, busy](const std::string& method, const std::string&,
@@ -146,4 +146,4 @@ ControlRoute verify_route(replica::Inspector& inspector, const std::atomic<bool>
   };
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

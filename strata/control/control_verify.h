@@ -15,7 +15,7 @@
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Limits of one response for a bucket: whichever is reached first ends it.
 inline constexpr size_t kReceiptsMax = 100;
@@ -24,7 +24,7 @@ inline constexpr std::chrono::seconds kReceiptTime{2};
 
 // Both outlive the route. One request at a time: kBusy for a second one. Ends early when stopping
 // becomes true.
-[[nodiscard]] ControlRoute verify_route(replica::Inspector& inspector,
+[[nodiscard]] ControlRoute verify_route(store::Inspector& inspector,
                                         const std::atomic<bool>& stopping);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -12,7 +12,7 @@
 #include "common/base/codec/json.h"
 #include "common/base/deadline.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 Error wrong_method(std::string_view what, std::string_view methods) {
@@ -332,4 +332,4 @@ ControlRoute volumes_route(const exports::VolumeService& volumes) {
   };
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

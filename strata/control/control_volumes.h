@@ -31,7 +31,7 @@
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 [[nodiscard]] ControlRoute volumes_route(const exports::VolumeService& volumes);
 // POST /v1/image-files {"name", "path", "read_only", and limits}: a volume that is a raw image file
@@ -52,4 +52,4 @@ void add_encryption_json(nlohmann::json& out, const std::optional<crypto::Sealed
 
 [[nodiscard]] nlohmann::json volume_json(const volume::VolumeInfo& info);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -5,7 +5,7 @@
 
 #include "common/base/codec/json.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 ControlResponse list_workers(const worker::Scheduler& scheduler) {
@@ -77,4 +77,4 @@ ControlRoute workers_route(worker::Scheduler& scheduler) {
   };
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -13,7 +13,7 @@
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // The scheduler outlives the route.
 [[nodiscard]] ControlRoute workers_route(worker::Scheduler& scheduler);
@@ -23,4 +23,4 @@ namespace strata::roof {
 // pass_finished_ms, note}.
 [[nodiscard]] nlohmann::json worker_json(const worker::WorkerStatus& status);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -9,7 +9,7 @@
 #include "common/auth/access/bucket_access.h"
 #include "strata/snapshot_backend/snapshot_bucket.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 using object::BucketSetting;
@@ -82,4 +82,4 @@ std::optional<PublicAccess> public_access_of(const object::BucketInfo& bucket) {
   return std::nullopt;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

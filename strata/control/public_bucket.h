@@ -9,7 +9,7 @@
 #include "objstore/object/object_store.h"
 #include "strata/options/options.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // The settings of a new bucket with this access; kNone changes nothing.
 void open_to_public(object::BucketSettings& settings, const std::string& bucket,
@@ -23,4 +23,4 @@ void open_to_public(object::BucketSettings& settings, const std::string& bucket,
 // The bucket's anonymous access; nullopt if a custom policy or access control list decides.
 [[nodiscard]] std::optional<PublicAccess> public_access_of(const object::BucketInfo& bucket);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -13,7 +13,7 @@
 #include "strata/control/control_drives.h"
 #include "strata/control/control_volumes.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // The member if it is there and of the wanted type, else an empty one.
@@ -22,7 +22,7 @@ nlohmann::json member(const nlohmann::json& object, const char* name, const nloh
   return found != object.end() && found->type() == empty.type() ? *found : empty;
 }
 
-nlohmann::json cluster_json(const replica::ClusterStatus& cluster) {
+nlohmann::json cluster_json(const store::ClusterStatus& cluster) {
   return {{"name", cluster.name},
           {"serves", cluster.serves},
           {"state", cluster.state},
@@ -57,7 +57,7 @@ std::string engine_description(const ring::EngineInUse& io) {
   return fmt::format("{} ({})", ring::engine_name(io.engine), io.reason);
 }
 
-std::string_view durability_description(const replica::StoreStatus& store) noexcept {
+std::string_view durability_description(const store::StoreStatus& store) noexcept {
   if (store.cluster) return "strict: a success is flushed to the drives of the Ceph cluster";
   return store.relaxed ? "relaxed: a success is in the logs of the drives, and flushed within 1 s; "
                          "a power cut may take what is not flushed yet"
@@ -91,7 +91,7 @@ nlohmann::json status_json(const ServerStatus& status) {
   if (status.clock_offset_seconds > 0) out["clock_offset_seconds"] = status.clock_offset_seconds;
   if (status.store.cluster) out["store"]["cluster"] = cluster_json(*status.store.cluster);
   nlohmann::json& drives = out["store"]["drives"] = nlohmann::json::array();
-  for (const replica::DriveStatus& drive : status.store.drives) drives.push_back(drive_json(drive));
+  for (const store::DriveStatus& drive : status.store.drives) drives.push_back(drive_json(drive));
   nlohmann::json& volumes = out["volumes"] = nlohmann::json::array();
   for (const volume::VolumeInfo& volume : status.volumes) {
     volumes.push_back(volume_json(volume));
@@ -164,7 +164,7 @@ std::string status_text(const nlohmann::json& status) {
                        problem_suffix(volume));
   }
   out += events::events_status_text(status);
-  out += emulation::emulation_text(status);
+  out += faults::emulation_text(status);
   for (const nlohmann::json& warning : member(status, "warnings", nlohmann::json::array())) {
     out += fmt::format("warning: {}\n", warning.get<std::string>());
   }
@@ -176,4 +176,4 @@ std::string problem_suffix(const nlohmann::json& volume) {
   return fmt::format("  {}: {}", volume.value("state", ""), volume.value("problem", ""));
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

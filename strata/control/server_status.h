@@ -11,7 +11,7 @@
 #include "common/runtime/ring/engine.h"
 #include "objstore/store/store.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 struct ListenerStatus {
   std::string api;      // "s3", "admin", "nbd", "nbd_socket", "control"
@@ -32,7 +32,7 @@ struct ServerStatus {
   ring::EngineInUse io;
   std::string durability;  // the guarantee for acknowledged writes
   std::string testing;     // what --testing allows; empty: off, and left out of the JSON
-  replica::StoreStatus store;
+  store::StoreStatus store;
   std::vector<volume::VolumeInfo> volumes;
   std::vector<ListenerStatus> listeners;
   std::string nbd_tls;  // of NBD over TCP: "off", "optional", "required"
@@ -44,7 +44,7 @@ struct ServerStatus {
 // "threads (why)".
 [[nodiscard]] std::string engine_description(const ring::EngineInUse& io);
 // Describes the guarantee for acknowledged writes; begins with "strict" or "relaxed".
-[[nodiscard]] std::string_view durability_description(const replica::StoreStatus& store) noexcept;
+[[nodiscard]] std::string_view durability_description(const store::StoreStatus& store) noexcept;
 
 // Members: version, pid, data, resident_bytes, "memory": {limit_bytes, used_bytes, requests_bytes},
 // ready_ms, uptime_ms, durability, connections, nbd_tls, nbd_socket_encoded (the path,
@@ -57,4 +57,4 @@ struct ServerStatus {
 // What ends the line of a volume in a listing: "  failed: why", or nothing if it is ok.
 [[nodiscard]] std::string problem_suffix(const nlohmann::json& volume);
 
-}  // namespace strata::roof
+}  // namespace strata::app

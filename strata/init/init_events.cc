@@ -13,7 +13,7 @@
 #include "objstore/services/events/hub.h"
 #include "strata/init/init_fields.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 using nlohmann::json;
@@ -203,4 +203,4 @@ Status set_up_events(const InitPlan& plan, const InitDeps& deps,
   return {};
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

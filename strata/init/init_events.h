@@ -7,7 +7,7 @@
 #include "strata/init/init_plan.h"
 #include "strata/init/init_run.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 [[nodiscard]] Status plan_queue(InitPlan& plan, const nlohmann::json& entry);
 [[nodiscard]] Status plan_topic(InitPlan& plan, const nlohmann::json& entry);
@@ -18,4 +18,4 @@ namespace strata::roof {
 [[nodiscard]] Status set_up_events(const InitPlan& plan, const InitDeps& deps,
                                    const std::function<Status(const InitCall&)>& carry_out);
 
-}  // namespace strata::roof
+}  // namespace strata::app

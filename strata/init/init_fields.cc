@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-namespace strata::roof {
+namespace strata::app {
 
 using nlohmann::json;
 
@@ -57,4 +57,4 @@ Result<std::vector<std::string>> texts_key(const std::string& what, const json& 
   return out;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -10,7 +10,7 @@
 
 #include "common/base/result.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 [[nodiscard]] inline Error bad_init(std::string text) {
   return Error(Code::kInvalidArgument, std::move(text));
@@ -26,4 +26,4 @@ namespace strata::roof {
                                                          const nlohmann::json& entry,
                                                          const char* key);
 
-}  // namespace strata::roof
+}  // namespace strata::app

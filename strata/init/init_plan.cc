@@ -20,7 +20,7 @@
 #include "strata/init/init_events.h"
 #include "strata/init/init_fields.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 using nlohmann::json;
@@ -261,4 +261,4 @@ Result<InitPlan> read_init_document(std::string_view text, std::string_view name
   return plan;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -11,7 +11,7 @@
 
 #include "common/base/result.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 inline constexpr size_t kInitBytesMax = size_t{1024} * 1024;
 inline constexpr size_t kInitItemsMax = 1000;  // buckets, users, volumes, uploads: of each
@@ -88,4 +88,4 @@ struct InitPlan {
 // kInvalidArgument names the entry and the key that is wrong; nothing unknown is passed over.
 [[nodiscard]] Result<InitPlan> read_init_document(std::string_view text, std::string_view name);
 
-}  // namespace strata::roof
+}  // namespace strata::app

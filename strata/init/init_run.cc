@@ -21,7 +21,7 @@
 #include "strata/init/init_plan.h"
 #include "strata/init/init_uploads.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr std::chrono::seconds kInitCallTimeout{60};
@@ -158,8 +158,8 @@ Status run_init(const std::string& init, const InitDeps& deps) {
   const std::string socket = io::join_path(deps.data, "init.sock");
   TRY_ASSIGN(async::Listener listener, async::Listener::unix_socket(socket, 0600));
   metrics::Registry registry;  // not the server's, which would outlive the listener's gauges
-  front::WebServer server("init", deps.access.loops, std::move(listener), deps.s3, registry,
-                          http::ServerLimits{});
+  gateway::WebServer server("init", deps.access.loops, std::move(listener), deps.s3, registry,
+                            http::ServerLimits{});
   server.start();
   const Status made = once.run(std::bind_front(&Init::run, Init(deps, socket), plan, folder));
   server.stop(Deadline::after(kInitCallTimeout));
@@ -171,4 +171,4 @@ Status run_init(const std::string& init, const InitDeps& deps) {
   return io::write_file_atomic(deps.files, done_path, as_bytes(digest));
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

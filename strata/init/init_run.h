@@ -16,13 +16,13 @@ namespace strata::queues {
 class Service;
 }  // namespace strata::queues
 
-namespace strata::roof {
+namespace strata::app {
 
 struct InitDeps {
   io::FileSystem& files;
   AccessDeps access;
   volume::Catalog& volumes;
-  front::Protocol& s3;  // a listener of its own serves it meanwhile, on a Unix socket in `data`
+  gateway::Protocol& s3;  // a listener of its own serves it meanwhile, on a Unix socket in `data`
   events::Hub& events;
   queues::Service& queues;
   const Credentials& owner;
@@ -35,4 +35,4 @@ struct InitDeps {
 // is there already stays as it is, but for settings that the document names.
 [[nodiscard]] Status run_init(const std::string& init, const InitDeps& deps);
 
-}  // namespace strata::roof
+}  // namespace strata::app

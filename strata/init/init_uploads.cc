@@ -11,7 +11,7 @@
 #include "common/base/codec/text.h"
 #include "common/base/codec/xml.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 namespace fs = std::filesystem;
@@ -153,4 +153,4 @@ Status upload_folder(const InitUpload& upload, const std::string& folder, const 
   return {};
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -7,7 +7,7 @@
 #include "common/net/http/server.h"
 #include "strata/init/init_plan.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 inline constexpr size_t kInitFilesMax = 100'000;
 
@@ -18,4 +18,4 @@ using SendCall = std::function<Result<http::ClientResponse>(const InitCall&)>;
 [[nodiscard]] Status upload_folder(const InitUpload& upload, const std::string& folder,
                                    const SendCall& send);
 
-}  // namespace strata::roof
+}  // namespace strata::app

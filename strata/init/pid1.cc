@@ -7,7 +7,7 @@
 #include <array>
 #include <csignal>
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr std::array<int, 6> kForwardedSignals = {SIGTERM, SIGINT,  SIGHUP,
@@ -50,4 +50,4 @@ std::optional<int> run_as_pid1() {
   }
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -3,10 +3,10 @@
 
 #include <optional>
 
-namespace strata::roof {
+namespace strata::app {
 
 // As PID 1: forks, forwards signals, reaps children, and returns the child's exit status for main.
 // Returns nothing in the child and in any other process. Called before the first thread starts.
 [[nodiscard]] std::optional<int> run_as_pid1();
 
-}  // namespace strata::roof
+}  // namespace strata::app

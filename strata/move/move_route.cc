@@ -6,18 +6,18 @@
 #include "common/base/codec/json.h"
 #include "strata/base/drive_list.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
-using transfer::MoveStatus;
-using transfer::MoveWorker;
+using migration::MoveStatus;
+using migration::MoveWorker;
 
 void describe_new_server(const MoveDeps& deps, const std::string& to, nlohmann::json& out) {
   const ServeOptions& options = deps.options;
   std::vector<std::string> words = {to.starts_with(kCephPrefix) ? "--store" : "--data", to};
-  const transfer::SkippedVolumes skipped = volumes_staying(to, options);
-  if (options.rbd_pool_given && (skipped == transfer::SkippedVolumes::kInCluster ||
-                                 skipped == transfer::SkippedVolumes::kAll)) {
+  const migration::SkippedVolumes skipped = volumes_staying(to, options);
+  if (options.rbd_pool_given && (skipped == migration::SkippedVolumes::kInCluster ||
+                                 skipped == migration::SkippedVolumes::kAll)) {
     words.insert(words.end(), {"--rbd-pool", options.rbd_pool});
   }
   // These files are the operator's secrets, so they are never copied automatically.
@@ -94,4 +94,4 @@ ControlRoute move_route(MoveWorker& worker, const MoveDeps& deps, worker::Schedu
   };
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

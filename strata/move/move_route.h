@@ -13,9 +13,9 @@
 #include "strata/control/control_api.h"
 #include "strata/move/move_target.h"
 
-namespace strata::roof {
+namespace strata::app {
 
-[[nodiscard]] ControlRoute move_route(transfer::MoveWorker& worker, const MoveDeps& deps,
+[[nodiscard]] ControlRoute move_route(migration::MoveWorker& worker, const MoveDeps& deps,
                                       worker::Scheduler& scheduler);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -13,7 +13,7 @@
 #include "strata/base/drive_list.h"
 #include "strata/base/git_ignore.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 bool is_own_folder(const std::string& to, const ServeOptions& options) {
@@ -27,7 +27,7 @@ std::string source_name(const ServeOptions& options) {
                                     : std::string(kCephPrefix) + options.store_pool;
 }
 
-class Target final : public transfer::MoveTarget {
+class Target final : public migration::MoveTarget {
  public:
   Target(std::string to, const MoveDeps& deps) : to_(std::move(to)), deps_(deps) {}
   [[nodiscard]] Status open_cluster(const std::string& data_pool = {});
@@ -37,7 +37,7 @@ class Target final : public transfer::MoveTarget {
   [[nodiscard]] Result<bool> step() override;
   void begin_again() override;
   [[nodiscard]] bool in_sync() const override;
-  [[nodiscard]] uint64_t count(transfer::MoveStatus& status) const override;
+  [[nodiscard]] uint64_t count(migration::MoveStatus& status) const override;
   [[nodiscard]] Status finalize() override;
   [[nodiscard]] Status open_to_servers() override;
   [[nodiscard]] Result<bool> close_to_servers() override;
@@ -48,19 +48,19 @@ class Target final : public transfer::MoveTarget {
   const std::string to_;
   const MoveDeps deps_;
   std::unique_ptr<DataFolder> data_folder_;  // of drives, unless it is this server's own
-  std::unique_ptr<replica::Store> store_;
-  std::unique_ptr<transfer::VolumeDestination> destination_;
-  std::optional<transfer::Transfer> rows_;
-  std::optional<transfer::VolumeMigration> volumes_;
+  std::unique_ptr<store::Store> store_;
+  std::unique_ptr<migration::VolumeDestination> destination_;
+  std::optional<migration::Transfer> rows_;
+  std::optional<migration::VolumeMigration> volumes_;
   bool at_volumes_ = false;  // a pass goes over the rows first
 };
 
 Status Target::open_cluster(const std::string& data_pool) {
-  cluster::ClusterStoreOptions options;
+  ceph_store::ClusterStoreOptions options;
   options.data_pool = data_pool;
   options.pool = to_.substr(kCephPrefix.size());
   options.memory = &deps_.memory;
-  TRY_ASSIGN(store_, cluster::ClusterStore::open(std::move(options), deps_.pool, deps_.clock));
+  TRY_ASSIGN(store_, ceph_store::ClusterStore::open(std::move(options), deps_.pool, deps_.clock));
   return {};
 }
 
@@ -70,13 +70,13 @@ Status Target::open_drives() {
     TRY_ASSIGN(data_folder_, DataFolder::open(deps_.files, folder, getpid()));
     write_gitignore(deps_.files, folder, {});
   }
-  replica::ReplicaSetOptions options;
+  store::local::ReplicaSetOptions options;
   options.workers.clock = &deps_.clock;
   options.memory = &deps_.memory;
   for (const char* const name : {"drive1", "drive2", "drive3"}) {
     options.drives.push_back({&deps_.files, io::join_path(folder, name)});
   }
-  TRY_ASSIGN(store_, replica::ReplicaSet::open(std::move(options), deps_.pool, deps_.random));
+  TRY_ASSIGN(store_, store::local::ReplicaSet::open(std::move(options), deps_.pool, deps_.random));
   return {};
 }
 
@@ -87,28 +87,28 @@ Status Target::open_volumes() {
     const std::string pool =
         options.rbd_pool_given ? options.rbd_pool : to_.substr(kCephPrefix.size());
     TRY_ASSIGN(auto cluster, rbd::RbdVolumes::open(pool));
-    destination_ = transfer::cluster_destination(std::move(cluster));
+    destination_ = migration::cluster_destination(std::move(cluster));
   } else {
     TRY_ASSIGN(destination_,
-               transfer::folder_destination(deps_.files, volumes_path(absolute_path(to_)),
-                                            data_folder_ == nullptr));
+               migration::folder_destination(deps_.files, volumes_path(absolute_path(to_)),
+                                             data_folder_ == nullptr));
   }
-  TRY_ASSIGN(std::string copies, deps_.loops.run(transfer::read_copied_volumes(*store_)));
+  TRY_ASSIGN(std::string copies, deps_.loops.run(migration::read_copied_volumes(*store_)));
   const auto remember = [this](std::string ids) {
-    return deps_.loops.run(transfer::write_copied_volumes(*store_, std::move(ids)));
+    return deps_.loops.run(migration::write_copied_volumes(*store_, std::move(ids)));
   };
-  volumes_.emplace(transfer::VolumeMigration::Deps{
+  volumes_.emplace(migration::VolumeMigration::Deps{
       deps_.catalog, *destination_, volumes_staying(to_, options), std::move(copies), remember});
   return {};
 }
 
 Status Target::claim(const std::string& data_pool) {
-  TRY(deps_.loops.run(transfer::claim_target(*store_, source_name(deps_.options))));
+  TRY(deps_.loops.run(migration::claim_target(*store_, source_name(deps_.options))));
   // Opening records it, so only in a pool that is ours.
   if (!data_pool.empty()) TRY(open_cluster(data_pool));
   rows_.emplace(deps_.store, *store_);
   // Objects alone do without librbd.
-  TRY_ASSIGN(const std::string copies, deps_.loops.run(transfer::read_copied_volumes(*store_)));
+  TRY_ASSIGN(const std::string copies, deps_.loops.run(migration::read_copied_volumes(*store_)));
   return copies.empty() ? Status() : open_volumes();
 }
 
@@ -133,8 +133,8 @@ bool Target::in_sync() const {
   return rows_->differences() == 0 && (!volumes_ || volumes_->differences() == 0);
 }
 
-uint64_t Target::count(transfer::MoveStatus& status) const {
-  const transfer::Copied volumes = volumes_ ? volumes_->copied() : transfer::Copied();
+uint64_t Target::count(migration::MoveStatus& status) const {
+  const migration::Copied volumes = volumes_ ? volumes_->copied() : migration::Copied();
   status.rows = rows_->counts().rows;
   status.removed = rows_->counts().removed;
   status.bytes = rows_->counts().bytes + volumes.written_bytes;
@@ -149,16 +149,16 @@ Status Target::finalize() {
 }
 
 Status Target::open_to_servers() {
-  return deps_.loops.run(transfer::open_target(*store_, source_name(deps_.options)));
+  return deps_.loops.run(migration::open_target(*store_, source_name(deps_.options)));
 }
 
 Result<bool> Target::close_to_servers() {
   TRY_ASSIGN(const bool unused,
-             deps_.loops.run(transfer::close_target(*store_, source_name(deps_.options))));
+             deps_.loops.run(migration::close_target(*store_, source_name(deps_.options))));
   if (!unused) return false;
   TRY(deps_.catalog.tie_to_store(false));
   // In the pool that this server uses, a copy would replace a volume that is deleted.
-  if (volumes_staying(to_, deps_.options) == transfer::SkippedVolumes::kInCluster) {
+  if (volumes_staying(to_, deps_.options) == migration::SkippedVolumes::kInCluster) {
     TRY(open_volumes());
     TRY(volumes_->remove_copies());
   }
@@ -167,8 +167,8 @@ Result<bool> Target::close_to_servers() {
 
 }  // namespace
 
-transfer::SkippedVolumes volumes_staying(const std::string& to, const ServeOptions& options) {
-  using transfer::SkippedVolumes;
+migration::SkippedVolumes volumes_staying(const std::string& to, const ServeOptions& options) {
+  using migration::SkippedVolumes;
   if (to.starts_with(kCephPrefix)) {
     return options.rbd_pool_given ? SkippedVolumes::kInCluster : SkippedVolumes::kNone;
   }
@@ -176,17 +176,17 @@ transfer::SkippedVolumes volumes_staying(const std::string& to, const ServeOptio
   return options.store_pool.empty() ? SkippedVolumes::kAll : SkippedVolumes::kOnHost;
 }
 
-transfer::MoveWorker::Opened open_move_target(const MoveDeps& deps, const std::string& to) {
+migration::MoveWorker::Opened open_move_target(const MoveDeps& deps, const std::string& to) {
   auto target = std::make_unique<Target>(to, deps);
   TRY(to.starts_with(kCephPrefix) ? target->open_cluster() : target->open_drives());
-  return std::unique_ptr<transfer::MoveTarget>(std::move(target));
+  return std::unique_ptr<migration::MoveTarget>(std::move(target));
 }
 
-transfer::MoveWorker::Opened reopen_move_target(const MoveDeps& deps, const std::string& to) {
+migration::MoveWorker::Opened reopen_move_target(const MoveDeps& deps, const std::string& to) {
   if (!to.starts_with(kCephPrefix)) TRY(deps.files.info(to));
   auto target = open_move_target(deps, to);
   if (target.ok() || target.error().reason != kDataInUseReason) return target;
-  return std::unique_ptr<transfer::MoveTarget>();
+  return std::unique_ptr<migration::MoveTarget>();
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -8,14 +8,14 @@
 #include "objstore/services/migration/move_worker.h"
 #include "strata/options/options.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 inline constexpr std::string_view kCephPrefix = "ceph:";
 
 // The source server's services; they outlive the targets.
 struct MoveDeps {
   const ServeOptions& options;
-  replica::Store& store;
+  store::Store& store;
   object::StoreKeys& keys;
   volume::Catalog& catalog;
   async::LoopThreads& loops;
@@ -27,13 +27,13 @@ struct MoveDeps {
 };
 
 // Which volumes need no copy, because the destination's server finds them where they are.
-[[nodiscard]] transfer::SkippedVolumes volumes_staying(const std::string& to,
-                                                       const ServeOptions& options);
+[[nodiscard]] migration::SkippedVolumes volumes_staying(const std::string& to,
+                                                        const ServeOptions& options);
 
-// The callbacks for transfer::MoveWorker::Deps.
-[[nodiscard]] transfer::MoveWorker::Opened open_move_target(const MoveDeps& deps,
-                                                            const std::string& to);
-[[nodiscard]] transfer::MoveWorker::Opened reopen_move_target(const MoveDeps& deps,
-                                                              const std::string& to);
+// The callbacks for migration::MoveWorker::Deps.
+[[nodiscard]] migration::MoveWorker::Opened open_move_target(const MoveDeps& deps,
+                                                             const std::string& to);
+[[nodiscard]] migration::MoveWorker::Opened reopen_move_target(const MoveDeps& deps,
+                                                               const std::string& to);
 
-}  // namespace strata::roof
+}  // namespace strata::app

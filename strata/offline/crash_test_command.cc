@@ -6,7 +6,7 @@
 #include "strata/base/commands.h"
 #include "strata/base/terminal.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr const char* kCrashTestFooter =
@@ -24,7 +24,7 @@ constexpr const char* kCrashTestFooter =
 
 constexpr const char* kRecordingGroup = "Recording (not with --replay)";
 
-void add_crash_test_options(CLI::App& command, crash::CrashArguments& into) {
+void add_crash_test_options(CLI::App& command, crash_test::CrashArguments& into) {
   std::string group = "Checking";
   const auto option = [&](const char* name, std::string& value, const char* type,
                           const char* help) {
@@ -74,15 +74,15 @@ void add_crash_test_command(CLI::App& program, CommandAction& chosen) {
   CLI::App* command =
       program.add_subcommand("crash-test", "Test whether a program's data survives power cuts");
   command->footer(kCrashTestFooter);
-  const auto arguments = std::make_shared<crash::CrashArguments>();
+  const auto arguments = std::make_shared<crash_test::CrashArguments>();
   add_crash_test_options(*command, *arguments);
   command->callback([&chosen, command, arguments] {
     refuse_idle_options(*command);
     chosen = [arguments] {
-      return static_cast<ExitCode>(crash::run_crash_test(
+      return static_cast<ExitCode>(crash_test::run_crash_test(
           *arguments, {print, print_exact, print_note, print_error, print_progress, end_progress}));
     };
   });
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

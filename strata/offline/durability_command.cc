@@ -8,36 +8,36 @@
 #include "strata/base/commands.h"
 #include "strata/base/terminal.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct Question {
-  durability::DurabilityArguments question;
+  loss_model::DurabilityArguments question;
   bool json = false;
   bool table = false;
 };
 
 ExitCode run_durability(const Question& arguments) {
-  const Result<durability::DurabilityInput> question =
-      durability::parse_durability(arguments.question);
+  const Result<loss_model::DurabilityInput> question =
+      loss_model::parse_durability(arguments.question);
   if (!question.ok()) {
     print_error(question.error().message);
     return ExitCode::kUsage;
   }
   if (arguments.table) {
-    print(durability::durability_table(question->model));
+    print(loss_model::durability_table(question->model));
     return ExitCode::kOk;
   }
-  const durability::DurabilityReport response = durability::compute_durability(*question);
+  const loss_model::DurabilityReport response = loss_model::compute_durability(*question);
   if (arguments.json) {
-    print_exact(codec::dump_json(durability::durability_json(response), 2) + "\n");
+    print_exact(codec::dump_json(loss_model::durability_json(response), 2) + "\n");
   } else {
-    print(durability::durability_text(response));
+    print(loss_model::durability_text(response));
   }
   return ExitCode::kOk;
 }
 
-void add_model_options(CLI::App& command, durability::DurabilityArguments& into) {
+void add_model_options(CLI::App& command, loss_model::DurabilityArguments& into) {
   const auto option = [&](const char* name, std::string& value, const char* type,
                           const char* help) {
     command.add_option(name, value, help)->type_name(type)->capture_default_str();
@@ -71,7 +71,7 @@ void add_durability_command(CLI::App& program, CommandAction& chosen) {
       "  strata durability --table\n"
       "What the numbers mean: docs/reference/durability.md");
   const auto arguments = std::make_shared<Question>();
-  durability::DurabilityArguments& question = arguments->question;
+  loss_model::DurabilityArguments& question = arguments->question;
   add_model_options(*command, question);
   const auto option = [&](const char* name, std::string& value, const char* type,
                           const char* help) {
@@ -92,4 +92,4 @@ void add_durability_command(CLI::App& program, CommandAction& chosen) {
       [&chosen, arguments] { chosen = [arguments] { return run_durability(*arguments); }; });
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -9,7 +9,7 @@
 #include "strata/base/terminal.h"
 #include "strata/offline/inspection.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct InspectArguments {
@@ -72,4 +72,4 @@ void add_inspect_command(CLI::App& program, CommandAction& chosen) {
       [&chosen, arguments] { chosen = [arguments] { return run_inspect(*arguments); }; });
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

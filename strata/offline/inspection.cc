@@ -14,7 +14,7 @@
 #include "objstore/services/iam/directory.h"
 #include "objstore/store/local/drive/inspect_drive.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr size_t kDetailsMax = 1000;  // damaged parts of a drive that are listed one by one
@@ -300,4 +300,4 @@ Result<Inspection> inspect(io::FileSystem& below, const InspectRequest& original
   return inspect_file(files, request, info.size_bytes);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

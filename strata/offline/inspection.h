@@ -11,7 +11,7 @@
 #include "common/base/result.h"
 #include "common/runtime/io/file_system.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 inline constexpr uint64_t kInspectRecordsMax = 1'000'000;
 
@@ -37,4 +37,4 @@ struct Inspection {
 [[nodiscard]] std::string inspection_text(const Inspection& inspection);
 [[nodiscard]] nlohmann::json inspection_json(const Inspection& inspection);
 
-}  // namespace strata::roof
+}  // namespace strata::app

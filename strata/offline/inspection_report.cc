@@ -7,7 +7,7 @@
 #include "common/base/escape.h"
 #include "strata/offline/inspection.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 std::string text_of(const Description& description) {
@@ -77,4 +77,4 @@ nlohmann::json inspection_json(const Inspection& inspection) {
   return out;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

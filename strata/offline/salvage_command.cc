@@ -16,7 +16,7 @@
 #include "strata/base/drive_list.h"
 #include "strata/base/terminal.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct SalvageArguments {
@@ -200,4 +200,4 @@ void add_salvage_action(CLI::App& drive_command, CommandAction& chosen) {
       [&chosen, arguments] { chosen = [arguments] { return run_salvage(*arguments); }; });
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -3,8 +3,8 @@
 
 #include "strata/base/commands.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 void add_salvage_action(CLI::App& drive_command, CommandAction& chosen);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -12,7 +12,7 @@
 #include "common/runtime/io/text_file.h"
 #include "strata/options/normalize.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct PairNames {
@@ -185,4 +185,4 @@ std::vector<std::string> web_origins(const ServeOptions& options, const Credenti
   return origins;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -14,7 +14,7 @@
 #include "common/base/result.h"
 #include "strata/options/options.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 inline constexpr std::string_view kDevelopmentUser = "strata";
 inline constexpr std::string_view kDevelopmentPassword = "strata-secret";
@@ -57,4 +57,4 @@ struct Credentials {
 [[nodiscard]] std::vector<std::string> web_origins(const ServeOptions& options,
                                                    const Credentials& credentials);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -8,7 +8,7 @@
 
 #include "strata/options/options.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 Status check_one_drive(const std::string& text) {
   for (const char* const sign : {",", " /", ";/", ":/", "..."}) {
@@ -38,4 +38,4 @@ Result<std::vector<std::string>> drives_named_by(const std::string& text) {
   return items;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -6,7 +6,7 @@
 
 #include "common/base/result.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // kInvalidArgument if the text looks like several folders (a,b or "/a /b" or /d{1...4}), and the
 // folder that has these characters in its name does not exist.
@@ -16,4 +16,4 @@ namespace strata::roof {
 // kind of list, and for one of absolute and relative paths, which may be a folder not yet mounted.
 [[nodiscard]] Result<std::vector<std::string>> drives_named_by(const std::string& text);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -7,7 +7,7 @@
 
 #include "strata/options/options.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct LikeName {
@@ -73,4 +73,4 @@ std::string like_markdown() {
   return out;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

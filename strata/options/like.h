@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-namespace strata::roof {
+namespace strata::app {
 
 enum class Like : uint8_t { kStrata, kAws, kMinio, kLocalStack };
 
@@ -21,4 +21,4 @@ enum class Like : uint8_t { kStrata, kAws, kMinio, kLocalStack };
 // The same as a table in Markdown, for docs/reference/configuration.md.
 [[nodiscard]] std::string like_markdown();
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -13,7 +13,7 @@
 #include "common/base/parse.h"
 #include "strata/options/options.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // The default share of a cgroup's and of a machine's memory, as ratios.
@@ -136,4 +136,4 @@ uint64_t default_memory(const MemoryBound& bound) noexcept {
   return std::max(share, kMemoryBytesMin);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

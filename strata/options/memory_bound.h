@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-namespace strata::roof {
+namespace strata::app {
 
 struct MemoryBound {
   uint64_t bytes = 0;
@@ -26,4 +26,4 @@ using ReadText = std::function<std::optional<std::string>(const std::string& pat
 // with all other programs.
 [[nodiscard]] uint64_t default_memory(const MemoryBound& bound) noexcept;
 
-}  // namespace strata::roof
+}  // namespace strata::app

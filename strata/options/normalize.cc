@@ -9,7 +9,7 @@
 
 #include "common/base/user_input.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr std::string_view kOwnPrefix = "STRATA_";
@@ -133,4 +133,4 @@ std::vector<UnknownVariable> unknown_variables(const char* const* environment) {
   return unknown;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

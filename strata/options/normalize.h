@@ -6,7 +6,7 @@
 
 #include "strata/options/options.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // The value in the one spelling that the option's parser knows: "FALSE" is "off", "9000" is
 // "127.0.0.1:9000", "~/data" is below the home folder. What is not understood stays as it is.
@@ -24,4 +24,4 @@ struct UnknownVariable {
 // Docker make for a service called strata. environment: "NAME=VALUE" each, then a null.
 [[nodiscard]] std::vector<UnknownVariable> unknown_variables(const char* const* environment);
 
-}  // namespace strata::roof
+}  // namespace strata::app

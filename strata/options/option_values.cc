@@ -9,7 +9,7 @@
 #include "objstore/store/local/membership.h"
 #include "strata/options/drive_paths.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 Error bad_value(std::string text) {
   return Error(Code::kInvalidArgument, std::move(text));
@@ -106,7 +106,7 @@ Status apply_drives(ServeOptions& into, Values values) {
 Status apply_accept_loss(ServeOptions& into, Values values) {
   if (values.size() > kDrivesMax) return bad_value(fmt::format("more than {} drives", kDrivesMax));
   for (const std::string& id : values) {
-    const bool good = id.size() >= replica::kIdPrefixMin && id.size() <= 32 &&
+    const bool good = id.size() >= store::local::kIdPrefixMin && id.size() <= 32 &&
                       id.find_first_not_of("0123456789abcdef") == std::string::npos;
     if (!good) {
       return bad_value(
@@ -421,4 +421,4 @@ Status apply_root_password(ServeOptions& into, Values values) {
   return {};
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -10,7 +10,7 @@
 #include "blockdev/export/nbd/protocol.h"
 #include "strata/options/options.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 using Values = std::span<const std::string>;
 
@@ -74,7 +74,7 @@ Status apply_webhooks(ServeOptions& into, Values values) {
 
 template <auto Member>
 Status apply_service_url(ServeOptions& into, Values values) {
-  TRY_ASSIGN(into.*Member, hooks::service_url(values.front()));
+  TRY_ASSIGN(into.*Member, notifications::service_url(values.front()));
   return {};
 }
 
@@ -140,4 +140,4 @@ Status apply_nbd_memory(ServeOptions& into, Values values) {
   return bad_value("at least 32M, for one request may be so long");
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

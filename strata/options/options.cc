@@ -14,7 +14,7 @@
 #include "strata/options/memory_bound.h"
 #include "strata/options/normalize.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr uint16_t kGcsPort = 4443;     // where Google's emulators are looked for
@@ -331,4 +331,4 @@ std::string options_markdown() {
   return out;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -28,7 +28,7 @@
 #include "strata/options/like.h"
 #include "strata/options/tls_files.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 inline constexpr size_t kDrivesMax = 32;
 inline constexpr size_t kThreadsMax = 64;
@@ -124,7 +124,7 @@ struct ServeOptions {
   ring::EngineChoice io = ring::EngineChoice::kAuto;
   uint64_t memory_bytes = 0;  // of the whole process
   size_t index_cache_bytes = 0;
-  size_t index_write_bytes = 0;  // of each drive's index; see replica::ReplicaSetOptions
+  size_t index_write_bytes = 0;  // of each drive's index; see store::local::ReplicaSetOptions
   std::vector<std::string> buckets;
   std::map<std::string, PublicAccess, std::less<>> public_buckets;  // of those that will be made
   std::string init;  // a file's path, or the document itself; empty: none
@@ -144,7 +144,7 @@ struct ServeOptions {
   std::string root_password;                 // secret: never printed
   bool weak_credentials_anywhere = false;    // else only where nobody but this machine connects
   bool public_metrics = false;               // on the S3 port too, where MinIO has them
-  hooks::Webhooks webhooks;                  // secret: never printed
+  notifications::Webhooks webhooks;          // secret: never printed
   std::string sqs_endpoint;                  // a URL; empty: the built-in queues get the events
   std::string pubsub_endpoint;               // a URL; empty: none
 
@@ -235,4 +235,4 @@ class OptionValues {
 // "a,b , c" -> a b c; empty items are dropped.
 [[nodiscard]] std::vector<std::string> split_list(std::string_view text);
 
-}  // namespace strata::roof
+}  // namespace strata::app

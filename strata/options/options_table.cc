@@ -1,7 +1,7 @@
 // The options themselves: their names, their help, and the function that parses each.
 #include "strata/options/option_values.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // clang-format off
@@ -245,10 +245,10 @@ constexpr std::array<OptionSpec, kOptionCount> kTable = {{
      .apply = apply_text<&ServeOptions::profile_file>},
     {.name = "webhook", .value_name = "ID=URL", .default_value = "", .default_note = "none",
      .help = "Address that gets the events of buckets that name arn:minio:sqs::ID:webhook",
-     .list = true, .apply = apply_webhooks<hooks::add_webhook>},
+     .list = true, .apply = apply_webhooks<notifications::add_webhook>},
     {.name = "webhook-token", .value_name = "ID=TOKEN", .default_value = "", .default_note = "none",
      .help = "Token that is sent to a webhook, as `ID=TOKEN`", .list = true,
-     .on_command_line = false, .apply = apply_webhooks<hooks::add_webhook_tokens>},
+     .on_command_line = false, .apply = apply_webhooks<notifications::add_webhook_tokens>},
     {.name = "webhook-token-file", .value_name = "FILE", .default_value = "", .default_note = "none",
      .help = "File with the tokens of webhooks, one `ID=TOKEN` a line", .apply = apply_secret_file},
     {.name = "sqs-endpoint", .value_name = "URL", .default_value = "",
@@ -278,4 +278,4 @@ std::span<const OptionSpec> option_table() noexcept {
   return kTable;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -9,7 +9,7 @@
 #include "strata/options/normalize.h"
 #include "strata/options/options.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 Error bad_entry(std::string_view file, const toml::source_region& where, std::string text) {
@@ -91,4 +91,4 @@ Status read_config_file(io::FileSystem& files, const std::string& path, OptionVa
   return read_toml(*text, path, into);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -3,7 +3,7 @@
 
 #include <string>
 
-namespace strata::roof {
+namespace strata::app {
 
 // Paths; an empty one is not used. The certificate and its key, both or neither; the CA for client
 // certificates; pre-shared keys.
@@ -14,4 +14,4 @@ struct TlsFiles {
   std::string psk;
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

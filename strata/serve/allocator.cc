@@ -10,7 +10,7 @@
 #pragma weak MallocExtension_SetNumericProperty
 #pragma weak MallocExtension_ReleaseFreeMemory
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr size_t kThreadCachesBytes = 16 * kMiB;  // of all threads together
@@ -34,4 +34,4 @@ void release_free_memory() noexcept {
   }
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

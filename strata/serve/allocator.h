@@ -2,11 +2,11 @@
 // sanitizers.
 #pragma once
 
-namespace strata::roof {
+namespace strata::app {
 
 // Keeps it from hoarding what threads free. Called before the first thread starts.
 void bound_allocator_memory() noexcept;
 // Returns cached free memory to the system.
 void release_free_memory() noexcept;
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -11,7 +11,7 @@
 #include "objstore/api/sqs_sns/operation_table.h"
 #include "objstore/services/iam/operation_table.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // names: of requests that are in no table.
@@ -32,7 +32,7 @@ std::vector<std::string_view> query_calls_of(iam::QueryService service) {
 
 }  // namespace
 
-std::vector<emulation::ApiNames> api_names() {
+std::vector<faults::ApiNames> api_names() {
   return {{"s3", names_in(s3::operations(), names_in(s3::control_operations(), {"OptionsObject"}))},
           {"gcs", names_in(gcs::operations(), {"batch", "preflight"})},
           {"azure", names_in(azure::operations(), {"Blob Batch", "Preflight Blob Request"})},
@@ -46,4 +46,4 @@ std::vector<emulation::ApiNames> api_names() {
           {"gce", names_in(cloud::gce_methods(), {"batch"})}};
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

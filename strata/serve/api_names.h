@@ -5,8 +5,8 @@
 
 #include "common/gateway/faults/fault_rule.h"
 
-namespace strata::roof {
+namespace strata::app {
 
-[[nodiscard]] std::vector<emulation::ApiNames> api_names();
+[[nodiscard]] std::vector<faults::ApiNames> api_names();
 
-}  // namespace strata::roof
+}  // namespace strata::app

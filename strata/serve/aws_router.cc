@@ -10,7 +10,7 @@
 #include "strata/control/control_api.h"
 #include "strata/serve/minio_admin.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr std::string_view kMinioBucket = "minio";
@@ -30,18 +30,18 @@ bool is_signed(const http::RequestHead& request) {
 // Serves the special paths of LocalStack and MinIO.
 class CompatibilityHandler final : public ControlApiHandler {
  public:
-  explicit CompatibilityHandler(front::Request& request) : ControlApiHandler(request, "s3") {}
+  explicit CompatibilityHandler(gateway::Request& request) : ControlApiHandler(request, "s3") {}
 
   async::Task<Status> identify() override {
     request_.summary.operation = of_localstack() ? "LocalStackInfo" : "MinioAdmin";
     request_.is_public = true;
     co_return Status();
   }
-  front::ResponseTask run() override {
+  gateway::ResponseTask run() override {
     const std::string& path = request_.head.path;
     if (of_localstack())
-      co_return front::text_response(200, "application/json", localstack_response(path));
-    co_return front::text_response(501, "application/json", minio_admin_refusal(path));
+      co_return gateway::text_response(200, "application/json", localstack_response(path));
+    co_return gateway::text_response(501, "application/json", minio_admin_refusal(path));
   }
 
  private:
@@ -66,18 +66,18 @@ std::string localstack_response(std::string_view path) {
   return {};
 }
 
-async::Task<front::Protocol*> AwsRouter::choose(const http::RequestHead& head) {
+async::Task<gateway::Protocol*> AwsRouter::choose(const http::RequestHead& head) {
   // No coroutine of its own: nearly every request is S3's.
   if (head.path.starts_with("/minio/") || head.path.starts_with(kLocalStackPaths)) {
     return choose_by_path(head);
   }
   const std::string_view service = s3::named_service(head);
-  front::Protocol* other = disks_.protocol_for(head, service);
+  gateway::Protocol* other = disks_.protocol_for(head, service);
   if (other == nullptr) other = queues_.protocol_for(head, service);
   return (other != nullptr ? *other : s3_).choose(head);
 }
 
-async::Task<front::Protocol*> AwsRouter::choose_by_path(const http::RequestHead& head) {
+async::Task<gateway::Protocol*> AwsRouter::choose_by_path(const http::RequestHead& head) {
   const std::string_view path = head.path;
   // No bucket's name has an underscore.
   if (path.starts_with(kLocalStackPaths) && is_get_or_head(head) &&
@@ -100,10 +100,10 @@ async::Task<front::Protocol*> AwsRouter::choose_by_path(const http::RequestHead&
   co_return &s3_;
 }
 
-std::unique_ptr<front::Handler> AwsRouter::begin(front::Request& request) {
+std::unique_ptr<gateway::Handler> AwsRouter::begin(gateway::Request& request) {
   // A request that the HTTP layer rejected has no path, and gets an S3 error.
   if (request.head.path.empty()) return s3_.begin(request);
   return std::make_unique<CompatibilityHandler>(request);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -14,14 +14,14 @@
 #include "objstore/object/object_store.h"
 #include "strata/serve/disk_apis.h"
 
-namespace strata::roof {
+namespace strata::app {
 
-// Thread rule: as front::Protocol.
-class AwsRouter final : public front::Protocol {
+// Thread rule: as gateway::Protocol.
+class AwsRouter final : public gateway::Protocol {
  public:
   // All outlive this. admin: serves health and metrics.
-  AwsRouter(front::Protocol& s3, const DiskApis& disks, queues::Service& queues,
-            front::Protocol& admin, object::ObjectStore& objects, bool public_metrics)
+  AwsRouter(gateway::Protocol& s3, const DiskApis& disks, queues::Service& queues,
+            gateway::Protocol& admin, object::ObjectStore& objects, bool public_metrics)
       : s3_(s3),
         disks_(disks),
         queues_(queues),
@@ -29,17 +29,17 @@ class AwsRouter final : public front::Protocol {
         objects_(objects),
         public_metrics_(public_metrics) {}
 
-  [[nodiscard]] async::Task<front::Protocol*> choose(const http::RequestHead& head) override;
-  [[nodiscard]] std::unique_ptr<front::Handler> begin(front::Request& request) override;
+  [[nodiscard]] async::Task<gateway::Protocol*> choose(const http::RequestHead& head) override;
+  [[nodiscard]] std::unique_ptr<gateway::Handler> begin(gateway::Request& request) override;
 
  private:
   // Routes MinIO's and LocalStack's special paths, unless a bucket of that name exists.
-  [[nodiscard]] async::Task<front::Protocol*> choose_by_path(const http::RequestHead& head);
+  [[nodiscard]] async::Task<gateway::Protocol*> choose_by_path(const http::RequestHead& head);
 
-  front::Protocol& s3_;
+  gateway::Protocol& s3_;
   const DiskApis& disks_;
   queues::Service& queues_;
-  front::Protocol& admin_;
+  gateway::Protocol& admin_;
   object::ObjectStore& objects_;
   const bool public_metrics_;
 };
@@ -47,4 +47,4 @@ class AwsRouter final : public front::Protocol {
 // LocalStack's JSON response for this path; empty if the path is not one of its own.
 [[nodiscard]] std::string localstack_response(std::string_view path);
 
-}  // namespace strata::roof
+}  // namespace strata::app

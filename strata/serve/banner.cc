@@ -11,7 +11,7 @@
 #include "strata/base/terminal.h"
 #include "strata/control/server_status.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // An address that a client on this machine can use: "every address" is reached over loopback.
@@ -120,9 +120,9 @@ std::string credentials_line(const Credentials& credentials) {
 }
 
 // Empty when each copy of an object has a filesystem of its own.
-std::string shared_disk_lines(const replica::StoreStatus& store) {
+std::string shared_disk_lines(const store::StoreStatus& store) {
   std::set<uint64_t> filesystems;
-  for (const replica::DriveStatus& drive : store.drives) {
+  for (const store::DriveStatus& drive : store.drives) {
     if (drive.in_service) filesystems.insert(drive.filesystem);
   }
   if (store.replicas == 1 || store.drives_in_service() < store.replicas ||
@@ -146,11 +146,11 @@ std::string drive_lines(const BannerInfo& info) {
   if (!info.testing.empty()) out += fmt::format("  Testing      {}\n", info.testing);
   for (const std::string& warning : info.warnings) out += lines("  Warning      {}\n", warning);
   if (info.store.cluster)
-    return out + "  Objects      in " + cluster::summary_text(info.store) + "\n";
+    return out + "  Objects      in " + ceph_store::summary_text(info.store) + "\n";
   out += fmt::format("  Drives       {} of {} in service, {} {} of each object\n",
                      info.store.drives_in_service(), info.store.members(), info.store.replicas,
                      info.store.replicas == 1 ? "copy" : "copies");
-  for (const replica::DriveStatus& drive : info.store.drives) {
+  for (const store::DriveStatus& drive : info.store.drives) {
     out += lines("               {}  {}", drive.path, drive.state);
     out += drive.capacity_bytes == 0
                ? "\n"
@@ -199,4 +199,4 @@ std::string banner(const BannerInfo& info) {
          paste_lines(info) + "\nStop it with Ctrl-C.\n";
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -11,7 +11,7 @@
 #include "objstore/store/store.h"
 #include "strata/options/credentials.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 struct BannerInfo {
   std::string program = "strata";  // as it was called, so that the lines can be pasted
@@ -35,7 +35,7 @@ struct BannerInfo {
   std::string region;
   bool any_region = false;  // a client may name another
   Credentials credentials;
-  replica::StoreStatus store;
+  store::StoreStatus store;
   ring::EngineInUse io;
   std::vector<std::string> durability_warnings;  // of the folders, see io::durability_warnings
   std::vector<std::string> warnings;             // about volumes and the data folder
@@ -47,4 +47,4 @@ struct BannerInfo {
 // Whole lines. Holds the secret key only if it is the built-in one.
 [[nodiscard]] std::string banner(const BannerInfo& info);
 
-}  // namespace strata::roof
+}  // namespace strata::app

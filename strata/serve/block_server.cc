@@ -20,7 +20,7 @@
 #include "strata/attach/attach.h"
 #include "strata/base/data_folder.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 std::string_view variable(const char* name) {
@@ -273,4 +273,4 @@ uint32_t BlockServer::connections() const noexcept {
   return server_ ? server_->connections() : 0;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -31,7 +31,7 @@
 #include "strata/options/options.h"
 #include "strata/serve/certificate_monitor.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // In the data folder, from the first start on.
 inline constexpr std::string_view kServerIdFile = "server.id";
@@ -117,4 +117,4 @@ class BlockServer {
   std::unique_ptr<exports::VolumeMonitor> monitor_;
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -7,7 +7,7 @@
 #include "objstore/api/shared/permission.h"
 #include "objstore/object/bucket_config/cache/encryption_choice.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // Images are mostly read from the beginning to the end, in small parts.
@@ -111,20 +111,20 @@ class WriterSource final : public async::ByteSource {
 
 class ObjectFiles final : public cloud::BucketFiles {
  public:
-  ObjectFiles(const wire::Service& objects, async::LoopThreads& loops, async::BlockingPool& pool)
+  ObjectFiles(const api::Service& objects, async::LoopThreads& loops, async::BlockingPool& pool)
       : objects_(objects), loops_(loops), pool_(pool) {}
 
   [[nodiscard]] Status check(const access::Caller& caller, const access::RequestInfo& connection,
                              std::string_view action,
                              const cloud::BucketFile& file) const override {
-    const Result<wire::Bucket> bucket = loops_.run(objects_.find_bucket(file.bucket));
+    const Result<api::Bucket> bucket = loops_.run(objects_.find_bucket(file.bucket));
     if (!bucket.ok()) {
       if (bucket.error().code != Code::kNotFound) return bucket.error();
       return cloud::error(cloud::kValue,
                           "The bucket " + file.bucket.substr(0, 64) + " does not exist.");
     }
-    Status allowed = loops_.run(
-        wire::require({objects_, caller, connection}, {bucket->rules, action, file.key}));
+    Status allowed =
+        loops_.run(api::require({objects_, caller, connection}, {bucket->rules, action, file.key}));
     if (allowed.ok() || allowed.error().code != Code::kPermissionDenied) return allowed;
     return Error(Code::kPermissionDenied, cloud::kDenied,
                  "You are not authorized to perform: " + std::string(action) + " on s3://" +
@@ -142,30 +142,30 @@ class ObjectFiles final : public cloud::BucketFiles {
 
   Status write(const std::string& account, const cloud::BucketFile& file, image::ImageWriter& image,
                const std::atomic<bool>& cancelled, std::atomic<uint64_t>& written) const override {
-    TRY_ASSIGN(const wire::Bucket bucket, loops_.run(objects_.find_bucket(file.bucket)));
+    TRY_ASSIGN(const api::Bucket bucket, loops_.run(objects_.find_bucket(file.bucket)));
     object::PutRequest request;
     request.bucket = file.bucket;
     request.key = file.key;
     request.size_bytes = image.size_bytes();
-    request.extras.owner = wire::owner_of_new(bucket.rules, account);
+    request.extras.owner = api::owner_of_new(bucket.rules, account);
     TRY_ASSIGN(request.encryption,
-               rules::default_choice(objects_.key_context(), bucket.settings()));
+               bucket_config::default_choice(objects_.key_context(), bucket.settings()));
     WriterSource source(image, pool_, cancelled, written);
     return loops_.run(put_object_from(objects_.store, std::move(request), source));
   }
 
  private:
-  const wire::Service& objects_;
+  const api::Service& objects_;
   async::LoopThreads& loops_;
   async::BlockingPool& pool_;
 };
 
 }  // namespace
 
-std::unique_ptr<cloud::BucketFiles> bucket_files(const wire::Service& objects,
+std::unique_ptr<cloud::BucketFiles> bucket_files(const api::Service& objects,
                                                  async::LoopThreads& loops,
                                                  async::BlockingPool& pool) {
   return std::make_unique<ObjectFiles>(objects, loops, pool);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

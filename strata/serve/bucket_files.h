@@ -8,11 +8,11 @@
 #include "common/runtime/async/loop_threads.h"
 #include "objstore/api/shared/service.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // All outlive the result.
-[[nodiscard]] std::unique_ptr<cloud::BucketFiles> bucket_files(const wire::Service& objects,
+[[nodiscard]] std::unique_ptr<cloud::BucketFiles> bucket_files(const api::Service& objects,
                                                                async::LoopThreads& loops,
                                                                async::BlockingPool& pool);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -8,7 +8,7 @@
 #include "common/base/log.h"
 #include "objstore/object/records/names.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 namespace fs = std::filesystem;
@@ -58,4 +58,4 @@ void add_buckets_of_folders(ServeOptions& options) {
   }
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

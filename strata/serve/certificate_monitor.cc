@@ -9,7 +9,7 @@
 #include "common/base/thread.h"
 #include "common/runtime/io/text_file.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 Result<std::string> read_text(io::FileSystem& files, const std::string& path, size_t bytes_max) {
@@ -125,4 +125,4 @@ bool CertificateMonitor::poll() {
   return true;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

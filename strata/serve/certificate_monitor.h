@@ -16,7 +16,7 @@
 #include "common/runtime/io/file_system.h"
 #include "strata/options/tls_files.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 class CertificateMonitor {
  public:
@@ -51,4 +51,4 @@ class CertificateMonitor {
   std::thread thread_;
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

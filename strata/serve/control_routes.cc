@@ -21,12 +21,12 @@
 #include "strata/control/control_volumes.h"
 #include "strata/control/control_workers.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // On Ceph these routes are refused: the cluster looks after its own drives.
 void mount_drives(Runtime& runtime, Services& services, ControlApi& control) {
-  replica::ReplicaSet* const drives = services.objects->drives();
+  store::local::ReplicaSet* const drives = services.objects->drives();
   if (drives != nullptr) {
     control.mount(kVerifyPath, verify_route(drives->inspector(), runtime.draining));
     control.mount(kScrubPath, scrub_route(*services.scheduler, drives->scrub()));
@@ -76,7 +76,7 @@ Status advance_clock(const Runtime& runtime, Services& services, const TestingMa
 
 void mount_control_routes(Runtime& runtime, Services& services, const TestingMark& testing,
                           ControlApi& control) {
-  for (auto& [path, route] : emulation::emulation_routes(runtime.emulator)) {
+  for (auto& [path, route] : faults::emulation_routes(runtime.emulator)) {
     control.mount(path, std::move(route));
   }
   mount_volumes(services, control);
@@ -88,7 +88,7 @@ void mount_control_routes(Runtime& runtime, Services& services, const TestingMar
   const auto advance = [&](std::chrono::seconds by) {
     return advance_clock(runtime, services, testing, by);
   };
-  control.mount(kClockPath, front::clock_route(services.objects->clock(), advance));
+  control.mount(kClockPath, gateway::clock_route(services.objects->clock(), advance));
   control.mount(kKeysPath, keys_route(services.objects->keys()));
   control.mount(kBucketsPath,
                 buckets_route({services.objects->objects(), *runtime.loops, runtime.options.region,
@@ -96,4 +96,4 @@ void mount_control_routes(Runtime& runtime, Services& services, const TestingMar
                                                                 : s3::NewBuckets::kClosed}));
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -6,10 +6,10 @@
 #include "strata/serve/services.h"
 #include "strata/serve/testing_mark.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // The first three arguments outlive the handler.
 void mount_control_routes(Runtime& runtime, Services& services, const TestingMark& testing,
                           ControlApi& control);
 
-}  // namespace strata::roof
+}  // namespace strata::app

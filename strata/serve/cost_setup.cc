@@ -10,7 +10,7 @@
 #include "objstore/object/stored_sizes.h"
 #include "strata/snapshot_backend/snapshot_bucket.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 Status sum_stored_data(Runtime& runtime, Services& services, cost::Usage& usage) {
@@ -51,11 +51,11 @@ Status mount_journal_and_cost(Runtime& runtime, Services& services, ControlApi& 
   Result<cost::Prices> prices = cost::read_prices(decode_text_file(as_text(own)));
   if (!prices.ok()) return prices.error().with_context("--prices " + runtime.options.prices);
   services.journal.watch(runtime.loops->all());
-  control.mount_waiting(front::kRequestsPath,
-                        front::journal_route(services.journal, *runtime.pool, runtime.draining));
+  control.mount_waiting(gateway::kRequestsPath,
+                        gateway::journal_route(services.journal, *runtime.pool, runtime.draining));
   const auto take = [&](cost::Usage& usage) { return sum_stored_data(runtime, services, usage); };
   control.mount(cost::kCostPath, cost::cost_route(services.meter, std::move(*prices), take));
   return {};
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

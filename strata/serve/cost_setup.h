@@ -4,10 +4,10 @@
 #include "strata/control/control_api.h"
 #include "strata/serve/services.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Fails if the file of --prices cannot be read.
 [[nodiscard]] Status mount_journal_and_cost(Runtime& runtime, Services& services,
                                             ControlApi& control);
 
-}  // namespace strata::roof
+}  // namespace strata::app

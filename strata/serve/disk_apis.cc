@@ -7,13 +7,16 @@
 #include "strata/attach/host_attach.h"
 #include "strata/serve/bucket_files.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 static_assert(cloud::kDefaultMasterKey == encryption::kVolumeKeyName);
 
-cloud::ServerCallbacks server_callbacks(const rules::KeyContext& keys, const std::string& data) {
+cloud::ServerCallbacks server_callbacks(const bucket_config::KeyContext& keys,
+                                        const std::string& data) {
   cloud::ServerCallbacks out;
-  out.master_key = [keys](const std::string& key) { return rules::master_key_name(keys, key); };
+  out.master_key = [keys](const std::string& key) {
+    return bucket_config::master_key_name(keys, key);
+  };
   out.attach = [data](const std::string& volume, const std::string& link, bool read_only) {
     return attach_to_host({data, volume, link, read_only});
   };
@@ -42,8 +45,8 @@ Result<std::unique_ptr<DiskApis>> DiskApis::open(const cloud::CloudDeps& deps,
   return self;
 }
 
-std::unique_ptr<front::Protocol> DiskApis::compute_engine(front::Authenticate authenticate,
-                                                          MemoryAccount* memory) {
+std::unique_ptr<gateway::Protocol> DiskApis::compute_engine(gateway::Authenticate authenticate,
+                                                            MemoryAccount* memory) {
   auto made = std::make_unique<cloud::GceProtocol>(
       volumes_, snapshots_, images_, region_,
       cloud::ApiDeps{std::move(authenticate), pool_, snapshots_.deps().clock, memory});
@@ -56,4 +59,4 @@ void DiskApis::forget() {
   if (gce_ != nullptr) gce_->forget_operations();
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -9,10 +9,10 @@
 #include "blockdev/api/gce/gce_protocol.h"
 #include "strata/serve/object_server.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // The keys outlive the result. data: the server's folder.
-[[nodiscard]] cloud::ServerCallbacks server_callbacks(const rules::KeyContext& keys,
+[[nodiscard]] cloud::ServerCallbacks server_callbacks(const bucket_config::KeyContext& keys,
                                                       const std::string& data);
 
 // Thread rule: made before the S3 port serves, started and stopped with it, destroyed after.
@@ -43,14 +43,14 @@ class DiskApis {
 
   // The API for a request on the S3 port; null if it is neither EC2 nor EBS. Only the signature's
   // service can tell, since any path could be a bucket's. Callable on any loop.
-  [[nodiscard]] front::Protocol* protocol_for(const http::RequestHead& /*head*/,
-                                              std::string_view signed_service) const noexcept {
+  [[nodiscard]] gateway::Protocol* protocol_for(const http::RequestHead& /*head*/,
+                                                std::string_view signed_service) const noexcept {
     if (signed_service == cloud::Ec2Protocol::kService) return ec2_.get();
     return signed_service == cloud::EbsProtocol::kService ? ebs_.get() : nullptr;
   }
   // This outlives the result. memory: null for no limit.
-  [[nodiscard]] std::unique_ptr<front::Protocol> compute_engine(front::Authenticate authenticate,
-                                                                MemoryAccount* memory);
+  [[nodiscard]] std::unique_ptr<gateway::Protocol> compute_engine(
+      gateway::Authenticate authenticate, MemoryAccount* memory);
 
  private:
   DiskApis(const cloud::CloudDeps& deps, async::BlockingPool& pool, std::string region)
@@ -72,4 +72,4 @@ class DiskApis {
   cloud::GceProtocol* gce_ = nullptr;  // null: not served
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

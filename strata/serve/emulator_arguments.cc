@@ -14,7 +14,7 @@
 #include "common/base/codec/json.h"
 #include "common/base/user_input.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct Flag {
@@ -288,4 +288,4 @@ bool is_fake_gcs_flag(std::string_view word) {
   return !word.starts_with("--") && find_flag(kFakeGcsFlags, word) != nullptr;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -9,7 +9,7 @@
 #include "common/base/result.h"
 #include "strata/serve/serve.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 struct EmulatorCommand {
   ServeArguments arguments;
@@ -28,4 +28,4 @@ using GetVariable = std::function<const char*(const char*)>;
 // Whether the word is one of fake-gcs-server's flags, with which its containers' commands begin.
 [[nodiscard]] bool is_fake_gcs_flag(std::string_view word);
 
-}  // namespace strata::roof
+}  // namespace strata::app

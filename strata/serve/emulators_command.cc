@@ -8,7 +8,7 @@
 #include "strata/base/terminal.h"
 #include "strata/serve/emulator_arguments.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 using Translate = Result<EmulatorCommand> (*)(const std::vector<std::string>&, const GetVariable&);
@@ -73,4 +73,4 @@ void add_fake_gcs_command(CLI::App& program, CommandAction& chosen) {
           "  strata fake-gcs-server -scheme http -port 4443 -data ./seed");
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -12,7 +12,7 @@
 #include "objstore/services/notifications/webhook_target.h"
 #include "strata/snapshot_backend/s3_keys.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 Status add_s3_targets(Runtime& runtime, Services& services, ControlApi& control) {
@@ -21,18 +21,18 @@ Status add_s3_targets(Runtime& runtime, Services& services, ControlApi& control)
                                  services.objects->directory()](const std::string& account) {
     return directory.canonical_id(account.empty() ? directory.owner_account() : account);
   };
-  hooks::add_s3_formats(hub.formats,
-                        {runtime.options.any_region ? "" : runtime.options.region, canonical_id});
-  hub.targets.add("webhook", hooks::webhook_resolver(runtime.options.webhooks, hub.formats,
-                                                     runtime.http_client));
-  control.mount_waiting(hooks::kWatchesPath,
-                        hooks::watch_route(hub.feed, services.objects->objects()));
+  notifications::add_s3_formats(
+      hub.formats, {runtime.options.any_region ? "" : runtime.options.region, canonical_id});
+  hub.targets.add("webhook", notifications::webhook_resolver(runtime.options.webhooks, hub.formats,
+                                                             runtime.http_client));
+  control.mount_waiting(notifications::kWatchesPath,
+                        notifications::watch_route(hub.feed, services.objects->objects()));
   if (runtime.options.sqs_endpoint.empty()) return {};
   const Result<sigv4::Keys> keys = find_s3_keys();
   if (!keys.ok()) return keys.error().with_context("--sqs-endpoint");
-  hub.targets.add("sqs",
-                  hooks::external_sqs_resolver({runtime.options.sqs_endpoint, *keys, runtime.clock,
-                                                hub.formats, runtime.http_client}));
+  hub.targets.add("sqs", notifications::external_sqs_resolver({runtime.options.sqs_endpoint, *keys,
+                                                               runtime.clock, hub.formats,
+                                                               runtime.http_client}));
   return {};
 }
 
@@ -46,8 +46,8 @@ Result<std::unique_ptr<events::Dispatcher>> open_events(Runtime& runtime, Servic
   TRY(add_s3_targets(runtime, services, control));  // last: it may replace the built-in queues
   hub.outbox.set_limit(runtime.options.event_backlog);
   events::GroupOf group_of;
-  if (replica::ReplicaSet* const drives = services.objects->drives()) {
-    group_of = std::bind_front(&replica::ReplicaSet::group_of, drives);
+  if (store::local::ReplicaSet* const drives = services.objects->drives()) {
+    group_of = std::bind_front(&store::local::ReplicaSet::group_of, drives);
   }
   TRY_ASSIGN(auto dispatcher,
              events::Dispatcher::open(hub, std::move(group_of), &runtime.emulator.faults));
@@ -56,4 +56,4 @@ Result<std::unique_ptr<events::Dispatcher>> open_events(Runtime& runtime, Servic
   return dispatcher;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

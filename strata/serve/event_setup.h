@@ -5,7 +5,7 @@
 #include "strata/control/control_api.h"
 #include "strata/serve/services.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Call it after Services::open_queues, and before the APIs are opened. The dispatcher is not
 // started.
@@ -13,4 +13,4 @@ namespace strata::roof {
                                                                       Services& services,
                                                                       ControlApi& control);
 
-}  // namespace strata::roof
+}  // namespace strata::app

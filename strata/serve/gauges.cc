@@ -6,7 +6,7 @@
 #include "strata/control/server_status.h"
 #include "strata/serve/process.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 void add_gauges(Runtime& runtime, Services& services) {
   metrics::Registry& registry = runtime.registry;
@@ -39,22 +39,22 @@ void add_gauges(Runtime& runtime, Services& services) {
                  [&] { return static_cast<double>(objects.status().corrupt_healed); });
   registry.gauge("strata_hedged_reads", "Reads that were asked of another drive too.", {},
                  [&] { return static_cast<double>(objects.status().hedged_reads); });
-  replica::ReplicaSet* const drives = objects.drives();
+  store::local::ReplicaSet* const drives = objects.drives();
   if (drives != nullptr) {
     registry.gauge("strata_deleted_rows_passed", "Deleted rows that listings had to walk over.", {},
                    [drives] { return static_cast<double>(drives->deleted_passed()); });
   }
   add_worker_gauges(registry, *services.scheduler, drives == nullptr ? nullptr : &drives->scrub());
   std::vector<std::string> paths = runtime.drive_list->paths();
-  if (const replica::StoreStatus store = objects.status(); store.cluster) {
-    for (const replica::DriveStatus& pool : store.drives) paths.push_back(pool.path);
+  if (const store::StoreStatus store = objects.status(); store.cluster) {
+    for (const store::DriveStatus& pool : store.drives) paths.push_back(pool.path);
   }
   for (const std::string& path : paths) {
     const auto drive = [&objects, path]() {
-      for (const replica::DriveStatus& one : objects.status().drives) {
+      for (const store::DriveStatus& one : objects.status().drives) {
         if (one.path == path) return one;
       }
-      return replica::DriveStatus{};
+      return store::DriveStatus{};
     };
     const metrics::Labels labels = {{"drive", path}};
     registry.gauge("strata_drive_capacity_bytes", "Size of the drive's filesystem.", labels,
@@ -70,4 +70,4 @@ void add_gauges(Runtime& runtime, Services& services) {
   }
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -3,9 +3,9 @@
 
 #include "strata/serve/services.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // The gauges read from both arguments whenever metrics are requested.
 void add_gauges(Runtime& runtime, Services& services);
 
-}  // namespace strata::roof
+}  // namespace strata::app

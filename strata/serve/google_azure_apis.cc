@@ -6,7 +6,7 @@
 #include "objstore/api/gcs/gcs_protocol.h"
 #include "strata/serve/google_clients.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr std::string_view kTokenKeyFile = "azure-token-key.pem";
@@ -55,4 +55,4 @@ Result<GoogleAzureApis> GoogleAzureApis::open(const ServeOptions& options,
   return self;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -10,17 +10,17 @@
 #include "strata/options/credentials.h"
 #include "strata/serve/disk_apis.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Each is null where the options want no port for it.
 struct GoogleAzureApis {
-  std::unique_ptr<front::Protocol> gcs;
-  std::unique_ptr<front::Protocol> azure;
-  std::unique_ptr<front::Protocol> gce;
+  std::unique_ptr<gateway::Protocol> gcs;
+  std::unique_ptr<gateway::Protocol> azure;
+  std::unique_ptr<gateway::Protocol> gce;
 
   // The referenced services outlive the APIs.
   struct Deps {
-    const wire::Service& objects;
+    const api::Service& objects;
     DiskApis& disks;
     io::FileSystem& files;
     RandomSource& random;
@@ -29,4 +29,4 @@ struct GoogleAzureApis {
                                                     const Credentials& credentials, Deps deps);
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

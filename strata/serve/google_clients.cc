@@ -3,7 +3,7 @@
 
 #include "common/base/parse.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // The identity of clients without credentials. The built-in keys are public, so with them anyone
@@ -34,4 +34,4 @@ Result<gcs::AuthenticatorOptions> google_clients(const ServeOptions& options,
   return clients;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

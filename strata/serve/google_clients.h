@@ -6,11 +6,11 @@
 #include "strata/options/credentials.h"
 #include "strata/options/options.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // By --gcs-clients and --google-accounts.
 [[nodiscard]] Result<gcs::AuthenticatorOptions> google_clients(const ServeOptions& options,
                                                                const Credentials& credentials,
                                                                io::FileSystem& files);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -10,7 +10,7 @@
 #include "strata/base/version.h"
 #include "strata/control/administrators.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr size_t kOperatorConnectionsMax = 256;
@@ -55,7 +55,7 @@ Status HttpEndpoints::bind_requested() {
              async::Listener::unix_socket(control_socket_path(options_.data), 0600));
   http::ServerLimits control_limits;
   control_limits.connections_max = kOperatorConnectionsMax;
-  control_server_ = std::make_unique<front::WebServer>(
+  control_server_ = std::make_unique<gateway::WebServer>(
       "control", *runtime_.loops, std::move(control), control_, runtime_.registry, control_limits);
   return {};
 }
@@ -80,15 +80,16 @@ std::string HttpEndpoints::s3_url() const {
 }
 
 void HttpEndpoints::add_test_api() {
-  const doors::Config config{
+  const test_api::Config config{
       .testing = options_.testing,
       .local = {.anywhere = options_.weak_credentials_anywhere, .domains = options_.domains},
       .authenticate = services_.objects->s3().authenticate_for("s3", false),
       .owner = services_.objects->directory().owner_account(),
       .call = std::bind_front(&ControlApi::call, &control_)};
-  s3_ = std::make_unique<doors::TestApiProtocol>(doors::Port::kS3, *aws_router_, config);
+  s3_ = std::make_unique<test_api::TestApiProtocol>(test_api::Port::kS3, *aws_router_, config);
   if (!google_azure_.gcs) return;
-  gcs_ = std::make_unique<doors::TestApiProtocol>(doors::Port::kGcs, *google_azure_.gcs, config);
+  gcs_ =
+      std::make_unique<test_api::TestApiProtocol>(test_api::Port::kGcs, *google_azure_.gcs, config);
 }
 
 // Idle connections must not take the memory that requests need.
@@ -101,10 +102,11 @@ http::ServerLimits HttpEndpoints::web_limits() noexcept {
 }
 
 Status HttpEndpoints::open_apis(bool by_default) {
-  const front::WebServer::Options plain{.journal = &services_.journal, .rules = &runtime_.emulator};
-  const front::WebServer::Options secure{.tls = certificate_ ? &certificate_->current() : nullptr,
-                                         .journal = &services_.journal,
-                                         .rules = &runtime_.emulator};
+  const gateway::WebServer::Options plain{.journal = &services_.journal,
+                                          .rules = &runtime_.emulator};
+  const gateway::WebServer::Options secure{.tls = certificate_ ? &certificate_->current() : nullptr,
+                                           .journal = &services_.journal,
+                                           .rules = &runtime_.emulator};
   const http::ServerLimits limits = web_limits();
   const GoogleAzureApis& others = google_azure_;
   const Listeners::Row rows[] = {
@@ -164,4 +166,4 @@ Status HttpEndpoints::open_admin(const AccessDeps& access) {
   return web_->open(std::move(row));
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -16,7 +16,7 @@
 #include "strata/serve/services.h"
 #include "strata/serve/testing_mark.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Thread rule: bound, started and stopped by one thread; the const methods from any in between.
 class HttpEndpoints {
@@ -57,14 +57,14 @@ class HttpEndpoints {
   AdminApi admin_api_;
   std::unique_ptr<AwsRouter> aws_router_;
   GoogleAzureApis google_azure_;
-  std::unique_ptr<front::Protocol> s3_;   // aws_router_ with the test API in front
-  std::unique_ptr<front::Protocol> gcs_;  // the same for GCS; null: it has no port
+  std::unique_ptr<gateway::Protocol> s3_;   // aws_router_ with the test API in front
+  std::unique_ptr<gateway::Protocol> gcs_;  // the same for GCS; null: it has no port
   std::unique_ptr<Comparison> comparison_;
   std::unique_ptr<ImageJobs> images_;
   std::unique_ptr<ConsoleApi> console_;              // null: switched off
   std::unique_ptr<CertificateMonitor> certificate_;  // null: no TLS
   std::unique_ptr<Listeners> web_;
-  std::unique_ptr<front::WebServer> control_server_;
+  std::unique_ptr<gateway::WebServer> control_server_;
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

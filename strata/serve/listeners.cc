@@ -5,7 +5,7 @@
 
 #include "common/base/log.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // For the requests in flight on a port that is given up.
@@ -27,8 +27,8 @@ Status Listeners::open(Row row) {
   const std::string option = row.api.substr(0, row.api.find('_'));  // "gcs" of "gcs_plain"
   if (!listener.ok()) return listen_error(listener.error(), option);
   row.more.site = {options_.trusted_proxies, options_.public_url(option)};
-  auto server = std::make_unique<front::WebServer>(row.api, loops_, std::move(*listener),
-                                                   *row.protocol, registry_, row.limits, row.more);
+  auto server = std::make_unique<gateway::WebServer>(
+      row.api, loops_, std::move(*listener), *row.protocol, registry_, row.limits, row.more);
   const HostPort address{row.address->host, server->port()};
   Open& made = open_.emplace_back();
   made.api = row.api;
@@ -39,7 +39,7 @@ Status Listeners::open(Row row) {
 }
 
 void Listeners::start() {
-  std::vector<front::PortOffers::Offer> offers;
+  std::vector<gateway::PortOffers::Offer> offers;
   for (Open& one : open_) {
     one.server->start();
     if (!one.by_default) continue;
@@ -50,7 +50,7 @@ void Listeners::start() {
                         one.server->stop(Deadline::after(kGiveUpTime));
                       }});
   }
-  offers_ = front::PortOffers::make(offers);
+  offers_ = gateway::PortOffers::make(offers);
 }
 
 void Listeners::stop_apis(Deadline deadline) {
@@ -79,4 +79,4 @@ int64_t Listeners::connections() const noexcept {
   return all;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

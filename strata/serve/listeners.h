@@ -11,7 +11,7 @@
 #include "common/gateway/web_server.h"
 #include "strata/options/options.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Thread rule: opened, started and stopped by one thread; asked from any thread in between.
 class Listeners {
@@ -19,12 +19,12 @@ class Listeners {
   struct Row {
     std::string api;                  // "s3": its name in the log, in metrics and in options
     std::optional<HostPort> address;  // absent: switched off
-    front::Protocol* protocol = nullptr;
+    gateway::Protocol* protocol = nullptr;
     // The listener is only a default: it is skipped if its port is taken, and yields the port to
     // another server that was configured for it.
     bool by_default = false;
     http::ServerLimits limits{};
-    front::WebServer::Options more{};  // its site comes from the options
+    gateway::WebServer::Options more{};  // its site comes from the options
   };
 
   // All outlive this, as does what rows point at.
@@ -47,7 +47,7 @@ class Listeners {
     std::string api;
     HostPort address;
     bool by_default = false;
-    std::unique_ptr<front::WebServer> server;
+    std::unique_ptr<gateway::WebServer> server;
     std::atomic<bool> given_up{false};
   };
 
@@ -55,7 +55,7 @@ class Listeners {
   const async::LoopThreads& loops_;
   metrics::Registry& registry_;
   std::list<Open> open_;
-  std::unique_ptr<front::PortOffers> offers_;
+  std::unique_ptr<gateway::PortOffers> offers_;
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -10,7 +10,7 @@
 #include "strata/serve/allocator.h"
 #include "strata/serve/process.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr std::chrono::milliseconds kLookEvery{500};
@@ -64,4 +64,4 @@ void MemoryMonitor::poll() {
   account_.set_untracked(std::max(own - taken, expected_bytes_));
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -14,7 +14,7 @@
 #include "common/base/memory_account.h"
 #include "common/base/mutex.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 class MemoryMonitor {
  public:
@@ -37,4 +37,4 @@ class MemoryMonitor {
   std::thread thread_;
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -6,7 +6,7 @@
 #include <array>
 #include <utility>
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // A part of the call's name, and the replacement. The first that fits counts.
@@ -42,4 +42,4 @@ std::string minio_admin_refusal(std::string_view path) {
       instead);
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

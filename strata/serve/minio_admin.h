@@ -4,11 +4,11 @@
 #include <string>
 #include <string_view>
 
-namespace strata::roof {
+namespace strata::app {
 
 inline constexpr std::string_view kMinioAdminPaths = "/minio/admin/";
 
 // The body of the 501 for a path below kMinioAdminPaths: an error in JSON, whose message mc shows.
 [[nodiscard]] std::string minio_admin_refusal(std::string_view path);
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -6,7 +6,7 @@
 #include "common/base/parse.h"
 #include "common/runtime/io/file_system.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // With several folders, each drive is this subfolder, so that other data can be kept beside it.
@@ -87,4 +87,4 @@ Status translate(const MinioCommand& command, ServeArguments& into) {
   return {};
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

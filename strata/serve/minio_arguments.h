@@ -7,7 +7,7 @@
 #include "common/base/result.h"
 #include "strata/serve/serve.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 struct MinioCommand {
   std::vector<std::string> folders;  // "/data", or several, as in "/disk{1...4}"
@@ -25,4 +25,4 @@ struct MinioCommand {
 // `into` has already stays.
 [[nodiscard]] Status translate(const MinioCommand& command, ServeArguments& into);
 
-}  // namespace strata::roof
+}  // namespace strata::app

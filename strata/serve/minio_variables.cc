@@ -10,7 +10,7 @@
 #include "common/base/user_input.h"
 #include "common/runtime/io/text_file.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr std::string_view kMinioPrefix = "MINIO_";
@@ -169,4 +169,4 @@ MinioVariables::Environment minio_environment() {
   return found;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -13,7 +13,7 @@
 #include "common/runtime/io/file_system.h"
 #include "strata/options/options.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 class MinioVariables {
  public:
@@ -30,7 +30,9 @@ class MinioVariables {
   void read_into(OptionValues& values) const;
   // MINIO_PROMETHEUS_AUTH_TYPE=public.
   [[nodiscard]] bool public_metrics() const;
-  [[nodiscard]] hooks::MinioWebhooks webhooks() const { return hooks::minio_webhooks(variables_); }
+  [[nodiscard]] notifications::MinioWebhooks webhooks() const {
+    return notifications::minio_webhooks(variables_);
+  }
   // Set to something that is not "off", and without effect. as_server: for `strata server`, which
   // uses some more.
   [[nodiscard]] std::vector<std::string> unused(bool as_server) const;
@@ -42,4 +44,4 @@ class MinioVariables {
 // The MINIO_* variables of this process.
 [[nodiscard]] MinioVariables::Environment minio_environment();
 
-}  // namespace strata::roof
+}  // namespace strata::app

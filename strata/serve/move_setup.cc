@@ -3,7 +3,7 @@
 
 #include "strata/move/move_route.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 Status open_move(Runtime& runtime, Services& services, ControlApi& control) {
   volume::Catalog& catalog = services.blocks->catalog();
@@ -18,7 +18,7 @@ Status open_move(Runtime& runtime, Services& services, ControlApi& control) {
                       runtime.clock,
                       runtime.random,
                       runtime.memory};
-  services.move = std::make_unique<transfer::MoveWorker>(transfer::MoveWorker::Deps{
+  services.move = std::make_unique<migration::MoveWorker>(migration::MoveWorker::Deps{
       .store = deps.store,
       .loops = *runtime.loops,
       .pool = *runtime.store_pool,
@@ -28,7 +28,7 @@ Status open_move(Runtime& runtime, Services& services, ControlApi& control) {
       .reopen = std::bind_front(reopen_move_target, deps),
       .check_can_move =
           [&runtime, &catalog](const std::string& to) {
-            return transfer::check_volumes_can_move(catalog, volumes_staying(to, runtime.options));
+            return migration::check_volumes_can_move(catalog, volumes_staying(to, runtime.options));
           },
       .refuse_changes =
           [deps, &instances](bool refuse) {
@@ -36,7 +36,7 @@ Status open_move(Runtime& runtime, Services& services, ControlApi& control) {
             deps.keys.refuse_changes(refuse);
             instances.refuse_changes(refuse);
           },
-      .settle = [&catalog](Deadline end) { return transfer::drain_volumes(catalog, end); },
+      .settle = [&catalog](Deadline end) { return migration::drain_volumes(catalog, end); },
       .clean_up = [&catalog] { return catalog.end_move(); },
       .pack =
           [&instances] {
@@ -49,4 +49,4 @@ Status open_move(Runtime& runtime, Services& services, ControlApi& control) {
   return services.move->open();
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -26,7 +26,7 @@
 #include "strata/control/public_bucket.h"
 #include "strata/snapshot_backend/snapshot_bucket.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // The options outlive the task.
@@ -87,9 +87,9 @@ Error without_accounts(const Error& error) {
       "is gone for good and they with it, start with `--accept-loss ID`");
 }
 
-replica::ReplicaSetOptions replica_options(const ServeOptions& options,
-                                           const ObjectServer::Deps& deps) {
-  replica::ReplicaSetOptions set_options;
+store::local::ReplicaSetOptions replica_options(const ServeOptions& options,
+                                                const ObjectServer::Deps& deps) {
+  store::local::ReplicaSetOptions set_options;
   set_options.replicas = options.replicas;
   set_options.workers.clock = &deps.clock;
   set_options.workers.scrub_period = options.scrub_period.value_or(std::chrono::milliseconds(0));
@@ -150,8 +150,8 @@ object::ArchiveRules archive_rules(const ServeOptions& options, const ObjectServ
 struct ObjectServer::Impl {
   explicit Impl(const io::Clock& real) : clock(real) {}
   io::MovableClock clock;
-  std::unique_ptr<replica::ReplicaSet> replicas;   // either this,
-  std::unique_ptr<cluster::ClusterStore> cluster;  // or this
+  std::unique_ptr<store::local::ReplicaSet> replicas;  // either this,
+  std::unique_ptr<ceph_store::ClusterStore> cluster;   // or this
   std::unique_ptr<worker::Peers> peers;
   std::unique_ptr<iam::Directory> directory;
   std::unique_ptr<iam::QueryApi> query_api;
@@ -161,13 +161,13 @@ struct ObjectServer::Impl {
   std::unique_ptr<object::UploadExpiry> expiry;  // null: uploads stay
   std::unique_ptr<lifecycle::LifecycleWorker> lifecycle;
   std::optional<lifecycle::AdvanceDeps> advance;
-  std::optional<wire::Service> service;
+  std::optional<api::Service> service;
   std::unique_ptr<s3::S3Protocol> s3;
   std::unique_ptr<website::WebsiteProtocol> website;
-  std::vector<std::unique_ptr<cluster::LeasedWorker>> leased;
+  std::vector<std::unique_ptr<ceph_store::LeasedWorker>> leased;
 
-  [[nodiscard]] replica::Store& store() const {
-    return replicas ? static_cast<replica::Store&>(*replicas) : *cluster;
+  [[nodiscard]] store::Store& store() const {
+    return replicas ? static_cast<store::Store&>(*replicas) : *cluster;
   }
   [[nodiscard]] encryption::KeyRing& keys() const { return store_keys->ring(); }
   [[nodiscard]] Status open(const ServeOptions& options, const Credentials& credentials,
@@ -177,10 +177,10 @@ struct ObjectServer::Impl {
 
 Status ObjectServer::Impl::open_store(const ServeOptions& options, const Deps& deps) {
   if (options.store_pool.empty()) {
-    TRY_ASSIGN(replicas,
-               replica::ReplicaSet::open(replica_options(options, deps), deps.pool, deps.random));
+    TRY_ASSIGN(replicas, store::local::ReplicaSet::open(replica_options(options, deps), deps.pool,
+                                                        deps.random));
   } else {
-    cluster::ClusterStoreOptions store_options{
+    ceph_store::ClusterStoreOptions store_options{
         options.store_pool,
         options.data_pool,
         options.rbd_pool,
@@ -188,11 +188,11 @@ Status ObjectServer::Impl::open_store(const ServeOptions& options, const Deps& d
         object::rows::placement(kSnapshotBucket, {}),
         object::rows::placement(kSnapshotBucket, exports::kInstancesName)};
     TRY_ASSIGN(cluster,
-               cluster::ClusterStore::open(std::move(store_options), deps.pool, deps.clock));
+               ceph_store::ClusterStore::open(std::move(store_options), deps.pool, deps.clock));
   }
   TRY(clock.open(deps.files, io::join_path(options.data, "clock"),
                  replicas ? replicas->id() : "ceph", options.testing));
-  TRY(deps.loops.run(transfer::mark_in_use(store())));
+  TRY(deps.loops.run(migration::mark_in_use(store())));
   std::unique_ptr<encryption::KeyStorage> file;
   if (!cluster || options.kms_key_file_given) {
     file = std::make_unique<encryption::KeyFile>(deps.files, options.kms_key_file);
@@ -232,8 +232,8 @@ Status ObjectServer::Impl::open(const ServeOptions& options, const Credentials& 
                                          options.multipart_expiry, run_on_loop});
   const s3::Config config = s3_config(options, credentials);
   TRY(deps.loops.run(ensure_buckets(*objects, options)));
-  const wire::Service& served = service.emplace(
-      wire::Service{*objects, *directory, clock, options.region, &keys(), &deps.memory});
+  const api::Service& served = service.emplace(
+      api::Service{*objects, *directory, clock, options.region, &keys(), &deps.memory});
   events = std::make_unique<events::Hub>(objects->outbox());
   if (cluster) TRY(events->feed.join(cluster->peer_queries()));
   service->events = events.get();
@@ -241,12 +241,12 @@ Status ObjectServer::Impl::open(const ServeOptions& options, const Credentials& 
                           .make_any_key = localstack};
   s3 = std::make_unique<s3::S3Protocol>(served, *query_api, config, deps.random);
   website = std::make_unique<website::WebsiteProtocol>(served, options.domains, deps.random);
-  peers = cluster::make_peers(store().coordinator(), deps.loops);
-  if (replica::Coordinator* const others = store().coordinator()) {
+  peers = ceph_store::make_peers(store().coordinator(), deps.loops);
+  if (store::Coordinator* const others = store().coordinator()) {
     for (worker::Worker* const worker : {static_cast<worker::Worker*>(expiry.get()),
                                          static_cast<worker::Worker*>(lifecycle.get())}) {
       if (worker == nullptr) continue;
-      leased.push_back(std::make_unique<cluster::LeasedWorker>(*worker, *others, deps.loops));
+      leased.push_back(std::make_unique<ceph_store::LeasedWorker>(*worker, *others, deps.loops));
     }
   }
   return {};
@@ -283,10 +283,10 @@ Status ObjectServer::wipe(async::LoopThreads& loops, bool with_keys) {
     }
     // A collector that is at work must go on keeping new snapshots away.
     return name.bucket == kSnapshotBucket &&
-           (name.kind == Name::Kind::kBucket || name.key.starts_with(chunks::kCollectClaims));
+           (name.kind == Name::Kind::kBucket || name.key.starts_with(repository::kCollectClaims));
   };
   const object::WipeRequest request{keeps,
-                                    std::bind_front(&replica::ReplicaSet::group_of, drives())};
+                                    std::bind_front(&store::local::ReplicaSet::group_of, drives())};
   TRY(loops.run(objects().wipe(request)));
   TRY(loops.run(directory().wipe()));
   return with_keys ? keys().remove_later_keys() : Status();
@@ -296,7 +296,7 @@ Status ObjectServer::make_buckets(const ServeOptions& options, async::LoopThread
   return loops.run(ensure_buckets(objects(), options));
 }
 
-const wire::Service& ObjectServer::service() const noexcept {
+const api::Service& ObjectServer::service() const noexcept {
   return *impl_->service;
 }
 
@@ -308,7 +308,7 @@ worker::Peers& ObjectServer::peers() noexcept {
   return *impl_->peers;
 }
 
-replica::Store& ObjectServer::store() noexcept {
+store::Store& ObjectServer::store() noexcept {
   return impl_->store();
 }
 
@@ -333,14 +333,14 @@ object::StoreKeys& ObjectServer::store_keys() noexcept {
   return *impl_->store_keys;
 }
 
-front::Protocol& ObjectServer::website() noexcept {
+gateway::Protocol& ObjectServer::website() noexcept {
   return *impl_->website;
 }
 
 std::vector<worker::Job> ObjectServer::workers() {
   if (impl_->cluster) {
     std::vector<worker::Job> jobs = impl_->cluster->workers();
-    for (const std::unique_ptr<cluster::LeasedWorker>& worker : impl_->leased) {
+    for (const std::unique_ptr<ceph_store::LeasedWorker>& worker : impl_->leased) {
       jobs.push_back({worker.get(), 0});
     }
     return jobs;
@@ -363,7 +363,7 @@ iam::Directory& ObjectServer::directory() noexcept {
   return *impl_->directory;
 }
 
-replica::ReplicaSet* ObjectServer::drives() noexcept {
+store::local::ReplicaSet* ObjectServer::drives() noexcept {
   return impl_->replicas.get();
 }
 
@@ -372,8 +372,8 @@ std::function<async::Task<Status>()> ObjectServer::admission() const {
   return [&store = *impl_->cluster] { return store.admit(); };
 }
 
-replica::StoreStatus ObjectServer::status() const {
+store::StoreStatus ObjectServer::status() const {
   return impl_->store().status();
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

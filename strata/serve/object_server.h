@@ -39,7 +39,7 @@ namespace strata::s3 {
 class S3Protocol;
 }
 
-namespace strata::roof {
+namespace strata::app {
 
 // The name of TestingMark's record in the store, and of its file in the data folder.
 inline constexpr const char* kTestingMark = "testing";
@@ -77,13 +77,13 @@ class ObjectServer {
   [[nodiscard]] Status make_buckets(const ServeOptions& options, async::LoopThreads& loops);
 
   // The services that all object APIs use.
-  [[nodiscard]] const wire::Service& service() const noexcept;
+  [[nodiscard]] const api::Service& service() const noexcept;
   [[nodiscard]] s3::S3Protocol& s3() noexcept;
   // Buckets as websites.
-  [[nodiscard]] front::Protocol& website() noexcept;
+  [[nodiscard]] gateway::Protocol& website() noexcept;
   // Null: a cluster has the objects.
-  [[nodiscard]] replica::ReplicaSet* drives() noexcept;
-  [[nodiscard]] replica::Store& store() noexcept;
+  [[nodiscard]] store::local::ReplicaSet* drives() noexcept;
+  [[nodiscard]] store::Store& store() noexcept;
   [[nodiscard]] worker::Peers& peers() noexcept;
   [[nodiscard]] bool commits_in_flight() const noexcept;
   [[nodiscard]] object::ObjectStore& objects() noexcept;
@@ -91,8 +91,8 @@ class ObjectServer {
   // The master keys of encrypted objects.
   [[nodiscard]] encryption::KeyRing& keys() noexcept;
   [[nodiscard]] object::StoreKeys& store_keys() noexcept;
-  [[nodiscard]] replica::StoreStatus status() const;
-  [[nodiscard]] std::function<async::Task<Status>()> admission() const;  // a front::Admit
+  [[nodiscard]] store::StoreStatus status() const;
+  [[nodiscard]] std::function<async::Task<Status>()> admission() const;  // a gateway::Admit
   // The background jobs; valid while this lives.
   [[nodiscard]] std::vector<worker::Job> workers();
   // The clock for objects and accounts; Deps::clock is the real one.
@@ -107,4 +107,4 @@ class ObjectServer {
   std::unique_ptr<Impl> impl_;
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

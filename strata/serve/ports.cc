@@ -8,7 +8,7 @@
 #include "common/gateway/port_offers.h"
 #include "common/runtime/async/socket.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 Status check_ports(const ServeOptions& options) {
   const std::array<std::pair<std::optional<HostPort>, std::string_view>, 7> listeners = {{
@@ -29,14 +29,14 @@ Status check_ports(const ServeOptions& options) {
     Result<async::Listener> listener = async::Listener::tcp(*address);
     if (listener.ok()) {
       free.push_back(std::move(*listener));
-    } else if (front::is_offered(address->port)) {
+    } else if (gateway::is_offered(address->port)) {
       offered.push_back(address->port);
     } else {
       taken.emplace_back(listener.error(), option);
     }
   }
   if (taken.empty()) {
-    for (const uint16_t port : offered) front::take_offered(port);
+    for (const uint16_t port : offered) gateway::take_offered(port);
     return {};
   }
   if (taken.size() == 1) return listen_error(taken.front().first, taken.front().second);
@@ -51,4 +51,4 @@ Status check_ports(const ServeOptions& options) {
       fmt::format("{}. Stop what listens there, or name other addresses with {}", all, names));
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

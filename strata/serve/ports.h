@@ -4,10 +4,10 @@
 #include "common/base/result.h"
 #include "strata/options/options.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Names every address that cannot be listened on, each with its option. If other servers hold all
 // the taken ports only by default, they yield them.
 [[nodiscard]] Status check_ports(const ServeOptions& options);
 
-}  // namespace strata::roof
+}  // namespace strata::app

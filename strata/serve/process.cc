@@ -18,7 +18,7 @@
 #include "common/base/thread.h"
 #include "strata/serve/allocator.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // The process has one start, so it is kept here.
@@ -169,4 +169,4 @@ void StopSignals::exit_hard_after(std::chrono::seconds bound) {
   pthread_setname_np(watchdog_.native_handle(), "watchdog");
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

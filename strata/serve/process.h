@@ -8,7 +8,7 @@
 
 #include "common/base/result.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Called by main before anything else; process_age counts from here. called_as: argv[0], which
 // lives as long as the process.
@@ -52,4 +52,4 @@ class StopSignals {
   std::thread watchdog_;
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -15,13 +15,13 @@
 #include "strata/serve/ports.h"
 #include "strata/serve/process.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // Threads for code that blocks: drives wait for flushes, so more of them than cores.
 constexpr size_t kPoolThreads = 16;
 // The memory of an idle server, and that of the indexes' write buffers under load.
-constexpr uint64_t kProgramBytes = 48 * kMiB + front::Journal::kMemoryBytes;
+constexpr uint64_t kProgramBytes = 48 * kMiB + gateway::Journal::kMemoryBytes;
 constexpr uint64_t kIndexWritesLikely = 64 * kMiB;
 
 }  // namespace
@@ -68,4 +68,4 @@ Status Runtime::start_threads() {
   return {};
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

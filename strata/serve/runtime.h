@@ -21,7 +21,7 @@
 #include "strata/options/options.h"
 #include "strata/serve/memory_monitor.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Thread rule: one thread calls the three steps, in this order. Then any thread may use the
 // members.
@@ -42,17 +42,17 @@ struct Runtime {
   SystemRandom random;
   metrics::Registry registry;
   MemoryAccount memory;
-  emulation::Emulator emulator;
+  faults::Emulator emulator;
   std::unique_ptr<MemoryMonitor> memory_monitor;
   std::unique_ptr<DataFolder> data_folder;
   std::unique_ptr<DriveList> drive_list;
-  front::PauseBarrier barrier;        // holds the clouds' requests back during a reset
+  gateway::PauseBarrier barrier;      // holds the clouds' requests back during a reset
   std::atomic<bool> draining{false};  // the server is stopping
   // Calls on `pool` wait for the store. With one pool they could take every thread that it needs.
   std::unique_ptr<async::BlockingPool> store_pool;
   std::unique_ptr<async::BlockingPool> pool;
   std::unique_ptr<async::LoopThreads> loops;
-  post::HttpClient http_client;
+  http_client::HttpClient http_client;
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

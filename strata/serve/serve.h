@@ -15,7 +15,7 @@ namespace CLI {
 class App;
 }
 
-namespace strata::roof {
+namespace strata::app {
 
 struct ServeArguments {
   std::string config;
@@ -41,4 +41,4 @@ void add_serve_options(CLI::App& command, const std::shared_ptr<ServeArguments>&
 // Returns when the server has ended.
 [[nodiscard]] ExitCode serve(const ServeArguments& arguments);
 
-}  // namespace strata::roof
+}  // namespace strata::app

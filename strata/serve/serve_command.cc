@@ -32,7 +32,7 @@
 #include "strata/serve/serve.h"
 #include "strata/serve/server.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // Requests in flight when a stop is asked for get this long; then they are broken off.
@@ -68,7 +68,7 @@ Result<ServeOptions> gather_options(const ServeArguments& arguments, const Minio
   minio.read_into(values);
   // The variable is meant for clients too, so a value that is no address must not stop the start.
   const char* const host = get_variable("PUBSUB_EMULATOR_HOST");
-  if (host != nullptr && hooks::service_url(host).ok()) {
+  if (host != nullptr && notifications::service_url(host).ok()) {
     values.set_foreign(*find_option_by_key("pubsub_endpoint"), "PUBSUB_EMULATOR_HOST", {host});
   }
   for (const auto& [key, value] : arguments.defaults) {
@@ -299,4 +299,4 @@ void add_serve_command(CLI::App& program, CommandAction& chosen) {
   command->callback([&chosen, arguments] { chosen = [arguments] { return serve(*arguments); }; });
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -19,7 +19,7 @@
 #include "strata/serve/move_setup.h"
 #include "strata/serve/process.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // How long a stop waits for the workers' steps. A longer step still ends before the drives close.
@@ -182,4 +182,4 @@ BannerInfo Server::banner_info() const {
   return out;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -13,7 +13,7 @@
 #include "strata/serve/services.h"
 #include "strata/serve/testing_mark.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Thread rule: started and stopped by one thread; status() from any thread in between.
 class Server {
@@ -53,4 +53,4 @@ class Server {
   std::atomic<int64_t> ready_ms_{0};
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

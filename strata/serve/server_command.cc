@@ -10,7 +10,7 @@
 #include "strata/serve/minio_arguments.h"
 #include "strata/serve/minio_variables.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr const char* kServerFooter =
@@ -105,4 +105,4 @@ void add_server_command(CLI::App& program, CommandAction& chosen) {
   });
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -11,22 +11,22 @@
 #include "objstore/store/ceph/status_text.h"
 #include "strata/attach/attach.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // A line for each drive that is not in use, and why.
-std::vector<std::string> drives_away(const replica::StoreStatus& store) {
+std::vector<std::string> drives_away(const store::StoreStatus& store) {
   std::vector<std::string> lines;
-  for (const replica::DriveStatus& drive : store.drives) {
+  for (const store::DriveStatus& drive : store.drives) {
     if (drive.id.empty() || drive.in_service || drive.joining) continue;
     lines.push_back((drive.path.empty() ? drive.id : drive.path) + ": " + drive.state);
   }
   return lines;
 }
 
-Readiness store_readiness(const replica::StoreStatus& store) {
+Readiness store_readiness(const store::StoreStatus& store) {
   if (store.cluster) {
-    return {store.cluster->serves, cluster::readiness_text(store), store.cluster->serves, {}};
+    return {store.cluster->serves, ceph_store::readiness_text(store), store.cluster->serves, {}};
   }
   const uint32_t in_service = store.drives_in_service();
   if (in_service < store.write_quorum) {
@@ -36,7 +36,7 @@ Readiness store_readiness(const replica::StoreStatus& store) {
                 std::to_string(store.write_quorum) + " needed to write",
             in_service + store.replicas > store.members(), drives_away(store)};
   }
-  const bool full = std::ranges::any_of(store.drives, &replica::DriveStatus::full);
+  const bool full = std::ranges::any_of(store.drives, &store::DriveStatus::full);
   return {true, full ? "ready; a drive is full: new data is refused" : "ready", true,
           drives_away(store)};
 }
@@ -133,4 +133,4 @@ void ServerHealth::check_for_quarantined_files() {
   }
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

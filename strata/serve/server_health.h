@@ -7,7 +7,7 @@
 #include "strata/control/admin_api.h"
 #include "strata/serve/services.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Thread rule: the checks run during the start, on its thread; the const methods on any afterwards.
 class ServerHealth {
@@ -40,4 +40,4 @@ class ServerHealth {
   std::vector<std::string> warnings_;  // about the data folder
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

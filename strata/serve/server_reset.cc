@@ -10,7 +10,7 @@
 #include "strata/base/control_paths.h"
 #include "strata/init/init_run.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // In the data folder from the first change of a reset to its last: a start finishes that reset.
@@ -88,4 +88,4 @@ Status ServerReset::apply_init_file(bool again) {
                    options_.region, options_.data, again});
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

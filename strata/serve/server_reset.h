@@ -7,7 +7,7 @@
 #include "strata/serve/services.h"
 #include "strata/serve/testing_mark.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Thread rule: any thread that may block.
 class ServerReset {
@@ -41,4 +41,4 @@ class ServerReset {
   Mutex resetting_;
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -5,7 +5,7 @@
 #include "strata/control/control_workers.h"
 #include "strata/serve/snapshot_backends.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 Status Services::open_objects() {
   const auto has_profile = [this](std::string_view bucket) {
@@ -74,4 +74,4 @@ AccessDeps Services::access_deps() const {
           objects->clock(),     runtime.random,     runtime.options.region};
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -16,7 +16,7 @@
 #include "strata/serve/object_server.h"
 #include "strata/serve/runtime.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Thread rule: one thread opens them, in this order. Then any thread may use the members.
 struct Services {
@@ -40,11 +40,11 @@ struct Services {
   std::unique_ptr<queues::Service> queues;
   std::unique_ptr<encryption::VolumeKeys> volume_keys;
   std::unique_ptr<BlockServer> blocks;
-  std::unique_ptr<transfer::MoveWorker> move;  // set by open_move (move_setup.h)
+  std::unique_ptr<migration::MoveWorker> move;  // set by open_move (move_setup.h)
   std::unique_ptr<worker::Scheduler> scheduler;
   std::unique_ptr<DiskApis> disk_apis;
-  front::Journal journal;  // of requests to the clouds' APIs
+  gateway::Journal journal;  // of requests to the clouds' APIs
   cost::Meter meter{journal, runtime.clock};
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

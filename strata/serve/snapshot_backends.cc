@@ -11,12 +11,12 @@
 #include "strata/snapshot_backend/s3_keys.h"
 #include "strata/snapshot_backend/snapshot_bucket.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr std::string_view kBucketScheme = "s3://";
 
-using BackendPtr = std::unique_ptr<chunks::RepositoryBackend>;
+using BackendPtr = std::unique_ptr<repository::RepositoryBackend>;
 
 // Tells when the drives last reported new damage. They count it, and do not know which objects it
 // is in. The scrub's count survives a restart.
@@ -27,7 +27,7 @@ class DamageWatch {
   [[nodiscard]] int64_t seen_ms() {
     if (objects_.drives() == nullptr) return 0;
     const MutexLock lock(mutex_);
-    const replica::StoreStatus status = objects_.status();
+    const store::StoreStatus status = objects_.status();
     const uint64_t findings = objects_.drives()->scrub().progress().findings;
     const bool unhealed = status.corrupt_found > std::max(found_, status.corrupt_healed);
     if (unhealed || findings > findings_) seen_ms_ = clock_.wall_now().time_since_epoch().count();
@@ -76,10 +76,10 @@ snapshot::SnapshotService::MakeBackend snapshot_backends(ObjectServer& objects,
                                        kSystemAccount, damage);
     }
     if (location.starts_with(kBucketScheme) && location.find('?') != std::string::npos) {
-      TRY_ASSIGN(outside::S3Endpoint endpoint, outside::parse_s3_endpoint(location));
+      TRY_ASSIGN(s3_backend::S3Endpoint endpoint, s3_backend::parse_s3_endpoint(location));
       TRY_ASSIGN(endpoint.keys, find_s3_keys());
       endpoint.find_keys = find_s3_keys;
-      return outside::make_s3_backend(std::move(endpoint), clock);
+      return s3_backend::make_s3_backend(std::move(endpoint), clock);
     }
     if (location.starts_with(kBucketScheme)) {
       return bucket_backend(objects, loops, region,
@@ -92,4 +92,4 @@ snapshot::SnapshotService::MakeBackend snapshot_backends(ObjectServer& objects,
   };
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -5,7 +5,7 @@
 #include "common/runtime/async/loop_threads.h"
 #include "strata/serve/object_server.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // "own", "s3://BUCKET[/PREFIX]": a bucket of this server; with "?endpoint=URL" one elsewhere, with
 // the keys that s3_backend.h finds. kInvalidArgument for another name. All outlive what it makes.
@@ -14,4 +14,4 @@ namespace strata::roof {
                                                                        const io::Clock& clock,
                                                                        std::string region);
 
-}  // namespace strata::roof
+}  // namespace strata::app

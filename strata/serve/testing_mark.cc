@@ -10,7 +10,7 @@
 #include "strata/serve/block_server.h"
 #include "strata/serve/object_server.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // The mark is one random word kept twice: in a file of the data folder, and in a record of the
@@ -74,4 +74,4 @@ std::string TestingMark::describe() const {
                  : "on, without reset and clock: " + check().error().message;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

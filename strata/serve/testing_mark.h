@@ -9,7 +9,7 @@
 #include "objstore/object/object_store.h"
 #include "strata/serve/runtime.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 // Thread rule: settled before any request is served; then read from any thread.
 class TestingMark {
@@ -33,4 +33,4 @@ class TestingMark {
   bool is_set_ = false;
 };
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -14,7 +14,7 @@
 #include "common/base/digest/checksum.h"
 #include "objstore/object/object_store.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 using object::ObjectStore;
@@ -26,7 +26,7 @@ constexpr size_t kEtagDigits = 32;
 // cost several times as much as the rest of storing a chunk.
 std::string quick_etag(const std::string& key, Bytes bytes) {
   // A chunk's key ends with the hash of its bytes.
-  if (key.starts_with(chunks::kChunksPrefix) && key.size() > kEtagDigits) {
+  if (key.starts_with(repository::kChunksPrefix) && key.size() > kEtagDigits) {
     return key.substr(key.size() - kEtagDigits) + "-1";
   }
   const auto hasher = digest::make_hasher(digest::ChecksumAlgorithm::kXxhash128);
@@ -91,7 +91,7 @@ async::Task<Status> make_bucket(ObjectStore& objects, object::CreateBucketReques
   co_return made;
 }
 
-class ObjectStoreBackend final : public chunks::RepositoryBackend {
+class ObjectStoreBackend final : public repository::RepositoryBackend {
  public:
   ObjectStoreBackend(ObjectStore& objects, async::LoopThreads& loops, std::string bucket,
                      std::string prefix, std::string region, std::string owner,
@@ -107,7 +107,8 @@ class ObjectStoreBackend final : public chunks::RepositoryBackend {
   int64_t damage_seen_ms() override { return damage_seen_ms_ ? damage_seen_ms_() : 0; }
   Status put(const std::string& key, Bytes bytes, bool if_absent) override {
     // A reset may have removed it since the snapshot before.
-    if (!bucket_is_there_.load() || (owner_.empty() && key.starts_with(chunks::kCreateClaims))) {
+    if (!bucket_is_there_.load() ||
+        (owner_.empty() && key.starts_with(repository::kCreateClaims))) {
       TRY(loops_.run(make_bucket(
           objects_, {.name = bucket_, .region = region_, .owner = owner_, .settings = {}})));
       bucket_is_there_.store(true);
@@ -140,8 +141,8 @@ class ObjectStoreBackend final : public chunks::RepositoryBackend {
   Result<bool> exists(const std::string& key) override {
     return ask(head_object(objects_, request_for(key)));
   }
-  Result<std::vector<chunks::BackendObject>> list(const std::string& prefix,
-                                                  const std::string& after) override {
+  Result<std::vector<repository::BackendObject>> list(const std::string& prefix,
+                                                      const std::string& after) override {
     object::ListRequest request;
     request.bucket = bucket_;
     request.prefix = prefix_ + prefix;
@@ -151,7 +152,7 @@ class ObjectStoreBackend final : public chunks::RepositoryBackend {
       request.after = page->next;
       page = ask(list_objects(objects_, request));
     }
-    std::vector<chunks::BackendObject> out;
+    std::vector<repository::BackendObject> out;
     if (!page.ok()) {
       // Nothing has been stored yet.
       if (page.error().code == Code::kNotFound) return out;
@@ -232,7 +233,7 @@ class ObjectStoreBackend final : public chunks::RepositoryBackend {
 
 }  // namespace
 
-std::unique_ptr<chunks::RepositoryBackend> make_object_store_backend(
+std::unique_ptr<repository::RepositoryBackend> make_object_store_backend(
     ObjectStore& objects, async::LoopThreads& loops, std::string bucket, std::string prefix,
     std::string region, std::string owner, std::function<int64_t()> damage_seen_ms) {
   return std::make_unique<ObjectStoreBackend>(objects, loops, std::move(bucket), std::move(prefix),
@@ -240,4 +241,4 @@ std::unique_ptr<chunks::RepositoryBackend> make_object_store_backend(
                                               std::move(damage_seen_ms));
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

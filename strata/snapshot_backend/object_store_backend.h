@@ -15,13 +15,13 @@ namespace strata::object {
 class ObjectStore;
 }  // namespace strata::object
 
-namespace strata::roof {
+namespace strata::app {
 
 // Stores under `prefix` ("" or "team/"). The first write creates the bucket for `owner` (empty: the
 // root user). `objects` and `loops` outlive the backend. damage_seen_ms: implements the method of
 // that name; may be empty.
-[[nodiscard]] std::unique_ptr<chunks::RepositoryBackend> make_object_store_backend(
+[[nodiscard]] std::unique_ptr<repository::RepositoryBackend> make_object_store_backend(
     object::ObjectStore& objects, async::LoopThreads& loops, std::string bucket, std::string prefix,
     std::string region, std::string owner = {}, std::function<int64_t()> damage_seen_ms = {});
 
-}  // namespace strata::roof
+}  // namespace strata::app

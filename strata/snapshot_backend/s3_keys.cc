@@ -10,7 +10,7 @@
 #include "common/runtime/io/text_file.h"
 #include "strata/options/credentials.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr uint64_t kFileBytesMax = 256 * kKiB;
@@ -65,4 +65,4 @@ Result<sigv4::Keys> find_s3_keys() {
                            profile, path));
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 std::string reading_policy(const std::string& reader) {
@@ -42,4 +42,4 @@ async::Task<Status> ensure_snapshot_bucket(object::ObjectStore& objects, std::st
   co_return opened;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -9,7 +9,7 @@
 #include "common/runtime/async/task.h"
 #include "objstore/object/object_store.h"
 
-namespace strata::roof {
+namespace strata::app {
 
 inline constexpr const char* kSnapshotBucket = "strata-snapshots";
 // Cannot clash with an account id, which has twelve digits.
@@ -20,4 +20,4 @@ inline constexpr const char* kSystemAccount = "strata";
 [[nodiscard]] async::Task<Status> ensure_snapshot_bucket(object::ObjectStore& objects,
                                                          std::string region, std::string reader);
 
-}  // namespace strata::roof
+}  // namespace strata::app

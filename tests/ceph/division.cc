@@ -13,7 +13,7 @@
 #include "objstore/store/ceph/cluster_store.h"
 #include "objstore/store/ceph/rados_ops.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 constexpr int kKeys = 3000;
@@ -30,11 +30,11 @@ std::string body_of(int number, int round) {
 
 async::Task<Status> write_one(ClusterStore& store, int number, int round) {
   std::string placement = key_of(number);
-  replica::Mutation mutation;
+  store::Mutation mutation;
   mutation.placement = placement;
-  CO_TRY_ASSIGN(const std::optional<replica::Row> before, co_await store.get(placement, placement));
+  CO_TRY_ASSIGN(const std::optional<store::Row> before, co_await store.get(placement, placement));
   if (before) {
-    replica::BlobRef old;
+    store::BlobRef old;
     old.in_index = true;
     old.size_bytes = 1;
     EXPECT_EQ(before->value.size(), old.id.bytes.size());
@@ -46,10 +46,10 @@ async::Task<Status> write_one(ClusterStore& store, int number, int round) {
     mutation.deletes.push_back(placement);
   } else {
     const std::string body = body_of(number, round);
-    CO_TRY_ASSIGN(std::shared_ptr<replica::BlobWriter> writer,
+    CO_TRY_ASSIGN(std::shared_ptr<store::BlobWriter> writer,
                   co_await store.create_blob(placement, body.size()));
     CO_TRY(co_await writer->append(as_bytes(body)));
-    CO_TRY_ASSIGN(const replica::BlobRef blob, co_await writer->finish());
+    CO_TRY_ASSIGN(const store::BlobRef blob, co_await writer->finish());
     mutation.puts.push_back({placement, to_string(Bytes(blob.id.bytes))});
     mutation.adopts.push_back(std::move(writer));
   }
@@ -61,16 +61,16 @@ async::Task<Status> check_all(ClusterStore& store) {
   std::string from = "k";
   int next = 0;
   while (true) {
-    replica::ScanRequest request;
+    store::ScanRequest request;
     request.from = from;
     request.to = "l";
     request.rows_max = 700;
-    CO_TRY_ASSIGN(const std::vector<replica::Row> rows, co_await store.scan(std::move(request)));
+    CO_TRY_ASSIGN(const std::vector<store::Row> rows, co_await store.scan(std::move(request)));
     if (rows.empty()) break;
-    for (const replica::Row& row : rows) {
+    for (const store::Row& row : rows) {
       if (next % 5 == 0) ++next;  // deleted
       EXPECT_EQ(row.key, key_of(next));
-      replica::BlobRef blob;
+      store::BlobRef blob;
       blob.in_index = true;
       blob.size_bytes = body_of(next, kRounds).size();
       std::ranges::copy(as_bytes(row.value), blob.id.bytes.begin());
@@ -139,4 +139,4 @@ TEST(Division, loses_nothing_while_two_write) {
 }
 
 }  // namespace
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

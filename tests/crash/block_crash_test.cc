@@ -31,7 +31,7 @@ namespace {
 using testing::NbdClient;
 
 constexpr uint64_t kSector = 512;
-constexpr uint64_t kBlockSize = 2 * chunks::kChunkBytes;
+constexpr uint64_t kBlockSize = 2 * repository::kChunkBytes;
 constexpr uint64_t kSectors = kBlockSize / kSector;
 const std::string kBlockVolume = "00112233445566778899aabbccddeeff";
 
@@ -45,7 +45,8 @@ uint64_t print_seed() {
 class Volume {
  public:
   explicit Volume(const std::optional<crypto::Secret>& key = std::nullopt)
-      : key_(key), repository_("own", std::make_unique<chunks::MemoryPlace>(clock_), "aa", clock_) {
+      : key_(key),
+        repository_("own", std::make_unique<repository::MemoryPlace>(clock_), "aa", clock_) {
     CHECK(files_.create_directory("v").ok() && files_.sync_directory("/").ok());
     {
       auto image = files_.open("v/image", {.write = true, .create = true}).value();

@@ -11,7 +11,7 @@
 #include "objstore/store/store.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // One random change. What is not known of the outcome of one that failed, the client remembers.
 template <typename Client>
@@ -65,4 +65,4 @@ inline async::Task<Result<std::string>> read_whole_blob(Store& store, std::strin
   }
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -73,7 +73,7 @@ class EventsCrash {
   void start() {
     CHECK(fixture_.start().ok());
     server_.emplace(fixture_.store(), clock_, targets_);
-    server_->deliver(std::bind_front(&replica::ReplicaSet::group_of, &fixture_.store()));
+    server_->deliver(std::bind_front(&store::local::ReplicaSet::group_of, &fixture_.store()));
   }
 
   void check(ChangedKey& key) {

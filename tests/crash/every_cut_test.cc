@@ -97,8 +97,8 @@ class EveryCut : public ::testing::Test {
     ObjectWorld all(three_times(disk), kDrives, book);
     const Status started = all.start();
     if (!started.ok()) return "does not start: " + started.error().to_string();
-    const replica::StoreStatus status = all.fixture.store().status();
-    for (const replica::DriveStatus& drive : status.drives) {
+    const store::StoreStatus status = all.fixture.store().status();
+    for (const store::DriveStatus& drive : status.drives) {
       if (!drive.in_service) return drive.path + " " + drive.state;
     }
     if (status.corrupt_found > 0) return "a drive was found damaged at the start";

@@ -11,7 +11,7 @@
 #include "tests/support/replica_fixture.h"
 #include "tests/support/seeds.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using tests::random_text;
@@ -173,4 +173,4 @@ TEST(MembersCrash, a_cut_while_drives_come_and_go_loses_and_returns_nothing) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -19,7 +19,7 @@
 #include "tests/support/replica_fixture.h"
 #include "tests/support/seeds.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using drive::Durability;
@@ -269,4 +269,4 @@ INSTANTIATE_TEST_SUITE_P(ReplicaSet, CrashOf,
                          [](const auto& one) { return std::string(one.param.name); });
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

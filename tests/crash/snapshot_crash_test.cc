@@ -17,7 +17,7 @@
 namespace strata::snapshot {
 namespace {
 
-using chunks::kChunkBytes;
+using repository::kChunkBytes;
 using testing::AlignedBuffer;
 using testing::BlockIo;
 
@@ -34,23 +34,23 @@ class Place {
   [[nodiscard]] Repository& repository() noexcept { return repository_; }
   // Called once, before the first chunk is stored.
   void set_meanwhile(std::function<void()> meanwhile) {
-    objects_->set_refuse(
-        [meanwhile = std::move(meanwhile), called = std::make_shared<std::once_flag>()](
-            chunks::MemoryPlace::Call call, const std::string& key) -> Status {
-          const bool stores = call == chunks::MemoryPlace::Call::kPut && key.starts_with("chunks/");
-          if (stores) std::call_once(*called, meanwhile);
-          return {};
-        });
+    objects_->set_refuse([meanwhile = std::move(meanwhile),
+                          called = std::make_shared<std::once_flag>()](
+                             repository::MemoryPlace::Call call, const std::string& key) -> Status {
+      const bool stores = call == repository::MemoryPlace::Call::kPut && key.starts_with("chunks/");
+      if (stores) std::call_once(*called, meanwhile);
+      return {};
+    });
   }
 
  private:
-  std::unique_ptr<chunks::RepositoryBackend> make() {
-    auto objects = std::make_unique<chunks::MemoryPlace>(clock_);
+  std::unique_ptr<repository::RepositoryBackend> make() {
+    auto objects = std::make_unique<repository::MemoryPlace>(clock_);
     objects_ = objects.get();
     return objects;
   }
   io::SystemClock clock_;
-  chunks::MemoryPlace* objects_ = nullptr;  // the repository's
+  repository::MemoryPlace* objects_ = nullptr;  // the repository's
   Repository repository_;
 };
 
@@ -79,8 +79,8 @@ Result<std::unique_ptr<TrackedDevice>> open_volume(io::FileSystem& files, Reposi
   return TrackedDevice::open(std::move(parts));
 }
 
-Result<chunks::Manifest> take(TrackedDevice& device, Repository& repository,
-                              const std::string& name) {
+Result<repository::Manifest> take(TrackedDevice& device, Repository& repository,
+                                  const std::string& name) {
   io::SystemClock clock;
   JobProgress progress;
   Snapshotter snapshotter(device, repository, clock, progress);
@@ -132,9 +132,9 @@ class Client {
   Ledger& ledger_;
 };
 
-ByteVector bytes_of(const chunks::Manifest& manifest, Repository& repository) {
+ByteVector bytes_of(const repository::Manifest& manifest, Repository& repository) {
   ByteVector out(kSize);
-  for (const chunks::ManifestEntry& entry : manifest.chunks) {
+  for (const repository::ManifestEntry& entry : manifest.chunks) {
     EXPECT_TRUE(
         repository.store()
             .get_chunk(entry.id, MutableBytes(out).subspan(entry.index * kChunkBytes, kChunkBytes))
@@ -278,7 +278,7 @@ bool restore_history(io::FileSystem& files, Repository& repository, Ledger& ledg
 TEST(SnapshotCrash, a_cut_at_any_write_of_a_hydration_never_undoes_a_flushed_write) {
   Place source;
   ByteVector beneath;
-  chunks::Manifest manifest;
+  repository::Manifest manifest;
   Ledger restored;
   {
     auto files = make_disk({});

@@ -17,7 +17,7 @@
 #include "tests/support/replica_fixture.h"
 #include "tests/support/seeds.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using tests::random_text;
@@ -232,4 +232,4 @@ TEST(StoreCrash, acknowledged_changes_survive_power_cuts_and_others_are_whole_or
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -8,7 +8,7 @@
 #include "tests/support/replica_fixture.h"
 #include "tests/support/seeds.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 class UpgradeCrash : public ::testing::Test {
@@ -112,4 +112,4 @@ TEST_F(UpgradeCrash, on_a_full_disk_it_opens_and_takes_deletes) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -15,7 +15,7 @@
 #include "tests/fault/known_store.h"
 #include "tests/support/seeds.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using tests::ReplicaFixture;
@@ -204,4 +204,4 @@ TEST_F(ByteFlip, with_a_single_copy_gives_an_error_and_never_wrong_data) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

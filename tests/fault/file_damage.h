@@ -11,7 +11,7 @@
 #include "tests/fault/known_store.h"
 #include "tests/support/seeds.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 enum class Harm { kFlip, kCut, kZero, kRemove };
 inline constexpr std::array<const char*, 4> kHarmNames = {"flip", "cut", "zero", "remove"};
@@ -111,4 +111,4 @@ inline std::vector<FileDamage> damages_of(io::FileSystem& disk, const std::strin
   return damages;
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

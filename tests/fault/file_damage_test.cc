@@ -10,7 +10,7 @@
 #include "common/base/log.h"
 #include "tests/fault/used_store.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 // Rows for several table files, and bodies for several segments.
@@ -223,4 +223,4 @@ INSTANTIATE_TEST_SUITE_P(Copies, EveryFile, ::testing::Values(1U, 3U),
                          ::testing::PrintToStringParamName());
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

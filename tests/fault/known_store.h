@@ -22,7 +22,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 using Disks = std::vector<std::unique_ptr<io::MemoryFileSystem>>;
 
@@ -262,4 +262,4 @@ inline Result<Content> content_of(io::FileSystem& disk, const std::string& drive
   return content;
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -7,7 +7,7 @@
 #include "tests/support/damage.h"
 #include "tests/support/seeds.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 class OnlyDrive : public ::testing::Test {
@@ -109,4 +109,4 @@ TEST_F(OnlyDrive, verify_finds_a_damaged_record_that_a_start_needs_and_a_scrub_m
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -15,7 +15,7 @@
 #include "tests/support/index_access.h"
 #include "tests/support/seeds.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using drive::Table;
@@ -207,4 +207,4 @@ INSTANTIATE_TEST_SUITE_P(Drive, FlippedLog, ::testing::Bool(), [](const auto& on
 });
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

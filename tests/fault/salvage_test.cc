@@ -62,7 +62,7 @@ void harm_every_file(const io::MemoryFileSystem& whole, const Model& model, uint
   EXPECT_TRUE(unharmed.losses.empty()) << unharmed.losses.front().text;
   EXPECT_TRUE(unharmed.salvaged->damage.empty()) << unharmed.salvaged->damage.front();
   EXPECT_EQ(count_listed_differences(unharmed, model), 0U);
-  for (const std::string& path : replica::files_below(*listed, "/d0")) {
+  for (const std::string& path : store::local::files_below(*listed, "/d0")) {
     const std::string content = to_string(io::read_file(*listed, path, kGiB).value());
     const size_t last = content.find_last_not_of('\0');
     if (last == std::string::npos) continue;
@@ -83,7 +83,7 @@ void harm_every_file(const io::MemoryFileSystem& whole, const Model& model, uint
       if (has_second_source && ending == Ending::kStopped) {
         EXPECT_TRUE(outcome.losses.empty()) << outcome.losses.front().text;
       }
-      ASSERT_LT(replica::failures_so_far(), replica::kFailuresShown);
+      ASSERT_LT(store::local::failures_so_far(), store::local::kFailuresShown);
     }
   }
 }
@@ -193,7 +193,7 @@ TEST_F(Salvage, OfThreeCopiesItIsFilledByTheOthersOrCountsWithoutThem) {
     Served all({outcome.disk.get(), disks[1].get(), disks[2].get()}, seed);
     EXPECT_EQ(count_right(all), model.size());
     ASSERT_TRUE(all.drives.resync().ok());
-    replica::scrub_finds_something(all.drives);
+    store::local::scrub_finds_something(all.drives);
   }
   Served filled({outcome.disk.get(), nullptr, nullptr}, seed, others);
   EXPECT_EQ(count_right(filled), model.size());

@@ -20,7 +20,7 @@
 #include "tests/support/index_access.h"
 #include "tests/support/object_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // A drive of this size has segments and table files of 256 KiB.
 inline constexpr uint64_t kUsedDiskBytes = 64 * kMiB;
@@ -314,4 +314,4 @@ class UsedStore {
   Lines messages_;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

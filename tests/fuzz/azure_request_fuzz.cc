@@ -39,7 +39,7 @@ void fuzz_line(std::string_view text) {
   (void)expected_body(head).ok();
   (void)parse_shared_key(text);
   Result<Target> target = parse_target(text.substr(0, text.size() / 2), text);
-  const Result<front::Parameters> query = parse_query(text);
+  const Result<gateway::Parameters> query = parse_query(text);
   if (!target.ok() || !query.ok()) return;
   (void)shared_key_string_to_sign(head, *target, *query, false);
   const Result<SasToken> grant = parse_sas(*query);

@@ -15,7 +15,7 @@
 #include "strata/console/zip_download.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace strata::roof;
+  using namespace strata::app;
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   strata::http::RequestHead head;
   head.method = "POST";

@@ -17,8 +17,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace strata;
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   if (const auto root = codec::parse_xml(text); root.ok()) {
-    const auto rules = hooks::subscriptions_of(*root);
-    if (rules.ok()) CHECK(rules->size() <= hooks::kNotificationRulesMax);
+    const auto rules = notifications::subscriptions_of(*root);
+    if (rules.ok()) CHECK(rules->size() <= notifications::kNotificationRulesMax);
   }
   if (auto form = queues::read_form(text); form.ok() && queues::normalize_types(*form).ok()) {
     CHECK(form->is_object());

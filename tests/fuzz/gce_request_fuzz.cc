@@ -21,7 +21,7 @@ void fuzz_path(std::string_view text) {
     const std::string_view path = route->method->path;
     CHECK(route->method->http_method == verb);
     CHECK(static_cast<size_t>(std::ranges::count(path, '*')) == route->names.size());
-    const auto query = front::Parameters::parse(text);
+    const auto query = gateway::Parameters::parse(text);
     const nlohmann::json body = nlohmann::json::parse(text, nullptr, false);
     if (query.ok() && body.is_object()) (void)check_gce_request(*route->method, *query, body).ok();
   }

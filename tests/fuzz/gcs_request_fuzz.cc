@@ -34,7 +34,7 @@ struct ClockAtEpoch final : io::Clock {
 void fuzz_line(std::string_view text) {
   const auto target = parse_target(text);
   if (target.ok()) CHECK(target->segments.size() <= kSegmentsMax);
-  const auto query = front::Parameters::parse(text);
+  const auto query = gateway::Parameters::parse(text);
   if (target.ok() && query.ok()) {
     const auto found = route("GET", *target, *query);
     if (found.ok()) CHECK(found->operation != nullptr);
@@ -53,7 +53,7 @@ void fuzz_line(std::string_view text) {
   if (claim.ok() && *claim) (void)check_signature(head, **claim, "secret").ok();
   (void)parse_signed_url(head, clock).ok();
   head.client = "127.0.0.1";
-  (void)wire::why_not_local({}, head);
+  (void)api::why_not_local({}, head);
   if (query.ok()) (void)with_query_headers(head, *query).ok();
   (void)SizeRange().narrow(text).ok();
 }
@@ -70,7 +70,7 @@ void fuzz_documents(std::string_view text) {
   bucket.settings = std::make_shared<const object::BucketSettings>(std::move(settings));
   const std::string told = bucket_json(bucket, "http://localhost");
   CHECK(parse_json_object(told).ok(), "what was taken can be told");
-  (void)front::select_fields(told, text.substr(0, 100)).ok();
+  (void)gateway::select_fields(told, text.substr(0, 100)).ok();
 }
 
 }  // namespace
@@ -79,7 +79,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   fuzz_line(text);
   fuzz_documents(text);
-  (void)front::select_fields(R"({"a": {"b": [1, {"c": 2}]}})", text).ok();
+  (void)gateway::select_fields(R"({"a": {"b": [1, {"c": 2}]}})", text).ok();
   const size_t half = size / 2;
   const Result<Glob> glob = Glob::parse(text.substr(0, half));
   if (glob.ok()) (void)glob->matches(text.substr(half, 100));

@@ -11,7 +11,7 @@
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace strata::iam;
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  const auto form = strata::front::parse_form(text, kFormParametersMax);
+  const auto form = strata::gateway::parse_form(text, kFormParametersMax);
   if (form.ok()) CHECK(form->size() <= kFormParametersMax);
   State state;
   for (const char kind : {'a', 'u', 'g', 'r', 'p', 's', 'x'}) {

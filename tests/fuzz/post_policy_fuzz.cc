@@ -10,10 +10,10 @@
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace strata;
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  (void)forms::FormPolicy::parse(text).ok();
-  const auto policy = forms::FormPolicy::parse(codec::to_base64(text));
+  (void)form_upload::FormPolicy::parse(text).ok();
+  const auto policy = form_upload::FormPolicy::parse(codec::to_base64(text));
   if (!policy.ok()) return 0;
-  forms::FormFields fields;
+  form_upload::FormFields fields;
   (void)fields.add("key", "a").ok();
   (void)fields.add("content-type", "image/png,image/gif").ok();
   (void)policy->check(fields, "bucket", "a", io::WallTime()).ok();

@@ -9,10 +9,11 @@
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace strata;
-  const auto listing = outside::parse_s3_listing({reinterpret_cast<const char*>(data), size}, "a/");
+  const auto listing =
+      s3_backend::parse_s3_listing({reinterpret_cast<const char*>(data), size}, "a/");
   if (!listing.ok()) return 0;
   std::string before;
-  for (const chunks::BackendObject& one : listing->objects) {
+  for (const repository::BackendObject& one : listing->objects) {
     CHECK(one.key.starts_with("a/") && one.key > before);
     before = one.key;
   }

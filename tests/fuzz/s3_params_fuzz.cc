@@ -66,7 +66,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   ranged.add("if-range", std::string(value));
   const std::string first_byte = "bytes=0-0";
   object::GetRequest get;
-  wire::apply_range(&first_byte, ranged, get);
+  api::apply_range(&first_byte, ranged, get);
   (void)s3::parse_condition_time(value).ok();
   const auto range = s3::parse_range(value);
   if (range) CHECK(range->first.has_value() != range->suffix.has_value());

@@ -12,13 +12,13 @@
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace strata;
   const Bytes file(reinterpret_cast<const std::byte*>(data), size);
-  (void)chunks::decode_manifest(file);
+  (void)repository::decode_manifest(file);
   // The same with the checksum that fits, so that the fields behind it are reached.
   ByteVector sealed(file.begin(), file.end());
   const std::string checksum = digest::sha256(sealed);
   const Bytes raw = as_bytes(checksum);
   sealed.insert(sealed.end(), raw.begin(), raw.end());
-  const auto decoded = chunks::decode_manifest(sealed);
-  if (decoded.ok()) CHECK(chunks::encode_manifest(*decoded) == sealed);
+  const auto decoded = repository::decode_manifest(sealed);
+  if (decoded.ok()) CHECK(repository::encode_manifest(*decoded) == sealed);
   return 0;
 }

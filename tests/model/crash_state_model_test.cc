@@ -13,7 +13,7 @@
 #include "blockdev/crash_test/log_device.h"
 #include "blockdev/crash_test/states.h"
 
-namespace strata::crash {
+namespace strata::crash_test {
 namespace {
 
 constexpr uint64_t kModelSector = 512;
@@ -183,4 +183,4 @@ TEST(CrashStates, a_recording_with_any_byte_changed_missing_or_added_is_refused)
 }
 
 }  // namespace
-}  // namespace strata::crash
+}  // namespace strata::crash_test

@@ -212,7 +212,7 @@ class LinearizableStore : public ::testing::Test {
   // pass before the clients had ended.
   static bool come_and_go(ObjectWorld& world, std::deque<fault::FaultyFileSystem>& faulty,
                           Record& record) {
-    replica::ReplicaSet& store = world.fixture.store();
+    store::local::ReplicaSet& store = world.fixture.store();
     const auto serves = [&] { return store.status().drives[0].in_service; };
     wait_for_done(record, kOperations / 8);
     fail(faulty[0], {.operation = fault::Operation::kSync});

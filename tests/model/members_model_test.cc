@@ -12,7 +12,7 @@
 #include "tests/support/replica_fixture.h"
 #include "tests/support/seeds.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using tests::random_text;
@@ -257,4 +257,4 @@ TEST(MembersModel, rows_and_blobs_are_what_a_map_says_while_drives_come_and_go) 
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -11,7 +11,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using tests::random_text;
@@ -161,4 +161,4 @@ TEST(StoreModel, rows_and_blobs_are_what_a_map_says_through_restarts_absence_and
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

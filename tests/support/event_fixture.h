@@ -53,13 +53,13 @@ class NamedCause final : public object::CauseSource {
 };
 
 struct EventServer {
-  EventServer(replica::Store& store, const io::Clock& clock, const KeepingTargets& targets)
+  EventServer(store::Store& store, const io::Clock& clock, const KeepingTargets& targets)
       : objects(store, clock, random), hub(objects.outbox()) {
     hub.targets.add("test", [&targets](std::string_view name) {
       return Result<std::shared_ptr<events::Target>>(targets.find(name)->second);
     });
   }
-  void deliver(events::GroupOf group_of = {}, const emulation::Faults* faults = nullptr) {
+  void deliver(events::GroupOf group_of = {}, const faults::Faults* faults = nullptr) {
     dispatcher = events::Dispatcher::start(hub, std::move(group_of), faults).value();
   }
   template <typename Holds>

@@ -14,7 +14,7 @@
 namespace strata::testing {
 
 // Thread rule: any event loop; made and destroyed while nobody calls.
-class MemoryGateways final : public replica::Coordinator {
+class MemoryGateways final : public store::Coordinator {
  public:
   // What the processes of one store share.
   struct Hall {
@@ -51,15 +51,15 @@ class MemoryGateways final : public replica::Coordinator {
     }
     co_return Status();
   }
-  [[nodiscard]] async::Task<Result<std::unique_ptr<replica::Lease>>> lease(
+  [[nodiscard]] async::Task<Result<std::unique_ptr<store::Lease>>> lease(
       std::string name) override {
     const std::lock_guard lock(hall_->mutex);
     if (!hall_->leases.insert(name).second) co_return Error(Code::kBusy, "another one has it");
-    co_return std::unique_ptr<replica::Lease>(std::make_unique<Held>(hall_, std::move(name)));
+    co_return std::unique_ptr<store::Lease>(std::make_unique<Held>(hall_, std::move(name)));
   }
 
  private:
-  class Held final : public replica::Lease {
+  class Held final : public store::Lease {
    public:
     Held(std::shared_ptr<Hall> hall, std::string name)
         : hall_(std::move(hall)), name_(std::move(name)) {}

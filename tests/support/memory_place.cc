@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-namespace strata::chunks {
+namespace strata::repository {
 
 void MemoryPlace::set_refuse(Refuse refuse) {
   const std::lock_guard lock(mutex_);
@@ -92,4 +92,4 @@ void MemoryPlace::flip_bit(const std::string& key, size_t at) {
   objects_.at(key).bytes.at(at) ^= std::byte{1};
 }
 
-}  // namespace strata::chunks
+}  // namespace strata::repository

@@ -11,7 +11,7 @@
 #include "blockdev/volume/snapshot/repository/backend.h"
 #include "common/runtime/io/clock.h"
 
-namespace strata::chunks {
+namespace strata::repository {
 
 class MemoryPlace final : public RepositoryBackend {
  public:
@@ -48,4 +48,4 @@ class MemoryPlace final : public RepositoryBackend {
   std::map<std::string, Object> objects_;  // under mutex_
 };
 
-}  // namespace strata::chunks
+}  // namespace strata::repository

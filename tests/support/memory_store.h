@@ -1,4 +1,4 @@
-// A replica::Store in memory: rows in a map, blobs in another, failures on demand.
+// A store::Store in memory: rows in a map, blobs in another, failures on demand.
 //
 // It keeps the books that a real store leaves to its caller: a dropped blob must be owned and is
 // dropped once; what no commit owns dies with its writer. So a test can ask whether rows and blobs
@@ -29,7 +29,7 @@ namespace strata::testing {
 enum class StoreCall { kGet, kScan, kCreateBlob, kAppend, kFinish, kReadBlob, kNextPiece, kCommit };
 
 // Thread rule: every method from any event loop; set the hooks before the first call.
-class MemoryStore final : public replica::Store {
+class MemoryStore final : public store::Store {
  public:
   // Asked at every call: an error makes the call fail with it, before it did anything.
   using FailureHook = std::function<std::optional<Error>(StoreCall)>;
@@ -51,31 +51,31 @@ class MemoryStore final : public replica::Store {
   // What this process' clock is behind.
   uint64_t stamps_behind = 0;
 
-  [[nodiscard]] replica::Coordinator* coordinator() noexcept override {
+  [[nodiscard]] store::Coordinator* coordinator() noexcept override {
     return gateways_ ? &*gateways_ : nullptr;
   }
 
-  [[nodiscard]] replica::Sequence next_stamp() override {
+  [[nodiscard]] store::Sequence next_stamp() override {
     const std::lock_guard lock(state_->mutex);
     const uint64_t next = ++state_->last_sequence;
-    return replica::Sequence(next - std::min(next - 1, stamps_behind));
+    return store::Sequence(next - std::min(next - 1, stamps_behind));
   }
 
-  [[nodiscard]] async::Task<Result<std::optional<replica::Row>>> get(std::string,
-                                                                     std::string key) override {
+  [[nodiscard]] async::Task<Result<std::optional<store::Row>>> get(std::string,
+                                                                   std::string key) override {
     CO_TRY(co_await enter(StoreCall::kGet));
     const std::lock_guard lock(state_->mutex);
     const auto found = state_->rows.find(key);
-    if (found == state_->rows.end()) co_return std::optional<replica::Row>();
-    co_return std::optional<replica::Row>(found->second);
+    if (found == state_->rows.end()) co_return std::optional<store::Row>();
+    co_return std::optional<store::Row>(found->second);
   }
 
-  [[nodiscard]] async::Task<Result<std::vector<replica::Row>>> scan(
-      replica::ScanRequest request) override {
+  [[nodiscard]] async::Task<Result<std::vector<store::Row>>> scan(
+      store::ScanRequest request) override {
     CO_TRY(co_await enter(StoreCall::kScan));
-    CHECK(request.rows_max >= 1 && request.rows_max <= replica::kScanRowsMax);
+    CHECK(request.rows_max >= 1 && request.rows_max <= store::kScanRowsMax);
     const std::lock_guard lock(state_->mutex);
-    std::vector<replica::Row> found;
+    std::vector<store::Row> found;
     for (auto row = state_->rows.lower_bound(request.from); row != state_->rows.end(); ++row) {
       if (!request.to.empty() && row->first >= request.to) break;
       if (found.size() == request.rows_max) break;
@@ -91,15 +91,15 @@ class MemoryStore final : public replica::Store {
     co_return std::move(found);
   }
 
-  [[nodiscard]] async::Task<Result<std::unique_ptr<replica::BlobWriter>>> create_blob(
+  [[nodiscard]] async::Task<Result<std::unique_ptr<store::BlobWriter>>> create_blob(
       std::string placement, std::optional<uint64_t>) override {
     CO_TRY(co_await enter(StoreCall::kCreateBlob));
-    co_return std::unique_ptr<replica::BlobWriter>(
+    co_return std::unique_ptr<store::BlobWriter>(
         std::make_unique<Writer>(*this, std::move(placement)));
   }
 
   [[nodiscard]] async::Task<Result<std::unique_ptr<async::ByteSource>>> read_blob(
-      std::string placement, replica::BlobRef blob, uint64_t offset, uint64_t length) override {
+      std::string placement, store::BlobRef blob, uint64_t offset, uint64_t length) override {
     CO_TRY(co_await enter(StoreCall::kReadBlob));
     const std::lock_guard lock(state_->mutex);
     const auto found = state_->blobs.find(blob.id);
@@ -112,17 +112,17 @@ class MemoryStore final : public replica::Store {
         std::make_unique<Source>(*this, blob.id, offset, length));
   }
 
-  [[nodiscard]] async::Task<Result<replica::Sequence>> commit(replica::Mutation mutation) override {
+  [[nodiscard]] async::Task<Result<store::Sequence>> commit(store::Mutation mutation) override {
     CO_TRY(co_await enter(StoreCall::kCommit));
     CO_TRY(check_accepts_changes());
     CHECK(!mutation.placement.empty());
-    CHECK(mutation.puts.size() + mutation.deletes.size() <= replica::kMutationRowsMax);
+    CHECK(mutation.puts.size() + mutation.deletes.size() <= store::kMutationRowsMax);
     const std::lock_guard lock(state_->mutex);
     if (gateways_ && !state_->still_holds(mutation.seen)) {
-      co_return Error(Code::kBusy, replica::kReasonRaced, "another process was quicker");
+      co_return Error(Code::kBusy, store::kReasonRaced, "another process was quicker");
     }
-    const replica::Sequence sequence(++state_->last_sequence);
-    for (const std::shared_ptr<replica::BlobWriter>& adopted : mutation.adopts) {
+    const store::Sequence sequence(++state_->last_sequence);
+    for (const std::shared_ptr<store::BlobWriter>& adopted : mutation.adopts) {
       auto& writer = static_cast<Writer&>(*adopted);
       CHECK(writer.finished() && writer.placement() == mutation.placement);
       CHECK(state_->owned.insert(writer.id()).second);
@@ -130,13 +130,13 @@ class MemoryStore final : public replica::Store {
     for (const std::string& key : mutation.deletes) {
       if (state_->rows.erase(key) == 1) state_->deleted.insert(key);
     }
-    for (replica::Mutation::Put& put : mutation.puts) {
-      CHECK(!put.key.empty() && put.key.size() <= replica::kRowKeyBytesMax);
-      CHECK(put.value.size() <= replica::kRowValueBytesMax);
+    for (store::Mutation::Put& put : mutation.puts) {
+      CHECK(!put.key.empty() && put.key.size() <= store::kRowKeyBytesMax);
+      CHECK(put.value.size() <= store::kRowValueBytesMax);
       state_->deleted.erase(put.key);
       state_->rows[put.key] = {put.key, std::move(put.value), sequence};
     }
-    for (const replica::BlobRef& dropped : mutation.drops) {
+    for (const store::BlobRef& dropped : mutation.drops) {
       CHECK(state_->owned.erase(dropped.id) == 1, "a blob is dropped once, by its owner");
       state_->dropped.push_back(dropped.id);
     }
@@ -144,11 +144,11 @@ class MemoryStore final : public replica::Store {
     co_return sequence;
   }
 
-  [[nodiscard]] std::unique_ptr<replica::ReadPin> pin() override {
+  [[nodiscard]] std::unique_ptr<store::ReadPin> pin() override {
     return std::make_unique<Pin>(state_);
   }
 
-  [[nodiscard]] replica::StoreStatus status() const override { return {}; }
+  [[nodiscard]] store::StoreStatus status() const override { return {}; }
 
   // Blobs that a row names, and all blobs, dropped ones that a pin still holds included.
   [[nodiscard]] size_t owned_blobs() const {
@@ -174,7 +174,7 @@ class MemoryStore final : public replica::Store {
     return state_->deleted_passed;
   }
   // Any row's value, to damage it.
-  void change_rows(const std::function<void(replica::Row&)>& change) {
+  void change_rows(const std::function<void(store::Row&)>& change) {
     const std::lock_guard lock(state_->mutex);
     for (auto& [key, row] : state_->rows) change(row);
   }
@@ -191,10 +191,10 @@ class MemoryStore final : public replica::Store {
   };
   struct State {
     std::mutex mutex;
-    std::map<std::string, replica::Row> rows;
-    std::map<replica::BlobId, std::shared_ptr<Blob>> blobs;
-    std::set<replica::BlobId> owned;
-    std::vector<replica::BlobId> dropped;  // freed once no pin lives
+    std::map<std::string, store::Row> rows;
+    std::map<store::BlobId, std::shared_ptr<Blob>> blobs;
+    std::set<store::BlobId> owned;
+    std::vector<store::BlobId> dropped;  // freed once no pin lives
     uint64_t pins = 0;
     uint64_t last_sequence = 0;
     uint64_t last_blob = 0;
@@ -202,8 +202,8 @@ class MemoryStore final : public replica::Store {
     std::set<std::string> deleted;
     size_t deleted_passed = 0;
 
-    [[nodiscard]] bool still_holds(const std::vector<replica::Mutation::Seen>& all) const {
-      return std::all_of(all.begin(), all.end(), [this](const replica::Mutation::Seen& seen) {
+    [[nodiscard]] bool still_holds(const std::vector<store::Mutation::Seen>& all) const {
+      return std::all_of(all.begin(), all.end(), [this](const store::Mutation::Seen& seen) {
         const auto now = rows.find(seen.key);
         if (now == rows.end() || !seen.row) return now == rows.end() && !seen.row;
         return now->second.sequence == seen.row->sequence && now->second.value == seen.row->value;
@@ -212,12 +212,12 @@ class MemoryStore final : public replica::Store {
 
     void sweep() {
       if (pins > 0) return;
-      for (const replica::BlobId& id : dropped) blobs.erase(id);
+      for (const store::BlobId& id : dropped) blobs.erase(id);
       dropped.clear();
     }
   };
 
-  class Pin final : public replica::ReadPin {
+  class Pin final : public store::ReadPin {
    public:
     explicit Pin(std::shared_ptr<State> state) : state_(std::move(state)) {
       const std::lock_guard lock(state_->mutex);
@@ -233,7 +233,7 @@ class MemoryStore final : public replica::Store {
     std::shared_ptr<State> state_;
   };
 
-  class Writer final : public replica::BlobWriter {
+  class Writer final : public store::BlobWriter {
    public:
     Writer(MemoryStore& store, std::string placement) : store_(store) {
       blob_ = std::make_shared<Blob>();
@@ -249,10 +249,10 @@ class MemoryStore final : public replica::Store {
       const std::lock_guard lock(state.mutex);
       const bool was_owned = state.owned.contains(id_) || !state.blobs.contains(id_);
       bool is_dropped = false;
-      for (const replica::BlobId& id : state.dropped) is_dropped = is_dropped || id == id_;
+      for (const store::BlobId& id : state.dropped) is_dropped = is_dropped || id == id_;
       if (!was_owned && !is_dropped) state.blobs.erase(id_);
     }
-    void set_observer(std::shared_ptr<replica::BlobObserver> observer) override {
+    void set_observer(std::shared_ptr<store::BlobObserver> observer) override {
       observer_ = std::move(observer);
     }
     [[nodiscard]] async::Task<Status> append(Bytes bytes) override {
@@ -261,7 +261,7 @@ class MemoryStore final : public replica::Store {
       blob_->bytes += as_text(bytes);
       co_return Status();
     }
-    [[nodiscard]] async::Task<Result<replica::BlobRef>> finish() override {
+    [[nodiscard]] async::Task<Result<store::BlobRef>> finish() override {
       CO_TRY(co_await store_.enter(StoreCall::kFinish));
       finished_ = true;
       if (observer_) {
@@ -269,24 +269,24 @@ class MemoryStore final : public replica::Store {
         observer_->observe(as_bytes(blob_->bytes), [&seen] { seen.set(true); });
         (void)co_await seen;
       }
-      co_return replica::BlobRef{id_, blob_->bytes.size(), blob_->bytes.size() < 1024};
+      co_return store::BlobRef{id_, blob_->bytes.size(), blob_->bytes.size() < 1024};
     }
     [[nodiscard]] bool finished() const { return finished_; }
     [[nodiscard]] const std::string& placement() const { return blob_->placement; }
-    [[nodiscard]] const replica::BlobId& id() const { return id_; }
+    [[nodiscard]] const store::BlobId& id() const { return id_; }
 
    private:
     MemoryStore& store_;
-    replica::BlobId id_;
+    store::BlobId id_;
     std::shared_ptr<Blob> blob_;
-    std::shared_ptr<replica::BlobObserver> observer_;
+    std::shared_ptr<store::BlobObserver> observer_;
     bool finished_ = false;
   };
 
   // Finds its blob again at every piece: without a pin it would be gone.
   class Source final : public async::ByteSource {
    public:
-    Source(MemoryStore& store, const replica::BlobId& id, uint64_t offset, uint64_t length)
+    Source(MemoryStore& store, const store::BlobId& id, uint64_t offset, uint64_t length)
         : store_(store), id_(id), offset_(offset), left_(length) {}
     [[nodiscard]] async::Task<Result<Bytes>> next() override {
       CO_TRY(co_await store_.enter(StoreCall::kNextPiece));
@@ -303,7 +303,7 @@ class MemoryStore final : public replica::Store {
 
    private:
     MemoryStore& store_;
-    replica::BlobId id_;
+    store::BlobId id_;
     size_t offset_;
     size_t left_;
     std::string piece_;

@@ -24,8 +24,8 @@ class ReplicaFixture {
     loop_ = async::EventLoop::create().value();
   }
 
-  [[nodiscard]] replica::ReplicaSetOptions options() const {
-    replica::ReplicaSetOptions options;
+  [[nodiscard]] store::local::ReplicaSetOptions options() const {
+    store::local::ReplicaSetOptions options;
     for (size_t i = 0; i < disks_.size(); ++i) {
       if (disks_[i] == nullptr) continue;  // this one is away
       options.drives.push_back({disks_[i], folder + "/d" + std::to_string(i)});
@@ -44,7 +44,7 @@ class ReplicaFixture {
     return options;
   }
   [[nodiscard]] Status start() {
-    TRY_ASSIGN(store_, replica::ReplicaSet::open(options(), pool_, random_));
+    TRY_ASSIGN(store_, store::local::ReplicaSet::open(options(), pool_, random_));
     return {};
   }
   void stop() { store_.reset(); }
@@ -56,7 +56,7 @@ class ReplicaFixture {
     }
     return Error(Code::kTimeout, "the resync does not come to an end");
   }
-  [[nodiscard]] replica::ReplicaSet& store() { return *store_; }
+  [[nodiscard]] store::local::ReplicaSet& store() { return *store_; }
   [[nodiscard]] std::vector<io::FileSystem*>& disks() { return disks_; }
   [[nodiscard]] async::BlockingPool& pool() { return pool_; }
 
@@ -65,48 +65,48 @@ class ReplicaFixture {
     return async::run_until_complete(*loop_, std::move(task)).value();
   }
 
-  Result<replica::Sequence> put(const std::string& key, const std::string& value) {
-    replica::Mutation mutation;
+  Result<store::Sequence> put(const std::string& key, const std::string& value) {
+    store::Mutation mutation;
     mutation.placement = "p/" + key;
     mutation.puts.push_back({key, value});
     return run(store().commit(std::move(mutation)));
   }
-  Result<replica::Sequence> remove(const std::string& key) {
-    replica::Mutation mutation;
+  Result<store::Sequence> remove(const std::string& key) {
+    store::Mutation mutation;
     mutation.placement = "p/" + key;
     mutation.deletes.push_back(key);
     return run(store().commit(std::move(mutation)));
   }
-  Result<std::optional<replica::Row>> get(const std::string& key) {
+  Result<std::optional<store::Row>> get(const std::string& key) {
     return run(store().get("p/" + key, key));
   }
   // A row "b/NAME" that owns a blob; the row's value is the blob's id and size.
-  Result<replica::BlobRef> put_blob(const std::string& key, const std::string& content) {
+  Result<store::BlobRef> put_blob(const std::string& key, const std::string& content) {
     return run(put_blob_task(key, content));
   }
-  Result<std::string> read_blob(const std::string& key, const replica::BlobRef& ref,
-                                uint64_t offset, uint64_t length) {
+  Result<std::string> read_blob(const std::string& key, const store::BlobRef& ref, uint64_t offset,
+                                uint64_t length) {
     return run(read_blob_task("p/" + key, ref, offset, length));
   }
-  Result<std::string> read_blob(const std::string& key, const replica::BlobRef& ref) {
+  Result<std::string> read_blob(const std::string& key, const store::BlobRef& ref) {
     return read_blob(key, ref, 0, ref.size_bytes);
   }
-  Result<replica::Sequence> drop_blob(const std::string& key, const replica::BlobRef& ref) {
-    replica::Mutation mutation;
+  Result<store::Sequence> drop_blob(const std::string& key, const store::BlobRef& ref) {
+    store::Mutation mutation;
     mutation.placement = "p/" + key;
     mutation.deletes.push_back(key);
     mutation.drops.push_back(ref);
     return run(store().commit(std::move(mutation)));
   }
-  Result<std::vector<replica::Row>> scan(replica::ScanRequest request = {}) {
+  Result<std::vector<store::Row>> scan(store::ScanRequest request = {}) {
     return run(store().scan(std::move(request)));
   }
 
   std::string folder;  // where the drives are
   bool fill_empty_drives = false;
   Duration drive_timeout = drive::kDriveTimeout;
-  Duration read_wait_max = replica::kReadWaitMax;
-  replica::WorkerOptions workers;
+  Duration read_wait_max = store::local::kReadWaitMax;
+  store::local::WorkerOptions workers;
   std::vector<std::string> accept_loss;
   drive::Durability durability = drive::Durability::kStrict;
   std::shared_ptr<io::SpaceLedger> ledger;  // null: each start has one of its own
@@ -116,18 +116,18 @@ class ReplicaFixture {
   MemoryAccount* memory = nullptr;
 
  private:
-  async::Task<Result<replica::BlobRef>> put_blob_task(std::string key, std::string content) {
+  async::Task<Result<store::BlobRef>> put_blob_task(std::string key, std::string content) {
     CO_TRY_ASSIGN(auto writer, co_await store().create_blob("p/" + key, content.size()));
     CO_TRY(co_await writer->append(as_bytes(content)));
-    CO_TRY_ASSIGN(const replica::BlobRef ref, co_await writer->finish());
-    replica::Mutation mutation;
+    CO_TRY_ASSIGN(const store::BlobRef ref, co_await writer->finish());
+    store::Mutation mutation;
     mutation.placement = "p/" + key;
     mutation.puts.push_back({key, ref.id.to_hex()});
     mutation.adopts.push_back(std::move(writer));
     CO_TRY(co_await store().commit(std::move(mutation)));
     co_return ref;
   }
-  async::Task<Result<std::string>> read_blob_task(std::string placement, replica::BlobRef ref,
+  async::Task<Result<std::string>> read_blob_task(std::string placement, store::BlobRef ref,
                                                   uint64_t offset, uint64_t length) {
     CO_TRY_ASSIGN(auto source, co_await store().read_blob(placement, ref, offset, length));
     std::string out;
@@ -147,7 +147,7 @@ class ReplicaFixture {
   SeededRandom random_;
   std::unique_ptr<async::EventLoop> loop_;
   async::BlockingPool pool_{"test", 4};
-  std::unique_ptr<replica::ReplicaSet> store_;
+  std::unique_ptr<store::local::ReplicaSet> store_;
 };
 
 // Bytes that differ from each other at every place, repeatable from the seed.

@@ -37,8 +37,8 @@ class SnapshotFixture {
         .clock = clock_,
         .server_id = "aa",
         .make_backend =
-            [this](const std::string&) -> Result<std::unique_ptr<chunks::RepositoryBackend>> {
-          return std::unique_ptr<chunks::RepositoryBackend>(std::make_unique<Borrowed>(place_));
+            [this](const std::string&) -> Result<std::unique_ptr<repository::RepositoryBackend>> {
+          return std::unique_ptr<repository::RepositoryBackend>(std::make_unique<Borrowed>(place_));
         },
         .queue_path = folder_ / "snapshot-gc"});
     catalog_->set_hooks(service_.get());
@@ -50,7 +50,7 @@ class SnapshotFixture {
     catalog_.reset();
   }
 
-  [[nodiscard]] chunks::MemoryPlace& place() noexcept { return place_; }
+  [[nodiscard]] repository::MemoryPlace& place() noexcept { return place_; }
   [[nodiscard]] volume::Catalog& catalog() noexcept { return *catalog_; }
   // The master keys, and those of volumes.
   [[nodiscard]] encryption::KeyRing& keys() noexcept { return *keys_; }
@@ -101,9 +101,9 @@ class SnapshotFixture {
 
  private:
   // The place outlives the services that are opened and closed over it.
-  class Borrowed final : public chunks::RepositoryBackend {
+  class Borrowed final : public repository::RepositoryBackend {
    public:
-    explicit Borrowed(chunks::MemoryPlace& place) : place_(place) {}
+    explicit Borrowed(repository::MemoryPlace& place) : place_(place) {}
     Status put(const std::string& key, Bytes bytes, bool if_absent) override {
       return place_.put(key, bytes, if_absent);
     }
@@ -111,8 +111,8 @@ class SnapshotFixture {
       return place_.get(key, bytes_max);
     }
     Result<bool> exists(const std::string& key) override { return place_.exists(key); }
-    Result<std::vector<chunks::BackendObject>> list(const std::string& prefix,
-                                                    const std::string& after) override {
+    Result<std::vector<repository::BackendObject>> list(const std::string& prefix,
+                                                        const std::string& after) override {
       return place_.list(prefix, after);
     }
     Status remove(const std::string& key) override { return place_.remove(key); }
@@ -122,14 +122,14 @@ class SnapshotFixture {
     std::string name() const override { return place_.name(); }
 
    private:
-    chunks::MemoryPlace& place_;
+    repository::MemoryPlace& place_;
   };
 
   TempFolder folder_;
   io::PosixFileSystem files_;
   io::SystemClock clock_;
   SystemRandom random_;
-  chunks::MemoryPlace place_{clock_};
+  repository::MemoryPlace place_{clock_};
   std::unique_ptr<encryption::KeyRing> keys_;
   std::unique_ptr<encryption::VolumeKeys> data_keys_;
   std::unique_ptr<volume::Catalog> catalog_;

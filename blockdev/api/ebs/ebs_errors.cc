@@ -45,7 +45,7 @@ Error ebs_error(std::string_view reason, std::string text) {
   return {Code::kInvalidArgument, reason, std::move(text)};
 }
 
-front::ApiError map_ebs_error(const Error& error) {
+gateway::ApiError map_ebs_error(const Error& error) {
   const auto* const word =
       std::ranges::find(kEbsErrorMappings, error.reason, &EbsErrorMapping::given);
   if (word != std::end(kEbsErrorMappings))

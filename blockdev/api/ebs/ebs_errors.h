@@ -25,7 +25,7 @@ inline constexpr std::string_view kNoOperation = "UnknownOperationException";
 }  // namespace ebs
 
 // In the result, the code is the exception type and the detail is its reason.
-[[nodiscard]] front::ApiError map_ebs_error(const Error& error);
+[[nodiscard]] gateway::ApiError map_ebs_error(const Error& error);
 
 [[nodiscard]] Error ebs_error(std::string_view reason, std::string text);
 

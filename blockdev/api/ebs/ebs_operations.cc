@@ -66,7 +66,7 @@ Result<std::optional<uint64_t>> EbsCall::number(std::string_view name) const {
 
 Result<uint32_t> EbsCall::block_index() const {
   const auto parsed = parse_u64(block);
-  if (parsed && *parsed < chunks::kVolumeChunksMax) return static_cast<uint32_t>(*parsed);
+  if (parsed && *parsed < repository::kVolumeChunksMax) return static_cast<uint32_t>(*parsed);
   return ebs_error(ebs::kBlock, "The block index is invalid.");
 }
 

@@ -29,7 +29,7 @@ struct EbsCall {
   BufferPool& blocks;      // buffers for responses that carry a block
   std::string snapshot{};  // from the path; may be empty
   std::string block{};
-  front::Parameters query{};
+  gateway::Parameters query{};
 
   [[nodiscard]] const std::string& account() const noexcept { return caller.account; }
   [[nodiscard]] int64_t now_seconds() const { return snapshots.deps().now_ms() / 1000; }
@@ -46,24 +46,24 @@ struct EbsOperation {
   std::string_view name;
   std::string_view method;
   std::string_view path;  // "{}": the snapshot, "{#}": the block
-  Result<front::Response> (*run)(const EbsCall& call) = nullptr;
+  Result<gateway::Response> (*run)(const EbsCall& call) = nullptr;
 };
 
 [[nodiscard]] std::span<const EbsOperation> ebs_operations() noexcept;
 // Routes the request and stores its path parameters in the call. Null if no operation matches.
 [[nodiscard]] const EbsOperation* find_ebs_operation(EbsCall& call);
 
-[[nodiscard]] inline front::Response ebs_response(int status, std::string json) {
-  return front::text_response(status, "application/json", std::move(json));
+[[nodiscard]] inline gateway::Response ebs_response(int status, std::string json) {
+  return gateway::text_response(status, "application/json", std::move(json));
 }
 
 // read_calls.cc
-[[nodiscard]] Result<front::Response> list_snapshot_blocks(const EbsCall& call);
-[[nodiscard]] Result<front::Response> list_changed_blocks(const EbsCall& call);
-[[nodiscard]] Result<front::Response> get_snapshot_block(const EbsCall& call);
+[[nodiscard]] Result<gateway::Response> list_snapshot_blocks(const EbsCall& call);
+[[nodiscard]] Result<gateway::Response> list_changed_blocks(const EbsCall& call);
+[[nodiscard]] Result<gateway::Response> get_snapshot_block(const EbsCall& call);
 // write_calls.cc
-[[nodiscard]] Result<front::Response> start_snapshot(const EbsCall& call);
-[[nodiscard]] Result<front::Response> put_snapshot_block(const EbsCall& call);
-[[nodiscard]] Result<front::Response> complete_snapshot(const EbsCall& call);
+[[nodiscard]] Result<gateway::Response> start_snapshot(const EbsCall& call);
+[[nodiscard]] Result<gateway::Response> put_snapshot_block(const EbsCall& call);
+[[nodiscard]] Result<gateway::Response> complete_snapshot(const EbsCall& call);
 
 }  // namespace strata::cloud

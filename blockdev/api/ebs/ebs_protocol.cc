@@ -11,14 +11,14 @@ namespace strata::cloud {
 
 class EbsProtocol::Handler final : public AwsApiHandler {
  public:
-  Handler(front::Request& request, EbsProtocol& protocol)
+  Handler(gateway::Request& request, EbsProtocol& protocol)
       : AwsApiHandler(request, kService, "EBS", protocol.deps_),
         call_{request.head,        body_,           request.caller, connection_,
               protocol.snapshots_, protocol.blocks_} {}
 
   async::Task<Status> identify() override {
     // A block, and once more on its way to or from the drives.
-    CO_TRY(co_await read_body(chunks::kChunkBytes, 2 * chunks::kChunkBytes));
+    CO_TRY(co_await read_body(repository::kChunkBytes, 2 * repository::kChunkBytes));
     operation_ = find_ebs_operation(call_);
     if (operation_ != nullptr) {
       name_ = operation_->name;
@@ -27,27 +27,27 @@ class EbsProtocol::Handler final : public AwsApiHandler {
     co_return Status();
   }
 
-  [[nodiscard]] front::ApiError map_error(const Error& error) const override {
+  [[nodiscard]] gateway::ApiError map_error(const Error& error) const override {
     return map_ebs_error(error);
   }
 
-  [[nodiscard]] front::Response render(const front::ApiError& error,
-                                       const http::Headers& /*told*/) const override {
+  [[nodiscard]] gateway::Response render(const gateway::ApiError& error,
+                                         const http::Headers& /*told*/) const override {
     nlohmann::json body = {{"Message", error.message}};
     if (!error.detail.empty()) body["Reason"] = error.detail;
-    front::Response out = ebs_response(error.status, codec::dump_json(body));
+    gateway::Response out = ebs_response(error.status, codec::dump_json(body));
     out.head.headers.add("x-amzn-errortype", std::string(error.code));
     return out;
   }
 
  private:
-  Result<front::Response> work() override {
+  Result<gateway::Response> work() override {
     if (operation_ == nullptr) return ebs_error(ebs::kNoOperation, "There is no such operation.");
     // The checksum of a block is signed, and verified; other bodies have none.
     const bool trusted = operation_->run == put_snapshot_block || body_.empty() ||
                          request_.head.headers.get("x-amz-content-sha256") != "UNSIGNED-PAYLOAD";
     if (!trusted) return ebs_error(ebs::kValue, "The body of this call has to be signed.");
-    TRY_ASSIGN(call_.query, front::Parameters::parse(request_.head.query));
+    TRY_ASSIGN(call_.query, gateway::Parameters::parse(request_.head.query));
     return operation_->run(call_);
   }
 
@@ -55,7 +55,7 @@ class EbsProtocol::Handler final : public AwsApiHandler {
   const EbsOperation* operation_ = nullptr;
 };
 
-std::unique_ptr<front::Handler> EbsProtocol::begin(front::Request& request) {
+std::unique_ptr<gateway::Handler> EbsProtocol::begin(gateway::Request& request) {
   return std::make_unique<Handler>(request, *this);
 }
 

@@ -1,7 +1,7 @@
 // EbsProtocol: the EBS direct API, for clients that send all their calls to the S3 port.
 //
 // Paths and JSON; a block is the body of a request or a response. Source: EBS direct APIs reference
-// (2019-11-02). Thread rule: as front::Protocol.
+// (2019-11-02). Thread rule: as gateway::Protocol.
 #pragma once
 
 #include "blockdev/api/resources/cloud_snapshots.h"
@@ -10,7 +10,7 @@
 
 namespace strata::cloud {
 
-class EbsProtocol final : public front::Protocol {
+class EbsProtocol final : public gateway::Protocol {
  public:
   static constexpr std::string_view kService = "ebs";  // in the scope of signatures
 
@@ -18,7 +18,7 @@ class EbsProtocol final : public front::Protocol {
   EbsProtocol(CloudSnapshots& snapshots, ApiDeps deps)
       : snapshots_(snapshots), deps_(std::move(deps)) {}
 
-  [[nodiscard]] std::unique_ptr<front::Handler> begin(front::Request& request) override;
+  [[nodiscard]] std::unique_ptr<gateway::Handler> begin(gateway::Request& request) override;
 
  private:
   class Handler;
@@ -26,7 +26,7 @@ class EbsProtocol final : public front::Protocol {
 
   CloudSnapshots& snapshots_;
   const ApiDeps deps_;
-  BufferPool blocks_{chunks::kChunkBytes, kBlocksKept};
+  BufferPool blocks_{repository::kChunkBytes, kBlocksKept};
 };
 
 }  // namespace strata::cloud

@@ -10,22 +10,22 @@
 namespace strata::cloud {
 namespace {
 
-constexpr size_t kBlockTokenBytes = 8 + chunks::kHashBytes;
+constexpr size_t kBlockTokenBytes = 8 + repository::kHashBytes;
 constexpr size_t kPageTokenBytes = 4 + 8;
 
 }  // namespace
 
-std::string block_token(const chunks::ChunkId& chunk, int64_t expires) {
+std::string block_token(const repository::ChunkId& chunk, int64_t expires) {
   std::array<std::byte, kBlockTokenBytes> raw;
   store_little<uint64_t>(raw.data(), static_cast<uint64_t>(expires));
-  std::memcpy(raw.data() + 8, chunk.hash.data(), chunks::kHashBytes);
+  std::memcpy(raw.data() + 8, chunk.hash.data(), repository::kHashBytes);
   return codec::to_base64(as_text(raw));
 }
 
-Status check_block_token(std::string_view token, const chunks::ChunkId* chunk, int64_t now) {
+Status check_block_token(std::string_view token, const repository::ChunkId* chunk, int64_t now) {
   const auto raw = codec::from_base64(token);
   if (chunk == nullptr || !raw || raw->size() != kBlockTokenBytes ||
-      std::memcmp(raw->data() + 8, chunk->hash.data(), chunks::kHashBytes) != 0) {
+      std::memcmp(raw->data() + 8, chunk->hash.data(), repository::kHashBytes) != 0) {
     return ebs_error(ebs::kBlockToken, "The block token is not one of this block.");
   }
   if (load_little<uint64_t>(as_bytes(*raw).data()) >= static_cast<uint64_t>(now)) return {};

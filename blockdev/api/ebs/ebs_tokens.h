@@ -15,9 +15,9 @@ namespace strata::cloud {
 
 inline constexpr int64_t kTokenLifeSeconds = int64_t{7} * 24 * 3600;
 
-[[nodiscard]] std::string block_token(const chunks::ChunkId& chunk, int64_t expires);
+[[nodiscard]] std::string block_token(const repository::ChunkId& chunk, int64_t expires);
 // INVALID_BLOCK_TOKEN unless it is that of the chunk and has not expired; chunk: null for zeroes.
-[[nodiscard]] Status check_block_token(std::string_view token, const chunks::ChunkId* chunk,
+[[nodiscard]] Status check_block_token(std::string_view token, const repository::ChunkId* chunk,
                                        int64_t now);
 
 // listing: identifies the listing, so that the token is invalid for any other.

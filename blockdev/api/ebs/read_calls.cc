@@ -30,7 +30,7 @@ Result<BlockPage> block_page(const EbsCall& call, std::string_view listing) {
   }
   out.blocks_max = wanted.value_or(kBlocksUsual);
   TRY_ASSIGN(const auto first, call.number("startingBlockIndex"));
-  if (first && *first >= chunks::kVolumeChunksMax) {
+  if (first && *first >= repository::kVolumeChunksMax) {
     return ebs_error(ebs::kValue, "startingBlockIndex is past the end of any volume.");
   }
   out.begin = static_cast<uint32_t>(first.value_or(0));
@@ -59,18 +59,19 @@ class BlockSource final : public async::ByteSource {
 std::string listing_end(const OpenSnapshot& open, int64_t expires, std::string_view listing,
                         std::optional<uint32_t> next) {
   std::string out = fmt::format("],\"ExpiryTime\":{},\"VolumeSize\":{},\"BlockSize\":{}", expires,
-                                gib_of(open.manifest->size_bytes), chunks::kChunkBytes);
+                                gib_of(open.manifest->size_bytes), repository::kChunkBytes);
   if (next) out += fmt::format(",\"NextToken\":\"{}\"", page_token(listing, *next));
   return out + "}";
 }
 
 // Chunks in which the two differ, from `begin` on, ascending; at most so many.
-std::vector<uint32_t> changed_blocks(const chunks::Manifest& first, const chunks::Manifest& second,
-                                     uint32_t begin, size_t most) {
+std::vector<uint32_t> changed_blocks(const repository::Manifest& first,
+                                     const repository::Manifest& second, uint32_t begin,
+                                     size_t most) {
   std::vector<uint32_t> out;
-  for (const chunks::ChangedRange& range : chunks::changed_ranges(first, second)) {
-    const uint64_t end = chunks::chunks_of(range.offset + range.length);
-    uint64_t at = std::max<uint64_t>(range.offset / chunks::kChunkBytes, begin);
+  for (const repository::ChangedRange& range : repository::changed_ranges(first, second)) {
+    const uint64_t end = repository::chunks_of(range.offset + range.length);
+    uint64_t at = std::max<uint64_t>(range.offset / repository::kChunkBytes, begin);
     for (; at < end && out.size() < most; ++at) out.push_back(static_cast<uint32_t>(at));
     if (out.size() == most) break;
   }
@@ -79,14 +80,14 @@ std::vector<uint32_t> changed_blocks(const chunks::Manifest& first, const chunks
 
 }  // namespace
 
-Result<front::Response> list_snapshot_blocks(const EbsCall& call) {
+Result<gateway::Response> list_snapshot_blocks(const EbsCall& call) {
   TRY_ASSIGN(const auto open, call.snapshots.open(call.account(), call.snapshot));
   TRY(call.allow("ebs:ListSnapshotBlocks", &open->snapshot));
   const std::string listing = "blocks " + open->snapshot.id;
   TRY_ASSIGN(const BlockPage page, block_page(call, listing));
   const int64_t expires = call.now_seconds() + kTokenLifeSeconds;
   const auto& chunks = open->manifest->chunks;
-  auto at = std::ranges::lower_bound(chunks, page.begin, {}, &chunks::ManifestEntry::index);
+  auto at = std::ranges::lower_bound(chunks, page.begin, {}, &repository::ManifestEntry::index);
   std::string body = R"({"Blocks":[)";
   for (size_t count = 0; at != chunks.end() && count < page.blocks_max; ++at, ++count) {
     body += fmt::format(R"({}{{"BlockIndex":{},"BlockToken":"{}"}})", count == 0 ? "" : ",",
@@ -96,13 +97,13 @@ Result<front::Response> list_snapshot_blocks(const EbsCall& call) {
   return ebs_response(200, body + listing_end(*open, expires, listing, next));
 }
 
-Result<front::Response> list_changed_blocks(const EbsCall& call) {
+Result<gateway::Response> list_changed_blocks(const EbsCall& call) {
   TRY_ASSIGN(const auto second, call.snapshots.open(call.account(), call.snapshot));
   TRY(call.allow("ebs:ListChangedBlocks", &second->snapshot));
   const std::string first_id(call.query.get("firstSnapshotId"));
-  chunks::Manifest nothing;
+  repository::Manifest nothing;
   nothing.size_bytes = second->manifest->size_bytes;
-  const chunks::Manifest* before = &nothing;
+  const repository::Manifest* before = &nothing;
   std::shared_ptr<const OpenSnapshot> first;
   if (!first_id.empty()) {
     TRY_ASSIGN(first, call.snapshots.open(call.account(), first_id));
@@ -126,8 +127,8 @@ Result<front::Response> list_changed_blocks(const EbsCall& call) {
   std::string body = R"({"ChangedBlocks":[)";
   for (const uint32_t index : changed) {
     body += fmt::format(R"({}{{"BlockIndex":{})", index == changed.front() ? "" : ",", index);
-    const chunks::ChunkId* const old = before->find(index);
-    const chunks::ChunkId* const now = second->manifest->find(index);
+    const repository::ChunkId* const old = before->find(index);
+    const repository::ChunkId* const now = second->manifest->find(index);
     if (old != nullptr)
       body += fmt::format(R"(,"FirstBlockToken":"{}")", block_token(*old, expires));
     if (now != nullptr) {
@@ -138,11 +139,11 @@ Result<front::Response> list_changed_blocks(const EbsCall& call) {
   return ebs_response(200, body + listing_end(*second, expires, listing, next));
 }
 
-Result<front::Response> get_snapshot_block(const EbsCall& call) {
+Result<gateway::Response> get_snapshot_block(const EbsCall& call) {
   TRY_ASSIGN(const uint32_t index, call.block_index());
   TRY_ASSIGN(const auto open, call.snapshots.open(call.account(), call.snapshot));
   TRY(call.allow("ebs:GetSnapshotBlock", &open->snapshot));
-  const chunks::ChunkId* const chunk = open->manifest->find(index);
+  const repository::ChunkId* const chunk = open->manifest->find(index);
   TRY(check_block_token(call.query.get("blockToken"), chunk, call.now_seconds()));
   BufferPool::Buffer block = call.blocks.take();
   const auto sha256 = call.snapshots.read_block(*open, index, block.bytes());
@@ -152,11 +153,11 @@ Result<front::Response> get_snapshot_block(const EbsCall& call) {
     TRY(call.snapshots.find(call.account(), open->snapshot.id));
     return Error(Code::kCorrupt, sha256.error().message);
   }
-  front::Response out;
+  gateway::Response out;
   out.length = block.bytes().size();
   out.stream = std::make_unique<BlockSource>(std::move(block));
   out.head.headers.add("content-type", "application/octet-stream");
-  out.head.headers.add("x-amz-data-length", std::to_string(chunks::kChunkBytes));
+  out.head.headers.add("x-amz-data-length", std::to_string(repository::kChunkBytes));
   out.head.headers.add("x-amz-checksum", codec::to_base64(as_text(sha256->hash)));
   out.head.headers.add("x-amz-checksum-algorithm", "SHA256");
   return out;

@@ -139,7 +139,7 @@ std::string_view state_name(const CloudSnapshot& snapshot) {
 // The raw SHA-256 of the header x-amz-checksum; INVALID_PARAMETER_VALUE for anything else.
 Result<std::string> claimed_sha256(const http::Headers& headers) {
   const auto raw = codec::from_base64(headers.get("x-amz-checksum"));
-  if (raw && raw->size() == chunks::kHashBytes &&
+  if (raw && raw->size() == repository::kHashBytes &&
       headers.get("x-amz-checksum-algorithm") == "SHA256") {
     return *raw;
   }
@@ -148,7 +148,7 @@ Result<std::string> claimed_sha256(const http::Headers& headers) {
 
 }  // namespace
 
-Result<front::Response> start_snapshot(const EbsCall& call) {
+Result<gateway::Response> start_snapshot(const EbsCall& call) {
   TRY_ASSIGN(StartSpec spec, read_start(call.body));
   TRY(call.allow("ebs:StartSnapshot", nullptr, &spec.snapshot.tags));
   TRY_ASSIGN(spec.snapshot.data_key, new_data_key(call, spec));
@@ -160,7 +160,7 @@ Result<front::Response> start_snapshot(const EbsCall& call) {
                {"Status", state_name(made)},
                {"StartTime", made.started_ms / 1000},
                {"VolumeSize", gib_of(made.size_bytes)},
-               {"BlockSize", chunks::kChunkBytes},
+               {"BlockSize", repository::kChunkBytes},
                {"SseType", made.key.empty() ? "none" : "sse-kms"}};
   if (!made.key.empty()) {
     body["KmsKeyArn"] = CloudEncryption::key_arn(call.account(), call.connection.region, made.key);
@@ -173,18 +173,18 @@ Result<front::Response> start_snapshot(const EbsCall& call) {
   return ebs_response(201, codec::dump_json(body));
 }
 
-Result<front::Response> put_snapshot_block(const EbsCall& call) {
+Result<gateway::Response> put_snapshot_block(const EbsCall& call) {
   TRY_ASSIGN(const uint32_t index, call.block_index());
   const http::Headers& headers = call.head.headers;
   const std::string& body = call.body;
-  if (body.size() != chunks::kChunkBytes ||
-      headers.get("x-amz-data-length") != std::to_string(chunks::kChunkBytes)) {
+  if (body.size() != repository::kChunkBytes ||
+      headers.get("x-amz-data-length") != std::to_string(repository::kChunkBytes)) {
     return ebs_error(ebs::kBlock, "A block has 524288 bytes, and x-amz-Data-Length says so.");
   }
   TRY_ASSIGN(const std::string claimed, claimed_sha256(headers));
   TRY_ASSIGN(const auto open, call.snapshots.open(call.account(), call.snapshot, true));
   TRY(call.allow("ebs:PutSnapshotBlock", &open->snapshot));
-  const chunks::ChunkId id = chunks::chunk_id(as_bytes(body));
+  const repository::ChunkId id = repository::chunk_id(as_bytes(body));
   if (as_text(id.hash) != claimed) {
     return ebs_error(ebs::kBlock, "The checksum is not that of the block.");
   }
@@ -193,13 +193,13 @@ Result<front::Response> put_snapshot_block(const EbsCall& call) {
   if (!percent || *percent > 100) return ebs_error(ebs::kValue, "x-amz-Progress is from 0 to 100.");
   TRY(call.snapshots.deps().uploads.put(open->snapshot.name, index, id, as_bytes(body),
                                         static_cast<unsigned>(*percent)));
-  front::Response out = front::empty_response(201);
+  gateway::Response out = gateway::empty_response(201);
   out.head.headers.add("x-amz-checksum", codec::to_base64(claimed));
   out.head.headers.add("x-amz-checksum-algorithm", "SHA256");
   return out;
 }
 
-Result<front::Response> complete_snapshot(const EbsCall& call) {
+Result<gateway::Response> complete_snapshot(const EbsCall& call) {
   const http::Headers& headers = call.head.headers;
   const auto blocks = parse_u64(headers.get("x-amz-changedblockscount"));
   if (!blocks) return ebs_error(ebs::kValue, "x-amz-ChangedBlocksCount is a number.");

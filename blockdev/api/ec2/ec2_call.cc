@@ -39,7 +39,7 @@ bool is_among(std::string_view words, std::string_view word) noexcept {
   return false;
 }
 
-front::Form renumbered(const front::Form& parameters) {
+gateway::Form renumbered(const gateway::Form& parameters) {
   // By list, then by number and its spelling: the new number.
   std::map<std::string_view, std::map<std::pair<uint64_t, std::string_view>, size_t>> lists;
   for (const auto& parameter : parameters) {
@@ -52,7 +52,7 @@ front::Form renumbered(const front::Form& parameters) {
     size_t next = 1;
     for (auto& item : items) item.second = next++;
   }
-  front::Form out;
+  gateway::Form out;
   for (const auto& [name, value] : parameters) {
     std::string now;
     each_part(name,

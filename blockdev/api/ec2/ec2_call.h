@@ -27,10 +27,10 @@ inline constexpr std::chrono::seconds kEc2SnapshotWait{20};
 // words: separated by spaces.
 [[nodiscard]] bool is_among(std::string_view words, std::string_view word) noexcept;
 // Renumbers each list from 1 without gaps, since EC2 accepts any numbers.
-[[nodiscard]] front::Form renumbered(const front::Form& parameters);
+[[nodiscard]] gateway::Form renumbered(const gateway::Form& parameters);
 
 struct Ec2Call {
-  const front::Form& parameters;
+  const gateway::Form& parameters;
   const access::Caller& caller;
   const access::RequestInfo& connection;
   CloudVolumes& volumes;

@@ -19,7 +19,7 @@ constexpr std::string_view kDryRun = "DryRunOperation";
 constexpr std::string_view kNoAction = "InvalidAction";
 
 // Maps a signature verification error to EC2's error code.
-front::ApiError signature_failure(const Error& error) {
+gateway::ApiError signature_failure(const Error& error) {
   if (error.reason == "InvalidAccessKeyId" || error.reason == "InvalidToken") {
     return {401, "AuthFailure", "AWS was not able to validate the provided access credentials"};
   }
@@ -31,7 +31,7 @@ bool is_ec2_code(std::string_view reason) {
   return !reason.empty() && reason.front() >= 'A' && reason.front() <= 'Z';
 }
 
-front::ApiError failure_of(const Error& error) {
+gateway::ApiError failure_of(const Error& error) {
   constexpr std::string_view kOfSignatures[] = {"InvalidAccessKeyId", "InvalidToken",
                                                 "ExpiredToken", "SignatureDoesNotMatch"};
   if (std::ranges::find(kOfSignatures, error.reason) != std::end(kOfSignatures)) {
@@ -74,7 +74,7 @@ std::string_view first_part(std::string_view parameter) {
   return parameter.substr(0, parameter.find('.'));
 }
 
-Status check_parameters(const front::Form& parameters, const Ec2Operation& operation) {
+Status check_parameters(const gateway::Form& parameters, const Ec2Operation& operation) {
   for (const auto& [name, value] : parameters) {
     const std::string_view part = first_part(name);
     if (is_among("Action DryRun Version", part) || is_among(operation.parameters, part)) continue;
@@ -85,9 +85,9 @@ Status check_parameters(const front::Form& parameters, const Ec2Operation& opera
 }
 
 // Merges the query with the body, so that a DryRun in the URL is not lost.
-Result<front::Form> read_form(std::string_view query, std::string_view body) {
-  TRY_ASSIGN(front::Form form, front::parse_form(body, kEc2ParametersMax));
-  TRY_ASSIGN(front::Form of_url, front::parse_form(query, kEc2ParametersMax));
+Result<gateway::Form> read_form(std::string_view query, std::string_view body) {
+  TRY_ASSIGN(gateway::Form form, gateway::parse_form(body, kEc2ParametersMax));
+  TRY_ASSIGN(gateway::Form of_url, gateway::parse_form(query, kEc2ParametersMax));
   form.merge(of_url);
   for (const auto& [name, value] : of_url) {
     if (form.at(name) == value) continue;
@@ -101,31 +101,31 @@ Result<front::Form> read_form(std::string_view query, std::string_view body) {
 
 class Ec2Protocol::Handler final : public AwsApiHandler {
  public:
-  Handler(front::Request& request, Ec2Protocol& protocol)
+  Handler(gateway::Request& request, Ec2Protocol& protocol)
       : AwsApiHandler(request, kService, "EC2", protocol.deps_), protocol_(protocol) {}
 
   async::Task<Status> identify() override {
-    CO_TRY(co_await read_body(front::kFormBytesMax, kEc2CallBytes));
+    CO_TRY(co_await read_body(gateway::kFormBytesMax, kEc2CallBytes));
     understood_ = understand();
     co_return Status();
   }
 
-  [[nodiscard]] front::ApiError map_error(const Error& error) const override {
+  [[nodiscard]] gateway::ApiError map_error(const Error& error) const override {
     return failure_of(error);
   }
 
-  [[nodiscard]] front::Response render(const front::ApiError& error,
-                                       const http::Headers& /*told*/) const override {
+  [[nodiscard]] gateway::Response render(const gateway::ApiError& error,
+                                         const http::Headers& /*told*/) const override {
     codec::XmlWriter xml("Response", "");
     xml.open("Errors").open("Error");
     xml.element("Code", error.code).element("Message", error.message);
     xml.close().close().element("RequestID", request_.id);
-    return front::text_response(error.status, kEc2Xml, xml.finish());
+    return gateway::text_response(error.status, kEc2Xml, xml.finish());
   }
 
  private:
   Status understand() {
-    Result<front::Form> parsed = read_form(request_.head.query, body_);
+    Result<gateway::Form> parsed = read_form(request_.head.query, body_);
     if (!parsed.ok()) return cloud::error("MalformedQueryString", parsed.error().message);
     form_ = renumbered(*parsed);
     const auto action = form_.find("Action");
@@ -146,7 +146,7 @@ class Ec2Protocol::Handler final : public AwsApiHandler {
     return check_parameters(form_, *found);
   }
 
-  Result<front::Response> work() override {
+  Result<gateway::Response> work() override {
     if (!understood_.ok()) return understood_.error();
     codec::XmlWriter xml(std::string(name_) + "Response", kEc2Namespace);
     xml.element("requestId", request_.id);
@@ -164,16 +164,16 @@ class Ec2Protocol::Handler final : public AwsApiHandler {
     if (dry) return cloud::error(kDryRun, "Request would have succeeded, but DryRun flag is set.");
     TRY(check_region(call));
     TRY(operation_->run(call));
-    return front::text_response(200, kEc2Xml, xml.finish());
+    return gateway::text_response(200, kEc2Xml, xml.finish());
   }
 
   Ec2Protocol& protocol_;
-  front::Form form_;
+  gateway::Form form_;
   const Ec2Operation* operation_ = nullptr;
   Status understood_;
 };
 
-std::unique_ptr<front::Handler> Ec2Protocol::begin(front::Request& request) {
+std::unique_ptr<gateway::Handler> Ec2Protocol::begin(gateway::Request& request) {
   return std::make_unique<Handler>(request, *this);
 }
 

@@ -2,7 +2,7 @@
 // port.
 //
 // A form with Action=..., an XML document back. Source: EC2 API reference (2016-11-15). Thread
-// rule: as front::Protocol.
+// rule: as gateway::Protocol.
 #pragma once
 
 #include "blockdev/api/image_tasks/image_tasks.h"
@@ -14,7 +14,7 @@
 
 namespace strata::cloud {
 
-class Ec2Protocol final : public front::Protocol {
+class Ec2Protocol final : public gateway::Protocol {
  public:
   static constexpr std::string_view kService = "ec2";  // in the scope of signatures
 
@@ -28,7 +28,7 @@ class Ec2Protocol final : public front::Protocol {
         launches_(snapshots.deps(), volumes),
         deps_(std::move(deps)) {}
 
-  [[nodiscard]] std::unique_ptr<front::Handler> begin(front::Request& request) override;
+  [[nodiscard]] std::unique_ptr<gateway::Handler> begin(gateway::Request& request) override;
 
  private:
   class Handler;

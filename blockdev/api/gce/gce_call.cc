@@ -53,7 +53,7 @@ Result<std::optional<uint64_t>> GceCall::number(const char* member) const {
   const json* const found = member_of(body, member);
   if (found == nullptr) return std::optional<uint64_t>();
   std::optional<uint64_t> value;
-  if (found->is_string()) value = front::parse_long(found->get_ref<const std::string&>());
+  if (found->is_string()) value = gateway::parse_long(found->get_ref<const std::string&>());
   if (found->is_number_integer() && *found >= 0) value = found->get<uint64_t>();
   if (value && *value <= INT32_MAX) return value;
   return gce_invalid(field_of(member), codec::dump_json(*found), "A number is expected.");

@@ -43,7 +43,7 @@ struct GceCall {
   std::string project;             // that the path names
   std::vector<std::string> names;  // the values of the wildcards in the method's path
   const nlohmann::json& body;
-  const front::Parameters& query;
+  const gateway::Parameters& query;
   const access::Caller& caller;
   const access::RequestInfo& connection;
 

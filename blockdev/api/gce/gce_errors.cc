@@ -69,7 +69,7 @@ Error gce_exists(std::string_view path) {
                    fmt::format("The resource '{}' already exists", path.substr(0, kShownMax)));
 }
 
-front::ApiError map_gce_error(const Error& error) {
+gateway::ApiError map_gce_error(const Error& error) {
   for (const GceReason& row : kGceReasons) {
     if (row.reason == error.reason) return {row.status, row.google, error.message};
   }
@@ -101,7 +101,7 @@ front::ApiError map_gce_error(const Error& error) {
   }
 }
 
-std::string gce_error_json(const front::ApiError& failure) {
+std::string gce_error_json(const gateway::ApiError& failure) {
   using nlohmann::json;
   const json one = {
       {"message", failure.message}, {"domain", "global"}, {"reason", std::string(failure.code)}};

@@ -34,7 +34,7 @@ inline constexpr std::string_view kRequired = "required";
 [[nodiscard]] Error gce_exists(std::string_view path);
 
 // Hides the details of internal errors, which belong in the log.
-[[nodiscard]] front::ApiError map_gce_error(const Error& error);
-[[nodiscard]] std::string gce_error_json(const front::ApiError& failure);
+[[nodiscard]] gateway::ApiError map_gce_error(const Error& error);
+[[nodiscard]] std::string gce_error_json(const gateway::ApiError& failure);
 
 }  // namespace strata::cloud

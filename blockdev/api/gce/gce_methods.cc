@@ -205,7 +205,7 @@ Result<GceRoute> find_gce_method(std::string_view http_method, std::string_view 
   return out;
 }
 
-Status check_gce_request(const GceMethod& method, const front::Parameters& query,
+Status check_gce_request(const GceMethod& method, const gateway::Parameters& query,
                          const json& body) {
   for (const auto& [name, value] : query.all()) {
     if (has_word(kCommonParameters, name) || has_word(method.parameters, name)) continue;

@@ -42,7 +42,7 @@ struct GceRoute {
                                                std::string_view raw_path);
 
 // Refuses parameters and body members that the method does not support.
-[[nodiscard]] Status check_gce_request(const GceMethod& method, const front::Parameters& query,
+[[nodiscard]] Status check_gce_request(const GceMethod& method, const gateway::Parameters& query,
                                        const nlohmann::json& body);
 
 using GceResult = Result<nlohmann::json>;

@@ -88,9 +88,9 @@ GceOperation GceOperations::add(GceOperation operation) {
 Status GceOperations::trim() {
   TRY_ASSIGN(auto all, stored_.listing());
   if (all.size() <= kGceOperationsMax) return {};
-  std::ranges::sort(all, {}, &chunks::BackendObject::modified_ms);
+  std::ranges::sort(all, {}, &repository::BackendObject::modified_ms);
   all.resize(std::min(all.size() - kGceOperationsMax, kTrimmedAtOnce));
-  for (const chunks::BackendObject& one : all) TRY(stored_.remove(one.key));
+  for (const repository::BackendObject& one : all) TRY(stored_.remove(one.key));
   return {};
 }
 

@@ -31,11 +31,11 @@ bool is_single_call(const http::RequestHead& head) {
   return !head.path.starts_with(kGceBatchPath);
 }
 
-constexpr front::BatchFormat kGceBatch{.calls_max = kGceBatchMax,
-                                       .bytes_max = kGceBodyMax,
-                                       .google_style = true,
-                                       .fits = is_single_call,
-                                       .misfit_message = "A batch cannot hold a batch."};
+constexpr gateway::BatchFormat kGceBatch{.calls_max = kGceBatchMax,
+                                         .bytes_max = kGceBodyMax,
+                                         .google_style = true,
+                                         .fits = is_single_call,
+                                         .misfit_message = "A batch cannot hold a batch."};
 
 bool is_uuid(std::string_view text) {
   constexpr size_t kUuidLetters = 36;
@@ -62,7 +62,7 @@ Result<json> run_once(const GceCall& call) {
 
 class GceProtocol::Handler final : public CloudApiHandler {
  public:
-  Handler(front::Request& request, const GceProtocol& protocol)
+  Handler(gateway::Request& request, const GceProtocol& protocol)
       : CloudApiHandler(request, "gce", protocol.deps_), gce_(protocol.gce_) {}
 
   async::Task<Status> identify() override {
@@ -84,18 +84,18 @@ class GceProtocol::Handler final : public CloudApiHandler {
     return Error(Code::kUnauthenticated, "authError", "Login Required.");
   }
 
-  front::ResponseTask run() override {
-    if (request_.is_public) return front::handle_batch(request_, kGceBatch, deps_.memory);
+  gateway::ResponseTask run() override {
+    if (request_.is_public) return gateway::handle_batch(request_, kGceBatch, deps_.memory);
     return CloudApiHandler::run();
   }
 
-  [[nodiscard]] front::ApiError map_error(const Error& error) const override {
+  [[nodiscard]] gateway::ApiError map_error(const Error& error) const override {
     return map_gce_error(error);
   }
 
-  [[nodiscard]] front::Response render(const front::ApiError& error,
-                                       const http::Headers& /*told*/) const override {
-    front::Response out = front::text_response(error.status, kGceJson, gce_error_json(error));
+  [[nodiscard]] gateway::Response render(const gateway::ApiError& error,
+                                         const http::Headers& /*told*/) const override {
+    gateway::Response out = gateway::text_response(error.status, kGceJson, gce_error_json(error));
     if (error.status == 401) {
       out.head.headers.add("www-authenticate", "Bearer realm=\"https://accounts.google.com/\"");
     }
@@ -103,7 +103,7 @@ class GceProtocol::Handler final : public CloudApiHandler {
   }
 
  private:
-  Result<json> carry_out(const front::Parameters& query) const {
+  Result<json> carry_out(const gateway::Parameters& query) const {
     const GceMethod& method = *route_.method;
     json body = json::object();
     if (!body_.empty()) {
@@ -118,19 +118,19 @@ class GceProtocol::Handler final : public CloudApiHandler {
     return run_once(call);
   }
 
-  Result<front::Response> work() override {
+  Result<gateway::Response> work() override {
     if (route_.method->run == nullptr) {
       return gce_error(gce::kNotServed, "This server does not serve compute." +
                                             std::string(route_.method->name) + ".");
     }
-    TRY_ASSIGN(const auto query, front::Parameters::parse(request_.head.query, "paths"));
+    TRY_ASSIGN(const auto query, gateway::Parameters::parse(request_.head.query, "paths"));
     TRY_ASSIGN(const json done, carry_out(query));
-    if (done.is_null()) return front::empty_response(204);
+    if (done.is_null()) return gateway::empty_response(204);
     std::string text = codec::dump_json(done);
     if (const std::string_view field_mask = query.get("fields"); !field_mask.empty()) {
-      TRY_ASSIGN(text, front::select_fields(text, field_mask));
+      TRY_ASSIGN(text, gateway::select_fields(text, field_mask));
     }
-    return front::text_response(200, kGceJson, std::move(text));
+    return gateway::text_response(200, kGceJson, std::move(text));
   }
 
   const GceDeps& gce_;
@@ -143,7 +143,7 @@ GceProtocol::GceProtocol(CloudVolumes& volumes, CloudSnapshots& snapshots, Cloud
       gce_{volumes, snapshots, images, operations_, region, google_region(region) + "-b"},
       deps_(std::move(deps)) {}
 
-std::unique_ptr<front::Handler> GceProtocol::begin(front::Request& request) {
+std::unique_ptr<gateway::Handler> GceProtocol::begin(gateway::Request& request) {
   return std::make_unique<Handler>(request, *this);
 }
 

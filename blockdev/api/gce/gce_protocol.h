@@ -1,6 +1,6 @@
 // GceProtocol: Compute Engine's API for disks, snapshots and images.
 //
-// JSON in and out. Thread rule: as front::Protocol.
+// JSON in and out. Thread rule: as gateway::Protocol.
 #pragma once
 
 #include <string>
@@ -10,13 +10,13 @@
 
 namespace strata::cloud {
 
-class GceProtocol final : public front::Protocol {
+class GceProtocol final : public gateway::Protocol {
  public:
   // The referenced services outlive this. region: the server's S3 region.
   GceProtocol(CloudVolumes& volumes, CloudSnapshots& snapshots, CloudImages& images,
               const std::string& region, ApiDeps deps);
 
-  [[nodiscard]] std::unique_ptr<front::Handler> begin(front::Request& request) override;
+  [[nodiscard]] std::unique_ptr<gateway::Handler> begin(gateway::Request& request) override;
   void forget_operations() { operations_.clear(); }
 
  private:

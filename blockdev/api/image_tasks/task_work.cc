@@ -36,7 +36,7 @@ class SnapshotContent final : public image::DiskContent {
   CloudSnapshots& snapshots_;
   snapshot::JobProgress& progress_;
 };
-static_assert(image::kPieceBytes == chunks::kChunkBytes);
+static_assert(image::kPieceBytes == repository::kChunkBytes);
 
 }  // namespace
 
@@ -116,7 +116,7 @@ Status ImageTasks::copy_disk(const CloudSnapshot& into, image::DiskImage& disk,
     if (!any) continue;
     std::ranges::fill(MutableBytes(piece).subspan(there), std::byte{0});
     if (is_zero(piece)) continue;
-    TRY(snapshots_.deps().uploads.put(into.name, offset / piece.size(), chunks::chunk_id(piece),
+    TRY(snapshots_.deps().uploads.put(into.name, offset / piece.size(), repository::chunk_id(piece),
                                       piece, static_cast<unsigned>(offset * 100 / end)));
     ++claim.blocks;
   }

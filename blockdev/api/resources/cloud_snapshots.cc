@@ -30,7 +30,7 @@ CloudSnapshots::CloudSnapshots(const CloudDeps& deps)
     : deps_(deps),
       encryption_(deps_),
       metadata_([this] { return deps_.snapshots.repository(local_repository_name()); },
-                std::string(chunks::kMetadataRecordsPrefix)),
+                std::string(repository::kMetadataRecordsPrefix)),
       sharings_([this] { return deps_.snapshots.repository(local_repository_name()); }),
       reports_([this](const std::string& name) { return report(name); }) {}
 

@@ -76,7 +76,7 @@ struct SnapshotSpec {
 // A snapshot that is read or written by blocks.
 struct OpenSnapshot {
   CloudSnapshot snapshot;
-  std::shared_ptr<const chunks::Manifest> manifest;  // null: it is still being written
+  std::shared_ptr<const repository::Manifest> manifest;  // null: it is still being written
 };
 
 class CloudSnapshots {
@@ -132,12 +132,12 @@ class CloudSnapshots {
                                                                  const std::string& id,
                                                                  bool to_write = false);
   // Reads and verifies the plaintext of a block (one chunk) in the snapshot. Returns its SHA-256.
-  [[nodiscard]] Result<chunks::ChunkId> read_block(const OpenSnapshot& snapshot, uint32_t index,
-                                                   MutableBytes to);
+  [[nodiscard]] Result<repository::ChunkId> read_block(const OpenSnapshot& snapshot, uint32_t index,
+                                                       MutableBytes to);
   [[nodiscard]] Status complete_upload(const CloudSnapshot& snapshot,
                                        const snapshot::UploadSummary& claim);
   // Whether both come from one volume, or one from the other.
-  [[nodiscard]] Result<bool> related(const chunks::Manifest& a, const chunks::Manifest& b);
+  [[nodiscard]] Result<bool> related(const repository::Manifest& a, const repository::Manifest& b);
   [[nodiscard]] const CloudDeps& deps() const noexcept { return deps_; }
   [[nodiscard]] CloudEncryption& encryption() noexcept { return encryption_; }
   // Drops all cached state, after all snapshots were removed by other means.

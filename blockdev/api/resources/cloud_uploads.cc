@@ -175,8 +175,8 @@ Result<std::shared_ptr<const OpenSnapshot>> CloudSnapshots::open(const std::stri
   }
   if (!to_write && !opened->manifest) {
     TRY_ASSIGN(snapshot::Repository * from, deps_.snapshots.repository(local_repository_name()));
-    TRY_ASSIGN(chunks::Manifest manifest, from->store().manifest(opened->snapshot.name));
-    opened->manifest = std::make_shared<chunks::Manifest>(std::move(manifest));
+    TRY_ASSIGN(repository::Manifest manifest, from->store().manifest(opened->snapshot.name));
+    opened->manifest = std::make_shared<repository::Manifest>(std::move(manifest));
   }
   keep_open(id, {opened, now});
   return std::shared_ptr<const OpenSnapshot>(std::move(opened));
@@ -201,9 +201,9 @@ void CloudSnapshots::keep_open(const std::string& id, Opened opened) {
   });
 }
 
-Result<chunks::ChunkId> CloudSnapshots::read_block(const OpenSnapshot& snapshot, uint32_t index,
-                                                   MutableBytes to) {
-  const chunks::ChunkId* const stored = snapshot.manifest->find(index);
+Result<repository::ChunkId> CloudSnapshots::read_block(const OpenSnapshot& snapshot, uint32_t index,
+                                                       MutableBytes to) {
+  const repository::ChunkId* const stored = snapshot.manifest->find(index);
   CHECK(stored != nullptr, "a block of zeroes is not stored");
   TRY_ASSIGN(snapshot::Repository * from, deps_.snapshots.repository(local_repository_name()));
   TRY(from->store().get_chunk(*stored, to));
@@ -212,7 +212,7 @@ Result<chunks::ChunkId> CloudSnapshots::read_block(const OpenSnapshot& snapshot,
                                          std::nullopt));
   if (decryption == nullptr) return *stored;
   decryption->apply(index, to);
-  return chunks::chunk_id(to);
+  return repository::chunk_id(to);
 }
 
 Status CloudSnapshots::complete_upload(const CloudSnapshot& snapshot,
@@ -224,7 +224,7 @@ Status CloudSnapshots::complete_upload(const CloudSnapshot& snapshot,
   return deps_.snapshots.show(snapshot.name, local_repository_name()).ok() ? Status() : done;
 }
 
-Result<bool> CloudSnapshots::related(const chunks::Manifest& a, const chunks::Manifest& b) {
+Result<bool> CloudSnapshots::related(const repository::Manifest& a, const repository::Manifest& b) {
   TRY_ASSIGN(const auto all, deps_.snapshots.list(local_repository_name()));
   std::map<std::string_view, const snapshot::SnapshotInfo*> by_id;
   for (const snapshot::SnapshotInfo& one : all) by_id.emplace(one.id, &one);

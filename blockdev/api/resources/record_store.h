@@ -33,9 +33,9 @@ class RecordStore {
       : repository_(std::move(repository)), prefix_(std::move(prefix)), format_(format) {}
 
   // Lists the records without reading them; the keys are their names.
-  [[nodiscard]] Result<std::vector<chunks::BackendObject>> listing() {
+  [[nodiscard]] Result<std::vector<repository::BackendObject>> listing() {
     TRY_ASSIGN(snapshot::Repository * repository, repository_());
-    std::vector<chunks::BackendObject> out;
+    std::vector<repository::BackendObject> out;
     for (std::string after;;) {
       TRY_ASSIGN(auto page, repository->store().backend().list(prefix_, after));
       if (page.empty()) return out;
@@ -43,7 +43,7 @@ class RecordStore {
         return Error(Code::kTooLarge, "there are too many volumes and snapshots; delete some");
       }
       after = page.back().key;
-      for (chunks::BackendObject& one : page) {
+      for (repository::BackendObject& one : page) {
         one.key.erase(0, prefix_.size());
         out.push_back(std::move(one));
       }
@@ -58,7 +58,7 @@ class RecordStore {
     TRY_ASSIGN(const auto listed, listing());
     All out;
     auto seen = std::make_shared<Known>();
-    for (const chunks::BackendObject& object : listed) {
+    for (const repository::BackendObject& object : listed) {
       const auto found = known->find(object.key);
       const bool same = found != known->end() && found->second.first == object;
       const Result<One> one = same ? found->second.second : find(object.key);
@@ -127,7 +127,7 @@ class RecordStore {
  private:
   static constexpr uint64_t kRecordBytesMax = 256 * kKiB;
   static constexpr size_t kRecordsMax = 200'000;
-  using Known = std::map<std::string, std::pair<chunks::BackendObject, One>>;
+  using Known = std::map<std::string, std::pair<repository::BackendObject, One>>;
 
   const FindRepository repository_;
   const std::string prefix_;

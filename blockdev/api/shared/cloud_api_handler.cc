@@ -29,11 +29,11 @@ async::Task<Status> CloudApiHandler::read_body(size_t bytes_max, uint64_t memory
 }
 
 Status CloudApiHandler::authenticate() {
-  TRY_ASSIGN(front::Sender sender, deps_.authenticate(request_.head, body_));
+  TRY_ASSIGN(gateway::Sender sender, deps_.authenticate(request_.head, body_));
   request_.caller = std::move(sender.caller);
   request_.hint = std::move(sender.hint);
   region_ = std::move(sender.region);
-  connection_ = front::request_info_of(request_.head);
+  connection_ = gateway::request_info_of(request_.head);
   connection_.region = region_;
   connection_.now_ms = deps_.clock.wall_now().time_since_epoch().count();
   return {};
@@ -43,10 +43,10 @@ async::Task<Status> CloudApiHandler::authorize() {
   co_return Status();
 }
 
-front::ResponseTask CloudApiHandler::run() {
+gateway::ResponseTask CloudApiHandler::run() {
   CO_TRY(refuse_conditions(request_.head));
   auto blocking = [this] { return work(); };
-  Result<front::Response> done = co_await deps_.pool.run(std::move(blocking));
+  Result<gateway::Response> done = co_await deps_.pool.run(std::move(blocking));
   // Log the internal errors that the client is not shown.
   if (!done.ok() && map_error(done.error()).status == 500) {
     co_return Error(Code::kInternal, done.error().to_string());
@@ -58,7 +58,7 @@ std::string CloudApiHandler::failure_event() const {
   return std::string(request_.summary.api) + ".call_failed";
 }
 
-AwsApiHandler::AwsApiHandler(front::Request& request, std::string_view api, std::string_view name,
+AwsApiHandler::AwsApiHandler(gateway::Request& request, std::string_view api, std::string_view name,
                              const ApiDeps& deps)
     : CloudApiHandler(request, api, deps), name_(name) {
   request.summary.operation = "ServiceCall";

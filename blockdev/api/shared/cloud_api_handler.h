@@ -1,7 +1,7 @@
 // CloudApiHandler: the base of the request handlers of EC2, EBS and Compute Engine. A body is read
 // whole and then verified; the call itself runs on a thread that may block.
 //
-// Thread rule: as front::Handler.
+// Thread rule: as gateway::Handler.
 #pragma once
 
 #include <string>
@@ -14,29 +14,29 @@ namespace strata::cloud {
 
 // The dependencies of each of these APIs. The referenced services outlive the API.
 struct ApiDeps {
-  front::Authenticate authenticate;
+  gateway::Authenticate authenticate;
   async::BlockingPool& pool;
   const io::Clock& clock;
   MemoryAccount* memory = nullptr;  // null: no limit
 };
 
-class CloudApiHandler : public front::Handler {
+class CloudApiHandler : public gateway::Handler {
  public:
   [[nodiscard]] Status authenticate() override;
   // Policies need resource tags, and reading those blocks. So each call authorizes itself in
   // `work`, before it does anything.
   [[nodiscard]] async::Task<Status> authorize() final;
-  [[nodiscard]] front::ResponseTask run() override;
+  [[nodiscard]] gateway::ResponseTask run() override;
   [[nodiscard]] std::string failure_event() const final;
 
  protected:
-  CloudApiHandler(front::Request& request, std::string_view api, const ApiDeps& deps)
+  CloudApiHandler(gateway::Request& request, std::string_view api, const ApiDeps& deps)
       : Handler(request, api), deps_(deps) {}
 
   // Reads into body_. memory_bytes: reserved for the call and its response until that is sent.
   [[nodiscard]] async::Task<Status> read_body(size_t bytes_max, uint64_t memory_bytes);
   // On a thread that may block.
-  [[nodiscard]] virtual Result<front::Response> work() = 0;
+  [[nodiscard]] virtual Result<gateway::Response> work() = 0;
 
   const ApiDeps& deps_;
   std::string body_;
@@ -56,7 +56,7 @@ class AwsApiHandler : public CloudApiHandler {
 
  protected:
   // name: a static string under which calls that name no operation are counted.
-  AwsApiHandler(front::Request& request, std::string_view api, std::string_view name,
+  AwsApiHandler(gateway::Request& request, std::string_view api, std::string_view name,
                 const ApiDeps& deps);
 
   std::string_view name_;  // identify sets the operation's

@@ -33,9 +33,9 @@ namespace strata::exports {
 
 // The server's object store.
 struct InstanceStore {
-  chunks::RepositoryBackend* backend = nullptr;  // null: none
-  bool shared = false;                           // with other servers
-  std::string server = {};                       // this one's id
+  repository::RepositoryBackend* backend = nullptr;  // null: none
+  bool shared = false;                               // with other servers
+  std::string server = {};                           // this one's id
 };
 
 class Instances {

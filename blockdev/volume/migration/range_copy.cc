@@ -11,7 +11,7 @@
 #include "blockdev/volume/snapshot/blocking_io.h"
 #include "common/base/aligned_memory.h"
 
-namespace strata::transfer {
+namespace strata::migration {
 namespace {
 
 using snapshot::BlockingIo;
@@ -124,4 +124,4 @@ Result<Copied> copy_some(device::BlockDevice& from, device::BlockDevice& to, uin
   return copy.copied;
 }
 
-}  // namespace strata::transfer
+}  // namespace strata::migration

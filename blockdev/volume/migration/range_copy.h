@@ -7,7 +7,7 @@
 #include "blockdev/device/block_device.h"
 #include "blockdev/volume/range_set.h"
 
-namespace strata::transfer {
+namespace strata::migration {
 
 // Where two disks may differ.
 struct Differences {
@@ -29,4 +29,4 @@ struct Copied {
 [[nodiscard]] Result<Copied> copy_some(device::BlockDevice& from, device::BlockDevice& to,
                                        uint64_t size_bytes, Differences& left);
 
-}  // namespace strata::transfer
+}  // namespace strata::migration

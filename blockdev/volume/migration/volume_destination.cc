@@ -9,7 +9,7 @@
 #include "blockdev/volume/catalog.h"
 #include "blockdev/volume/volume_folder.h"
 
-namespace strata::transfer {
+namespace strata::migration {
 namespace {
 
 using volume::Metadata;
@@ -150,4 +150,4 @@ Result<std::unique_ptr<VolumeDestination>> folder_destination(io::FileSystem& fi
   return std::unique_ptr<VolumeDestination>(std::move(destination));
 }
 
-}  // namespace strata::transfer
+}  // namespace strata::migration

@@ -13,7 +13,7 @@
 #include "blockdev/volume/metadata.h"
 #include "common/runtime/io/file_system.h"
 
-namespace strata::transfer {
+namespace strata::migration {
 
 // A unique temporary name for a copy.
 [[nodiscard]] inline std::string interim_name(const volume::Metadata& copy) {
@@ -47,4 +47,4 @@ class VolumeDestination {
                                                                             std::string root,
                                                                             bool in_use);
 
-}  // namespace strata::transfer
+}  // namespace strata::migration

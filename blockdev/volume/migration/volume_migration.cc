@@ -9,7 +9,7 @@
 
 #include "blockdev/volume/snapshot/blocking_io.h"
 
-namespace strata::transfer {
+namespace strata::migration {
 namespace {
 
 constexpr std::chrono::milliseconds kSettleLook{2};
@@ -241,4 +241,4 @@ Result<Copied> VolumeMigration::copy_bytes(Copy& copy) {
   return copy_some(*source, *target, metadata.size_bytes, copy.left);
 }
 
-}  // namespace strata::transfer
+}  // namespace strata::migration

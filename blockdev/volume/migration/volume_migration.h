@@ -15,7 +15,7 @@
 #include "blockdev/volume/migration/range_copy.h"
 #include "blockdev/volume/migration/volume_destination.h"
 
-namespace strata::transfer {
+namespace strata::migration {
 
 // The volumes that need no copy, because the destination's server can use them where they are.
 enum class SkippedVolumes { kNone, kInCluster, kOnHost, kAll };
@@ -77,4 +77,4 @@ class VolumeMigration {
   Copied copied_;
 };
 
-}  // namespace strata::transfer
+}  // namespace strata::migration

@@ -23,7 +23,7 @@ struct ChunkRange {
 
 class Bitmap {
  public:
-  static constexpr uint64_t kBits = chunks::kVolumeChunksMax;
+  static constexpr uint64_t kBits = repository::kVolumeChunksMax;
 
   // kNoSpace if there is no address space.
   [[nodiscard]] static Result<std::unique_ptr<Bitmap>> create();

@@ -41,17 +41,18 @@ struct Pending : device::IoRequest {
 
 Result<ChunkBuffer> ChunkBuffer::create() {
   ChunkBuffer out;
-  out.memory_.reset(static_cast<std::byte*>(std::aligned_alloc(kAlignment, chunks::kChunkBytes)));
+  out.memory_.reset(
+      static_cast<std::byte*>(std::aligned_alloc(kAlignment, repository::kChunkBytes)));
   if (out.memory_ == nullptr) return Error(Code::kNoSpace, "no memory for a chunk");
   return out;
 }
 
 MutableBytes ChunkBuffer::bytes() noexcept {
-  return {memory_.get(), chunks::kChunkBytes};
+  return {memory_.get(), repository::kChunkBytes};
 }
 
 Bytes ChunkBuffer::bytes() const noexcept {
-  return {memory_.get(), chunks::kChunkBytes};
+  return {memory_.get(), repository::kChunkBytes};
 }
 
 Result<std::unique_ptr<BlockingIo>> BlockingIo::open(device::BlockDevice& device) {
@@ -110,8 +111,8 @@ Status BlockingIo::run_all(std::span<const Piece> pieces, bool write) {
 }
 
 Status BlockingIo::read_chunk(uint64_t chunk, uint64_t size_bytes, MutableBytes into) {
-  const uint64_t bytes = chunks::bytes_of_chunk(chunk, size_bytes);
-  TRY(run(device::Op::kRead, chunk * chunks::kChunkBytes, into.first(bytes)));
+  const uint64_t bytes = repository::bytes_of_chunk(chunk, size_bytes);
+  TRY(run(device::Op::kRead, chunk * repository::kChunkBytes, into.first(bytes)));
   std::memset(into.data() + bytes, 0, into.size() - bytes);
   return {};
 }
@@ -131,10 +132,10 @@ std::span<const device::Extent> BlockingIo::extents(uint64_t offset, uint64_t le
 }
 
 Status BlockingIo::write_chunk(uint64_t chunk, uint64_t size_bytes, Bytes from) {
-  const uint64_t bytes = chunks::bytes_of_chunk(chunk, size_bytes);
+  const uint64_t bytes = repository::bytes_of_chunk(chunk, size_bytes);
   // A device never modifies the buffer of a write.
   const MutableBytes buffer(const_cast<std::byte*>(from.data()), bytes);
-  return run(device::Op::kWrite, chunk * chunks::kChunkBytes, buffer);
+  return run(device::Op::kWrite, chunk * repository::kChunkBytes, buffer);
 }
 
 Status BlockingIo::flush() {

@@ -18,7 +18,7 @@ class ChunkFetcher {
   // Called once, on a thread of the fetcher's or inside fetch. The bytes have been verified.
   using Done = std::function<void(Result<ChunkBuffer>)>;
   virtual ~ChunkFetcher() = default;
-  virtual void fetch(const chunks::ChunkId& id, Done done) = 0;
+  virtual void fetch(const repository::ChunkId& id, Done done) = 0;
 };
 
 }  // namespace strata::snapshot

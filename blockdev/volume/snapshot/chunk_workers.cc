@@ -32,7 +32,7 @@ class ChunkWorkers {
     }
     running_ = threads.size();
     const auto all_ended = [this]() REQUIRES(mutex_) { return running_ == 0; };
-    while (!ended_.wait_for(lock, chunks::kClaimRenewal, all_ended)) {
+    while (!ended_.wait_for(lock, repository::kClaimRenewal, all_ended)) {
       lock.unlock();
       const Status renewed = renew();
       lock.lock();

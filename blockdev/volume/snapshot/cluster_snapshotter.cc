@@ -12,8 +12,8 @@
 namespace strata::snapshot {
 namespace {
 
-using chunks::Manifest;
-using chunks::ManifestEntry;
+using repository::Manifest;
+using repository::ManifestEntry;
 
 constexpr std::chrono::minutes kClusterCollectorWaitMax{10};
 constexpr std::chrono::minutes kClusterReadyWaitMax{1};
@@ -45,8 +45,8 @@ std::vector<uint32_t> chunks_in(const std::vector<volume::ByteRange>& ranges) {
   std::vector<uint32_t> out;
   for (const volume::ByteRange& range : ranges) {
     if (range.length == 0) continue;
-    const uint64_t last = (range.offset + range.length - 1) / chunks::kChunkBytes;
-    for (uint64_t chunk = range.offset / chunks::kChunkBytes; chunk <= last; ++chunk) {
+    const uint64_t last = (range.offset + range.length - 1) / repository::kChunkBytes;
+    for (uint64_t chunk = range.offset / repository::kChunkBytes; chunk <= last; ++chunk) {
       if (out.empty() || out.back() < chunk) out.push_back(static_cast<uint32_t>(chunk));
     }
   }
@@ -54,7 +54,7 @@ std::vector<uint32_t> chunks_in(const std::vector<volume::ByteRange>& ranges) {
 }
 
 Result<Manifest> ClusterSnapshotter::run(const Snapshotter::Request& request) {
-  TRY(chunks::check_snapshot_name(request.name));
+  TRY(repository::check_snapshot_name(request.name));
   const std::string claim = repository_.claims().create_key(request.id);
   TRY(repository_.claims().enter(
       claim, as_bytes(request.name), Deadline::after(kClusterCollectorWaitMax),
@@ -75,9 +75,10 @@ Result<std::optional<ClusterSnapshotter::Base>> ClusterSnapshotter::find_base(
   const size_t prefix = volume::kOwnClusterSnapshot.size();
   for (auto one = all.rbegin(); one != all.rend(); ++one) {
     const bool own = one->name.starts_with(volume::kOwnClusterSnapshot) &&
-                     one->name.size() > prefix + chunks::kIdDigits + 1;
+                     one->name.size() > prefix + repository::kIdDigits + 1;
     if (!own) continue;
-    auto manifest = repository_.store().manifest(one->name.substr(prefix + chunks::kIdDigits + 1));
+    auto manifest =
+        repository_.store().manifest(one->name.substr(prefix + repository::kIdDigits + 1));
     // Deleted, in another repository, or another one of the same name.
     if (!manifest.ok() || one->name != instant_name(manifest->id, manifest->name)) continue;
     if (manifest->data_key != volume_.metadata.data_key) continue;
@@ -151,7 +152,7 @@ Result<Manifest> ClusterSnapshotter::copy(const Snapshotter::Request& request,
   std::vector<uint32_t> changed;
   std::ranges::set_union(chunks_in(ranges), base ? base->suspects : std::vector<uint32_t>(),
                          std::back_inserter(changed));
-  progress_.total_bytes.store(changed.size() * chunks::kChunkBytes);
+  progress_.total_bytes.store(changed.size() * repository::kChunkBytes);
   TRY_ASSIGN(const auto disk, cluster_.open_snapshot(volume_, instant));
   out.size_bytes = disk->geometry().size_bytes;
   const std::function<Result<ChunkWork>()> make_work = [&]() -> Result<ChunkWork> {
@@ -161,7 +162,7 @@ Result<Manifest> ClusterSnapshotter::copy(const Snapshotter::Request& request,
       TRY(pause_for_rate());
       TRY(io->read_chunk(changed[item], out.size_bytes, buffer));
       TRY(copy_chunk(changed[item], buffer, base));
-      progress_.done_bytes.fetch_add(chunks::kChunkBytes);
+      progress_.done_bytes.fetch_add(repository::kChunkBytes);
       return {};
     });
   };
@@ -180,7 +181,7 @@ Result<Manifest> ClusterSnapshotter::copy(const Snapshotter::Request& request,
   out.chunks = std::move(entries_);
   std::sort(out.chunks.begin(), out.chunks.end(),
             [](const ManifestEntry& a, const ManifestEntry& b) { return a.index < b.index; });
-  if (out.chunks.size() > chunks::kManifestChunksMax) {
+  if (out.chunks.size() > repository::kManifestChunksMax) {
     return Error(Code::kTooLarge, "the volume holds more data than one snapshot can name: 1 TiB");
   }
   // A cluster snapshot that was removed meanwhile reads as zeroes.
@@ -195,15 +196,15 @@ Result<Manifest> ClusterSnapshotter::copy(const Snapshotter::Request& request,
 Status ClusterSnapshotter::copy_chunk(uint32_t chunk, Bytes bytes,
                                       const std::optional<Base>& base) {
   if (is_zero(bytes)) return {};
-  const chunks::ChunkId id = chunks::chunk_id(bytes);
-  const chunks::ChunkId* const before = base ? base->manifest.find(chunk) : nullptr;
+  const repository::ChunkId id = repository::chunk_id(bytes);
+  const repository::ChunkId* const before = base ? base->manifest.find(chunk) : nullptr;
   bool stored = false;
   if (before == nullptr || *before != id || std::ranges::binary_search(base->suspects, chunk)) {
     TRY_ASSIGN(stored, repository_.store().put_chunk(id, bytes));
   }
   const MutexLock lock(mutex_);
   entries_.push_back({chunk, id});
-  if (stored) new_bytes_ += chunks::kChunkBytes;
+  if (stored) new_bytes_ += repository::kChunkBytes;
   return {};
 }
 
@@ -213,7 +214,7 @@ Status ClusterSnapshotter::pause_for_rate() {
   {
     const MutexLock lock(mutex_);
     ready = bucket_.ready();
-    bucket_.take(chunks::kChunkBytes, std::chrono::steady_clock::now());
+    bucket_.take(repository::kChunkBytes, std::chrono::steady_clock::now());
   }
   for (;;) {
     if (progress_.cancelled.load()) return cancelled();

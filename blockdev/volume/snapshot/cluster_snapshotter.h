@@ -44,22 +44,23 @@ class ClusterSnapshotter {
         pause_(std::move(pause)),
         is_handed_over_(std::move(is_handed_over)) {}
 
-  [[nodiscard]] Result<chunks::Manifest> run(const Snapshotter::Request& request);
+  [[nodiscard]] Result<repository::Manifest> run(const Snapshotter::Request& request);
 
  private:
   // A snapshot of the cluster's, and the manifest that was made of it.
   struct Base {
     std::string snapshot;
-    chunks::Manifest manifest;
+    repository::Manifest manifest;
     std::vector<uint32_t> suspects = {};  // its chunks that count as changed, ascending
   };
   [[nodiscard]] Result<std::optional<Base>> find_base(const std::string& instant);
-  [[nodiscard]] Result<chunks::Manifest> run_claimed(const Snapshotter::Request& request,
-                                                     const std::string& claim);
+  [[nodiscard]] Result<repository::Manifest> run_claimed(const Snapshotter::Request& request,
+                                                         const std::string& claim);
   [[nodiscard]] Status take_together(const std::string& instant, ConsistencyGroup& common);
-  [[nodiscard]] Result<chunks::Manifest> copy(const Snapshotter::Request& request,
-                                              const std::string& claim, const std::string& instant,
-                                              const std::optional<Base>& base);
+  [[nodiscard]] Result<repository::Manifest> copy(const Snapshotter::Request& request,
+                                                  const std::string& claim,
+                                                  const std::string& instant,
+                                                  const std::optional<Base>& base);
   [[nodiscard]] Status copy_chunk(uint32_t chunk, Bytes bytes, const std::optional<Base>& base);
   [[nodiscard]] Status pause_for_rate();
   void remove_old(const std::string& instant, const std::optional<Base>& base);
@@ -72,7 +73,7 @@ class ClusterSnapshotter {
   const Pause pause_;
   const IsHandedOver is_handed_over_;
   Mutex mutex_;
-  std::vector<chunks::ManifestEntry> entries_ GUARDED_BY(mutex_);
+  std::vector<repository::ManifestEntry> entries_ GUARDED_BY(mutex_);
   uint64_t new_bytes_ GUARDED_BY(mutex_) = 0;
   worker::TokenBucket bucket_ GUARDED_BY(mutex_){0};
 };

@@ -49,9 +49,9 @@ class CollectWorker final : public worker::Worker {
   ThreadChecker thread_;  // the worker's
   SteadyTime own_due_ GUARDED_BY(thread_){};
   std::optional<CollectQueue::Pass> pass_ GUARDED_BY(thread_);
-  std::optional<chunks::Collector> collector_ GUARDED_BY(thread_);
+  std::optional<repository::Collector> collector_ GUARDED_BY(thread_);
   mutable Mutex mutex_;
-  chunks::Collector::Totals totals_ GUARDED_BY(mutex_);
+  repository::Collector::Totals totals_ GUARDED_BY(mutex_);
   std::map<std::string, std::string> errors_ GUARDED_BY(mutex_);  // last pass, by location
 };
 

@@ -25,7 +25,7 @@ Status CopySet::begin(const Bitmap* frozen, uint64_t size_bytes) {
   TRY_ASSIGN(has_kept_, Bitmap::create());
   TRY_ASSIGN(pending_, Bitmap::create());
   size_bytes_ = size_bytes;
-  const ChunkRange all{0, chunks::chunks_of(size_bytes)};
+  const ChunkRange all{0, repository::chunks_of(size_bytes)};
   if (frozen == nullptr) {
     pending_->set_range(all);
   } else {
@@ -48,15 +48,15 @@ std::optional<uint64_t> CopySet::skip_zeroes(uint64_t from, BlockingIo& image) {
   {
     const MutexLock lock(mutex_);
     size = size_bytes_;
-    first = pending_->find({from, chunks::chunks_of(size)}, true);
+    first = pending_->find({from, repository::chunks_of(size)}, true);
   }
   if (!first) return std::nullopt;
   std::vector<device::Extent> memory(kExtentsAtOnce);
-  uint64_t at = *first * chunks::kChunkBytes;
+  uint64_t at = *first * repository::kChunkBytes;
   uint64_t zeroes_from = at;
   const auto end_zeroes = [&] {
-    const uint64_t end = at == size ? chunks::chunks_of(size) : at / chunks::kChunkBytes;
-    skip({(zeroes_from + chunks::kChunkBytes - 1) / chunks::kChunkBytes, end});
+    const uint64_t end = at == size ? repository::chunks_of(size) : at / repository::kChunkBytes;
+    skip({(zeroes_from + repository::kChunkBytes - 1) / repository::kChunkBytes, end});
   };
   const auto extents = image.extents(at, size - at, memory);
   for (const device::Extent& extent : extents) {
@@ -67,7 +67,7 @@ std::optional<uint64_t> CopySet::skip_zeroes(uint64_t from, BlockingIo& image) {
   end_zeroes();
   if (extents.empty() || at == size) return std::nullopt;
   // A partly covered chunk is queried again, unless it is the first one.
-  return std::max(at / chunks::kChunkBytes, *first + 1);
+  return std::max(at / repository::kChunkBytes, *first + 1);
 }
 
 // Safe by invariant 3: a pending chunk with nothing kept is unchanged since the instant.
@@ -153,7 +153,7 @@ std::optional<uint64_t> CopySet::choose() {
     if (pending_->test(chunk)) return chunk;
   }
   if (!in_scratch_.empty()) return std::nullopt;
-  const auto chunk = pending_->find({cursor_, chunks::chunks_of(size_bytes_)}, true);
+  const auto chunk = pending_->find({cursor_, repository::chunks_of(size_bytes_)}, true);
   if (chunk) cursor_ = *chunk + 1;
   return chunk;
 }

@@ -54,7 +54,7 @@ class CopySet {
   // Preserved chunks in memory: 16 MiB; more go to the scratch file.
   static constexpr size_t kInMemoryMax = 32;
   static constexpr uint64_t kBlockBytes = SlabPool::kBlockBytes;
-  static constexpr size_t kBlocksPerChunk = chunks::kChunkBytes / kBlockBytes;
+  static constexpr size_t kBlocksPerChunk = repository::kChunkBytes / kBlockBytes;
   // A small write touches at most this many blocks.
   static constexpr size_t kSmallWriteBlocksMax = SlabPool::kPieceBlocksMax;
   // Limit per chunk: keeping this many blocks takes about as long as reading all 512 KiB.
@@ -76,7 +76,7 @@ class CopySet {
     size_t first = 0;
     size_t count = 0;  // at most kSmallWriteBlocksMax
     [[nodiscard]] uint64_t offset() const noexcept {
-      return chunk * chunks::kChunkBytes + first * kBlockBytes;
+      return chunk * repository::kChunkBytes + first * kBlockBytes;
     }
   };
   // With kBlocks, the run covers the blocks not kept yet and any between them. If it is empty, the

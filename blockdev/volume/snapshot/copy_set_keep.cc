@@ -20,15 +20,16 @@ constexpr size_t kScratchWriteBytes = 64 * kKiB;
 CopySet::Plan CopySet::plan(uint64_t offset, uint64_t length) const {
   const MutexLock lock(mutex_);
   if (pending_ == nullptr || error_) return {};
-  const uint64_t chunk = offset / chunks::kChunkBytes;
-  const uint64_t last_chunk = std::min((offset + length - 1) / chunks::kChunkBytes,
-                                       (size_bytes_ - 1) / chunks::kChunkBytes);
+  const uint64_t chunk = offset / repository::kChunkBytes;
+  const uint64_t last_chunk = std::min((offset + length - 1) / repository::kChunkBytes,
+                                       (size_bytes_ - 1) / repository::kChunkBytes);
   bool any = false;
   for (uint64_t at = chunk; at <= last_chunk && !any; ++at) any = needed(at);
   if (!any) return {};
-  const size_t first = offset % chunks::kChunkBytes / kBlockBytes;
-  const size_t end = ((offset + length - 1) % chunks::kChunkBytes) / kBlockBytes + 1;
-  if ((offset + length - 1) / chunks::kChunkBytes != chunk || end - first > kSmallWriteBlocksMax) {
+  const size_t first = offset % repository::kChunkBytes / kBlockBytes;
+  const size_t end = ((offset + length - 1) % repository::kChunkBytes) / kBlockBytes + 1;
+  if ((offset + length - 1) / repository::kChunkBytes != chunk ||
+      end - first > kSmallWriteBlocksMax) {
     return {.keep = Keep::kChunk};
   }
   const auto found = partly_kept_.find(chunk);
@@ -170,7 +171,7 @@ Result<uint64_t> CopySet::append_to_scratch(Bytes bytes) {
 void CopySet::preserve(ChunkRange range, BlockingIo& image) {
   UniqueLock lock(mutex_);
   if (pending_ == nullptr) return;
-  const ChunkRange inside{range.first, std::min(range.end, chunks::chunks_of(size_bytes_))};
+  const ChunkRange inside{range.first, std::min(range.end, repository::chunks_of(size_bytes_))};
   std::optional<ChunkBuffer> buffer;
   for (;;) {
     // Wait for reads of the range, which finish soon. Check every time: a copier may have taken one
@@ -249,7 +250,7 @@ Status CopySet::preserve_one(uint64_t chunk, uint64_t size_bytes, BlockingIo& im
     changed_.notify_all();
   }
   TRY(overlay(kept, chunk, buffer->bytes()));
-  if (MemoryLease memory; memory.grow_to(memory_, chunks::kChunkBytes)) {
+  if (MemoryLease memory; memory.grow_to(memory_, repository::kChunkBytes)) {
     const MutexLock lock(mutex_);
     if (in_memory_.size() < kInMemoryMax) {
       in_memory_.push_back({chunk, *std::exchange(buffer, std::nullopt), std::move(memory)});

@@ -171,11 +171,11 @@ Result<uint64_t> Hydrator::fetch_some(const HydrationInfo& volume) {
     const MutexLock lock(mutex_);
     Entry& entry = entries_[volume.volume_id];
     entry.cursor = end;
-    entry.info.absent_bytes = now.absent * chunks::kChunkBytes;
-    entry.info.total_bytes = now.total * chunks::kChunkBytes;
+    entry.info.absent_bytes = now.absent * repository::kChunkBytes;
+    entry.info.total_bytes = now.total * repository::kChunkBytes;
   }
   TRY(fetched);
-  return (before - std::min(before, now.absent)) * chunks::kChunkBytes;
+  return (before - std::min(before, now.absent)) * repository::kChunkBytes;
 }
 
 }  // namespace strata::snapshot

@@ -28,7 +28,7 @@ Result<std::unique_ptr<Reencryptor>> Reencryptor::make(crypto::DataKeys* keys, c
 }
 
 void Reencryptor::apply(uint64_t chunk, MutableBytes bytes) noexcept {
-  cipher::reencrypt(chunk * chunks::kChunkBytes, bytes, from_.get(), to_.get());
+  cipher::reencrypt(chunk * repository::kChunkBytes, bytes, from_.get(), to_.get());
 }
 
 }  // namespace strata::snapshot

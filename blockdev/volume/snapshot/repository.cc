@@ -20,7 +20,7 @@ FetchPool::~FetchPool() {
   for (std::thread& thread : threads_) thread.join();
 }
 
-void FetchPool::fetch(const chunks::ChunkId& id, Done done) {
+void FetchPool::fetch(const repository::ChunkId& id, Done done) {
   {
     UniqueLock lock(mutex_);
     if (threads_.size() < kFetchThreads && threads_.size() <= jobs_.size()) {
@@ -37,7 +37,7 @@ void FetchPool::fetch(const chunks::ChunkId& id, Done done) {
   wake_.notify_one();
 }
 
-Result<ChunkBuffer> FetchPool::fetch_now(const chunks::ChunkId& id) {
+Result<ChunkBuffer> FetchPool::fetch_now(const repository::ChunkId& id) {
   TRY_ASSIGN(ChunkBuffer buffer, ChunkBuffer::create());
   TRY(store_.get_chunk(id, buffer.bytes()));
   return buffer;

@@ -25,22 +25,22 @@ inline constexpr size_t kFetchThreads = 6;
 // Fetches chunks of a store. The destructor ends what is queued with kClosed.
 class FetchPool final : public ChunkFetcher {
  public:
-  explicit FetchPool(chunks::ChunkStore& store) : store_(store) {}
+  explicit FetchPool(repository::ChunkStore& store) : store_(store) {}
   ~FetchPool() override;
   FetchPool(const FetchPool&) = delete;
   FetchPool& operator=(const FetchPool&) = delete;
 
-  void fetch(const chunks::ChunkId& id, Done done) override;
+  void fetch(const repository::ChunkId& id, Done done) override;
 
  private:
   struct Job {
-    chunks::ChunkId id;
+    repository::ChunkId id;
     Done done;
   };
   void work();
-  [[nodiscard]] Result<ChunkBuffer> fetch_now(const chunks::ChunkId& id);
+  [[nodiscard]] Result<ChunkBuffer> fetch_now(const repository::ChunkId& id);
 
-  chunks::ChunkStore& store_;
+  repository::ChunkStore& store_;
   Mutex mutex_;
   std::condition_variable wake_;
   std::deque<Job> jobs_ GUARDED_BY(mutex_);
@@ -50,9 +50,9 @@ class FetchPool final : public ChunkFetcher {
 
 class Repository {
  public:
-  Repository(std::string location, std::unique_ptr<chunks::RepositoryBackend> backend,
+  Repository(std::string location, std::unique_ptr<repository::RepositoryBackend> backend,
              std::string server_id, const io::Clock& clock,
-             std::shared_ptr<chunks::ClaimSet> held = std::make_shared<chunks::ClaimSet>())
+             std::shared_ptr<repository::ClaimSet> held = std::make_shared<repository::ClaimSet>())
       : name_(std::move(location)),
         store_(std::move(backend)),
         claims_(store_.backend(), std::move(server_id), clock, std::move(held)),
@@ -60,8 +60,8 @@ class Repository {
 
   // The location, as recorded in a volume's files.
   [[nodiscard]] const std::string& name() const noexcept { return name_; }
-  [[nodiscard]] chunks::ChunkStore& store() noexcept { return store_; }
-  [[nodiscard]] chunks::Claims& claims() noexcept { return claims_; }
+  [[nodiscard]] repository::ChunkStore& store() noexcept { return store_; }
+  [[nodiscard]] repository::Claims& claims() noexcept { return claims_; }
   [[nodiscard]] ChunkFetcher& fetcher() noexcept { return fetcher_; }
   // Chunks may have become garbage: the collecting worker looks at the repository soon.
   void flag_garbage() noexcept { garbage_.store(true); }
@@ -69,8 +69,8 @@ class Repository {
 
  private:
   const std::string name_;
-  chunks::ChunkStore store_;
-  chunks::Claims claims_;
+  repository::ChunkStore store_;
+  repository::Claims claims_;
   std::atomic<bool> garbage_{false};
   FetchPool fetcher_;
 };

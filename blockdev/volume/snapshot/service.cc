@@ -26,7 +26,7 @@ std::string making_lock(const std::string& volume_id) {
 class SnapshotService::Lease final : public device::ExportLease {
  public:
   // key: of an encrypted snapshot.
-  Lease(SnapshotService& service, chunks::Manifest manifest, ChunkFetcher& fetcher,
+  Lease(SnapshotService& service, repository::Manifest manifest, ChunkFetcher& fetcher,
         const std::optional<crypto::Secret>& key, SharedLock reading)
       : service_(service),
         name_(manifest.name),
@@ -110,7 +110,7 @@ std::vector<worker::Job> SnapshotService::workers() {
 }
 
 std::string SnapshotService::random_id() {
-  std::array<std::byte, chunks::kIdDigits / 2> raw;
+  std::array<std::byte, repository::kIdDigits / 2> raw;
   const MutexLock lock(mutex_);
   random_.fill(raw);
   return codec::to_hex(Bytes(raw));
@@ -214,7 +214,7 @@ Result<uint64_t> SnapshotService::create(const std::string& volume, const std::s
     request.name = fmt::format("{}-{}-{}", info.name, seconds.time_since_epoch().count(),
                                request.id.substr(0, 4));
   }
-  TRY(chunks::check_snapshot_name(request.name));
+  TRY(repository::check_snapshot_name(request.name));
   // No other server has a volume of this host, so a restart need not wait for its lock to run out.
   auto taken = (info.in_cluster ? peers() : alone_).lock(making_lock(info.id), {});
   if (!taken.ok()) {
@@ -235,9 +235,9 @@ Result<uint64_t> SnapshotService::create(const std::string& volume, const std::s
   return jobs_.begin(fmt::format("snapshot {} of {}", request.name, info.name), std::move(work));
 }
 
-Result<chunks::Manifest> SnapshotService::snapshot_here(const Snapshotter::Request& request,
-                                                        Repository& repository,
-                                                        JobProgress& progress) {
+Result<repository::Manifest> SnapshotService::snapshot_here(const Snapshotter::Request& request,
+                                                            Repository& repository,
+                                                            JobProgress& progress) {
   TRY_ASSIGN(const auto hold, deps_.catalog.hold(request.volume_name));
   TrackedDevice* const device = open_.find(request.volume_id);
   if (device == nullptr) {
@@ -249,12 +249,12 @@ Result<chunks::Manifest> SnapshotService::snapshot_here(const Snapshotter::Reque
 Result<std::string> SnapshotService::make_snapshot(const Snapshotter::Request& request,
                                                    Repository& repository, JobProgress& progress) {
   const auto there = deps_.catalog.in_cluster(request.volume_name);
-  TRY_ASSIGN(const chunks::Manifest made,
+  TRY_ASSIGN(const repository::Manifest made,
              there.ok() ? snapshot_in_cluster(request, *there, repository, progress)
                         : snapshot_here(request, repository, progress));
   log::info("snapshot.created", {{"snapshot", made.name}, {"volume", made.volume_name}});
   return fmt::format("snapshot {} of {}: {} of data, {} of it new", made.name, made.volume_name,
-                     format_size(made.chunks.size() * chunks::kChunkBytes),
+                     format_size(made.chunks.size() * repository::kChunkBytes),
                      format_size(made.new_bytes));
 }
 
@@ -262,7 +262,7 @@ Result<volume::VolumeInfo> SnapshotService::restore(const std::string& name,
                                                     const std::string& location,
                                                     const std::string& volume,
                                                     const RestoreOptions& options) {
-  TRY(chunks::check_snapshot_name(name));
+  TRY(repository::check_snapshot_name(name));
   TRY(volume::check_volume_name(volume));
   TRY_ASSIGN(Repository * from, repository(location));
   RestoreOptions wanted = options;
@@ -288,7 +288,7 @@ Result<volume::VolumeInfo> SnapshotService::restore_claimed(const std::string& n
                                                             const std::string& create_claim,
                                                             const std::string& volume,
                                                             const RestoreOptions& wanted) {
-  TRY_ASSIGN(const chunks::Manifest manifest, repository.store().manifest(name));
+  TRY_ASSIGN(const repository::Manifest manifest, repository.store().manifest(name));
   if (wanted.size_bytes != 0 && wanted.size_bytes < manifest.size_bytes) {
     return Error(Code::kInvalidArgument,
                  fmt::format("the snapshot is of {}, more than the {} that the volume is to have",
@@ -299,7 +299,7 @@ Result<volume::VolumeInfo> SnapshotService::restore_claimed(const std::string& n
   }
   const std::string& id = wanted.id;
   const std::string claim = repository.claims().volume_key(id);
-  const Status claimed = repository.claims().renew(claim, chunks::encode_manifest(manifest));
+  const Status claimed = repository.claims().renew(claim, repository::encode_manifest(manifest));
   const DataKey& data_key = wanted.data_key ? wanted.data_key : manifest.data_key;
   const bool reencrypted = data_key != manifest.data_key;
   volume::CreateOptions options{
@@ -315,7 +315,7 @@ Result<volume::VolumeInfo> SnapshotService::restore_claimed(const std::string& n
     return made;
   }
   queue_.begin_use(repository.name(), id);
-  const uint64_t bytes = manifest.chunks.size() * chunks::kChunkBytes;
+  const uint64_t bytes = manifest.chunks.size() * repository::kChunkBytes;
   hydrator_.add({.volume_id = id,
                  .volume = made->name,
                  .snapshot = name,
@@ -329,7 +329,7 @@ Result<volume::VolumeInfo> SnapshotService::restore_claimed(const std::string& n
 
 Result<std::unique_ptr<device::ExportLease>> SnapshotService::lease(const std::string& name) {
   TRY_ASSIGN(Repository * own, repository(std::string(kOwnLocation)));
-  TRY_ASSIGN(chunks::Manifest manifest, own->store().manifest(name));
+  TRY_ASSIGN(repository::Manifest manifest, own->store().manifest(name));
   std::optional<crypto::Secret> key;
   if (manifest.data_key) {
     TRY_ASSIGN(key, open_data_key(data_keys(), *manifest.data_key));

@@ -82,7 +82,7 @@ struct RestoreOptions {
 class SnapshotService final : public volume::VolumeHooks {
  public:
   // Creates the backend for a location, without accessing it.
-  using MakeBackend = std::function<Result<std::unique_ptr<chunks::RepositoryBackend>>(
+  using MakeBackend = std::function<Result<std::unique_ptr<repository::RepositoryBackend>>(
       const std::string& location)>;
   struct Deps {
     io::FileSystem& files;
@@ -145,9 +145,9 @@ class SnapshotService final : public volume::VolumeHooks {
   // For a caller that itself removes all snapshots in this server's buckets: drops the state about
   // them. kConflict while one is exported.
   [[nodiscard]] Status forget_own();
-  [[nodiscard]] Result<std::vector<chunks::ChangedRange>> diff(const std::string& from,
-                                                               const std::string& to,
-                                                               const std::string& location);
+  [[nodiscard]] Result<std::vector<repository::ChangedRange>> diff(const std::string& from,
+                                                                   const std::string& to,
+                                                                   const std::string& location);
   // A new volume that begins as the snapshot; it can be used at once.
   [[nodiscard]] Result<volume::VolumeInfo> restore(const std::string& name,
                                                    const std::string& location,
@@ -183,9 +183,9 @@ class SnapshotService final : public volume::VolumeHooks {
 
   [[nodiscard]] Result<std::string> make_snapshot(const Snapshotter::Request& request,
                                                   Repository& repository, JobProgress& progress);
-  [[nodiscard]] Result<chunks::Manifest> snapshot_here(const Snapshotter::Request& request,
-                                                       Repository& repository,
-                                                       JobProgress& progress);
+  [[nodiscard]] Result<repository::Manifest> snapshot_here(const Snapshotter::Request& request,
+                                                           Repository& repository,
+                                                           JobProgress& progress);
   [[nodiscard]] Result<std::string> copy_now(const std::string& name, Repository& repository,
                                              const CopyOptions& options, JobProgress& progress);
   [[nodiscard]] Result<std::string> verify_now(const std::string& name, Repository& repository,
@@ -195,11 +195,10 @@ class SnapshotService final : public volume::VolumeHooks {
                                                            const std::string& claim,
                                                            const std::string& volume,
                                                            const RestoreOptions& options);
-  [[nodiscard]] Result<chunks::Manifest> snapshot_in_cluster(const Snapshotter::Request& request,
-                                                             const volume::ClusterVolume& volume,
-                                                             Repository& repository,
-                                                             JobProgress& progress);
-  [[nodiscard]] Result<volume::VolumeInfo> restore_in_cluster(const chunks::Manifest& manifest,
+  [[nodiscard]] Result<repository::Manifest> snapshot_in_cluster(
+      const Snapshotter::Request& request, const volume::ClusterVolume& volume,
+      Repository& repository, JobProgress& progress);
+  [[nodiscard]] Result<volume::VolumeInfo> restore_in_cluster(const repository::Manifest& manifest,
                                                               Repository& repository,
                                                               const std::string& claim,
                                                               const std::string& volume,
@@ -220,7 +219,8 @@ class SnapshotService final : public volume::VolumeHooks {
   const Deps deps_;
   worker::Peers alone_;
   OpenVolumes open_;
-  const std::shared_ptr<chunks::ClaimSet> held_claims_ = std::make_shared<chunks::ClaimSet>();
+  const std::shared_ptr<repository::ClaimSet> held_claims_ =
+      std::make_shared<repository::ClaimSet>();
   CollectQueue queue_;
   Mutex mutex_;
   bool stopping_ GUARDED_BY(mutex_) = false;

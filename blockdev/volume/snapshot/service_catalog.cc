@@ -18,7 +18,7 @@ std::string reading_lock(const std::string& name, int number) {
 
 Result<SnapshotInfo> SnapshotService::show(const std::string& name, const std::string& location) {
   TRY_ASSIGN(Repository * from, repository(location));
-  TRY_ASSIGN(const chunks::Manifest manifest, from->store().manifest(name));
+  TRY_ASSIGN(const repository::Manifest manifest, from->store().manifest(name));
   return SnapshotInfo{.name = manifest.name,
                       .id = manifest.id,
                       .volume_name = manifest.volume_name,
@@ -26,7 +26,7 @@ Result<SnapshotInfo> SnapshotService::show(const std::string& name, const std::s
                       .parent_id = manifest.parent_id,
                       .size_bytes = manifest.size_bytes,
                       .created_ms = manifest.created_ms,
-                      .data_bytes = manifest.chunks.size() * chunks::kChunkBytes,
+                      .data_bytes = manifest.chunks.size() * repository::kChunkBytes,
                       .new_bytes = manifest.new_bytes,
                       .data_key = manifest.data_key};
 }
@@ -35,7 +35,7 @@ Result<std::vector<SnapshotInfo>> SnapshotService::list(const std::string& locat
   TRY_ASSIGN(Repository * from, repository(location));
   TRY_ASSIGN(const auto stored, from->store().list_manifests());
   std::vector<SnapshotInfo> out;
-  for (const chunks::StoredManifest& one : stored) {
+  for (const repository::StoredManifest& one : stored) {
     // A manifest is never changed: one of the same name, time, size and ETag is the same.
     const std::string key = fmt::format("{} {} {} {} {}", location, one.name, one.modified_ms,
                                         one.size_bytes, one.etag);
@@ -63,7 +63,7 @@ Result<std::vector<SnapshotInfo>> SnapshotService::list(const std::string& locat
       continue;
     }
     const MutexLock lock(mutex_);
-    if (known_.size() >= chunks::kSnapshotsMax) known_.clear();
+    if (known_.size() >= repository::kSnapshotsMax) known_.clear();
     known_[key] = *info;
     out.push_back(std::move(info).value());
   }
@@ -129,13 +129,13 @@ Status SnapshotService::forget_own() {
                fmt::format("the snapshot '{}' is still being read", exported_.begin()->first));
 }
 
-Result<std::vector<chunks::ChangedRange>> SnapshotService::diff(const std::string& from,
-                                                                const std::string& to,
-                                                                const std::string& location) {
+Result<std::vector<repository::ChangedRange>> SnapshotService::diff(const std::string& from,
+                                                                    const std::string& to,
+                                                                    const std::string& location) {
   TRY_ASSIGN(Repository * repository, repository(location));
-  TRY_ASSIGN(const chunks::Manifest a, repository->store().manifest(from));
-  TRY_ASSIGN(const chunks::Manifest b, repository->store().manifest(to));
-  return chunks::changed_ranges(a, b);
+  TRY_ASSIGN(const repository::Manifest a, repository->store().manifest(from));
+  TRY_ASSIGN(const repository::Manifest b, repository->store().manifest(to));
+  return repository::changed_ranges(a, b);
 }
 
 Result<uint64_t> SnapshotService::verify(const std::string& name, const std::string& location) {
@@ -149,15 +149,15 @@ Result<uint64_t> SnapshotService::verify(const std::string& name, const std::str
 
 Result<std::string> SnapshotService::verify_now(const std::string& name, Repository& repository,
                                                 JobProgress& progress) {
-  TRY_ASSIGN(const chunks::Manifest manifest, repository.store().manifest(name));
+  TRY_ASSIGN(const repository::Manifest manifest, repository.store().manifest(name));
   TRY_ASSIGN(ChunkBuffer buffer, ChunkBuffer::create());
-  progress.total_bytes.store(manifest.chunks.size() * chunks::kChunkBytes);
+  progress.total_bytes.store(manifest.chunks.size() * repository::kChunkBytes);
   uint64_t bad = 0;
   std::string first;
-  for (const chunks::ManifestEntry& entry : manifest.chunks) {
+  for (const repository::ManifestEntry& entry : manifest.chunks) {
     if (progress.cancelled.load()) return Error(Code::kConflict, "cancelled");
     const Status got = repository.store().get_chunk(entry.id, buffer.bytes());
-    progress.done_bytes.fetch_add(chunks::kChunkBytes);
+    progress.done_bytes.fetch_add(repository::kChunkBytes);
     if (got.ok()) continue;
     const Code code = got.error().code;
     if (code != Code::kNotFound && code != Code::kCorrupt) return got.error();

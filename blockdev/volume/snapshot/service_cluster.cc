@@ -37,10 +37,9 @@ Result<bool> SnapshotService::can_resume(const std::string& volume, const std::s
   return instant.has_value();
 }
 
-Result<chunks::Manifest> SnapshotService::snapshot_in_cluster(const Snapshotter::Request& request,
-                                                              const volume::ClusterVolume& volume,
-                                                              Repository& repository,
-                                                              JobProgress& progress) {
+Result<repository::Manifest> SnapshotService::snapshot_in_cluster(
+    const Snapshotter::Request& request, const volume::ClusterVolume& volume,
+    Repository& repository, JobProgress& progress) {
   if (request.common && !peers().shared()) {
     return Error(Code::kUnsupported,
                  "volumes on Ceph have a common instant with others only on a server with --store");
@@ -57,7 +56,7 @@ Result<chunks::Manifest> SnapshotService::snapshot_in_cluster(const Snapshotter:
 }
 
 // Copies all data before the volume appears, because peers could not fetch missing chunks.
-Result<volume::VolumeInfo> SnapshotService::restore_in_cluster(const chunks::Manifest& manifest,
+Result<volume::VolumeInfo> SnapshotService::restore_in_cluster(const repository::Manifest& manifest,
                                                                Repository& repository,
                                                                const std::string& claim,
                                                                const std::string& volume,
@@ -70,11 +69,11 @@ Result<volume::VolumeInfo> SnapshotService::restore_in_cluster(const chunks::Man
       TRY_ASSIGN(auto made, Reencryptor::make(data_keys(), manifest.data_key, data_key));
       const std::shared_ptr<Reencryptor> reencryptor = std::move(made);
       return ChunkWork([&, reencryptor](size_t item, MutableBytes buffer) -> Status {
-        const chunks::ManifestEntry& entry = manifest.chunks[item];
+        const repository::ManifestEntry& entry = manifest.chunks[item];
         TRY(repository.store().get_chunk(entry.id, buffer));
         if (reencryptor) reencryptor->apply(entry.index, buffer);
-        const uint64_t inside = chunks::bytes_of_chunk(entry.index, manifest.size_bytes);
-        return into.write(entry.index * chunks::kChunkBytes, Bytes(buffer).first(inside));
+        const uint64_t inside = repository::bytes_of_chunk(entry.index, manifest.size_bytes);
+        return into.write(entry.index * repository::kChunkBytes, Bytes(buffer).first(inside));
       });
     };
     return run_chunk_workers(manifest.chunks.size(), make_copy,

@@ -13,7 +13,7 @@ constexpr std::chrono::milliseconds kCollectPause{200};
 constexpr int kCollectTries = 300;
 
 Result<std::string> collect_now(Repository& repository, const JobProgress& progress) {
-  chunks::Collector collector(repository.store(), repository.claims());
+  repository::Collector collector(repository.store(), repository.claims());
   int tries = 0;
   for (;;) {
     if (progress.cancelled.load()) return Error(Code::kConflict, "cancelled");
@@ -23,7 +23,7 @@ Result<std::string> collect_now(Repository& repository, const JobProgress& progr
     if (more.error().code != Code::kBusy || ++tries == kCollectTries) return more.error();
     std::this_thread::sleep_for(kCollectPause);
   }
-  const chunks::Collector::Totals& totals = collector.totals();
+  const repository::Collector::Totals& totals = collector.totals();
   return fmt::format("{} manifests name {} chunks; {} that nobody needs were removed",
                      totals.manifests, totals.kept, totals.removed);
 }
@@ -93,7 +93,7 @@ void SnapshotService::end_use(Repository& repository, const std::string& id, boo
 
 Status SnapshotService::drop_claim(const std::string& server_id, const std::string& id) {
   TRY_ASSIGN(Repository * own, repository(std::string(kOwnLocation)));
-  TRY(own->store().backend().remove(chunks::Claims::create_key(server_id, id)));
+  TRY(own->store().backend().remove(repository::Claims::create_key(server_id, id)));
   own->flag_garbage();
   return {};
 }

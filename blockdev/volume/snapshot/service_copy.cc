@@ -19,7 +19,7 @@ constexpr std::chrono::minutes kCopyCollectorWaitMax{10};
 Result<uint64_t> SnapshotService::copy_encrypted(const std::string& name,
                                                  const std::string& location,
                                                  const CopyOptions& options) {
-  TRY(chunks::check_snapshot_name(options.name));
+  TRY(repository::check_snapshot_name(options.name));
   TRY_ASSIGN(Repository * from, repository(location));
   TRY_ASSIGN(const bool there, from->store().has_manifest(name));
   if (!there) return Error(Code::kNotFound, fmt::format("there is no snapshot '{}'", name));
@@ -42,30 +42,30 @@ Result<uint64_t> SnapshotService::copy_encrypted(const std::string& name,
 
 Result<std::string> SnapshotService::copy_now(const std::string& name, Repository& repository,
                                               const CopyOptions& options, JobProgress& progress) {
-  TRY_ASSIGN(const chunks::Manifest source, repository.store().manifest(name));
-  chunks::Manifest out{.name = options.name,
-                       .id = options.id,
-                       .volume_name = std::string(kNoVolumeName),
-                       .volume_id = std::string(kNoVolumeId),
-                       .parent_id = source.id,
-                       .size_bytes = source.size_bytes,
-                       .created_ms = deps_.clock.wall_now().time_since_epoch().count(),
-                       .data_key = options.data_key,
-                       .chunks = source.chunks};
-  progress.total_bytes.store(source.chunks.size() * chunks::kChunkBytes);
+  TRY_ASSIGN(const repository::Manifest source, repository.store().manifest(name));
+  repository::Manifest out{.name = options.name,
+                           .id = options.id,
+                           .volume_name = std::string(kNoVolumeName),
+                           .volume_id = std::string(kNoVolumeId),
+                           .parent_id = source.id,
+                           .size_bytes = source.size_bytes,
+                           .created_ms = deps_.clock.wall_now().time_since_epoch().count(),
+                           .data_key = options.data_key,
+                           .chunks = source.chunks};
+  progress.total_bytes.store(source.chunks.size() * repository::kChunkBytes);
   std::atomic<uint64_t> stored{0};
   const std::function<Result<ChunkWork>()> make_copy = [&]() -> Result<ChunkWork> {
     TRY_ASSIGN(auto made, Reencryptor::make(data_keys(), source.data_key, options.data_key));
     const std::shared_ptr<Reencryptor> reencryptor = std::move(made);
     return ChunkWork([&, reencryptor](size_t item, MutableBytes buffer) -> Status {
       if (progress.cancelled.load()) return Error(Code::kConflict, "the copy was cancelled");
-      chunks::ManifestEntry& entry = out.chunks[item];
+      repository::ManifestEntry& entry = out.chunks[item];
       TRY(repository.store().get_chunk(entry.id, buffer));
       if (reencryptor) reencryptor->apply(entry.index, buffer);
-      entry.id = chunks::chunk_id(buffer);
+      entry.id = repository::chunk_id(buffer);
       TRY_ASSIGN(const bool added, repository.store().put_chunk(entry.id, buffer));
-      if (added) stored.fetch_add(chunks::kChunkBytes);
-      progress.done_bytes.fetch_add(chunks::kChunkBytes);
+      if (added) stored.fetch_add(repository::kChunkBytes);
+      progress.done_bytes.fetch_add(repository::kChunkBytes);
       return {};
     });
   };
@@ -77,7 +77,7 @@ Result<std::string> SnapshotService::copy_now(const std::string& name, Repositor
   TRY(repository.store().put_manifest(out));
   log::info("snapshot.copied", {{"snapshot", out.name}, {"from", name}});
   return fmt::format("snapshot {}: a copy of {}, encrypted with another key: {}", out.name, name,
-                     format_size(out.chunks.size() * chunks::kChunkBytes));
+                     format_size(out.chunks.size() * repository::kChunkBytes));
 }
 
 }  // namespace strata::snapshot

@@ -37,10 +37,10 @@ Status SlowPath::start() {
   const bool plain = !state_->tracks() && state_->origin() == nullptr;
   if (plain) return {};
   device_.all_open_.store(false, std::memory_order_release);
-  if (const chunks::Manifest* origin = state_->origin(); origin != nullptr) {
+  if (const repository::Manifest* origin = state_->origin(); origin != nullptr) {
     CHECK(fetcher_ != nullptr, "a volume that is restored lazily needs a fetcher");
     device_.present_->set_range({0, Bitmap::kBits});
-    for (const chunks::ManifestEntry& entry : origin->chunks) {
+    for (const repository::ManifestEntry& entry : origin->chunks) {
       if (state_->hydrated(entry.index)) continue;
       device_.present_->clear(entry.index);
       // A damaged page of the changes counts as all changed, which must not open what is absent.
@@ -189,7 +189,7 @@ void SlowPath::open_for(const std::vector<Demand>& writes) {
 ChunkRange SlowPath::widen_to_region(ChunkRange range) const {
   const uint64_t first = range.first / kRegionChunks * kRegionChunks;
   const ChunkRange all{
-      first, std::min(first + kRegionChunks, chunks::chunks_of(device_.geometry().size_bytes))};
+      first, std::min(first + kRegionChunks, repository::chunks_of(device_.geometry().size_bytes))};
   // What is not in the image yet must not count as changed.
   if (device_.hydrating() || range.end > all.end) return range;
   return device_.marked_->count(all) < kRegionMarkedMin ? range : all;

@@ -8,11 +8,11 @@
 namespace strata::snapshot {
 
 void SlowPath::start_fetches(ChunkRange range) {
-  const chunks::Manifest& origin = *state_->origin();
+  const repository::Manifest& origin = *state_->origin();
   for (auto chunk = device_.present_->find(range, false); chunk && fetching_.size() < kFetchesMax;
        chunk = device_.present_->find({*chunk + 1, range.end}, false)) {
     if (!fetching_.insert(*chunk).second) continue;
-    const chunks::ChunkId* id = origin.find(*chunk);
+    const repository::ChunkId* id = origin.find(*chunk);
     CHECK(id != nullptr, "only chunks of the origin are ever absent");
     {
       const MutexLock lock(mutex_);

@@ -126,21 +126,22 @@ void SnapshotDevice::keep(uint64_t chunk, ChunkBuffer bytes) {
 }
 
 void SnapshotDevice::fill(IoRequest& request, uint64_t chunk, Bytes bytes) const {
-  const uint64_t start = std::max(request.offset, chunk * chunks::kChunkBytes);
-  const uint64_t end = std::min(request.offset + request.length, (chunk + 1) * chunks::kChunkBytes);
+  const uint64_t start = std::max(request.offset, chunk * repository::kChunkBytes);
+  const uint64_t end =
+      std::min(request.offset + request.length, (chunk + 1) * repository::kChunkBytes);
   std::byte* const to = request.buffer.data() + (start - request.offset);
   if (bytes.empty()) {
     std::memset(to, 0, end - start);
   } else {
-    std::memcpy(to, bytes.data() + (start - chunk * chunks::kChunkBytes), end - start);
+    std::memcpy(to, bytes.data() + (start - chunk * repository::kChunkBytes), end - start);
   }
 }
 
 void SnapshotDevice::report_status(IoRequest& request) const {
   const uint64_t end = request.offset + request.length;
   for (uint64_t at = request.offset; at < end;) {
-    const uint64_t chunk = at / chunks::kChunkBytes;
-    const uint64_t next = std::min(end, (chunk + 1) * chunks::kChunkBytes);
+    const uint64_t chunk = at / repository::kChunkBytes;
+    const uint64_t next = std::min(end, (chunk + 1) * repository::kChunkBytes);
     const bool zero = manifest_.find(chunk) == nullptr;
     device::Extent* last =
         request.extent_count == 0 ? nullptr : &request.extents[request.extent_count - 1];
@@ -157,13 +158,13 @@ void SnapshotDevice::report_status(IoRequest& request) const {
 // state.piece counts the chunks that the request still waits for.
 bool SnapshotDevice::read(IoRequest& request, QueueState& queue_state) {
   request.state.context = &queue_state;
-  std::vector<std::pair<uint64_t, const chunks::ChunkId*>> to_fetch;
+  std::vector<std::pair<uint64_t, const repository::ChunkId*>> to_fetch;
   {
     const MutexLock lock(mutex_);
     if (request.length == 0) return true;
-    const uint64_t last = (request.offset + request.length - 1) / chunks::kChunkBytes;
-    for (uint64_t chunk = request.offset / chunks::kChunkBytes; chunk <= last; ++chunk) {
-      const chunks::ChunkId* id = manifest_.find(chunk);
+    const uint64_t last = (request.offset + request.length - 1) / repository::kChunkBytes;
+    for (uint64_t chunk = request.offset / repository::kChunkBytes; chunk <= last; ++chunk) {
+      const repository::ChunkId* id = manifest_.find(chunk);
       const ChunkBuffer* bytes = id == nullptr ? nullptr : kept(chunk);
       if (id == nullptr || bytes != nullptr) {
         fill(request, chunk, bytes == nullptr ? Bytes() : bytes->bytes());

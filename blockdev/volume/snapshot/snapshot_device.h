@@ -25,7 +25,7 @@ class SnapshotDevice final : public device::BlockDevice {
   // Chunks kept in memory: 16 MiB.
   static constexpr size_t kKeptChunks = 32;
 
-  SnapshotDevice(chunks::Manifest manifest, ChunkFetcher& fetcher)
+  SnapshotDevice(repository::Manifest manifest, ChunkFetcher& fetcher)
       : manifest_(std::move(manifest)), fetcher_(fetcher) {}
   ~SnapshotDevice() override;
 
@@ -36,7 +36,7 @@ class SnapshotDevice final : public device::BlockDevice {
     return {.read_only = true, .trim = false, .write_zeroes = false, .block_status = true};
   }
   [[nodiscard]] Result<std::unique_ptr<device::BlockQueue>> open_queue(ring::Ring& ring) override;
-  [[nodiscard]] const chunks::Manifest& manifest() const noexcept { return manifest_; }
+  [[nodiscard]] const repository::Manifest& manifest() const noexcept { return manifest_; }
 
  private:
   friend class SnapshotQueue;
@@ -54,7 +54,7 @@ class SnapshotDevice final : public device::BlockDevice {
   void keep(uint64_t chunk, ChunkBuffer bytes) REQUIRES(mutex_);
   [[nodiscard]] const ChunkBuffer* kept(uint64_t chunk) REQUIRES(mutex_);
 
-  const chunks::Manifest manifest_;
+  const repository::Manifest manifest_;
   ChunkFetcher& fetcher_;
   Mutex mutex_;
   std::condition_variable idle_;

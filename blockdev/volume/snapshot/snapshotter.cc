@@ -16,8 +16,8 @@
 namespace strata::snapshot {
 namespace {
 
-using chunks::Manifest;
-using chunks::ManifestEntry;
+using repository::Manifest;
+using repository::ManifestEntry;
 
 constexpr std::chrono::minutes kCollectorWaitMax{10};
 constexpr std::chrono::minutes kReadyWaitMax{1};
@@ -34,7 +34,7 @@ constexpr int kCopierNice = 10;
 }  // namespace
 
 Result<Manifest> Snapshotter::run(const Request& request) {
-  TRY(chunks::check_snapshot_name(request.name));
+  TRY(repository::check_snapshot_name(request.name));
   const std::string claim = repository_.claims().create_key(request.id);
   TRY(repository_.claims().enter(claim, as_bytes(request.name), Deadline::after(kCollectorWaitMax),
                                  std::chrono::milliseconds(200),
@@ -90,13 +90,13 @@ Result<Manifest> Snapshotter::run_claimed(const Request& request, const std::str
     bucket_.set_rate(request.rate, std::chrono::steady_clock::now());
   }
   Status done = skip_zeroes();
-  progress_.total_bytes.store(volume.copies().total() * chunks::kChunkBytes);
+  progress_.total_bytes.store(volume.copies().total() * repository::kChunkBytes);
   if (done.ok()) done = copy(base, request, claim, throttle ? &*throttle : nullptr);
   if (done.ok()) done = flush_image();
   Manifest manifest;
   if (done.ok()) {
     manifest = make_manifest(request, base, created_ms);
-    if (manifest.chunks.size() > chunks::kManifestChunksMax) {
+    if (manifest.chunks.size() > repository::kManifestChunksMax) {
       done = Error(Code::kTooLarge, "the volume holds more data than one snapshot can name: 1 TiB");
     }
   }
@@ -196,19 +196,19 @@ Status Snapshotter::copy_chunk(const Manifest* base, BlockingIo& image,
   TRY(pause_for_rate());
   TRY_ASSIGN(const auto chunk, device_.slow_path().copies().next(image, buffer));
   CHECK(chunk.has_value(), "a snapshot has as many chunks to copy as were counted");
-  std::optional<chunks::ChunkId> id;
-  if (!is_zero(buffer)) id = chunks::chunk_id(buffer);
+  std::optional<repository::ChunkId> id;
+  if (!is_zero(buffer)) id = repository::chunk_id(buffer);
   if (copier != nullptr) copier->pass();
-  const chunks::ChunkId* before = base == nullptr ? nullptr : base->find(*chunk);
+  const repository::ChunkId* before = base == nullptr ? nullptr : base->find(*chunk);
   bool stored = false;
   if (id &&
       (before == nullptr || *before != *id || std::ranges::binary_search(suspects_, *chunk))) {
     TRY_ASSIGN(stored, repository_.store().put_chunk(*id, buffer));
   }
-  progress_.done_bytes.fetch_add(chunks::kChunkBytes);
+  progress_.done_bytes.fetch_add(repository::kChunkBytes);
   const MutexLock lock(mutex_);
   if (id) entries_.push_back({static_cast<uint32_t>(*chunk), *id});
-  if (stored) new_bytes_ += chunks::kChunkBytes;
+  if (stored) new_bytes_ += repository::kChunkBytes;
   return {};
 }
 
@@ -218,7 +218,7 @@ Status Snapshotter::pause_for_rate() {
   {
     const MutexLock lock(mutex_);
     ready = bucket_.ready();
-    bucket_.take(chunks::kChunkBytes, std::chrono::steady_clock::now());
+    bucket_.take(repository::kChunkBytes, std::chrono::steady_clock::now());
   }
   for (;;) {
     if (progress_.cancelled.load()) return Error(Code::kConflict, "the snapshot was cancelled");

@@ -58,25 +58,26 @@ class Snapshotter {
       : device_(device), repository_(repository), clock_(clock), progress_(progress) {}
 
   // kAlreadyExists for a name that is taken; kConflict if it was cancelled.
-  [[nodiscard]] Result<chunks::Manifest> run(const Request& request);
+  [[nodiscard]] Result<repository::Manifest> run(const Request& request);
 
  private:
-  [[nodiscard]] Result<chunks::Manifest> run_claimed(const Request& request,
-                                                     const std::string& claim);
-  [[nodiscard]] std::optional<chunks::Manifest> find_base(const DataKey& data_key);
+  [[nodiscard]] Result<repository::Manifest> run_claimed(const Request& request,
+                                                         const std::string& claim);
+  [[nodiscard]] std::optional<repository::Manifest> find_base(const DataKey& data_key);
   [[nodiscard]] Status make_present(bool whole);
   [[nodiscard]] Pacer measure_clients(const ClientActivity& before);
   // throttle: null if the copying never pauses.
-  [[nodiscard]] Status copy(const chunks::Manifest* base, const Request& request,
+  [[nodiscard]] Status copy(const repository::Manifest* base, const Request& request,
                             const std::string& claim, CopierThrottle* throttle);
   [[nodiscard]] Status skip_zeroes();
   [[nodiscard]] Status flush_image();
   void keep_ahead();
-  [[nodiscard]] Status copy_chunk(const chunks::Manifest* base, BlockingIo& image,
+  [[nodiscard]] Status copy_chunk(const repository::Manifest* base, BlockingIo& image,
                                   CopierThrottle::Copier* copier, MutableBytes buffer);
   [[nodiscard]] Status pause_for_rate();
-  [[nodiscard]] chunks::Manifest make_manifest(const Request& request, const chunks::Manifest* base,
-                                               int64_t created_ms);
+  [[nodiscard]] repository::Manifest make_manifest(const Request& request,
+                                                   const repository::Manifest* base,
+                                                   int64_t created_ms);
 
   TrackedDevice& device_;
   Repository& repository_;
@@ -84,7 +85,7 @@ class Snapshotter {
   JobProgress& progress_;
   std::vector<uint32_t> suspects_;  // of the base, ascending; set before the copiers start
   Mutex mutex_;
-  std::vector<chunks::ManifestEntry> entries_ GUARDED_BY(mutex_);
+  std::vector<repository::ManifestEntry> entries_ GUARDED_BY(mutex_);
   uint64_t new_bytes_ GUARDED_BY(mutex_) = 0;
   worker::TokenBucket bucket_ GUARDED_BY(mutex_){0};
 };

@@ -130,7 +130,7 @@ class TrackedDevice final : public device::BlockDevice {
 // The chunks that bytes [offset, offset + length) touch.
 [[nodiscard]] inline ChunkRange chunks_touched(uint64_t offset, uint64_t length) noexcept {
   if (length == 0) return {};
-  return {offset / chunks::kChunkBytes, (offset + length - 1) / chunks::kChunkBytes + 1};
+  return {offset / repository::kChunkBytes, (offset + length - 1) / repository::kChunkBytes + 1};
 }
 
 }  // namespace strata::snapshot

@@ -80,7 +80,7 @@ void TrackedQueue::start_status(IoRequest& request) noexcept {
   const ChunkRange range = chunks_touched(request.offset, request.length);
   const bool is_there = device_.present_->test(range.first);
   if (const auto end = device_.present_->find(range, !is_there)) {
-    request.length = *end * chunks::kChunkBytes - request.offset;
+    request.length = *end * repository::kChunkBytes - request.offset;
   }
   if (is_there) return image_->submit(request);
   request.extents.front() = {.length = request.length};

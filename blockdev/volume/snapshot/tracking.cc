@@ -34,7 +34,7 @@ std::vector<std::string_view> words(std::string_view text) {
 }
 
 bool is_id(std::string_view text) {
-  return text.size() == chunks::kIdDigits && std::all_of(text.begin(), text.end(), [](char c) {
+  return text.size() == repository::kIdDigits && std::all_of(text.begin(), text.end(), [](char c) {
            return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
          });
 }
@@ -47,7 +47,7 @@ std::string reference_text(const std::optional<SnapshotReference>& reference) {
 Status read_reference(std::string_view text, std::optional<SnapshotReference>& out) {
   if (text == kNone) return {};
   const auto parts = words(text);
-  if (parts.size() != 3 || !is_id(parts[0]) || !chunks::check_snapshot_name(parts[1]).ok() ||
+  if (parts.size() != 3 || !is_id(parts[0]) || !repository::check_snapshot_name(parts[1]).ok() ||
       !check_location(parts[2]).ok()) {
     return corrupt("a snapshot is not 'ID NAME PLACE'");
   }

@@ -25,7 +25,7 @@ constexpr size_t kHeadBytesMax = 2 * kKiB;
 constexpr uint32_t kPageStripes = 16;
 constexpr uint32_t kPageBlocks = 32;
 constexpr size_t kPageBytesMax = 4 * kKiB;
-constexpr size_t kPagesMax = chunks::kManifestChunksMax;
+constexpr size_t kPagesMax = repository::kManifestChunksMax;
 constexpr size_t kPagesRemovedAtOnce = 128;
 constexpr size_t kUploadOwnersMax = 10'000;
 
@@ -66,7 +66,7 @@ Result<std::pair<UploadSpec, size_t>> decode_spec(std::string_view text) {
   if (version == 2) spec.data_key = volume::take_data_key(rest);
   // Accept only the canonical form, checksum included.
   const std::string again = encode_spec(spec);
-  const bool good = text.starts_with(again) && chunks::check_snapshot_name(spec.name).ok() &&
+  const bool good = text.starts_with(again) && repository::check_snapshot_name(spec.name).ok() &&
                     volume::is_volume_id(spec.id) &&
                     volume::check_volume_size(spec.size_bytes).ok() &&
                     (spec.parent_id.empty() || volume::is_volume_id(spec.parent_id));
@@ -89,18 +89,18 @@ Result<UploadHead> decode_head(Bytes text) {
 
 // Index, SHA-256, and of an encrypted upload the hidden one of the plain bytes.
 size_t record_bytes(const UploadSpec& spec) {
-  return sizeof(uint32_t) + chunks::kHashBytes * (spec.data_key ? 2 : 1);
+  return sizeof(uint32_t) + repository::kHashBytes * (spec.data_key ? 2 : 1);
 }
 
 // False for a block past the end.
 bool take_record(const UploadSpec& spec, Bytes record, UploadedBlocks& into) {
   const auto index = load_little<uint32_t>(record.data());
-  if (index >= chunks::chunks_of(spec.size_bytes)) return false;
+  if (index >= repository::chunks_of(spec.size_bytes)) return false;
   UploadedBlock& block = into[index];
   const Bytes hashes = record.subspan(sizeof index);
-  std::memcpy(block.id.hash.data(), hashes.data(), chunks::kHashBytes);
+  std::memcpy(block.id.hash.data(), hashes.data(), repository::kHashBytes);
   if (spec.data_key) {
-    std::memcpy(block.hidden.hash.data(), &hashes[chunks::kHashBytes], chunks::kHashBytes);
+    std::memcpy(block.hidden.hash.data(), &hashes[repository::kHashBytes], repository::kHashBytes);
   }
   return true;
 }
@@ -157,7 +157,7 @@ Result<UploadFile> decode_upload_file(Bytes file) {
 }
 
 std::string UploadJournal::head_key(const std::string& name) {
-  return std::string(chunks::kUploadClaims) + name;
+  return std::string(repository::kUploadClaims) + name;
 }
 
 Result<std::vector<std::string>> UploadJournal::keys(const std::string& prefix, size_t most) {
@@ -165,7 +165,7 @@ Result<std::vector<std::string>> UploadJournal::keys(const std::string& prefix, 
   for (;;) {
     TRY_ASSIGN(auto page, backend_.list(prefix, out.empty() ? std::string() : out.back()));
     if (page.empty()) return out;
-    for (chunks::BackendObject& one : page) out.push_back(std::move(one.key));
+    for (repository::BackendObject& one : page) out.push_back(std::move(one.key));
     if (out.size() > most) {
       return Error(Code::kTooLarge, fmt::format("there are over {} objects {}*", most, prefix));
     }
@@ -173,8 +173,8 @@ Result<std::vector<std::string>> UploadJournal::keys(const std::string& prefix, 
 }
 
 Result<std::vector<std::string>> UploadJournal::names() {
-  TRY_ASSIGN(std::vector<std::string> out, keys(head_key(""), chunks::kClaimsMax));
-  for (std::string& one : out) one.erase(0, chunks::kUploadClaims.size());
+  TRY_ASSIGN(std::vector<std::string> out, keys(head_key(""), repository::kClaimsMax));
+  for (std::string& one : out) one.erase(0, repository::kUploadClaims.size());
   return out;
 }
 
@@ -233,14 +233,14 @@ Result<UploadedBlocks> UploadJournal::blocks(const UploadSpec& spec) {
   return std::move(found.blocks);
 }
 
-Status UploadJournal::keep_parent(const UploadSpec& spec, const chunks::Manifest& parent) {
-  return backend_.put(upload_key(spec, "parent"), chunks::encode_manifest(parent), false);
+Status UploadJournal::keep_parent(const UploadSpec& spec, const repository::Manifest& parent) {
+  return backend_.put(upload_key(spec, "parent"), repository::encode_manifest(parent), false);
 }
 
-Result<chunks::Manifest> UploadJournal::parent(const UploadSpec& spec) {
+Result<repository::Manifest> UploadJournal::parent(const UploadSpec& spec) {
   TRY_ASSIGN(const ByteVector bytes,
-             backend_.get(upload_key(spec, "parent"), chunks::kManifestBytesMax));
-  return chunks::decode_manifest(bytes);
+             backend_.get(upload_key(spec, "parent"), repository::kManifestBytesMax));
+  return repository::decode_manifest(bytes);
 }
 
 Result<std::vector<UploadSpec>> UploadJournal::owners() {
@@ -253,7 +253,8 @@ Result<std::vector<UploadSpec>> UploadJournal::owners() {
     const std::string rest = after.substr(kUploadsPrefix.size());
     const size_t slash = rest.find('/');
     if (slash == std::string::npos) continue;
-    UploadSpec one{.name = rest.substr(0, slash), .id = rest.substr(slash + 1, chunks::kIdDigits)};
+    UploadSpec one{.name = rest.substr(0, slash),
+                   .id = rest.substr(slash + 1, repository::kIdDigits)};
     if (!after.starts_with(upload_key(one, ""))) continue;
     after = std::max(after, upload_key(one, "~"));
     out.push_back(std::move(one));

@@ -49,8 +49,8 @@ struct UploadHead {
 
 // A block's stored chunk and, if encrypted, the masked SHA-256 of its plaintext (uploads.cc).
 struct UploadedBlock {
-  chunks::ChunkId id;
-  chunks::ChunkId hidden;  // zeroes if unencrypted
+  repository::ChunkId id;
+  repository::ChunkId hidden;  // zeroes if unencrypted
   friend bool operator==(const UploadedBlock&, const UploadedBlock&) = default;
 };
 using UploadedBlocks = std::map<uint32_t, UploadedBlock>;
@@ -69,7 +69,7 @@ struct UploadFile {
 class UploadJournal {
  public:
   // The repository outlives this.
-  explicit UploadJournal(chunks::RepositoryBackend& backend) : backend_(backend) {}
+  explicit UploadJournal(repository::RepositoryBackend& backend) : backend_(backend) {}
 
   [[nodiscard]] static std::string head_key(const std::string& name);
   // The names of all uploads.
@@ -84,8 +84,8 @@ class UploadJournal {
   [[nodiscard]] Status add(const UploadSpec& spec, const UploadedBlocks& blocks);
   [[nodiscard]] Result<UploadedBlocks> blocks(const UploadSpec& spec);
   // Stores a copy of the manifest, since the parent may be deleted before the upload ends.
-  [[nodiscard]] Status keep_parent(const UploadSpec& spec, const chunks::Manifest& parent);
-  [[nodiscard]] Result<chunks::Manifest> parent(const UploadSpec& spec);
+  [[nodiscard]] Status keep_parent(const UploadSpec& spec, const repository::Manifest& parent);
+  [[nodiscard]] Result<repository::Manifest> parent(const UploadSpec& spec);
 
   // The names and ids of the uploads that have blocks or a parent here, with a head or without.
   [[nodiscard]] Result<std::vector<UploadSpec>> owners();
@@ -95,7 +95,7 @@ class UploadJournal {
  private:
   [[nodiscard]] Result<std::vector<std::string>> keys(const std::string& prefix, size_t most);
 
-  chunks::RepositoryBackend& backend_;
+  repository::RepositoryBackend& backend_;
 };
 
 }  // namespace strata::snapshot

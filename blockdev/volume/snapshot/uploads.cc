@@ -18,23 +18,24 @@ namespace {
 
 constexpr std::chrono::minutes kUploadCollectWait{1};
 
-const chunks::ChunkId& zero_chunk() {
-  static const chunks::ChunkId kZero = chunks::chunk_id(ByteVector(chunks::kChunkBytes));
+const repository::ChunkId& zero_chunk() {
+  static const repository::ChunkId kZero =
+      repository::chunk_id(ByteVector(repository::kChunkBytes));
   return kZero;
 }
 
 // Masks or unmasks the SHA-256 of a block's plaintext. Stored unmasked, it would let anyone who has
 // the same data confirm that it is here.
-chunks::ChunkId hide(const crypto::Secret& key, uint32_t index, const chunks::ChunkId& stored,
-                     const chunks::ChunkId& shown) {
+repository::ChunkId hide(const crypto::Secret& key, uint32_t index,
+                         const repository::ChunkId& stored, const repository::ChunkId& shown) {
   std::string message = "strata upload hash 1";
   std::array<std::byte, sizeof index> number;
   store_little<uint32_t>(number.data(), index);
   message += as_text(number);
   message += as_text(stored.hash);
   const std::string mask = digest::hmac_sha256(key.bytes(), as_bytes(message));
-  chunks::ChunkId out = shown;
-  for (size_t i = 0; i < chunks::kHashBytes; ++i) out.hash.at(i) ^= as_bytes(mask)[i];
+  repository::ChunkId out = shown;
+  for (size_t i = 0; i < repository::kHashBytes; ++i) out.hash.at(i) ^= as_bytes(mask)[i];
   return out;
 }
 
@@ -55,9 +56,9 @@ Status check_claim(const UploadedBlocks& blocks, const std::optional<crypto::Sec
 }
 
 // parent: empty for an upload without one.
-Result<chunks::Manifest> manifest_of(const UploadSpec& spec, const UploadedBlocks& blocks,
-                                     const chunks::Manifest& parent) {
-  chunks::Manifest out;
+Result<repository::Manifest> manifest_of(const UploadSpec& spec, const UploadedBlocks& blocks,
+                                         const repository::Manifest& parent) {
+  repository::Manifest out;
   out.name = spec.name;
   out.id = spec.id;
   out.volume_name = kNoVolumeName;
@@ -70,12 +71,12 @@ Result<chunks::Manifest> manifest_of(const UploadSpec& spec, const UploadedBlock
   for (const auto& [index, block] : blocks) {
     if (block.id != zero_chunk()) out.chunks.push_back({index, block.id});
   }
-  out.new_bytes = out.chunks.size() * chunks::kChunkBytes;
-  for (const chunks::ManifestEntry& entry : parent.chunks) {
+  out.new_bytes = out.chunks.size() * repository::kChunkBytes;
+  for (const repository::ManifestEntry& entry : parent.chunks) {
     if (!blocks.contains(entry.index)) out.chunks.push_back(entry);
   }
-  std::ranges::sort(out.chunks, {}, &chunks::ManifestEntry::index);
-  if (out.chunks.size() > chunks::kManifestChunksMax) {
+  std::ranges::sort(out.chunks, {}, &repository::ManifestEntry::index);
+  if (out.chunks.size() > repository::kManifestChunksMax) {
     return Error(Code::kTooLarge, "one snapshot can name 1 TiB of data");
   }
   return out;
@@ -112,7 +113,7 @@ Result<std::optional<unsigned>> SnapshotUploads::percent_of(const std::string& n
 }
 
 Status SnapshotUploads::begin(UploadSpec spec, const std::string& parent) {
-  TRY(chunks::check_snapshot_name(spec.name));
+  TRY(repository::check_snapshot_name(spec.name));
   TRY(volume::check_volume_size(spec.size_bytes));
   TRY_ASSIGN(Repository * own, repository());
   UploadJournal journal(own->store().backend());
@@ -127,7 +128,7 @@ Status SnapshotUploads::begin(UploadSpec spec, const std::string& parent) {
     return Error(Code::kAlreadyExists, "a snapshot of that name is being written already");
   }
   if (!parent.empty()) {
-    TRY_ASSIGN(const chunks::Manifest begins_as, own->store().manifest(parent));
+    TRY_ASSIGN(const repository::Manifest begins_as, own->store().manifest(parent));
     if (begins_as.size_bytes > spec.size_bytes) {
       return Error(Code::kInvalidArgument, "volume_size",
                    "a snapshot is not smaller than the one that it begins as");
@@ -150,12 +151,12 @@ Status SnapshotUploads::begin(UploadSpec spec, const std::string& parent) {
                        : quiesced.error();
 }
 
-Status SnapshotUploads::put(const std::string& name, uint64_t index, const chunks::ChunkId& id,
+Status SnapshotUploads::put(const std::string& name, uint64_t index, const repository::ChunkId& id,
                             Bytes bytes, unsigned percent) {
   TRY_ASSIGN(Repository * own, repository());
   UploadJournal journal(own->store().backend());
   TRY_ASSIGN(const UploadHead head, journal.head(name));
-  if (index >= chunks::chunks_of(head.spec.size_bytes)) {
+  if (index >= repository::chunks_of(head.spec.size_bytes)) {
     return Error(Code::kOutOfRange, "the block lies past the end of the snapshot");
   }
   TRY_ASSIGN(const std::optional<crypto::Secret> key, key_of(head.spec));
@@ -163,8 +164,8 @@ Status SnapshotUploads::put(const std::string& name, uint64_t index, const chunk
   if (key && id != zero_chunk()) {
     ByteVector stored(bytes.begin(), bytes.end());
     cipher::SectorCipher cipher(*key);
-    cipher::reencrypt(index * chunks::kChunkBytes, stored, nullptr, &cipher);
-    block.id = chunks::chunk_id(stored);
+    cipher::reencrypt(index * repository::kChunkBytes, stored, nullptr, &cipher);
+    block.id = repository::chunk_id(stored);
     TRY(own->store().put_chunk(block.id, stored));
   } else if (id != zero_chunk()) {
     TRY(own->store().put_chunk(id, bytes));
@@ -196,8 +197,9 @@ Status SnapshotUploads::confirm(Repository& own, const UploadSpec& spec, unsigne
 
 // There is no volume to store a chunk again from: only the client can.
 Status SnapshotUploads::check_chunks(Repository& own, const UploadHead& head,
-                                     const UploadedBlocks& written, const chunks::Manifest& parent,
-                                     const chunks::Manifest& manifest) {
+                                     const UploadedBlocks& written,
+                                     const repository::Manifest& parent,
+                                     const repository::Manifest& manifest) {
   std::vector<uint32_t> suspects;
   if (!manifest.parent_id.empty()) {
     TRY_ASSIGN(suspects, own.store().suspect_chunks(parent));
@@ -234,11 +236,11 @@ Status SnapshotUploads::complete(const std::string& name, const UploadSummary& c
   TRY_ASSIGN(const std::optional<crypto::Secret> key, key_of(head.spec));
   TRY_ASSIGN(const UploadedBlocks blocks, journal.blocks(head.spec));
   TRY(check_claim(blocks, key, claim));
-  chunks::Manifest parent;
+  repository::Manifest parent;
   if (!head.spec.parent_id.empty()) {
     TRY_ASSIGN(parent, journal.parent(head.spec));
   }
-  TRY_ASSIGN(const chunks::Manifest manifest, manifest_of(head.spec, blocks, parent));
+  TRY_ASSIGN(const repository::Manifest manifest, manifest_of(head.spec, blocks, parent));
   TRY(check_chunks(*own, head, blocks, parent, manifest));
   TRY(worker::check_held(alone.get()));
   TRY(own->store().put_manifest(manifest));

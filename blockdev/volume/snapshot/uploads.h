@@ -56,7 +56,7 @@ class SnapshotUploads final : public worker::Worker {
   [[nodiscard]] Status begin(UploadSpec spec, const std::string& parent);
   // bytes: a chunk in the clear, of that id. percent: how far the client says it is. kNotFound if
   // there is no such upload (any more), kOutOfRange for a block past its end.
-  [[nodiscard]] Status put(const std::string& name, uint64_t index, const chunks::ChunkId& id,
+  [[nodiscard]] Status put(const std::string& name, uint64_t index, const repository::ChunkId& id,
                            Bytes bytes, unsigned percent = 0);
   // After kInvalidArgument with kUploadMismatch the upload stays open.
   [[nodiscard]] Status complete(const std::string& name, const UploadSummary& claim);
@@ -86,8 +86,9 @@ class SnapshotUploads final : public worker::Worker {
   [[nodiscard]] Status confirm(Repository& own, const UploadSpec& spec, unsigned percent);
   // Reads the chunks that may be missing or damaged; kCorrupt if one is.
   [[nodiscard]] Status check_chunks(Repository& own, const UploadHead& head,
-                                    const UploadedBlocks& written, const chunks::Manifest& parent,
-                                    const chunks::Manifest& manifest);
+                                    const UploadedBlocks& written,
+                                    const repository::Manifest& parent,
+                                    const repository::Manifest& manifest);
   // Both need the upload's lock. unfinished() returns the head only if the upload is still open: a
   // server may have died between storing the manifest and removing the head.
   [[nodiscard]] Result<UploadHead> unfinished(Repository& own, const std::string& name);

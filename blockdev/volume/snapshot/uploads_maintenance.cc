@@ -29,7 +29,7 @@ Status SnapshotUploads::import_files() {
   if (!names.ok()) return names.error().code == Code::kNotFound ? Status() : names.error();
   TRY_ASSIGN(Repository * own, repository());
   for (const std::string& one : *names) {
-    if (!chunks::check_snapshot_name(one).ok() || one.ends_with(io::kTemporarySuffix)) continue;
+    if (!repository::check_snapshot_name(one).ok() || one.ends_with(io::kTemporarySuffix)) continue;
     const Status taken = import_file(*own, one);
     if (taken.ok()) continue;
     // Go on with the other uploads.
@@ -51,8 +51,8 @@ Status SnapshotUploads::import_file(Repository& own, const std::string& name) {
     UploadJournal journal(own.store().backend());
     if (!file.spec.parent_id.empty()) {
       TRY_ASSIGN(const ByteVector kept,
-                 io::read_file(deps_.files, parent_path, chunks::kManifestBytesMax));
-      TRY_ASSIGN(const chunks::Manifest parent, chunks::decode_manifest(kept));
+                 io::read_file(deps_.files, parent_path, repository::kManifestBytesMax));
+      TRY_ASSIGN(const repository::Manifest parent, repository::decode_manifest(kept));
       TRY(journal.keep_parent(file.spec, parent));
     }
     TRY(journal.add(file.spec, file.blocks));

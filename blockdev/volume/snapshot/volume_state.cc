@@ -107,9 +107,9 @@ Status VolumeState::load() {
 Status VolumeState::load_origin() {
   if (!tracking_.origin) return {};
   const std::string file = path(kOrigin);
-  const auto bytes = io::read_file(files_, file, chunks::kManifestBytesMax);
+  const auto bytes = io::read_file(files_, file, repository::kManifestBytesMax);
   if (!bytes.ok() && bytes.error().code == Code::kBusy) return bytes.error();
-  auto manifest = bytes.ok() ? chunks::decode_manifest(*bytes) : bytes.error();
+  auto manifest = bytes.ok() ? repository::decode_manifest(*bytes) : bytes.error();
   if (!manifest.ok() || manifest->id != tracking_.origin->id) {
     return Error(Code::kCorrupt, "volume_origin",
                  fmt::format("{}: it is not the manifest of the snapshot '{}'; put that there, or "
@@ -123,7 +123,7 @@ Status VolumeState::load_origin() {
 }
 
 std::vector<volume::SeedFile> VolumeState::restored(const std::string& volume_id,
-                                                    const chunks::Manifest& manifest,
+                                                    const repository::Manifest& manifest,
                                                     const std::string& location, bool reencrypted) {
   const SnapshotReference origin{manifest.id, manifest.name, location};
   Tracking tracking{.volume_id = volume_id, .base = {}, .changes = {}, .origin = origin};
@@ -138,7 +138,7 @@ std::vector<volume::SeedFile> VolumeState::restored(const std::string& volume_id
   out.push_back({std::string(kTracking), ByteVector(bytes.begin(), bytes.end())});
   out.push_back(
       {std::string(kHydration), empty_bitmap_file({BitmapKind::kHydration, volume_id, 0})});
-  out.push_back({std::string(kOrigin), chunks::encode_manifest(manifest)});
+  out.push_back({std::string(kOrigin), repository::encode_manifest(manifest)});
   return out;
 }
 

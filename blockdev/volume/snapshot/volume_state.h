@@ -43,7 +43,7 @@ class VolumeState {
   // The seed files of a volume restored from the snapshot, with nothing fetched yet. reencrypted:
   // the image's bytes differ from the snapshot's, so that cannot be the base of the next snapshot.
   [[nodiscard]] static std::vector<volume::SeedFile> restored(const std::string& volume_id,
-                                                              const chunks::Manifest& manifest,
+                                                              const repository::Manifest& manifest,
                                                               const std::string& location,
                                                               bool reencrypted = false);
 
@@ -63,7 +63,7 @@ class VolumeState {
   [[nodiscard]] Status abandon_snapshot();
 
   // The origin's manifest for a lazily restored volume; otherwise nullptr.
-  [[nodiscard]] const chunks::Manifest* origin() const noexcept {
+  [[nodiscard]] const repository::Manifest* origin() const noexcept {
     return origin_ ? &*origin_ : nullptr;
   }
   [[nodiscard]] bool hydrated(uint64_t chunk) const noexcept {
@@ -103,7 +103,7 @@ class VolumeState {
   std::unique_ptr<BitmapFile> frozen_;   // after the switch
   bool switched_ = false;                // between the switch and the end of a snapshot
   std::unique_ptr<BitmapFile> hydration_;
-  std::optional<chunks::Manifest> origin_;
+  std::optional<repository::Manifest> origin_;
 };
 
 }  // namespace strata::snapshot

@@ -16,7 +16,7 @@ namespace strata::cost {
 using CollectUsage = std::function<Status(Usage& usage)>;
 
 // The meter outlives the route.
-[[nodiscard]] front::ControlRoute cost_route(Meter& meter, Prices prices,
-                                             CollectUsage collect_usage);
+[[nodiscard]] gateway::ControlRoute cost_route(Meter& meter, Prices prices,
+                                               CollectUsage collect_usage);
 
 }  // namespace strata::cost

@@ -25,7 +25,7 @@ Tally* find_tally(std::vector<Tally>& tallies, const Tally& kind) {
 
 }  // namespace
 
-Meter::Meter(front::Journal& journal, const io::Clock& clock) : journal_(journal), clock_(clock) {
+Meter::Meter(gateway::Journal& journal, const io::Clock& clock) : journal_(journal), clock_(clock) {
   counted_.since = clock.wall_now();
   journal.listen(*this);
 }

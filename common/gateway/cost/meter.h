@@ -40,10 +40,10 @@ struct Reading {
   std::map<std::string, std::vector<Tally>, std::less<>> buckets;
 };
 
-class Meter final : public front::Journal::Listener {
+class Meter final : public gateway::Journal::Listener {
  public:
   // Registers as the journal's listener. The journal and the clock outlive this.
-  Meter(front::Journal& journal, const io::Clock& clock);
+  Meter(gateway::Journal& journal, const io::Clock& clock);
   Meter(const Meter&) = delete;
   Meter& operator=(const Meter&) = delete;
 
@@ -58,7 +58,7 @@ class Meter final : public front::Journal::Listener {
   [[nodiscard]] Tally& tally_for(std::string_view bucket, const Tally& kind, bool done)
       REQUIRES(mutex_);
 
-  const front::Journal& journal_;
+  const gateway::Journal& journal_;
   const io::Clock& clock_;
   mutable Mutex mutex_;
   Reading counted_ GUARDED_BY(mutex_);

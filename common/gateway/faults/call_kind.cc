@@ -5,7 +5,7 @@
 
 #include "common/base/parse.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 namespace {
 
 bool is_among(std::string_view name, std::initializer_list<std::string_view> names) {
@@ -44,7 +44,7 @@ std::string normalized_name(std::string_view operation) {
   return out;
 }
 
-CallInfo call_info_of(const front::Request& request) {
+CallInfo call_info_of(const gateway::Request& request) {
   const std::string_view resource = request.summary.resource;
   const size_t slash = std::min(resource.find('/'), resource.size());
   CallInfo call{request, normalized_name(request.summary.operation),
@@ -58,4 +58,4 @@ bool is_object_api(std::string_view api) noexcept {
   return api == "s3" || api == "gcs" || api == "azure" || api == "website";
 }
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

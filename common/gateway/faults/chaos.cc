@@ -6,7 +6,7 @@
 #include "common/gateway/faults/json_members.h"
 #include "common/gateway/faults/routes.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 namespace {
 
 constexpr const char* kChaosSource = "chaos";
@@ -99,4 +99,4 @@ Result<nlohmann::json> handle_chaos(Emulator& emulator, const RouteCall& call) {
   return as_given(faults, kChaosSource);
 }
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

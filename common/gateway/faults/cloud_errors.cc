@@ -5,7 +5,7 @@
 
 #include "common/base/parse.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 namespace {
 
 struct CloudError {
@@ -131,13 +131,13 @@ bool is_called(const CloudError& row, std::string_view name) noexcept {
   return ascii_iequals(row.code, name) || ascii_iequals(row.meaning, name);
 }
 
-front::ApiError to_api_error(const CloudError& row, int status) {
+gateway::ApiError to_api_error(const CloudError& row, int status) {
   return {status != 0 ? status : row.status, row.code,
           std::string(row.message.empty() ? kByRule : row.message),
           row.api == "gcs" && row.detail.empty() ? row.code : row.detail};
 }
 
-front::ApiError of_status(std::string_view api, int status) {
+gateway::ApiError of_status(std::string_view api, int status) {
   const auto with = [api](int wanted) {
     return first_error(
         [=](const CloudError& row) { return row.api == api && row.status == wanted; });
@@ -158,7 +158,7 @@ std::string_view known_code(std::string_view name) noexcept {
   return ascii_iequals(row->meaning, name) ? row->meaning : row->code;
 }
 
-front::ApiError error_for(std::string_view api, const NamedError& error) {
+gateway::ApiError error_for(std::string_view api, const NamedError& error) {
   api = wording_of(api);
   if (error.code.empty()) return of_status(api, error.status);
   const auto own = [api](std::string_view name) {
@@ -177,4 +177,4 @@ front::ApiError error_for(std::string_view api, const NamedError& error) {
   return of_status(api, error.status != 0 ? error.status : other->status);
 }
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

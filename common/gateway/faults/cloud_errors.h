@@ -5,7 +5,7 @@
 
 #include "common/gateway/response.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 
 // The error that a rule requests. `code` has static storage.
 struct NamedError {
@@ -19,6 +19,6 @@ inline constexpr NamedError kThrottled{"throttle"};
 [[nodiscard]] std::string_view known_code(std::string_view name) noexcept;
 
 // Another cloud's code, given without a status, is translated to this API's equivalent.
-[[nodiscard]] front::ApiError error_for(std::string_view api, const NamedError& error);
+[[nodiscard]] gateway::ApiError error_for(std::string_view api, const NamedError& error);
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

@@ -8,10 +8,10 @@
 #include "common/base/codec/json.h"
 #include "common/gateway/faults/fault_plan.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 
-std::unique_ptr<front::FaultPlan> Emulator::plan_for(http::Exchange& exchange,
-                                                     async::ByteSource& body, bool within) {
+std::unique_ptr<gateway::FaultPlan> Emulator::plan_for(http::Exchange& exchange,
+                                                       async::ByteSource& body, bool within) {
   const std::string* const test =
       retry_tests_ ? exchange.request().headers.find(kRetryTestHeader) : nullptr;
   if (!faults.any() && !profiles.any() && test == nullptr) return nullptr;
@@ -60,4 +60,4 @@ std::string emulation_text(const nlohmann::json& status) {
   return rules.empty() ? out : out + "fault rules\n" + rules;
 }
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

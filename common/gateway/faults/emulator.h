@@ -8,20 +8,20 @@
 #include "common/gateway/faults/faults.h"
 #include "common/gateway/faults/profiles.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 
 // The header by which a request names one of Google's retry tests.
 inline constexpr std::string_view kRetryTestHeader = "x-retry-test-id";
 
-class Emulator final : public front::FaultInjector {
+class Emulator final : public gateway::FaultInjector {
  public:
   // retry_tests: whether requests may name one.
   Emulator(std::vector<ApiNames> apis, bool retry_tests)
       : profiles(apis), faults(std::move(apis)), retry_tests_(retry_tests) {}
 
-  [[nodiscard]] std::unique_ptr<front::FaultPlan> plan_for(http::Exchange& exchange,
-                                                           async::ByteSource& body,
-                                                           bool within) override;
+  [[nodiscard]] std::unique_ptr<gateway::FaultPlan> plan_for(http::Exchange& exchange,
+                                                             async::ByteSource& body,
+                                                             bool within) override;
 
   // Called at startup. choices: each "NAME" or "BUCKET=NAME"; definitions: JSON, or empty.
   [[nodiscard]] Status choose_profiles(const std::vector<std::string>& choices,
@@ -41,4 +41,4 @@ class Emulator final : public front::FaultInjector {
 // Formats the members that describe() added. Empty if no rule or profile is active.
 [[nodiscard]] std::string emulation_text(const nlohmann::json& status);
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

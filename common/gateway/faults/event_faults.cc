@@ -4,7 +4,7 @@
 #include "common/auth/access/pattern.h"
 #include "common/gateway/faults/faults.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 namespace {
 
 // How long an event waits for one that overtakes it, unless the rule says.
@@ -36,4 +36,4 @@ EventFaults draw_event_faults(const Faults& faults, std::string_view bucket, std
   return fate;
 }
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

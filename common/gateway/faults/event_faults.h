@@ -5,7 +5,7 @@
 
 #include "common/base/deadline.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 
 class Faults;
 
@@ -22,4 +22,4 @@ struct EventFaults {
 [[nodiscard]] EventFaults draw_event_faults(const Faults& faults, std::string_view bucket,
                                             std::string_view key);
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

@@ -7,11 +7,11 @@
 #include "common/base/parse.h"
 #include "common/gateway/faults/shaped_body.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 namespace {
 
 using namespace std::chrono_literals;
-using front::Response;
+using gateway::Response;
 
 // A stall without a length ends when the client gives up, or after this.
 constexpr Duration kStallMax = 600s;
@@ -55,7 +55,7 @@ async::Task<void> hold_first_byte(http::Exchange& exchange, SteadyTime due) {
   late = std::clamp(later ? late + kLateStep : late - kLateStep, Duration{}, kLateMax);
 }
 
-class RequestFaultPlan final : public front::FaultPlan {
+class RequestFaultPlan final : public gateway::FaultPlan {
  public:
   explicit RequestFaultPlan(const PlanInputs& inputs)
       : inputs_(inputs), upload_(inputs.body, inputs.exchange) {
@@ -65,7 +65,7 @@ class RequestFaultPlan final : public front::FaultPlan {
   [[nodiscard]] async::ByteSource& body() noexcept override { return upload_; }
 
   [[nodiscard]] async::Task<std::optional<Response>> before(
-      front::Request& request, const front::Handler& handler) override {
+      gateway::Request& request, const gateway::Handler& handler) override {
     upload_.set_undecided(false);
     const std::vector<ApiNames>& apis = inputs_.faults.apis();
     if (std::ranges::find(apis, request.summary.api, &ApiNames::api) == apis.end()) {
@@ -101,7 +101,7 @@ class RequestFaultPlan final : public front::FaultPlan {
     shape(response);
   }
 
-  [[nodiscard]] std::optional<front::ApiError> error_of_key(std::string_view key) override {
+  [[nodiscard]] std::optional<gateway::ApiError> error_of_key(std::string_view key) override {
     const Fault* const fault =
         fire([](const Fault& one) { return one.rule.effect == Effect::kPartial; }, key);
     if (fault == nullptr) return std::nullopt;
@@ -278,7 +278,7 @@ class RequestFaultPlan final : public front::FaultPlan {
   }
 
   [[nodiscard]] Response refusal(const NamedError& named) const {
-    const front::ApiError error = error_for(summary().api, named);
+    const gateway::ApiError error = error_for(summary().api, named);
     summary().error = error.code;
     return handler_->render(error, {});
   }
@@ -294,7 +294,7 @@ class RequestFaultPlan final : public front::FaultPlan {
   ShapedBody upload_;
   // Set by `before`, if the request is one of a cloud's API.
   std::optional<CallInfo> call_;
-  const front::Handler* handler_ = nullptr;
+  const gateway::Handler* handler_ = nullptr;
   std::shared_ptr<const FaultList> faults_;
   UploadSpan span_;
   std::shared_ptr<const Profile> profile_;
@@ -305,8 +305,8 @@ class RequestFaultPlan final : public front::FaultPlan {
 
 }  // namespace
 
-std::unique_ptr<front::FaultPlan> make_fault_plan(const PlanInputs& inputs) {
+std::unique_ptr<gateway::FaultPlan> make_fault_plan(const PlanInputs& inputs) {
   return std::make_unique<RequestFaultPlan>(inputs);
 }
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

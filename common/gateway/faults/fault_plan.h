@@ -5,7 +5,7 @@
 #include "common/gateway/faults/faults.h"
 #include "common/gateway/faults/profiles.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 
 // Everything referenced here outlives the plan.
 struct PlanInputs {
@@ -17,6 +17,6 @@ struct PlanInputs {
   const std::string* test = nullptr;  // the retry test that it names
 };
 
-[[nodiscard]] std::unique_ptr<front::FaultPlan> make_fault_plan(const PlanInputs& inputs);
+[[nodiscard]] std::unique_ptr<gateway::FaultPlan> make_fault_plan(const PlanInputs& inputs);
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

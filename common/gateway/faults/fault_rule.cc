@@ -16,7 +16,7 @@
 #include "common/gateway/faults/json_members.h"
 #include "common/gateway/journal.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 namespace {
 
 constexpr uint64_t kStallUsMax = 600'000'000;
@@ -75,12 +75,12 @@ bool list_takes(std::string_view list, std::string_view name) {
   return false;
 }
 
-bool caller_matches(std::string_view pattern, const front::Request& request) {
+bool caller_matches(std::string_view pattern, const gateway::Request& request) {
   if (pattern.empty()) return true;
   if (request.caller.is_anonymous()) return access::glob_matches(pattern, "anonymous");
   const access::Principal& who = *request.caller.principal;
   const std::string_view names[] = {who.arn, who.role_arn, who.username, who.account,
-                                    front::claimed_access_key(request.head)};
+                                    gateway::claimed_access_key(request.head)};
   return std::ranges::any_of(names, [pattern](std::string_view name) {
     return !name.empty() && access::glob_matches(pattern, name);
   });
@@ -277,4 +277,4 @@ bool effect_fits(Effect effect, std::string_view api, std::string_view name) {
   return name == "deleteobjects" || api == "gcs" || api == "azure" || api == "gce";
 }
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

@@ -14,7 +14,7 @@
 #include "common/gateway/faults/call_kind.h"
 #include "common/gateway/faults/cloud_errors.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 
 enum class Effect : uint8_t {
   kError,
@@ -70,4 +70,4 @@ using KeepCode = std::function<Result<std::string_view>(const std::string& code)
 // normalized_name().
 [[nodiscard]] bool effect_fits(Effect effect, std::string_view api, std::string_view name);
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

@@ -9,7 +9,7 @@
 #include "common/base/escape.h"
 #include "common/gateway/faults/json_members.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 namespace {
 
 constexpr size_t kOwnCodesMax = 4096;
@@ -108,4 +108,4 @@ std::string faults_text(const nlohmann::json& faults) {
   return out;
 }
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

@@ -13,7 +13,7 @@
 #include "common/base/mutex.h"
 #include "common/gateway/faults/fault_rule.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 
 inline constexpr size_t kFaultsMax = 1000;
 
@@ -80,4 +80,4 @@ class Faults {
 // Formats an array of fault_json() values, one line each.
 [[nodiscard]] std::string faults_text(const nlohmann::json& faults);
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

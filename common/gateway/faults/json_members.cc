@@ -10,7 +10,7 @@
 #include "common/base/escape.h"
 #include "common/base/parse.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 namespace {
 
 constexpr size_t kSettingBytesMax = 1024;
@@ -76,4 +76,4 @@ Result<std::optional<uint64_t>> time_member(const nlohmann::json& object, const 
                                  us_max / 1'000'000));
 }
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

@@ -9,7 +9,7 @@
 
 #include "common/base/result.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 
 [[nodiscard]] Error bad_setting(std::string message);
 
@@ -30,4 +30,4 @@ namespace strata::emulation {
 [[nodiscard]] Result<std::optional<uint64_t>> time_member(const nlohmann::json& object,
                                                           const char* name, uint64_t us_max);
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

@@ -12,7 +12,7 @@
 #include "common/base/parse.h"
 #include "common/gateway/faults/json_members.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 namespace {
 
 using Operations = std::vector<std::string>;
@@ -115,4 +115,4 @@ Result<Profile> parse_profile(std::string name, const nlohmann::json& given,
   return profile;
 }
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

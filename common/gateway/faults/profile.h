@@ -10,7 +10,7 @@
 #include "common/base/fault_sampling.h"
 #include "common/gateway/faults/call_kind.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 
 struct RateLimit {
   enum class Scope : uint8_t { kAccount, kBucket, kPrefix, kObject };
@@ -42,4 +42,4 @@ struct Profile {
 [[nodiscard]] Result<Profile> parse_profile(std::string name, const nlohmann::json& given,
                                             const std::vector<std::string>& operations);
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

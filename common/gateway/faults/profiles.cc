@@ -10,7 +10,7 @@
 #include "common/base/escape.h"
 #include "common/gateway/faults/json_members.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 namespace {
 
 constexpr std::string_view kNoProfile = "none";
@@ -122,4 +122,4 @@ nlohmann::json Profiles::in_use_json() const {
   return out;
 }
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

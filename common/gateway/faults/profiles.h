@@ -14,7 +14,7 @@
 #include "common/gateway/faults/profile.h"
 #include "common/gateway/faults/rate_limits.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 
 // The bucket name that stands for all buckets without a profile of their own.
 inline constexpr std::string_view kEveryBucket = "*";
@@ -58,4 +58,4 @@ class Profiles {
   State start_ GUARDED_BY(mutex_);
 };
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

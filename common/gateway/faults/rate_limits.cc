@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-namespace strata::emulation {
+namespace strata::faults {
 namespace {
 
 constexpr size_t kScopesSweptAt = 4096;
@@ -60,4 +60,4 @@ void RateLimits::clear() {
   idle_at_.clear();
 }
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

@@ -9,7 +9,7 @@
 #include "common/base/mutex.h"
 #include "common/gateway/faults/profile.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 
 class RateLimits {
  public:
@@ -26,4 +26,4 @@ class RateLimits {
   size_t sweep_at_ GUARDED_BY(mutex_) = 0;
 };
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

@@ -12,7 +12,7 @@
 #include "common/gateway/faults/json_members.h"
 #include "common/gateway/faults/routes.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 namespace {
 
 constexpr std::string_view kRetrySource = "retry_test";
@@ -142,4 +142,4 @@ Result<nlohmann::json> list_retry_tests(Emulator& emulator, const RouteCall& cal
   return nlohmann::json{{"retry_test", std::move(all)}};
 }
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

@@ -11,7 +11,7 @@
 #include "common/base/log.h"
 #include "common/gateway/faults/json_members.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 namespace {
 
 using nlohmann::json;
@@ -80,7 +80,7 @@ Error RouteCall::unserved() const {
   return {Code::kUnsupported, fmt::format("{} is not served at this path", escape_text(method))};
 }
 
-std::vector<std::pair<std::string, front::ControlRoute>> emulation_routes(Emulator& emulator) {
+std::vector<std::pair<std::string, gateway::ControlRoute>> emulation_routes(Emulator& emulator) {
   using Handler = Result<json> (*)(Emulator&, const RouteCall&);
   constexpr std::pair<std::string_view, Handler> kHandlers[] = {
       {kFaultsPath, handle_faults},
@@ -88,19 +88,19 @@ std::vector<std::pair<std::string, front::ControlRoute>> emulation_routes(Emulat
       {"/v1/retry_test", handle_retry_test},
       {"/v1/retry_tests", list_retry_tests},
       {"/v1/chaos", handle_chaos}};
-  std::vector<std::pair<std::string, front::ControlRoute>> routes;
+  std::vector<std::pair<std::string, gateway::ControlRoute>> routes;
   for (const auto& row : kHandlers) {
     routes.emplace_back(
         row.first, [&emulator, row](const std::string& method, const std::string& path,
                                     const std::string& body) {
           const std::string below = path.substr(std::min(row.first.size() + 1, path.size()));
           const Result<json> out = row.second(emulator, {method, below, body});
-          if (!out.ok()) return front::control_error(out.error());
-          return front::ControlResponse{
+          if (!out.ok()) return gateway::control_error(out.error());
+          return gateway::ControlResponse{
               200, out->is_string() ? out->get<std::string>() : codec::dump_json(*out)};
         });
   }
   return routes;
 }
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

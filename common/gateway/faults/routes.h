@@ -9,13 +9,13 @@
 #include "common/gateway/control_route.h"
 #include "common/gateway/faults/emulator.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 
 inline constexpr const char* kFaultsPath = "/v1/faults";
 inline constexpr const char* kProfilesPath = "/v1/profiles";
 
 // Returns each route with its path. The emulator outlives the routes.
-[[nodiscard]] std::vector<std::pair<std::string, front::ControlRoute>> emulation_routes(
+[[nodiscard]] std::vector<std::pair<std::string, gateway::ControlRoute>> emulation_routes(
     Emulator& emulator);
 
 // A request to one of these routes. below: the rest of the path, without its leading slash.
@@ -34,4 +34,4 @@ struct RouteCall {
 // chaos.cc: LocalStack's; "/v1/chaos".
 [[nodiscard]] Result<nlohmann::json> handle_chaos(Emulator& emulator, const RouteCall& call);
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

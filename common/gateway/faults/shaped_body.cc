@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace strata::emulation {
+namespace strata::faults {
 namespace {
 
 using std::chrono::steady_clock;
@@ -16,7 +16,7 @@ constexpr uint64_t kPiecesPerSecond = 200;
 constexpr std::chrono::milliseconds kWaitMin{1};
 
 struct OwnedSource {
-  explicit OwnedSource(front::Response& response)
+  explicit OwnedSource(gateway::Response& response)
       : text(std::exchange(response.body, {})),
         source(response.stream ? std::move(response.stream)
                                : std::make_unique<async::MemorySource>(as_bytes(text))) {}
@@ -26,7 +26,7 @@ struct OwnedSource {
 
 class ShapedResponse final : private OwnedSource, public ShapedBody {
  public:
-  ShapedResponse(front::Response& response, http::Exchange& exchange)
+  ShapedResponse(gateway::Response& response, http::Exchange& exchange)
       : OwnedSource(response), ShapedBody(*source, exchange) {}
 };
 
@@ -39,7 +39,7 @@ async::Task<bool> hold(http::Exchange& exchange, Duration length, bool for_peer)
   co_return whole;
 }
 
-ShapedBody& shape_response(front::Response& response, http::Exchange& exchange) {
+ShapedBody& shape_response(gateway::Response& response, http::Exchange& exchange) {
   if (!response.stream) response.length = response.body.size();
   auto shaped = std::make_unique<ShapedResponse>(response, exchange);
   ShapedBody& body = *shaped;
@@ -93,4 +93,4 @@ async::Task<Result<Bytes>> ShapedBody::next() {
   co_return piece;
 }
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

@@ -9,7 +9,7 @@
 #include "common/net/http/server.h"
 #include "common/runtime/async/byte_source.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 
 class ShapedBody : public async::ByteSource {
  public:
@@ -50,10 +50,10 @@ class ShapedBody : public async::ByteSource {
 };
 
 // Wraps the response's body, buffered or streamed, in a ShapedBody. The exchange outlives it.
-[[nodiscard]] ShapedBody& shape_response(front::Response& response, http::Exchange& exchange);
+[[nodiscard]] ShapedBody& shape_response(gateway::Response& response, http::Exchange& exchange);
 
 // Calls Exchange::pause() and adds the time to the summary.
 [[nodiscard]] async::Task<bool> hold(http::Exchange& exchange, Duration length,
                                      bool for_peer = false);
 
-}  // namespace strata::emulation
+}  // namespace strata::faults

@@ -7,7 +7,7 @@
 
 #include <cstdlib>
 
-namespace strata::post {
+namespace strata::http_client {
 namespace {
 
 // Programs that the server starts must not inherit the connection.
@@ -92,4 +92,4 @@ Error transfer_error(CURLcode code, std::string_view detail) {
   }
 }
 
-}  // namespace strata::post
+}  // namespace strata::http_client

@@ -11,7 +11,7 @@
 
 #include "common/base/result.h"
 
-namespace strata::post {
+namespace strata::http_client {
 
 using CurlHandle = std::unique_ptr<void, void (*)(void*)>;
 using CurlHeaders = std::unique_ptr<curl_slist, void (*)(curl_slist*)>;
@@ -31,4 +31,4 @@ void set_common_options(CURL* handle, const std::string& ca_bundle, bool tls, bo
 // detail: libcurl's error buffer.
 [[nodiscard]] Error transfer_error(CURLcode code, std::string_view detail);
 
-}  // namespace strata::post
+}  // namespace strata::http_client

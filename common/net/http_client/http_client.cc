@@ -15,7 +15,7 @@
 #include "common/net/http_client/curl_util.h"
 #include "common/runtime/async/completion.h"
 
-namespace strata::post {
+namespace strata::http_client {
 namespace {
 
 constexpr long kConnectSeconds = 5;
@@ -234,4 +234,4 @@ void HttpClient::stop() {
   engine_->stop();
 }
 
-}  // namespace strata::post
+}  // namespace strata::http_client

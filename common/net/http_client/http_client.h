@@ -17,7 +17,7 @@
 #include "common/base/result.h"
 #include "common/runtime/async/task.h"
 
-namespace strata::post {
+namespace strata::http_client {
 
 inline constexpr size_t kUrlBytesMax = 2048;
 inline constexpr size_t kReplyBytesMax = 256 * kKiB;  // of a body; the rest is not read
@@ -68,4 +68,4 @@ class HttpClient {
   std::unique_ptr<Engine> engine_;
 };
 
-}  // namespace strata::post
+}  // namespace strata::http_client

@@ -22,7 +22,7 @@ namespace {
 
 bool fits_in_batch(const http::RequestHead& head) {
   if (head.method != "PUT") return head.method == "DELETE";
-  const Result<front::Parameters> query = parse_query(head.query);
+  const Result<gateway::Parameters> query = parse_query(head.query);
   return query.ok() && ascii_iequals(query->get("comp"), "tier");
 }
 
@@ -31,16 +31,16 @@ bool is_version(std::string_view text) {
   return codec::parse_iso8601(std::string(text) + "T00:00:00Z").has_value();
 }
 
-constexpr front::BatchFormat kBatch = {
+constexpr gateway::BatchFormat kBatch = {
     .calls_max = 256,
     .bytes_max = 4 * kMiB,
     .status = 202,
     .fits = fits_in_batch,
     .misfit_message = "A batch holds Delete Blob or Set Blob Tier."};
 
-class AzureHandler final : public wire::ObjectHandler {
+class AzureHandler final : public api::ObjectHandler {
  public:
-  AzureHandler(front::Request& request, Service& service)
+  AzureHandler(gateway::Request& request, Service& service)
       : ObjectHandler(request, "azure", service), head_(request.head), service_(service) {}
 
   async::Task<Status> identify() override {
@@ -169,11 +169,11 @@ class AzureHandler final : public wire::ObjectHandler {
   ResponseTask run_public() {
     if (is_cloud_metadata_request(head_)) co_return cloud_metadata(head_);
     if (head_.method == "POST") {
-      front::CallFilter refusal = [this](const http::RequestHead& call) {
+      gateway::CallFilter refusal = [this](const http::RequestHead& call) {
         return refusal_in_batch(call);
       };
       Result<Response> responses =
-          co_await front::handle_batch(request_, kBatch, service_.memory, std::move(refusal));
+          co_await gateway::handle_batch(request_, kBatch, service_.memory, std::move(refusal));
       co_return std::move(responses);
     }
     if (head_.method != "OPTIONS") co_return refuse(code::kUnsupportedMethod);
@@ -190,17 +190,17 @@ class AzureHandler final : public wire::ObjectHandler {
   // Azure sets CORS rules per service, not per container.
   async::Task<Result<CorsRules>> cors_rules() override {
     CO_TRY_ASSIGN(ServiceDocument document, co_await read_service_document(service_.store));
-    co_return std::make_shared<const settings::CorsConfiguration>(std::move(document.cors));
+    co_return std::make_shared<const bucket_config::CorsConfiguration>(std::move(document.cors));
   }
 
-  [[nodiscard]] CorsHeaders cors_headers(const settings::CorsRule* rule,
-                                         const settings::CorsRequest& request) const override {
+  [[nodiscard]] CorsHeaders cors_headers(const bucket_config::CorsRule* rule,
+                                         const bucket_config::CorsRequest& request) const override {
     if (rule == nullptr) return {{"vary", "Origin"}};
     CorsHeaders headers = {{"access-control-allow-credentials", "true"}};
     const auto add = [&headers](std::string_view name, const auto& value) {
       headers.emplace_back("access-control-" + std::string(name), fmt::format("{}", value));
     };
-    add("allow-origin", settings::allowed_origin(*rule, request.origin));
+    add("allow-origin", bucket_config::allowed_origin(*rule, request.origin));
     if (head_.method != "OPTIONS") {
       add("expose-headers", fmt::to_string(fmt::join(rule->expose_headers, ",")));
       return headers;
@@ -214,18 +214,18 @@ class AzureHandler final : public wire::ObjectHandler {
   const http::RequestHead& head_;
   Service& service_;
   Target target_;
-  front::Parameters query_;
+  gateway::Parameters query_;
   const OperationInfo* row_ = nullptr;  // null: the request is public
   Identity identity_;
 };
 
 }  // namespace
 
-AzureProtocol::AzureProtocol(wire::Service service, Config config, RandomSource& random)
+AzureProtocol::AzureProtocol(api::Service service, Config config, RandomSource& random)
     : service_{service, object::ComposedObjects(service.store), random,
                Authenticator(service.directory, service.clock, std::move(config.clients))} {}
 
-std::unique_ptr<front::Handler> AzureProtocol::begin(front::Request& request) {
+std::unique_ptr<gateway::Handler> AzureProtocol::begin(gateway::Request& request) {
   return std::make_unique<AzureHandler>(request, service_);
 }
 

@@ -1,6 +1,6 @@
 // AzureProtocol: plugs Azure Blob Storage and its Data Lake API into the request pipeline.
 //
-// Thread rule: as front::Protocol.
+// Thread rule: as gateway::Protocol.
 #pragma once
 
 #include <memory>
@@ -17,12 +17,12 @@ struct Config {
   AuthenticatorOptions clients{};  // the identity behind the development account
 };
 
-class AzureProtocol final : public front::Protocol {
+class AzureProtocol final : public gateway::Protocol {
  public:
   // random outlives this, and is used from any thread.
-  AzureProtocol(wire::Service service, Config config, RandomSource& random);
+  AzureProtocol(api::Service service, Config config, RandomSource& random);
 
-  [[nodiscard]] std::unique_ptr<front::Handler> begin(front::Request& request) override;
+  [[nodiscard]] std::unique_ptr<gateway::Handler> begin(gateway::Request& request) override;
 
  private:
   Service service_;

@@ -24,12 +24,12 @@ bool is_cloud_metadata_request(const http::RequestHead& head) noexcept {
   return head.method == "GET" && head.path == "/metadata/endpoints";
 }
 
-front::Response cloud_metadata(const http::RequestHead& head) {
+gateway::Response cloud_metadata(const http::RequestHead& head) {
   std::string address = http::address_of_request(head);
   const std::string host = address.substr(address.find("://") + 3);
-  if (!is_host(host)) return front::empty_response(400);
+  if (!is_host(host)) return gateway::empty_response(400);
   address += '/';
-  front::Response response = front::empty_response(200);
+  gateway::Response response = gateway::empty_response(200);
   response.head.headers.add("content-type", "application/json");
   response.body =
       R"({"name": "AzureCloud", "resourceManager": ")" + address +

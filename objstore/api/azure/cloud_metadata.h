@@ -13,6 +13,6 @@ namespace strata::azure {
 
 // Describes a cloud whose storage accounts are ACCOUNT.blob.HOST, with the request's HOST. The
 // endpoints of other services are listed only because clients require them.
-[[nodiscard]] front::Response cloud_metadata(const http::RequestHead& head);
+[[nodiscard]] gateway::Response cloud_metadata(const http::RequestHead& head);
 
 }  // namespace strata::azure

@@ -96,7 +96,7 @@ constexpr std::string_view kWithSource = "|Put Blob From URL|Copy Blob|Put Block
 constexpr std::string_view kLeases = "|Lease Blob|Lease Container|Path Lease|";
 constexpr std::string_view kByDates = "|Delete Container|Set Container Metadata|Set Container ACL|Lease Container|Filesystem Delete|Filesystem Set Properties|";
 
-constexpr wire::GuardedHeader kGuarded[] = {
+constexpr api::GuardedHeader kGuarded[] = {
     {"x-ms-deny-encryption-scope-override"},
     {"x-ms-encryption-context"},
     {"x-ms-immutable-storage-with-versioning-enabled"},
@@ -117,9 +117,9 @@ constexpr wire::GuardedHeader kGuarded[] = {
     {"x-ms-blob-condition-", "|Append Block|Append Block From URL|Seal Append Blob|"},
 };
 // Blob preconditions, for operations that have no blob to evaluate them on.
-constexpr wire::GuardedHeader kOfBlobs[] = {{"if-match"}, {"if-unmodified-since", kByDates}, {"x-ms-if-tags"}};
+constexpr api::GuardedHeader kOfBlobs[] = {{"if-match"}, {"if-unmodified-since", kByDates}, {"x-ms-if-tags"}};
 // With a read these only save a transfer, and browsers send them unasked.
-constexpr wire::GuardedHeader kOfBlobChanges[] = {{"if-none-match", "|Create Container|Filesystem Create|"}, {"if-modified-since", kByDates}};
+constexpr api::GuardedHeader kOfBlobChanges[] = {{"if-none-match", "|Create Container|Filesystem Create|"}, {"if-modified-since", kByDates}};
 // clang-format on
 
 // These write bytes that no key of a customer encrypts.
@@ -135,10 +135,10 @@ std::string_view first_dropped(const OperationInfo& row, const http::Headers& he
   }
   constexpr std::string_view kKey = "x-ms-encryption-key";
   if (drops_customer_key(row) && headers.find(kKey) != nullptr) return kKey;
-  std::string_view name = wire::ignored_header(kGuarded, headers, row.name);
+  std::string_view name = api::ignored_header(kGuarded, headers, row.name);
   if (row.level == kBlob && row.comp != "undelete") return name;
-  if (name.empty()) name = wire::ignored_header(kOfBlobs, headers, row.name);
-  if (name.empty() && !row.reads()) name = wire::ignored_header(kOfBlobChanges, headers, row.name);
+  if (name.empty()) name = api::ignored_header(kOfBlobs, headers, row.name);
+  if (name.empty() && !row.reads()) name = api::ignored_header(kOfBlobChanges, headers, row.name);
   return name;
 }
 

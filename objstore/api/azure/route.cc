@@ -18,7 +18,7 @@ Level level_of(const Target& target) noexcept {
 
 // "a+b": both headers.
 bool is_selected(std::string_view selector, const http::Headers& headers,
-                 const front::Parameters& query) {
+                 const gateway::Parameters& query) {
   if (selector.starts_with('?')) {
     const size_t equals = std::min(selector.find('='), selector.size());
     const std::string* const value = query.find(selector.substr(1, equals - 1));
@@ -35,7 +35,7 @@ bool is_selected(std::string_view selector, const http::Headers& headers,
 
 }  // namespace
 
-Result<const OperationInfo*> route(const http::RequestHead& head, const front::Parameters& query,
+Result<const OperationInfo*> route(const http::RequestHead& head, const gateway::Parameters& query,
                                    Target& target) {
   const std::string restype = ascii_lower(query.get("restype"));
   const std::string_view comp = query.get("comp");

@@ -13,6 +13,6 @@ namespace strata::azure {
 // UnsupportedHttpVerb if no operation has the method, InvalidQueryParameterValue if none matches
 // the query.
 [[nodiscard]] Result<const OperationInfo*> route(const http::RequestHead& head,
-                                                 const front::Parameters& query, Target& target);
+                                                 const gateway::Parameters& query, Target& target);
 
 }  // namespace strata::azure

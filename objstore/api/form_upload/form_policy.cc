@@ -10,7 +10,7 @@
 #include "common/base/parse.h"
 #include "objstore/api/form_upload/reasons.h"
 
-namespace strata::forms {
+namespace strata::form_upload {
 
 namespace {
 
@@ -190,4 +190,4 @@ Status FormPolicy::check(const FormFields& fields, std::string_view bucket, std:
   return {};
 }
 
-}  // namespace strata::forms
+}  // namespace strata::form_upload

@@ -14,7 +14,7 @@
 #include "common/runtime/io/clock.h"
 #include "objstore/api/form_upload/form_upload.h"
 
-namespace strata::forms {
+namespace strata::form_upload {
 
 inline constexpr size_t kConditionsMax = 100;
 inline constexpr size_t kPolicyDepthMax = 8;  // of its JSON
@@ -53,4 +53,4 @@ class FormPolicy {
   std::optional<SizeRange> range_;
 };
 
-}  // namespace strata::forms
+}  // namespace strata::form_upload

@@ -6,7 +6,7 @@
 #include "common/base/codec/text.h"
 #include "common/base/codec/xml.h"
 
-namespace strata::forms {
+namespace strata::form_upload {
 
 namespace {
 
@@ -55,4 +55,4 @@ FormResponse form_response(const FormFields& fields, const Uploaded& uploaded) {
   return response;
 }
 
-}  // namespace strata::forms
+}  // namespace strata::form_upload

@@ -6,7 +6,7 @@
 
 #include "objstore/api/form_upload/form_upload.h"
 
-namespace strata::forms {
+namespace strata::form_upload {
 
 struct Uploaded {
   std::string_view location;  // the object's URL
@@ -24,4 +24,4 @@ struct FormResponse {
 // Whether a header may have the text as its value.
 [[nodiscard]] bool is_header_value(std::string_view text) noexcept;
 
-}  // namespace strata::forms
+}  // namespace strata::form_upload

@@ -7,7 +7,7 @@
 #include "common/base/parse.h"
 #include "objstore/api/form_upload/reasons.h"
 
-namespace strata::forms {
+namespace strata::form_upload {
 
 namespace {
 
@@ -140,4 +140,4 @@ std::string key_of_form(std::string_view key, std::string_view file_name) {
   }
 }
 
-}  // namespace strata::forms
+}  // namespace strata::form_upload

@@ -16,7 +16,7 @@
 #include "common/runtime/async/byte_source.h"
 #include "common/runtime/async/task.h"
 
-namespace strata::forms {
+namespace strata::form_upload {
 
 inline constexpr size_t kFieldsBytesMax = 20 * kKiB;  // names and values, before the file
 
@@ -73,4 +73,4 @@ class FormUpload final : public async::ByteSource {
 // The key that a form asks for: "${filename}" stands for the file's name.
 [[nodiscard]] std::string key_of_form(std::string_view key, std::string_view file_name);
 
-}  // namespace strata::forms
+}  // namespace strata::form_upload

@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-namespace strata::forms::reason {
+namespace strata::form_upload::reason {
 
 inline constexpr std::string_view kMalformed = "MalformedPOSTRequest";
 inline constexpr std::string_view kFieldsTooLong = "MaxPostPreDataLengthExceeded";
@@ -13,4 +13,4 @@ inline constexpr std::string_view kDenied = "AccessDenied";
 inline constexpr std::string_view kFileTooLarge = "EntityTooLarge";
 inline constexpr std::string_view kFileTooSmall = "EntityTooSmall";
 
-}  // namespace strata::forms::reason
+}  // namespace strata::form_upload::reason

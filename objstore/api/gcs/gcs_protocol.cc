@@ -30,7 +30,7 @@ namespace {
 
 // Whether a parameter may not come twice.
 bool is_single_valued(std::string_view name) {
-  return front::is_among(
+  return gateway::is_among(
       name,
       "Expires GoogleAccessId Signature acl alt continuation-token delimiter destinationKmsKeyName "
       "destinationPredefinedAcl endOffset fields generation kmsKeyName list-type marker matchGlob "
@@ -42,12 +42,12 @@ bool is_single_valued(std::string_view name) {
 // A batch holds calls of the JSON API that move no data.
 bool fits_in_batch(const http::RequestHead& head) {
   const Result<Target> target = parse_target(head.path);
-  const Result<front::Parameters> query = front::parse_url_query(head.query, is_single_valued);
+  const Result<gateway::Parameters> query = gateway::parse_url_query(head.query, is_single_valued);
   return target.ok() && target->surface == Surface::kJson &&
          !(query.ok() && query->get("alt") == "media");
 }
 
-constexpr front::BatchFormat kGoogleBatch{
+constexpr gateway::BatchFormat kGoogleBatch{
     .calls_max = 100,
     .bytes_max = 10 * kMiB,
     .google_style = true,
@@ -55,8 +55,8 @@ constexpr front::BatchFormat kGoogleBatch{
     .misfit_message = "A batch holds calls that move no data."};
 
 // Web pages of any origin may read the JSON API's responses.
-std::shared_ptr<const settings::CorsConfiguration> cors_of_json_api() {
-  settings::CorsRule rule;
+std::shared_ptr<const bucket_config::CorsConfiguration> cors_of_json_api() {
+  bucket_config::CorsRule rule;
   rule.origins = {"*"};
   rule.methods = {"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"};
   rule.headers = {"*"};
@@ -76,8 +76,8 @@ std::shared_ptr<const settings::CorsConfiguration> cors_of_json_api() {
                          "x-goog-stored-content-length",
                          "x-guploader-uploadid"};
   rule.max_age_seconds = 3600;
-  return std::make_shared<const settings::CorsConfiguration>(
-      settings::CorsConfiguration{{std::move(rule)}});
+  return std::make_shared<const bucket_config::CorsConfiguration>(
+      bucket_config::CorsConfiguration{{std::move(rule)}});
 }
 
 // Libraries that cannot send every method name the one they mean.
@@ -88,7 +88,7 @@ std::string method_of(const http::RequestHead& head) {
 
 // Other operations ignore the parameter, so it must not affect their authorization.
 Result<std::optional<uint64_t>> generation_acted_on(const OperationInfo& row,
-                                                    const front::Parameters& query) {
+                                                    const gateway::Parameters& query) {
   for (const auto handler : {get_object, download_object, delete_object, restore_object,
                              object_access_controls, xml_get_object, xml_delete_object}) {
     if (row.handler == handler) return generation_of(query);
@@ -98,9 +98,9 @@ Result<std::optional<uint64_t>> generation_acted_on(const OperationInfo& row,
 
 }  // namespace
 
-class GcsProtocol::Handler final : public wire::ObjectHandler {
+class GcsProtocol::Handler final : public api::ObjectHandler {
  public:
-  Handler(front::Request& request, GcsProtocol& protocol)
+  Handler(gateway::Request& request, GcsProtocol& protocol)
       : ObjectHandler(request, "gcs", protocol.service_),
         protocol_(protocol),
         service_(protocol.service_) {
@@ -123,7 +123,7 @@ class GcsProtocol::Handler final : public wire::ObjectHandler {
       co_return Status();
     }
     if (!target.ok()) co_return std::move(target).error();
-    CO_TRY_ASSIGN(query_, front::parse_url_query(head.query, is_single_valued, "permissions"));
+    CO_TRY_ASSIGN(query_, gateway::parse_url_query(head.query, is_single_valued, "permissions"));
     CO_TRY_ASSIGN(Route found, route(method_of(head), std::move(*target), query_));
     row_ = found.operation;
     names_ = std::move(found.names);
@@ -157,19 +157,19 @@ class GcsProtocol::Handler final : public wire::ObjectHandler {
       CO_TRY(co_await find_bucket(names_[0]));
     if (row_->trait != Trait::kNone) co_return Status();
     const Call call = this_call(request_.body);
-    const wire::Requester requester = requester_of(call);
-    if (wire::owns(requester, call.rules)) co_return Status();
+    const api::Requester requester = requester_of(call);
+    if (api::owns(requester, call.rules)) co_return Status();
     CO_TRY_ASSIGN(const std::optional<uint64_t> generation, generation_acted_on(*row_, query_));
     CO_TRY(co_await require(call, row_->action, names_[1], generation));
     if (row_->method == "GET" || names_[1].empty()) co_return Status();
-    co_return co_await wire::require_match(requester, call.rules, names_[1],
-                                           call.head.headers.find("if-match"));
+    co_return co_await api::require_match(requester, call.rules, names_[1],
+                                          call.head.headers.find("if-match"));
   }
 
   ResponseTask run() override {
     if (row_ != nullptr) return run_operation();
     if (request_.head.method == "OPTIONS") return run_preflight();
-    return front::handle_batch(request_, kGoogleBatch, service_.memory);
+    return gateway::handle_batch(request_, kGoogleBatch, service_.memory);
   }
 
   [[nodiscard]] ApiError map_error(const Error& error) const override {
@@ -250,21 +250,21 @@ class GcsProtocol::Handler final : public wire::ObjectHandler {
     const Result<std::string> boundary =
         http::boundary_of(request_.head.headers.get("content-type"), "multipart/form-data");
     if (!boundary.ok()) co_return invalid("A POST to a bucket is a form of multipart/form-data.");
-    form_ = std::make_unique<forms::FormUpload>(request_.body, *boundary);
+    form_ = std::make_unique<form_upload::FormUpload>(request_.body, *boundary);
     CO_TRY(co_await form_->read_fields());
-    names_[1] = forms::key_of_form(form_->form_fields().get("key"), form_->file_name());
+    names_[1] = form_upload::key_of_form(form_->form_fields().get("key"), form_->file_name());
     if (names_[1].empty()) co_return invalid("The form has no field 'key' before its file.");
     // The query must not add headers that the form's policy does not cover.
     CO_TRY_ASSIGN(const auto lifted, with_query_headers(request_.head, query_));
     if (lifted) co_return invalid("A form has its headers in fields, not in the query.");
     CO_TRY_ASSIGN(own_head_, head_of_form(request_.head, form_->form_fields()));
-    query_ = front::Parameters();
+    query_ = gateway::Parameters();
     co_return Status();
   }
 
   // What the policy says of the file's size binds the form from here on.
   Status authenticate_form() {
-    const forms::FormFields& form_fields = form_->form_fields();
+    const form_upload::FormFields& form_fields = form_->form_fields();
     if (identity_.body_sha256) return not_implemented("A signed digest of a form's body");
     const std::string* const document = form_fields.find("policy");
     if (document == nullptr) {
@@ -276,7 +276,7 @@ class GcsProtocol::Handler final : public wire::ObjectHandler {
     TRY_ASSIGN(identity_.caller, protocol_.authenticator_.signer_of(form_fields, identity_.caller));
     identity_.proof = Identity::Proof::kForm;
     identity_.version_2 = form_fields.find("googleaccessid") != nullptr;
-    TRY_ASSIGN(const forms::FormPolicy policy, forms::FormPolicy::parse(*document));
+    TRY_ASSIGN(const form_upload::FormPolicy policy, form_upload::FormPolicy::parse(*document));
     const auto signed_at = codec::parse_iso8601_basic(form_fields.get("x-goog-date"));
     const io::WallTime now = io::signer_now(service_.clock, signed_at, *document);
     TRY(policy.check(form_fields, names_[0], names_[1], now));
@@ -318,7 +318,7 @@ class GcsProtocol::Handler final : public wire::ObjectHandler {
     const std::string_view field_mask = query_.get("fields");
     if (!field_mask.empty() && !done.body.empty() &&
         done.head.headers.get("content-type") == kJsonType) {
-      CO_TRY_ASSIGN(done.body, front::select_fields(done.body, field_mask));
+      CO_TRY_ASSIGN(done.body, gateway::select_fields(done.body, field_mask));
     }
     co_return std::move(done);
   }
@@ -340,35 +340,35 @@ class GcsProtocol::Handler final : public wire::ObjectHandler {
   GcsProtocol& protocol_;
   Service& service_;
   Surface surface_ = Surface::kJson;
-  front::Parameters query_;
+  gateway::Parameters query_;
   const OperationInfo* row_ = nullptr;  // null: a preflight or a batch
   std::array<std::string, 4> names_;    // see Route
-  std::unique_ptr<forms::FormUpload> form_;
+  std::unique_ptr<form_upload::FormUpload> form_;
   std::unique_ptr<UploadPreview> preview_;
   std::optional<http::RequestHead> own_head_;  // where the operation sees another than was sent
   Identity identity_;
   mutable MemoryLease document_memory_;
 };
 
-GcsProtocol::GcsProtocol(wire::Service service, Config config)
+GcsProtocol::GcsProtocol(api::Service service, Config config)
     : authenticator_(service.directory, service.clock, std::move(config.clients)),
       service_{std::move(service), config.secrets,
                UploadSessions(std::move(config.session_secret))} {}
 
-std::unique_ptr<front::Handler> GcsProtocol::begin(front::Request& request) {
+std::unique_ptr<gateway::Handler> GcsProtocol::begin(gateway::Request& request) {
   return std::make_unique<Handler>(request, *this);
 }
 
-front::Authenticate authenticate_for(const wire::Service& service, AuthenticatorOptions clients) {
+gateway::Authenticate authenticate_for(const api::Service& service, AuthenticatorOptions clients) {
   auto authenticator =
       std::make_shared<const Authenticator>(service.directory, service.clock, std::move(clients));
   return [authenticator](const http::RequestHead& head,
-                         std::string_view body) -> Result<front::Sender> {
+                         std::string_view body) -> Result<gateway::Sender> {
     TRY_ASSIGN(Identity identity, authenticator->identify(head));
     if (identity.body_sha256 && *identity.body_sha256 != digest::sha256(as_bytes(body))) {
       return invalid("The body is not the one that was signed.");
     }
-    return front::Sender{std::move(identity.caller), {}, std::move(identity.hint)};
+    return gateway::Sender{std::move(identity.caller), {}, std::move(identity.hint)};
   };
 }
 

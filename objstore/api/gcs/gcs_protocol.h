@@ -1,6 +1,6 @@
 // GcsProtocol: plugs Google Cloud Storage's JSON and XML APIs into the request pipeline.
 //
-// Thread rule: as front::Protocol.
+// Thread rule: as gateway::Protocol.
 #pragma once
 
 #include <memory>
@@ -19,11 +19,11 @@ struct Config {
   RandomSource* secrets = nullptr;  // for new access keys; outlives the protocol; null: none
 };
 
-class GcsProtocol : public front::Protocol {
+class GcsProtocol : public gateway::Protocol {
  public:
-  GcsProtocol(wire::Service service, Config config);
+  GcsProtocol(api::Service service, Config config);
 
-  [[nodiscard]] std::unique_ptr<front::Handler> begin(front::Request& request) override;
+  [[nodiscard]] std::unique_ptr<gateway::Handler> begin(gateway::Request& request) override;
 
  private:
   class Handler;
@@ -35,7 +35,7 @@ class GcsProtocol : public front::Protocol {
 // Returns an authenticator for Google's other APIs. The caller is anonymous if no credentials were
 // sent or assumed. A body that does not match its signature is refused. The service's directory and
 // clock outlive the function.
-[[nodiscard]] front::Authenticate authenticate_for(const wire::Service& service,
-                                                   AuthenticatorOptions clients);
+[[nodiscard]] gateway::Authenticate authenticate_for(const api::Service& service,
+                                                     AuthenticatorOptions clients);
 
 }  // namespace strata::gcs

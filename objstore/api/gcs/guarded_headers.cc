@@ -36,7 +36,7 @@ constexpr std::string_view kCopies = "|objects.copy|objects.rewrite|objects.move
 constexpr std::string_view kListsStated =
     "|objects.insert|objects.patch|objects.update|buckets.insert|buckets.patch|buckets.update|";
 
-constexpr wire::GuardedHeader kGuardedHeaders[] = {
+constexpr api::GuardedHeader kGuardedHeaders[] = {
     {"x-goog-if-generation-", kOnGeneration},
     {"x-goog-if-metageneration-", kOnMetageneration},
     {"x-goog-copy-source", "|PUT Object|"},
@@ -65,14 +65,14 @@ constexpr wire::GuardedHeader kGuardedHeaders[] = {
 };
 
 // A read that ignores one of these changes nothing.
-constexpr wire::GuardedHeader kGuardedOfWrites[] = {
+constexpr api::GuardedHeader kGuardedOfWrites[] = {
     {"if-match", kOnMetageneration},
     {"if-none-match", kNewObjects},
     {"if-unmodified-since", kOnGeneration},
     {"if-modified-since"},
 };
 
-constexpr wire::GuardedHeader kGuardedParameters[] = {
+constexpr api::GuardedHeader kGuardedParameters[] = {
     {"ifGenerationMatch", kOnGeneration},
     {"ifGenerationNotMatch", kOnGeneration},
     {"ifMetagenerationMatch", kOnMetageneration},
@@ -101,13 +101,13 @@ bool stands_for_header(std::string_view name) {
 }  // namespace
 
 Result<std::optional<http::RequestHead>> with_query_headers(const http::RequestHead& head,
-                                                            const front::Parameters& query) {
+                                                            const gateway::Parameters& query) {
   std::optional<http::RequestHead> out;
   for (const auto& [spelled, value] : query.all()) {
     if (spelled.find('-') == std::string::npos) continue;
     std::string name = ascii_lower(spelled);
     if (!stands_for_header(name)) continue;
-    if (!forms::is_header_value(name) || !forms::is_header_value(value)) {
+    if (!form_upload::is_header_value(name) || !form_upload::is_header_value(value)) {
       return invalid("A parameter that stands for a header holds a control character.");
     }
     if (!out) out = head;
@@ -119,22 +119,22 @@ Result<std::optional<http::RequestHead>> with_query_headers(const http::RequestH
 }
 
 Status check_applied(const OperationInfo& operation, const http::Headers& headers,
-                     const front::Parameters& query) {
+                     const gateway::Parameters& query) {
   std::string_view name = operation.name;
   if (name.starts_with("storage.")) name.remove_prefix(name.find('.') + 1);
-  std::string_view dropped = wire::ignored_header(kGuardedHeaders, headers, name);
+  std::string_view dropped = api::ignored_header(kGuardedHeaders, headers, name);
   if (dropped.empty() && operation.method != "GET" && operation.method != "HEAD") {
-    dropped = wire::ignored_header(kGuardedOfWrites, headers, name);
+    dropped = api::ignored_header(kGuardedOfWrites, headers, name);
   }
   // Clients of S3 say "private" with every object.
   const std::string_view acl = headers.get("x-amz-acl");
   if (!acl.empty() && acl != "private") dropped = "x-amz-acl";
   http::Headers parameters;
   for (const auto& [parameter, value] : query.all()) {
-    if (std::ranges::count(kGuardedParameters, parameter, &wire::GuardedHeader::name) > 0)
+    if (std::ranges::count(kGuardedParameters, parameter, &api::GuardedHeader::name) > 0)
       parameters.add(parameter, value);
   }
-  if (dropped.empty()) dropped = wire::ignored_header(kGuardedParameters, parameters, name);
+  if (dropped.empty()) dropped = api::ignored_header(kGuardedParameters, parameters, name);
   if (dropped.empty()) return {};
   return not_implemented(std::string(dropped) + " with " + std::string(operation.name));
 }

@@ -12,10 +12,10 @@ namespace strata::gcs {
 // x-goog-*, x-amz-* and If-* may be sent as query parameters. Returns a head that has them as
 // headers; nullopt if there are none, `invalid` if a parameter and a header disagree.
 [[nodiscard]] Result<std::optional<http::RequestHead>> with_query_headers(
-    const http::RequestHead& head, const front::Parameters& query);
+    const http::RequestHead& head, const gateway::Parameters& query);
 
 // notImplemented for a header or a parameter that the operation would drop.
 [[nodiscard]] Status check_applied(const OperationInfo& operation, const http::Headers& headers,
-                                   const front::Parameters& query);
+                                   const gateway::Parameters& query);
 
 }  // namespace strata::gcs

@@ -16,7 +16,7 @@ constexpr size_t kPublishBytesMax = kMiB;  // a request ends with the message th
 // Source: Pub/Sub REST reference, projects.topics.publish.
 class PubsubTopic final : public events::Target {
  public:
-  PubsubTopic(const events::Formats& formats, post::HttpClient& http_client, std::string url)
+  PubsubTopic(const events::Formats& formats, http_client::HttpClient& http_client, std::string url)
       : formats_(formats), http_client_(http_client), url_(std::move(url)) {}
 
   async::Task<events::Delivered> deliver(std::span<const events::Notice> notices) override {
@@ -32,7 +32,7 @@ class PubsubTopic final : public events::Target {
       for (const auto& [name, value] : message->attributes) bytes += name.size() + value.size();
     }
     out.close_list().close();
-    post::Request request{.url = url_, .body = std::move(out).take()};
+    http_client::Request request{.url = url_, .body = std::move(out).take()};
     request.headers.emplace_back("Content-Type", "application/json");
     Status sent = co_await http_client_.deliver(std::move(request));
     co_return events::Delivered{.taken = sent.ok() ? taken : 0, .failure = std::move(sent)};
@@ -40,13 +40,14 @@ class PubsubTopic final : public events::Target {
 
  private:
   const events::Formats& formats_;
-  post::HttpClient& http_client_;
+  http_client::HttpClient& http_client_;
   const std::string url_;
 };
 
 }  // namespace
 
-void add_notifications(events::Hub& hub, post::HttpClient& http_client, std::string endpoint) {
+void add_notifications(events::Hub& hub, http_client::HttpClient& http_client,
+                       std::string endpoint) {
   hub.formats.add(object::PayloadFormat::kGcs, notification_payload);
   auto resolve = [&hub, &http_client, endpoint = std::move(endpoint)](
                      std::string_view topic) -> Result<std::shared_ptr<events::Target>> {

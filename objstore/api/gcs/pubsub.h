@@ -9,6 +9,7 @@
 namespace strata::gcs {
 
 // endpoint: "http://HOST:PORT"; empty: there is no Pub/Sub. The HTTP client outlives the delivery.
-void add_notifications(events::Hub& hub, post::HttpClient& http_client, std::string endpoint);
+void add_notifications(events::Hub& hub, http_client::HttpClient& http_client,
+                       std::string endpoint);
 
 }  // namespace strata::gcs

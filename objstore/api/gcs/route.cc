@@ -59,7 +59,7 @@ bool is_one_of(const std::string_view (&names)[N], std::string_view name) {
 }
 
 // A request for a subresource must never be applied to the whole object or bucket.
-Status check_subresources(const OperationInfo& row, const front::Parameters& query) {
+Status check_subresources(const OperationInfo& row, const gateway::Parameters& query) {
   for (const auto& [name, value] : query.all()) {
     const bool signature = name.starts_with("X-Goog-") || name.starts_with("X-Amz-");
     if (name == row.selector || signature || is_one_of(kXmlModifiers, name)) continue;
@@ -74,7 +74,7 @@ Status check_subresources(const OperationInfo& row, const front::Parameters& que
 
 }  // namespace
 
-Result<Route> route(std::string_view method, Target target, const front::Parameters& query) {
+Result<Route> route(std::string_view method, Target target, const gateway::Parameters& query) {
   bool path_known = false;
   for (const OperationInfo& row : operations()) {
     if (row.surface != target.surface || !has_form(row.pattern, target.segments)) continue;

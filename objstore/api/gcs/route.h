@@ -20,6 +20,6 @@ struct Route {
 // notFound for a path that is none of the API's, methodNotAllowed where no operation has the
 // method.
 [[nodiscard]] Result<Route> route(std::string_view method, Target target,
-                                  const front::Parameters& query);
+                                  const gateway::Parameters& query);
 
 }  // namespace strata::gcs

@@ -33,7 +33,7 @@ async::Task<Result<std::string>> UploadPreview::read_json(const http::RequestHea
 }
 
 async::Task<std::string> UploadPreview::find_name(const http::RequestHead& head,
-                                                  const front::Parameters& query) {
+                                                  const gateway::Parameters& query) {
   const std::string_view type = query.get("uploadType");
   if (type != "multipart" && type != "resumable") co_return std::string();
   looking_ = true;

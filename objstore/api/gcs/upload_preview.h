@@ -20,7 +20,7 @@ class UploadPreview final : public async::ByteSource {
   // Once, before anything else is read. Empty if it is not found: the operation says what is
   // wrong. Both outlive the task.
   [[nodiscard]] async::Task<std::string> find_name(const http::RequestHead& head,
-                                                   const front::Parameters& query);
+                                                   const gateway::Parameters& query);
   [[nodiscard]] async::Task<Result<Bytes>> next() override;
 
  private:

@@ -53,9 +53,9 @@ std::span<const OperationInfo> control_operations() noexcept {
   return kControlOperations;
 }
 
-class ControlProtocol::Handler final : public wire::ObjectHandler {
+class ControlProtocol::Handler final : public api::ObjectHandler {
  public:
-  Handler(front::Request& request, const ControlProtocol& protocol)
+  Handler(gateway::Request& request, const ControlProtocol& protocol)
       : ObjectHandler(request, "s3", protocol.service_), protocol_(protocol) {}
 
   async::Task<Status> identify() override {
@@ -135,7 +135,7 @@ bool ControlProtocol::matches_request(const http::RequestHead& head) {
   return head.path.starts_with(kControlPaths) && head.headers.find(kAccountHeader) != nullptr;
 }
 
-std::unique_ptr<front::Handler> ControlProtocol::begin(front::Request& request) {
+std::unique_ptr<gateway::Handler> ControlProtocol::begin(gateway::Request& request) {
   return std::make_unique<Handler>(request, *this);
 }
 

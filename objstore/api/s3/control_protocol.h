@@ -1,6 +1,6 @@
 // ControlProtocol: serves S3 Control on the S3 port. Only its bucket tagging calls are supported.
 //
-// Source: Amazon S3 API reference, "AWS S3 Control". Thread rule: as front::Protocol.
+// Source: Amazon S3 API reference, "AWS S3 Control". Thread rule: as gateway::Protocol.
 #pragma once
 
 #include <memory>
@@ -11,7 +11,7 @@
 
 namespace strata::s3 {
 
-class ControlProtocol final : public front::Protocol {
+class ControlProtocol final : public gateway::Protocol {
  public:
   // The arguments outlive this.
   ControlProtocol(Service& service, Authenticator& authenticator, const std::string& host_id)
@@ -20,7 +20,7 @@ class ControlProtocol final : public front::Protocol {
   // Requires both the path prefix and a header that S3 clients never send, so a bucket can still be
   // named like the prefix. Ignores the host, to which SDKs prepend the account.
   [[nodiscard]] static bool matches_request(const http::RequestHead& head);
-  [[nodiscard]] std::unique_ptr<front::Handler> begin(front::Request& request) override;
+  [[nodiscard]] std::unique_ptr<gateway::Handler> begin(gateway::Request& request) override;
 
  private:
   class Handler;

@@ -13,16 +13,16 @@
 
 namespace strata::s3 {
 
-class IamProtocol::Handler final : public wire::ObjectHandler {
+class IamProtocol::Handler final : public api::ObjectHandler {
  public:
-  Handler(front::Request& request, const IamProtocol& protocol)
+  Handler(gateway::Request& request, const IamProtocol& protocol)
       : ObjectHandler(request, "iam", protocol.service_), protocol_(protocol) {}
 
   async::Task<Status> identify() override {
     request_.summary.operation = "QueryCall";
-    CO_TRY_ASSIGN(body_, co_await http::read_all(request_.body, front::kFormBytesMax));
+    CO_TRY_ASSIGN(body_, co_await http::read_all(request_.body, gateway::kFormBytesMax));
     const std::string& text = body_.empty() ? request_.head.query : body_;
-    CO_TRY_ASSIGN(form_, front::parse_form(text, iam::kFormParametersMax));
+    CO_TRY_ASSIGN(form_, gateway::parse_form(text, iam::kFormParametersMax));
     // Presigning parameters are not part of the call.
     std::erase_if(form_, [](const auto& one) { return one.first.starts_with("X-Amz-"); });
     if (iam::service_of(form_) == iam::QueryService::kSts) request_.summary.api = "sts";
@@ -51,21 +51,21 @@ class IamProtocol::Handler final : public wire::ObjectHandler {
   async::Task<Status> authorize() override { co_return Status(); }
 
   ResponseTask run() override {
-    access::RequestInfo request_info = front::request_info_of(request_.head);
+    access::RequestInfo request_info = gateway::request_info_of(request_.head);
     request_info.region = protocol_.service_.region;
     CO_TRY_ASSIGN(std::string document, co_await protocol_.api_.handle(form_, request_.caller,
                                                                        request_.id, request_info));
-    co_return front::text_response(200, "text/xml", std::move(document));
+    co_return gateway::text_response(200, "text/xml", std::move(document));
   }
 
-  [[nodiscard]] front::ApiError map_error(const Error& error) const override {
+  [[nodiscard]] gateway::ApiError map_error(const Error& error) const override {
     return iam::to_api_error(error);
   }
 
-  [[nodiscard]] Response render(const front::ApiError& error,
+  [[nodiscard]] Response render(const gateway::ApiError& error,
                                 const http::Headers& /*told*/) const override {
-    return front::text_response(error.status, "text/xml",
-                                iam::render_error(iam::service_of(form_), error, request_.id));
+    return gateway::text_response(error.status, "text/xml",
+                                  iam::render_error(iam::service_of(form_), error, request_.id));
   }
 
   void add_common_headers(http::Headers& headers) const override {
@@ -78,7 +78,7 @@ class IamProtocol::Handler final : public wire::ObjectHandler {
 
   const IamProtocol& protocol_;
   std::string body_;
-  front::Form form_;
+  gateway::Form form_;
 };
 
 bool IamProtocol::matches_request(const http::RequestHead& head) const {
@@ -90,7 +90,7 @@ bool IamProtocol::matches_request(const http::RequestHead& head) const {
          (head.method == "POST" && type.starts_with("application/x-www-form-urlencoded"));
 }
 
-std::unique_ptr<front::Handler> IamProtocol::begin(front::Request& request) {
+std::unique_ptr<gateway::Handler> IamProtocol::begin(gateway::Request& request) {
   return std::make_unique<Handler>(request, *this);
 }
 

@@ -1,6 +1,6 @@
 // IamProtocol: serves IAM and STS on the S3 port, as a form posted to "/" or as a URL query.
 //
-// Thread rule: as front::Protocol.
+// Thread rule: as gateway::Protocol.
 #pragma once
 
 #include <memory>
@@ -12,7 +12,7 @@
 
 namespace strata::s3 {
 
-class IamProtocol final : public front::Protocol {
+class IamProtocol final : public gateway::Protocol {
  public:
   // The arguments outlive this.
   IamProtocol(const Service& service, Authenticator& authenticator, iam::QueryApi& api,
@@ -21,7 +21,7 @@ class IamProtocol final : public front::Protocol {
 
   // Whether this is an IAM or STS call. These use requests that mean nothing to S3.
   [[nodiscard]] bool matches_request(const http::RequestHead& head) const;
-  [[nodiscard]] std::unique_ptr<front::Handler> begin(front::Request& request) override;
+  [[nodiscard]] std::unique_ptr<gateway::Handler> begin(gateway::Request& request) override;
 
  private:
   class Handler;

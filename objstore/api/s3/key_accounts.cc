@@ -22,7 +22,7 @@ std::string access_key_of(const http::RequestHead& head) {
     const auto said = sigv4::parse_authorization(header);
     return said.ok() ? std::string(said->credential.access_key) : std::string();
   }
-  const Result<front::Parameters> query = front::Parameters::parse(head.query);
+  const Result<gateway::Parameters> query = gateway::Parameters::parse(head.query);
   if (!query.ok()) return {};
   const std::string_view scoped = query->get("X-Amz-Credential");
   return std::string(scoped.empty() ? query->get("AWSAccessKeyId")

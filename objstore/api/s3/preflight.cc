@@ -5,10 +5,10 @@
 
 namespace strata::s3 {
 
-std::shared_ptr<const settings::CorsConfiguration> cors_for(
+std::shared_ptr<const bucket_config::CorsConfiguration> cors_for(
     const std::vector<std::string>& origins) {
   if (origins.empty()) return nullptr;
-  settings::CorsRule rule;
+  bucket_config::CorsRule rule;
   rule.origins = origins;
   rule.methods = {"GET", "PUT", "HEAD", "POST", "DELETE"};
   rule.headers = {"*"};
@@ -29,8 +29,8 @@ std::shared_ptr<const settings::CorsConfiguration> cors_for(
                          "x-amz-mp-parts-count",
                          "*"};
   rule.max_age_seconds = 3600;
-  return std::make_shared<const settings::CorsConfiguration>(
-      settings::CorsConfiguration{{std::move(rule)}});
+  return std::make_shared<const bucket_config::CorsConfiguration>(
+      bucket_config::CorsConfiguration{{std::move(rule)}});
 }
 
 Status check_preflight(const http::Headers& headers) {
@@ -40,7 +40,7 @@ Status check_preflight(const http::Headers& headers) {
   }
   const std::string* method = headers.find("access-control-request-method");
   // Without a method it asks about OPTIONS, which no rule allows.
-  if (method == nullptr || settings::is_cors_method(*method)) return {};
+  if (method == nullptr || bucket_config::is_cors_method(*method)) return {};
   return Error(Code::kInvalidArgument, code::kBadRequest,
                "Invalid Access-Control-Request-Method: " + *method);
 }

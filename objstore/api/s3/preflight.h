@@ -20,7 +20,7 @@ inline constexpr std::string_view kNoRuleFits =
 
 // One rule that lets pages of these origins do everything that they have a signature for; null for
 // no origin.
-[[nodiscard]] std::shared_ptr<const settings::CorsConfiguration> cors_for(
+[[nodiscard]] std::shared_ptr<const bucket_config::CorsConfiguration> cors_for(
     const std::vector<std::string>& origins);
 
 // BadRequest for an OPTIONS request that is not a valid preflight.

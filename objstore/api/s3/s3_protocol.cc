@@ -47,9 +47,9 @@ Status check_customer_key_transport(const VerifiedRequest& request) {
 
 }  // namespace
 
-class S3Protocol::Handler final : public wire::ObjectHandler {
+class S3Protocol::Handler final : public api::ObjectHandler {
  public:
-  Handler(front::Request& request, S3Protocol& protocol)
+  Handler(gateway::Request& request, S3Protocol& protocol)
       : ObjectHandler(request, "s3", protocol.service_),
         protocol_(protocol),
         service_(protocol.service_) {}
@@ -67,7 +67,7 @@ class S3Protocol::Handler final : public wire::ObjectHandler {
     // A form has its key and its signature inside, before its file.
     if (operation_ != nullptr && operation_->is(Trait::kForm)) {
       CO_TRY_ASSIGN(const std::string boundary, boundary_of_post(request_.head.headers));
-      form_ = std::make_unique<forms::FormUpload>(request_.body, boundary);
+      form_ = std::make_unique<form_upload::FormUpload>(request_.body, boundary);
       CO_TRY(co_await form_->read_fields());
       CO_TRY_ASSIGN(parsed_, request_of_form(*parsed_, *form_));
     }
@@ -282,12 +282,12 @@ class S3Protocol::Handler final : public wire::ObjectHandler {
   Service& service_;
   std::optional<ParsedRequest> parsed_;  // until it is verified
   const OperationInfo* operation_ = nullptr;
-  std::unique_ptr<forms::FormUpload> form_;
+  std::unique_ptr<form_upload::FormUpload> form_;
   std::optional<VerifiedRequest> verified_;
   mutable ErrorDetails details_;  // of the error that map_error() was given, for render()
 };
 
-S3Protocol::S3Protocol(const wire::Service& objects, iam::QueryApi& query_api, const Config& config,
+S3Protocol::S3Protocol(const api::Service& objects, iam::QueryApi& query_api, const Config& config,
                        RandomSource& random)
     : service_{objects, with_lower_domains(config), cors_for(config.cors_origins)},
       authenticator_(service_.directory, service_.clock,
@@ -298,16 +298,16 @@ S3Protocol::S3Protocol(const wire::Service& objects, iam::QueryApi& query_api, c
       iam_(service_, authenticator_, query_api, host_id_),
       control_(service_, authenticator_, host_id_) {}
 
-async::Task<front::Protocol*> S3Protocol::choose(const http::RequestHead& head) {
+async::Task<gateway::Protocol*> S3Protocol::choose(const http::RequestHead& head) {
   if (ControlProtocol::matches_request(head)) co_return &control_;
   co_return iam_.matches_request(head) ? static_cast<Protocol*>(&iam_) : this;
 }
 
-std::unique_ptr<front::Handler> S3Protocol::begin(front::Request& request) {
+std::unique_ptr<gateway::Handler> S3Protocol::begin(gateway::Request& request) {
   return std::make_unique<Handler>(request, *this);
 }
 
-front::Authenticate S3Protocol::authenticate_for(std::string_view service, bool unsigned_bodies) {
+gateway::Authenticate S3Protocol::authenticate_for(std::string_view service, bool unsigned_bodies) {
   return [this, service, unsigned_bodies](const http::RequestHead& head, std::string_view body) {
     return authenticator_.verify_service_call(head, service, body, unsigned_bodies);
   };

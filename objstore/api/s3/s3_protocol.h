@@ -1,7 +1,7 @@
 // S3Protocol: plugs S3 into the request pipeline. It also dispatches IAM, STS and S3 Control calls
 // on the same port, and verifies signatures for other AWS services.
 //
-// Thread rule: as front::Protocol.
+// Thread rule: as gateway::Protocol.
 #pragma once
 
 #include <memory>
@@ -16,19 +16,19 @@
 
 namespace strata::s3 {
 
-class S3Protocol final : public front::Protocol {
+class S3Protocol final : public gateway::Protocol {
  public:
   // query_api serves IAM and STS and outlives this. random is used only by the constructor.
-  S3Protocol(const wire::Service& objects, iam::QueryApi& query_api, const Config& config,
+  S3Protocol(const api::Service& objects, iam::QueryApi& query_api, const Config& config,
              RandomSource& random);
 
-  [[nodiscard]] async::Task<front::Protocol*> choose(const http::RequestHead& head) override;
-  [[nodiscard]] std::unique_ptr<front::Handler> begin(front::Request& request) override;
+  [[nodiscard]] async::Task<gateway::Protocol*> choose(const http::RequestHead& head) override;
+  [[nodiscard]] std::unique_ptr<gateway::Handler> begin(gateway::Request& request) override;
 
   // Returns an authenticator for `service`, a static string as it appears in credential scopes.
   // unsigned_bodies: whether unsigned payloads are allowed. This outlives the function.
-  [[nodiscard]] front::Authenticate authenticate_for(std::string_view service,
-                                                     bool unsigned_bodies);
+  [[nodiscard]] gateway::Authenticate authenticate_for(std::string_view service,
+                                                       bool unsigned_bodies);
 
  private:
   class Handler;

@@ -4,7 +4,7 @@
 #include "common/base/codec/text.h"
 #include "objstore/object/encryption/envelope.h"
 
-namespace strata::wire {
+namespace strata::api {
 
 namespace {
 
@@ -26,4 +26,4 @@ std::string content_md5(const object::ObjectInfo& info) {
   return codec::from_hex(info.etag).value_or("");
 }
 
-}  // namespace strata::wire
+}  // namespace strata::api

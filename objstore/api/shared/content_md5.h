@@ -5,9 +5,9 @@
 
 #include "objstore/object/records/types.h"
 
-namespace strata::wire {
+namespace strata::api {
 
 // The raw digest; empty if it was never computed or encryption hides it.
 [[nodiscard]] std::string content_md5(const object::ObjectInfo& info);
 
-}  // namespace strata::wire
+}  // namespace strata::api

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace strata::wire {
+namespace strata::api {
 namespace {
 
 // Clients stop at a marker that they have seen before, so an empty page needs a new one: a name
@@ -27,7 +27,7 @@ std::string name_before(std::string first, const object::ListRequest& list) {
 
 }  // namespace
 
-async::Task<Result<PagePlan>> plan_page(front::FaultPlan* fault_plan, object::ObjectStore& store,
+async::Task<Result<PagePlan>> plan_page(gateway::FaultPlan* fault_plan, object::ObjectStore& store,
                                         object::ListRequest list, bool may_be_empty) {
   PagePlan plan{list.keys_max};
   if (fault_plan == nullptr || list.keys_max == 0) co_return plan;
@@ -44,7 +44,7 @@ async::Task<Result<PagePlan>> plan_page(front::FaultPlan* fault_plan, object::Ob
   co_return plan;
 }
 
-async::Task<Result<object::ListPage>> list_page(front::FaultPlan* fault_plan,
+async::Task<Result<object::ListPage>> list_page(gateway::FaultPlan* fault_plan,
                                                 object::ObjectStore& store,
                                                 object::ListRequest list) {
   if (fault_plan != nullptr) {
@@ -62,7 +62,7 @@ async::Task<Result<object::ListPage>> list_page(front::FaultPlan* fault_plan,
   co_return std::move(page);
 }
 
-async::Task<Result<object::ListVersionsPage>> list_page(front::FaultPlan* fault_plan,
+async::Task<Result<object::ListVersionsPage>> list_page(gateway::FaultPlan* fault_plan,
                                                         object::ObjectStore& store,
                                                         object::ListVersionsRequest list) {
   // A page that begins among the versions of one key has no name before it.
@@ -82,9 +82,9 @@ async::Task<Result<object::ListVersionsPage>> list_page(front::FaultPlan* fault_
   co_return std::move(page);
 }
 
-size_t entries_of_page(front::FaultPlan* fault_plan, size_t wanted) {
+size_t entries_of_page(gateway::FaultPlan* fault_plan, size_t wanted) {
   if (fault_plan == nullptr) return wanted;
   return std::min(wanted, fault_plan->entries_of_page(false).value_or(wanted));
 }
 
-}  // namespace strata::wire
+}  // namespace strata::api

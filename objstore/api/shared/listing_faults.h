@@ -7,7 +7,7 @@
 #include "common/gateway/fault_injector.h"
 #include "objstore/object/object_store.h"
 
-namespace strata::wire {
+namespace strata::api {
 
 struct PagePlan {
   size_t entries_max = 0;
@@ -16,18 +16,18 @@ struct PagePlan {
 
 // Plans the page for `list`. may_be_empty: false if the listing has entries other than object
 // versions. The fault plan (may be null) and the store outlive these tasks.
-[[nodiscard]] async::Task<Result<PagePlan>> plan_page(front::FaultPlan* fault_plan,
+[[nodiscard]] async::Task<Result<PagePlan>> plan_page(gateway::FaultPlan* fault_plan,
                                                       object::ObjectStore& store,
                                                       object::ListRequest list,
                                                       bool may_be_empty = true);
 // Lists one page from the store, applying plan_page().
-[[nodiscard]] async::Task<Result<object::ListPage>> list_page(front::FaultPlan* fault_plan,
+[[nodiscard]] async::Task<Result<object::ListPage>> list_page(gateway::FaultPlan* fault_plan,
                                                               object::ObjectStore& store,
                                                               object::ListRequest list);
 [[nodiscard]] async::Task<Result<object::ListVersionsPage>> list_page(
-    front::FaultPlan* fault_plan, object::ObjectStore& store, object::ListVersionsRequest list);
+    gateway::FaultPlan* fault_plan, object::ObjectStore& store, object::ListVersionsRequest list);
 
 // For listings whose pages are never empty.
-[[nodiscard]] size_t entries_of_page(front::FaultPlan* fault_plan, size_t wanted);
+[[nodiscard]] size_t entries_of_page(gateway::FaultPlan* fault_plan, size_t wanted);
 
-}  // namespace strata::wire
+}  // namespace strata::api

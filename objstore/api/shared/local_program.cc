@@ -6,7 +6,7 @@
 #include "common/base/parse.h"
 #include "common/net/http/site.h"
 
-namespace strata::wire {
+namespace strata::api {
 namespace {
 
 constexpr size_t kNameShownMax = 253;
@@ -50,4 +50,4 @@ std::string why_not_local(const LocalPrograms& local, const http::RequestHead& h
   return {};
 }
 
-}  // namespace strata::wire
+}  // namespace strata::api

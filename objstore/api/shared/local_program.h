@@ -6,7 +6,7 @@
 
 #include "common/net/http/message.h"
 
-namespace strata::wire {
+namespace strata::api {
 
 // The identity given to local clients without credentials.
 struct LocalPrograms {
@@ -21,4 +21,4 @@ struct LocalPrograms {
 // foreign web page.
 [[nodiscard]] std::string why_not_local(const LocalPrograms& local, const http::RequestHead& head);
 
-}  // namespace strata::wire
+}  // namespace strata::api

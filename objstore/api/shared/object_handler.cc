@@ -4,7 +4,7 @@
 #include "common/net/http/site.h"
 #include "objstore/api/shared/storage_use.h"
 
-namespace strata::wire {
+namespace strata::api {
 
 std::string_view ignored_header(std::span<const GuardedHeader> guarded,
                                 const http::Headers& headers, std::string_view operation) {
@@ -48,38 +48,39 @@ async::Task<Status> ObjectHandler::find_bucket(std::string name) {
 }
 
 ObjectHandler::CorsRules ObjectHandler::cors_of_bucket() const {
-  const std::optional<settings::CorsConfiguration>& cors = bucket_.settings().cors;
+  const std::optional<bucket_config::CorsConfiguration>& cors = bucket_.settings().cors;
   return cors ? CorsRules(bucket_.parsed, &*cors) : nullptr;
 }
 
-ObjectHandler::CorsHeaders ObjectHandler::cors_headers(const settings::CorsRule* rule,
-                                                       const settings::CorsRequest& request) const {
-  return rule == nullptr ? CorsHeaders() : settings::cors_headers(*rule, request);
+ObjectHandler::CorsHeaders ObjectHandler::cors_headers(
+    const bucket_config::CorsRule* rule, const bucket_config::CorsRequest& request) const {
+  return rule == nullptr ? CorsHeaders() : bucket_config::cors_headers(*rule, request);
 }
 
 async::Task<Result<ObjectHandler::Cors>> ObjectHandler::allow_origin(http::Headers& response) {
   const http::Headers& headers = request_.head.headers;
-  settings::CorsRequest request;
+  bucket_config::CorsRequest request;
   request.origin = headers.get("origin");
   if (request.origin.empty()) co_return Cors::kNoneFits;
   // As on S3, Access-Control-Request-Method overrides the request's own method.
   const std::string* const stated = headers.find("access-control-request-method");
   request.method = stated != nullptr ? *stated : request_.head.method;
-  request.headers = settings::split_header_names(headers.get("access-control-request-headers"));
+  request.headers =
+      bucket_config::split_header_names(headers.get("access-control-request-headers"));
   CO_TRY_ASSIGN(const CorsRules rules, co_await cors_rules());
   if (!rules) co_return Cors::kNoRules;
-  const settings::CorsRule* const rule = settings::find_cors_rule(*rules, request);
+  const bucket_config::CorsRule* const rule = bucket_config::find_cors_rule(*rules, request);
   for (auto& [name, value] : cors_headers(rule, request)) {
     response.add(std::move(name), std::move(value));
   }
   co_return rule == nullptr ? Cors::kNoneFits : Cors::kAllowed;
 }
 
-async::Task<void> ObjectHandler::finish(front::Response& response) {
+async::Task<void> ObjectHandler::finish(gateway::Response& response) {
   record_storage_use(request_, response);
   if (request_.head.method == "OPTIONS" || request_.head.headers.find("origin") == nullptr)
     co_return;
   (void)co_await allow_origin(response.head.headers);  // where the rules cannot be had, none fits
 }
 
-}  // namespace strata::wire
+}  // namespace strata::api

@@ -11,7 +11,7 @@
 #include "common/gateway/protocol.h"
 #include "objstore/api/shared/service.h"
 
-namespace strata::wire {
+namespace strata::api {
 
 // A conditional or protective header that only some operations honor.
 struct GuardedHeader {
@@ -25,19 +25,20 @@ struct GuardedHeader {
                                               const http::Headers& headers,
                                               std::string_view operation);
 
-class ObjectHandler : public front::Handler, public object::CauseSource {
+class ObjectHandler : public gateway::Handler, public object::CauseSource {
  public:
   [[nodiscard]] object::Cause cause() const override;
   // Adds CORS headers, which browsers need in order to read any response, including an error.
-  [[nodiscard]] async::Task<void> finish(front::Response& response) override;
+  [[nodiscard]] async::Task<void> finish(gateway::Response& response) override;
 
  protected:
-  using CorsRules = std::shared_ptr<const settings::CorsConfiguration>;  // null: there are none
+  using CorsRules =
+      std::shared_ptr<const bucket_config::CorsConfiguration>;  // null: there are none
   using CorsHeaders = std::vector<std::pair<std::string, std::string>>;
   enum class Cors { kNoRules, kNoneFits, kAllowed };
 
   // The service outlives this.
-  ObjectHandler(front::Request& request, std::string_view api, const Service& service)
+  ObjectHandler(gateway::Request& request, std::string_view api, const Service& service)
       : Handler(request, api), objects_(service) {}
 
   // Sets the resource for fault rules and the request record.
@@ -50,8 +51,8 @@ class ObjectHandler : public front::Handler, public object::CauseSource {
 
   [[nodiscard]] virtual async::Task<Result<CorsRules>> cors_rules() = 0;
   // rule: null if none fits.
-  [[nodiscard]] virtual CorsHeaders cors_headers(const settings::CorsRule* rule,
-                                                 const settings::CorsRequest& request) const;
+  [[nodiscard]] virtual CorsHeaders cors_headers(const bucket_config::CorsRule* rule,
+                                                 const bucket_config::CorsRequest& request) const;
 
   Bucket bucket_;
 
@@ -59,4 +60,4 @@ class ObjectHandler : public front::Handler, public object::CauseSource {
   const Service& objects_;
 };
 
-}  // namespace strata::wire
+}  // namespace strata::api

@@ -12,7 +12,7 @@
 #include "objstore/object/bucket_config/cache/bucket_restrictions.h"
 #include "objstore/services/iam/state.h"
 
-namespace strata::wire {
+namespace strata::api {
 namespace {
 
 struct VersionedAction {
@@ -37,7 +37,7 @@ bool reads_object_tags(const std::vector<access::NamedPolicy>& policies) {
 }
 
 // Whether the decision depends on the object that is there.
-bool depends_on_object(const access::Caller& caller, const rules::BucketRules& rules,
+bool depends_on_object(const access::Caller& caller, const bucket_config::BucketRules& rules,
                        std::string_view action) {
   if (access::needs_object(*rules.access, action)) return true;
   if (!access::is_about_object(action)) return false;
@@ -54,7 +54,7 @@ std::string_view action_of(const AccessQuery& question) {
   return row == std::end(kVersionedActions) ? question.action : row->of_version;
 }
 
-bool is_outside(const Requester& requester, const rules::BucketRules& rules) {
+bool is_outside(const Requester& requester, const bucket_config::BucketRules& rules) {
   return rules.restrictions != nullptr &&
          !rules.restrictions->admits(requester.request_info.client);
 }
@@ -68,7 +68,7 @@ bool is_filtered(const Requester& requester, const AccessQuery& question) {
 
 // Whether a grantee such as "group-team@example.com" means this user of the bucket's account. An
 // address is the user or group of that whole name, or else of what stands before its @.
-bool is_meant_by(const Requester& requester, const rules::BucketRules& rules,
+bool is_meant_by(const Requester& requester, const bucket_config::BucketRules& rules,
                  std::string_view grantee) {
   const access::Principal& who = *requester.caller.principal;
   if (who.username.empty() || who.account != rules.owner) return false;
@@ -196,7 +196,7 @@ void ConditionValues::add_url_age(std::optional<io::WallTime> signed_at, io::Wal
   values.set("signatureage", std::to_string((now - signed_at.value_or(io::WallTime())).count()));
 }
 
-bool owns(const Requester& requester, const rules::BucketRules& rules) noexcept {
+bool owns(const Requester& requester, const bucket_config::BucketRules& rules) noexcept {
   return !rules.name.empty() &&
          access::owner_decides(requester.caller, rules.owner, *rules.access) &&
          !is_outside(requester, rules);
@@ -204,7 +204,7 @@ bool owns(const Requester& requester, const rules::BucketRules& rules) noexcept 
 
 async::Task<Result<std::optional<object::Extras>>> look_up(const Requester& requester,
                                                            const AccessQuery& question) {
-  const rules::BucketRules& rules = question.rules;
+  const bucket_config::BucketRules& rules = question.rules;
   if (rules.name.empty() || question.key.empty() ||
       !depends_on_object(requester.caller, rules, action_of(question))) {
     co_return std::optional<object::Extras>();
@@ -219,7 +219,7 @@ async::Task<Result<std::optional<object::Extras>>> look_up(const Requester& requ
 
 Result<access::Decision> decide(const Requester& requester, const AccessQuery& question,
                                 const object::Extras* object, access::Trace* trace) {
-  const rules::BucketRules& rules = question.rules;
+  const bucket_config::BucketRules& rules = question.rules;
   const std::string_view action = action_of(question);
   if (trace == nullptr && owns(requester, rules)) {
     access::Decision yes;
@@ -276,7 +276,7 @@ async::Task<Status> require(Requester requester, AccessQuery question) {
   co_return require_of(requester, question, object ? &*object : nullptr);
 }
 
-async::Task<Status> require_match(Requester requester, const rules::BucketRules& rules,
+async::Task<Status> require_match(Requester requester, const bucket_config::BucketRules& rules,
                                   std::string_view key, const std::string* if_match) {
   if (if_match == nullptr || *if_match == "*") co_return Status();
   AccessQuery read{rules, "s3:GetObject", key};
@@ -284,9 +284,9 @@ async::Task<Status> require_match(Requester requester, const rules::BucketRules&
   co_return allowed;
 }
 
-async::Task<bool> may_copy_tags(const Requester& requester, const rules::BucketRules& rules,
+async::Task<bool> may_copy_tags(const Requester& requester, const bucket_config::BucketRules& rules,
                                 const object::CopyRequest& copy,
-                                const rules::BucketRules& source_rules) {
+                                const bucket_config::BucketRules& source_rules) {
   if (!require_of(requester, {rules, "s3:PutObjectTagging", copy.key}, nullptr).ok())
     co_return false;
   const AccessQuery read{source_rules, "s3:GetObjectTagging", copy.source_key,
@@ -295,7 +295,7 @@ async::Task<bool> may_copy_tags(const Requester& requester, const rules::BucketR
   co_return allowed.ok();
 }
 
-void redact_for(const Requester& requester, const rules::BucketRules& rules, Seen seen,
+void redact_for(const Requester& requester, const bucket_config::BucketRules& rules, Seen seen,
                 object::ObjectInfo& info) {
   if (owns(requester, rules)) return;
   const object::Extras whole = info.extras;
@@ -315,4 +315,4 @@ void redact_for(const Requester& requester, const rules::BucketRules& rules, See
   }
 }
 
-}  // namespace strata::wire
+}  // namespace strata::api

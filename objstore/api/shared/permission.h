@@ -13,7 +13,7 @@
 #include "common/net/http/message.h"
 #include "objstore/api/shared/service.h"
 
-namespace strata::wire {
+namespace strata::api {
 
 // A request's values for policy condition keys.
 // Source: Amazon S3 user guide, "Condition keys".
@@ -36,16 +36,16 @@ struct Requester {
   access::RequestInfo request_info{};        // time, account and (if empty) region are filled in
   std::function<ConditionValues()> terms{};  // called only if a policy names a key of S3
   // The API's error for a refusal; null: plain kPermissionDenied.
-  Error (*denied)(const access::Caller& caller, const rules::BucketRules& rules,
+  Error (*denied)(const access::Caller& caller, const bucket_config::BucketRules& rules,
                   std::string_view action) = nullptr;
   const access::Context* overrides = nullptr;   // take precedence over the request's values
   std::string_view denied_event = "s3.denied";  // log event name
 };
 
 struct AccessQuery {
-  const rules::BucketRules& rules;  // without a name: no bucket is concerned, or a new one
-  std::string_view action;          // "s3:GetObject", also of a version
-  std::string_view key{};           // empty: the bucket itself
+  const bucket_config::BucketRules& rules;  // without a name: no bucket is concerned, or a new one
+  std::string_view action;                  // "s3:GetObject", also of a version
+  std::string_view key{};                   // empty: the bucket itself
   // Naming a version selects the versioned action, and that version's ACL and tags.
   std::optional<std::string> version{};
   const ConditionValues* stated =
@@ -54,7 +54,8 @@ struct AccessQuery {
 };
 
 // Whether the caller has full access to the bucket, so that no further check is needed.
-[[nodiscard]] bool owns(const Requester& requester, const rules::BucketRules& rules) noexcept;
+[[nodiscard]] bool owns(const Requester& requester,
+                        const bucket_config::BucketRules& rules) noexcept;
 
 // Reads the target version if the decision depends on it. Nullopt otherwise, or if it is missing.
 [[nodiscard]] async::Task<Result<std::optional<object::Extras>>> look_up(
@@ -73,20 +74,20 @@ struct AccessQuery {
 // If-Match reveals whether an ETag is correct, so a write that uses it also needs read permission.
 // if_match: null if absent.
 [[nodiscard]] async::Task<Status> require_match(Requester requester,
-                                                const rules::BucketRules& rules,
+                                                const bucket_config::BucketRules& rules,
                                                 std::string_view key, const std::string* if_match);
 
 // Whether the caller may read the source's tags and set them on the copy. The arguments outlive the
 // task.
 [[nodiscard]] async::Task<bool> may_copy_tags(const Requester& requester,
-                                              const rules::BucketRules& rules,
+                                              const bucket_config::BucketRules& rules,
                                               const object::CopyRequest& copy,
-                                              const rules::BucketRules& source_rules);
+                                              const bucket_config::BucketRules& source_rules);
 
 // Removes the attributes that the caller could not read through S3: tags, retention and holds, and
 // also metadata if the version was only listed.
 enum class Seen { kRead, kListed, kListedVersion };
-void redact_for(const Requester& requester, const rules::BucketRules& rules, Seen seen,
+void redact_for(const Requester& requester, const bucket_config::BucketRules& rules, Seen seen,
                 object::ObjectInfo& info);
 
-}  // namespace strata::wire
+}  // namespace strata::api

@@ -8,7 +8,7 @@
 #include "objstore/object/conditions.h"
 #include "objstore/object/ranges.h"
 
-namespace strata::wire {
+namespace strata::api {
 
 void apply_range(const std::string* range, const http::Headers& headers, object::GetRequest& get) {
   if (range != nullptr) get.range = object::parse_range(*range);
@@ -34,10 +34,10 @@ async::Task<void> translate_if_range(object::ObjectStore& store,
   etag = holds ? std::optional('"' + info->etag + '"') : std::nullopt;
 }
 
-front::Response ranged_response(object::OpenObject& open) {
+gateway::Response ranged_response(object::OpenObject& open) {
   const uint64_t size = open.info.size_bytes;
   const bool partial = open.partial && size > 0;
-  front::Response response = front::empty_response(partial ? 206 : 200);
+  gateway::Response response = gateway::empty_response(partial ? 206 : 200);
   if (partial) {
     response.head.headers.add("content-range", "bytes " + std::to_string(open.first) + "-" +
                                                    std::to_string(open.first + open.length - 1) +
@@ -48,11 +48,11 @@ front::Response ranged_response(object::OpenObject& open) {
   return response;
 }
 
-front::Response no_such_range(const object::ObjectInfo& info, Error error) {
-  front::Response response;
+gateway::Response no_such_range(const object::ObjectInfo& info, Error error) {
+  gateway::Response response;
   response.head.headers.add("content-range", "bytes */" + std::to_string(info.size_bytes));
   response.error = std::move(error);
   return response;
 }
 
-}  // namespace strata::wire
+}  // namespace strata::api

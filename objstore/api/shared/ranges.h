@@ -7,7 +7,7 @@
 #include "common/gateway/response.h"
 #include "objstore/object/object_store.h"
 
-namespace strata::wire {
+namespace strata::api {
 
 // Copies the range and If-Range into `get`. range: the header's value, or null if absent.
 void apply_range(const std::string* range, const http::Headers& headers, object::GetRequest& get);
@@ -19,9 +19,9 @@ void apply_range(const std::string* range, const http::Headers& headers, object:
     object::GetRequest& get);
 
 // 200, or 206 with Content-Range; takes the bytes out of `open`.
-[[nodiscard]] front::Response ranged_response(object::OpenObject& open);
+[[nodiscard]] gateway::Response ranged_response(object::OpenObject& open);
 
 // A 416 with the object's size, from which clients that read in ranges learn that it is empty.
-[[nodiscard]] front::Response no_such_range(const object::ObjectInfo& info, Error error);
+[[nodiscard]] gateway::Response no_such_range(const object::ObjectInfo& info, Error error);
 
-}  // namespace strata::wire
+}  // namespace strata::api

@@ -5,10 +5,10 @@
 
 #include "objstore/object/conditions.h"
 
-namespace strata::wire {
+namespace strata::api {
 
-const rules::ParsedSettings& Bucket::settings() const noexcept {
-  static const rules::ParsedSettings kNone;
+const bucket_config::ParsedSettings& Bucket::settings() const noexcept {
+  static const bucket_config::ParsedSettings kNone;
   return parsed ? *parsed : kNone;
 }
 
@@ -36,8 +36,8 @@ async::Task<Status> Service::check_now(const std::string& bucket, const std::str
   co_return object::check_write_conditions(conditions, current);
 }
 
-std::string owner_of_new(const rules::BucketRules& rules, const std::string& writer) {
+std::string owner_of_new(const bucket_config::BucketRules& rules, const std::string& writer) {
   return rules.access->acls_count() && writer != rules.owner ? writer : std::string();
 }
 
-}  // namespace strata::wire
+}  // namespace strata::api

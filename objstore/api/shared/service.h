@@ -19,15 +19,15 @@ namespace strata::events {
 struct Hub;
 }  // namespace strata::events
 
-namespace strata::wire {
+namespace strata::api {
 
 // A snapshot of a bucket and its configuration. The name is empty if the request has no bucket.
 struct Bucket {
   object::BucketInfo info;
-  rules::BucketRules rules;
-  std::shared_ptr<const rules::ParsedSettings> parsed;
+  bucket_config::BucketRules rules;
+  std::shared_ptr<const bucket_config::ParsedSettings> parsed;
 
-  [[nodiscard]] const rules::ParsedSettings& settings() const noexcept;
+  [[nodiscard]] const bucket_config::ParsedSettings& settings() const noexcept;
 };
 
 // All that is referred to outlives every copy.
@@ -38,10 +38,11 @@ struct Service {
   std::string region = "us-east-1";     // of new buckets, as S3 tells it
   encryption::KeyRing* keys = nullptr;  // null: only customers' keys encrypt
   MemoryAccount* memory = nullptr;      // for documents and listings; null: no limit
-  rules::KeyOptions key_options{};
-  std::shared_ptr<rules::BucketRulesCache> rules =
-      std::make_shared<rules::BucketRulesCache>(directory.owner_account());
-  std::shared_ptr<rules::SettingsCache> settings = std::make_shared<rules::SettingsCache>();
+  bucket_config::KeyOptions key_options{};
+  std::shared_ptr<bucket_config::BucketRulesCache> rules =
+      std::make_shared<bucket_config::BucketRulesCache>(directory.owner_account());
+  std::shared_ptr<bucket_config::SettingsCache> settings =
+      std::make_shared<bucket_config::SettingsCache>();
   events::Hub* events = nullptr;  // null: nothing delivers events
 
   // kNotFound/no_such_bucket.
@@ -50,7 +51,7 @@ struct Service {
   // arguments outlive the task.
   [[nodiscard]] async::Task<Status> check_now(const std::string& bucket, const std::string& key,
                                               const object::Conditions& conditions) const;
-  [[nodiscard]] rules::KeyContext key_context() const {
+  [[nodiscard]] bucket_config::KeyContext key_context() const {
     return {keys, region, directory.owner_account(), key_options};
   }
   // An account as stored in records: empty for the server's owner account.
@@ -60,6 +61,7 @@ struct Service {
 };
 
 // The stored owner of a new version: the writer, or empty for the bucket's owner.
-[[nodiscard]] std::string owner_of_new(const rules::BucketRules& rules, const std::string& writer);
+[[nodiscard]] std::string owner_of_new(const bucket_config::BucketRules& rules,
+                                       const std::string& writer);
 
-}  // namespace strata::wire
+}  // namespace strata::api

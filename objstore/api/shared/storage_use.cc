@@ -4,7 +4,7 @@
 #include "common/base/parse.h"
 #include "common/net/http/in_flight_request.h"
 
-namespace strata::wire {
+namespace strata::api {
 namespace {
 
 // An API's word, and the class as it is stored.
@@ -24,7 +24,8 @@ constexpr std::pair<std::string_view, std::string_view> kClassWords[] = {
 
 }  // namespace
 
-void record_storage_use(const front::Request& request, const front::Response& response) noexcept {
+void record_storage_use(const gateway::Request& request,
+                        const gateway::Response& response) noexcept {
   using namespace std::string_view_literals;
   if (response.head.status >= 300) return;
   const bool reads = request.head.method == "GET"sv;
@@ -43,4 +44,4 @@ void record_storage_use(const front::Request& request, const front::Response& re
   }
 }
 
-}  // namespace strata::wire
+}  // namespace strata::api

@@ -3,10 +3,11 @@
 
 #include "common/gateway/protocol.h"
 
-namespace strata::wire {
+namespace strata::api {
 
 // Uses the response headers of a read and the request headers of a write. Call on the request's
 // loop.
-void record_storage_use(const front::Request& request, const front::Response& response) noexcept;
+void record_storage_use(const gateway::Request& request,
+                        const gateway::Response& response) noexcept;
 
-}  // namespace strata::wire
+}  // namespace strata::api

@@ -7,7 +7,7 @@
 #include "common/base/codec/json_reader.h"
 #include "common/base/codec/text.h"
 
-namespace strata::wire {
+namespace strata::api {
 
 namespace {
 
@@ -77,4 +77,4 @@ std::string_view WebToken::claim(std::string_view name) const {
   return found == claims_.end() ? std::string_view() : found->second;
 }
 
-}  // namespace strata::wire
+}  // namespace strata::api

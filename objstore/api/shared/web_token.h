@@ -11,7 +11,7 @@
 #include "common/base/crypto/rsa.h"
 #include "common/runtime/io/clock.h"
 
-namespace strata::wire {
+namespace strata::api {
 
 inline constexpr size_t kTokenBytesMax = 16 * kKiB;
 
@@ -34,4 +34,4 @@ class WebToken {
   std::optional<io::WallTime> ends_;
 };
 
-}  // namespace strata::wire
+}  // namespace strata::api

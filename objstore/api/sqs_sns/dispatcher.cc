@@ -15,7 +15,7 @@ constexpr std::chrono::milliseconds kFirstRetry{250};
 constexpr std::chrono::milliseconds kLastRetry{30'000};
 constexpr size_t kPostsAtOnce = 8;  // to an endpoint that has just taken one
 // Hides a message from peers while it is being posted.
-constexpr uint64_t kPostHiddenMs = 2000 * post::kPostTimeMax.count();
+constexpr uint64_t kPostHiddenMs = 2000 * http_client::kPostTimeMax.count();
 
 async::detail::Detached tell_when_empty(async::TaskGroup& tasks,
                                         std::shared_ptr<std::promise<void>> empty) {
@@ -153,9 +153,9 @@ async::Task<Result<bool>> Dispatcher::post_some(Subscriber subscriber, size_t po
   if (taken.empty()) co_return false;
   std::vector<async::Task<Status>> under_way;
   for (Received& one : taken) {
-    post::Request request{subscriber.endpoint,
-                          {one.message.system.begin(), one.message.system.end()},
-                          std::move(one.message.body)};
+    http_client::Request request{subscriber.endpoint,
+                                 {one.message.system.begin(), one.message.system.end()},
+                                 std::move(one.message.body)};
     request.headers.emplace_back("User-Agent", "Amazon Simple Notification Service Agent");
     under_way.push_back(http_client_.deliver(std::move(request)));
   }

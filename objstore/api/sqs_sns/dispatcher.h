@@ -43,7 +43,7 @@ class Dispatcher {
   [[nodiscard]] async::Task<void> rest(Duration length) REQUIRES(on_loop_);
 
   const Deps& deps_;
-  post::HttpClient http_client_;  // its own, so that dead subscribers hold up no webhook
+  http_client::HttpClient http_client_;  // its own, so that dead subscribers hold up no webhook
   bool running_ = false;
   ThreadChecker on_loop_;
   async::TaskGroup tasks_ GUARDED_BY(on_loop_);

@@ -28,9 +28,9 @@ inline constexpr size_t kCallValuesMax = 10'000;
                                      std::string_view request_id);
 
 // With the code of the query protocol.
-[[nodiscard]] front::ApiError to_api_error(bool sqs, const Error& error);
-[[nodiscard]] front::Response render_error(bool sqs, bool as_json, const front::ApiError& error,
-                                           std::string_view request_id);
+[[nodiscard]] gateway::ApiError to_api_error(bool sqs, const Error& error);
+[[nodiscard]] gateway::Response render_error(bool sqs, bool as_json, const gateway::ApiError& error,
+                                             std::string_view request_id);
 
 inline constexpr std::string_view kJsonType = "application/x-amz-json-1.0";
 

@@ -91,7 +91,7 @@ bool is_aws_code(std::string_view reason) {
   return !reason.empty() && reason.front() >= 'A' && reason.front() <= 'Z';
 }
 
-front::ApiError map_client_error(bool sqs, const Error& error) {
+gateway::ApiError map_client_error(bool sqs, const Error& error) {
   std::string_view code = is_aws_code(error.reason) ? error.reason : kBadParameter;
   if (!sqs && code == kBadParameter) code = "InvalidParameter";
   for (const auto& names : kSqsErrorNames) {
@@ -114,7 +114,7 @@ std::string render_xml(bool sqs, std::string_view operation, const Json& result,
   return xml.finish();
 }
 
-front::ApiError to_api_error(bool sqs, const Error& error) {
+gateway::ApiError to_api_error(bool sqs, const Error& error) {
   if (error.reason == kQueueFull) return {403, sqs ? "OverLimit" : "Throttled", error.message};
   switch (error.code) {
     case Code::kUnauthenticated:
@@ -139,21 +139,22 @@ front::ApiError to_api_error(bool sqs, const Error& error) {
   }
 }
 
-front::Response render_error(bool sqs, bool as_json, const front::ApiError& error,
-                             std::string_view request_id) {
+gateway::Response render_error(bool sqs, bool as_json, const gateway::ApiError& error,
+                               std::string_view request_id) {
   const char* const side = error.status >= 500 ? "Receiver" : "Sender";
   if (!as_json) {
     codec::XmlWriter xml("ErrorResponse", xml_namespace(sqs));
     xml.open("Error").element("Type", side).element("Code", error.code);
     xml.element("Message", error.message).close().element("RequestId", request_id);
-    return front::text_response(error.status, "text/xml", xml.finish());
+    return gateway::text_response(error.status, "text/xml", xml.finish());
   }
   std::string type(error.code);
   for (const auto& names : kSqsErrorNames) {
     if (names.second == error.code) type = names.first;
   }
   const Json body{{"__type", "com.amazonaws.sqs#" + type}, {"message", error.message}};
-  front::Response response = front::text_response(error.status, kJsonType, codec::dump_json(body));
+  gateway::Response response =
+      gateway::text_response(error.status, kJsonType, codec::dump_json(body));
   response.head.headers.add("x-amzn-query-error", std::string(error.code) + ";" + side);
   return response;
 }

@@ -13,19 +13,19 @@ namespace {
 constexpr size_t kCallBytesMax = 4 * kMiB;  // a message of 1 MiB, every byte of it escaped
 constexpr codec::JsonLimits kCallJson{
     .bytes_max = kCallBytesMax, .depth_max = codec::kJsonDepthMax, .values_max = kCallValuesMax};
-constexpr front::DocumentLimits kSqsCall{.bytes_max = kCallBytesMax,
-                                         .tree_bytes_max = kCallValuesMax * codec::kJsonValueBytes};
+constexpr gateway::DocumentLimits kSqsCall{
+    .bytes_max = kCallBytesMax, .tree_bytes_max = kCallValuesMax * codec::kJsonValueBytes};
 // A topic's filters read a message of 256 KiB as JSON, and a value has two bytes at least.
-constexpr front::DocumentLimits kSnsCall{
+constexpr gateway::DocumentLimits kSnsCall{
     .bytes_max = kCallBytesMax,
     .tree_bytes_max = (kCallValuesMax + 128 * kKiB) * codec::kJsonValueBytes};
 
 }  // namespace
 
-class QueueProtocol::Handler final : public front::Handler {
+class QueueProtocol::Handler final : public gateway::Handler {
  public:
-  Handler(front::Request& request, const QueueProtocol& protocol)
-      : front::Handler(request, protocol.service_),
+  Handler(gateway::Request& request, const QueueProtocol& protocol)
+      : gateway::Handler(request, protocol.service_),
         protocol_(protocol),
         sqs_(protocol.service_ == "sqs"),
         json_(sqs_ && request.head.headers.get("x-amz-target").starts_with(kSqsTarget)),
@@ -37,16 +37,16 @@ class QueueProtocol::Handler final : public front::Handler {
     if (head.content_length.value_or(0) > kCallBytesMax) {
       co_return bad_parameter("A request has at most 4 MiB.");
     }
-    const front::DocumentLimits limits = sqs_ ? kSqsCall : kSnsCall;
-    CO_TRY_ASSIGN(body_, co_await front::read_document(request_.body, head.content_length, limits,
-                                                       protocol_.memory_));
+    const gateway::DocumentLimits limits = sqs_ ? kSqsCall : kSnsCall;
+    CO_TRY_ASSIGN(body_, co_await gateway::read_document(request_.body, head.content_length, limits,
+                                                         protocol_.memory_));
     co_return read_call();
   }
 
   Status authenticate() override {
     call_.region = call_.deps.region;
     if (request_.head.headers.find("authorization") != nullptr) {
-      TRY_ASSIGN(front::Sender sender, protocol_.authenticate_(request_.head, body_.text));
+      TRY_ASSIGN(gateway::Sender sender, protocol_.authenticate_(request_.head, body_.text));
       request_.caller = std::move(sender.caller);
       if (!is_plain_name(sender.region, 64)) return bad_parameter("The region is not valid.");
       call_.region = std::move(sender.region);
@@ -57,29 +57,29 @@ class QueueProtocol::Handler final : public front::Handler {
   }
 
   async::Task<Status> authorize() override {
-    call_.info = front::request_info_of(request_.head);
+    call_.info = gateway::request_info_of(request_.head);
     return call_.admit();
   }
 
-  front::ResponseTask run() override {
+  gateway::ResponseTask run() override {
     call_.address = http::address_of_request(request_.head);
     if (http::Exchange* const exchange = request_.exchange) {
       call_.pause = [exchange](Duration length) { return exchange->pause(length, true); };
     }
     CO_TRY_ASSIGN(const Json result, co_await call_.operation->run(call_));
-    front::Response response = make_response(result);
+    gateway::Response response = make_response(result);
     body_.memory = MemoryLease();
     CO_TRY_ASSIGN(response.memory,
                   co_await async::take_memory(protocol_.memory_, response.body.size()));
     co_return std::move(response);
   }
 
-  [[nodiscard]] front::ApiError map_error(const Error& error) const override {
+  [[nodiscard]] gateway::ApiError map_error(const Error& error) const override {
     return to_api_error(sqs_, error);
   }
 
-  [[nodiscard]] front::Response render(const front::ApiError& error,
-                                       const http::Headers& /*told*/) const override {
+  [[nodiscard]] gateway::Response render(const gateway::ApiError& error,
+                                         const http::Headers& /*told*/) const override {
     return render_error(sqs_, json_, error, request_.id);
   }
 
@@ -109,23 +109,23 @@ class QueueProtocol::Handler final : public front::Handler {
     return {};
   }
 
-  [[nodiscard]] front::Response make_response(const Json& result) const {
+  [[nodiscard]] gateway::Response make_response(const Json& result) const {
     if (json_) {
-      return front::text_response(200, kJsonType,
-                                  result.is_null() ? "{}" : codec::dump_json(result));
+      return gateway::text_response(200, kJsonType,
+                                    result.is_null() ? "{}" : codec::dump_json(result));
     }
-    return front::text_response(200, "text/xml",
-                                render_xml(sqs_, call_.operation->name, result, request_.id));
+    return gateway::text_response(200, "text/xml",
+                                  render_xml(sqs_, call_.operation->name, result, request_.id));
   }
 
   const QueueProtocol& protocol_;
   const bool sqs_;
   const bool json_;
-  front::Document body_;
+  gateway::Document body_;
   Call call_;
 };
 
-std::unique_ptr<front::Handler> QueueProtocol::begin(front::Request& request) {
+std::unique_ptr<gateway::Handler> QueueProtocol::begin(gateway::Request& request) {
   return std::make_unique<Handler>(request, *this);
 }
 

@@ -1,6 +1,6 @@
 // QueueProtocol: plugs the SQS or the SNS API into the request pipeline.
 //
-// Thread rule: as front::Protocol.
+// Thread rule: as gateway::Protocol.
 #pragma once
 
 #include "common/gateway/protocol.h"
@@ -8,21 +8,21 @@
 
 namespace strata::queues {
 
-class QueueProtocol final : public front::Protocol {
+class QueueProtocol final : public gateway::Protocol {
  public:
   // service: "sqs" or "sns", static. `deps` and `memory` (null: no limit) outlive this.
-  QueueProtocol(std::string_view service, const Deps& deps, front::Authenticate authenticate,
+  QueueProtocol(std::string_view service, const Deps& deps, gateway::Authenticate authenticate,
                 MemoryAccount* memory)
       : service_(service), deps_(deps), authenticate_(std::move(authenticate)), memory_(memory) {}
 
-  [[nodiscard]] std::unique_ptr<front::Handler> begin(front::Request& request) override;
+  [[nodiscard]] std::unique_ptr<gateway::Handler> begin(gateway::Request& request) override;
 
  private:
   class Handler;
 
   const std::string_view service_;
   const Deps& deps_;
-  const front::Authenticate authenticate_;
+  const gateway::Authenticate authenticate_;
   MemoryAccount* const memory_;
 };
 

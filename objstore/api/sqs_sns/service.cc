@@ -43,7 +43,8 @@ void Service::begin() {
   impl_->dispatcher.begin_rounds();
 }
 
-front::Protocol* Service::protocol_for(const http::RequestHead& head, std::string_view signed_for) {
+gateway::Protocol* Service::protocol_for(const http::RequestHead& head,
+                                         std::string_view signed_for) {
   if (signed_for == "sqs") return &impl_->sqs;
   if (signed_for == "sns") return &impl_->sns;
   if (!signed_for.empty() || head.path != "/") return nullptr;

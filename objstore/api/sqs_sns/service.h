@@ -23,15 +23,15 @@ class Service {
  public:
   // All that is referred to outlives the service.
   struct Parts {
-    replica::Store& store;
+    store::Store& store;
     const io::Clock& clock;
     RandomSource& random;  // safe from any thread
     MemoryAccount& memory;
     events::Hub& events;  // gets the targets "sqs" and "sns"
     std::string owner_account;
     std::string region;
-    front::Authenticate authenticate_sqs;
-    front::Authenticate authenticate_sns;
+    gateway::Authenticate authenticate_sqs;
+    gateway::Authenticate authenticate_sns;
     std::function<std::string()> address;  // of the S3 port, for links where no request tells it
   };
 
@@ -41,8 +41,8 @@ class Service {
   Service& operator=(const Service&) = delete;
 
   // Null if the request is for neither. signed_for: the service that its signature names.
-  [[nodiscard]] front::Protocol* protocol_for(const http::RequestHead& head,
-                                              std::string_view signed_for);
+  [[nodiscard]] gateway::Protocol* protocol_for(const http::RequestHead& head,
+                                                std::string_view signed_for);
 
   // Any operation of "sqs" or "sns", with its input and result in the shape of AWS's JSON.
   [[nodiscard]] async::Task<Result<nlohmann::json>> call_as_owner(std::string service,

@@ -9,7 +9,7 @@
 #include "common/gateway/control_route.h"
 #include "objstore/api/s3/request/parsed_request.h"
 
-namespace strata::doors {
+namespace strata::test_api {
 namespace {
 
 enum class Reach : uint8_t {
@@ -92,9 +92,9 @@ bool is_from_page(const http::RequestHead& head) {
          head.headers.get("accept").find("text/html") != std::string_view::npos;
 }
 
-class EndpointHandler final : public front::Handler {
+class EndpointHandler final : public gateway::Handler {
  public:
-  EndpointHandler(front::Request& request, const Endpoint& endpoint, const Config& config)
+  EndpointHandler(gateway::Request& request, const Endpoint& endpoint, const Config& config)
       : Handler(request, "control"), endpoint_(endpoint), config_(config) {}
 
   async::Task<Status> identify() override {
@@ -107,7 +107,7 @@ class EndpointHandler final : public front::Handler {
     }
     route_ = std::string(endpoint_.route) + head.path.substr(endpoint_.path.size());
     if (endpoint_.reach == Reach::kOwn) CO_TRY(check_own_route());
-    why_signed_ = config_.testing ? wire::why_not_local(config_.local, head)
+    why_signed_ = config_.testing ? api::why_not_local(config_.local, head)
                                   : "Sign this request with the owner's key (curl --aws-sigv4 "
                                     "aws:amz:us-east-1:s3), or start the server with --testing.";
     request_.is_public = why_signed_.empty();
@@ -119,7 +119,7 @@ class EndpointHandler final : public front::Handler {
     if (!request_.head.headers.get("authorization").starts_with("AWS4-")) {
       return Error(Code::kPermissionDenied, why_signed_);
     }
-    TRY_ASSIGN(front::Sender sender, config_.authenticate(request_.head, body_));
+    TRY_ASSIGN(gateway::Sender sender, config_.authenticate(request_.head, body_));
     request_.caller = std::move(sender.caller);
     return {};
   }
@@ -129,23 +129,23 @@ class EndpointHandler final : public front::Handler {
     co_return Error(Code::kPermissionDenied, "Only the owner's own key may call this API.");
   }
 
-  front::ResponseTask run() override {
-    if (endpoint_.route.empty()) co_return front::text_response(200, "text/plain", "OK");
+  gateway::ResponseTask run() override {
+    if (endpoint_.route.empty()) co_return gateway::text_response(200, "text/plain", "OK");
     async::MemorySource body{as_bytes(body_)};
-    Result<front::Response> response = co_await config_.call(request_.head.method, route_, body);
+    Result<gateway::Response> response = co_await config_.call(request_.head.method, route_, body);
     co_return std::move(response);
   }
 
-  [[nodiscard]] front::ApiError map_error(const Error& error) const override {
+  [[nodiscard]] gateway::ApiError map_error(const Error& error) const override {
     const bool unknown = error.code == Code::kUnauthenticated;
-    return {unknown ? 403 : front::control_status(error.code), code_name(error.code),
+    return {unknown ? 403 : gateway::control_status(error.code), code_name(error.code),
             error.message};
   }
 
-  [[nodiscard]] front::Response render(const front::ApiError& error,
-                                       const http::Headers& /*told*/) const override {
-    return front::text_response(error.status, "application/json",
-                                front::control_error_body(error.code, error.message));
+  [[nodiscard]] gateway::Response render(const gateway::ApiError& error,
+                                         const http::Headers& /*told*/) const override {
+    return gateway::text_response(error.status, "application/json",
+                                  gateway::control_error_body(error.code, error.message));
   }
 
  private:
@@ -169,17 +169,17 @@ class EndpointHandler final : public front::Handler {
 
 }  // namespace
 
-async::Task<front::Protocol*> TestApiProtocol::choose(const http::RequestHead& head) {
+async::Task<gateway::Protocol*> TestApiProtocol::choose(const http::RequestHead& head) {
   // No coroutine of its own: nearly every request is the API's.
   return find_endpoint(port_, config_, head) == nullptr ? api_.choose(head)
                                                         : Protocol::choose(head);
 }
 
-std::unique_ptr<front::Handler> TestApiProtocol::begin(front::Request& request) {
+std::unique_ptr<gateway::Handler> TestApiProtocol::begin(gateway::Request& request) {
   const Endpoint* const endpoint = find_endpoint(port_, config_, request.head);
   // A request rejected by the HTTP layer has no path, and gets the API's error format.
   if (endpoint == nullptr) return api_.begin(request);
   return std::make_unique<EndpointHandler>(request, *endpoint, config_);
 }
 
-}  // namespace strata::doors
+}  // namespace strata::test_api

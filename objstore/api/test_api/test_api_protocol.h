@@ -1,7 +1,7 @@
 // TestApiProtocol: exposes control routes to tests on an object API's port. All other requests are
 // passed to the port's own API.
 //
-// Thread rule: as front::Protocol.
+// Thread rule: as gateway::Protocol.
 #pragma once
 
 #include <functional>
@@ -11,33 +11,34 @@
 #include "common/gateway/protocol.h"
 #include "objstore/api/shared/local_program.h"
 
-namespace strata::doors {
+namespace strata::test_api {
 
 enum class Port : uint8_t { kS3, kGcs };
 
 struct Config {
-  bool testing = false;         // other emulators' paths exist, and local programs need no key
-  wire::LocalPrograms local{};  // its key is not used
-  front::Authenticate authenticate{};
+  bool testing = false;        // other emulators' paths exist, and local programs need no key
+  api::LocalPrograms local{};  // its key is not used
+  gateway::Authenticate authenticate{};
   std::string owner{};  // the account whose own keys may call
   // Handles a request as the control socket would. The body outlives the task.
-  std::function<front::ResponseTask(std::string method, std::string path, async::ByteSource& body)>
+  std::function<gateway::ResponseTask(std::string method, std::string path,
+                                      async::ByteSource& body)>
       call{};
 };
 
-class TestApiProtocol final : public front::Protocol {
+class TestApiProtocol final : public gateway::Protocol {
  public:
   // api outlives this.
-  TestApiProtocol(Port port, front::Protocol& api, Config config)
+  TestApiProtocol(Port port, gateway::Protocol& api, Config config)
       : port_(port), api_(api), config_(std::move(config)) {}
 
-  [[nodiscard]] async::Task<front::Protocol*> choose(const http::RequestHead& head) override;
-  [[nodiscard]] std::unique_ptr<front::Handler> begin(front::Request& request) override;
+  [[nodiscard]] async::Task<gateway::Protocol*> choose(const http::RequestHead& head) override;
+  [[nodiscard]] std::unique_ptr<gateway::Handler> begin(gateway::Request& request) override;
 
  private:
   const Port port_;
-  front::Protocol& api_;
+  gateway::Protocol& api_;
   const Config config_;
 };
 
-}  // namespace strata::doors
+}  // namespace strata::test_api

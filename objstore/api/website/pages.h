@@ -10,7 +10,7 @@ namespace strata::website {
 
 // An S3 error with an optional detail.
 struct Failure {
-  front::ApiError error;
+  gateway::ApiError error;
   std::string detail_name{};  // "Key", "BucketName"; empty: none
   std::string detail{};
 };

@@ -19,8 +19,8 @@
 namespace strata::website {
 namespace {
 
-using front::Response;
-using front::ResponseTask;
+using gateway::Response;
+using gateway::ResponseTask;
 
 constexpr int kMovedPermanently = 301;
 constexpr int kFound = 302;
@@ -39,19 +39,19 @@ void add_validators(http::Headers& headers, const object::ObjectInfo& info) {
   headers.add("etag", s3::quoted_etag(info.etag));
 }
 
-void add_error_headers(const front::ApiError& error, http::Headers& headers) {
+void add_error_headers(const gateway::ApiError& error, http::Headers& headers) {
   headers.add("x-amz-error-code", std::string(error.code));
   headers.add("x-amz-error-message", error.message);
 }
 
 Response redirect(int status, std::string location) {
-  Response response = front::text_response(status, kHtml, redirect_page(status, location));
+  Response response = gateway::text_response(status, kHtml, redirect_page(status, location));
   response.head.headers.add("location", std::move(location));
   return response;
 }
 
 Response document(object::OpenObject& open) {
-  Response response = wire::ranged_response(open);
+  Response response = api::ranged_response(open);
   add_validators(response.head.headers, open.info);
   s3::add_content_headers(response.head.headers, open.info.attributes);
   if (const std::string& storage_class = open.info.attributes.storage_class;
@@ -63,9 +63,9 @@ Response document(object::OpenObject& open) {
 
 }  // namespace
 
-class WebsiteProtocol::Handler final : public wire::ObjectHandler {
+class WebsiteProtocol::Handler final : public api::ObjectHandler {
  public:
-  Handler(front::Request& request, const WebsiteProtocol& protocol)
+  Handler(gateway::Request& request, const WebsiteProtocol& protocol)
       : ObjectHandler(request, "website", protocol.service_), protocol_(protocol) {}
 
   // The site's rules select the document, so each one is authorized when it is found.
@@ -101,27 +101,28 @@ class WebsiteProtocol::Handler final : public wire::ObjectHandler {
       co_return Error(Code::kCorrupt, "the stored website configuration cannot be read");
     }
     if (website().redirect_all) {
-      settings::Redirect all = settings::redirect_everything(*website().redirect_all, asked());
+      bucket_config::Redirect all =
+          bucket_config::redirect_everything(*website().redirect_all, asked());
       co_return redirect(all.status, std::move(all.location));
     }
     if (std::optional<Response> routed = route(std::nullopt)) co_return std::move(*routed);
-    key_ = settings::website_key(website(), site_.key);
+    key_ = bucket_config::website_key(website(), site_.key);
     Result<Response> shown = co_await show();
     co_return std::move(shown);
   }
 
-  [[nodiscard]] front::ApiError map_error(const Error& error) const override {
+  [[nodiscard]] gateway::ApiError map_error(const Error& error) const override {
     return s3::to_api_error(error);
   }
 
-  [[nodiscard]] front::ApiError map_http_error(int status, std::string_view why) const override {
+  [[nodiscard]] gateway::ApiError map_http_error(int status, std::string_view why) const override {
     return {status, s3::code_of_status(status), std::string(why)};
   }
 
-  [[nodiscard]] Response render(const front::ApiError& error,
+  [[nodiscard]] Response render(const gateway::ApiError& error,
                                 const http::Headers& /*told*/) const override {
     const Failure* const also = document_failure_ ? &*document_failure_ : nullptr;
-    Response response = front::text_response(
+    Response response = gateway::text_response(
         error.status, kHtml,
         error_page(failure_of(error, key_), also, request_.id, protocol_.host_id_));
     add_error_headers(error, response.head.headers);
@@ -138,17 +139,17 @@ class WebsiteProtocol::Handler final : public wire::ObjectHandler {
  private:
   async::Task<Result<CorsRules>> cors_rules() override { co_return cors_of_bucket(); }
 
-  [[nodiscard]] const settings::WebsiteConfiguration& website() const {
+  [[nodiscard]] const bucket_config::WebsiteConfiguration& website() const {
     return *bucket_.settings().website;
   }
 
-  [[nodiscard]] settings::WebsiteRequest asked() const {
+  [[nodiscard]] bucket_config::WebsiteRequest asked() const {
     const std::string_view address = address_;
     const size_t scheme = address.find("://");
     return {address.substr(0, scheme), address.substr(scheme + 3), site_.key};
   }
 
-  [[nodiscard]] Failure failure_of(const front::ApiError& error, const std::string& key) const {
+  [[nodiscard]] Failure failure_of(const gateway::ApiError& error, const std::string& key) const {
     if (error.code == "NoSuchKey") return {error, "Key", key};
     if (error.status == 404) return {error, "BucketName", site_.bucket};
     if (error.status == 405) return {error, "Method", request_.head.method};
@@ -157,17 +158,17 @@ class WebsiteProtocol::Handler final : public wire::ObjectHandler {
 
   // Whether anonymous callers may read the version or, if null, list the bucket.
   [[nodiscard]] bool may_see(const object::ObjectInfo* info) const {
-    const wire::Requester visitor{protocol_.service_, request_.caller,
-                                  front::request_info_of(request_.head)};
+    const api::Requester visitor{protocol_.service_, request_.caller,
+                                 gateway::request_info_of(request_.head)};
     if (info == nullptr)
-      return wire::require_of(visitor, {bucket_.rules, "s3:ListBucket"}, nullptr).ok();
-    return wire::require_of(visitor, {bucket_.rules, "s3:GetObject", info->key}, &info->extras)
-        .ok();
+      return api::require_of(visitor, {bucket_.rules, "s3:ListBucket"}, nullptr).ok();
+    return api::require_of(visitor, {bucket_.rules, "s3:GetObject", info->key}, &info->extras).ok();
   }
 
   // Routing rules use hosts and keys. In path style, the bucket goes between the two.
   [[nodiscard]] std::optional<Response> route(std::optional<int> status) const {
-    std::optional<settings::Redirect> routed = settings::route_website(website(), asked(), status);
+    std::optional<bucket_config::Redirect> routed =
+        bucket_config::route_website(website(), asked(), status);
     if (!routed) return std::nullopt;
     if (routed->location.starts_with(address_ + "/")) {
       routed->location.replace(address_.size(), 1, site_.base);
@@ -197,7 +198,7 @@ class WebsiteProtocol::Handler final : public wire::ObjectHandler {
     object::GetRequest get;
     get.key = key_;
     CO_TRY_ASSIGN(get.conditions, s3::read_conditions(headers));
-    wire::apply_range(headers.find("range"), headers, get);
+    api::apply_range(headers.find("range"), headers, get);
     Result<object::OpenObject> found = co_await open(std::move(get));
     if (!found.ok()) {
       Result<Response> told = co_await explain(found.error());
@@ -215,19 +216,19 @@ class WebsiteProtocol::Handler final : public wire::ObjectHandler {
     if (is_server_error(error)) co_return error;
     const bool unseen = error.code == Code::kNotFound || error.code == Code::kPermissionDenied;
     const bool may_be_folder = unseen && !site_.key.empty() && !site_.key.ends_with('/');
-    std::string key = may_be_folder ? settings::website_key(website(), site_.key + "/") : key_;
+    std::string key = may_be_folder ? bucket_config::website_key(website(), site_.key + "/") : key_;
     const Result<object::ObjectInfo> info = co_await describe(std::move(key));
     if (!info.ok() && is_server_error(info.error())) co_return info.error();
     if (info.ok() && may_be_folder) {
       co_return redirect(kFound, site_.base + codec::uri_encode(site_.key, false) + "/");
     }
     if (info.ok() && error.code == Code::kNotModified) {
-      Response response = front::empty_response(304);
+      Response response = gateway::empty_response(304);
       add_validators(response.head.headers, *info);
       co_return std::move(response);
     }
     if (info.ok() && error.reason == object::reason::kInvalidRange) {
-      co_return wire::no_such_range(*info, error);
+      co_return api::no_such_range(*info, error);
     }
     Result<Response> failed = co_await fail(info.ok() || unseen ? error : info.error());
     co_return std::move(failed);
@@ -235,7 +236,7 @@ class WebsiteProtocol::Handler final : public wire::ObjectHandler {
 
   // The site's rules and its error document come before the page of an error.
   ResponseTask fail(const Error& error) {
-    const front::ApiError told = map_error(error);
+    const gateway::ApiError told = map_error(error);
     if (std::optional<Response> routed = route(told.status)) co_return std::move(*routed);
     if (!website().error_key) co_return error;
     object::GetRequest get;
@@ -259,13 +260,13 @@ class WebsiteProtocol::Handler final : public wire::ObjectHandler {
   std::optional<Failure> document_failure_;  // why the site's error document is not shown
 };
 
-WebsiteProtocol::WebsiteProtocol(wire::Service objects, std::vector<std::string> domains,
+WebsiteProtocol::WebsiteProtocol(api::Service objects, std::vector<std::string> domains,
                                  RandomSource& random)
     : service_(std::move(objects)),
       domains_(std::move(domains)),
       host_id_(s3::random_host_id(random)) {}
 
-std::unique_ptr<front::Handler> WebsiteProtocol::begin(front::Request& request) {
+std::unique_ptr<gateway::Handler> WebsiteProtocol::begin(gateway::Request& request) {
   return std::make_unique<Handler>(request, *this);
 }
 

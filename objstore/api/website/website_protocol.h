@@ -1,7 +1,7 @@
 // WebsiteProtocol: S3's website endpoints. Every visitor is anonymous.
 //
 // Source: Amazon S3 user guide, "Website endpoints" and "Configuring a webpage redirect". Thread
-// rule: as front::Protocol.
+// rule: as gateway::Protocol.
 #pragma once
 
 #include <memory>
@@ -14,17 +14,17 @@
 
 namespace strata::website {
 
-class WebsiteProtocol final : public front::Protocol {
+class WebsiteProtocol final : public gateway::Protocol {
  public:
   // domains: in lower case, without port. random is used here only.
-  WebsiteProtocol(wire::Service objects, std::vector<std::string> domains, RandomSource& random);
+  WebsiteProtocol(api::Service objects, std::vector<std::string> domains, RandomSource& random);
 
-  [[nodiscard]] std::unique_ptr<front::Handler> begin(front::Request& request) override;
+  [[nodiscard]] std::unique_ptr<gateway::Handler> begin(gateway::Request& request) override;
 
  private:
   class Handler;
 
-  const wire::Service service_;
+  const api::Service service_;
   const std::vector<std::string> domains_;
   const std::string host_id_;
 };

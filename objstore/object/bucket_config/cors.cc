@@ -5,7 +5,7 @@
 
 #include "common/base/parse.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 namespace {
 
 constexpr std::string_view kMethods[] = {"GET", "PUT", "HEAD", "POST", "DELETE"};
@@ -105,4 +105,4 @@ std::vector<std::pair<std::string, std::string>> cors_headers(const CorsRule& ru
   return headers;
 }
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

@@ -14,7 +14,7 @@
 #include "common/base/result.h"
 #include "objstore/object/bucket_config/xml_reading.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 
 inline constexpr size_t kCorsRulesMax = 100;
 inline constexpr size_t kCorsXmlBytesMax = 64 * kKiB;
@@ -64,4 +64,4 @@ struct CorsRequest {
 [[nodiscard]] std::string_view allowed_origin(const CorsRule& rule,
                                               std::string_view origin) noexcept;
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

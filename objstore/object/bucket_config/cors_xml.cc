@@ -5,7 +5,7 @@
 #include "common/base/parse.h"
 #include "objstore/object/bucket_config/cors.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 namespace {
 
 using codec::XmlElement;
@@ -109,4 +109,4 @@ std::string render_cors(const CorsConfiguration& configuration) {
   return xml.finish();
 }
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

@@ -5,7 +5,7 @@
 
 #include "common/base/parse.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 namespace {
 
 using codec::XmlElement;
@@ -91,4 +91,4 @@ std::string render_default_encryption(const DefaultEncryption& configuration) {
   return xml.finish();
 }
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

@@ -10,7 +10,7 @@
 #include "common/base/result.h"
 #include "objstore/object/bucket_config/xml_reading.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 
 inline constexpr size_t kEncryptionXmlBytesMax = 16 * kKiB;
 // A KMS key's id, alias or ARN.
@@ -26,4 +26,4 @@ struct DefaultEncryption {
 [[nodiscard]] Result<DefaultEncryption> parse_default_encryption(std::string_view xml);
 [[nodiscard]] std::string render_default_encryption(const DefaultEncryption& configuration);
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

@@ -8,7 +8,7 @@
 #include "common/base/check.h"
 #include "common/base/parse.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 namespace {
 
 using codec::XmlElement;
@@ -263,4 +263,4 @@ Error too_many_configurations() {
           "A bucket has at most 1,000 configurations of a kind, and 320 KiB of them in all."};
 }
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

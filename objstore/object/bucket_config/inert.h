@@ -13,7 +13,7 @@
 #include "common/base/result.h"
 #include "objstore/object/bucket_config/xml_reading.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 
 inline constexpr size_t kInertOfKindMax = 1000;
 inline constexpr size_t kInertIdBytesMax = 64;
@@ -54,4 +54,4 @@ class InertSet {
 
 [[nodiscard]] Error too_many_configurations();
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

@@ -15,7 +15,7 @@
 #include "common/base/result.h"
 #include "objstore/object/bucket_config/xml_reading.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 
 using codec::Time;
 
@@ -94,4 +94,4 @@ struct LifecycleConfiguration {
 // Called by parse_lifecycle.
 [[nodiscard]] Status check_lifecycle(const LifecycleConfiguration& configuration);
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

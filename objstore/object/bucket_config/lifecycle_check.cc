@@ -7,7 +7,7 @@
 
 #include "objstore/object/bucket_config/lifecycle.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 namespace {
 
 constexpr std::string_view kTransitionClasses[] = {
@@ -175,4 +175,4 @@ Status check_lifecycle(const LifecycleConfiguration& configuration) {
   return {};
 }
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

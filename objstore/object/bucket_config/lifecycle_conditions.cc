@@ -7,7 +7,7 @@
 #include "common/base/parse.h"
 #include "objstore/object/bucket_config/xml_reading.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 namespace {
 
 using codec::XmlElement;
@@ -178,4 +178,4 @@ Due due_now(const ConditionLifecycle& lifecycle, const VersionInfo& version, Tim
   return due;
 }
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

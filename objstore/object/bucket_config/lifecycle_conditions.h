@@ -13,7 +13,7 @@
 #include "common/base/result.h"
 #include "objstore/object/bucket_config/lifecycle_due.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 
 inline constexpr size_t kConditionRulesMax = 100;
 inline constexpr size_t kConditionTextsMax = 1000;  // prefixes, suffixes and classes of one rule
@@ -45,4 +45,4 @@ struct ConditionLifecycle {
 [[nodiscard]] Due due_now(const ConditionLifecycle& lifecycle, const VersionInfo& version, Time now,
                           DayLength day);
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

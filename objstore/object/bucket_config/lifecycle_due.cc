@@ -5,7 +5,7 @@
 
 #include "common/base/codec/text.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 namespace {
 
 // `days` after `from`, rounded up to the next start of a day. A time that is a start already stays.
@@ -156,4 +156,4 @@ std::optional<Expiry> upload_abort_of(const LifecycleConfiguration& configuratio
   return soonest;
 }
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

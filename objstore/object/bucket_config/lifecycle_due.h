@@ -14,7 +14,7 @@
 
 #include "objstore/object/bucket_config/lifecycle.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 
 using DayLength = std::chrono::milliseconds;
 inline constexpr DayLength kRealDay = std::chrono::hours(24);
@@ -75,4 +75,4 @@ struct Expiry {
                                                     std::string_view key, Time started,
                                                     DayLength day);
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

@@ -7,7 +7,7 @@
 #include "common/base/parse.h"
 #include "objstore/object/bucket_config/lifecycle.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 namespace {
 
 using codec::XmlElement;
@@ -313,4 +313,4 @@ std::string render_lifecycle(const LifecycleConfiguration& configuration) {
   return xml.finish();
 }
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

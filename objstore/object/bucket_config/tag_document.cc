@@ -3,7 +3,7 @@
 
 #include "objstore/object/bucket_config/xml_reading.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 
 namespace {
 constexpr size_t kTagsXmlBytesMax = 128 * kKiB;
@@ -31,4 +31,4 @@ Result<TagList> parse_tags(std::string_view xml) {
   return tags;
 }
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

@@ -10,7 +10,7 @@
 
 #include "common/base/result.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 
 using TagList = std::vector<std::pair<std::string, std::string>>;
 
@@ -18,4 +18,4 @@ using TagList = std::vector<std::pair<std::string, std::string>>;
 // Parses the output of render_tags. kInvalidArgument/malformed_settings_xml otherwise.
 [[nodiscard]] Result<TagList> parse_tags(std::string_view xml);
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

@@ -12,7 +12,7 @@
 #include "common/base/result.h"
 #include "objstore/object/bucket_config/xml_reading.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 
 inline constexpr size_t kRoutingRulesMax = 50;
 inline constexpr size_t kWebsiteXmlBytesMax = 128 * kKiB;
@@ -54,4 +54,4 @@ struct WebsiteConfiguration {
 [[nodiscard]] Result<WebsiteConfiguration> parse_website(std::string_view xml);
 [[nodiscard]] std::string render_website(const WebsiteConfiguration& configuration);
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

@@ -3,7 +3,7 @@
 
 #include "common/base/codec/text.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 namespace {
 
 constexpr int kMovedPermanently = 301;
@@ -64,4 +64,4 @@ std::string website_key(const WebsiteConfiguration& website, std::string_view ke
   return full;
 }
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

@@ -7,7 +7,7 @@
 
 #include "objstore/object/bucket_config/website.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 
 // The parts of the request that a redirect keeps unless it overrides them.
 struct WebsiteRequest {
@@ -33,4 +33,4 @@ struct Redirect {
 // The key that is looked for: folders (and the root) have the index document inside.
 [[nodiscard]] std::string website_key(const WebsiteConfiguration& website, std::string_view key);
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

@@ -4,7 +4,7 @@
 #include "common/base/parse.h"
 #include "objstore/object/bucket_config/website.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 namespace {
 
 using codec::XmlElement;
@@ -253,4 +253,4 @@ std::string render_website(const WebsiteConfiguration& website) {
   return xml.finish();
 }
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

@@ -6,7 +6,7 @@
 
 #include "common/base/parse.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 
 using codec::XmlElement;
 
@@ -82,4 +82,4 @@ Status take_u64(const XmlElement& element, std::optional<uint64_t>& into) {
   return {};
 }
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

@@ -13,7 +13,7 @@
 #include "common/base/codec/xml.h"
 #include "common/base/result.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 
 // Reasons of this library's errors; their codes are kInvalidArgument.
 namespace reason {
@@ -46,4 +46,4 @@ inline constexpr size_t kRuleIdBytesMax = 255;
 // As take_int, for an unsigned number of up to 64 bits.
 [[nodiscard]] Status take_u64(const codec::XmlElement& element, std::optional<uint64_t>& into);
 
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

@@ -99,7 +99,7 @@ Status check_subscription(const Subscription& subscription) {
 // As the record of an empty object: an event refers to no bytes.
 std::string encode_described(const ObjectInfo& info) {
   ObjectRecord record;
-  record.stamp = replica::Sequence(info.generation);
+  record.stamp = store::Sequence(info.generation);
   record.version_id = info.version_id;
   record.modified = info.modified;
   record.etag = info.etag;
@@ -212,7 +212,7 @@ Result<EventRecord> decode_event(std::string_view name, std::string_view value) 
   event.other_generation = in.varint();
   const uint64_t size_bytes = in.varint(kObjectBytesMax);
   const uint64_t parts = in.varint(kPartNumberMax);
-  const std::string_view described = in.text(replica::kRowValueBytesMax);
+  const std::string_view described = in.text(store::kRowValueBytesMax);
   for (const auto text : kCauseTexts) event.cause.*text = in.text(kCauseTextBytesMax);
   read_wording(in, record.notice.subscription);
   record.notice.subscription.target = row->target;

@@ -16,7 +16,7 @@ std::string time_text(WallTime time) {
   return fmt::format("{} ms since 1970", time.time_since_epoch().count());
 }
 
-std::string blob_text(uint64_t size_bytes, const std::optional<replica::BlobRef>& blob) {
+std::string blob_text(uint64_t size_bytes, const std::optional<store::BlobRef>& blob) {
   if (!blob) return fmt::format("{} bytes", size_bytes);
   return fmt::format("{} bytes in blob {} {}", size_bytes, codec::to_hex(Bytes(blob->id.bytes)),
                      blob->in_index ? "in the index" : "in a file");

@@ -38,7 +38,7 @@ void read_run(RecordReader& in, Shape shape, bool sealed, Segment& extent) {
       return in.fail();
     }
   }
-  replica::BlobRef blob;
+  store::BlobRef blob;
   const std::string_view id = in.raw(blob.id.bytes.size());
   blob.in_index = in.boolean();
   if (!in.ok()) return;

@@ -22,7 +22,7 @@ struct Segment {
   uint32_t part_number = 0;  // only of a multipart object
   uint64_t size_bytes = 0;
   // Of an extent: absent where it is a hole. Else: absent if and only if size_bytes is 0.
-  std::optional<replica::BlobRef> blob;
+  std::optional<store::BlobRef> blob;
   std::string checksum;  // the part's, raw; empty if the upload asked for none
 
   // Only of extents.

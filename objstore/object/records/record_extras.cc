@@ -158,9 +158,9 @@ bool decode_restore(std::string_view bytes, std::optional<Restore>& into) {
   return in.ok() && in.at_end() && kind >= 1 && kind <= 3 && speed >= 1 && speed <= 3;
 }
 
-bool decode_stamp(std::string_view bytes, std::optional<replica::Sequence>& into) {
+bool decode_stamp(std::string_view bytes, std::optional<store::Sequence>& into) {
   RecordReader in(bytes);
-  into = replica::Sequence(in.varint());
+  into = store::Sequence(in.varint());
   return in.ok() && in.at_end();
 }
 

@@ -15,7 +15,7 @@ namespace strata::object {
 struct VersionMarks {
   bool delete_marker = false;
   // Of a current version: the stamp of the version "null", if that one is kept and not current.
-  std::optional<replica::Sequence> null_stamp;
+  std::optional<store::Sequence> null_stamp;
   uint64_t metageneration = 1;  // incremented by each in-place update
   std::optional<SoftDeletion> soft_deleted;
   bool extents = false;       // the segments are extents: see record_extents.h

@@ -204,8 +204,7 @@ encryption::Form form_of(const ObjectRecord& record) {
 }
 
 // The size is written before; a blob follows only where there are bytes.
-void write_blob(RecordWriter& out, uint64_t size_bytes,
-                const std::optional<replica::BlobRef>& blob) {
+void write_blob(RecordWriter& out, uint64_t size_bytes, const std::optional<store::BlobRef>& blob) {
   CHECK(blob.has_value() == (size_bytes > 0), "bytes live in a blob, no bytes in none");
   if (!blob) return;
   CHECK(blob->size_bytes == size_bytes);
@@ -213,9 +212,9 @@ void write_blob(RecordWriter& out, uint64_t size_bytes,
   out.boolean(blob->in_index);
 }
 
-std::optional<replica::BlobRef> read_blob(RecordReader& in, uint64_t size_bytes) {
+std::optional<store::BlobRef> read_blob(RecordReader& in, uint64_t size_bytes) {
   if (size_bytes == 0) return std::nullopt;
-  replica::BlobRef blob;
+  store::BlobRef blob;
   const std::string_view id = in.raw(blob.id.bytes.size());
   if (!in.ok()) return std::nullopt;
   std::memcpy(blob.id.bytes.data(), id.data(), id.size());
@@ -287,8 +286,8 @@ ObjectInfo ObjectRecord::take_info(std::string key) {
   return info;
 }
 
-std::vector<replica::BlobRef> ObjectRecord::blobs() const {
-  std::vector<replica::BlobRef> blobs;
+std::vector<store::BlobRef> ObjectRecord::blobs() const {
+  std::vector<store::BlobRef> blobs;
   for (const Segment& segment : segments) {
     if (segment.blob) blobs.push_back(*segment.blob);
   }
@@ -328,7 +327,7 @@ Result<ObjectRecord> decode_object(std::string_view value, ObjectDepth depth) {
 Status decode_object(std::string_view value, ObjectDepth depth, ObjectRecord& record) {
   RecordReader in(value);
   TRY_ASSIGN(const uint8_t version, read_record_version(in, kRecordVersion, "an object"));
-  record.stamp = replica::Sequence(in.varint());
+  record.stamp = store::Sequence(in.varint());
   record.version_id = in.text(kVersionIdBytesMax);
   record.modified = read_time(in);
   record.size_bytes = in.varint(kObjectBytesMax);

@@ -36,7 +36,7 @@ inline constexpr size_t kEtagBytesMax = 64;
 inline constexpr size_t kVersionIdBytesMax = 64;
 
 struct ObjectRecord {
-  replica::Sequence stamp;  // of this version: later versions have greater ones
+  store::Sequence stamp;  // of this version: later versions have greater ones
   std::string version_id = "null";
   WallTime modified{};
   uint64_t size_bytes = 0;
@@ -54,7 +54,7 @@ struct ObjectRecord {
   // Everything but the segments, whose text moves out of the record; its numbers and segments stay.
   [[nodiscard]] ObjectInfo take_info(std::string key);
   // The blobs that it refers to, each once.
-  [[nodiscard]] std::vector<replica::BlobRef> blobs() const;
+  [[nodiscard]] std::vector<store::BlobRef> blobs() const;
 };
 
 // A record or none, like std::optional. A record is large, and a read hands it up through several
@@ -98,8 +98,8 @@ struct PartRecord {
   WallTime modified{};
   std::string md5;  // 16 raw bytes
   std::vector<StoredChecksum> checksums;
-  std::optional<replica::BlobRef> blob;  // absent if and only if size_bytes is 0
-  bool sealed = false;                   // the blob holds encrypted bytes
+  std::optional<store::BlobRef> blob;  // absent if and only if size_bytes is 0
+  bool sealed = false;                 // the blob holds encrypted bytes
 };
 
 [[nodiscard]] std::string encode(const ObjectRecord& record);

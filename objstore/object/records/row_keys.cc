@@ -50,7 +50,7 @@ std::string keyed(char kind, std::string_view bucket, std::string_view key) {
 
 }  // namespace
 
-UploadId UploadId::make(replica::Sequence stamp, uint64_t random) {
+UploadId UploadId::make(store::Sequence stamp, uint64_t random) {
   UploadId id;
   append_big(id.raw, stamp.value());
   append_big(id.raw, random);
@@ -80,13 +80,13 @@ std::string object(std::string_view bucket, std::string_view key) {
   return keyed(kObjectKind, bucket, key);
 }
 
-std::string version(std::string_view bucket, std::string_view key, replica::Sequence stamp) {
+std::string version(std::string_view bucket, std::string_view key, store::Sequence stamp) {
   std::string name = keyed(kVersionKind, bucket, key);
   append_big(name, ~stamp.value());
   return name;
 }
 
-std::string soft_deleted(std::string_view bucket, std::string_view key, replica::Sequence stamp) {
+std::string soft_deleted(std::string_view bucket, std::string_view key, store::Sequence stamp) {
   std::string name = keyed(kSoftDeletedKind, bucket, key);
   append_big(name, ~stamp.value());
   return name;
@@ -195,12 +195,12 @@ std::string_view key_of_tail(std::string_view tail) {
   return end == std::string_view::npos ? std::string_view() : tail.substr(0, end);
 }
 
-std::optional<replica::Sequence> stamp_of_tail(std::string_view tail) {
+std::optional<store::Sequence> stamp_of_tail(std::string_view tail) {
   const size_t end = tail.find('\0');
   if (end == std::string_view::npos) return std::nullopt;
   const std::string_view raw = tail.substr(end + 1);
   if (raw.size() != sizeof(uint64_t)) return std::nullopt;
-  return replica::Sequence(~load_big<uint64_t>(as_bytes(raw).data()));
+  return store::Sequence(~load_big<uint64_t>(as_bytes(raw).data()));
 }
 
 std::optional<UploadId> upload_id_of_tail(std::string_view tail) {
@@ -244,7 +244,7 @@ std::optional<RowName> parse_event(std::string_view name) {
   if (row.target.empty() || name.size() <= row.target.size() + sizeof(uint64_t))
     return std::nullopt;
   name.remove_prefix(row.target.size() + 1);
-  row.stamp = replica::Sequence(load_big<uint64_t>(as_bytes(name).data()));
+  row.stamp = store::Sequence(load_big<uint64_t>(as_bytes(name).data()));
   name.remove_prefix(sizeof(uint64_t));
   row.bucket = name.substr(0, name.find('\0'));
   if (row.bucket.empty() || row.bucket.size() == name.size()) return std::nullopt;

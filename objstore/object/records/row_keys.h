@@ -22,7 +22,7 @@ struct UploadId {
 
   std::string raw;  // kBytes bytes
 
-  [[nodiscard]] static UploadId make(replica::Sequence stamp, uint64_t random);
+  [[nodiscard]] static UploadId make(store::Sequence stamp, uint64_t random);
   // From what a client sent back; nullopt for anything that to_text does not produce.
   [[nodiscard]] static std::optional<UploadId> parse(std::string_view text);
   [[nodiscard]] std::string to_text() const;  // 32 lower-case hex digits
@@ -38,10 +38,10 @@ namespace rows {
 [[nodiscard]] std::string object(std::string_view bucket, std::string_view key);
 // A version that is not current. Of one key the newest, with the greatest stamp, sorts first.
 [[nodiscard]] std::string version(std::string_view bucket, std::string_view key,
-                                  replica::Sequence stamp);
+                                  store::Sequence stamp);
 // A version that was removed and is kept for a while. They sort as versions do.
 [[nodiscard]] std::string soft_deleted(std::string_view bucket, std::string_view key,
-                                       replica::Sequence stamp);
+                                       store::Sequence stamp);
 [[nodiscard]] std::string upload(std::string_view bucket, std::string_view key, const UploadId& id);
 [[nodiscard]] std::string part(std::string_view bucket, std::string_view key, const UploadId& id,
                                uint32_t number);
@@ -89,7 +89,7 @@ inline constexpr std::string_view kMetadataPlacement = "strata:notes";
 
 // Parts of a row name, `head` removed. Empty or nullopt for what cannot be a row of that kind.
 [[nodiscard]] std::string_view key_of_tail(std::string_view tail);
-[[nodiscard]] std::optional<replica::Sequence> stamp_of_tail(std::string_view tail);
+[[nodiscard]] std::optional<store::Sequence> stamp_of_tail(std::string_view tail);
 [[nodiscard]] std::optional<UploadId> upload_id_of_tail(std::string_view tail);
 [[nodiscard]] std::optional<uint32_t> part_number_of_tail(std::string_view tail);
 
@@ -110,7 +110,7 @@ struct RowName {
   Kind kind = Kind::kBucket;
   std::string_view bucket;
   std::string_view key;            // empty for a bucket
-  replica::Sequence stamp;         // of a version, a soft-deleted one too
+  store::Sequence stamp;           // of a version, a soft-deleted one too
   std::optional<UploadId> upload;  // of an upload or part
   uint32_t part = 0;
   std::string_view block;   // its name

@@ -85,7 +85,7 @@ inline constexpr std::string_view kInDeepArchive = "in_deep_archive";
 inline constexpr std::string_view kNotArchived = "not_archived";
 inline constexpr std::string_view kRestoreInProgress = "restore_under_way";
 inline constexpr std::string_view kNoSuchSpeed = "no_such_restore_speed";
-// The drives that hold it are out of service or away: replica::kReasonTooFewDrives.
+// The drives that hold it are out of service or away: store::kReasonTooFewDrives.
 inline constexpr std::string_view kTooFewDrives = "too_few_drives";
 }  // namespace reason
 

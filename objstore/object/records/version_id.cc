@@ -28,7 +28,7 @@ uint64_t cover_of(const Raw& raw) noexcept {
 
 }  // namespace
 
-std::string make_version_id(replica::Sequence stamp, uint64_t random_1, uint64_t random_2) {
+std::string make_version_id(store::Sequence stamp, uint64_t random_1, uint64_t random_2) {
   Raw raw{};
   store_big(raw.data(), random_1);
   store_big(raw.data() + sizeof(uint64_t), random_2);
@@ -44,7 +44,7 @@ std::string make_version_id(replica::Sequence stamp, uint64_t random_1, uint64_t
   return text;
 }
 
-std::optional<replica::Sequence> stamp_of_version_id(std::string_view id) noexcept {
+std::optional<store::Sequence> stamp_of_version_id(std::string_view id) noexcept {
   if (id.size() != kTextBytes) return std::nullopt;
   Raw raw{};
   for (size_t i = 0; i < kRawBytes; i += 3) {
@@ -58,7 +58,7 @@ std::optional<replica::Sequence> stamp_of_version_id(std::string_view id) noexce
     raw[i + 1] = static_cast<std::byte>(three >> 8 & 0xff);
     raw[i + 2] = static_cast<std::byte>(three & 0xff);
   }
-  return replica::Sequence(load_big<uint64_t>(raw.data() + kRandomBytes) ^ cover_of(raw));
+  return store::Sequence(load_big<uint64_t>(raw.data() + kRandomBytes) ^ cover_of(raw));
 }
 
 std::string snapshot_id(uint64_t tick) {

@@ -15,10 +15,10 @@ namespace strata::object {
 inline constexpr std::string_view kNullVersion = "null";
 
 // 32 characters of A-Z a-z 0-9 . _: 16 random bytes, and the stamp covered by a hash of them.
-[[nodiscard]] std::string make_version_id(replica::Sequence stamp, uint64_t random_1,
+[[nodiscard]] std::string make_version_id(store::Sequence stamp, uint64_t random_1,
                                           uint64_t random_2);
 // The stamp that an id of that form would have; nullopt for every other text.
-[[nodiscard]] std::optional<replica::Sequence> stamp_of_version_id(std::string_view id) noexcept;
+[[nodiscard]] std::optional<store::Sequence> stamp_of_version_id(std::string_view id) noexcept;
 
 // The id of a key's snapshot, from its moment in units of 100 ns since 1970; and back.
 [[nodiscard]] std::string snapshot_id(uint64_t tick);

@@ -79,12 +79,12 @@ void DeliveryQueue::requeue() {
 }
 
 async::Task<Result<bool>> DeliveryQueue::take_lease() {
-  replica::Coordinator* const others = deps_.hub.outbox.store().coordinator();
+  store::Coordinator* const others = deps_.hub.outbox.store().coordinator();
   if (others == nullptr || (lease_ && lease_->held())) co_return true;
   lease_.reset();
   std::string name = fmt::format("events.{:016x}", digest::xxh3(as_bytes(name_)));
-  replica::Coordinator& coordinator = *others;
-  Result<std::unique_ptr<replica::Lease>> lease = co_await coordinator.lease(std::move(name));
+  store::Coordinator& coordinator = *others;
+  Result<std::unique_ptr<store::Lease>> lease = co_await coordinator.lease(std::move(name));
   if (!lease.ok() && lease.error().code == Code::kBusy) co_return false;
   CO_TRY_ASSIGN(lease_, std::move(lease));
   co_return true;
@@ -119,9 +119,9 @@ async::Task<Status> DeliveryQueue::step() {
   co_return Status();
 }
 
-void DeliveryQueue::size_next_batch(const std::vector<replica::Row>& rows) {
+void DeliveryQueue::size_next_batch(const std::vector<store::Row>& rows) {
   size_t bytes = 1;
-  for (const replica::Row& row : rows) bytes += row.key.size() + row.value.size();
+  for (const store::Row& row : rows) bytes += row.key.size() + row.value.size();
   const size_t fitting = rows.empty() ? batch_rows_ : kBatchRowBytes * rows.size() / bytes;
   batch_rows_ =
       std::clamp<size_t>(std::min(fitting, kBatchGrowth * batch_rows_), 1, kBatchNoticesMax);
@@ -129,7 +129,7 @@ void DeliveryQueue::size_next_batch(const std::vector<replica::Row>& rows) {
 
 async::Task<Result<DeliveryQueue::Batch>> DeliveryQueue::fetch() {
   const size_t asked = batch_rows_;
-  CO_TRY_ASSIGN(std::vector<replica::Row> rows, co_await deps_.rows.read(name_, *numbers_, asked));
+  CO_TRY_ASSIGN(std::vector<store::Row> rows, co_await deps_.rows.read(name_, *numbers_, asked));
   size_next_batch(rows);
   unsent_ = numbers_->from;
   // Two servers can give one number to two keys: there the last number is read again.
@@ -138,7 +138,7 @@ async::Task<Result<DeliveryQueue::Batch>> DeliveryQueue::fetch() {
   if (rows.size() == asked) next = lease_ && !held_.contains(rows.back().key) ? last : last + 1;
   Batch batch;
   std::set<std::string> met;
-  for (replica::Row& row : rows) {
+  for (store::Row& row : rows) {
     CO_TRY_ASSIGN(object::EventRecord record, object::decode_event(row.key, row.value));
     const Event& event = record.notice.event;
     const std::string before =
@@ -165,10 +165,9 @@ async::Task<Result<DeliveryQueue::Batch>> DeliveryQueue::fetch() {
 }
 
 void DeliveryQueue::admit(Notice notice, std::string name, Batch& batch) {
-  emulation::EventFaults fate;
+  faults::EventFaults fate;
   if (deps_.faults != nullptr && notice.event.kind != EventKind::kTest) {
-    fate =
-        emulation::draw_event_faults(*deps_.faults, notice.event.bucket, notice.event.object.key);
+    fate = faults::draw_event_faults(*deps_.faults, notice.event.bucket, notice.event.object.key);
   }
   if (fate.held > Duration::zero()) {
     held_[std::move(name)] = {std::move(notice), Deadline::after(fate.held), fate.until_overtaken,

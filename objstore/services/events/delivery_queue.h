@@ -12,9 +12,9 @@
 #include "objstore/services/events/notifier.h"
 #include "objstore/services/events/pending_events.h"
 
-namespace strata::emulation {
+namespace strata::faults {
 class Faults;
-}  // namespace strata::emulation
+}  // namespace strata::faults
 
 namespace strata::events {
 
@@ -35,7 +35,7 @@ class DeliveryQueue {
     Hub& hub;
     PendingEvents& rows;
     DeliveryObserver& observer;
-    const emulation::Faults* faults;  // or null
+    const faults::Faults* faults;  // or null
   };
   DeliveryQueue(const Deps& deps, std::string target) : deps_(deps), name_(std::move(target)) {}
 
@@ -68,7 +68,7 @@ class DeliveryQueue {
   [[nodiscard]] async::Task<Result<bool>> take_lease();
   // Takes the front off numbers_.
   [[nodiscard]] async::Task<Result<Batch>> fetch();
-  void size_next_batch(const std::vector<replica::Row>& rows);
+  void size_next_batch(const std::vector<store::Row>& rows);
   // Puts the notice into the batch, or holds it back.
   void admit(Notice notice, std::string name, Batch& batch);
   void release_held(Batch& batch);
@@ -86,7 +86,7 @@ class DeliveryQueue {
   std::map<std::string, Held> held_;                // by the name of the row
   std::vector<std::string> delivered_;              // and not removed yet
   size_t batch_rows_ = kFirstBatchRows;
-  std::unique_ptr<replica::Lease> lease_;
+  std::unique_ptr<store::Lease> lease_;
   std::shared_ptr<Target> target_;  // while it is being called
   bool idle_ = false;
   bool stale_ = false;  // what was read may be gone

@@ -24,7 +24,7 @@ async::detail::Detached run_then_tell(async::Task<void> task, std::promise<void>
 
 }  // namespace
 
-Dispatcher::Dispatcher(Hub& hub, GroupOf group_of, const emulation::Faults* faults,
+Dispatcher::Dispatcher(Hub& hub, GroupOf group_of, const faults::Faults* faults,
                        std::unique_ptr<async::LoopThread> thread)
     : hub_(hub),
       rows_(hub.outbox, std::move(group_of)),
@@ -32,7 +32,7 @@ Dispatcher::Dispatcher(Hub& hub, GroupOf group_of, const emulation::Faults* faul
       thread_(std::move(thread)) {}
 
 Result<std::unique_ptr<Dispatcher>> Dispatcher::open(Hub& hub, GroupOf group_of,
-                                                     const emulation::Faults* faults) {
+                                                     const faults::Faults* faults) {
   TRY_ASSIGN(std::unique_ptr<async::LoopThread> thread, async::LoopThread::start("events"));
   std::unique_ptr<Dispatcher> made(
       new Dispatcher(hub, std::move(group_of), faults, std::move(thread)));
@@ -53,7 +53,7 @@ void Dispatcher::begin() {
 }
 
 Result<std::unique_ptr<Dispatcher>> Dispatcher::start(Hub& hub, GroupOf group_of,
-                                                      const emulation::Faults* faults) {
+                                                      const faults::Faults* faults) {
   TRY_ASSIGN(std::unique_ptr<Dispatcher> made, open(hub, std::move(group_of), faults));
   made->begin();
   return made;

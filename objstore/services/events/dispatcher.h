@@ -37,12 +37,12 @@ class Dispatcher final : DeliveryObserver {
  public:
   // Counts the pending events, but delivers none yet. Hub and faults (or null) outlive this.
   [[nodiscard]] static Result<std::unique_ptr<Dispatcher>> open(Hub& hub, GroupOf group_of,
-                                                                const emulation::Faults* faults);
+                                                                const faults::Faults* faults);
   // Begins to deliver; once.
   void begin();
   // open(), then begin().
   [[nodiscard]] static Result<std::unique_ptr<Dispatcher>> start(Hub& hub, GroupOf group_of,
-                                                                 const emulation::Faults* faults);
+                                                                 const faults::Faults* faults);
   ~Dispatcher() override;
   Dispatcher(const Dispatcher&) = delete;
   Dispatcher& operator=(const Dispatcher&) = delete;
@@ -59,7 +59,7 @@ class Dispatcher final : DeliveryObserver {
   void forget();
 
  private:
-  Dispatcher(Hub& hub, GroupOf group_of, const emulation::Faults* faults,
+  Dispatcher(Hub& hub, GroupOf group_of, const faults::Faults* faults,
              std::unique_ptr<async::LoopThread> thread);
   void run_and_wait(const std::function<async::Task<void>()>& make_task);
   // These run on the loop.
@@ -75,7 +75,7 @@ class Dispatcher final : DeliveryObserver {
 
   Hub& hub_;
   PendingEvents rows_;
-  const emulation::Faults* const faults_;
+  const faults::Faults* const faults_;
   ThreadChecker on_loop_;
   std::map<std::string, DeliveryQueue> queues_ GUARDED_BY(on_loop_);
   async::TaskGroup tasks_ GUARDED_BY(on_loop_);

@@ -189,7 +189,7 @@ Feed::~Feed() {
   outbox_.set_tap(nullptr);
 }
 
-Status Feed::join(replica::PeerQueries& peers) {
+Status Feed::join(store::PeerQueries& peers) {
   const auto set_wanted = [&outbox = outbox_](bool wanted) { outbox.set_listened(wanted); };
   TRY_ASSIGN(relay_, Relay::start(peers, *listeners_, set_wanted));
   outbox_.set_tap([&relay = *relay_](const Event& event) { relay.keep(event); });

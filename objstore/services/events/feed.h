@@ -13,9 +13,9 @@ namespace strata::object {
 class Outbox;
 }  // namespace strata::object
 
-namespace strata::replica {
+namespace strata::store {
 class PeerQueries;
-}  // namespace strata::replica
+}  // namespace strata::store
 
 namespace strata::events {
 
@@ -51,7 +51,7 @@ class Feed {
 
   // Includes the changes made through peers that share the store. Call it before serving requests.
   // `peers` outlives this.
-  [[nodiscard]] Status join(replica::PeerQueries& peers);
+  [[nodiscard]] Status join(store::PeerQueries& peers);
 
   // bucket: empty for all. Uses the filter's kinds, prefix and suffix. kBusy at kListenersMax.
   [[nodiscard]] Result<std::unique_ptr<Listener>> listen(std::string bucket, Subscription filter);

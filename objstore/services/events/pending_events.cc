@@ -23,9 +23,9 @@ uint64_t number_of_row(std::string_view name) {
   return row ? row->stamp.value() : 0;
 }
 
-async::Task<Result<std::vector<replica::Row>>> PendingEvents::read(const std::string& target,
-                                                                   object::Outbox::Numbers numbers,
-                                                                   size_t rows_max) {
+async::Task<Result<std::vector<store::Row>>> PendingEvents::read(const std::string& target,
+                                                                 object::Outbox::Numbers numbers,
+                                                                 size_t rows_max) {
   return store_.scan({.from = rows::events_from(target, numbers.from),
                       .to = rows::events_from(target, numbers.to),
                       .rows_max = rows_max});
@@ -36,24 +36,24 @@ async::Task<Result<bool>> PendingEvents::waits(const object::Notice& notice, uin
   std::string placement = rows::placement(event.bucket, event.object.key);
   std::string name =
       rows::event(notice.subscription.target, number, event.bucket, event.object.key);
-  CO_TRY_ASSIGN(const std::optional<replica::Row> row,
+  CO_TRY_ASSIGN(const std::optional<store::Row> row,
                 co_await store_.get(std::move(placement), std::move(name)));
   co_return row.has_value();
 }
 
-async::Task<Status> PendingEvents::commit(replica::Mutation mutation) {
+async::Task<Status> PendingEvents::commit(store::Mutation mutation) {
   const std::optional<rows::RowName> last = rows::parse(mutation.deletes.back());
   if (last && store_.coordinator() != nullptr) {
     // Delete the key's ordering row with its last event, unless a new event is arriving.
     std::string name = rows::last_event(last->target, last->bucket, last->key);
-    CO_TRY_ASSIGN(std::optional<replica::Row> row, co_await store_.get(mutation.placement, name));
+    CO_TRY_ASSIGN(std::optional<store::Row> row, co_await store_.get(mutation.placement, name));
     if (row && parse_u64(row->value).value_or(0) <= last->stamp.value()) {
-      replica::Mutation whole = mutation;
+      store::Mutation whole = mutation;
       whole.deletes.push_back(name);
       whole.seen.push_back({std::move(name), std::move(row)});
-      const Result<replica::Sequence> done = co_await store_.commit(std::move(whole));
+      const Result<store::Sequence> done = co_await store_.commit(std::move(whole));
       if (done.ok()) co_return Status();
-      if (done.error().reason != replica::kReasonRaced) co_return done.error();
+      if (done.error().reason != store::kReasonRaced) co_return done.error();
     }
   }
   CO_TRY(co_await store_.commit(std::move(mutation)));
@@ -62,12 +62,12 @@ async::Task<Status> PendingEvents::commit(replica::Mutation mutation) {
 
 async::Task<Status> PendingEvents::remove(const std::string& target,
                                           const std::vector<std::string>& names) {
-  std::map<std::string, replica::Mutation> groups;
+  std::map<std::string, store::Mutation> groups;
   for (const std::string& name : names) {
     const std::optional<rows::RowName> row = rows::parse(name);
     if (!row) co_return Error(Code::kCorrupt, "a row among the events has no event's name");
     std::string placement = rows::placement(row->bucket, row->key);
-    replica::Mutation& group = groups[group_of_ ? group_of_(placement) : placement];
+    store::Mutation& group = groups[group_of_ ? group_of_(placement) : placement];
     group.placement = std::move(placement);
     group.deletes.push_back(name);
   }
@@ -86,14 +86,14 @@ async::Task<Status> PendingEvents::remove(const std::string& target,
 async::Task<Result<uint64_t>> PendingEvents::remove_all(const std::string& target,
                                                         const bool& stop) {
   uint64_t removed = 0;
-  replica::ScanRequest scan{.from = rows::events_from(target, 0),
-                            .to = rows::events_from(target, UINT64_MAX),
-                            .rows_max = kWalkRows};
+  store::ScanRequest scan{.from = rows::events_from(target, 0),
+                          .to = rows::events_from(target, UINT64_MAX),
+                          .rows_max = kWalkRows};
   while (!stop) {
-    CO_TRY_ASSIGN(std::vector<replica::Row> page, co_await store_.scan(scan));
+    CO_TRY_ASSIGN(std::vector<store::Row> page, co_await store_.scan(scan));
     std::vector<std::string> names;
     names.reserve(page.size());
-    for (replica::Row& row : page) names.push_back(std::move(row.key));
+    for (store::Row& row : page) names.push_back(std::move(row.key));
     CO_TRY(co_await remove(target, names));
     removed += names.size();
     if (names.size() < kWalkRows) co_return removed;
@@ -104,12 +104,12 @@ async::Task<Result<uint64_t>> PendingEvents::remove_all(const std::string& targe
 
 async::Task<Status> PendingEvents::count(const bool& stop) {
   std::map<std::string, object::Outbox::Found> found;
-  replica::ScanRequest scan{.from = rows::events_prefix(),
-                            .to = rows::prefix_end(rows::events_prefix()),
-                            .rows_max = kWalkRows};
+  store::ScanRequest scan{.from = rows::events_prefix(),
+                          .to = rows::prefix_end(rows::events_prefix()),
+                          .rows_max = kWalkRows};
   while (!stop) {
-    CO_TRY_ASSIGN(const std::vector<replica::Row> page, co_await store_.scan(scan));
-    for (const replica::Row& row : page) {
+    CO_TRY_ASSIGN(const std::vector<store::Row> page, co_await store_.scan(scan));
+    for (const store::Row& row : page) {
       const std::optional<rows::RowName> name = rows::parse(row.key);
       if (!name) continue;
       object::Outbox::Found& of_target = found[std::string(name->target)];

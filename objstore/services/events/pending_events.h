@@ -20,9 +20,9 @@ class PendingEvents {
   PendingEvents(object::Outbox& outbox, GroupOf group_of)
       : outbox_(outbox), store_(outbox.store()), group_of_(std::move(group_of)) {}
 
-  [[nodiscard]] async::Task<Result<std::vector<replica::Row>>> read(const std::string& target,
-                                                                    object::Outbox::Numbers numbers,
-                                                                    size_t rows_max);
+  [[nodiscard]] async::Task<Result<std::vector<store::Row>>> read(const std::string& target,
+                                                                  object::Outbox::Numbers numbers,
+                                                                  size_t rows_max);
   // Whether event `number` of the notice's key is still pending.
   [[nodiscard]] async::Task<Result<bool>> waits(const object::Notice& notice, uint64_t number);
   // Rows of one key are deleted in one commit. `names` must be sorted by event number.
@@ -35,10 +35,10 @@ class PendingEvents {
   [[nodiscard]] async::Task<Status> count(const bool& stop);
 
  private:
-  [[nodiscard]] async::Task<Status> commit(replica::Mutation mutation);
+  [[nodiscard]] async::Task<Status> commit(store::Mutation mutation);
 
   object::Outbox& outbox_;
-  replica::Store& store_;
+  store::Store& store_;
   const GroupOf group_of_;
 };
 

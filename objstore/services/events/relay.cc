@@ -46,14 +46,14 @@ struct Relay::SharedState {
   std::string packed_request GUARDED_BY(mutex);
 };
 
-Relay::Relay(replica::PeerQueries& peers, RelaySink& sink, std::function<void(bool)> set_wanted,
+Relay::Relay(store::PeerQueries& peers, RelaySink& sink, std::function<void(bool)> set_wanted,
              std::unique_ptr<async::LoopThread> thread)
     : peers_(peers),
       sink_(sink),
       shared_(std::make_shared<SharedState>(std::move(set_wanted))),
       thread_(std::move(thread)) {}
 
-Result<std::unique_ptr<Relay>> Relay::start(replica::PeerQueries& peers, RelaySink& sink,
+Result<std::unique_ptr<Relay>> Relay::start(store::PeerQueries& peers, RelaySink& sink,
                                             std::function<void(bool)> set_wanted) {
   TRY_ASSIGN(std::unique_ptr<async::LoopThread> thread, async::LoopThread::start("listeners"));
   std::unique_ptr<Relay> relay(new Relay(peers, sink, std::move(set_wanted), std::move(thread)));

@@ -37,7 +37,7 @@ class Relay {
  public:
   // Returns once this server collects events for the peers that already have listeners. set_wanted:
   // as for Collector. `peers` and `sink` outlive the relay.
-  [[nodiscard]] static Result<std::unique_ptr<Relay>> start(replica::PeerQueries& peers,
+  [[nodiscard]] static Result<std::unique_ptr<Relay>> start(store::PeerQueries& peers,
                                                             RelaySink& sink,
                                                             std::function<void(bool)> set_wanted);
   // Gives the others a moment to fetch this server's last events.
@@ -57,7 +57,7 @@ class Relay {
     std::vector<object::Event> events{};  // by sequencer
     std::map<std::string, uint64_t> missed{};
   };
-  Relay(replica::PeerQueries& peers, RelaySink& sink, std::function<void(bool)> set_wanted,
+  Relay(store::PeerQueries& peers, RelaySink& sink, std::function<void(bool)> set_wanted,
         std::unique_ptr<async::LoopThread> thread);
   async::detail::Detached run(std::promise<void> started, std::promise<void> ended);
   [[nodiscard]] async::Task<void> learn_subscribers() REQUIRES(on_loop_);
@@ -66,7 +66,7 @@ class Relay {
   [[nodiscard]] async::Task<Result<RoundResult>> fetch(FetchRequest& request) REQUIRES(on_loop_);
   [[nodiscard]] async::Task<void> pass_on(RoundResult& before, RoundResult& now) REQUIRES(on_loop_);
 
-  replica::PeerQueries& peers_;
+  store::PeerQueries& peers_;
   RelaySink& sink_;
   const std::shared_ptr<SharedState> shared_;
   std::future<void> ended_;

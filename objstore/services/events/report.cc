@@ -68,14 +68,14 @@ std::string warning_of(const TargetState& one, uint64_t limit) {
 
 }  // namespace
 
-front::ControlRoute events_route(Dispatcher& dispatcher) {
+gateway::ControlRoute events_route(Dispatcher& dispatcher) {
   return
       [&dispatcher](const std::string& method, const std::string& path, const std::string& body) {
         const std::string_view below =
             std::string_view(path).substr(std::string_view(kEventsPath).size());
         const Result<nlohmann::json> response = handle_events(dispatcher, method, below, body);
-        return response.ok() ? front::ControlResponse{200, codec::dump_json(*response)}
-                             : front::control_error(response.error());
+        return response.ok() ? gateway::ControlResponse{200, codec::dump_json(*response)}
+                             : gateway::control_error(response.error());
       };
 }
 

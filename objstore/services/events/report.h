@@ -18,7 +18,7 @@ inline constexpr const char* kEventsPath = "/v1/events";
 
 // GET: the state. POST .../drop {"target": NAME}, POST .../retry. The dispatcher outlives the
 // route.
-[[nodiscard]] front::ControlRoute events_route(Dispatcher& dispatcher);
+[[nodiscard]] gateway::ControlRoute events_route(Dispatcher& dispatcher);
 // Adds "events" to the server's status, and to its "warnings" one for each target in trouble.
 void describe_events(const Dispatcher& dispatcher, nlohmann::json& status);
 // The dispatcher outlives every scrape.

@@ -15,10 +15,10 @@ constexpr Duration kReadAgainAfter = std::chrono::milliseconds(200);
 
 }  // namespace
 
-Directory::Directory(replica::Store& store, OwnerKey owner)
+Directory::Directory(store::Store& store, OwnerKey owner)
     : store_(store), owner_(std::move(owner)) {
   publish(std::make_shared<State>());
-  if (replica::Coordinator* const others = store.coordinator()) {
+  if (store::Coordinator* const others = store.coordinator()) {
     others->subscribe(std::string(kTopic),
                       [this](std::string revision) { return read_again(std::move(revision)); });
   }
@@ -26,7 +26,7 @@ Directory::Directory(replica::Store& store, OwnerKey owner)
 
 Directory::~Directory() {
   ending_ = true;
-  if (replica::Coordinator* const others = store_.coordinator()) {
+  if (store::Coordinator* const others = store_.coordinator()) {
     others->subscribe(std::string(kTopic), nullptr);
   }
 }
@@ -63,26 +63,26 @@ async::Task<Result<Directory::Rows>> Directory::read_rows() {
   std::string from(1, kRowKind);
   const std::string end(1, static_cast<char>(kRowKind + 1));
   while (true) {
-    replica::ScanRequest request;
+    store::ScanRequest request;
     request.from = from;
     request.to = end;
-    request.rows_max = replica::kScanRowsMax;
+    request.rows_max = store::kScanRowsMax;
     request.placement = std::string(kPlacement);
-    CO_TRY_ASSIGN(const std::vector<replica::Row> found, co_await store_.scan(std::move(request)));
-    for (const replica::Row& row : found) {
+    CO_TRY_ASSIGN(const std::vector<store::Row> found, co_await store_.scan(std::move(request)));
+    for (const store::Row& row : found) {
       if (row.key == kRevisionRow) {
         rows.revision = row;
         continue;
       }
       CO_TRY(rows.state->load(std::string_view(row.key).substr(1), row.value));
     }
-    if (found.size() < replica::kScanRowsMax) break;
+    if (found.size() < store::kScanRowsMax) break;
     from = found.back().key + '\0';
   }
   co_return std::move(rows);
 }
 
-async::Task<Result<std::optional<replica::Row>>> Directory::publish_rows() {
+async::Task<Result<std::optional<store::Row>>> Directory::publish_rows() {
   CO_TRY_ASSIGN(Rows rows, co_await read_rows());
   publish(std::move(rows.state));
   revision_ = rows.revision ? rows.revision->value : std::string();
@@ -103,9 +103,9 @@ async::Task<void> Directory::read_again(std::string revision) {
   if (!revision.empty() && revision == revision_) co_return;
   // The peer that made the change waits for this reply, so do not return before the change is in
   // effect here.
-  const Deadline end = Deadline::after(replica::kLeaseWaitMax);
+  const Deadline end = Deadline::after(store::kLeaseWaitMax);
   while (true) {
-    const Result<std::optional<replica::Row>> loaded = co_await publish_rows();
+    const Result<std::optional<store::Row>> loaded = co_await publish_rows();
     if (loaded.ok()) co_return;
     log::error("directory.load", {{"error", loaded.error().to_string()}});
     // kClosed: disconnected from the store. Reconnecting triggers another reload.
@@ -118,14 +118,14 @@ async::Task<void> Directory::read_again(std::string revision) {
 }
 
 async::Task<Status> Directory::change(Edit edit) {
-  replica::Coordinator* const others = store_.coordinator();
-  std::unique_ptr<replica::Lease> lease;
+  store::Coordinator* const others = store_.coordinator();
+  std::unique_ptr<store::Lease> lease;
   if (others != nullptr) {
     // Take the lease before the lock, which is needed to reply to peers.
-    CO_TRY_ASSIGN(lease, co_await replica::wait_for_lease(*others, std::string(kTopic)));
+    CO_TRY_ASSIGN(lease, co_await store::wait_for_lease(*others, std::string(kTopic)));
   }
   const async::KeyMutex::Guard alone = co_await changing_.lock("directory");
-  std::optional<replica::Row> revision;
+  std::optional<store::Row> revision;
   if (uncertain_ || others != nullptr) {
     CO_TRY_ASSIGN(revision, co_await publish_rows());
   }
@@ -142,8 +142,8 @@ async::Task<Status> Directory::change(Edit edit) {
 }
 
 async::Task<Status> Directory::commit(std::shared_ptr<State> draft,
-                                      std::optional<replica::Row> revision) {
-  replica::Mutation mutation;
+                                      std::optional<store::Row> revision) {
+  store::Mutation mutation;
   mutation.placement = std::string(kPlacement);
   for (auto& [key, value] : draft->take_changes()) {
     std::string row(1, kRowKind);
@@ -176,7 +176,7 @@ async::Task<Status> Directory::wipe() {
       const auto take = [&keys](const auto&... tables) {
         const auto from = [&keys](const auto& table) {
           for (const auto& row : table) {
-            if (keys.size() < replica::kScanRowsMax) keys.push_back(row.first);
+            if (keys.size() < store::kScanRowsMax) keys.push_back(row.first);
           }
         };
         (from(tables), ...);
@@ -184,7 +184,7 @@ async::Task<Status> Directory::wipe() {
       // Delete entities before the ones they refer to.
       take(draft.sessions, draft.users, draft.roles, draft.groups, draft.policies, draft.accounts);
       for (const std::string& key : keys) draft.erase(key);
-      more = keys.size() == replica::kScanRowsMax;
+      more = keys.size() == store::kScanRowsMax;
       return Status();
     };
     CO_TRY(co_await change(std::move(erase_some)));

@@ -48,7 +48,7 @@ struct OwnerKey {
 class Directory final : public access::CredentialSource {
  public:
   // The store outlives this.
-  Directory(replica::Store& store, OwnerKey owner);
+  Directory(store::Store& store, OwnerKey owner);
   ~Directory() override;
   Directory(const Directory&) = delete;
   Directory& operator=(const Directory&) = delete;
@@ -83,17 +83,17 @@ class Directory final : public access::CredentialSource {
   void publish(std::shared_ptr<const State> state);
   struct Rows {
     std::shared_ptr<State> state;
-    std::optional<replica::Row> revision;
+    std::optional<store::Row> revision;
   };
   [[nodiscard]] async::Task<Result<Rows>> read_rows();
   // Both require changing_ to be held. The Row is the revision row.
-  [[nodiscard]] async::Task<Result<std::optional<replica::Row>>> publish_rows();
+  [[nodiscard]] async::Task<Result<std::optional<store::Row>>> publish_rows();
   [[nodiscard]] async::Task<Status> commit(std::shared_ptr<State> draft,
-                                           std::optional<replica::Row> revision);
+                                           std::optional<store::Row> revision);
   // Reloads after a peer has seen or made that revision. Empty: anything may have changed.
   [[nodiscard]] async::Task<void> read_again(std::string revision);
 
-  replica::Store& store_;
+  store::Store& store_;
   const OwnerKey owner_;
   async::KeyMutex changing_;
   std::atomic<bool> ending_{false};

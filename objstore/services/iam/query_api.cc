@@ -126,13 +126,13 @@ QueryService service_of(const Parameters& parameters) noexcept {
                                                                              : QueryService::kIam;
 }
 
-front::ApiError to_api_error(const Error& failure) {
+gateway::ApiError to_api_error(const Error& failure) {
   const int status = http_status_of(failure);
   return {status, code_of(failure, status),
           status >= 500 ? "The request could not be carried out." : failure.message};
 }
 
-std::string render_error(QueryService service, const front::ApiError& failure,
+std::string render_error(QueryService service, const gateway::ApiError& failure,
                          std::string_view request_id) {
   codec::XmlWriter xml("ErrorResponse", namespace_of(service));
   xml.open("Error").element("Type", failure.status >= 500 ? "Receiver" : "Sender");

@@ -22,8 +22,8 @@ enum class QueryService : uint8_t { kIam, kSts };
 [[nodiscard]] QueryService service_of(const Parameters& parameters) noexcept;
 
 // Maps an error from any library to its IAM code, and renders the error document.
-[[nodiscard]] front::ApiError to_api_error(const Error& failure);
-[[nodiscard]] std::string render_error(QueryService service, const front::ApiError& failure,
+[[nodiscard]] gateway::ApiError to_api_error(const Error& failure);
+[[nodiscard]] std::string render_error(QueryService service, const gateway::ApiError& failure,
                                        std::string_view request_id);
 
 class QueryApi {

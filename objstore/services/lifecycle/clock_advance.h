@@ -17,7 +17,7 @@ namespace strata::lifecycle {
 struct AdvanceDeps {
   object::ObjectStore& store;
   io::MovableClock& clock;
-  settings::DayLength day;
+  bucket_config::DayLength day;
   std::optional<Duration> upload_age;  // absent: uploads stay
   LifecycleWorker::RunOnLoop run;
 };

@@ -8,8 +8,8 @@
 namespace strata::lifecycle {
 namespace {
 
+using bucket_config::DueAction;
 using object::BucketSetting;
-using settings::DueAction;
 
 constexpr size_t kStepEntries = 500;
 // The I/O cost charged for examining one version's or upload's row.
@@ -96,7 +96,7 @@ object::Conditions same_version(const object::ObjectInfo& info) {
 }  // namespace
 
 LifecycleWorker::LifecycleWorker(object::ObjectStore& store, const io::Clock& clock,
-                                 settings::DayLength day, RunOnLoop run)
+                                 bucket_config::DayLength day, RunOnLoop run)
     : store_(store), clock_(clock), day_(day), run_(std::move(run)) {}
 
 void LifecycleWorker::begin_pass() {
@@ -126,7 +126,8 @@ bool LifecycleWorker::take_configuration(const object::BucketInfo& bucket) {
     log::error("lifecycle.unreadable", {{"bucket", bucket.name}, {"error", why.to_string()}});
   };
   if (const std::string* const document = bucket.settings->find(BucketSetting::kLifecycle)) {
-    Result<settings::LifecycleConfiguration> parsed = settings::parse_lifecycle(*document, 0);
+    Result<bucket_config::LifecycleConfiguration> parsed =
+        bucket_config::parse_lifecycle(*document, 0);
     if (parsed.ok()) {
       configuration_ = std::move(*parsed);
     } else {
@@ -135,7 +136,7 @@ bool LifecycleWorker::take_configuration(const object::BucketInfo& bucket) {
   }
   if (const std::string* const document =
           bucket.settings->find(BucketSetting::kLifecycleConditions)) {
-    Result<settings::ConditionLifecycle> parsed = settings::parse_conditions(*document);
+    Result<bucket_config::ConditionLifecycle> parsed = bucket_config::parse_conditions(*document);
     if (parsed.ok()) {
       conditions_ = std::move(*parsed);
     } else {
@@ -146,11 +147,11 @@ bool LifecycleWorker::take_configuration(const object::BucketInfo& bucket) {
   return restores_ || !configuration_.rules.empty() || !conditions_.rules.empty();
 }
 
-settings::Due LifecycleWorker::due_for(const settings::VersionInfo& candidate) const {
-  const settings::Time now = clock_.wall_now();
-  const settings::Due due = settings::due_now(configuration_, candidate, now, day_);
+bucket_config::Due LifecycleWorker::due_for(const bucket_config::VersionInfo& candidate) const {
+  const bucket_config::Time now = clock_.wall_now();
+  const bucket_config::Due due = bucket_config::due_now(configuration_, candidate, now, day_);
   if (due.action != DueAction::kNothing && due.action != DueAction::kTransition) return due;
-  const settings::Due other = settings::due_now(conditions_, candidate, now, day_);
+  const bucket_config::Due other = bucket_config::due_now(conditions_, candidate, now, day_);
   return other.action == DueAction::kNothing ? due : other;
 }
 
@@ -177,7 +178,7 @@ async::Task<Result<bool>> LifecycleWorker::find_bucket() {
 }
 
 void LifecycleWorker::count(const Status& done, const object::ObjectInfo& info,
-                            const settings::Due& due) {
+                            const bucket_config::Due& due) {
   if (!done.ok()) {
     log::debug("lifecycle.passed_over",
                {{"bucket", bucket_}, {"key", info.key}, {"why", done.error().to_string()}});
@@ -197,7 +198,7 @@ void LifecycleWorker::found_one() {
 }
 
 async::Task<Status> LifecycleWorker::act(const object::ObjectInfo& info, bool latest,
-                                         const settings::Due& due) {
+                                         const bucket_config::Due& due) {
   const auto is_the_rule = [&due](const auto& rule) { return rule.id == due.rule_id; };
   if (due.action == DueAction::kTransition && std::ranges::any_of(conditions_.rules, is_the_rule)) {
     object::UpdateRequest update;  // by a rule of Google's
@@ -236,7 +237,7 @@ async::Task<Status> LifecycleWorker::evaluate(PendingVersion pending, bool only_
   if (restores_ && info.extras.restore) {
     CO_TRY(co_await tell_of_restore(store_, bucket_, info, clock_.wall_now()));
   }
-  settings::VersionInfo candidate;
+  bucket_config::VersionInfo candidate;
   candidate.key = info.key;
   candidate.size_bytes = info.size_bytes;
   candidate.modified = info.modified;
@@ -249,7 +250,7 @@ async::Task<Status> LifecycleWorker::evaluate(PendingVersion pending, bool only_
   candidate.newer_noncurrent_versions = pending.newer_noncurrent;
   candidate.newer_objects = pending.newer_objects;
   candidate.custom_time = info.extras.custom_time;
-  const settings::Due due = due_for(candidate);
+  const bucket_config::Due due = due_for(candidate);
   if (due.action == DueAction::kNothing) co_return Status();
   Status done = co_await act(info, pending.version.latest, due);
   if (!done.ok() && !is_passed_over(done.error())) co_return done;
@@ -310,10 +311,10 @@ async::Task<Result<size_t>> LifecycleWorker::walk_uploads() {
   request.upload_id_marker = upload_marker_;
   request.uploads_max = kStepEntries;
   CO_TRY_ASSIGN(object::ListUploadsPage page, co_await store_.list_uploads(std::move(request)));
-  const settings::Time now = clock_.wall_now();
+  const bucket_config::Time now = clock_.wall_now();
   for (const object::UploadInfo& upload : page.uploads) {
-    const std::optional<settings::Expiry> abort =
-        settings::upload_abort_of(configuration_, upload.key, upload.started, day_);
+    const std::optional<bucket_config::Expiry> abort =
+        bucket_config::upload_abort_of(configuration_, upload.key, upload.started, day_);
     if (!abort || abort->when > now) continue;
     Status ended = co_await store_.abort_upload(bucket_, upload.key, upload.upload_id);
     if (!ended.ok() && ended.error().code != Code::kNotFound) co_return std::move(ended).error();
@@ -339,7 +340,7 @@ async::Task<Result<size_t>> LifecycleWorker::walk_soft_deleted() {
   request.versions_max = kStepEntries;
   CO_TRY_ASSIGN(object::ListSoftDeletedPage page,
                 co_await store_.list_soft_deleted(std::move(request)));
-  const settings::Time now = clock_.wall_now();
+  const bucket_config::Time now = clock_.wall_now();
   for (object::ObjectInfo& info : page.versions) {
     if (info.soft_deleted && info.soft_deleted->until > now) continue;
     object::SoftDeletedName name{bucket_, std::move(info.key), info.generation};

@@ -23,7 +23,7 @@ class LifecycleWorker final : public worker::Worker {
   using RunOnLoop = std::function<Result<worker::Step>(async::Task<Result<worker::Step>>)>;
 
   // day: how long a day is, 24 hours but for trials. Store and clock outlive it.
-  LifecycleWorker(object::ObjectStore& store, const io::Clock& clock, settings::DayLength day,
+  LifecycleWorker(object::ObjectStore& store, const io::Clock& clock, bucket_config::DayLength day,
                   RunOnLoop run);
 
   [[nodiscard]] std::string_view name() const noexcept override { return "lifecycle"; }
@@ -40,7 +40,7 @@ class LifecycleWorker final : public worker::Worker {
     object::ListedVersion version;
     size_t newer_noncurrent = 0;
     size_t newer_objects = 0;
-    settings::Time noncurrent_since{};
+    bucket_config::Time noncurrent_since{};
   };
 
   [[nodiscard]] async::Task<Result<worker::Step>> walk();
@@ -51,18 +51,18 @@ class LifecycleWorker final : public worker::Worker {
   [[nodiscard]] async::Task<Result<size_t>> walk_soft_deleted();
   // Loads the bucket's lifecycle rules. False if it has no readable ones.
   [[nodiscard]] bool take_configuration(const object::BucketInfo& bucket);
-  [[nodiscard]] settings::Due due_for(const settings::VersionInfo& candidate) const;
+  [[nodiscard]] bucket_config::Due due_for(const bucket_config::VersionInfo& candidate) const;
   [[nodiscard]] async::Task<Status> evaluate(PendingVersion pending, bool only_version);
   [[nodiscard]] async::Task<Status> act(const object::ObjectInfo& info, bool latest,
-                                        const settings::Due& due);
-  void count(const Status& done, const object::ObjectInfo& info, const settings::Due& due);
+                                        const bucket_config::Due& due);
+  void count(const Status& done, const object::ObjectInfo& info, const bucket_config::Due& due);
   void found_one();
   void begin_pass();
   [[nodiscard]] worker::Step end_pass();
 
   object::ObjectStore& store_;
   const io::Clock& clock_;
-  const settings::DayLength day_;
+  const bucket_config::DayLength day_;
   const RunOnLoop run_;
 
   // Used only by the worker's thread and the task that it waits for.
@@ -70,17 +70,17 @@ class LifecycleWorker final : public worker::Worker {
   bool in_pass_ = false;
   Phase phase_ = Phase::kBetweenBuckets;
   std::string bucket_;
-  settings::LifecycleConfiguration configuration_;
-  settings::ConditionLifecycle conditions_;
+  bucket_config::LifecycleConfiguration configuration_;
+  bucket_config::ConditionLifecycle conditions_;
   bool restores_ = false;  // restore events have a consumer
   std::string key_marker_;
   std::string version_marker_;
   std::string upload_marker_;
   uint64_t generation_marker_ = 0;
   std::optional<PendingVersion> pending_;
-  size_t newer_noncurrent_ = 0;     // of the key that is being walked
-  size_t newer_objects_ = 0;        // likewise, without delete markers
-  settings::Time last_modified_{};  // of the version listed last
+  size_t newer_noncurrent_ = 0;          // of the key that is being walked
+  size_t newer_objects_ = 0;             // likewise, without delete markers
+  bucket_config::Time last_modified_{};  // of the version listed last
   std::string last_key_;
 
   mutable Mutex mutex_;

@@ -6,15 +6,15 @@
 #include "common/base/digest/checksum.h"
 #include "common/runtime/async/byte_source.h"
 
-namespace strata::transfer {
+namespace strata::migration {
 namespace {
 
 constexpr size_t kMd5Bytes = 16;
 constexpr digest::ChecksumAlgorithm kCompared = digest::ChecksumAlgorithm::kCrc64Nvme;
 
 // The checksum of the blob, which is appended to the writer if there is one.
-async::Task<Result<std::string>> read_through(replica::Store& store, const std::string& placement,
-                                              replica::BlobRef blob, replica::BlobWriter* writer) {
+async::Task<Result<std::string>> read_through(store::Store& store, const std::string& placement,
+                                              store::BlobRef blob, store::BlobWriter* writer) {
   CO_TRY_ASSIGN(const std::unique_ptr<async::ByteSource> source,
                 co_await store.read_blob(placement, blob, 0, blob.size_bytes));
   const std::unique_ptr<digest::Hasher> hasher = digest::make_hasher(kCompared);
@@ -30,7 +30,7 @@ async::Task<Result<std::string>> read_through(replica::Store& store, const std::
 }  // namespace
 
 async::Task<Result<CopiedBody>> copy_body(Stores stores, const std::string& placement,
-                                          replica::BlobRef blob) {
+                                          store::BlobRef blob) {
   CopiedBody copied;
   CO_TRY_ASSIGN(copied.writer, co_await stores.to.create_blob(placement, blob.size_bytes));
   CO_TRY_ASSIGN(copied.checksum,
@@ -39,9 +39,9 @@ async::Task<Result<CopiedBody>> copy_body(Stores stores, const std::string& plac
   co_return std::move(copied);
 }
 
-async::Task<Status> commit_with_body(Stores stores, replica::Mutation mutation,
+async::Task<Status> commit_with_body(Stores stores, store::Mutation mutation,
                                      const CopiedBody& body) {
-  replica::Mutation undo;
+  store::Mutation undo;
   undo.placement = mutation.placement;
   undo.deletes.push_back(mutation.puts.back().key);
   undo.drops.push_back(body.blob);
@@ -60,7 +60,7 @@ async::Task<Status> commit_with_body(Stores stores, replica::Mutation mutation,
 
 async::Task<Status> copy_segments(Stores stores, const object::rows::RowName& name,
                                   object::ObjectRecord& record, BodyNames& names,
-                                  replica::Mutation& last) {
+                                  store::Mutation& last) {
   for (object::Segment& segment : record.segments) {
     if (!segment.blob) continue;
     if (const auto known = names.find(segment.blob->id); known != names.end()) {
@@ -75,7 +75,7 @@ async::Task<Status> copy_segments(Stores stores, const object::rows::RowName& na
     part.sealed = !record.extras.encryption.empty();
     // Named after its blob, so that it never replaces the leftovers of an earlier attempt.
     const object::UploadId upload{to_string(Bytes(body.blob.id.bytes))};
-    replica::Mutation mutation;
+    store::Mutation mutation;
     mutation.placement = last.placement;
     mutation.puts.push_back({object::rows::part(name.bucket, name.key, upload, 1), encode(part)});
     last.deletes.push_back(mutation.puts.back().key);
@@ -86,4 +86,4 @@ async::Task<Status> copy_segments(Stores stores, const object::rows::RowName& na
   co_return Status();
 }
 
-}  // namespace strata::transfer
+}  // namespace strata::migration

@@ -15,7 +15,7 @@
 #include "objstore/object/records/record_format.h"
 #include "objstore/store/store.h"
 
-namespace strata::transfer {
+namespace strata::migration {
 
 // Thread rule: any thread.
 struct Counts {
@@ -25,26 +25,26 @@ struct Counts {
 };
 
 struct Stores {
-  replica::Store& from;
-  replica::Store& to;
+  store::Store& from;
+  store::Store& to;
   Counts& counts;
 };
 
 // Maps source blob ids to their copies in the target.
-using BodyNames = std::map<replica::BlobId, replica::BlobRef>;
+using BodyNames = std::map<store::BlobId, store::BlobRef>;
 
 struct CopiedBody {
-  std::shared_ptr<replica::BlobWriter> writer;  // for the commit that is to own it
-  replica::BlobRef blob;
+  std::shared_ptr<store::BlobWriter> writer;  // for the commit that is to own it
+  store::BlobRef blob;
   std::string checksum;
 };
 
 [[nodiscard]] async::Task<Result<CopiedBody>> copy_body(Stores stores, const std::string& placement,
-                                                        replica::BlobRef blob);
+                                                        store::BlobRef blob);
 
 // Commits the mutation, whose last row names the body, and compares the body. If that fails the row
 // is removed again: a later pass would take it for a good copy.
-[[nodiscard]] async::Task<Status> commit_with_body(Stores stores, replica::Mutation mutation,
+[[nodiscard]] async::Task<Status> commit_with_body(Stores stores, store::Mutation mutation,
                                                    const CopiedBody& body);
 
 // Makes the record name bodies of the target. Those that `names` lacks are copied, one commit each,
@@ -52,6 +52,6 @@ struct CopiedBody {
 // An interrupted copy leaves them, and the next pass removes them.
 [[nodiscard]] async::Task<Status> copy_segments(Stores stores, const object::rows::RowName& name,
                                                 object::ObjectRecord& record, BodyNames& names,
-                                                replica::Mutation& last);
+                                                store::Mutation& last);
 
-}  // namespace strata::transfer
+}  // namespace strata::migration

@@ -5,7 +5,7 @@
 
 #include "common/base/log.h"
 
-namespace strata::transfer {
+namespace strata::migration {
 namespace {
 
 // The payload is the migration's destination; an empty one only asks peers to reread the marker.
@@ -14,20 +14,20 @@ constexpr const char* kMoveTopic = "move";
 }  // namespace
 
 CutoverFence::~CutoverFence() {
-  if (replica::Coordinator* const others = deps_.store.coordinator()) {
+  if (store::Coordinator* const others = deps_.store.coordinator()) {
     others->subscribe(kMoveTopic, nullptr);
   }
 }
 
 Status CutoverFence::open() {
   // Subscribe first, so that a marker written after the read is not missed.
-  if (replica::Coordinator* const others = deps_.store.coordinator()) {
+  if (store::Coordinator* const others = deps_.store.coordinator()) {
     others->subscribe(kMoveTopic,
                       [this](std::string text) { return on_broadcast(std::move(text)); });
   }
   Status read = refresh(true);
   // Without replication the marker may be on a missing drive; the other drives still serve.
-  const bool away = !read.ok() && read.error().reason == replica::kReasonTooFewDrives;
+  const bool away = !read.ok() && read.error().reason == store::kReasonTooFewDrives;
   return away && deps_.store.coordinator() == nullptr ? Status() : read;
 }
 
@@ -80,15 +80,15 @@ Result<std::optional<CutoverMarker>> CutoverFence::change(
   // A commit that failed may have happened.
   TRY(refresh(true));
   if (written.ok()) return now();
-  return written.error().reason == replica::kReasonRaced ? raced : written.error();
+  return written.error().reason == store::kReasonRaced ? raced : written.error();
 }
 
 Status CutoverFence::settle() {
   const std::optional<CutoverMarker> mark = now();
-  if (replica::Coordinator* const others = deps_.store.coordinator()) {
+  if (store::Coordinator* const others = deps_.store.coordinator()) {
     TRY(deps_.loops.run(others->call(kMoveTopic, mark ? mark->to : std::string())));
   }
   return mark ? deps_.settle() : Status();
 }
 
-}  // namespace strata::transfer
+}  // namespace strata::migration

@@ -14,13 +14,13 @@
 #include "common/runtime/async/loop_threads.h"
 #include "objstore/services/migration/move_markers.h"
 
-namespace strata::transfer {
+namespace strata::migration {
 
 class CutoverFence {
  public:
   // What it refers to outlives this.
   struct Deps {
-    replica::Store& store;
+    store::Store& store;
     async::LoopThreads& loops;
     async::BlockingPool& pool;
     // Blocks or unblocks writes outside the store. Must return at once.
@@ -58,4 +58,4 @@ class CutoverFence {
   std::optional<CutoverMarker> mark_ GUARDED_BY(mutex_);
 };
 
-}  // namespace strata::transfer
+}  // namespace strata::migration

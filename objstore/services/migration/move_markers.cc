@@ -8,7 +8,7 @@
 
 #include "objstore/store/move_placement.h"
 
-namespace strata::transfer {
+namespace strata::migration {
 namespace {
 
 constexpr const char* kUnfinishedRow = "x";
@@ -17,38 +17,38 @@ constexpr const char* kVolumesRow = "x-volumes";
 constexpr const char* kCutoverRow = "x-leaving";
 constexpr std::array<std::string_view, 3> kStageWords = {"closed ", "copied ", "finished "};
 
-using Mark = std::optional<replica::Row>;
+using Mark = std::optional<store::Row>;
 
-async::Task<Result<Mark>> read_mark(replica::Store& store, const char* row) {
-  return store.get(std::string(replica::kMovePlacement), row);
+async::Task<Result<Mark>> read_mark(store::Store& store, const char* row) {
+  return store.get(std::string(store::kMovePlacement), row);
 }
 
-async::Task<Status> commit_marks(replica::Store& store, replica::Mutation mutation) {
-  mutation.placement = replica::kMovePlacement;
+async::Task<Status> commit_marks(store::Store& store, store::Mutation mutation) {
+  mutation.placement = store::kMovePlacement;
   CO_TRY(co_await store.commit(std::move(mutation)));
   co_return Status();
 }
 
 // Removes the marker; another one takes its value if `row` names one. False: lost a race.
-async::Task<Result<bool>> replace_mark(replica::Store& store, replica::Row mark, const char* row) {
-  replica::Mutation mutation;
+async::Task<Result<bool>> replace_mark(store::Store& store, store::Row mark, const char* row) {
+  store::Mutation mutation;
   mutation.deletes.push_back(mark.key);
   if (row != nullptr) mutation.puts.push_back({row, mark.value});
   if (row == nullptr) mutation.deletes.emplace_back(kVolumesRow);
   mutation.seen.push_back({mark.key, mark});
   const Status done = co_await commit_marks(store, std::move(mutation));
-  if (!done.ok() && done.error().reason != replica::kReasonRaced) co_return done.error();
+  if (!done.ok() && done.error().reason != store::kReasonRaced) co_return done.error();
   co_return done.ok();
 }
 
-async::Task<Result<bool>> is_empty(replica::Store& store) {
-  replica::ScanRequest request;
+async::Task<Result<bool>> is_empty(store::Store& store) {
+  store::ScanRequest request;
   request.rows_max = 1;
-  CO_TRY_ASSIGN(const std::vector<replica::Row> found, co_await store.scan(std::move(request)));
+  CO_TRY_ASSIGN(const std::vector<store::Row> found, co_await store.scan(std::move(request)));
   co_return found.empty();
 }
 
-Status check_copy_of(const replica::Row& mark, const std::string& source) {
+Status check_copy_of(const store::Row& mark, const std::string& source) {
   if (mark.value == source) return {};
   return Error(Code::kConflict,
                fmt::format("there is an unfinished copy of {}: empty the place, or name another",
@@ -62,26 +62,26 @@ std::string cutover_text(const CutoverMarker& cutover) {
 // With one copy of everything the markers may lie on a drive that is away; the others serve
 // meanwhile.
 bool is_away(const Result<Mark>& mark) {
-  return !mark.ok() && mark.error().reason == replica::kReasonTooFewDrives;
+  return !mark.ok() && mark.error().reason == store::kReasonTooFewDrives;
 }
 
 }  // namespace
 
-async::Task<Status> claim_target(replica::Store& target, std::string source) {
+async::Task<Status> claim_target(store::Store& target, std::string source) {
   CO_TRY_ASSIGN(const Mark mark, co_await read_mark(target, kUnfinishedRow));
   if (mark) co_return check_copy_of(*mark, source);
   CO_TRY_ASSIGN(const bool empty, co_await is_empty(target));
   if (!empty) {
     co_return Error(Code::kConflict, "there are buckets already: name an empty pool or folder");
   }
-  replica::Mutation mutation;
+  store::Mutation mutation;
   mutation.puts.push_back({kUnfinishedRow, std::move(source)});
   mutation.seen.push_back({kUnfinishedRow, std::nullopt});
   Status claimed = co_await commit_marks(target, std::move(mutation));
   co_return claimed;
 }
 
-async::Task<Status> open_target(replica::Store& target, std::string source) {
+async::Task<Status> open_target(store::Store& target, std::string source) {
   CO_TRY_ASSIGN(const Mark mark, co_await read_mark(target, kUnfinishedRow));
   if (!mark) {
     CO_TRY_ASSIGN(const bool empty, co_await is_empty(target));
@@ -94,7 +94,7 @@ async::Task<Status> open_target(replica::Store& target, std::string source) {
   co_return Error(Code::kBusy, "another server has changed the copy just now");
 }
 
-async::Task<Result<bool>> close_target(replica::Store& target, std::string source) {
+async::Task<Result<bool>> close_target(store::Store& target, std::string source) {
   CO_TRY_ASSIGN(const Mark ready, co_await read_mark(target, kReadyRow));
   if (ready && ready->value == source) {
     Result<bool> closed = co_await replace_mark(target, *ready, kUnfinishedRow);
@@ -104,7 +104,7 @@ async::Task<Result<bool>> close_target(replica::Store& target, std::string sourc
   co_return unfinished.has_value() && unfinished->value == source;
 }
 
-async::Task<Status> mark_in_use(replica::Store& store) {
+async::Task<Status> mark_in_use(store::Store& store) {
   // Twice: the move may end, or be cancelled, between the two reads.
   for (int looks = 0; looks < 2; ++looks) {
     const Result<Mark> ready = co_await read_mark(store, kReadyRow);
@@ -121,22 +121,22 @@ async::Task<Status> mark_in_use(replica::Store& store) {
   co_return Status();
 }
 
-async::Task<Result<std::string>> read_copied_volumes(replica::Store& target) {
+async::Task<Result<std::string>> read_copied_volumes(store::Store& target) {
   CO_TRY_ASSIGN(const Mark mark, co_await read_mark(target, kVolumesRow));
   co_return mark ? mark->value : std::string();
 }
 
-async::Task<Status> write_copied_volumes(replica::Store& target, std::string text) {
-  replica::Mutation mutation;
+async::Task<Status> write_copied_volumes(store::Store& target, std::string text) {
+  store::Mutation mutation;
   mutation.puts.push_back({kVolumesRow, std::move(text)});
   return commit_marks(target, std::move(mutation));
 }
 
-async::Task<Result<std::optional<CutoverMarker>>> read_cutover_marker(replica::Store& source) {
+async::Task<Result<std::optional<CutoverMarker>>> read_cutover_marker(store::Store& source) {
   const Result<Mark> mark = co_await read_mark(source, kCutoverRow);
   CO_TRY(mark);
   if (!*mark) co_return std::optional<CutoverMarker>();
-  const replica::Row& row = **mark;
+  const store::Row& row = **mark;
   for (size_t stage = 0; stage < kStageWords.size(); ++stage) {
     if (!row.value.starts_with(kStageWords[stage])) continue;
     CutoverMarker cutover;
@@ -148,12 +148,11 @@ async::Task<Result<std::optional<CutoverMarker>>> read_cutover_marker(replica::S
   co_return Error(Code::kUnsupported, "a newer Strata moves this data to another place: use that");
 }
 
-async::Task<Status> write_cutover_marker(replica::Store& source,
-                                         std::optional<CutoverMarker> before,
+async::Task<Status> write_cutover_marker(store::Store& source, std::optional<CutoverMarker> before,
                                          std::optional<CutoverMarker> next) {
-  replica::Mutation mutation;
+  store::Mutation mutation;
   Mark seen;
-  if (before) seen = replica::Row{kCutoverRow, cutover_text(*before), before->written};
+  if (before) seen = store::Row{kCutoverRow, cutover_text(*before), before->written};
   mutation.seen.push_back({kCutoverRow, std::move(seen)});
   if (next) {
     mutation.puts.push_back({kCutoverRow, cutover_text(*next)});
@@ -163,4 +162,4 @@ async::Task<Status> write_cutover_marker(replica::Store& source,
   return commit_marks(source, std::move(mutation));
 }
 
-}  // namespace strata::transfer
+}  // namespace strata::migration

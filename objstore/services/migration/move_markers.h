@@ -20,36 +20,36 @@
 #include "common/runtime/async/task.h"
 #include "objstore/store/store.h"
 
-namespace strata::transfer {
+namespace strata::migration {
 
 // Requires an empty store, or an unfinished copy of the same source; else kConflict.
-[[nodiscard]] async::Task<Status> claim_target(replica::Store& target, std::string source);
+[[nodiscard]] async::Task<Status> claim_target(store::Store& target, std::string source);
 // From now on servers may start there. May be repeated.
-[[nodiscard]] async::Task<Status> open_target(replica::Store& target, std::string source);
+[[nodiscard]] async::Task<Status> open_target(store::Store& target, std::string source);
 // Marks the target as unfinished again. False, and nothing is changed, if a server has started
 // there.
-[[nodiscard]] async::Task<Result<bool>> close_target(replica::Store& target, std::string source);
+[[nodiscard]] async::Task<Result<bool>> close_target(store::Store& target, std::string source);
 // Before a server uses the store. kConflict, saying what to do, if it is an unfinished copy.
-[[nodiscard]] async::Task<Status> mark_in_use(replica::Store& store);
+[[nodiscard]] async::Task<Status> mark_in_use(store::Store& store);
 
 // The list of volumes that the migration has created in the target; empty at first.
-[[nodiscard]] async::Task<Result<std::string>> read_copied_volumes(replica::Store& target);
-[[nodiscard]] async::Task<Status> write_copied_volumes(replica::Store& target, std::string text);
+[[nodiscard]] async::Task<Result<std::string>> read_copied_volumes(store::Store& target);
+[[nodiscard]] async::Task<Status> write_copied_volumes(store::Store& target, std::string text);
 
 // The marker of a source that rejects writes.
 struct CutoverMarker {
   enum class Stage { kClosed, kCopied, kFinished };
   Stage stage = Stage::kClosed;
   std::string to;
-  replica::Sequence written{};  // distinguishes it from an equal earlier marker
+  store::Sequence written{};  // distinguishes it from an equal earlier marker
   bool operator==(const CutoverMarker&) const = default;
 };
 
 [[nodiscard]] async::Task<Result<std::optional<CutoverMarker>>> read_cutover_marker(
-    replica::Store& source);
-// replica::kReasonRaced if another process has changed it since `before` was read.
-[[nodiscard]] async::Task<Status> write_cutover_marker(replica::Store& source,
+    store::Store& source);
+// store::kReasonRaced if another process has changed it since `before` was read.
+[[nodiscard]] async::Task<Status> write_cutover_marker(store::Store& source,
                                                        std::optional<CutoverMarker> before,
                                                        std::optional<CutoverMarker> next);
 
-}  // namespace strata::transfer
+}  // namespace strata::migration

@@ -8,7 +8,7 @@
 
 #include "common/base/log.h"
 
-namespace strata::transfer {
+namespace strata::migration {
 namespace {
 
 using State = MoveStatus::State;
@@ -105,7 +105,7 @@ Status MoveWorker::finish() {
         "move` says that the copy is in step");
   }
   if (now.state == State::kInSync) {
-    const std::optional<replica::ClusterStatus> cluster = deps_.store.status().cluster;
+    const std::optional<store::ClusterStatus> cluster = deps_.store.status().cluster;
     if (cluster && cluster->servers > 1) {
       return Error(Code::kConflict,
                    fmt::format("{} other servers still change this pool: stop them first",
@@ -261,4 +261,4 @@ worker::Progress MoveWorker::progress() const {
   return progress;
 }
 
-}  // namespace strata::transfer
+}  // namespace strata::migration

@@ -17,7 +17,7 @@
 #include "common/runtime/worker/worker.h"
 #include "objstore/services/migration/cutover_fence.h"
 
-namespace strata::transfer {
+namespace strata::migration {
 
 struct MoveStatus {
   enum class State { kNone, kCopying, kInSync, kFinishing, kFinished };
@@ -59,7 +59,7 @@ class MoveWorker final : public worker::Worker {
   using Opened = Result<std::unique_ptr<MoveTarget>>;
   // What a move needs of the server; what it refers to outlives this.
   struct Deps {
-    replica::Store& store;
+    store::Store& store;
     async::LoopThreads& loops;
     async::BlockingPool& pool;
     const io::Clock& clock;
@@ -125,4 +125,4 @@ class MoveWorker final : public worker::Worker {
   MoveStatus status_ GUARDED_BY(status_mutex_);
 };
 
-}  // namespace strata::transfer
+}  // namespace strata::migration

@@ -8,7 +8,7 @@
 #include "objstore/object/records/record_format.h"
 #include "objstore/object/records/row_keys.h"
 
-namespace strata::transfer {
+namespace strata::migration {
 namespace {
 
 namespace rows = object::rows;
@@ -31,13 +31,13 @@ bool is_part(const rows::RowName& name) {
   return name.kind == Kind::kPart || name.kind == Kind::kBlock;
 }
 
-Result<std::vector<replica::BlobRef>> blobs_of(const replica::Row& row) {
+Result<std::vector<store::BlobRef>> blobs_of(const store::Row& row) {
   const std::optional<rows::RowName> name = rows::parse(row.key);
   if (name && is_object(*name)) {
     TRY_ASSIGN(const object::ObjectRecord record, object::decode_object(row.value));
     return record.blobs();
   }
-  std::vector<replica::BlobRef> blobs;
+  std::vector<store::BlobRef> blobs;
   if (name && is_part(*name)) {
     TRY_ASSIGN(const object::PartRecord part, object::decode_part(row.value));
     if (part.blob) blobs.push_back(*part.blob);
@@ -46,9 +46,9 @@ Result<std::vector<replica::BlobRef>> blobs_of(const replica::Row& row) {
 }
 
 // The record without what only its store knows.
-Result<std::string> without_blobs(const replica::Row& row, const rows::RowName& name) {
-  const auto blank = [](std::optional<replica::BlobRef>& blob) {
-    if (blob) *blob = replica::BlobRef{{}, blob->size_bytes, false};
+Result<std::string> without_blobs(const store::Row& row, const rows::RowName& name) {
+  const auto blank = [](std::optional<store::BlobRef>& blob) {
+    if (blob) *blob = store::BlobRef{{}, blob->size_bytes, false};
   };
   if (is_object(name)) {
     TRY_ASSIGN(object::ObjectRecord record, object::decode_object(row.value));
@@ -63,7 +63,7 @@ Result<std::string> without_blobs(const replica::Row& row, const rows::RowName& 
 // A record with at most one body: the body, and then the row, in one commit.
 template <typename Record>
 async::Task<Status> put_record(Stores stores, const std::string& key, const Record& record,
-                               std::optional<replica::BlobRef>* blob, replica::Mutation mutation) {
+                               std::optional<store::BlobRef>* blob, store::Mutation mutation) {
   if (blob == nullptr || !*blob) {
     mutation.puts.push_back({key, encode(record)});
     CO_TRY(co_await stores.to.commit(std::move(mutation)));
@@ -76,7 +76,7 @@ async::Task<Status> put_record(Stores stores, const std::string& key, const Reco
   co_return put;
 }
 
-async::Task<Status> put_row(Stores stores, const replica::Row& row, replica::Mutation mutation) {
+async::Task<Status> put_row(Stores stores, const store::Row& row, store::Mutation mutation) {
   const std::optional<rows::RowName> name = rows::parse(row.key);
   if (name && is_object(*name)) {
     CO_TRY_ASSIGN(object::ObjectRecord record, object::decode_object(row.value));
@@ -112,7 +112,7 @@ std::string placement_of_row(std::string_view key) {
                                      : rows::placement(name->bucket, name->key);
 }
 
-Result<bool> same_row(const replica::Row& source, const replica::Row& target) {
+Result<bool> same_row(const store::Row& source, const store::Row& target) {
   if (source.value == target.value) return true;
   const std::optional<rows::RowName> name = rows::parse(source.key);
   if (!name || (!is_object(*name) && !is_part(*name))) return false;
@@ -121,7 +121,7 @@ Result<bool> same_row(const replica::Row& source, const replica::Row& target) {
   return one == other;
 }
 
-Result<bool> copied_with_version_set(const replica::Row& row) {
+Result<bool> copied_with_version_set(const store::Row& row) {
   const std::optional<rows::RowName> name = rows::parse(row.key);
   if (!name || !is_object(*name)) return false;
   TRY_ASSIGN(const object::ObjectRecord record,
@@ -129,13 +129,13 @@ Result<bool> copied_with_version_set(const replica::Row& row) {
   return record.marks.shares_blobs || record.marks.extents;
 }
 
-async::Task<Status> copy_row(Stores stores, const replica::Row& row,
-                             const std::optional<replica::Row>& before) {
+async::Task<Status> copy_row(Stores stores, const store::Row& row,
+                             const std::optional<store::Row>& before) {
   // The row was read before: its bodies may be gone by now, and the row too.
-  const std::unique_ptr<replica::ReadPin> pin = stores.from.pin();
-  replica::Mutation mutation;
+  const std::unique_ptr<store::ReadPin> pin = stores.from.pin();
+  store::Mutation mutation;
   mutation.placement = placement_of_row(row.key);
-  CO_TRY_ASSIGN(const std::optional<replica::Row> now,
+  CO_TRY_ASSIGN(const std::optional<store::Row> now,
                 co_await stores.from.get(mutation.placement, row.key));
   if (!now) co_return Status();  // the next pass handles it
   CO_TRY_ASSIGN(const bool shares_now, copied_with_version_set(*now));
@@ -148,8 +148,8 @@ async::Task<Status> copy_row(Stores stores, const replica::Row& row,
   co_return Status();
 }
 
-async::Task<Status> remove_row(Stores stores, const replica::Row& row) {
-  replica::Mutation mutation;
+async::Task<Status> remove_row(Stores stores, const store::Row& row) {
+  store::Mutation mutation;
   mutation.placement = placement_of_row(row.key);
   CO_TRY_ASSIGN(mutation.drops, blobs_of(row));
   mutation.deletes.push_back(row.key);
@@ -158,4 +158,4 @@ async::Task<Status> remove_row(Stores stores, const replica::Row& row) {
   co_return Status();
 }
 
-}  // namespace strata::transfer
+}  // namespace strata::migration

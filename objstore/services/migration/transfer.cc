@@ -8,7 +8,7 @@
 #include "common/runtime/async/when_all.h"
 #include "objstore/services/migration/version_set_copy.h"
 
-namespace strata::transfer {
+namespace strata::migration {
 namespace {
 
 constexpr size_t kRowsAtOnce = 1000;
@@ -23,16 +23,16 @@ async::Task<Status> run_together(std::vector<async::Task<Status>> tasks) {
 
 // A row missing from the source's scan is deleted from the target only if a lookup agrees. If the
 // lookup finds it, either it was written since or the scan is incomplete.
-async::Task<Result<std::optional<replica::Row>>> look_up_unscanned(replica::Store& store,
-                                                                   std::string key) {
+async::Task<Result<std::optional<store::Row>>> look_up_unscanned(store::Store& store,
+                                                                 std::string key) {
   const std::string placement = placement_of_row(key);
-  CO_TRY_ASSIGN(const std::optional<replica::Row> row, co_await store.get(placement, key));
+  CO_TRY_ASSIGN(const std::optional<store::Row> row, co_await store.get(placement, key));
   if (!row) co_return row;
-  replica::ScanRequest request;
+  store::ScanRequest request;
   request.from = key;
   request.to = key + '\0';
-  CO_TRY_ASSIGN(const std::vector<replica::Row> scanned, co_await store.scan(std::move(request)));
-  CO_TRY_ASSIGN(const std::optional<replica::Row> still, co_await store.get(placement, key));
+  CO_TRY_ASSIGN(const std::vector<store::Row> scanned, co_await store.scan(std::move(request)));
+  CO_TRY_ASSIGN(const std::optional<store::Row> still, co_await store.get(placement, key));
   if (scanned.empty() && still && still->sequence == row->sequence) {
     co_return Error(Code::kCorrupt,
                     "the listings of the source leave out a row that it has; scrub it first");
@@ -42,9 +42,9 @@ async::Task<Result<std::optional<replica::Row>>> look_up_unscanned(replica::Stor
 
 }  // namespace
 
-async::Task<Status> Transfer::fill(replica::Store& store, Side& side) {
+async::Task<Status> Transfer::fill(store::Store& store, Side& side) {
   while (side.at == side.rows.size() && !side.ended) {
-    replica::ScanRequest request;
+    store::ScanRequest request;
     request.from = side.from;
     request.rows_max = kRowsAtOnce;
     CO_TRY_ASSIGN(side.rows, co_await store.scan(std::move(request)));
@@ -52,7 +52,7 @@ async::Task<Status> Transfer::fill(replica::Store& store, Side& side) {
     side.ended = side.rows.size() < kRowsAtOnce;
     if (!side.rows.empty()) side.from = side.rows.back().key + '\0';
     std::erase_if(side.rows,
-                  [](const replica::Row& row) { return placement_of_row(row.key).empty(); });
+                  [](const store::Row& row) { return placement_of_row(row.key).empty(); });
   }
   co_return Status();
 }
@@ -140,4 +140,4 @@ async::Task<Result<bool>> Transfer::step() {
   co_return ended;
 }
 
-}  // namespace strata::transfer
+}  // namespace strata::migration

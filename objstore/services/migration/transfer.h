@@ -10,12 +10,12 @@
 
 #include "objstore/services/migration/row_copy.h"
 
-namespace strata::transfer {
+namespace strata::migration {
 
 class Transfer {
  public:
   // Both outlive this. Nobody else changes the target.
-  Transfer(replica::Store& from, replica::Store& to) : from_(from), to_(to) {}
+  Transfer(store::Store& from, store::Store& to) : from_(from), to_(to) {}
 
   // A bounded piece of the pass. True at its end; the next call begins another one.
   [[nodiscard]] async::Task<Result<bool>> step();
@@ -27,22 +27,22 @@ class Transfer {
  private:
   // A batched cursor over one store's rows.
   struct Side {
-    std::vector<replica::Row> rows;
+    std::vector<store::Row> rows;
     size_t at = 0;
     std::string from;
     bool ended = false;
   };
   struct Change {
-    std::optional<replica::Row> source;  // absent: it goes from the target
-    std::optional<replica::Row> target;
+    std::optional<store::Row> source;  // absent: it goes from the target
+    std::optional<store::Row> target;
     bool with_version_set = false;
   };
-  [[nodiscard]] static async::Task<Status> fill(replica::Store& store, Side& side);
+  [[nodiscard]] static async::Task<Status> fill(store::Store& store, Side& side);
   [[nodiscard]] async::Task<Result<std::optional<Change>>> next_change(bool& ended);
   [[nodiscard]] async::Task<Status> apply(Change change);
 
-  replica::Store& from_;
-  replica::Store& to_;
+  store::Store& from_;
+  store::Store& to_;
   Side source_;
   Side target_;
   std::atomic<uint64_t> differences_{0};
@@ -52,4 +52,4 @@ class Transfer {
   Counts counts_;
 };
 
-}  // namespace strata::transfer
+}  // namespace strata::migration

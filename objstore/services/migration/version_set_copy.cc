@@ -8,7 +8,7 @@
 
 #include "objstore/services/migration/row_copy.h"
 
-namespace strata::transfer {
+namespace strata::migration {
 namespace {
 
 constexpr size_t kFamilyRowsAtOnce = 1000;
@@ -19,7 +19,7 @@ constexpr size_t kCommitEntries = 10'000;
 
 using VersionSet = std::map<std::string, std::string>;  // values by the names of their rows
 
-async::Task<Result<VersionSet>> read_version_set(replica::Store& store, const std::string& bucket,
+async::Task<Result<VersionSet>> read_version_set(store::Store& store, const std::string& bucket,
                                                  const std::string& key) {
   namespace names = object::rows;
   const std::array<std::string, 4> heads = {
@@ -29,38 +29,38 @@ async::Task<Result<VersionSet>> read_version_set(replica::Store& store, const st
   for (const std::string& head : heads) {
     std::string from = head;
     for (bool more = true; more;) {
-      replica::ScanRequest request;
+      store::ScanRequest request;
       request.from = from;
       request.to = names::prefix_end(head);
       request.rows_max = kFamilyRowsAtOnce;
       request.placement = names::placement(bucket, key);
-      CO_TRY_ASSIGN(std::vector<replica::Row> found, co_await store.scan(std::move(request)));
+      CO_TRY_ASSIGN(std::vector<store::Row> found, co_await store.scan(std::move(request)));
       more = found.size() == kFamilyRowsAtOnce;
       if (more) from = found.back().key + '\0';
-      for (replica::Row& row : found) version_set.emplace(std::move(row.key), std::move(row.value));
+      for (store::Row& row : found) version_set.emplace(std::move(row.key), std::move(row.value));
     }
   }
   co_return std::move(version_set);
 }
 
 struct Bodies {
-  std::map<replica::BlobId, size_t> users;  // rows that refer to each
+  std::map<store::BlobId, size_t> users;  // rows that refer to each
   // A row shares one and does not say so: the version set may have changed while it was read.
   bool torn = false;
 };
 
 Result<Bodies> bodies_of(const VersionSet& version_set) {
   Bodies bodies;
-  std::vector<replica::BlobId> exclusive;
+  std::vector<store::BlobId> exclusive;
   for (const auto& [name, value] : version_set) {
     TRY_ASSIGN(const object::ObjectRecord record, object::decode_object(value));
-    for (const replica::BlobRef& blob : record.blobs()) {
+    for (const store::BlobRef& blob : record.blobs()) {
       ++bodies.users[blob.id];
       if (!record.marks.shares_blobs) exclusive.push_back(blob.id);
     }
   }
-  bodies.torn = std::ranges::any_of(
-      exclusive, [&](const replica::BlobId& id) { return bodies.users[id] > 1; });
+  bodies.torn =
+      std::ranges::any_of(exclusive, [&](const store::BlobId& id) { return bodies.users[id] > 1; });
   return bodies;
 }
 
@@ -104,7 +104,7 @@ class VersionSetCopy {
       const size_t entries =
           mutation_.puts.size() + mutation_.deletes.size() + mutation_.drops.size();
       if (bytes_ < kCommitBytes && entries < kCommitEntries && &name != &changed_.back()) continue;
-      replica::Mutation full = std::exchange(mutation_, replica::Mutation());
+      store::Mutation full = std::exchange(mutation_, store::Mutation());
       mutation_.placement = placement_;
       bytes_ = 0;
       CO_TRY(co_await stores_.to.commit(std::move(full)));
@@ -129,7 +129,7 @@ class VersionSetCopy {
     const auto before = target_.find(name);
     if (before == target_.end()) return {};
     TRY_ASSIGN(const object::ObjectRecord record, object::decode_object(before->second));
-    for (const replica::BlobRef& blob : record.blobs()) {
+    for (const store::BlobRef& blob : record.blobs()) {
       if (--there_.users[blob.id] == 0 && !kept_.contains(blob.id)) mutation_.drops.push_back(blob);
     }
     if (source_.contains(name)) return {};
@@ -155,9 +155,9 @@ class VersionSetCopy {
   const VersionSet target_;
   Bodies there_;
   BodyNames names_;
-  std::set<replica::BlobId> kept_;  // of the target's, those that the source's rows need
+  std::set<store::BlobId> kept_;  // of the target's, those that the source's rows need
   std::vector<std::string> changed_;
-  replica::Mutation mutation_;
+  store::Mutation mutation_;
   size_t bytes_ = 0;  // of its values
 };
 
@@ -165,7 +165,7 @@ class VersionSetCopy {
 
 async::Task<Status> copy_version_set(Stores stores, std::string bucket, std::string key,
                                      BodyNames& recent) {
-  const std::unique_ptr<replica::ReadPin> pin = stores.from.pin();
+  const std::unique_ptr<store::ReadPin> pin = stores.from.pin();
   CO_TRY_ASSIGN(VersionSet source, co_await read_version_set(stores.from, bucket, key));
   CO_TRY_ASSIGN(const Bodies wanted, bodies_of(source));
   if (wanted.torn) {
@@ -180,4 +180,4 @@ async::Task<Status> copy_version_set(Stores stores, std::string bucket, std::str
   co_return copied;
 }
 
-}  // namespace strata::transfer
+}  // namespace strata::migration

@@ -7,7 +7,7 @@
 
 #include "objstore/services/migration/body_copy.h"
 
-namespace strata::transfer {
+namespace strata::migration {
 
 // Makes the key's version set in the target match the source's; nothing else may change the target
 // meanwhile. `recent` remembers bodies from call to call, so that a page written to a large blob
@@ -15,4 +15,4 @@ namespace strata::transfer {
 [[nodiscard]] async::Task<Status> copy_version_set(Stores stores, std::string bucket,
                                                    std::string key, BodyNames& recent);
 
-}  // namespace strata::transfer
+}  // namespace strata::migration

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <span>
 
-namespace strata::hooks {
+namespace strata::notifications {
 namespace {
 
 using object::EventKind;
@@ -97,4 +97,4 @@ bool is_unreported(std::string_view name) {
   return name != "s3:ObjectRemoved:*" && covers_any(name, kUnreported);
 }
 
-}  // namespace strata::hooks
+}  // namespace strata::notifications

@@ -6,7 +6,7 @@
 
 #include "objstore/object/records/event.h"
 
-namespace strata::hooks {
+namespace strata::notifications {
 
 // With "s3:" before it. Empty for a kind that the format does not have.
 [[nodiscard]] std::string_view event_name(object::EventKind kind, object::PayloadFormat format);
@@ -19,4 +19,4 @@ namespace strata::hooks {
 // True for MinIO's names of operations that raise no event here: reads and bucket changes.
 [[nodiscard]] bool is_unreported(std::string_view name);
 
-}  // namespace strata::hooks
+}  // namespace strata::notifications

@@ -11,7 +11,7 @@
 #include "common/base/digest/checksum.h"
 #include "objstore/services/notifications/notification_document.h"
 
-namespace strata::hooks {
+namespace strata::notifications {
 namespace {
 
 // Ten payloads are far below the 256 KiB that SQS takes in a batch.
@@ -83,8 +83,8 @@ class ExternalQueue final : public events::Target {
     co_return batch_outcome(result, batch.size());
   }
 
-  [[nodiscard]] Result<post::Request> signed_request(std::string body) const {
-    TRY_ASSIGN(const post::Url url, post::parse_url(server_.url + "/"));
+  [[nodiscard]] Result<http_client::Request> signed_request(std::string body) const {
+    TRY_ASSIGN(const http_client::Url url, http_client::parse_url(server_.url + "/"));
     sigv4::ClientRequest request;
     request.method = "POST";
     request.path = url.path;
@@ -92,15 +92,16 @@ class ExternalQueue final : public events::Target {
     const auto now = std::chrono::floor<std::chrono::seconds>(server_.clock.wall_now());
     TRY(sigv4::sign_request(request, server_.keys, arn_.region, now,
                             codec::to_hex(digest::sha256(as_bytes(body))), "sqs"));
-    return post::Request{
+    return http_client::Request{
         .url = server_.url + "/", .headers = std::move(request.headers), .body = std::move(body)};
   }
 
   // Returns the ACTIONResult element of the response.
   async::Task<Result<codec::XmlElement>> ask(const char* action, std::string form) {
-    CO_TRY_ASSIGN(post::Request request,
+    CO_TRY_ASSIGN(http_client::Request request,
                   signed_request(fmt::format("Action={}&Version=2012-11-05{}", action, form)));
-    CO_TRY_ASSIGN(const post::Reply reply, co_await server_.http_client.post(std::move(request)));
+    CO_TRY_ASSIGN(const http_client::Reply reply,
+                  co_await server_.http_client.post(std::move(request)));
     const Result<codec::XmlElement> root = codec::parse_xml(reply.body);
     if (!root.ok()) co_return sqs_refusal(reply.status, "");
     const codec::XmlElement* const result = root->child(std::string(action) + "Result");
@@ -124,4 +125,4 @@ events::Targets::Resolver external_sqs_resolver(ExternalSqs server) {
   };
 }
 
-}  // namespace strata::hooks
+}  // namespace strata::notifications

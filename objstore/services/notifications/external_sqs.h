@@ -9,7 +9,7 @@
 #include "common/runtime/io/clock.h"
 #include "objstore/services/events/target.h"
 
-namespace strata::hooks {
+namespace strata::notifications {
 
 // All that is referred to outlives the resolver.
 struct ExternalSqs {
@@ -17,8 +17,8 @@ struct ExternalSqs {
   sigv4::Keys keys;
   const io::Clock& clock;  // the real one
   const events::Formats& formats;
-  post::HttpClient& http_client;
+  http_client::HttpClient& http_client;
 };
 [[nodiscard]] events::Targets::Resolver external_sqs_resolver(ExternalSqs server);
 
-}  // namespace strata::hooks
+}  // namespace strata::notifications

@@ -7,7 +7,7 @@
 #include "common/base/parse.h"
 #include "objstore/services/notifications/event_names.h"
 
-namespace strata::hooks {
+namespace strata::notifications {
 namespace {
 
 // Writing is how a client that has gone is noticed.
@@ -18,7 +18,7 @@ Error bad_listening(std::string text) {
   return {Code::kInvalidArgument, "InvalidArgument", std::move(text)};
 }
 
-Result<object::Subscription> listening_filter(const front::Parameters& query) {
+Result<object::Subscription> listening_filter(const gateway::Parameters& query) {
   object::Subscription filter{.format = object::PayloadFormat::kMinio,
                               .prefix = std::string(query.get("prefix")),
                               .suffix = std::string(query.get("suffix"))};
@@ -89,7 +89,7 @@ class ListenStream final : public async::ByteSource {
 
 Result<std::unique_ptr<async::ByteSource>> open_listen_stream(events::Feed& feed,
                                                               const object::BucketInfo& bucket,
-                                                              const front::Parameters& query,
+                                                              const gateway::Parameters& query,
                                                               Origin origin) {
   TRY_ASSIGN(object::Subscription filter, listening_filter(query));
   std::optional<std::chrono::seconds> ping;
@@ -103,4 +103,4 @@ Result<std::unique_ptr<async::ByteSource>> open_listen_stream(events::Feed& feed
       std::make_unique<ListenStream>(std::move(listener), bucket.owner, ping, std::move(origin)));
 }
 
-}  // namespace strata::hooks
+}  // namespace strata::notifications

@@ -9,12 +9,12 @@
 #include "objstore/services/events/feed.h"
 #include "objstore/services/notifications/payloads.h"
 
-namespace strata::hooks {
+namespace strata::notifications {
 
 // query: events (repeated), prefix, suffix, ping. Errors have S3's code as their reason; kBusy
 // where too many listen. The feed outlives the stream.
 [[nodiscard]] Result<std::unique_ptr<async::ByteSource>> open_listen_stream(
-    events::Feed& feed, const object::BucketInfo& bucket, const front::Parameters& query,
+    events::Feed& feed, const object::BucketInfo& bucket, const gateway::Parameters& query,
     Origin origin);
 
-}  // namespace strata::hooks
+}  // namespace strata::notifications

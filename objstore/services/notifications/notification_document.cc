@@ -12,7 +12,7 @@
 #include "objstore/services/notifications/event_names.h"
 #include "objstore/services/notifications/webhook_list.h"
 
-namespace strata::hooks {
+namespace strata::notifications {
 namespace {
 
 using codec::XmlElement;
@@ -250,4 +250,4 @@ void write_notification_rules(codec::XmlWriter& xml, std::span<const Subscriptio
   }
 }
 
-}  // namespace strata::hooks
+}  // namespace strata::notifications

@@ -10,7 +10,7 @@
 #include "common/base/codec/xml.h"
 #include "objstore/object/records/event.h"
 
-namespace strata::hooks {
+namespace strata::notifications {
 
 inline constexpr size_t kNotificationRulesMax = 100;
 
@@ -34,4 +34,4 @@ struct Arn {
 void write_notification_rules(codec::XmlWriter& xml,
                               std::span<const object::Subscription> subscriptions);
 
-}  // namespace strata::hooks
+}  // namespace strata::notifications

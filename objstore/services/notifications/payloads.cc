@@ -10,7 +10,7 @@
 #include "common/base/digest/checksum.h"
 #include "objstore/services/notifications/event_names.h"
 
-namespace strata::hooks {
+namespace strata::notifications {
 namespace {
 
 using events::Event;
@@ -208,4 +208,4 @@ std::string listen_line(const Event& event, const Origin& origin) {
   return record_text(message);
 }
 
-}  // namespace strata::hooks
+}  // namespace strata::notifications

@@ -6,7 +6,7 @@
 
 #include "objstore/services/events/target.h"
 
-namespace strata::hooks {
+namespace strata::notifications {
 
 // The server details that payloads include.
 struct Origin {
@@ -21,4 +21,4 @@ void add_s3_formats(events::Formats& formats, const Origin& origin);
 // A line of MinIO's listen call, without its end.
 [[nodiscard]] std::string listen_line(const events::Event& event, const Origin& origin);
 
-}  // namespace strata::hooks
+}  // namespace strata::notifications

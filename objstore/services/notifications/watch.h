@@ -22,12 +22,13 @@ namespace strata::object {
 class ObjectStore;
 }  // namespace strata::object
 
-namespace strata::hooks {
+namespace strata::notifications {
 
 inline constexpr const char* kWatchesPath = "/v1/watches";
 
 // Both outlive the route.
-[[nodiscard]] front::AsyncControlRoute watch_route(events::Feed& feed, object::ObjectStore& store);
+[[nodiscard]] gateway::AsyncControlRoute watch_route(events::Feed& feed,
+                                                     object::ObjectStore& store);
 
 struct WatchOptions {
   std::string bucket;
@@ -49,4 +50,4 @@ struct WatchCallbacks {
 // Formats an event as a human-readable line.
 [[nodiscard]] std::string watch_line(const nlohmann::json& event);
 
-}  // namespace strata::hooks
+}  // namespace strata::notifications

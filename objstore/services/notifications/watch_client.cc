@@ -8,7 +8,7 @@
 #include "common/base/parse.h"
 #include "objstore/services/notifications/watch.h"
 
-namespace strata::hooks {
+namespace strata::notifications {
 namespace {
 
 // How many events were shown.
@@ -59,4 +59,4 @@ std::string watch_line(const nlohmann::json& event) {
   return line + "\n";
 }
 
-}  // namespace strata::hooks
+}  // namespace strata::notifications

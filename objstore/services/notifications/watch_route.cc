@@ -15,7 +15,7 @@
 #include "objstore/services/events/feed.h"
 #include "objstore/services/notifications/watch.h"
 
-namespace strata::hooks {
+namespace strata::notifications {
 namespace {
 
 using nlohmann::json;
@@ -95,11 +95,11 @@ class Watches {
     if (sweeper_.joinable()) sweeper_.join();
   }
 
-  async::Task<front::ControlResponse> handle(std::string method, std::string path,
-                                             std::string body) {
+  async::Task<gateway::ControlResponse> handle(std::string method, std::string path,
+                                               std::string body) {
     const Result<json> told = co_await carry_out(method, path, body);
-    if (!told.ok()) co_return front::control_error(told.error());
-    co_return front::ControlResponse{200, codec::dump_json(*told)};
+    if (!told.ok()) co_return gateway::control_error(told.error());
+    co_return gateway::ControlResponse{200, codec::dump_json(*told)};
   }
 
  private:
@@ -187,11 +187,11 @@ class Watches {
 
 }  // namespace
 
-front::AsyncControlRoute watch_route(events::Feed& feed, object::ObjectStore& store) {
+gateway::AsyncControlRoute watch_route(events::Feed& feed, object::ObjectStore& store) {
   return [watches = std::make_shared<Watches>(feed, store)](std::string method, std::string path,
                                                             std::string body) {
     return watches->handle(std::move(method), std::move(path), std::move(body));
   };
 }
 
-}  // namespace strata::hooks
+}  // namespace strata::notifications

@@ -9,7 +9,7 @@
 #include "common/base/user_input.h"
 #include "common/net/http_client/http_client.h"
 
-namespace strata::hooks {
+namespace strata::notifications {
 namespace {
 
 constexpr size_t kWebhookIdBytesMax = 64;
@@ -48,7 +48,7 @@ bool is_webhook_id(std::string_view text) noexcept {
 
 Status add_webhook(Webhooks& into, std::string_view text) {
   TRY_ASSIGN(const auto named, split_at_id(text, "URL"));
-  const Result<post::Url> url = post::parse_url(named.second);
+  const Result<http_client::Url> url = http_client::parse_url(named.second);
   if (!url.ok()) return url.error().with_context(named.first);
   if (into.size() == kWebhooksMax) {
     return Error(Code::kInvalidArgument, fmt::format("more than {} webhooks", kWebhooksMax));
@@ -77,7 +77,7 @@ Status add_webhook_tokens(Webhooks& into, std::string_view text) {
 Result<std::string> service_url(std::string_view text) {
   std::string url(text);
   if (url.find("://") == std::string::npos) url.insert(0, "http://");
-  TRY_ASSIGN(const post::Url parts, post::parse_url(url));
+  TRY_ASSIGN(const http_client::Url parts, http_client::parse_url(url));
   if (url.find_first_of("?#@") != std::string::npos) {
     return Error(Code::kInvalidArgument, "the address of a service has no user, query or fragment");
   }
@@ -101,7 +101,7 @@ MinioWebhooks minio_webhooks(const std::map<std::string, std::string, std::less<
       webhook.*member = trim(given->second);
       used.insert(given->first);
     }
-    if (!is_webhook_id(id) || !post::parse_url(webhook.url).ok() ||
+    if (!is_webhook_id(id) || !http_client::parse_url(webhook.url).ok() ||
         !fits_in_a_header(webhook.token) || found.webhooks.size() == kWebhooksMax) {
       continue;
     }
@@ -111,4 +111,4 @@ MinioWebhooks minio_webhooks(const std::map<std::string, std::string, std::less<
   return found;
 }
 
-}  // namespace strata::hooks
+}  // namespace strata::notifications

@@ -10,7 +10,7 @@
 
 #include "common/base/result.h"
 
-namespace strata::hooks {
+namespace strata::notifications {
 
 inline constexpr size_t kWebhooksMax = 100;
 
@@ -39,4 +39,4 @@ struct MinioWebhooks {
 [[nodiscard]] MinioWebhooks minio_webhooks(
     const std::map<std::string, std::string, std::less<>>& variables);
 
-}  // namespace strata::hooks
+}  // namespace strata::notifications

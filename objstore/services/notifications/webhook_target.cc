@@ -5,7 +5,7 @@
 
 #include "common/base/deadline.h"
 
-namespace strata::hooks {
+namespace strata::notifications {
 namespace {
 
 // After so long a slow webhook's progress is stored, so that a crash repeats little.
@@ -13,7 +13,8 @@ constexpr std::chrono::seconds kWebhookTurn{1};
 
 class WebhookTarget final : public events::Target {
  public:
-  WebhookTarget(Webhook webhook, const events::Formats& formats, post::HttpClient& http_client)
+  WebhookTarget(Webhook webhook, const events::Formats& formats,
+                http_client::HttpClient& http_client)
       : webhook_(std::move(webhook)), formats_(formats), http_client_(http_client) {}
 
   async::Task<events::Delivered> deliver(std::span<const events::Notice> notices) override {
@@ -31,11 +32,11 @@ class WebhookTarget final : public events::Target {
  private:
   async::Task<Status> send(const events::Notice& notice) {
     CO_TRY_ASSIGN(events::Payload payload, formats_.render(notice));
-    post::Request request{.url = webhook_.url,
-                          .headers = std::move(payload.attributes),
-                          .body = std::move(payload.body),
-                          .client_certificate = webhook_.client_certificate,
-                          .client_key = webhook_.client_key};
+    http_client::Request request{.url = webhook_.url,
+                                 .headers = std::move(payload.attributes),
+                                 .body = std::move(payload.body),
+                                 .client_certificate = webhook_.client_certificate,
+                                 .client_key = webhook_.client_key};
     request.headers.emplace_back("Content-Type", "application/json");
     request.headers.emplace_back("User-Agent", "Strata");
     if (!webhook_.token.empty()) {
@@ -49,13 +50,13 @@ class WebhookTarget final : public events::Target {
 
   const Webhook webhook_;
   const events::Formats& formats_;
-  post::HttpClient& http_client_;
+  http_client::HttpClient& http_client_;
 };
 
 }  // namespace
 
 events::Targets::Resolver webhook_resolver(const Webhooks& webhooks, const events::Formats& formats,
-                                           post::HttpClient& http_client) {
+                                           http_client::HttpClient& http_client) {
   std::map<std::string, std::shared_ptr<events::Target>, std::less<>> targets;
   for (const auto& [id, webhook] : webhooks) {
     targets[id] = std::make_shared<WebhookTarget>(webhook, formats, http_client);
@@ -68,4 +69,4 @@ events::Targets::Resolver webhook_resolver(const Webhooks& webhooks, const event
   };
 }
 
-}  // namespace strata::hooks
+}  // namespace strata::notifications

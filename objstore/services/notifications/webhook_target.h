@@ -5,11 +5,11 @@
 #include "objstore/services/events/target.h"
 #include "objstore/services/notifications/webhook_list.h"
 
-namespace strata::hooks {
+namespace strata::notifications {
 
 // The formats and the HTTP client outlive the resolver. Stopping the client interrupts the targets.
 [[nodiscard]] events::Targets::Resolver webhook_resolver(const Webhooks& webhooks,
                                                          const events::Formats& formats,
-                                                         post::HttpClient& http_client);
+                                                         http_client::HttpClient& http_client);
 
-}  // namespace strata::hooks
+}  // namespace strata::notifications

@@ -30,7 +30,7 @@ inline void from_json(const nlohmann::json& in, Resource& resource) {
 
 namespace {
 
-Result<std::optional<Resource>> resource_in(const std::optional<replica::Row>& row) {
+Result<std::optional<Resource>> resource_in(const std::optional<store::Row>& row) {
   if (!row) return std::optional<Resource>();
   try {
     return std::optional(codec::json_or_null(row->value, codec::kOwnJson).get<Resource>());
@@ -51,7 +51,7 @@ const Subscriber* Resource::subscriber(std::string_view subscription_arn) const 
   return found == subscribers.end() ? nullptr : &*found;
 }
 
-async::Task<Status> check_space(replica::Store& store, std::string name, uint64_t bytes) {
+async::Task<Status> check_space(store::Store& store, std::string name, uint64_t bytes) {
   CO_TRY(co_await store.create_blob(placement_of(name), bytes));
   co_return Status();
 }
@@ -65,11 +65,11 @@ async::Task<Result<std::optional<Resource>>> Catalog::find(std::string arn) {
 async::Task<Result<std::vector<Resource>>> Catalog::list(std::string prefix, std::string after,
                                                          size_t count) {
   const std::string head = rows_of_kind(RowKind::kResource);
-  replica::ScanRequest scan{head + std::max(prefix, after + '\1'), head + prefix + '\xff', count};
+  store::ScanRequest scan{head + std::max(prefix, after + '\1'), head + prefix + '\xff', count};
   std::vector<Resource> found;
   if (scan.from >= scan.to) co_return std::move(found);
-  CO_TRY_ASSIGN(std::vector<replica::Row> rows, co_await store_.scan(std::move(scan)));
-  for (replica::Row& row : rows) {
+  CO_TRY_ASSIGN(std::vector<store::Row> rows, co_await store_.scan(std::move(scan)));
+  for (store::Row& row : rows) {
     CO_TRY_ASSIGN(std::optional<Resource> one, resource_in(std::move(row)));
     if (one) found.push_back(std::move(*one));
   }
@@ -78,7 +78,7 @@ async::Task<Result<std::vector<Resource>>> Catalog::list(std::string prefix, std
 
 async::Task<Status> Catalog::edit_once(const std::string& arn, const Change& change) {
   const std::string key = row_name(RowKind::kResource, arn);
-  replica::Mutation mutation;
+  store::Mutation mutation;
   mutation.placement = placement_of(arn);
   CO_TRY_ASSIGN(const auto row, co_await store_.get(mutation.placement, key));
   CO_TRY_ASSIGN(std::optional<Resource> resource, resource_in(row));
@@ -110,12 +110,12 @@ async::Task<Status> Catalog::edit(std::string arn, Change change) {
 
 async::Task<Status> Catalog::wipe() {
   const std::string head = rows_of_kind(RowKind::kResource);
-  const replica::ScanRequest scan{head, head + '\xff', 100};
+  const store::ScanRequest scan{head, head + '\xff', 100};
   while (true) {
-    CO_TRY_ASSIGN(const std::vector<replica::Row> rows, co_await store_.scan(scan));
+    CO_TRY_ASSIGN(const std::vector<store::Row> rows, co_await store_.scan(scan));
     if (rows.empty()) co_return Status();
-    for (const replica::Row& row : rows) {
-      replica::Mutation mutation;
+    for (const store::Row& row : rows) {
+      store::Mutation mutation;
       mutation.placement = placement_of(name_in_row(row.key));
       mutation.deletes.push_back(row.key);
       CO_TRY(co_await store_.commit(std::move(mutation)));

@@ -45,7 +45,7 @@ struct Resource {
 class Catalog {
  public:
   // The store outlives this.
-  explicit Catalog(replica::Store& store) : store_(store) {}
+  explicit Catalog(store::Store& store) : store_(store) {}
 
   [[nodiscard]] async::Task<Result<std::optional<Resource>>> find(std::string arn);
   // Those whose ARN begins with `prefix` and is greater than `after`, in order.
@@ -59,13 +59,13 @@ class Catalog {
  private:
   [[nodiscard]] async::Task<Status> edit_once(const std::string& arn, const Change& change);
 
-  replica::Store& store_;
+  store::Store& store_;
   async::KeyMutex locks_;
 };
 
 // kNoSpace if the store accepts no new data. Without this check, commits would use up the space
 // reserved for deletes.
-[[nodiscard]] async::Task<Status> check_space(replica::Store& store, std::string name,
+[[nodiscard]] async::Task<Status> check_space(store::Store& store, std::string name,
                                               uint64_t bytes);
 
 }  // namespace strata::queues

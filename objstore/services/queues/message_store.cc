@@ -33,7 +33,7 @@ async::Task<Status> take_due(QueueTransaction& change, const ReceiveOptions& how
   CO_TRY_ASSIGN(const auto rows,
                 co_await change.oldest(RowKind::kDue, sortable(now + 1), how.count));
   uint64_t bytes = 0;
-  for (const replica::Row& row : rows) {
+  for (const store::Row& row : rows) {
     if (bytes >= kReceivedBytesEnough) break;
     Received one;
     one.message_key = row.key.substr(sizeof(uint64_t));
@@ -79,7 +79,7 @@ async::Task<Status> hide_messages(QueueTransaction& change,
 async::Task<Status> remove_oldest(QueueTransaction& change, std::string end, bool closes,
                                   bool& more) {
   CO_TRY_ASSIGN(const auto rows, co_await change.oldest(RowKind::kHead, end, kRemovedAtOnce));
-  for (const replica::Row& row : rows) {
+  for (const store::Row& row : rows) {
     CO_TRY_ASSIGN(const MessageHead head, decode_head(row.value));
     change.remove(row.key, head);
   }
@@ -99,7 +99,7 @@ uint64_t MessageStore::now_ms() const {
 }
 
 Result<Totals> MessageStore::take_totals(const std::string& queue_id,
-                                         const std::optional<replica::Row>& row) {
+                                         const std::optional<store::Row>& row) {
   const MutexLock lock(raised_mutex_);
   const auto known = raised_.extract(queue_id);
   if (!row) return Totals();
@@ -110,7 +110,7 @@ Result<Totals> MessageStore::take_totals(const std::string& queue_id,
   return decode_totals(row->value);
 }
 
-void MessageStore::keep_floors(const std::string& queue_id, const replica::Row& row,
+void MessageStore::keep_floors(const std::string& queue_id, const store::Row& row,
                                const Totals& totals) {
   const MutexLock lock(raised_mutex_);
   if (raised_.size() == kRaisedMax) raised_.clear();
@@ -129,7 +129,7 @@ async::Task<Status> MessageStore::change_once(const std::string& queue_id, const
                                                       row_name(RowKind::kTotals, queue_id)));
     const bool same =
         row && now ? row->sequence == now->sequence && row->value == now->value : !row && !now;
-    if (!same) co_return Error(Code::kConflict, replica::kReasonRaced, "another server was faster");
+    if (!same) co_return Error(Code::kConflict, store::kReasonRaced, "another server was faster");
   }
   CO_TRY(stepped);
   if (!made.is_empty()) {
@@ -291,12 +291,12 @@ async::Task<Result<MessageCounts>> MessageStore::count(std::string queue_id) {
   CO_TRY_ASSIGN(const Totals totals, co_await totals_of(queue_id));
   MessageCounts counts;
   const std::string start = row_name(RowKind::kDue, queue_id);
-  replica::ScanRequest scan{start + sortable(now_ms() + 1), start + '\xff', kRemovedAtOnce,
-                            placement_of(queue_id)};
+  store::ScanRequest scan{start + sortable(now_ms() + 1), start + '\xff', kRemovedAtOnce,
+                          placement_of(queue_id)};
   uint64_t hidden = 0;
   while (hidden < std::min(totals.messages, kHiddenCountedMax)) {
-    CO_TRY_ASSIGN(const std::vector<replica::Row> rows, co_await store_.scan(scan));
-    for (const replica::Row& row : rows) {
+    CO_TRY_ASSIGN(const std::vector<store::Row> rows, co_await store_.scan(scan));
+    for (const store::Row& row : rows) {
       ++(row.value == kWasReceived ? counts.in_flight : counts.delayed);
     }
     hidden += rows.size();
@@ -309,11 +309,11 @@ async::Task<Result<MessageCounts>> MessageStore::count(std::string queue_id) {
 
 async::Task<Result<std::vector<std::string>>> MessageStore::names(std::string after) {
   const std::string start = rows_of_kind(RowKind::kTotals);
-  replica::ScanRequest scan{start + after + '\1', start + '\xff'};
-  CO_TRY_ASSIGN(const std::vector<replica::Row> rows, co_await store_.scan(std::move(scan)));
+  store::ScanRequest scan{start + after + '\1', start + '\xff'};
+  CO_TRY_ASSIGN(const std::vector<store::Row> rows, co_await store_.scan(std::move(scan)));
   std::vector<std::string> found;
   found.reserve(rows.size());
-  for (const replica::Row& row : rows) found.push_back(name_in_row(row.key));
+  for (const store::Row& row : rows) found.push_back(name_in_row(row.key));
   co_return std::move(found);
 }
 

@@ -55,7 +55,7 @@ struct MessageCounts {
 class MessageStore {
  public:
   // Both outlive this.
-  MessageStore(replica::Store& store, const io::Clock& clock, QueueLimits limits = {})
+  MessageStore(store::Store& store, const io::Clock& clock, QueueLimits limits = {})
       : store_(store), clock_(clock), limits_(limits) {}
 
   // Stores all of the messages or none. They outlive the task.
@@ -103,14 +103,14 @@ class MessageStore {
 
   // Floors that scans have raised without a commit. They hold while the row is the same.
   struct Raised {
-    replica::Row row;
+    store::Row row;
     Totals totals;
   };
   [[nodiscard]] Result<Totals> take_totals(const std::string& queue_id,
-                                           const std::optional<replica::Row>& row);
-  void keep_floors(const std::string& queue_id, const replica::Row& row, const Totals& totals);
+                                           const std::optional<store::Row>& row);
+  void keep_floors(const std::string& queue_id, const store::Row& row, const Totals& totals);
 
-  replica::Store& store_;
+  store::Store& store_;
   const io::Clock& clock_;
   const QueueLimits limits_;
   async::KeyMutex locks_;

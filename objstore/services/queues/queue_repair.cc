@@ -33,7 +33,7 @@ async::Task<Status> count_anew(QueueTransaction& change) {
     CO_TRY_ASSIGN(const auto rows,
                   co_await change.rows_from(RowKind::kBody, from, page_rows(RowKind::kBody)));
     if (rows.empty()) break;
-    for (const replica::Row& row : rows) {
+    for (const store::Row& row : rows) {
       ++totals.messages;
       totals.bytes += row.value.size();
       const uint64_t number = number_in(std::string_view(row.key).substr(sizeof(uint64_t)));
@@ -45,7 +45,7 @@ async::Task<Status> count_anew(QueueTransaction& change) {
   co_return Status();
 }
 
-async::Task<Status> repair_due(QueueTransaction& change, const replica::Row& row,
+async::Task<Status> repair_due(QueueTransaction& change, const store::Row& row,
                                QueueRepair& repair) {
   const std::string message_key = row.key.substr(sizeof(uint64_t));
   const uint64_t due_ms = number_in(row.key);
@@ -69,7 +69,7 @@ async::Task<Status> repair_due(QueueTransaction& change, const replica::Row& row
   co_return Status();
 }
 
-async::Task<Status> repair_head(QueueTransaction& change, const replica::Row& row,
+async::Task<Status> repair_head(QueueTransaction& change, const store::Row& row,
                                 QueueRepair& repair) {
   CO_TRY_ASSIGN(const MessageHead head, decode_head(row.value));
   const std::string due = sortable(head.due_ms) + row.key;
@@ -88,7 +88,7 @@ async::Task<Status> repair_head(QueueTransaction& change, const replica::Row& ro
   co_return Status();
 }
 
-async::Task<Status> repair_body(QueueTransaction& change, const replica::Row& row,
+async::Task<Status> repair_body(QueueTransaction& change, const store::Row& row,
                                 QueueRepair& repair) {
   CO_TRY_ASSIGN(const std::optional<MessageHead> head, co_await change.head(row.key));
   if (head) co_return Status();
@@ -130,7 +130,7 @@ async::Task<Status> repair_some(QueueTransaction& change, QueueRepair& repair) {
                           : kind == RowKind::kHead ? repair_head
                                                    : repair_body;
   CO_TRY_ASSIGN(const auto rows, co_await change.rows_from(kind, repair.from, page_rows(kind)));
-  for (const replica::Row& row : rows) CO_TRY(co_await repair_row(change, row, repair));
+  for (const store::Row& row : rows) CO_TRY(co_await repair_row(change, row, repair));
   repair.from = rows.empty() ? std::string() : rows.back().key + '\0';
   if (rows.empty()) ++repair.stage;
   co_return Status();

@@ -10,15 +10,15 @@ Error rows_disagree() {
   return {Code::kCorrupt, kRowsDisagree, "a row of a message is missing"};
 }
 
-QueueTransaction::QueueTransaction(replica::Store& store, std::string queue_id,
-                                   std::optional<replica::Row> seen, Totals totals, uint64_t now_ms)
+QueueTransaction::QueueTransaction(store::Store& store, std::string queue_id,
+                                   std::optional<store::Row> seen, Totals totals, uint64_t now_ms)
     : store_(store), queue_id_(std::move(queue_id)), now_ms_(now_ms), totals_(std::move(totals)) {
   mutation_.placement = placement_of(queue_id_);
   mutation_.seen.push_back({row_name(RowKind::kTotals, queue_id_), std::move(seen)});
 }
 
-async::Task<Result<std::optional<replica::Row>>> QueueTransaction::row(RowKind kind,
-                                                                       std::string tail) {
+async::Task<Result<std::optional<store::Row>>> QueueTransaction::row(RowKind kind,
+                                                                     std::string tail) {
   return store_.get(mutation_.placement, row_name(kind, queue_id_, tail));
 }
 
@@ -37,32 +37,29 @@ async::Task<Result<Message>> QueueTransaction::message(std::string message_key) 
   co_return std::move(found);
 }
 
-async::Task<Result<std::vector<replica::Row>>> QueueTransaction::oldest(RowKind kind,
-                                                                        std::string end,
-                                                                        size_t count) {
+async::Task<Result<std::vector<store::Row>>> QueueTransaction::oldest(RowKind kind, std::string end,
+                                                                      size_t count) {
   std::string& floor = kind == RowKind::kDue ? totals_.due_floor : totals_.head_floor;
-  if (totals_.messages == 0 || floor >= end) co_return std::vector<replica::Row>();
-  CO_TRY_ASSIGN(std::vector<replica::Row> rows, co_await scan(kind, floor, end, count));
+  if (totals_.messages == 0 || floor >= end) co_return std::vector<store::Row>();
+  CO_TRY_ASSIGN(std::vector<store::Row> rows, co_await scan(kind, floor, end, count));
   floor = rows.empty() ? end : rows.front().key;
   co_return std::move(rows);
 }
 
-async::Task<Result<std::vector<replica::Row>>> QueueTransaction::rows_from(RowKind kind,
-                                                                           std::string from,
-                                                                           size_t count) {
+async::Task<Result<std::vector<store::Row>>> QueueTransaction::rows_from(RowKind kind,
+                                                                         std::string from,
+                                                                         size_t count) {
   return scan(kind, std::move(from), "\xff", count);
 }
 
-async::Task<Result<std::vector<replica::Row>>> QueueTransaction::scan(RowKind kind,
-                                                                      std::string from,
-                                                                      std::string end,
-                                                                      size_t count) {
-  if (from >= end) co_return std::vector<replica::Row>();
+async::Task<Result<std::vector<store::Row>>> QueueTransaction::scan(RowKind kind, std::string from,
+                                                                    std::string end, size_t count) {
+  if (from >= end) co_return std::vector<store::Row>();
   const std::string start = row_name(kind, queue_id_);
-  replica::ScanRequest request{start + from, start + end, count, mutation_.placement};
-  CO_TRY_ASSIGN(std::vector<replica::Row> rows, co_await store_.scan(std::move(request)));
+  store::ScanRequest request{start + from, start + end, count, mutation_.placement};
+  CO_TRY_ASSIGN(std::vector<store::Row> rows, co_await store_.scan(std::move(request)));
   const size_t tail_bytes = kMessageKeyBytes + (kind == RowKind::kDue ? sizeof(uint64_t) : 0);
-  for (replica::Row& one : rows) {
+  for (store::Row& one : rows) {
     one.key.erase(0, start.size());
     if (one.key.size() != tail_bytes) co_return Error(Code::kCorrupt, "a message has a bad name");
   }

@@ -15,7 +15,7 @@ namespace strata::queues {
 class QueueTransaction {
  public:
   // The store outlives this. seen: the totals row, read before any other row of the queue.
-  QueueTransaction(replica::Store& store, std::string queue_id, std::optional<replica::Row> seen,
+  QueueTransaction(store::Store& store, std::string queue_id, std::optional<store::Row> seen,
                    Totals totals, uint64_t now_ms);
 
   [[nodiscard]] const Totals& totals() const noexcept { return totals_; }
@@ -25,18 +25,17 @@ class QueueTransaction {
   }
 
   // These read the state from before this transaction.
-  [[nodiscard]] async::Task<Result<std::optional<replica::Row>>> row(RowKind kind,
-                                                                     std::string tail);
+  [[nodiscard]] async::Task<Result<std::optional<store::Row>>> row(RowKind kind, std::string tail);
   [[nodiscard]] async::Task<Result<std::optional<MessageHead>>> head(std::string message_key);
   [[nodiscard]] async::Task<Result<Message>> message(std::string message_key);
   // Rows of kDue or kHead from the floor to `end`, with their tails as keys. Raises the floor past
   // the deleted rows before the first.
-  [[nodiscard]] async::Task<Result<std::vector<replica::Row>>> oldest(RowKind kind, std::string end,
-                                                                      size_t count);
+  [[nodiscard]] async::Task<Result<std::vector<store::Row>>> oldest(RowKind kind, std::string end,
+                                                                    size_t count);
   // Rows of kDue, kHead or kBody, whatever the totals say, with their tails as keys.
-  [[nodiscard]] async::Task<Result<std::vector<replica::Row>>> rows_from(RowKind kind,
-                                                                         std::string from,
-                                                                         size_t count);
+  [[nodiscard]] async::Task<Result<std::vector<store::Row>>> rows_from(RowKind kind,
+                                                                       std::string from,
+                                                                       size_t count);
 
   void add(const Message& message);
   void update(const std::string& message_key, uint64_t due_before_ms, const MessageHead& head);
@@ -53,16 +52,16 @@ class QueueTransaction {
   [[nodiscard]] async::Task<Status> commit();
 
  private:
-  [[nodiscard]] async::Task<Result<std::vector<replica::Row>>> scan(RowKind kind, std::string from,
-                                                                    std::string end, size_t count);
+  [[nodiscard]] async::Task<Result<std::vector<store::Row>>> scan(RowKind kind, std::string from,
+                                                                  std::string end, size_t count);
 
-  replica::Store& store_;
+  store::Store& store_;
   const std::string queue_id_;
   const uint64_t now_ms_;
   Totals totals_;
   bool closed_ = false;
   bool counted_anew_ = false;
-  replica::Mutation mutation_;
+  store::Mutation mutation_;
 };
 
 // The value of a row of kDue.

@@ -40,7 +40,7 @@ inline constexpr int kRacesMax = 200;
 
 template <typename T>
 [[nodiscard]] bool was_raced(const Result<T>& result) {
-  return !result.ok() && result.error().reason == replica::kReasonRaced;
+  return !result.ok() && result.error().reason == store::kReasonRaced;
 }
 
 [[nodiscard]] inline Error too_many_races() {

@@ -37,7 +37,7 @@ std::string detail_of_row(const object::rows::RowName& row, std::string_view val
 
 std::vector<drive::BlobName> blobs_of_row(std::string_view key, std::string_view value) {
   const auto row = object::rows::parse(key);
-  std::vector<replica::BlobRef> references;
+  std::vector<store::BlobRef> references;
   if (row && has_object_record(row->kind)) {
     const auto record = object::decode_object(value);
     if (record.ok()) references = record->blobs();
@@ -47,7 +47,7 @@ std::vector<drive::BlobName> blobs_of_row(std::string_view key, std::string_view
   }
   std::vector<drive::BlobName> blobs;
   blobs.reserve(references.size());
-  for (const replica::BlobRef& one : references) {
+  for (const store::BlobRef& one : references) {
     blobs.push_back({.id = {one.id.bytes}, .size_bytes = one.size_bytes, .in_index = one.in_index});
   }
   return blobs;

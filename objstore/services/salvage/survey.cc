@@ -93,7 +93,7 @@ bool is_traced(uint64_t table) {
 }
 
 uint64_t first_marker() {
-  return replica::epoch_start(1);
+  return store::local::epoch_start(1);
 }
 
 Status run_survey(SurveyJob& job) {

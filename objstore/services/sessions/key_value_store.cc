@@ -34,7 +34,7 @@ class MemoryKeyValueStore final : public KeyValueStore {
     std::vector<Record> found;
     const MutexLock lock(mutex_);
     for (auto at = records_.lower_bound(prefix); at != records_.end(); ++at) {
-      if (!at->first.starts_with(prefix) || found.size() == replica::kScanRowsMax) break;
+      if (!at->first.starts_with(prefix) || found.size() == store::kScanRowsMax) break;
       found.push_back(at->second);
     }
     co_return std::move(found);
@@ -48,7 +48,7 @@ class MemoryKeyValueStore final : public KeyValueStore {
     if (is_there != seen.has_value()) co_return false;
     if (is_there && found->second.version != seen->version) co_return false;
     if (text) {
-      records_[name] = Record{name, now(), std::move(*text), replica::Sequence(++last_version_)};
+      records_[name] = Record{name, now(), std::move(*text), store::Sequence(++last_version_)};
     } else {
       records_.erase(name);
     }
@@ -70,14 +70,14 @@ std::string encode_record_value(Timestamp written, std::string_view text) {
   return std::move(out).take();
 }
 
-Result<Record> record_in(const replica::Row& row) {
+Result<Record> record_in(const store::Row& row) {
   constexpr std::string_view kWhat = "a record of the console";
   object::RecordReader in(row.value);
   TRY(object::read_record_version(in, kRecordFormat, kWhat));
   Record record;
   record.name = row.key.substr(1);
   record.written = Timestamp(in.signed_varint());
-  record.text = in.text(replica::kRowValueBytesMax);
+  record.text = in.text(store::kRowValueBytesMax);
   record.version = row.sequence;
   if (!in.ok() || !in.at_end()) return object::record_corrupt(kWhat);
   return record;
@@ -85,8 +85,7 @@ Result<Record> record_in(const replica::Row& row) {
 
 class SharedKeyValueStore final : public KeyValueStore {
  public:
-  SharedKeyValueStore(replica::Store& store, const io::Clock& clock)
-      : store_(store), clock_(clock) {}
+  SharedKeyValueStore(store::Store& store, const io::Clock& clock) : store_(store), clock_(clock) {}
 
   [[nodiscard]] bool is_shared() const noexcept override { return true; }
   [[nodiscard]] Timestamp now() const override { return clock_.wall_now().time_since_epoch(); }
@@ -102,10 +101,10 @@ class SharedKeyValueStore final : public KeyValueStore {
 
   async::Task<Result<std::vector<Record>>> list(std::string prefix) override {
     const std::string head = kRecordRowKind + prefix;
-    replica::ScanRequest scan{head, head + '\xff', replica::kScanRowsMax, kRecordPlacement};
-    CO_TRY_ASSIGN(const std::vector<replica::Row> rows, co_await store_.scan(std::move(scan)));
+    store::ScanRequest scan{head, head + '\xff', store::kScanRowsMax, kRecordPlacement};
+    CO_TRY_ASSIGN(const std::vector<store::Row> rows, co_await store_.scan(std::move(scan)));
     std::vector<Record> found;
-    for (const replica::Row& row : rows) {
+    for (const store::Row& row : rows) {
       CO_TRY_ASSIGN(Record record, record_in(row));
       found.push_back(std::move(record));
     }
@@ -115,24 +114,23 @@ class SharedKeyValueStore final : public KeyValueStore {
   async::Task<Result<bool>> swap(std::string name, std::optional<Record> seen,
                                  std::optional<std::string> text) override {
     const std::string key = kRecordRowKind + name;
-    replica::Mutation mutation;
+    store::Mutation mutation;
     mutation.placement = kRecordPlacement;
-    std::optional<replica::Row> row;
-    if (seen)
-      row = replica::Row{key, encode_record_value(seen->written, seen->text), seen->version};
+    std::optional<store::Row> row;
+    if (seen) row = store::Row{key, encode_record_value(seen->written, seen->text), seen->version};
     mutation.seen.push_back({key, std::move(row)});
     if (text) {
       mutation.puts.push_back({key, encode_record_value(now(), *text)});
     } else {
       mutation.deletes.push_back(key);
     }
-    const Result<replica::Sequence> done = co_await store_.commit(std::move(mutation));
-    if (done.ok() || done.error().reason == replica::kReasonRaced) co_return done.ok();
+    const Result<store::Sequence> done = co_await store_.commit(std::move(mutation));
+    if (done.ok() || done.error().reason == store::kReasonRaced) co_return done.ok();
     co_return done.error();
   }
 
  private:
-  replica::Store& store_;
+  store::Store& store_;
   const io::Clock& clock_;
 };
 
@@ -166,7 +164,7 @@ std::unique_ptr<KeyValueStore> make_memory_key_value_store(const io::Clock& cloc
   return std::make_unique<MemoryKeyValueStore>(clock);
 }
 
-std::unique_ptr<KeyValueStore> make_key_value_store(replica::Store& store, const io::Clock& clock) {
+std::unique_ptr<KeyValueStore> make_key_value_store(store::Store& store, const io::Clock& clock) {
   if (store.coordinator() == nullptr) return make_memory_key_value_store(clock);
   return std::make_unique<SharedKeyValueStore>(store, clock);
 }

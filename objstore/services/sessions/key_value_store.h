@@ -25,7 +25,7 @@ struct Record {
   std::string name;
   Timestamp written{};
   std::string text;
-  replica::Sequence version;
+  store::Sequence version;
 };
 
 class KeyValueStore {
@@ -36,7 +36,7 @@ class KeyValueStore {
   [[nodiscard]] virtual Timestamp now() const = 0;
 
   [[nodiscard]] virtual async::Task<Result<std::optional<Record>>> find(std::string name) = 0;
-  // The records with this prefix, by name; replica::kScanRowsMax at most.
+  // The records with this prefix, by name; store::kScanRowsMax at most.
   [[nodiscard]] virtual async::Task<Result<std::vector<Record>>> list(std::string prefix) = 0;
   // Writes the record with the current time, or removes it if `text` is absent. Returns false and
   // changes nothing if the record no longer matches `seen`.
@@ -53,7 +53,7 @@ class KeyValueStore {
 // The arguments outlive the result.
 [[nodiscard]] std::unique_ptr<KeyValueStore> make_memory_key_value_store(const io::Clock& clock);
 // In the store if other servers share it, else in memory.
-[[nodiscard]] std::unique_ptr<KeyValueStore> make_key_value_store(replica::Store& store,
+[[nodiscard]] std::unique_ptr<KeyValueStore> make_key_value_store(store::Store& store,
                                                                   const io::Clock& clock);
 
 // The error to return after kSwapsMax attempts.

@@ -4,20 +4,20 @@
 #include "common/base/log.h"
 #include "objstore/store/ceph/rados_ops.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 constexpr uint64_t kStatedAtOnce = 1024;
 
-uint64_t count_of(const replica::BlobId& blob) noexcept {
+uint64_t count_of(const store::BlobId& blob) noexcept {
   return ~load_big<uint64_t>(blob.bytes.data());
 }
 
 }  // namespace
 
 // The newest sorts first: of the bodies of one key, that is the one that is read.
-replica::BlobId make_blob_id(uint64_t peer, uint64_t count) noexcept {
-  replica::BlobId blob;
+store::BlobId make_blob_id(uint64_t peer, uint64_t count) noexcept {
+  store::BlobId blob;
   store_big(blob.bytes.data(), ~count);
   store_big(blob.bytes.data() + sizeof(uint64_t), peer);
   return blob;
@@ -75,11 +75,11 @@ async::Task<Status> BlobIdAllocator::reserve_more() {
   co_return Status();
 }
 
-replica::BlobId BlobIdAllocator::next_small() noexcept {
+store::BlobId BlobIdAllocator::next_small() noexcept {
   return make_blob_id(coordinator_.number(), next_small_.fetch_add(1, std::memory_order_relaxed));
 }
 
-async::Task<Result<replica::BlobId>> BlobIdAllocator::next() {
+async::Task<Result<store::BlobId>> BlobIdAllocator::next() {
   while (true) {
     {
       const MutexLock lock(mutex_);
@@ -89,14 +89,14 @@ async::Task<Result<replica::BlobId>> BlobIdAllocator::next() {
   }
 }
 
-void BlobIdAllocator::begin(const replica::BlobId& blob) {
+void BlobIdAllocator::begin(const store::BlobId& blob) {
   const MutexLock lock(mutex_);
   open_.insert(count_of(blob));
 }
 
-void BlobIdAllocator::end(const replica::BlobId& blob) {
+void BlobIdAllocator::end(const store::BlobId& blob) {
   const MutexLock lock(mutex_);
   open_.erase(count_of(blob));
 }
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

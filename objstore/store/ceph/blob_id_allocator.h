@@ -14,9 +14,9 @@
 #include "common/runtime/async/task.h"
 #include "objstore/store/ceph/ceph_coordinator.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 
-[[nodiscard]] replica::BlobId make_blob_id(uint64_t peer, uint64_t count) noexcept;
+[[nodiscard]] store::BlobId make_blob_id(uint64_t peer, uint64_t count) noexcept;
 
 class BlobIdAllocator {
  public:
@@ -33,11 +33,11 @@ class BlobIdAllocator {
   [[nodiscard]] async::Task<void> close();
 
   // An id for a blob that is certain to be stored inline with its row, and so cannot be orphaned.
-  [[nodiscard]] replica::BlobId next_small() noexcept;
-  [[nodiscard]] async::Task<Result<replica::BlobId>> next();
+  [[nodiscard]] store::BlobId next_small() noexcept;
+  [[nodiscard]] async::Task<Result<store::BlobId>> next();
   // Objects of that body may exist without a row, from begin until end.
-  void begin(const replica::BlobId& blob);
-  void end(const replica::BlobId& blob);
+  void begin(const store::BlobId& blob);
+  void end(const store::BlobId& blob);
 
  private:
   [[nodiscard]] async::Task<Status> reserve_more();
@@ -53,4 +53,4 @@ class BlobIdAllocator {
   std::set<uint64_t> open_ GUARDED_BY(mutex_);
 };
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

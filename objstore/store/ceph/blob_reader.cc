@@ -13,13 +13,13 @@
 #include "objstore/store/ceph/omap_entries.h"
 #include "objstore/store/ceph/rados_ops.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 constexpr size_t kPiecesAhead = 4;
 constexpr int kLooksMax = 1000;  // for a shard that is being split
 
-Error damaged(Core& core, const replica::BlobId& blob) {
+Error damaged(Core& core, const store::BlobId& blob) {
   ++core.corrupt_found;
   log::error("cluster.corrupt", {{"body", stripe_object(blob, 0)}});
   return {Code::kCorrupt,
@@ -38,7 +38,7 @@ class OwnedSource final : public async::ByteSource {
   Bytes left_;
 };
 
-async::Task<Result<std::string>> read_small(Core& core, uint64_t placement, replica::BlobRef blob) {
+async::Task<Result<std::string>> read_small(Core& core, uint64_t placement, store::BlobRef blob) {
   if (std::optional<std::string> cached = core.small_bodies.take(blob.id))
     co_return std::move(*cached);
   const std::string name = body_name(placement, blob.id);
@@ -71,7 +71,7 @@ struct Piece {
   async::Completion<Status> read;
 };
 
-Status check_piece(Core& core, const replica::BlobId& blob, const Piece& piece,
+Status check_piece(Core& core, const store::BlobId& blob, const Piece& piece,
                    std::string_view object, const ReadOp& op) {
   const auto sums = op.attributes.find(kSumsAttribute);
   const uint64_t blocks = (piece.stripe_bytes + kBlockBytes - 1) / kBlockBytes;
@@ -93,7 +93,7 @@ Status check_piece(Core& core, const replica::BlobId& blob, const Piece& piece,
 }
 
 async::detail::Detached read_piece(Core& core, std::shared_ptr<ceph::PoolConnection> connection,
-                                   replica::BlobId blob, std::shared_ptr<Piece> piece) {
+                                   store::BlobId blob, std::shared_ptr<Piece> piece) {
   const std::string object = stripe_object(blob, piece->stripe);
   Status outcome;
   {
@@ -118,7 +118,7 @@ async::detail::Detached read_piece(Core& core, std::shared_ptr<ceph::PoolConnect
 class StripeSource final : public async::ByteSource {
  public:
   StripeSource(Core& core, std::shared_ptr<ceph::PoolConnection> connection,
-               const replica::BlobRef& blob, uint64_t offset, uint64_t length)
+               const store::BlobRef& blob, uint64_t offset, uint64_t length)
       : core_(core),
         connection_(std::move(connection)),
         blob_(blob),
@@ -176,7 +176,7 @@ class StripeSource final : public async::ByteSource {
   Core& core_;
   // Peers keep a dropped blob only for readers registered under this connection.
   const std::shared_ptr<ceph::PoolConnection> connection_;
-  const replica::BlobRef blob_;
+  const store::BlobRef blob_;
   uint64_t asked_;
   uint64_t position_;
   const uint64_t end_;
@@ -190,7 +190,7 @@ class StripeSource final : public async::ByteSource {
 }  // namespace
 
 async::Task<Result<std::unique_ptr<async::ByteSource>>> read_body(Core& core, uint64_t placement,
-                                                                  replica::BlobRef blob,
+                                                                  store::BlobRef blob,
                                                                   uint64_t offset,
                                                                   uint64_t length) {
   if (offset > blob.size_bytes || length > blob.size_bytes - offset) {
@@ -211,4 +211,4 @@ async::Task<Result<std::unique_ptr<async::ByteSource>>> read_body(Core& core, ui
   co_return std::unique_ptr<async::ByteSource>(std::move(source));
 }
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

@@ -6,10 +6,10 @@
 #include "common/runtime/async/byte_source.h"
 #include "objstore/store/ceph/core.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 
 // The first piece has been read when this succeeds. kOutOfRange for a range outside the body.
 [[nodiscard]] async::Task<Result<std::unique_ptr<async::ByteSource>>> read_body(
-    Core& core, uint64_t placement, replica::BlobRef blob, uint64_t offset, uint64_t length);
+    Core& core, uint64_t placement, store::BlobRef blob, uint64_t offset, uint64_t length);
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

@@ -9,7 +9,7 @@
 #include "common/runtime/async/take_memory.h"
 #include "objstore/store/ceph/rados_ops.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 constexpr size_t kStripesInFlight = 3;
@@ -30,7 +30,7 @@ std::string block_sums(std::string_view object, Bytes stripe) {
 
 // The objects of a large blob. Dropping the last reference removes them, unless they are kept.
 struct BodyWriter::Body {
-  Body(Core& owner, const replica::BlobId& id, ceph::ObjectKind how)
+  Body(Core& owner, const store::BlobId& id, ceph::ObjectKind how)
       : core(owner), blob(id), kept(how) {}
   Body(const Body&) = delete;
   Body& operator=(const Body&) = delete;
@@ -40,7 +40,7 @@ struct BodyWriter::Body {
     if (stays) return;
     core.run_later([&at = core, id = blob, count = stripes] { return remove(at, id, count); });
   }
-  static async::Task<void> remove(Core& core, replica::BlobId blob, uint64_t stripes) {
+  static async::Task<void> remove(Core& core, store::BlobId blob, uint64_t stripes) {
     const Result<uint64_t> removed = co_await remove_stripes(core, blob, 0, stripes);
     if (removed.ok()) {
       core.names.end(blob);
@@ -51,7 +51,7 @@ struct BodyWriter::Body {
   }
 
   Core& core;
-  const replica::BlobId blob;
+  const store::BlobId blob;
   const ceph::ObjectKind kept;
   uint64_t stripes = 0;
   bool stays = false;
@@ -66,7 +66,7 @@ struct BodyWriter::Stripe {
 };
 
 BodyWriter::BodyWriter(Core& core, std::shared_ptr<ceph::PoolConnection> connection,
-                       uint64_t placement, const replica::BlobId& blob,
+                       uint64_t placement, const store::BlobId& blob,
                        std::optional<uint64_t> expected_bytes, ceph::ObjectKind kept)
     : core_(core),
       connection_(std::move(connection)),
@@ -113,7 +113,7 @@ async::Task<Status> BodyWriter::append(Bytes bytes) {
 async::detail::Detached BodyWriter::write_stripe(std::shared_ptr<ceph::PoolConnection> connection,
                                                  std::shared_ptr<Body> body,
                                                  std::shared_ptr<Stripe> stripe, uint64_t number) {
-  replica::Background& background = body->core.background;
+  store::Background& background = body->core.background;
   std::string object = stripe_object(body->blob, number);
   int rc = 0;
   {
@@ -159,7 +159,7 @@ async::Task<Status> BodyWriter::await_first() {
   co_return std::move(failed);
 }
 
-async::Task<Result<replica::BlobRef>> BodyWriter::finish() {
+async::Task<Result<store::BlobRef>> BodyWriter::finish() {
   if (ref_.size_bytes <= kSmallBytesMax) {
     ref_.in_index = true;
     if (observer_) {
@@ -175,4 +175,4 @@ async::Task<Result<replica::BlobRef>> BodyWriter::finish() {
   co_return ref_;
 }
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

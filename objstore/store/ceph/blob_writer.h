@@ -12,29 +12,29 @@
 #include "common/net/ceph/call.h"
 #include "objstore/store/ceph/core.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 
 // The attribute of a stripe that has the checksums of its blocks.
 inline constexpr const char* kSumsAttribute = "sums";
 [[nodiscard]] std::string block_sums(std::string_view object, Bytes stripe);
 
-class BodyWriter final : public replica::BlobWriter {
+class BodyWriter final : public store::BlobWriter {
  public:
   BodyWriter(Core& core, std::shared_ptr<ceph::PoolConnection> connection, uint64_t placement,
-             const replica::BlobId& blob, std::optional<uint64_t> expected_bytes,
+             const store::BlobId& blob, std::optional<uint64_t> expected_bytes,
              ceph::ObjectKind kept);
   ~BodyWriter() override;
 
-  void set_observer(std::shared_ptr<replica::BlobObserver> observer) override {
+  void set_observer(std::shared_ptr<store::BlobObserver> observer) override {
     observer_ = std::move(observer);
   }
   [[nodiscard]] async::Task<Status> append(Bytes bytes) override;
-  [[nodiscard]] async::Task<Result<replica::BlobRef>> finish() override;
+  [[nodiscard]] async::Task<Result<store::BlobRef>> finish() override;
 
   // For the commit.
   [[nodiscard]] bool finished() const noexcept { return finished_; }
   [[nodiscard]] uint64_t placement() const noexcept { return placement_; }
-  [[nodiscard]] const replica::BlobRef& ref() const noexcept { return ref_; }
+  [[nodiscard]] const store::BlobRef& ref() const noexcept { return ref_; }
   [[nodiscard]] std::string_view small_bytes() const noexcept { return as_text(buffer_); }
   // Keeps the blob's objects because a row refers to it. If `sure` is false the commit's outcome is
   // unknown, and a peer checks for an orphan after this server has left.
@@ -59,12 +59,12 @@ class BodyWriter final : public replica::BlobWriter {
   const uint64_t placement_;
   const std::optional<uint64_t> expected_bytes_;
   std::shared_ptr<Body> body_;
-  std::shared_ptr<replica::BlobObserver> observer_;
+  std::shared_ptr<store::BlobObserver> observer_;
   ByteVector buffer_;  // of the stripe that is being filled
   MemoryLease memory_;
   std::deque<std::shared_ptr<Stripe>> in_flight_;
-  replica::BlobRef ref_;
+  store::BlobRef ref_;
   bool finished_ = false;
 };
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

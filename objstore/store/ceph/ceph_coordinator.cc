@@ -13,7 +13,7 @@
 #include "common/base/thread.h"
 #include "objstore/store/ceph/rados_ops.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 // A process that lives but is not done yet says so before it counts as silent.
@@ -84,7 +84,7 @@ struct CephCoordinator::Held {
   }
 };
 
-class CephCoordinator::HeldLease final : public replica::Lease {
+class CephCoordinator::HeldLease final : public store::Lease {
  public:
   HeldLease(CephCoordinator& coordinator, std::shared_ptr<Held> held)
       : coordinator_(coordinator), held_(std::move(held)) {}
@@ -354,7 +354,7 @@ void CephCoordinator::renew(Held& held) {
   }
 }
 
-async::Task<Result<std::unique_ptr<replica::Lease>>> CephCoordinator::lease(std::string name) {
+async::Task<Result<std::unique_ptr<store::Lease>>> CephCoordinator::lease(std::string name) {
   const auto held = std::make_shared<Held>();
   held->connection = pool_.now();
   held->object = "lease." + name;
@@ -381,7 +381,7 @@ async::Task<Result<std::unique_ptr<replica::Lease>>> CephCoordinator::lease(std:
     const MutexLock lock(mutex_);
     leases_.push_back(held);
   }
-  co_return std::unique_ptr<replica::Lease>(std::make_unique<HeldLease>(*this, held));
+  co_return std::unique_ptr<store::Lease>(std::make_unique<HeldLease>(*this, held));
 }
 
 void CephCoordinator::release(const std::shared_ptr<Held>& held) {
@@ -465,4 +465,4 @@ async::detail::Detached CephCoordinator::run_handler(Handler handler, std::strin
   deps_.background.leave();
 }
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

@@ -28,7 +28,7 @@
 #include "objstore/store/background.h"
 #include "objstore/store/store.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 
 // A server's membership record, stored under its number in the watched object:
 //
@@ -45,7 +45,7 @@ struct Registration {
 // 0 for what is no such name.
 [[nodiscard]] uint64_t peer_of(std::string_view registration_name) noexcept;
 
-class CephCoordinator final : public replica::Coordinator {
+class CephCoordinator final : public store::Coordinator {
  public:
   inline static const std::string kObject = "gateways";
 
@@ -54,7 +54,7 @@ class CephCoordinator final : public replica::Coordinator {
     ceph::Pool& pool;
     async::BlockingPool& blocking;
     async::EventLoop& loop;
-    replica::Background& background;
+    store::Background& background;
     // Another connection to the same pool.
     std::function<Result<std::unique_ptr<ceph::Pool>>()> connect;
     // Tells the others the number and the address of this process.
@@ -79,8 +79,7 @@ class CephCoordinator final : public replica::Coordinator {
 
   void subscribe(std::string topic, Handler handler) override;
   [[nodiscard]] async::Task<Status> call(std::string topic, std::string text) override;
-  [[nodiscard]] async::Task<Result<std::unique_ptr<replica::Lease>>> lease(
-      std::string name) override;
+  [[nodiscard]] async::Task<Result<std::unique_ptr<store::Lease>>> lease(std::string name) override;
 
   // Registers a non-blocking query handler. It also runs on the server that asks.
   using Reply = std::function<std::string(const std::string& text)>;
@@ -163,4 +162,4 @@ class CephCoordinator final : public replica::Coordinator {
   bool leaving_ GUARDED_BY(mutex_) = false;
 };
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

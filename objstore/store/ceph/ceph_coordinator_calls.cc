@@ -7,7 +7,7 @@
 #include "objstore/store/ceph/notify.h"
 #include "objstore/store/ceph/rados_ops.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 // Timeouts for peers that respond but do not finish, and for a cluster that delivers no notify.
@@ -148,4 +148,4 @@ async::Task<Status> CephCoordinator::fence_exited_peers() {
   co_return Status();
 }
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

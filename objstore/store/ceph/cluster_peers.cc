@@ -5,16 +5,16 @@
 #include "common/base/digest/checksum.h"
 #include "common/runtime/async/blocking_pool.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 class LeaseAsLock final : public worker::PeerLock {
  public:
-  explicit LeaseAsLock(std::unique_ptr<replica::Lease> lease) : lease_(std::move(lease)) {}
+  explicit LeaseAsLock(std::unique_ptr<store::Lease> lease) : lease_(std::move(lease)) {}
   [[nodiscard]] bool held() const override { return lease_->held(); }
 
  private:
-  const std::unique_ptr<replica::Lease> lease_;
+  const std::unique_ptr<store::Lease> lease_;
 };
 
 async::Task<void> run_blocking_handler(async::BlockingPool& pool,
@@ -28,7 +28,7 @@ async::Task<void> run_blocking_handler(async::BlockingPool& pool,
 
 class ClusterPeers final : public worker::Peers {
  public:
-  ClusterPeers(replica::Coordinator& others, async::LoopThreads& loops)
+  ClusterPeers(store::Coordinator& others, async::LoopThreads& loops)
       : others_(others), loops_(loops) {}
 
   [[nodiscard]] bool shared() const noexcept override { return true; }
@@ -53,7 +53,7 @@ class ClusterPeers final : public worker::Peers {
     return std::move(lease).error();
   }
 
-  replica::Coordinator& others_;
+  store::Coordinator& others_;
   async::LoopThreads& loops_;
   // A dedicated pool: all threads of any other may be waiting for peers' responses.
   async::BlockingPool handler_pool_{"peers", 2};
@@ -61,9 +61,9 @@ class ClusterPeers final : public worker::Peers {
 
 }  // namespace
 
-std::unique_ptr<worker::Peers> make_peers(replica::Coordinator* others, async::LoopThreads& loops) {
+std::unique_ptr<worker::Peers> make_peers(store::Coordinator* others, async::LoopThreads& loops) {
   if (others == nullptr) return std::make_unique<worker::Peers>();
   return std::make_unique<ClusterPeers>(*others, loops);
 }
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

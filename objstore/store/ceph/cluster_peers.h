@@ -8,11 +8,11 @@
 #include "common/runtime/worker/peers.h"
 #include "objstore/store/store.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 
 // others: null for a store that no other process uses. It and the loops outlive the result, whose
 // handlers must be removed before it is destroyed.
-[[nodiscard]] std::unique_ptr<worker::Peers> make_peers(replica::Coordinator* others,
+[[nodiscard]] std::unique_ptr<worker::Peers> make_peers(store::Coordinator* others,
                                                         async::LoopThreads& loops);
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

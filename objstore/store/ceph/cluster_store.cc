@@ -19,7 +19,7 @@
 #include "objstore/store/ceph/status_monitor.h"
 #include "objstore/store/move_placement.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 using async::Task;
@@ -27,24 +27,24 @@ using async::Task;
 // How long a request waits for a shard that is being split.
 constexpr Duration kSplitTimeout = std::chrono::seconds(60);
 
-Status check_mutation(const replica::Mutation& mutation) {
-  if (mutation.puts.size() + mutation.deletes.size() > replica::kMutationRowsMax) {
+Status check_mutation(const store::Mutation& mutation) {
+  if (mutation.puts.size() + mutation.deletes.size() > store::kMutationRowsMax) {
     return Error(Code::kTooLarge, "too many rows in one commit");
   }
-  for (const replica::Mutation::Put& put : mutation.puts) {
-    if (put.key.empty() || put.key.size() > replica::kRowKeyBytesMax) {
+  for (const store::Mutation::Put& put : mutation.puts) {
+    if (put.key.empty() || put.key.size() > store::kRowKeyBytesMax) {
       return Error(Code::kTooLarge, fmt::format("a row's key has 1 to {} bytes, not {}",
-                                                replica::kRowKeyBytesMax, put.key.size()));
+                                                store::kRowKeyBytesMax, put.key.size()));
     }
-    if (put.value.size() > replica::kRowValueBytesMax) {
+    if (put.value.size() > store::kRowValueBytesMax) {
       return Error(Code::kTooLarge, fmt::format("a row's value has at most {} bytes, not {}",
-                                                replica::kRowValueBytesMax, put.value.size()));
+                                                store::kRowValueBytesMax, put.value.size()));
     }
   }
   return {};
 }
 
-BodyWriter& body_of(const std::shared_ptr<replica::BlobWriter>& writer) {
+BodyWriter& body_of(const std::shared_ptr<store::BlobWriter>& writer) {
   return static_cast<BodyWriter&>(*writer);
 }
 
@@ -61,16 +61,16 @@ class CommitOp {
     op_.require_attribute(kStateAttribute, shard.state);
   }
 
-  void add(const replica::Mutation& mutation, uint64_t peer) {
-    for (const replica::Mutation::Seen& seen : mutation.seen) {
+  void add(const store::Mutation& mutation, uint64_t peer) {
+    for (const store::Mutation::Seen& seen : mutation.seen) {
       const std::string name = row_name(seen.key);
       op_.require_entry(name, seen.row ? seal_value(name, {placement_, seen.row->sequence.value(),
                                                            seen.row->value})
                                        : std::string());
     }
     for (const std::string& key : mutation.deletes) erase(row_name(key));
-    for (const replica::Mutation::Put& put : mutation.puts) set(row_name(put.key), put.value);
-    for (const std::shared_ptr<replica::BlobWriter>& writer : mutation.adopts) {
+    for (const store::Mutation::Put& put : mutation.puts) set(row_name(put.key), put.value);
+    for (const std::shared_ptr<store::BlobWriter>& writer : mutation.adopts) {
       const BodyWriter& body = body_of(writer);
       if (body.ref().in_index) {
         set(body_name(placement_, body.ref().id), body.small_bytes());
@@ -79,7 +79,7 @@ class CommitOp {
       }
     }
     // How many bytes there are to remove; 0 for one beside its row.
-    for (const replica::BlobRef& blob : mutation.drops) {
+    for (const store::BlobRef& blob : mutation.drops) {
       set(blob_name(kDroppedKind, blob.id), std::to_string(blob.in_index ? 0 : blob.size_bytes));
     }
     if (logs_changes_) {
@@ -156,7 +156,7 @@ ClusterStore::~ClusterStore() {
   core_->background.drain();
 }
 
-replica::Coordinator* ClusterStore::coordinator() noexcept {
+store::Coordinator* ClusterStore::coordinator() noexcept {
   return &core_->coordinator;
 }
 
@@ -164,13 +164,12 @@ Task<Status> ClusterStore::admit() {
   return core_->coordinator.admit();
 }
 
-replica::Sequence ClusterStore::next_stamp() {
-  return replica::Sequence(core_->next_sequence());
+store::Sequence ClusterStore::next_stamp() {
+  return store::Sequence(core_->next_sequence());
 }
 
-Task<Result<std::optional<replica::Row>>> ClusterStore::get(std::string placement,
-                                                            std::string key) {
-  using Found = std::optional<replica::Row>;
+Task<Result<std::optional<store::Row>>> ClusterStore::get(std::string placement, std::string key) {
+  using Found = std::optional<store::Row>;
   CO_TRY(core_->check_serves());
   const uint64_t hash = hash_of(placement);
   const std::string name = row_name(key);
@@ -196,18 +195,18 @@ Task<Result<std::optional<replica::Row>>> ClusterStore::get(std::string placemen
       co_return value.error();
     }
     for (const Entry& body : op.after) {
-      const std::optional<replica::BlobId> blob = blob_of(body.name);
+      const std::optional<store::BlobId> blob = blob_of(body.name);
       const Result<Value> bytes = open_value(body.name, body.value);
       if (blob && bytes.ok()) core_->small_bodies.put(*blob, std::string(bytes->bytes));
     }
-    co_return Found(replica::Row{std::move(key), std::string(value->bytes),
-                                 replica::Sequence(value->sequence)});
+    co_return Found(
+        store::Row{std::move(key), std::string(value->bytes), store::Sequence(value->sequence)});
   }
   co_return Error(Code::kBusy, "the shard is being divided for too long; try again");
 }
 
-Task<Result<std::vector<replica::Row>>> ClusterStore::scan(replica::ScanRequest request) {
-  if (request.rows_max == 0 || request.rows_max > replica::kScanRowsMax) {
+Task<Result<std::vector<store::Row>>> ClusterStore::scan(store::ScanRequest request) {
+  if (request.rows_max == 0 || request.rows_max > store::kScanRowsMax) {
     co_return Error(Code::kInvalidArgument, "that many rows cannot be asked for at once");
   }
   CO_TRY(core_->check_serves());
@@ -215,7 +214,7 @@ Task<Result<std::vector<replica::Row>>> ClusterStore::scan(replica::ScanRequest 
   while (!end.passed(std::chrono::steady_clock::now())) {
     const std::shared_ptr<const ShardList> list = core_->shards.list();
     MergedRows merged(*core_, *list, request);
-    Result<std::vector<replica::Row>> rows = co_await merged.read();
+    Result<std::vector<store::Row>> rows = co_await merged.read();
     const Shard* const gone = merged.gone();
     if (gone == nullptr) co_return std::move(rows);
     CO_TRY(co_await core_->shards.refresh(list, *gone));
@@ -223,7 +222,7 @@ Task<Result<std::vector<replica::Row>>> ClusterStore::scan(replica::ScanRequest 
   co_return Error(Code::kBusy, "a shard is being divided for too long; try again");
 }
 
-Task<Result<std::unique_ptr<replica::BlobWriter>>> ClusterStore::create_blob(
+Task<Result<std::unique_ptr<store::BlobWriter>>> ClusterStore::create_blob(
     std::string placement, std::optional<uint64_t> expected_bytes) {
   CO_TRY(core_->check_serves());
   const bool small = expected_bytes && *expected_bytes <= kSmallBytesMax;
@@ -233,7 +232,7 @@ Task<Result<std::unique_ptr<replica::BlobWriter>>> ClusterStore::create_blob(
   if (core_->full && !(small && own) && !forced) co_return no_space_error();
   // Before the name, which is only good together with the connection that it was made for.
   std::shared_ptr<ceph::PoolConnection> connection = core_->pool->now();
-  replica::BlobId blob;
+  store::BlobId blob;
   if (small) {
     blob = core_->names.next_small();
   } else {
@@ -241,26 +240,26 @@ Task<Result<std::unique_ptr<replica::BlobWriter>>> ClusterStore::create_blob(
     if (core_->has_data_pool && !forced) blob = for_data_pool(blob);
     CO_TRY(co_await open_body_pool(*core_, connection, blob));
   }
-  co_return std::unique_ptr<replica::BlobWriter>(std::make_unique<BodyWriter>(
+  co_return std::unique_ptr<store::BlobWriter>(std::make_unique<BodyWriter>(
       *core_, std::move(connection), hash_of(placement), blob, expected_bytes,
       forced ? ceph::ObjectKind::kRecord : how_kept(blob)));
 }
 
 Task<Result<std::unique_ptr<async::ByteSource>>> ClusterStore::read_blob(std::string placement,
-                                                                         replica::BlobRef blob,
+                                                                         store::BlobRef blob,
                                                                          uint64_t offset,
                                                                          uint64_t length) {
   return read_body(*core_, hash_of(placement), blob, offset, length);
 }
 
-Task<Result<replica::Sequence>> ClusterStore::commit(replica::Mutation mutation) {
-  const replica::CommitCount::Guard during(commits_);
-  if (mutation.placement != replica::kMovePlacement) CO_TRY(check_accepts_changes());
+Task<Result<store::Sequence>> ClusterStore::commit(store::Mutation mutation) {
+  const store::CommitCount::Guard during(commits_);
+  if (mutation.placement != store::kMovePlacement) CO_TRY(check_accepts_changes());
   CO_TRY(check_mutation(mutation));
   CO_TRY(core_->check_serves());
   const uint64_t hash = hash_of(mutation.placement);
   std::shared_ptr<ceph::PoolConnection> connection = core_->pool->now();
-  for (const std::shared_ptr<replica::BlobWriter>& writer : mutation.adopts) {
+  for (const std::shared_ptr<store::BlobWriter>& writer : mutation.adopts) {
     const BodyWriter& body = body_of(writer);
     CHECK(body.finished() && body.placement() == hash,
           "a commit owns finished blobs of its own placement");
@@ -276,22 +275,22 @@ Task<Result<replica::Sequence>> ClusterStore::commit(replica::Mutation mutation)
     commit.add(mutation, core_->coordinator.number());
     const int rc = co_await commit.operation().run(shard.object());
     if (rc >= 0) {
-      for (const std::shared_ptr<replica::BlobWriter>& writer : mutation.adopts) {
+      for (const std::shared_ptr<store::BlobWriter>& writer : mutation.adopts) {
         body_of(writer).keep(true);
       }
       shard.written->fetch_add(commit.entries(), std::memory_order_relaxed);
-      co_return replica::Sequence(sequence);
+      co_return store::Sequence(sequence);
     }
     if (rc != kErrNotFound && rc != kErrCompareFailed) {
       // It may have happened all the same.
-      for (const std::shared_ptr<replica::BlobWriter>& writer : mutation.adopts) {
+      for (const std::shared_ptr<store::BlobWriter>& writer : mutation.adopts) {
         body_of(writer).keep(false);
       }
       co_return cluster_error(rc, "committing a change");
     }
     CO_TRY_ASSIGN(const bool moved, co_await core_->shards.refresh(list, shard));
     if (!moved) {
-      co_return Error(Code::kBusy, replica::kReasonRaced,
+      co_return Error(Code::kBusy, store::kReasonRaced,
                       "another server has changed the same key; try again");
     }
   }
@@ -310,12 +309,12 @@ void ClusterStore::learn(bool was_new) noexcept {
   new_keys_ = std::clamp(now, -kMost, kMost);
 }
 
-std::unique_ptr<replica::ReadPin> ClusterStore::pin() {
+std::unique_ptr<store::ReadPin> ClusterStore::pin() {
   return core_->readers.pin();
 }
 
-replica::StoreStatus ClusterStore::status() const {
-  replica::StoreStatus status = status_->now();
+store::StoreStatus ClusterStore::status() const {
+  store::StoreStatus status = status_->now();
   status.corrupt_found = core_->corrupt_found;
   return status;
 }
@@ -324,4 +323,4 @@ std::vector<worker::Job> ClusterStore::workers() {
   return {{reclaimer_.get(), 0}, {splitter_.get(), 0}};
 }
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

@@ -20,7 +20,7 @@
 #include "objstore/store/peer_queries.h"
 #include "objstore/store/store.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 
 struct Core;
 class Reclaimer;
@@ -42,7 +42,7 @@ struct ClusterStoreOptions {
   uint64_t shard_entries_max = 60'000;
 };
 
-class ClusterStore final : public replica::Store, public replica::AbsenceHint {
+class ClusterStore final : public store::Store, public store::AbsenceHint {
  public:
   // Joins the servers of the pool, or is the first. Connects as ceph::Cluster does. The blocking
   // pool and the clock outlive it.
@@ -51,24 +51,24 @@ class ClusterStore final : public replica::Store, public replica::AbsenceHint {
                                                                   const io::Clock& clock);
   ~ClusterStore() override;
 
-  [[nodiscard]] replica::Coordinator* coordinator() noexcept override;
-  [[nodiscard]] replica::Sequence next_stamp() override;
-  [[nodiscard]] async::Task<Result<std::optional<replica::Row>>> get(std::string placement,
-                                                                     std::string key) override;
-  [[nodiscard]] async::Task<Result<std::vector<replica::Row>>> scan(
-      replica::ScanRequest request) override;
-  [[nodiscard]] async::Task<Result<std::unique_ptr<replica::BlobWriter>>> create_blob(
+  [[nodiscard]] store::Coordinator* coordinator() noexcept override;
+  [[nodiscard]] store::Sequence next_stamp() override;
+  [[nodiscard]] async::Task<Result<std::optional<store::Row>>> get(std::string placement,
+                                                                   std::string key) override;
+  [[nodiscard]] async::Task<Result<std::vector<store::Row>>> scan(
+      store::ScanRequest request) override;
+  [[nodiscard]] async::Task<Result<std::unique_ptr<store::BlobWriter>>> create_blob(
       std::string placement, std::optional<uint64_t> expected_bytes) override;
   [[nodiscard]] async::Task<Result<std::unique_ptr<async::ByteSource>>> read_blob(
-      std::string placement, replica::BlobRef blob, uint64_t offset, uint64_t length) override;
-  [[nodiscard]] async::Task<Result<replica::Sequence>> commit(replica::Mutation mutation) override;
-  [[nodiscard]] std::unique_ptr<replica::ReadPin> pin() override;
-  [[nodiscard]] replica::StoreStatus status() const override;
+      std::string placement, store::BlobRef blob, uint64_t offset, uint64_t length) override;
+  [[nodiscard]] async::Task<Result<store::Sequence>> commit(store::Mutation mutation) override;
+  [[nodiscard]] std::unique_ptr<store::ReadPin> pin() override;
+  [[nodiscard]] store::StoreStatus status() const override;
 
   [[nodiscard]] bool probably_new() noexcept override;
   void learn(bool was_new) noexcept override;
 
-  [[nodiscard]] replica::PeerQueries& peer_queries() noexcept { return *peer_queries_; }
+  [[nodiscard]] store::PeerQueries& peer_queries() noexcept { return *peer_queries_; }
   // Call before checking a request against cached state: see CephCoordinator::admit.
   [[nodiscard]] async::Task<Status> admit();
   [[nodiscard]] bool commits_in_flight() const noexcept { return commits_.any(); }
@@ -79,13 +79,13 @@ class ClusterStore final : public replica::Store, public replica::AbsenceHint {
   ClusterStore(ClusterStoreOptions options, std::unique_ptr<Core> core);
   const ClusterStoreOptions options_;
   std::unique_ptr<Core> core_;
-  std::unique_ptr<replica::PeerQueries> peer_queries_;
+  std::unique_ptr<store::PeerQueries> peer_queries_;
   std::atomic<int> new_keys_{0};  // rises with rows that were new, falls with others
   std::atomic<uint32_t> asked_{0};
   std::unique_ptr<StatusMonitor> status_;
   std::unique_ptr<Reclaimer> reclaimer_;
   std::unique_ptr<ShardSplitter> splitter_;
-  replica::CommitCount commits_;
+  store::CommitCount commits_;
 };
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

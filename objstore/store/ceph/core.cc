@@ -9,14 +9,14 @@
 #include "objstore/store/ceph/data_pool.h"
 #include "objstore/store/ceph/rados_ops.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 constexpr uint64_t kRemovedAtOnce = 16;
 // Timeout for unresponsive OSDs. Ceph fails over from one that is down in about 25 seconds.
 constexpr std::chrono::seconds kPatience{30};
 
-async::detail::Detached run_counted(replica::Background& background,
+async::detail::Detached run_counted(store::Background& background,
                                     std::function<async::Task<void>()> make) {
   {
     async::Task<void> task = make();
@@ -26,8 +26,8 @@ async::detail::Detached run_counted(replica::Background& background,
   background.leave();
 }
 
-async::Task<int> remove_stripe(std::shared_ptr<ceph::PoolConnection> connection,
-                               replica::BlobId blob, uint64_t number) {
+async::Task<int> remove_stripe(std::shared_ptr<ceph::PoolConnection> connection, store::BlobId blob,
+                               uint64_t number) {
   std::string object = stripe_object(blob, number);
   WriteOp op(std::move(connection));
   op.kept(how_kept(blob));
@@ -72,11 +72,11 @@ Status Core::run(async::Task<Status> task) {
   return run_on(thread->loop(), std::move(task));
 }
 
-std::string stripe_object(const replica::BlobId& blob, uint64_t number) {
+std::string stripe_object(const store::BlobId& blob, uint64_t number) {
   return fmt::format("body.{}.{}", codec::to_hex(Bytes(blob.bytes)), number);
 }
 
-async::Task<Result<uint64_t>> remove_stripes(Core& core, replica::BlobId blob, uint64_t first,
+async::Task<Result<uint64_t>> remove_stripes(Core& core, store::BlobId blob, uint64_t first,
                                              uint64_t last) {
   const std::shared_ptr<ceph::PoolConnection> connection = core.pool->now();
   CO_TRY(co_await open_body_pool(core, connection, blob));
@@ -97,4 +97,4 @@ async::Task<Result<uint64_t>> remove_stripes(Core& core, replica::BlobId blob, u
   co_return removed;
 }
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

@@ -24,7 +24,7 @@
 #include "objstore/store/ceph/shards.h"
 #include "objstore/store/store.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 
 // Bodies up to this size lie beside their rows. Ceph warns of more than 200,000 entries or 1 GiB in
 // the omap of an object.
@@ -36,7 +36,7 @@ inline constexpr uint64_t kPieceBytes = kMiB;       // is read at once
 // Caches small blobs that were fetched with their rows, for the read that usually follows.
 class SmallBodyCache {
  public:
-  void put(const replica::BlobId& blob, std::string bytes) {
+  void put(const store::BlobId& blob, std::string bytes) {
     const MutexLock lock(mutex_);
     if (!bodies_.emplace(blob, std::move(bytes)).second) return;
     order_.push_back(blob);
@@ -44,7 +44,7 @@ class SmallBodyCache {
     bodies_.erase(order_.front());
     order_.pop_front();
   }
-  [[nodiscard]] std::optional<std::string> take(const replica::BlobId& blob) {
+  [[nodiscard]] std::optional<std::string> take(const store::BlobId& blob) {
     const MutexLock lock(mutex_);
     const auto found = bodies_.find(blob);
     if (found == bodies_.end()) return std::nullopt;
@@ -57,8 +57,8 @@ class SmallBodyCache {
  private:
   static constexpr size_t kBodiesMax = 256;
   Mutex mutex_;
-  std::map<replica::BlobId, std::string> bodies_ GUARDED_BY(mutex_);
-  std::deque<replica::BlobId> order_ GUARDED_BY(mutex_);
+  std::map<store::BlobId, std::string> bodies_ GUARDED_BY(mutex_);
+  std::deque<store::BlobId> order_ GUARDED_BY(mutex_);
 };
 
 // Thread rule: any thread, but for members that have a rule of their own.
@@ -102,7 +102,7 @@ struct Core {
   std::atomic<bool> full{false};  // the cluster takes no new data into the pool or its data pool
   std::atomic<bool> has_data_pool{false};  // as far as this server knows
   async::BlockingPool& blocking;
-  replica::Background background;
+  store::Background background;
   CephCoordinator coordinator;
   BlobIdAllocator names;
 };
@@ -110,9 +110,9 @@ struct Core {
 // Over a connection of its own, with the cluster's own files.
 [[nodiscard]] Result<std::unique_ptr<ceph::Pool>> open_pool(const std::string& name);
 
-[[nodiscard]] std::string stripe_object(const replica::BlobId& blob, uint64_t number);
+[[nodiscard]] std::string stripe_object(const store::BlobId& blob, uint64_t number);
 // Removes objects of a large body, from `first` until before `last`; how many were there.
-[[nodiscard]] async::Task<Result<uint64_t>> remove_stripes(Core& core, replica::BlobId blob,
+[[nodiscard]] async::Task<Result<uint64_t>> remove_stripes(Core& core, store::BlobId blob,
                                                            uint64_t first, uint64_t last);
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

@@ -9,7 +9,7 @@
 #include "common/net/ceph/data_pool.h"
 #include "objstore/store/ceph/rados_ops.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 // The highest bit of the server's number, which is below 2^48.
@@ -49,7 +49,7 @@ async::Task<Status> record_data_pool(Core& core, std::string name) {
   WriteOp trial(*core.pool);
   trial.kept(ceph::ObjectKind::kDataInDataPool);
   trial.remove_object();
-  const int tried = co_await trial.run(stripe_object(replica::BlobId(), 0));
+  const int tried = co_await trial.run(stripe_object(store::BlobId(), 0));
   if (tried < 0 && tried != kErrNotFound) {
     co_return cluster_error(tried, "writing to the data pool " + name);
   }
@@ -68,11 +68,11 @@ async::Task<Status> record_data_pool(Core& core, std::string name) {
 
 }  // namespace
 
-ceph::ObjectKind how_kept(const replica::BlobId& blob) noexcept {
+ceph::ObjectKind how_kept(const store::BlobId& blob) noexcept {
   return blob == for_data_pool(blob) ? ceph::ObjectKind::kDataInDataPool : ceph::ObjectKind::kData;
 }
 
-replica::BlobId for_data_pool(replica::BlobId blob) noexcept {
+store::BlobId for_data_pool(store::BlobId blob) noexcept {
   blob.bytes[kDataPoolByte] |= kDataPoolBit;
   return blob;
 }
@@ -112,7 +112,7 @@ Result<std::string> find_data_pool(Core& core, ceph::PoolConnection& connection)
 }
 
 async::Task<Status> open_body_pool(Core& core, std::shared_ptr<ceph::PoolConnection> connection,
-                                   replica::BlobId blob) {
+                                   store::BlobId blob) {
   if (how_kept(blob) == ceph::ObjectKind::kData || connection->data_handle != nullptr)
     co_return Status();
   const auto find = [&core, &connection] { return find_data_pool(core, *connection); };
@@ -121,4 +121,4 @@ async::Task<Status> open_body_pool(Core& core, std::shared_ptr<ceph::PoolConnect
   co_return Status();
 }
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

@@ -10,10 +10,10 @@
 #include "common/net/ceph/call.h"
 #include "objstore/store/ceph/core.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 
-[[nodiscard]] ceph::ObjectKind how_kept(const replica::BlobId& blob) noexcept;
-[[nodiscard]] replica::BlobId for_data_pool(replica::BlobId blob) noexcept;
+[[nodiscard]] ceph::ObjectKind how_kept(const store::BlobId& blob) noexcept;
+[[nodiscard]] store::BlobId for_data_pool(store::BlobId blob) noexcept;
 
 // Call before joining. Makes this server tell its peers that it supports data pools.
 void announce_data_pool_support(CephCoordinator& coordinator);
@@ -25,6 +25,6 @@ void announce_data_pool_support(CephCoordinator& coordinator);
 // Call before any operation on the blob's objects over that connection.
 [[nodiscard]] async::Task<Status> open_body_pool(Core& core,
                                                  std::shared_ptr<ceph::PoolConnection> connection,
-                                                 replica::BlobId blob);
+                                                 store::BlobId blob);
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

@@ -1,7 +1,7 @@
 // Takes the worker's lease for the length of one pass.
 #include "objstore/store/ceph/leased_worker.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 constexpr Duration kAskAgain = std::chrono::seconds(30);
@@ -11,7 +11,7 @@ constexpr Duration kAskAgain = std::chrono::seconds(30);
 Result<worker::Step> LeasedWorker::step() {
   if (!lease_ || !lease_->held()) {
     lease_.reset();
-    Result<std::unique_ptr<replica::Lease>> lease =
+    Result<std::unique_ptr<store::Lease>> lease =
         loops_.run(others_.lease("worker." + std::string(name())));
     elsewhere_ = !lease.ok() && lease.error().code == Code::kBusy;
     if (elsewhere_) return worker::Step{.bytes = 0, .more = false, .wait = kAskAgain};
@@ -30,4 +30,4 @@ worker::Progress LeasedWorker::progress() const {
   return progress;
 }
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

@@ -10,12 +10,12 @@
 #include "common/runtime/worker/worker.h"
 #include "objstore/store/store.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 
 class LeasedWorker final : public worker::Worker {
  public:
   // All outlive this.
-  LeasedWorker(worker::Worker& worker, replica::Coordinator& others, async::LoopThreads& loops)
+  LeasedWorker(worker::Worker& worker, store::Coordinator& others, async::LoopThreads& loops)
       : worker_(worker), others_(others), loops_(loops) {}
   [[nodiscard]] std::string_view name() const noexcept override { return worker_.name(); }
   [[nodiscard]] std::string_view purpose() const noexcept override { return worker_.purpose(); }
@@ -25,10 +25,10 @@ class LeasedWorker final : public worker::Worker {
 
  private:
   worker::Worker& worker_;
-  replica::Coordinator& others_;
+  store::Coordinator& others_;
   async::LoopThreads& loops_;
-  std::unique_ptr<replica::Lease> lease_;  // while a pass is in progress
+  std::unique_ptr<store::Lease> lease_;  // while a pass is in progress
   std::atomic<bool> elsewhere_{false};
 };
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

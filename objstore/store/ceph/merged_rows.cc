@@ -8,7 +8,7 @@
 #include "common/runtime/async/when_all.h"
 #include "objstore/store/ceph/omap_entries.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 constexpr size_t kRowsAtOnceMin = 16;
@@ -22,7 +22,7 @@ constexpr auto kNextName = [](const auto* cursor) -> std::string_view {
 
 }  // namespace
 
-MergedRows::MergedRows(Core& core, const ShardList& list, const replica::ScanRequest& request)
+MergedRows::MergedRows(Core& core, const ShardList& list, const store::ScanRequest& request)
     : core_(core),
       rows_max_(request.rows_max),
       from_(row_name(request.from)),
@@ -78,9 +78,9 @@ async::Task<Status> MergedRows::fill_empty() {
   co_return Status();
 }
 
-async::Task<Result<std::vector<replica::Row>>> MergedRows::read() {
+async::Task<Result<std::vector<store::Row>>> MergedRows::read() {
   for (ShardCursor& cursor : cursors_) empty_.push_back(&cursor);
-  std::vector<replica::Row> rows;
+  std::vector<store::Row> rows;
   while (rows.size() < rows_max_) {
     if (!empty_.empty()) CO_TRY(co_await fill_empty());
     if (ready_.empty()) break;
@@ -93,8 +93,7 @@ async::Task<Result<std::vector<replica::Row>>> MergedRows::read() {
       ++core_.corrupt_found;
       co_return Error(Code::kCorrupt, "a row in the cluster does not match its checksum");
     }
-    rows.push_back(
-        {std::move(*key), std::string(value->bytes), replica::Sequence(value->sequence)});
+    rows.push_back({std::move(*key), std::string(value->bytes), store::Sequence(value->sequence)});
     if (!cursor.empty()) {
       std::ranges::push_heap(ready_, std::greater(), kNextName);
       continue;
@@ -105,4 +104,4 @@ async::Task<Result<std::vector<replica::Row>>> MergedRows::read() {
   co_return std::move(rows);
 }
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

@@ -6,14 +6,14 @@
 #include "objstore/store/ceph/core.h"
 #include "objstore/store/ceph/rados_ops.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 
 // Used by one task, once. The arguments outlive it.
 class MergedRows {
  public:
-  MergedRows(Core& core, const ShardList& list, const replica::ScanRequest& request);
+  MergedRows(Core& core, const ShardList& list, const store::ScanRequest& request);
 
-  [[nodiscard]] async::Task<Result<std::vector<replica::Row>>> read();
+  [[nodiscard]] async::Task<Result<std::vector<store::Row>>> read();
   // A shard that no longer exists, or null. If set, the result of read() is invalid.
   [[nodiscard]] const Shard* gone() const noexcept { return gone_; }
 
@@ -44,4 +44,4 @@ class MergedRows {
   const Shard* gone_ = nullptr;
 };
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

@@ -8,7 +8,7 @@
 #include "common/runtime/async/event_loop.h"
 #include "objstore/store/ceph/rados_ops.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 constexpr int kGaveUp = 1;  // not a librados return code
@@ -95,4 +95,4 @@ async::Task<Result<Replies>> notify(std::shared_ptr<ceph::PoolConnection> connec
   co_return std::move(replies);
 }
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

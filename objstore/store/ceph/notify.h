@@ -10,7 +10,7 @@
 #include "common/runtime/async/task.h"
 #include "objstore/store/ceph/notify_replies.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 
 struct NotifyTimeouts {
   std::chrono::milliseconds watchers{
@@ -24,4 +24,4 @@ struct NotifyTimeouts {
                                                   std::string object, std::string message,
                                                   NotifyTimeouts timeouts = {});
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

@@ -8,7 +8,7 @@
 #include "common/base/parse.h"
 #include "objstore/store/ceph/ceph_coordinator.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 // Takes numbers and text off the front; what is missing reads as 0 and leaves `whole` false.
@@ -77,4 +77,4 @@ Result<Registration> parse_registration(std::string_view text) {
   return registration;
 }
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

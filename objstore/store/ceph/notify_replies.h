@@ -14,7 +14,7 @@
 
 #include "common/base/result.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 
 struct Replies {
   std::map<uint64_t, std::string> responses;  // by client
@@ -22,4 +22,4 @@ struct Replies {
 };
 [[nodiscard]] Result<Replies> parse_replies(std::string_view raw);
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

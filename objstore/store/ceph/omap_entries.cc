@@ -9,7 +9,7 @@
 #include "common/base/codec/text.h"
 #include "common/base/digest/checksum.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 // NUL and the byte after it become two bytes each, so that the order stays.
@@ -66,19 +66,19 @@ std::string bodies_of(uint64_t placement) {
   return fmt::format("{}{:016x}", kBodyKind, placement);
 }
 
-std::string body_name(uint64_t placement, const replica::BlobId& blob) {
+std::string body_name(uint64_t placement, const store::BlobId& blob) {
   return bodies_of(placement) + codec::to_hex(Bytes(blob.bytes));
 }
 
-std::string blob_name(char kind, const replica::BlobId& blob) {
+std::string blob_name(char kind, const store::BlobId& blob) {
   return kind + codec::to_hex(Bytes(blob.bytes));
 }
 
-std::optional<replica::BlobId> blob_of(std::string_view name) {
+std::optional<store::BlobId> blob_of(std::string_view name) {
   if (name.size() <= kBlobDigits) return std::nullopt;
   const std::optional<std::string> raw = codec::from_hex(name.substr(name.size() - kBlobDigits));
   if (!raw) return std::nullopt;
-  replica::BlobId blob;
+  store::BlobId blob;
   std::ranges::copy(as_bytes(*raw), blob.bytes.begin());
   return blob;
 }
@@ -148,4 +148,4 @@ Result<Value> open_value(std::string_view name, std::string_view sealed) {
                sealed.substr(kHeadBytes)};
 }
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

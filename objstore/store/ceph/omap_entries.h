@@ -19,7 +19,7 @@
 #include "common/base/result.h"
 #include "objstore/store/store.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 
 inline constexpr char kRowKind = 'r';
 inline constexpr char kBodyKind = 'b';
@@ -32,12 +32,12 @@ inline constexpr char kChangeKind = 'c';
 // Names of rows sort as their keys do, and have no NUL: Ceph's C interface ends names there.
 [[nodiscard]] std::string row_name(std::string_view key);
 [[nodiscard]] std::optional<std::string> key_of_row(std::string_view name);
-[[nodiscard]] std::string body_name(uint64_t placement, const replica::BlobId& blob);
+[[nodiscard]] std::string body_name(uint64_t placement, const store::BlobId& blob);
 // The common prefix of one placement's small blobs.
 [[nodiscard]] std::string bodies_of(uint64_t placement);
-[[nodiscard]] std::string blob_name(char kind, const replica::BlobId& blob);
+[[nodiscard]] std::string blob_name(char kind, const store::BlobId& blob);
 // Of any name that ends with a blob's id.
-[[nodiscard]] std::optional<replica::BlobId> blob_of(std::string_view name);
+[[nodiscard]] std::optional<store::BlobId> blob_of(std::string_view name);
 
 // A name after which `name` and all later ones come; few others do.
 [[nodiscard]] std::string name_before(std::string_view name);
@@ -57,4 +57,4 @@ struct Value {
 // kCorrupt if it is not what was written under that name. A view into `sealed`.
 [[nodiscard]] Result<Value> open_value(std::string_view name, std::string_view sealed);
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

@@ -6,9 +6,9 @@
 #include "objstore/store/ceph/notify.h"
 #include "objstore/store/peer_queries.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 
-class CephPeerQueries final : public replica::PeerQueries {
+class CephPeerQueries final : public store::PeerQueries {
  public:
   // The core outlives this.
   explicit CephPeerQueries(Core& core) : core_(core) {}
@@ -35,4 +35,4 @@ class CephPeerQueries final : public replica::PeerQueries {
   Core& core_;
 };
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

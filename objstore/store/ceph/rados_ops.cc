@@ -6,7 +6,7 @@
 #include <cerrno>
 #include <future>
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 constexpr uint8_t kEqual = LIBRADOS_CMPXATTR_OP_EQ;
@@ -213,4 +213,4 @@ async::Task<Status> make_object(std::shared_ptr<ceph::PoolConnection> connection
   co_return Status();
 }
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

@@ -14,7 +14,7 @@
 #include "common/runtime/async/event_loop.h"
 #include "common/runtime/async/task.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 
 struct Entry {
   std::string name;
@@ -116,4 +116,4 @@ class ReadOp {
 [[nodiscard]] async::Task<Status> make_object(std::shared_ptr<ceph::PoolConnection> connection,
                                               std::string object);
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

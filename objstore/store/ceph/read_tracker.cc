@@ -8,7 +8,7 @@
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 constexpr std::string_view kNoneNeeded = "yes";
@@ -18,17 +18,17 @@ constexpr std::string_view kBlobsFollow = " /";
 
 std::string render_blobs(const BlobSet& blobs) {
   std::string text;
-  for (const replica::BlobId& blob : blobs) text += codec::to_hex(Bytes(blob.bytes));
+  for (const store::BlobId& blob : blobs) text += codec::to_hex(Bytes(blob.bytes));
   return text;
 }
 
 std::optional<BlobSet> parse_blobs(std::string_view text) {
-  constexpr size_t kIdBytes = sizeof(replica::BlobId::bytes);
+  constexpr size_t kIdBytes = sizeof(store::BlobId::bytes);
   const std::optional<std::string> raw = codec::from_hex(text);
   if (!raw || raw->size() % kIdBytes != 0) return std::nullopt;
   BlobSet blobs;
   for (size_t at = 0; at < raw->size(); at += kIdBytes) {
-    replica::BlobId blob;
+    store::BlobId blob;
     std::ranges::copy(as_bytes(*raw).subspan(at, kIdBytes), blob.bytes.begin());
     blobs.insert(blob);
   }
@@ -37,7 +37,7 @@ std::optional<BlobSet> parse_blobs(std::string_view text) {
 
 }  // namespace
 
-class ReadTracker::Pin final : public replica::NarrowingPin {
+class ReadTracker::Pin final : public store::NarrowingPin {
  public:
   explicit Pin(ReadTracker& readers) : readers_(readers) {
     const MutexLock lock(readers_.mutex_);
@@ -50,8 +50,8 @@ class ReadTracker::Pin final : public replica::NarrowingPin {
   Pin(const Pin&) = delete;
   Pin& operator=(const Pin&) = delete;
 
-  void hold_only(std::vector<replica::BlobId> blobs) override {
-    Blobs held = std::make_shared<const std::vector<replica::BlobId>>(std::move(blobs));
+  void hold_only(std::vector<store::BlobId> blobs) override {
+    Blobs held = std::make_shared<const std::vector<store::BlobId>>(std::move(blobs));
     const MutexLock lock(readers_.mutex_);
     read_->blobs = std::move(held);
   }
@@ -61,7 +61,7 @@ class ReadTracker::Pin final : public replica::NarrowingPin {
   std::list<Read>::iterator read_ GUARDED_BY(readers_.mutex_);
 };
 
-std::unique_ptr<replica::NarrowingPin> ReadTracker::pin() {
+std::unique_ptr<store::NarrowingPin> ReadTracker::pin() {
   return std::make_unique<Pin>(*this);
 }
 
@@ -96,7 +96,7 @@ std::string ReadTracker::respond(std::string_view question, uint64_t own) const 
   BlobSet held;
   for (const Blobs& blobs : reads) {
     if (!asked || !blobs) return std::string(kAnyNeeded);
-    for (const replica::BlobId& blob : *blobs) {
+    for (const store::BlobId& blob : *blobs) {
       if (asked->contains(blob)) held.insert(blob);
     }
   }
@@ -116,4 +116,4 @@ std::optional<BlobSet> ReadTracker::needed(std::string_view response) {
   return parse_blobs(response.substr(kSomeNeeded.size()));
 }
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

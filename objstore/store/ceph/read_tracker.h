@@ -27,14 +27,14 @@
 #include "common/base/mutex.h"
 #include "objstore/store/narrowing_pin.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 
-using BlobSet = std::set<replica::BlobId>;
+using BlobSet = std::set<store::BlobId>;
 
 class ReadTracker {
  public:
   // The tracker outlives the pin.
-  [[nodiscard]] std::unique_ptr<replica::NarrowingPin> pin();
+  [[nodiscard]] std::unique_ptr<store::NarrowingPin> pin();
   // Returns a logical time that separates the reads begun so far from later ones.
   [[nodiscard]] uint64_t mark();
   // own: the number of this server.
@@ -48,7 +48,7 @@ class ReadTracker {
 
  private:
   class Pin;
-  using Blobs = std::shared_ptr<const std::vector<replica::BlobId>>;
+  using Blobs = std::shared_ptr<const std::vector<store::BlobId>>;
   struct Read {
     uint64_t began = 0;
     Blobs blobs;  // null: not known yet
@@ -60,4 +60,4 @@ class ReadTracker {
   std::list<Read> reads_ GUARDED_BY(mutex_);  // the oldest first
 };
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

@@ -11,7 +11,7 @@
 #include "objstore/store/ceph/omap_entries.h"
 #include "objstore/store/ceph/rados_ops.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 constexpr const char* kMomentTopic = "moment";
@@ -37,9 +37,9 @@ std::optional<uint64_t> shard_after(const ShardList& list, const Shard& shard) n
 }
 
 // The ids that a server may have made of these numbers.
-std::vector<replica::BlobId> blobs_named(uint64_t peer, uint64_t first, uint64_t last,
-                                         bool has_data_pool) {
-  std::vector<replica::BlobId> blobs;
+std::vector<store::BlobId> blobs_named(uint64_t peer, uint64_t first, uint64_t last,
+                                       bool has_data_pool) {
+  std::vector<store::BlobId> blobs;
   for (uint64_t count = first; count < last; ++count) {
     blobs.push_back(make_blob_id(peer, count));
     if (has_data_pool) blobs.push_back(for_data_pool(blobs.back()));
@@ -48,7 +48,7 @@ std::vector<replica::BlobId> blobs_named(uint64_t peer, uint64_t first, uint64_t
 }
 
 // How many objects there are is not known.
-async::Task<Status> remove_unowned(Core& core, replica::BlobId blob) {
+async::Task<Status> remove_unowned(Core& core, store::BlobId blob) {
   for (uint64_t first = 0;; first += kStripesProbed) {
     CO_TRY_ASSIGN(const uint64_t removed,
                   co_await remove_stripes(core, blob, first, first + kStripesProbed));
@@ -85,8 +85,7 @@ async::Task<Status> Reclaimer::work() {
   if (!lease_ || !lease_->held()) {
     lease_.reset();
     std::string name = "reclaim";
-    Result<std::unique_ptr<replica::Lease>> lease =
-        co_await core_.coordinator.lease(std::move(name));
+    Result<std::unique_ptr<store::Lease>> lease = co_await core_.coordinator.lease(std::move(name));
     elsewhere_ = !lease.ok() && lease.error().code == Code::kBusy;
     if (elsewhere_) {
       next_.wait = kOtherReclaims;
@@ -141,7 +140,7 @@ async::Task<Status> Reclaimer::find_dropped() {
       co_return cluster_error(rc, "looking for dropped bodies");
     }
     for (const Entry& entry : op.after) {
-      const std::optional<replica::BlobId> blob = blob_of(entry.name);
+      const std::optional<store::BlobId> blob = blob_of(entry.name);
       const Result<Value> value = open_value(entry.name, entry.value);
       if (!blob || !value.ok()) {
         ++core_.corrupt_found;
@@ -237,10 +236,10 @@ async::Task<Status> Reclaimer::clean_after(uint64_t peer, Registration left) {
   CO_TRY_ASSIGN(const std::string data_pool, co_await core_.blocking.run(find));
   for (uint64_t first = left.first_blob; first < left.last_blob; first += kNamesAtOnce) {
     const uint64_t last = std::min(left.last_blob, first + kNamesAtOnce);
-    const std::vector<replica::BlobId> blobs = blobs_named(peer, first, last, !data_pool.empty());
+    const std::vector<store::BlobId> blobs = blobs_named(peer, first, last, !data_pool.empty());
     std::vector<std::string> names;
     names.reserve(blobs.size());
-    for (const replica::BlobId& blob : blobs) names.push_back(blob_name(kOwnedKind, blob));
+    for (const store::BlobId& blob : blobs) names.push_back(blob_name(kOwnedKind, blob));
     std::set<std::string> owned;
     const std::shared_ptr<const ShardList> list = core_.shards.list();
     for (const Shard& shard : list->shards) {
@@ -253,7 +252,7 @@ async::Task<Status> Reclaimer::clean_after(uint64_t peer, Registration left) {
       for (const Entry& entry : op.named) owned.insert(entry.name);
     }
     std::vector<async::Task<Status>> removals;
-    for (const replica::BlobId& blob : blobs) {
+    for (const store::BlobId& blob : blobs) {
       if (owned.contains(blob_name(kOwnedKind, blob))) continue;
       removals.push_back(remove_unowned(core_, blob));
     }
@@ -268,4 +267,4 @@ async::Task<Status> Reclaimer::clean_after(uint64_t peer, Registration left) {
   co_return Status();
 }
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

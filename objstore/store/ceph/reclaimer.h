@@ -16,7 +16,7 @@
 #include "common/runtime/worker/worker.h"
 #include "objstore/store/ceph/core.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 
 class Reclaimer final : public worker::Worker {
  public:
@@ -34,7 +34,7 @@ class Reclaimer final : public worker::Worker {
  private:
   struct Dropped {
     uint64_t placement = 0;
-    replica::BlobId blob;
+    store::BlobId blob;
     uint64_t size_bytes = 0;  // 0: beside its row
   };
   [[nodiscard]] async::Task<Status> work();
@@ -47,7 +47,7 @@ class Reclaimer final : public worker::Worker {
   [[nodiscard]] async::Task<Status> clean_after(uint64_t peer, Registration left);
 
   Core& core_;
-  std::unique_ptr<replica::Lease> lease_;
+  std::unique_ptr<store::Lease> lease_;
   std::vector<Dropped> dropped_;
   // Where the pass goes on: in the shard of this hash, after this name. Empty: a new one begins.
   std::optional<uint64_t> next_hash_;
@@ -61,4 +61,4 @@ class Reclaimer final : public worker::Worker {
   std::atomic<int64_t> finished_ms_{0};
 };
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

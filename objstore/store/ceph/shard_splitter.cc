@@ -11,7 +11,7 @@
 #include "objstore/store/ceph/omap_entries.h"
 #include "objstore/store/ceph/rados_ops.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 constexpr uint64_t kEntriesAtOnce = 1000;
@@ -161,7 +161,7 @@ async::Task<Status> ShardSplitter::work() {
     if (entries <= entries_max_) co_return Status();
   }
   std::string name = "shards";
-  const Result<std::unique_ptr<replica::Lease>> lease =
+  const Result<std::unique_ptr<store::Lease>> lease =
       co_await core_.coordinator.lease(std::move(name));
   if (!lease.ok()) {
     more_ = false;
@@ -329,4 +329,4 @@ async::Task<Status> ShardSplitter::copy_named(const Split& split, std::vector<st
   co_return written;
 }
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

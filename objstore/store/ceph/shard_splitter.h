@@ -15,7 +15,7 @@
 #include "common/runtime/worker/worker.h"
 #include "objstore/store/ceph/core.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 
 class ShardSplitter final : public worker::Worker {
  public:
@@ -59,4 +59,4 @@ class ShardSplitter final : public worker::Worker {
   std::atomic<uint64_t> shards_{0};
 };
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

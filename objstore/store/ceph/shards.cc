@@ -12,7 +12,7 @@
 #include "objstore/store/ceph/ceph_coordinator.h"
 #include "objstore/store/ceph/rados_ops.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 constexpr const char* kListObject = "shards";
@@ -282,4 +282,4 @@ async::Task<Status> Shards::publish(ShardList next) {
   co_return Status();
 }
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

@@ -20,7 +20,7 @@
 #include "common/net/ceph/cluster.h"
 #include "common/runtime/async/task.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 
 inline constexpr size_t kShardsAtFirst = 16;
 inline constexpr size_t kShardsMax = 65536;
@@ -92,4 +92,4 @@ class Shards {
   SteadyTime closed_since_ GUARDED_BY(mutex_){};
 };
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

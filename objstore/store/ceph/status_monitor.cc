@@ -9,7 +9,7 @@
 #include "objstore/store/ceph/notify.h"
 #include "objstore/store/ceph/rados_ops.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 // While no free space is known, every tick polls, so that new space is used soon.
@@ -17,15 +17,15 @@ constexpr std::chrono::seconds kStatusTick{1};
 constexpr int kTicksToLook = 5;
 constexpr NotifyTimeouts kCountedWithin{std::chrono::seconds(1), std::chrono::seconds(10)};
 
-void mark_full(replica::DriveStatus& pool) {
+void mark_full(store::DriveStatus& pool) {
   if (std::exchange(pool.full, true)) return;
   pool.state += "; full: new data is refused, reads and deletes go on";
   pool.available_bytes = 0;
 }
 
-replica::DriveStatus pool_status(const std::string& name, const ceph::PoolInfo& info,
-                                 const ceph::Space& space) {
-  replica::DriveStatus pool;
+store::DriveStatus pool_status(const std::string& name, const ceph::PoolInfo& info,
+                               const ceph::Space& space) {
+  store::DriveStatus pool;
   pool.path = "ceph:" + name;
   pool.id = name;
   pool.in_service = true;
@@ -92,7 +92,7 @@ void StatusMonitor::look() {
     next = seen_;
   }
   if (!next.status.cluster) next.status.cluster.emplace().name = "ceph:" + core_.pool->name();
-  replica::ClusterStatus& cluster = *next.status.cluster;
+  store::ClusterStatus& cluster = *next.status.cluster;
   cluster.state = "no answer";
   cluster.drives_up = 0;
   const std::shared_ptr<ceph::PoolConnection> connection = core_.pool->now();
@@ -106,7 +106,7 @@ void StatusMonitor::look() {
 }
 
 Status StatusMonitor::ask(ceph::PoolConnection& connection, Seen& next) {
-  replica::ClusterStatus& cluster = *next.status.cluster;
+  store::ClusterStatus& cluster = *next.status.cluster;
   TRY_ASSIGN(const ceph::Health health, ceph::query_health(*connection.cluster));
   cluster.state = health.state;
   cluster.findings = health.findings;
@@ -127,7 +127,7 @@ Status StatusMonitor::query_pools(ceph::PoolConnection& connection, Seen& next) 
   if (pools.contains(volume_pool_) && std::ranges::count(names, volume_pool_) == 0) {
     names.push_back(volume_pool_);
   }
-  std::vector<replica::DriveStatus> shown;
+  std::vector<store::DriveStatus> shown;
   uint64_t stored_bytes = 0;
   for (const std::string& name : names) {
     const auto info = pools.find(name);
@@ -146,9 +146,9 @@ Status StatusMonitor::query_pools(ceph::PoolConnection& connection, Seen& next) 
   return {};
 }
 
-replica::StoreStatus StatusMonitor::now() const {
+store::StoreStatus StatusMonitor::now() const {
   const MutexLock lock(mutex_);
-  replica::StoreStatus status = seen_.status;
+  store::StoreStatus status = seen_.status;
   status.cluster->serves = status.cluster->serves && core_.coordinator.serves();
   // A body was refused since the last look.
   if (core_.full && !status.drives.empty() && !status.drives.front().full) {
@@ -158,4 +158,4 @@ replica::StoreStatus StatusMonitor::now() const {
   return status;
 }
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

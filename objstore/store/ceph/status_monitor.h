@@ -13,7 +13,7 @@
 #include "common/base/mutex.h"
 #include "objstore/store/ceph/core.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 
 class StatusMonitor {
  public:
@@ -27,11 +27,11 @@ class StatusMonitor {
   // Polls once, then periodically.
   [[nodiscard]] Status start();
   void stop();
-  [[nodiscard]] replica::StoreStatus now() const;
+  [[nodiscard]] store::StoreStatus now() const;
 
  private:
   struct Seen {
-    replica::StoreStatus status;
+    store::StoreStatus status;
     size_t body_pool = 0;  // of status.drives: the one for large bodies; the index comes first
   };
   void run();
@@ -48,4 +48,4 @@ class StatusMonitor {
   Seen seen_ GUARDED_BY(mutex_);
 };
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

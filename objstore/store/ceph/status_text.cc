@@ -5,12 +5,12 @@
 
 #include "common/base/parse.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
-std::string full_text(const replica::StoreStatus& store) {
+std::string full_text(const store::StoreStatus& store) {
   std::string words;
-  for (const replica::DriveStatus& pool : store.drives) {
+  for (const store::DriveStatus& pool : store.drives) {
     if (pool.full) words += fmt::format("; the pool {} is full: new data is refused", pool.id);
   }
   return words;
@@ -18,13 +18,13 @@ std::string full_text(const replica::StoreStatus& store) {
 
 }  // namespace
 
-std::string readiness_text(const replica::StoreStatus& store) {
+std::string readiness_text(const store::StoreStatus& store) {
   if (store.cluster->serves) return "ready" + full_text(store);
   return "the Ceph cluster does not serve: " + store.cluster->findings;
 }
 
-std::string summary_text(const replica::StoreStatus& store) {
-  const replica::ClusterStatus& cluster = *store.cluster;
+std::string summary_text(const store::StoreStatus& store) {
+  const store::ClusterStatus& cluster = *store.cluster;
   // Ceph takes some seconds to measure a new pool.
   const std::string space =
       cluster.available_bytes == 0 ? "" : format_size(cluster.available_bytes) + " free, ";
@@ -33,4 +33,4 @@ std::string summary_text(const replica::StoreStatus& store) {
                      cluster.servers == 1 ? "server" : "servers", full_text(store));
 }
 
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

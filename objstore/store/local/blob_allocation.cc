@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-namespace strata::replica {
+namespace strata::store::local {
 
 using async::Task;
 
@@ -40,4 +40,4 @@ Task<Status> allocate_ahead(Core& core, drive::BlobFileWriter& writer, uint64_t 
   co_return co_await core.pool.run(std::move(allocate));
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

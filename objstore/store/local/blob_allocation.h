@@ -8,7 +8,7 @@
 #include "common/runtime/async/task.h"
 #include "objstore/store/local/core.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 [[nodiscard]] async::Task<Status> open_file(Core& core, size_t member, drive::Id128 id,
                                             std::optional<drive::BlobFileWriter>& out);
@@ -22,4 +22,4 @@ namespace strata::replica {
                                                  uint64_t end, uint64_t expected_bytes,
                                                  uint64_t& allocated);
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -8,7 +8,7 @@
 #include "objstore/store/local/file_source.h"
 #include "objstore/store/local/hedged_read.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -141,4 +141,4 @@ Task<Result<std::unique_ptr<ByteSource>>> open_blob_source(Core& core, uint64_t 
   co_return std::move(source);
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -11,7 +11,7 @@
 #include "common/base/mutex.h"
 #include "objstore/store/local/replica_blob_writer.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // One drive's file. `writer` belongs to the streams (opening is awaited before any other step),
 // `status` to the blob's writer.
@@ -125,4 +125,4 @@ class ReplicaBlobWriter::StepTimer final : public async::Timer {
   const Files& files_;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

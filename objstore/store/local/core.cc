@@ -7,7 +7,7 @@
 
 #include "common/base/log.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 // Health checks per drive timeout.
@@ -285,4 +285,4 @@ Error Core::too_few_drives_for_all(std::string_view what) const {
   return Error(Code::kIo, kReasonTooFewDrives, std::move(reasons));
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

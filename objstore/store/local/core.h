@@ -30,7 +30,7 @@
 #include "objstore/store/local/view.h"
 #include "objstore/store/store.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // Limit on concurrent repairs. A bad copy beyond it is repaired when it is next found.
 inline constexpr size_t kHealsMax = 64;
@@ -167,4 +167,4 @@ struct Core {
   std::optional<DriveMonitor> monitor_;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -3,7 +3,7 @@
 
 #include <future>
 
-namespace strata::replica {
+namespace strata::store::local {
 
 DriveMonitor::DriveMonitor(async::EventLoop& loop, Duration period, std::function<void()> look)
     : loop_(loop), period_(period), look_(std::move(look)) {
@@ -24,4 +24,4 @@ void DriveMonitor::expired() noexcept {
   loop_.set_timer(*this, Deadline::after(period_));
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

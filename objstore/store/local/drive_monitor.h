@@ -8,7 +8,7 @@
 
 #include "common/runtime/async/event_loop.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 class DriveMonitor final : private async::Timer {
  public:
@@ -27,4 +27,4 @@ class DriveMonitor final : private async::Timer {
   const std::function<void()> look_;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -7,7 +7,7 @@
 #include "common/base/log.h"
 #include "objstore/store/local/recovery.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -172,4 +172,4 @@ Status unite_drives(Members& members, const Placement& placement,
   return DriveUnion(members, placement, log_state).run();
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -12,11 +12,11 @@
 
 #include "objstore/store/local/reconcile.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // Afterwards every drive is complete, and its log has nothing but one new marker. No mark is taken
 // off before all drives have everything, so a start that is cut short can do it again.
 [[nodiscard]] Status unite_drives(Members& members, const Placement& placement,
                                   const std::vector<LogState>& log_state);
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -8,7 +8,7 @@
 #include "common/runtime/io/cached_pages.h"
 #include "objstore/store/local/hedged_read.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 using async::ByteSource;
 using async::Task;
@@ -297,4 +297,4 @@ Task<Result<std::unique_ptr<ByteSource>>> open_file_source(Core& core, uint64_t 
   co_return std::move(source);
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

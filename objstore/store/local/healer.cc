@@ -7,7 +7,7 @@
 #include "common/base/digest/checksum.h"
 #include "common/base/log.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -210,4 +210,4 @@ void heal_blob(Core& core, const std::vector<BadCopy>& bad, uint64_t placement,
   }
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -8,7 +8,7 @@
 
 #include "objstore/store/local/core.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // A copy that was found bad, and on which drive.
 struct BadCopy {
@@ -27,4 +27,4 @@ void heal_blob(Core& core, const std::vector<BadCopy>& bad, uint64_t placement,
 void report_bad(Core& core, const std::vector<BadCopy>& bad, std::string_view kind,
                 std::string_view name);
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -21,7 +21,7 @@
 #include "objstore/store/local/core.h"
 #include "objstore/store/local/healer.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // The value, if any drive returned one. `bad` lists the drives that returned an error.
 template <typename T>
@@ -186,4 +186,4 @@ Error no_copy_error(const Core& core, const HedgedResult<T>& hedged, uint64_t pl
                drive::timeout_reason(core.drive_timeout) + ": the drive that has it");
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

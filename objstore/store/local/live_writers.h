@@ -9,7 +9,7 @@
 #include "common/base/mutex.h"
 #include "objstore/store/local/drive/id128.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 class LiveWriters {
  public:
@@ -42,4 +42,4 @@ class LiveWriters {
   std::set<drive::Id128> ids_ GUARDED_BY(mutex_);
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

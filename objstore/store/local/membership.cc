@@ -11,7 +11,7 @@
 #include "objstore/store/local/placement.h"
 #include "objstore/store/local/rebuild.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -389,4 +389,4 @@ Result<Members> open_members(const ReplicaSetOptions& options, drive::IndexCache
   return members;
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

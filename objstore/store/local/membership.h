@@ -14,7 +14,7 @@
 #include "objstore/store/local/suspects.h"
 #include "objstore/store/local/worker_options.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 struct DriveFolderOption {
   io::FileSystem* files = nullptr;  // outlives the store
@@ -112,4 +112,4 @@ inline constexpr size_t kIdPrefixMin = 4;
 // The weight of a drive in this folder.
 [[nodiscard]] Result<uint64_t> weight_of_folder(const DriveFolderOption& folder);
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

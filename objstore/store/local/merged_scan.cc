@@ -6,7 +6,7 @@
 
 #include "objstore/store/local/healer.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -207,4 +207,4 @@ Result<std::vector<Row>> merged_scan(Core& core, const ScanRequest& request) {
   return last;
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

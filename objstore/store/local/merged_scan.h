@@ -6,7 +6,7 @@
 #include "objstore/store/local/core.h"
 #include "objstore/store/store.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // Returns the newest copy of each row, in key order. Any N - R + 1 of N drives together hold all
 // rows, and any drive of a placement holds all of that placement's. kReasonTooFewDrives if too few
@@ -14,4 +14,4 @@ namespace strata::replica {
 // the emptiness test before a bucket is deleted, so every drive must agree on it.
 [[nodiscard]] Result<std::vector<Row>> merged_scan(Core& core, const ScanRequest& request);
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-namespace strata::replica {
+namespace strata::store::local {
 
 uint64_t Order::trim_point(uint64_t sequence, bool all_drives_in) const {
   const uint64_t keep = all_drives_in ? kLogKept : kLogSpanMax;
@@ -93,4 +93,4 @@ uint64_t Order::deleting_any() const {
   return 0;
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

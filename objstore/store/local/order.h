@@ -22,7 +22,7 @@
 #include "objstore/store/local/drive/change.h"
 #include "objstore/store/local/drive/durability.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 inline constexpr uint32_t kCounterBits = 40;
 [[nodiscard]] constexpr uint64_t epoch_of(uint64_t sequence) noexcept {
@@ -126,4 +126,4 @@ bool Order::begin(drive::Change& change, bool all_drives_in, Ready ready, Enqueu
   return true;
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-namespace strata::replica {
+namespace strata::store::local {
 
 void PendingCommit::choose_targets(const View& view) {
   targets_.clear();
@@ -120,4 +120,4 @@ void PendingCommit::finish() {
   }
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -8,7 +8,7 @@
 #include "common/runtime/async/completion.h"
 #include "objstore/store/local/core.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 class PendingCommit final : public drive::PendingChange {
  public:
@@ -53,4 +53,4 @@ class PendingCommit final : public drive::PendingChange {
   std::atomic<size_t> left_to_flush_{0};  // Durability::kRelaxed
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-namespace strata::replica {
+namespace strata::store::local {
 
 class PinTracker::Pin final : public ReadPin {
  public:
@@ -65,4 +65,4 @@ std::vector<DroppedBlobs> PinTracker::take_free() {
   return free;
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -13,7 +13,7 @@
 #include "objstore/store/local/drive/change.h"
 #include "objstore/store/store.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // Blobs of one change that may be freed together, on the drives of its placement.
 struct DroppedBlobs {
@@ -57,4 +57,4 @@ class PinTracker {
   std::deque<Kept> kept_ GUARDED_BY(mutex_);  // by time
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

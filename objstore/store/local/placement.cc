@@ -8,7 +8,7 @@
 #include "common/base/digest/checksum.h"
 #include "objstore/store/local/drive/identity.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -89,4 +89,4 @@ bool Placement::holds(size_t slot, uint64_t hash) const {
   return std::ranges::find(chosen, slot) != chosen.end();
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

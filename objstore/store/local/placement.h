@@ -12,7 +12,7 @@
 
 #include "objstore/store/local/drive/id128.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 struct Slot {
   drive::Id128 id;
@@ -41,4 +41,4 @@ class Placement {
   bool weighted_ = false;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

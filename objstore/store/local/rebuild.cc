@@ -8,7 +8,7 @@
 #include "common/base/log.h"
 #include "objstore/store/local/table_check.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -130,4 +130,4 @@ void rebuild_damaged(const ReplicaSetOptions& options, Members& members, drive::
   for (const size_t number : marked) rebuild(options, members, number, cache);
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

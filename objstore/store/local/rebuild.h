@@ -7,7 +7,7 @@
 
 #include "objstore/store/local/membership.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // For drives that bear the mark of Drive::mark_index_damaged. With too few good ones beside it, or
 // too few that are sound (table_check.h), a marked drive keeps its index: what can still be read of
@@ -15,4 +15,4 @@ namespace strata::replica {
 // state.
 void rebuild_damaged(const ReplicaSetOptions& options, Members& members, drive::IndexCache& cache);
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

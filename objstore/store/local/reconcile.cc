@@ -8,7 +8,7 @@
 #include "objstore/store/local/order.h"
 #include "objstore/store/local/recovery.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 using drive::Table;
 
@@ -215,4 +215,4 @@ Status Reconciler::finish() {
   return {};
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -12,7 +12,7 @@
 #include "objstore/store/local/membership.h"
 #include "objstore/store/local/placement.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // The state of a drive's log when recovery began. Vectors of it are indexed by member.
 struct LogState {
@@ -90,4 +90,4 @@ class Reconciler {
   uint64_t changed_ = 0;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -11,7 +11,7 @@
 #include "objstore/store/local/order.h"
 #include "objstore/store/local/reconcile.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -451,4 +451,4 @@ Result<Recovered> recover(Members& members, const Placement& placement) {
   return Recovery(members, placement).run();
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -30,7 +30,7 @@
 #include "objstore/store/local/membership.h"
 #include "objstore/store/local/placement.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // Keys remembered while logs are compared; with more, everything is compared.
 inline constexpr size_t kReconcileKeysMax = 1'000'000;
@@ -47,4 +47,4 @@ struct Recovered {
 // kIo with the reasons of the missing drives when too few are left to know what is true.
 [[nodiscard]] Result<Recovered> recover(Members& members, const Placement& placement);
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

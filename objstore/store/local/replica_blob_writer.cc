@@ -11,7 +11,7 @@
 #include "objstore/store/local/blob_allocation.h"
 #include "objstore/store/local/blob_steps.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 using async::Task;
 
@@ -453,4 +453,4 @@ Status ReplicaBlobWriter::check_files() {
   return {};
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -20,7 +20,7 @@
 #include "objstore/store/local/core.h"
 #include "objstore/store/store.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // Limit on runs in flight. These and the run being filled are an upload's memory use.
 inline constexpr size_t kRunsInFlightMax = 4;
@@ -119,4 +119,4 @@ class ReplicaBlobWriter final : public BlobWriter, private async::Timer {
   bool finished_ = false;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

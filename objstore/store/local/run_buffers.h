@@ -10,7 +10,7 @@
 #include "common/base/memory_account.h"
 #include "objstore/store/local/drive/blob_file.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 class RunBuffers {
  public:
@@ -45,4 +45,4 @@ class RunBuffers {
   BufferPool whole_;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

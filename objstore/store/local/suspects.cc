@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace strata::replica {
+namespace strata::store::local {
 
 bool Suspects::kept_waiting(size_t instance) {
   const MutexLock lock(mutex_);
@@ -62,4 +62,4 @@ void Suspects::forget(size_t instance) {
   count_ = suspects_.size();
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -16,7 +16,7 @@
 #include "common/base/mutex.h"
 #include "common/runtime/io/clock.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // How long a read waits for one drive before it is also sent to another drive.
 inline constexpr Duration kReadWaitMax = std::chrono::milliseconds(500);
@@ -70,4 +70,4 @@ class Suspects {
   std::map<size_t, Suspect> suspects_ GUARDED_BY(mutex_);  // by instance
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

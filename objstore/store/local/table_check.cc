@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-namespace strata::replica {
+namespace strata::store::local {
 
 Result<bool> TableCheck::step_of_file(uint64_t& bytes) {
   if (!file_) {
@@ -54,4 +54,4 @@ bool is_sound(drive::Drive& drive) {
   return lost.ok() && !*lost;
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -10,7 +10,7 @@
 
 #include "objstore/store/local/drive/drive.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 class TableCheck {
  public:
@@ -37,4 +37,4 @@ class TableCheck {
 // every value. A drive with damaged tables gets the mark of Drive::mark_index_damaged.
 [[nodiscard]] bool is_sound(drive::Drive& drive);
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 std::vector<Slot> slots_of(const std::vector<Assignment>& assignments) {
@@ -44,4 +44,4 @@ bool Plan::holds(size_t instance, uint64_t hash) const {
          placement.holds(static_cast<size_t>(assignment - assignments.data()), hash);
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -8,7 +8,7 @@
 #include "objstore/store/local/drive/identity.h"
 #include "objstore/store/local/placement.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // What a drive may be used for.
 enum class Role : uint8_t {
@@ -50,4 +50,4 @@ struct View {
   bool strays = false;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

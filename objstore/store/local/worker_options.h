@@ -4,7 +4,7 @@
 #include "common/base/deadline.h"
 #include "common/runtime/io/clock.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 struct WorkerOptions {
   // Outlives the store; null: the system's.
@@ -15,4 +15,4 @@ struct WorkerOptions {
   Duration orphan_age = std::chrono::hours(1);
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

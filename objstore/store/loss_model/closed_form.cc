@@ -5,7 +5,7 @@
 #include <cmath>
 #include <vector>
 
-namespace strata::durability {
+namespace strata::loss_model {
 namespace {
 
 // n over k; 0 where k is more than n. Exact enough: n is at most 64, and only ratios are used.
@@ -106,4 +106,4 @@ ClosedForm solve(const Model& model) {
                     .any_mttdl_years = system.mean_years_to_loss()};
 }
 
-}  // namespace strata::durability
+}  // namespace strata::loss_model

@@ -15,7 +15,7 @@
 #include "objstore/store/loss_model/markov.h"
 #include "objstore/store/loss_model/model.h"
 
-namespace strata::durability {
+namespace strata::loss_model {
 
 // How loss depends on the number of drives that are down. Latent errors are averaged: a copy on a
 // drive that works is bad with the chance that it has in the long run.
@@ -45,4 +45,4 @@ struct ClosedForm {
 // The chance of p, or of an independent event with that yearly rate, within the year.
 [[nodiscard]] double or_event(double p, double rate) noexcept;
 
-}  // namespace strata::durability
+}  // namespace strata::loss_model

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <random>
 
-namespace strata::durability {
+namespace strata::loss_model {
 
 // A Weibull law by its cumulative hazard H(age) = (age / scale)^shape; shape 1 is the exponential
 // law, more than 1 wears out, less than 1 dies young. The scale is set so that H(1 year) is the
@@ -43,4 +43,4 @@ class Rng {
   std::mt19937_64 engine_;
 };
 
-}  // namespace strata::durability
+}  // namespace strata::loss_model

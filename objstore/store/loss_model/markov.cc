@@ -7,7 +7,7 @@
 
 #include "common/base/check.h"
 
-namespace strata::durability {
+namespace strata::loss_model {
 namespace {
 
 // The last row of a square matrix product is not special: all of it is non-negative.
@@ -107,4 +107,4 @@ double Chain::mean_years_to_loss(size_t from) const {
   return held[from] / q[from * n + states_];
 }
 
-}  // namespace strata::durability
+}  // namespace strata::loss_model

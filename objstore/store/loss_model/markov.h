@@ -8,7 +8,7 @@
 #include <cstddef>
 #include <vector>
 
-namespace strata::durability {
+namespace strata::loss_model {
 
 class Chain {
  public:
@@ -33,4 +33,4 @@ class Chain {
   std::vector<double> rates_;  // row `from`, column `to`; the diagonal is zero
 };
 
-}  // namespace strata::durability
+}  // namespace strata::loss_model

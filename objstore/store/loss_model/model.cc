@@ -5,7 +5,7 @@
 
 #include <string_view>
 
-namespace strata::durability {
+namespace strata::loss_model {
 namespace {
 
 Status between(std::string_view what, double value, double low, double high) {
@@ -62,4 +62,4 @@ double Model::scrub_years() const noexcept {
   return scrub_s / 2 / kYearSeconds;
 }
 
-}  // namespace strata::durability
+}  // namespace strata::loss_model

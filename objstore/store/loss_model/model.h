@@ -8,7 +8,7 @@
 
 #include "common/base/result.h"
 
-namespace strata::durability {
+namespace strata::loss_model {
 
 inline constexpr uint32_t kModelDrivesMax = 64;
 inline constexpr uint32_t kModelReplicasMax = 8;
@@ -52,4 +52,4 @@ struct Model {
   [[nodiscard]] double scrub_years() const noexcept;
 };
 
-}  // namespace strata::durability
+}  // namespace strata::loss_model

@@ -10,7 +10,7 @@
 #include "objstore/store/loss_model/closed_form.h"
 #include "objstore/store/loss_model/trials.h"
 
-namespace strata::durability {
+namespace strata::loss_model {
 namespace {
 
 // Mean and variance of the trials' weights, in one pass (B. P. Welford, 1962).
@@ -73,4 +73,4 @@ MonteCarlo simulate(const Model& model, const MonteCarloOptions& options) {
   return out;
 }
 
-}  // namespace strata::durability
+}  // namespace strata::loss_model

@@ -14,7 +14,7 @@
 
 #include "objstore/store/loss_model/model.h"
 
-namespace strata::durability {
+namespace strata::loss_model {
 
 inline constexpr uint64_t kTrialsMin = 100;
 inline constexpr uint64_t kTrialsMax = 10'000'000;
@@ -48,4 +48,4 @@ struct MonteCarlo {
 // drive.
 [[nodiscard]] MonteCarlo simulate(const Model& model, const MonteCarloOptions& options);
 
-}  // namespace strata::durability
+}  // namespace strata::loss_model

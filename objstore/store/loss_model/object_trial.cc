@@ -4,7 +4,7 @@
 
 #include "objstore/store/loss_model/trials.h"
 
-namespace strata::durability {
+namespace strata::loss_model {
 
 ObjectTrial::ObjectTrial(const Model& model, const MonteCarloOptions& options, Rng& rng)
     : model_(model),
@@ -127,4 +127,4 @@ void ObjectTrial::apply(const Next& next) {
   }
 }
 
-}  // namespace strata::durability
+}  // namespace strata::loss_model

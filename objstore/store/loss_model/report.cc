@@ -10,7 +10,7 @@
 
 #include "common/base/parse.h"
 
-namespace strata::durability {
+namespace strata::loss_model {
 namespace {
 
 constexpr std::array<std::string_view, 9> kAssumptions = {
@@ -90,7 +90,7 @@ std::string years_text(double years) {
 }
 
 std::string repair_text(const Model& model) {
-  return model.repair == durability::Repair::kReplace
+  return model.repair == loss_model::Repair::kReplace
              ? "one new drive is filled"
              : fmt::format("spread over the {} drives left", model.drives - 1);
 }
@@ -112,10 +112,10 @@ nlohmann::json estimate_json(double closed, const Estimate& estimate, double mtt
 Result<DurabilityInput> parse_durability(const DurabilityArguments& arguments) {
   DurabilityInput input;
   Model& model = input.model;
-  durability::MonteCarloOptions& simulation = input.simulation;
-  PARSE_OPTION(model.drives, "drives", whole_number(arguments.drives, durability::kModelDrivesMax));
+  loss_model::MonteCarloOptions& simulation = input.simulation;
+  PARSE_OPTION(model.drives, "drives", whole_number(arguments.drives, loss_model::kModelDrivesMax));
   PARSE_OPTION(model.replicas, "replicas",
-               whole_number(arguments.replicas, durability::kModelReplicasMax));
+               whole_number(arguments.replicas, loss_model::kModelReplicasMax));
   PARSE_OPTION(model.afr, "afr", parse_fraction(arguments.afr));
   PARSE_OPTION(model.capacity_bytes, "capacity", parse_size(arguments.capacity));
   PARSE_OPTION(model.rebuild_bytes_per_s, "rebuild-rate", rate(arguments.rebuild_rate));
@@ -126,15 +126,15 @@ Result<DurabilityInput> parse_durability(const DurabilityArguments& arguments) {
   PARSE_OPTION(model.latent_per_bit, "latent-error-rate",
                parse_number(arguments.latent_error_rate));
   PARSE_OPTION(model.objects, "objects",
-               whole_number(arguments.objects, static_cast<uint64_t>(durability::kObjectsMax)));
+               whole_number(arguments.objects, static_cast<uint64_t>(loss_model::kObjectsMax)));
   PARSE_OPTION(model.machine_afr, "machine-afr", parse_fraction(arguments.machine_afr));
   bool spread = false;
   PARSE_OPTION(spread, "repair", one_of(arguments.repair, "replace", "spread"));
-  model.repair = spread ? durability::Repair::kSpread : durability::Repair::kReplace;
+  model.repair = spread ? loss_model::Repair::kSpread : loss_model::Repair::kReplace;
   PARSE_OPTION(simulation.exponential_repair, "repair-time",
                one_of(arguments.repair_time, "fixed", "exponential"));
   PARSE_OPTION(simulation.shape, "weibull-shape", parse_number(arguments.weibull_shape));
-  PARSE_OPTION(simulation.trials, "trials", whole_number(arguments.trials, durability::kTrialsMax));
+  PARSE_OPTION(simulation.trials, "trials", whole_number(arguments.trials, loss_model::kTrialsMax));
   PARSE_OPTION(simulation.seed, "seed", whole_number(arguments.seed, UINT64_MAX));
   TRY(model.check());
   TRY(simulation.check());
@@ -143,8 +143,8 @@ Result<DurabilityInput> parse_durability(const DurabilityArguments& arguments) {
 
 DurabilityReport compute_durability(const DurabilityInput& input) {
   return DurabilityReport{.input = input,
-                          .closed_form = durability::solve(input.model),
-                          .monte_carlo = durability::simulate(input.model, input.simulation)};
+                          .closed_form = loss_model::solve(input.model),
+                          .monte_carlo = loss_model::simulate(input.model, input.simulation)};
 }
 
 double nines_of(double chance) noexcept {
@@ -153,7 +153,7 @@ double nines_of(double chance) noexcept {
 
 std::string durability_text(const DurabilityReport& report) {
   const Model& model = report.input.model;
-  const durability::MonteCarloOptions& simulation = report.input.simulation;
+  const loss_model::MonteCarloOptions& simulation = report.input.simulation;
   std::string out = fmt::format(
       "{} copies on {} drives of {}, AFR {:.4g} %, {:.0f} objects of {}\n"
       "repair of a drive: {} ({} after {}); scrub every {}; latent errors {:.2g} a bit and year\n",
@@ -192,7 +192,7 @@ std::string durability_text(const DurabilityReport& report) {
 
 nlohmann::json durability_json(const DurabilityReport& report) {
   const Model& model = report.input.model;
-  const durability::MonteCarloOptions& simulation = report.input.simulation;
+  const loss_model::MonteCarloOptions& simulation = report.input.simulation;
   return {{"model",
            {{"drives", model.drives},
             {"replicas", model.replicas},
@@ -200,7 +200,7 @@ nlohmann::json durability_json(const DurabilityReport& report) {
             {"capacity_bytes", model.capacity_bytes},
             {"rebuild_bytes_per_s", model.rebuild_bytes_per_s},
             {"detection_s", model.detection_s},
-            {"repair", model.repair == durability::Repair::kReplace ? "replace" : "spread"},
+            {"repair", model.repair == loss_model::Repair::kReplace ? "replace" : "spread"},
             {"repair_s", model.repair_seconds()},
             {"scrub_s", model.scrub_s},
             {"latent_errors_per_bit_year", model.latent_per_bit},
@@ -241,12 +241,12 @@ std::string durability_table(const Model& model) {
     Model variant = model;
     variant.replicas = copies;
     variant.drives = std::max(model.drives, copies);
-    variant.repair = durability::Repair::kReplace;
+    variant.repair = loss_model::Repair::kReplace;
     variant.detection_s = 0;
     out += fmt::format("| {} | {} |", copies, variant.drives);
     for (const auto& [name, seconds] : kRepairs) {
       variant.rebuild_bytes_per_s = model.capacity_bytes / seconds;
-      const durability::ClosedForm solved = durability::solve(variant);
+      const loss_model::ClosedForm solved = loss_model::solve(variant);
       out += fmt::format(" {} / {} |", nines_text(solved.object_loss), nines_text(solved.any_loss));
     }
     out += "\n";
@@ -254,4 +254,4 @@ std::string durability_table(const Model& model) {
   return out;
 }
 
-}  // namespace strata::durability
+}  // namespace strata::loss_model

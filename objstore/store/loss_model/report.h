@@ -12,7 +12,7 @@
 #include "objstore/store/loss_model/model.h"
 #include "objstore/store/loss_model/monte_carlo.h"
 
-namespace strata::durability {
+namespace strata::loss_model {
 
 // As given on the command line.
 struct DurabilityArguments {
@@ -35,15 +35,15 @@ struct DurabilityArguments {
 
 struct DurabilityInput {
   Model model;
-  durability::MonteCarloOptions simulation;
+  loss_model::MonteCarloOptions simulation;
 };
 // kInvalidArgument names the option and its valid values.
 [[nodiscard]] Result<DurabilityInput> parse_durability(const DurabilityArguments& arguments);
 
 struct DurabilityReport {
   DurabilityInput input;
-  durability::ClosedForm closed_form;
-  durability::MonteCarlo monte_carlo;
+  loss_model::ClosedForm closed_form;
+  loss_model::MonteCarlo monte_carlo;
 };
 [[nodiscard]] DurabilityReport compute_durability(const DurabilityInput& input);
 
@@ -55,4 +55,4 @@ struct DurabilityReport {
 // Markdown: nines by closed form for 1 to 4 copies and several times of repair, all else as asked.
 [[nodiscard]] std::string durability_table(const Model& model);
 
-}  // namespace strata::durability
+}  // namespace strata::loss_model

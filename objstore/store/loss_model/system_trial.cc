@@ -5,7 +5,7 @@
 #include "objstore/store/loss_model/closed_form.h"
 #include "objstore/store/loss_model/trials.h"
 
-namespace strata::durability {
+namespace strata::loss_model {
 namespace {
 // What is still intact below this adds nothing that a double could hold.
 constexpr double kNothingLeft = 1e-12;
@@ -90,4 +90,4 @@ bool SystemTrial::step() {
   return true;
 }
 
-}  // namespace strata::durability
+}  // namespace strata::loss_model

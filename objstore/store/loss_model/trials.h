@@ -12,7 +12,7 @@
 #include "objstore/store/loss_model/model.h"
 #include "objstore/store/loss_model/monte_carlo.h"
 
-namespace strata::durability {
+namespace strata::loss_model {
 
 // One object: its drives fail, its copies get latent errors, each on its own.
 class ObjectTrial {
@@ -86,4 +86,4 @@ class SystemTrial {
   double lost_ = 0;    // the sum of weighted losses
 };
 
-}  // namespace strata::durability
+}  // namespace strata::loss_model

@@ -78,13 +78,13 @@ class AzureFixture : public strata::testing::ObjectFixture {
     if (!key.secret.empty()) {
       const std::string text =
           shared_key_string_to_sign(head, parse_target("", head.path).value(),
-                                    front::Parameters::parse(head.query).value(), false);
+                                    gateway::Parameters::parse(head.query).value(), false);
       head.headers.add("authorization",
                        "SharedKey " + key.account + ":" + signature(key.secret, text));
     }
     async::MemorySource source(as_bytes(body));
     summary = {};
-    const front::Request outer{pipeline, head, source, id, summary};
+    const gateway::Request outer{pipeline, head, source, id, summary};
     Response answer = run(pipeline.handle_nested(outer, head, source, summary));
     if (answer.stream) answer.body = run(strata::testing::read_all(*answer.stream)).value();
     return {answer.head.status, std::move(answer.head.headers), std::move(answer.body)};
@@ -92,7 +92,7 @@ class AzureFixture : public strata::testing::ObjectFixture {
 
   // The query with the owner's signature for a blob of "bucket", or for all of them.
   std::string signed_query(const std::string& blob, const std::string& query) const {
-    const front::Parameters fields = front::Parameters::parse("sv=2022-11-02&" + query).value();
+    const gateway::Parameters fields = gateway::Parameters::parse("sv=2022-11-02&" + query).value();
     SasToken grant;
     grant.resource = fields.get("sr");
     if (!grant.resource.empty()) grant.kind = SasToken::Kind::kService;
@@ -130,7 +130,7 @@ class AzureFixture : public strata::testing::ObjectFixture {
   iam::QueryApi iam_api{directory, clock, random};
   AzureProtocol dialect{
       {objects, directory, clock}, {.clients = {.local = {.key = "owner"}}}, random};
-  front::Pipeline pipeline{dialect};
+  gateway::Pipeline pipeline{dialect};
 };
 
 }  // namespace strata::azure

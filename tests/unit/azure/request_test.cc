@@ -19,7 +19,7 @@ TEST(SharedKey, signs_what_the_documentation_shows) {
   head.headers.add("x-ms-date", "Fri, 26 Jun 2015 23:39:12 GMT");
   head.headers.add("x-ms-version", "2015-02-21");
   const Target target = parse_target("myaccount.blob.core.windows.net", head.path).value();
-  const auto query = front::Parameters::parse(head.query).value();
+  const auto query = gateway::Parameters::parse(head.query).value();
   EXPECT_EQ(shared_key_string_to_sign(head, target, query, false),
             "GET\n\n\n\n\n\n\n\n\n\n\n\nx-ms-date:Fri, 26 Jun 2015 23:39:12 GMT\n"
             "x-ms-version:2015-02-21\n/myaccount/mycontainer\ncomp:metadata\nrestype:container\n"

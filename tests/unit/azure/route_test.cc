@@ -18,7 +18,8 @@ std::string routed(std::string method, std::string path, std::string_view query 
   head.method = std::move(method);
   Result<Target> target = parse_target(host, path);
   if (!target.ok()) return std::string(target.error().reason);
-  const Result<const OperationInfo*> found = route(head, *front::Parameters::parse(query), *target);
+  const Result<const OperationInfo*> found =
+      route(head, *gateway::Parameters::parse(query), *target);
   if (!found.ok()) return std::string(found.error().reason);
   std::string out((*found)->name);
   for (const std::string& name : {target->account, target->container, target->blob}) {

@@ -5,7 +5,7 @@
 #include "tests/support/manual_clock.h"
 #include "tests/support/memory_place.h"
 
-namespace strata::chunks {
+namespace strata::repository {
 namespace {
 
 ByteVector some_bytes(uint8_t fill) {
@@ -253,4 +253,4 @@ TEST_F(CollectorTest, two_snapshots_of_one_name_are_refused) {
 }
 
 }  // namespace
-}  // namespace strata::chunks
+}  // namespace strata::repository

@@ -4,7 +4,7 @@
 
 #include "common/base/zeros.h"
 
-namespace strata::chunks {
+namespace strata::repository {
 namespace {
 
 ChunkId some_id(uint8_t fill) {
@@ -127,4 +127,4 @@ TEST(Chunk, ids_are_64_lower_case_digits_and_nothing_else) {
 }
 
 }  // namespace
-}  // namespace strata::chunks
+}  // namespace strata::repository

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 // Keys in which the bytes that names treat specially are frequent.
@@ -18,8 +18,8 @@ rc::Gen<std::string> any_key() {
   return rc::gen::container<std::string>(byte);
 }
 
-replica::BlobId some_blob(uint8_t fill) {
-  replica::BlobId blob;
+store::BlobId some_blob(uint8_t fill) {
+  store::BlobId blob;
   blob.bytes.fill(static_cast<std::byte>(fill));
   return blob;
 }
@@ -89,7 +89,7 @@ RC_GTEST_PROP(Entries, lists_of_names_end_where_they_say, ()) {
 }
 
 TEST(Entries, a_blob_is_found_again_in_every_name_that_has_it) {
-  const replica::BlobId blob = some_blob(0xa7);
+  const store::BlobId blob = some_blob(0xa7);
   EXPECT_EQ(blob_of(body_name(5, blob)), blob);
   EXPECT_EQ(blob_of(blob_name(kDroppedKind, blob)), blob);
   EXPECT_TRUE(body_name(5, blob).starts_with(bodies_of(5)));
@@ -98,4 +98,4 @@ TEST(Entries, a_blob_is_found_again_in_every_name_that_has_it) {
 }
 
 }  // namespace
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

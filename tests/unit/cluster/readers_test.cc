@@ -6,12 +6,12 @@
 
 #include "objstore/store/ceph/blob_id_allocator.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 constexpr uint64_t kAsked = 17;
 
-replica::BlobId body(uint64_t count) {
+store::BlobId body(uint64_t count) {
   return make_blob_id(kAsked, count);
 }
 
@@ -60,4 +60,4 @@ TEST(Readers, an_answer_that_is_not_understood_frees_nothing) {
 }
 
 }  // namespace
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

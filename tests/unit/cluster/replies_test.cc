@@ -10,7 +10,7 @@
 #include "objstore/store/ceph/blob_id_allocator.h"
 #include "objstore/store/ceph/ceph_coordinator.h"
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 template <typename T>
@@ -88,4 +88,4 @@ RC_GTEST_PROP(BlobNames, the_later_of_two_sorts_first, ()) {
 }
 
 }  // namespace
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <string>
 
-namespace strata::cluster {
+namespace strata::ceph_store {
 namespace {
 
 ShardList two_shards() {
@@ -71,4 +71,4 @@ TEST(Shards, a_damaged_list_is_refused) {
 }
 
 }  // namespace
-}  // namespace strata::cluster
+}  // namespace strata::ceph_store

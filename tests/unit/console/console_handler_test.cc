@@ -10,7 +10,7 @@
 #include "tests/support/temp_folder.h"
 #include "tests/unit/s3/s3_fixture.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 using s3::Headers;
@@ -54,7 +54,7 @@ class Console : public s3::S3Fixture {
     if (!cookie_.empty()) head.headers.add("cookie", cookie_);
     for (const auto& [name, value] : headers) head.headers.set(name, value);
     s3::FakeExchange exchange(std::move(head), std::move(body), 777);
-    front::Pipeline pipeline(*console_);
+    gateway::Pipeline pipeline(*console_);
     const Result<void> done = async::run_until_complete(*loop_, pipeline.handle(exchange));
     CHECK(done.ok() && exchange.responded());
     return {exchange.answer->status, exchange.answer->headers, std::move(exchange.sent)};
@@ -74,7 +74,7 @@ class Console : public s3::S3Fixture {
   io::PosixFileSystem files_;
   metrics::Registry registry_;
   AdminApi others_{registry_, [] { return Readiness(); }};
-  front::Journal requests_;
+  gateway::Journal requests_;
   async::BlockingPool pool_{"test", 1};
   ControlApi control_{pool_, [] { return nlohmann::json(); }};
   Comparison comparison_{files_, clock_, folder_.path() + "/compare"};
@@ -275,4 +275,4 @@ TEST_F(Console, reports_are_files_of_their_own_folder_and_run_nothing) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 using Headers = std::vector<std::pair<std::string, std::string>>;
@@ -90,4 +90,4 @@ TEST(WebOrigin, servers_on_other_ports_have_other_cookies) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

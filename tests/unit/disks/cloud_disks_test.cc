@@ -79,7 +79,8 @@ TEST_F(CloudDisks, a_snapshot_is_pending_until_it_is_complete) {
 
 // The clock of the place stands still, and both notes are equally long.
 TEST_F(CloudDisks, a_note_that_another_server_changed_in_the_same_millisecond_is_read_again) {
-  snapshot::Repository shared("own", std::make_unique<chunks::MemoryPlace>(clock_), "aa", clock_);
+  snapshot::Repository shared("own", std::make_unique<repository::MemoryPlace>(clock_), "aa",
+                              clock_);
   CloudMetadataStore here([&] { return &shared; }, "notes/");
   CloudMetadataStore there([&] { return &shared; }, "notes/");
   CloudMetadata metadata;
@@ -98,7 +99,7 @@ TEST_F(CloudDisks, a_snapshot_of_another_server_is_pending_only_while_that_lives
   metadata.made_ms = 1;
   metadata.source = "vol-1";
   metadata.percent = 30;
-  const std::string claim = chunks::Claims::create_key(metadata.host, metadata.whole_id);
+  const std::string claim = repository::Claims::create_key(metadata.host, metadata.whole_id);
   ASSERT_TRUE(place().put(claim, {}, false).ok());
   ASSERT_TRUE(place().put("notes/" + metadata.id, as_bytes(encode_metadata(metadata)), false).ok());
   auto its_job = service().peers().lock("snapshot/" + metadata.id).value();
@@ -208,8 +209,8 @@ TEST(VolumeTypes, have_the_rules_of_ebs) {
 }
 
 TEST(EbsTokens, are_those_of_one_block_and_one_listing) {
-  const chunks::ChunkId chunk = chunks::chunk_id(ByteVector(chunks::kChunkBytes));
-  chunks::ChunkId other = chunk;
+  const repository::ChunkId chunk = repository::chunk_id(ByteVector(repository::kChunkBytes));
+  repository::ChunkId other = chunk;
   other.hash[0] ^= std::byte{1};
   const std::string token = block_token(chunk, 100);
   EXPECT_TRUE(check_block_token(token, &chunk, 100).ok());

@@ -32,22 +32,22 @@ class CloudDialects : public CloudDisks {
  protected:
   using Headers = std::vector<std::pair<std::string, std::string>>;
 
-  front::Response ask(front::Protocol& dialect, const char* method, const std::string& target,
-                      const std::string& body = "", const Headers& headers = {}) {
+  gateway::Response ask(gateway::Protocol& dialect, const char* method, const std::string& target,
+                        const std::string& body = "", const Headers& headers = {}) {
     http::RequestHead head;
     head.method = method;
     head.set_target(target);
     for (const auto& [name, value] : headers) head.headers.add(name, value);
     async::MemorySource source(as_bytes(body));
-    const front::Pipeline pipeline(dialect);
+    const gateway::Pipeline pipeline(dialect);
     summary_ = {};
-    const front::Request outer{pipeline, head, source, id_, summary_};
+    const gateway::Request outer{pipeline, head, source, id_, summary_};
     return loops_->run(pipeline.handle_nested(outer, head, source, summary_));
   }
 
   const std::string id_ = "0123456789ABCDEF";
   http::Summary summary_;
-  Result<front::Sender> sender_ = front::Sender{access::Caller::root(kOwner), "us-east-1"};
+  Result<gateway::Sender> sender_ = gateway::Sender{access::Caller::root(kOwner), "us-east-1"};
   std::unique_ptr<async::LoopThreads> loops_ = async::LoopThreads::start(1).value();
   async::BlockingPool pool_{"test", 1};
   const ApiDeps wiring_{[this](const http::RequestHead&, std::string_view) { return sender_; },
@@ -61,7 +61,7 @@ class CloudDialects : public CloudDisks {
 };
 
 TEST_F(CloudDialects, nothing_is_said_of_a_call_before_its_signature_holds) {
-  const front::Response unknown = ask(ec2_, "POST", "/", "Action=Nothing");
+  const gateway::Response unknown = ask(ec2_, "POST", "/", "Action=Nothing");
   EXPECT_EQ(summary_.error, "InvalidAction");
   EXPECT_EQ(summary_.operation, "EC2");
   EXPECT_EQ(unknown.head.headers.get("x-amzn-requestid"), id_);
@@ -91,8 +91,8 @@ TEST_F(CloudDialects, a_block_comes_back_in_one_piece) {
   const std::string id =
       json::parse(ask(ebs_, "POST", "/snapshots", R"({"VolumeSize":1})").body).at("SnapshotId");
   const std::string blocks = "/snapshots/" + id + "/blocks";
-  const std::string block(chunks::kChunkBytes, 'x');
-  const chunks::ChunkId chunk = chunks::chunk_id(as_bytes(block));
+  const std::string block(repository::kChunkBytes, 'x');
+  const repository::ChunkId chunk = repository::chunk_id(as_bytes(block));
   const Headers told = {{"x-amz-data-length", std::to_string(block.size())},
                         {"x-amz-checksum", codec::to_base64(as_text(chunk.hash))},
                         {"x-amz-checksum-algorithm", "SHA256"}};
@@ -103,7 +103,7 @@ TEST_F(CloudDialects, a_block_comes_back_in_one_piece) {
       202);
   const std::string token =
       json::parse(ask(ebs_, "GET", blocks).body).at("Blocks").at(0).at("BlockToken");
-  const front::Response got =
+  const gateway::Response got =
       ask(ebs_, "GET", blocks + "/3?blockToken=" + codec::uri_encode(token, true));
   ASSERT_TRUE(got.stream) << got.body;
   EXPECT_EQ(got.length, block.size());
@@ -122,7 +122,7 @@ TEST_F(CloudDialects, each_call_of_a_batch_needs_a_caller_and_is_recorded) {
   ASSERT_EQ(summary_.parts.size(), 1U);
   EXPECT_EQ(summary_.parts[0].summary.operation, "disks.list");
   EXPECT_EQ(summary_.parts[0].status, 200);
-  sender_ = front::Sender{access::Caller::anonymous()};
+  sender_ = gateway::Sender{access::Caller::anonymous()};
   EXPECT_EQ(ask(gce_, "POST", "/batch/compute/v1", body, type).head.status, 200);
   EXPECT_EQ(summary_.parts.at(0).status, 401);
 }

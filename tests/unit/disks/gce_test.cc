@@ -26,7 +26,7 @@ class GoogleDisks : public CloudDisks {
            const std::string& query = "") {
     const auto route = find_gce_method(verb, path);
     if (!route.ok()) return {{"reason", std::string(route.error().reason)}};
-    const auto parameters = front::Parameters::parse(query);
+    const auto parameters = gateway::Parameters::parse(query);
     if (const Status fits = check_gce_request(*route->method, *parameters, body); !fits.ok()) {
       return {{"reason", std::string(fits.error().reason)}};
     }

@@ -75,7 +75,7 @@ TEST_F(IndexFormat, has_no_file_of_options) {
 TEST_F(IndexFormat, may_have_an_earlier_releases_file_of_options) {
   ASSERT_TRUE(io::write_file_atomic(disk_, "/d1/index/OPTIONS-000007", as_bytes("[Version]")).ok());
   ASSERT_TRUE(fixture_.start().ok());
-  const replica::DriveStatus drive = fixture_.store().status().drives.at(1);
+  const store::DriveStatus drive = fixture_.store().status().drives.at(1);
   EXPECT_TRUE(drive.in_service) << drive.state;
   EXPECT_EQ(files_with("OPTIONS").size(), 1u);  // the index was not rebuilt
 }

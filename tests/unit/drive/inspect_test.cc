@@ -146,7 +146,7 @@ class DriveInspectionTest : public ::testing::Test {
   fault::FaultyFileSystem watched{
       disk};  // the inspection's alone: the owner writes in the background
   ReplicaFixture fixture{{&disk}, 1};
-  replica::BlobRef big;
+  store::BlobRef big;
   std::vector<Description> bad;
 };
 

@@ -6,7 +6,7 @@
 #include <cmath>
 #include <vector>
 
-namespace strata::durability {
+namespace strata::loss_model {
 namespace {
 
 // exp(Q t) by its Taylor series over many short steps, in long double: slow, plain, independent.
@@ -191,4 +191,4 @@ TEST(Model, every_number_out_of_bounds_is_named) {
 }
 
 }  // namespace
-}  // namespace strata::durability
+}  // namespace strata::loss_model

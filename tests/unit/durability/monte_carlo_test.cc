@@ -6,7 +6,7 @@
 
 #include "objstore/store/loss_model/closed_form.h"
 
-namespace strata::durability {
+namespace strata::loss_model {
 namespace {
 
 // How far the estimate is from the truth, in its own standard errors. The seeds below are fixed, so
@@ -84,4 +84,4 @@ TEST(MonteCarlo, its_options_are_bounded) {
 }
 
 }  // namespace
-}  // namespace strata::durability
+}  // namespace strata::loss_model

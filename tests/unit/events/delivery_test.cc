@@ -46,7 +46,7 @@ class Delivery : public ::testing::Test {
   void add_fault(const nlohmann::json& rule) {
     ASSERT_TRUE(faults.add({{faults.parse(rule).value(), {}}}).ok());
   }
-  std::vector<replica::Row> waiting_rows() { return finish(store.scan({"e", "g"})).value(); }
+  std::vector<store::Row> waiting_rows() { return finish(store.scan({"e", "g"})).value(); }
   // Of all kinds, as "KIND REQUEST-OF-THE-VERSION".
   Texts kinds_so_far() {
     EXPECT_TRUE(server.drains());
@@ -65,7 +65,7 @@ class Delivery : public ::testing::Test {
 
   testing::MemoryStore store;
   testing::StillClock clock;
-  emulation::Faults faults{{}};
+  faults::Faults faults{{}};
   std::shared_ptr<KeepingTarget> one = std::make_shared<KeepingTarget>();
   std::shared_ptr<KeepingTarget> two = std::make_shared<KeepingTarget>();
   testing::KeepingTargets targets{{"one", one}, {"two", two}};
@@ -212,9 +212,9 @@ TEST_F(Delivery, a_slow_listener_learns_how_many_it_missed) {
 
 TEST_F(Delivery, rows_are_known_to_inspection_moves_and_resets) {
   put("k", "x");
-  const replica::Row row = waiting_rows().at(0);
+  const store::Row row = waiting_rows().at(0);
   EXPECT_EQ(object::describe_row(row.key, row.value).what, "event");
-  EXPECT_EQ(transfer::placement_of_row(row.key), object::rows::placement("box", "k"));
+  EXPECT_EQ(migration::placement_of_row(row.key), object::rows::placement("box", "k"));
   for (size_t bytes = 0; bytes < row.value.size(); ++bytes) {
     EXPECT_FALSE(object::decode_event(row.key, row.value.substr(0, bytes)).ok());
   }

@@ -6,7 +6,7 @@
 #include "common/gateway/parameters.h"
 #include "tests/support/fake_exchange.h"
 
-namespace strata::front {
+namespace strata::gateway {
 namespace {
 
 class BrokenStream final : public async::ByteSource {
@@ -142,4 +142,4 @@ TEST(Form, is_decoded_once_and_every_name_comes_once) {
 }
 
 }  // namespace
-}  // namespace strata::front
+}  // namespace strata::gateway

@@ -40,7 +40,7 @@ TEST_F(GcsAccess, a_refusal_names_its_cause_and_a_domain_of_the_server_is_local)
 }
 
 TEST_F(GcsAccess, other_apis_of_google_know_the_same_callers) {
-  const front::Authenticate authenticate =
+  const gateway::Authenticate authenticate =
       authenticate_for({objects_, directory_, clock_}, {.local = {kKey}});
   http::RequestHead head;
   head.client = "127.0.0.1";

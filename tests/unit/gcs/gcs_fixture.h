@@ -36,10 +36,10 @@ class GcsFixture : public s3::S3Fixture {
     config.session_secret = "secret";
     config.secrets = &random_;
     if (open && config.clients.local.key.empty()) config.clients.local.key = kKey;
-    const wire::Service service{sealed_ ? *sealed_ : objects_, directory_, clock_, region_,
-                                ring_.get()};
+    const api::Service service{sealed_ ? *sealed_ : objects_, directory_, clock_, region_,
+                               ring_.get()};
     google_ = std::make_unique<GcsProtocol>(service, std::move(config));
-    gcs_ = std::make_unique<front::Pipeline>(*google_);
+    gcs_ = std::make_unique<gateway::Pipeline>(*google_);
   }
 
   void serve_with_keys() {
@@ -126,7 +126,7 @@ class GcsFixture : public s3::S3Fixture {
   std::unique_ptr<encryption::KeyRing> ring_;  // null: the server has no keys
   std::unique_ptr<object::ObjectStore> sealed_;
   std::unique_ptr<GcsProtocol> google_;
-  std::unique_ptr<front::Pipeline> gcs_;
+  std::unique_ptr<gateway::Pipeline> gcs_;
 };
 
 }  // namespace strata::gcs

@@ -18,7 +18,7 @@ namespace {
 std::string routed(std::string_view method, std::string_view path, std::string_view query = "") {
   auto target = parse_target(path);
   if (!target.ok()) return std::string(target.error().reason);
-  const auto found = route(method, std::move(*target), *front::Parameters::parse(query));
+  const auto found = route(method, std::move(*target), *gateway::Parameters::parse(query));
   if (!found.ok()) return std::string(found.error().reason);
   std::string out(found->operation->name);
   for (const std::string& name : found->names) out += name.empty() ? "" : " " + name;
@@ -72,7 +72,7 @@ TEST(GcsRoute, the_page_says_what_the_table_says) {
 TEST(GcsSelection, keeps_what_is_named) {
   const std::string document = R"({"a":{"b":1,"c":2},"items":[{"n":1,"m":2}],"z":3})";
   const auto selected = [&](std::string_view fields) {
-    const auto out = front::select_fields(document, fields);
+    const auto out = gateway::select_fields(document, fields);
     return out.ok() ? *out : std::string(to_api_error(out.error()).code);
   };
   EXPECT_EQ(selected("a/b,items(n)"), R"({"a":{"b":1},"items":[{"n":1}]})");

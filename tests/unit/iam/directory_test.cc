@@ -59,7 +59,7 @@ TEST_F(DirectoryTest, a_repeated_change_counts_everywhere_though_the_first_told_
 
 TEST_F(DirectoryTest, a_row_that_cannot_be_understood_stops_the_start) {
   user("alice");
-  store_.change_rows([](replica::Row& row) { row.value = "{}"; });
+  store_.change_rows([](store::Row& row) { row.value = "{}"; });
   Directory again(store_, {kOwner, "ROOTKEY", "rootsecret"});
   const Status loaded = run(again.load());
   ASSERT_FALSE(loaded.ok());

@@ -15,11 +15,11 @@ using std::chrono::hours;
 class LifecycleWorkerTest : public testing::ObjectFixture {
  protected:
   void configure(std::string_view rules) {
-    const auto parsed = settings::parse_lifecycle(
+    const auto parsed = bucket_config::parse_lifecycle(
         "<LifecycleConfiguration>" + std::string(rules) + "</LifecycleConfiguration>", 1);
     ASSERT_TRUE(parsed.ok()) << parsed.error().to_string();
     ASSERT_TRUE(run(objects.set_bucket_setting("bucket", BucketSetting::kLifecycle,
-                                               settings::render_lifecycle(*parsed)))
+                                               bucket_config::render_lifecycle(*parsed)))
                     .ok());
   }
   void keep_versions() {
@@ -50,7 +50,7 @@ class LifecycleWorkerTest : public testing::ObjectFixture {
   }
 
   LifecycleWorker worker_{
-      objects, clock, settings::kRealDay,
+      objects, clock, bucket_config::kRealDay,
       [this](async::Task<Result<worker::Step>> task) { return run(std::move(task)); }};
 };
 
@@ -100,7 +100,7 @@ TEST_F(LifecycleWorkerTest, the_newest_noncurrent_versions_can_be_kept) {
 
 TEST_F(LifecycleWorkerTest, an_object_moves_to_the_class_of_its_age) {
   configure(rule("<Transition><Days>1</Days><StorageClass>GLACIER</StorageClass></Transition>"));
-  ASSERT_TRUE(put("a", std::string(settings::kTransitionBytesMin, 'x')).ok());
+  ASSERT_TRUE(put("a", std::string(bucket_config::kTransitionBytesMin, 'x')).ok());
   clock.now += hours(48);
   ASSERT_TRUE(pass());
   object::VersionName name{"bucket", "a", std::nullopt};

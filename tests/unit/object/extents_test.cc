@@ -98,7 +98,7 @@ TEST(Extents, joining_keeps_what_was_written_and_what_was_not) {
   Extents extents;
   resize_extents(extents, 100);
   for (uint8_t i = 0; i < 10; ++i) put_extent(extents, i * 10, extent(i + 1, i < 5 ? 10 : 5));
-  replica::BlobRef blob;
+  store::BlobRef blob;
   blob.id.bytes[0] = std::byte{99};
   const Extents after = joined(extents, {5, 80}, blob, false);
   EXPECT_LT(after.size(), extents.size());

@@ -16,11 +16,11 @@ BucketRecord plain_bucket() {
 
 TEST(DescribeRow, every_kind_of_row_is_shown_with_its_fields) {
   ObjectRecord object;
-  object.stamp = replica::Sequence(7);
+  object.stamp = store::Sequence(7);
   object.size_bytes = 3;
   object.etag = "0123";
   object.attributes.user_metadata = {{"a", "b\n"}};
-  replica::BlobRef blob;
+  store::BlobRef blob;
   blob.size_bytes = 3;
   object.segments = {{0, 3, blob, ""}};
   const Description shown = describe_row(rows::object("demo", "a/b"), encode(object));
@@ -30,7 +30,7 @@ TEST(DescribeRow, every_kind_of_row_is_shown_with_its_fields) {
   EXPECT_EQ(*shown.find("metadata"), "a: b\\x0a");
   EXPECT_EQ(*shown.find("stamp"), "7");
 
-  const UploadId id = UploadId::make(replica::Sequence(5), 6);
+  const UploadId id = UploadId::make(store::Sequence(5), 6);
   const std::string upload = rows::upload("demo", "k", id);
   EXPECT_EQ(describe_row(upload, encode(UploadRecord{})).what, "upload");
   EXPECT_EQ(*describe_row(upload, encode(UploadRecord{})).find("upload"), id.to_text());

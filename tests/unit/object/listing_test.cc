@@ -154,7 +154,7 @@ TEST_F(Listing, is_unmoved_by_strange_prefixes_and_markers) {
   EXPECT_TRUE(list_all(request).empty());
 }
 
-async::Task<std::vector<std::string>> walk_names(replica::Store& store, std::string delimiter) {
+async::Task<std::vector<std::string>> walk_names(store::Store& store, std::string delimiter) {
   ListingWalk walk(store, rows::objects_prefix("bucket"), "", std::move(delimiter), "", 1);
   std::vector<std::string> names;
   while (true) {

@@ -189,7 +189,7 @@ TEST_F(Objects, a_store_that_fails_at_any_call_leaves_the_old_version) {
 
 TEST_F(Objects, a_damaged_record_is_an_error_never_data) {
   ASSERT_TRUE(put("k", "bytes").ok());
-  store.change_rows([](replica::Row& row) {
+  store.change_rows([](store::Row& row) {
     if (row.key.front() == 'o') row.value.pop_back();
   });
   EXPECT_FAILS(read("k"), Code::kCorrupt, "");

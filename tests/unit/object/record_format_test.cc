@@ -10,8 +10,8 @@
 namespace strata::object {
 namespace {
 
-replica::BlobRef blob(uint8_t first, uint64_t size_bytes) {
-  replica::BlobRef ref;
+store::BlobRef blob(uint8_t first, uint64_t size_bytes) {
+  store::BlobRef ref;
   ref.id.bytes[0] = std::byte{first};
   ref.size_bytes = size_bytes;
   return ref;
@@ -19,14 +19,14 @@ replica::BlobRef blob(uint8_t first, uint64_t size_bytes) {
 
 ObjectRecord multipart() {
   ObjectRecord record;
-  record.stamp = replica::Sequence(300);
+  record.stamp = store::Sequence(300);
   record.modified = WallTime(std::chrono::milliseconds(-5));
   record.size_bytes = 12;
   record.etag = "0123456789abcdef0123456789abcdef-3";
   record.attributes.content_type = "text/plain";
   record.attributes.user_metadata = {{"a", "1"}, {"b", ""}};
   record.checksums = {{digest::ChecksumAlgorithm::kSha1, std::string(20, 'x'), true, 3}};
-  record.upload_id = UploadId::make(replica::Sequence(4), 5);
+  record.upload_id = UploadId::make(store::Sequence(4), 5);
   record.part_checksum = digest::ChecksumAlgorithm::kSha1;
   record.parts = 3;
   record.segments = {
@@ -59,7 +59,7 @@ ObjectRecord with_extras() {
     segment.blob->size_bytes =
         encryption::sealed_bytes(segment.size_bytes, encryption::Form::kPart);
   }
-  record.marks.null_stamp = replica::Sequence(9);
+  record.marks.null_stamp = store::Sequence(9);
   return record;
 }
 

@@ -13,16 +13,16 @@ TEST(RowKeys, sort_as_the_keys_they_are_made_of) {
   ASSERT_TRUE(std::is_sorted(keys.begin(), keys.end()));
   for (size_t i = 0; i + 1 < keys.size(); ++i) {
     EXPECT_LT(rows::object("b", keys[i]), rows::object("b", keys[i + 1]));
-    const UploadId late = UploadId::make(replica::Sequence(UINT64_MAX), UINT64_MAX);
-    const UploadId early = UploadId::make(replica::Sequence(0), 0);
+    const UploadId late = UploadId::make(store::Sequence(UINT64_MAX), UINT64_MAX);
+    const UploadId early = UploadId::make(store::Sequence(0), 0);
     EXPECT_LT(rows::upload("b", keys[i], late), rows::upload("b", keys[i + 1], early));
     EXPECT_LT(rows::part("b", keys[i], late, 10'000), rows::part("b", keys[i + 1], early, 1));
   }
 }
 
 TEST(RowKeys, uploads_of_a_key_sort_by_start_and_parts_by_number) {
-  const UploadId first = UploadId::make(replica::Sequence(255), UINT64_MAX);
-  const UploadId second = UploadId::make(replica::Sequence(256), 0);
+  const UploadId first = UploadId::make(store::Sequence(255), UINT64_MAX);
+  const UploadId second = UploadId::make(store::Sequence(256), 0);
   EXPECT_LT(rows::upload("b", "k", first), rows::upload("b", "k", second));
   EXPECT_LT(first.to_text(), second.to_text());
   EXPECT_LT(rows::part("b", "k", first, 255), rows::part("b", "k", first, 256));
@@ -35,7 +35,7 @@ TEST(RowKeys, of_one_bucket_do_not_lie_among_those_of_another) {
 }
 
 TEST(RowKeys, give_back_what_they_were_made_of) {
-  const UploadId id = UploadId::make(replica::Sequence(7), 9);
+  const UploadId id = UploadId::make(store::Sequence(7), 9);
   const std::string upload = rows::upload("bucket", "a/key", id);
   const std::string_view tail =
       std::string_view(upload).substr(rows::uploads_prefix("bucket").size());
@@ -46,7 +46,7 @@ TEST(RowKeys, give_back_what_they_were_made_of) {
 }
 
 TEST(UploadId, is_taken_back_only_as_it_was_given_out) {
-  const UploadId id = UploadId::make(replica::Sequence(0xabcdef), 1);
+  const UploadId id = UploadId::make(store::Sequence(0xabcdef), 1);
   const std::string text = id.to_text();
   EXPECT_EQ(text.size(), 32u);
   EXPECT_EQ(UploadId::parse(text)->raw, id.raw);

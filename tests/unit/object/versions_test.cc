@@ -50,11 +50,11 @@ class Versions : public testing::ObjectFixture {
 using Names = std::vector<std::string>;
 
 TEST(VersionId, hides_its_stamp_and_is_taken_back_as_it_was_given) {
-  const std::string id = make_version_id(replica::Sequence(7), 1, 2);
+  const std::string id = make_version_id(store::Sequence(7), 1, 2);
   EXPECT_EQ(id.size(), 32u);
-  EXPECT_EQ(stamp_of_version_id(id), replica::Sequence(7));
+  EXPECT_EQ(stamp_of_version_id(id), store::Sequence(7));
   EXPECT_EQ(id.find("-"), std::string::npos);
-  EXPECT_NE(make_version_id(replica::Sequence(7), 1, 3), id);
+  EXPECT_NE(make_version_id(store::Sequence(7), 1, 3), id);
   EXPECT_EQ(stamp_of_version_id("null"), std::nullopt);
   EXPECT_EQ(stamp_of_version_id(""), std::nullopt);
   EXPECT_EQ(stamp_of_version_id(id + "A"), std::nullopt);

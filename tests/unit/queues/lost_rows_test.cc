@@ -40,7 +40,7 @@ class LostQueueRows : public ::testing::Test {
   T run(async::Task<T> task) {
     return async::run_until_complete(*loop_, std::move(task)).value();
   }
-  Texts send(replica::Store& store, size_t first, size_t count) {
+  Texts send(store::Store& store, size_t first, size_t count) {
     std::vector<queues::Message> messages(count);
     Texts sent;
     for (queues::Message& one : messages) one.body = *sent.insert(std::to_string(first++));
@@ -48,22 +48,22 @@ class LostQueueRows : public ::testing::Test {
     run(message_store.send(kDamaged, messages)).value();
     return sent;
   }
-  std::vector<replica::Row> rows(replica::Store& store, RowKind kind) {
+  std::vector<store::Row> rows(store::Store& store, RowKind kind) {
     const std::string start = queues::row_name(kind, kDamaged);
     return run(store.scan({start, start + '\xff'})).value();
   }
   // Those of the messages 10 to 29, or the totals.
-  void lose(replica::Store& store, RowKind kind) {
-    replica::Mutation mutation;
+  void lose(store::Store& store, RowKind kind) {
+    store::Mutation mutation;
     mutation.placement = queues::placement_of(kDamaged);
-    const std::vector<replica::Row> all = rows(store, kind);
+    const std::vector<store::Row> all = rows(store, kind);
     for (size_t i = 0; i < all.size(); ++i) {
       if (kind == RowKind::kTotals || (i >= 10 && i < 30)) mutation.deletes.push_back(all[i].key);
     }
     ASSERT_TRUE(run(store.commit(std::move(mutation))).ok());
   }
-  void put_back(replica::Store& store, const replica::Row& row) {
-    replica::Mutation mutation;
+  void put_back(store::Store& store, const store::Row& row) {
+    store::Mutation mutation;
     mutation.placement = queues::placement_of(kDamaged);
     mutation.puts.push_back({row.key, row.value});
     ASSERT_TRUE(run(store.commit(std::move(mutation))).ok());
@@ -101,8 +101,8 @@ TEST_F(LostQueueRows, every_message_whose_body_is_left_is_delivered_once) {
 TEST_F(LostQueueRows, outdated_totals_and_due_rows_hide_and_repeat_nothing) {
   testing::MemoryStore store;
   Texts sent = send(store, 0, 2);
-  const replica::Row totals = rows(store, RowKind::kTotals).at(0);
-  const replica::Row due = rows(store, RowKind::kDue).at(0);
+  const store::Row totals = rows(store, RowKind::kTotals).at(0);
+  const store::Row due = rows(store, RowKind::kDue).at(0);
   sent.merge(send(store, 2, 30));
   queues::MessageStore before(store, clock_);
   ASSERT_EQ(run(before.receive(kDamaged, {1, 30'000})).value().size(), 1U);

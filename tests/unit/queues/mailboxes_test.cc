@@ -198,10 +198,10 @@ TEST_F(Queues, a_move_puts_each_row_where_its_mailbox_looks_for_it) {
   testing::MemoryStore store;
   queues::MessageStore message_store(store, clock_);
   ASSERT_TRUE(run(send_numbers(message_store, 0, 1)).ok());
-  const std::vector<replica::Row> rows = run(store.scan({})).value();
+  const std::vector<store::Row> rows = run(store.scan({})).value();
   EXPECT_EQ(rows.size(), 4U);
-  for (const replica::Row& row : rows) {
-    EXPECT_EQ(transfer::placement_of_row(row.key), queues::placement_of(kQueueId));
+  for (const store::Row& row : rows) {
+    EXPECT_EQ(migration::placement_of_row(row.key), queues::placement_of(kQueueId));
   }
 }
 

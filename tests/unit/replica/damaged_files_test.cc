@@ -5,7 +5,7 @@
 #include "tests/support/damage.h"
 #include "tests/unit/replica/scrub_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 // Merges a stopped drive's tables, and returns the path of the one that holds the text.
@@ -145,4 +145,4 @@ TEST_F(MoveOfTheOnlyCopy, does_not_end_on_a_drive_that_would_not_open_again) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

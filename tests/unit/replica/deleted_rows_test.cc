@@ -8,7 +8,7 @@
 #include "tests/support/index_access.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 constexpr size_t kDeleted = 2'000;
@@ -101,4 +101,4 @@ TEST(DeletedRanges, are_not_walked_through) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

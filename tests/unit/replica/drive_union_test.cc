@@ -9,7 +9,7 @@
 #include "tests/support/index_access.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 class SalvagedDrives : public ::testing::Test {
@@ -182,4 +182,4 @@ TEST_F(SalvagedDrives, a_power_cut_during_that_start_loses_nothing) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -8,7 +8,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using fault::Effect;
@@ -289,4 +289,4 @@ TEST(ReplicaSet, a_drive_of_another_cluster_is_refused) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

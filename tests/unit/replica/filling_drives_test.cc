@@ -6,7 +6,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using fault::Operation;
@@ -113,4 +113,4 @@ TEST_F(FillingDrives, a_drive_that_is_needed_starts_without_a_file_that_it_has_n
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

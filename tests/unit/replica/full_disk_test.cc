@@ -7,7 +7,7 @@
 #include "tests/support/manual_clock.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using tests::random_text;
@@ -284,4 +284,4 @@ TEST_F(FullDisk, uploads_that_stall_leave_room_for_others) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -6,7 +6,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using tests::random_text;
@@ -115,4 +115,4 @@ TEST_F(Healing, with_every_copy_damaged_there_is_an_error_and_no_data) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -9,7 +9,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using tests::random_text;
@@ -150,4 +150,4 @@ TEST_F(JoinByLog, a_drive_that_was_lately_filled_whole_does_not_vouch_for_what_w
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

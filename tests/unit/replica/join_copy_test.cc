@@ -9,7 +9,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using tests::random_text;
@@ -159,4 +159,4 @@ TEST_F(JoinCopy, a_stop_in_the_middle_of_a_file_leaves_nothing_of_it) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

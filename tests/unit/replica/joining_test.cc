@@ -10,7 +10,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using tests::random_text;
@@ -364,4 +364,4 @@ TEST_F(Joining, commands_that_cannot_be_done_say_why) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -9,7 +9,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using tests::random_text;
@@ -328,4 +328,4 @@ TEST_F(LostDrive, when_those_that_filled_a_drive_are_lost_it_serves_what_it_has)
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -7,7 +7,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using tests::random_text;
@@ -227,4 +227,4 @@ TEST_F(MissingDrive, with_one_copy_of_everything_serves_what_it_has_as_soon_as_i
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -3,7 +3,7 @@
 
 #include "tests/unit/replica/scrub_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using std::chrono::hours;
@@ -84,4 +84,4 @@ TEST_F(Orphans, a_dropped_file_that_somebody_reads_stays) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -11,7 +11,7 @@
 #include "tests/support/manual_clock.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using async::Task;
@@ -245,4 +245,4 @@ TEST_F(OverfullDisk, a_start_that_can_write_nothing_ends_and_says_why) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -10,7 +10,7 @@
 #include "tests/support/replica_fixture.h"
 #include "tests/support/temp_folder.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using tests::random_text;
@@ -121,4 +121,4 @@ TEST_F(PassedPages, end_when_the_client_leaves) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

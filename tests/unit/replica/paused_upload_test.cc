@@ -7,7 +7,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using async::Task;
@@ -121,4 +121,4 @@ TEST_F(PausedUploadTest, more_uploads_than_there_is_memory_for_all_end_well) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

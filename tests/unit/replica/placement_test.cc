@@ -12,7 +12,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using tests::ReplicaFixture;
@@ -178,4 +178,4 @@ TEST(Placement,
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -5,7 +5,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 constexpr size_t kPulledBytes = 300'000;
@@ -26,4 +26,4 @@ TEST(PulledDrive, nothing_is_written_to_what_its_path_means_afterwards) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -8,7 +8,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using drive::Index;
@@ -123,4 +123,4 @@ TEST_F(RecordHealing, a_row_damaged_everywhere_is_an_error_and_a_new_write_repla
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

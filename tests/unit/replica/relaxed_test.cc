@@ -9,7 +9,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using tests::random_text;
@@ -134,4 +134,4 @@ TEST_F(Relaxed, the_file_of_a_dropped_blob_goes_when_the_drop_is_flushed_and_not
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

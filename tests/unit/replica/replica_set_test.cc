@@ -9,7 +9,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using tests::random_text;
@@ -180,4 +180,4 @@ TEST(ReplicaSet, concurrent_commits_share_flushes) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

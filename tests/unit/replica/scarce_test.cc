@@ -9,7 +9,7 @@
 #include "tests/support/no_threads.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using tests::random_text;
@@ -117,4 +117,4 @@ TEST_F(Scarce, without_threads_a_start_says_so_and_a_later_one_finds_everything)
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

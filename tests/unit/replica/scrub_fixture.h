@@ -11,7 +11,7 @@
 #include "tests/support/manual_clock.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 class ScrubTest : public ::testing::Test {
  protected:
@@ -67,4 +67,4 @@ class ScrubTest : public ::testing::Test {
   tests::ReplicaFixture fixture_;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

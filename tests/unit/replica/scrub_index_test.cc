@@ -3,7 +3,7 @@
 #include "tests/support/format1_index.h"
 #include "tests/unit/replica/scrub_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 constexpr size_t kKeys = 40;
@@ -105,4 +105,4 @@ TEST_F(ScrubIndex, a_start_repairs_a_damaged_identity_and_says_so) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -2,7 +2,7 @@
 #include "common/runtime/worker/schedule.h"
 #include "tests/unit/replica/scrub_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using std::chrono::hours;
@@ -130,4 +130,4 @@ TEST_F(ScrubPace, when_a_key_was_verified_is_known_for_each_range) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

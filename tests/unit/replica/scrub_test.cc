@@ -3,7 +3,7 @@
 
 #include "tests/unit/replica/scrub_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using drive::Index;
@@ -280,4 +280,4 @@ TEST_F(ScrubFinds, nothing_in_what_is_being_written_and_deleted_meanwhile) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

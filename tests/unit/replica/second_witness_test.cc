@@ -3,7 +3,7 @@
 
 #include "tests/unit/replica/scrub_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using drive::Table;
@@ -274,4 +274,4 @@ TEST_F(SecondWitness, a_file_is_no_orphan_while_other_drives_own_its_blob) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

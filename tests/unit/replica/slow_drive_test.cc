@@ -9,7 +9,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using tests::random_text;
@@ -152,4 +152,4 @@ TEST_F(SlowDrive, a_read_that_no_drive_answers_ends_with_an_error) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

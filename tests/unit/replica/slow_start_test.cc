@@ -6,7 +6,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 TEST(SlowStart, no_drive_is_cleaned_before_it_has_ended) {
@@ -41,4 +41,4 @@ TEST(SlowStart, no_drive_is_cleaned_before_it_has_ended) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -10,7 +10,7 @@
 #include "tests/support/replica_fixture.h"
 #include "tests/support/temp_folder.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 constexpr uint64_t kWholeMax = drive::kWholeBlobBytesMax;
@@ -145,4 +145,4 @@ TEST(SmallBlobsOnDisk, are_read_from_memory_the_page_cache_and_the_device_alike)
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

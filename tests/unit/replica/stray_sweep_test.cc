@@ -10,7 +10,7 @@
 #include "tests/support/index_access.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using tests::ReplicaFixture;
@@ -103,4 +103,4 @@ TEST_F(SweepingStrays, what_a_slow_drive_has_still_to_write_of_a_move_given_up_i
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -5,7 +5,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 class UnknownIsNotAbsent : public ::testing::Test {
@@ -129,4 +129,4 @@ TEST_F(UnknownIsNotAbsent, an_identity_that_cannot_be_read_is_not_missing) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

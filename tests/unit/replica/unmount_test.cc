@@ -11,7 +11,7 @@
 #include "tests/support/before_call.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 // Two drives and one copy, so that no other drive makes up for what "/d1" loses.
@@ -297,4 +297,4 @@ TEST_P(OlderCopy, of_the_only_drive_of_some_rows_rejoins_only_on_command) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

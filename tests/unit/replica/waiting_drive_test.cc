@@ -7,7 +7,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 namespace {
 
 using fault::FaultRule;
@@ -234,4 +234,4 @@ TEST_F(WaitingDrive, that_fails_to_write_at_the_start_needs_a_word) {
 }
 
 }  // namespace
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -246,9 +246,10 @@ TEST(Route, headers_in_the_query_of_a_presigned_url_count_as_headers) {
 
 TEST(Query, is_bounded) {
   std::string many = "a0=1";
-  for (size_t i = 1; i <= front::kQueryParametersMax; ++i) many += "&a" + std::to_string(i) + "=1";
+  for (size_t i = 1; i <= gateway::kQueryParametersMax; ++i)
+    many += "&a" + std::to_string(i) + "=1";
   EXPECT_FALSE(Query::parse(many).ok());
-  EXPECT_FALSE(Query::parse(std::string(front::kQueryBytesMax + 1, 'a')).ok());
+  EXPECT_FALSE(Query::parse(std::string(gateway::kQueryBytesMax + 1, 'a')).ok());
 }
 
 TEST(CopySource, is_decoded_once_and_split_at_the_first_slash) {

@@ -89,9 +89,9 @@ class S3Fixture : public ::testing::Test {
     config.domains = {"s3.example.com"};
     serve_from({objects_, directory_, clock_, region_}, config);
   }
-  void serve_from(const wire::Service& service, const Config& config) {
+  void serve_from(const api::Service& service, const Config& config) {
     dialect_ = std::make_unique<S3Protocol>(service, api_, config, random_);
-    handler_ = std::make_unique<front::Pipeline>(*dialect_);
+    handler_ = std::make_unique<gateway::Pipeline>(*dialect_);
   }
 
   Reply send(const Call& call) {
@@ -210,7 +210,7 @@ class S3Fixture : public ::testing::Test {
   iam::QueryApi api_{directory_, clock_, random_};
   std::string region_ = "us-east-1";  // of the next make_handler
   std::unique_ptr<S3Protocol> dialect_;
-  std::unique_ptr<front::Pipeline> handler_;
+  std::unique_ptr<gateway::Pipeline> handler_;
 };
 
 }  // namespace strata::s3

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace strata::settings {
+namespace strata::bucket_config {
 namespace {
 
 std::string cors_rule(std::string_view inside) {
@@ -140,4 +140,4 @@ TEST(CorsMatching, the_first_rule_that_fits_counts_and_a_bare_star_is_answered_a
 }
 
 }  // namespace
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace strata::settings {
+namespace strata::bucket_config {
 namespace {
 
 constexpr DayLength kDay = kRealDay;
@@ -105,4 +105,4 @@ TEST(LifecycleConditions, other_documents_are_refused) {
 }
 
 }  // namespace
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

@@ -4,7 +4,7 @@
 
 #include "objstore/object/bucket_config/lifecycle_due.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 namespace {
 
 using std::chrono::hours;
@@ -271,4 +271,4 @@ TEST(LifecycleDue, uploads_are_aborted_after_their_days) {
 }
 
 }  // namespace
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

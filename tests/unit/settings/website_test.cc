@@ -5,7 +5,7 @@
 #include "objstore/object/bucket_config/default_encryption.h"
 #include "objstore/object/bucket_config/website_routing.h"
 
-namespace strata::settings {
+namespace strata::bucket_config {
 namespace {
 
 std::string site(std::string_view inside) {
@@ -170,4 +170,4 @@ TEST(DefaultEncryptionXml, refuses_what_s3_refuses_and_what_is_not_served) {
 }
 
 }  // namespace
-}  // namespace strata::settings
+}  // namespace strata::bucket_config

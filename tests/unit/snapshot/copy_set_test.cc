@@ -22,7 +22,7 @@
 namespace strata::snapshot {
 namespace {
 
-using chunks::kChunkBytes;
+using repository::kChunkBytes;
 using testing::AlignedBuffer;
 using testing::BlockIo;
 using Keep = CopySet::Keep;
@@ -90,7 +90,7 @@ class CopySetTest : public ::testing::Test {
     ASSERT_EQ(copied->size(), 3U);
     for (const auto& [chunk, bytes] : *copied) {
       ByteVector wanted(kChunkBytes);
-      std::memset(wanted.data(), value, chunks::bytes_of_chunk(chunk, kCopySize));
+      std::memset(wanted.data(), value, repository::bytes_of_chunk(chunk, kCopySize));
       EXPECT_TRUE(bytes == wanted) << "chunk " << chunk;
     }
   }
@@ -270,7 +270,7 @@ TEST_F(CopySetTest, a_chunk_that_writers_wait_for_is_copied_before_those_in_the_
   for (const uint64_t chunk : {2U, 1U, 0U}) {
     EXPECT_EQ(copies.next(*image_, room_.bytes()).value(), chunk);
     EXPECT_EQ(std::ranges::count(room_.bytes(), std::byte{1}),
-              static_cast<ptrdiff_t>(chunks::bytes_of_chunk(chunk, kCopySize)));
+              static_cast<ptrdiff_t>(repository::bytes_of_chunk(chunk, kCopySize)));
   }
   EXPECT_EQ(files_.info("scratch")->size_bytes, kChunkBytes + kBlock);
   copies.empty_scratch();

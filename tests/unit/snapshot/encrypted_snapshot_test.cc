@@ -8,7 +8,7 @@
 namespace strata::snapshot {
 namespace {
 
-using chunks::kChunkBytes;
+using repository::kChunkBytes;
 
 constexpr uint64_t kDiskSize = 6 * kChunkBytes;
 const std::string kPlain = "these bytes are nobody's business";
@@ -185,15 +185,15 @@ TEST_F(EncryptedSnapshot, is_written_by_a_client_and_survives_a_restart_meanwhil
           .ok());
   ByteVector data(kChunkBytes);
   std::memcpy(&data[77], kPlain.data(), kPlain.size());
-  const chunks::ChunkId id = chunks::chunk_id(data);
+  const repository::ChunkId id = repository::chunk_id(data);
   const ByteVector zeroes(kChunkBytes);
   ASSERT_TRUE(uploads->put("up", 1, id, data).ok());
-  ASSERT_TRUE(uploads->put("up", 3, chunks::chunk_id(zeroes), zeroes).ok());
+  ASSERT_TRUE(uploads->put("up", 3, repository::chunk_id(zeroes), zeroes).ok());
   uploads = start();
   ASSERT_TRUE(uploads->put("up", 4, id, data).ok());
   std::string hashes;
   for (const Bytes bytes : {Bytes(data), Bytes(zeroes), Bytes(data)}) {
-    hashes += as_text(chunks::chunk_id(bytes).hash);
+    hashes += as_text(repository::chunk_id(bytes).hash);
   }
   EXPECT_EQ(uploads->complete("up", {.blocks = 3, .checksum = digest::sha256(as_bytes("no"))})
                 .error()

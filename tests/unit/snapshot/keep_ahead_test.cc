@@ -14,7 +14,7 @@
 namespace strata::snapshot {
 namespace {
 
-constexpr uint64_t kKeptSize = 3 * chunks::kChunkBytes;
+constexpr uint64_t kKeptSize = 3 * repository::kChunkBytes;
 constexpr uint64_t kKeptBlock = CopySet::kBlockBytes;
 
 TEST(KeepAhead, keeps_all_of_a_chunk_that_is_written_to_again) {
@@ -38,7 +38,7 @@ TEST(KeepAhead, keeps_all_of_a_chunk_that_is_written_to_again) {
   };
   overwrite(0);
   overwrite(5 * kKeptBlock);
-  overwrite(chunks::kChunkBytes);  // once: not worth a second copy
+  overwrite(repository::kChunkBytes);  // once: not worth a second copy
 
   std::thread keeper([&] {
     const auto own = BlockingIo::open(*device).value();
@@ -47,13 +47,14 @@ TEST(KeepAhead, keeps_all_of_a_chunk_that_is_written_to_again) {
   while (copies.plan(9 * kKeptBlock, kKeptBlock).keep != CopySet::Keep::kNothing) {
     std::this_thread::yield();
   }
-  EXPECT_EQ(copies.plan(chunks::kChunkBytes + kKeptBlock, kKeptBlock).keep, CopySet::Keep::kBlocks);
+  EXPECT_EQ(copies.plan(repository::kChunkBytes + kKeptBlock, kKeptBlock).keep,
+            CopySet::Keep::kBlocks);
   copies.end_keeping_ahead();
   keeper.join();
   fill(9 * kKeptBlock, kKeptBlock, 3);
 
   auto buffer = ChunkBuffer::create().value();
-  const ByteVector wanted(chunks::kChunkBytes, std::byte{1});
+  const ByteVector wanted(repository::kChunkBytes, std::byte{1});
   size_t count = 0;
   for (auto chunk = copies.next(*image, buffer.bytes()).value(); chunk;
        chunk = copies.next(*image, buffer.bytes()).value()) {
@@ -68,14 +69,14 @@ TEST(KeepAhead, keeps_all_of_a_chunk_that_is_written_to_again) {
 TEST(KeepAhead, marks_neighbours_together_once_many_have_changed) {
   testing::SnapshotFixture ground;
   constexpr uint64_t kChunks = kRegionChunks + 2;
-  ASSERT_TRUE(ground.catalog().create("db", kChunks * chunks::kChunkBytes).ok());
+  ASSERT_TRUE(ground.catalog().create("db", kChunks * repository::kChunkBytes).ok());
   const auto write_to = [&](uint64_t chunks_written, uint8_t value) {
     const auto lease = ground.catalog().lease("db").value();
     testing::BlockIo io(lease->device());
     testing::AlignedBuffer data(4096);
     std::memset(data.bytes().data(), value, 4096);
     for (uint64_t chunk = 0; chunk < chunks_written; ++chunk) {
-      ASSERT_EQ(io.write(chunk * chunks::kChunkBytes, data.bytes()), 0);
+      ASSERT_EQ(io.write(chunk * repository::kChunkBytes, data.bytes()), 0);
     }
   };
   const auto bytes_read = [&](const std::string& snapshot) {
@@ -84,13 +85,13 @@ TEST(KeepAhead, marks_neighbours_together_once_many_have_changed) {
     return ground.service().jobs().show(*job)->total_bytes;
   };
   write_to(kChunks, 1);
-  EXPECT_EQ(bytes_read("s0"), kChunks * chunks::kChunkBytes);
+  EXPECT_EQ(bytes_read("s0"), kChunks * repository::kChunkBytes);
   write_to(kRegionMarkedMin, 2);
-  EXPECT_EQ(bytes_read("s1"), kRegionMarkedMin * chunks::kChunkBytes);
+  EXPECT_EQ(bytes_read("s1"), kRegionMarkedMin * repository::kChunkBytes);
   write_to(kRegionMarkedMin + 1, 3);
-  EXPECT_EQ(bytes_read("s2"), kRegionChunks * chunks::kChunkBytes);
+  EXPECT_EQ(bytes_read("s2"), kRegionChunks * repository::kChunkBytes);
   EXPECT_EQ(ground.service().diff("s1", "s2", "own")->front().length,
-            (kRegionMarkedMin + 1) * chunks::kChunkBytes);
+            (kRegionMarkedMin + 1) * repository::kChunkBytes);
   EXPECT_TRUE(ground.snapshot_bytes("s2") == ground.volume_bytes("db"));
 }
 

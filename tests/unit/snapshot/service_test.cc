@@ -14,7 +14,7 @@
 namespace strata::snapshot {
 namespace {
 
-using chunks::kChunkBytes;
+using repository::kChunkBytes;
 using testing::AlignedBuffer;
 using testing::BlockIo;
 
@@ -66,7 +66,7 @@ TEST_F(SnapshotTest, the_next_one_reads_and_stores_only_what_changed) {
   EXPECT_EQ(service().show("s2", "own")->parent_id, service().show("s1", "own")->id);
   EXPECT_EQ(service().show("s2", "own")->new_bytes, kChunkBytes);
   EXPECT_TRUE(snapshot_bytes("s2") == volume_bytes("db"));
-  const std::vector<chunks::ChangedRange> wanted = {{3 * kChunkBytes, kChunkBytes}};
+  const std::vector<repository::ChangedRange> wanted = {{3 * kChunkBytes, kChunkBytes}};
   EXPECT_EQ(service().diff("s1", "s2", "own").value(), wanted);
 }
 
@@ -97,8 +97,8 @@ TEST_F(SnapshotTest, what_fails_leaves_no_snapshot_and_forgets_no_change) {
   fill("db", 0, kServiceSize, 1);
   ASSERT_TRUE(snapshot("db", "s1").ok());
   fill("db", 2 * kChunkBytes, 4096, 2);
-  place().set_refuse([](chunks::MemoryPlace::Call call, const std::string& key) -> Status {
-    if (call == chunks::MemoryPlace::Call::kPut && key.starts_with("chunks/")) {
+  place().set_refuse([](repository::MemoryPlace::Call call, const std::string& key) -> Status {
+    if (call == repository::MemoryPlace::Call::kPut && key.starts_with("chunks/")) {
       return Error(Code::kIo, "refused");
     }
     return {};
@@ -232,8 +232,8 @@ TEST_F(SnapshotTest, a_chunk_that_cannot_be_fetched_is_an_error_of_that_request_
   BlockIo io(lease->device());
   AlignedBuffer data(4096);
   ASSERT_EQ(io.read(0, data.bytes()), 0);
-  place().set_refuse([](chunks::MemoryPlace::Call call, const std::string&) -> Status {
-    if (call == chunks::MemoryPlace::Call::kGet) return Error(Code::kTimeout, "slow");
+  place().set_refuse([](repository::MemoryPlace::Call call, const std::string&) -> Status {
+    if (call == repository::MemoryPlace::Call::kGet) return Error(Code::kTimeout, "slow");
     return {};
   });
   EXPECT_EQ(io.read(kChunkBytes, data.bytes()), -EIO);
@@ -250,7 +250,7 @@ TEST_F(SnapshotTest, a_damaged_chunk_is_never_given_out) {
   fill("db", 0, kChunkBytes, 1);
   ASSERT_TRUE(snapshot("db", "s1").ok());
   const ByteVector chunk(kChunkBytes, std::byte{1});
-  place().flip_bit(chunks::chunk_key(chunks::chunk_id(chunk)), 4000);
+  place().flip_bit(repository::chunk_key(repository::chunk_id(chunk)), 4000);
   ASSERT_TRUE(service().restore("s1", "own", "copy").ok());
   AlignedBuffer data(4096);
   {
@@ -378,8 +378,9 @@ TEST_F(SnapshotTest, a_restored_volume_can_be_removed_while_it_is_fetched) {
 TEST_F(SnapshotTest, a_slow_place_holds_up_no_writer) {
   fill("db", 0, kServiceSize, 1);
   std::atomic<bool> go{false};
-  place().set_refuse([&](chunks::MemoryPlace::Call call, const std::string& key) -> Status {
-    while (call == chunks::MemoryPlace::Call::kPut && key.starts_with("chunks/") && !go.load()) {
+  place().set_refuse([&](repository::MemoryPlace::Call call, const std::string& key) -> Status {
+    while (call == repository::MemoryPlace::Call::kPut && key.starts_with("chunks/") &&
+           !go.load()) {
       std::this_thread::yield();
     }
     return {};
@@ -407,8 +408,8 @@ TEST_F(SnapshotTest, whatever_is_written_while_it_is_made_the_snapshot_is_the_in
     SeededRandom random(seed);
     std::atomic<int> permits{0};
     std::atomic<bool> go{false};
-    place().set_refuse([&](chunks::MemoryPlace::Call call, const std::string& key) -> Status {
-      if (call != chunks::MemoryPlace::Call::kPut || !key.starts_with("chunks/")) return {};
+    place().set_refuse([&](repository::MemoryPlace::Call call, const std::string& key) -> Status {
+      if (call != repository::MemoryPlace::Call::kPut || !key.starts_with("chunks/")) return {};
       while (permits.load() == 0 && !go.load()) std::this_thread::yield();
       --permits;
       return {};

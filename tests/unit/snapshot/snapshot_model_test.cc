@@ -14,7 +14,7 @@
 namespace strata::snapshot {
 namespace {
 
-using chunks::kChunkBytes;
+using repository::kChunkBytes;
 using testing::AlignedBuffer;
 using testing::BlockIo;
 
@@ -114,10 +114,11 @@ class World : public testing::SnapshotFixture {
     const bool failing = random_.below(3) == 0;
     if (failing) {
       uint64_t left = random_.below(12);
-      place().set_refuse([left](chunks::MemoryPlace::Call, const std::string&) mutable -> Status {
-        if (left-- == 0) return Error(Code::kIo, "refused");
-        return {};
-      });
+      place().set_refuse(
+          [left](repository::MemoryPlace::Call, const std::string&) mutable -> Status {
+            if (left-- == 0) return Error(Code::kIo, "refused");
+            return {};
+          });
     }
     const auto made = snapshot(volume, name);
     place().set_refuse(nullptr);

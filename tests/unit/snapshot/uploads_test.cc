@@ -14,13 +14,13 @@
 namespace strata::snapshot {
 namespace {
 
-using chunks::kChunkBytes;
+using repository::kChunkBytes;
 
 constexpr uint64_t kUploadSize = 8 * kChunkBytes;
 
 // As older releases wrote it.
 std::string upload_file(const std::string& name, const std::string& parent_id, uint64_t size_bytes,
-                        const std::map<uint32_t, chunks::ChunkId>& blocks) {
+                        const std::map<uint32_t, repository::ChunkId>& blocks) {
   std::string out = "strata-upload 1\nname " + name + "\nid " + std::string(32, 'c') + "\nsize " +
                     std::to_string(size_bytes) + "\nparent " + parent_id +
                     "\npatience 60\ncreated 5\n";
@@ -29,7 +29,7 @@ std::string upload_file(const std::string& name, const std::string& parent_id, u
   for (const auto& [index, id] : blocks) {
     std::array<std::byte, 44> record;
     store_little<uint32_t>(record.data(), index);
-    std::memcpy(&record[4], id.hash.data(), chunks::kHashBytes);
+    std::memcpy(&record[4], id.hash.data(), repository::kHashBytes);
     store_little<uint64_t>(&record[36], digest::xxh3(Bytes(record).first(36), ++number));
     out += as_text(record);
   }
@@ -55,7 +55,7 @@ class UploadTest : public ::testing::Test, protected testing::SnapshotFixture {
   // A chunk of that byte.
   Status put(const std::string& name, uint64_t index, int value) {
     const ByteVector bytes(kChunkBytes, std::byte(value));
-    return uploads_->put(name, index, chunks::chunk_id(bytes), bytes);
+    return uploads_->put(name, index, repository::chunk_id(bytes), bytes);
   }
   bool has(const std::string& name) { return uploads_->percent_of(name).value().has_value(); }
   // What the snapshot holds, a byte for each chunk.
@@ -97,7 +97,7 @@ TEST_F(UploadTest, refuses_a_claim_that_does_not_hold_and_goes_on) {
             kUploadMismatch);
   std::string all;
   for (const int value : {2, 1}) {
-    all += as_text(chunks::chunk_id(ByteVector(kChunkBytes, std::byte(value))).hash);
+    all += as_text(repository::chunk_id(ByteVector(kChunkBytes, std::byte(value))).hash);
   }
   std::string wrong = digest::sha256(as_bytes(all));
   wrong[0] = static_cast<char>(wrong[0] ^ 1);
@@ -113,7 +113,7 @@ TEST_F(UploadTest, begins_as_its_parent_even_if_that_is_deleted) {
   ASSERT_TRUE(begin("up2", "up1").ok());
   ASSERT_TRUE(service().remove("up1", "own").ok());
   snapshot::Repository& own = *service().repository("own").value();
-  chunks::Collector collector(own.store(), own.claims());
+  repository::Collector collector(own.store(), own.claims());
   EXPECT_EQ(collector.step().error().code, Code::kBusy) << "a snapshot is being written";
   ASSERT_TRUE(put("up2", 1, 0).ok());
   ASSERT_TRUE(put("up2", 2, 6).ok());
@@ -170,7 +170,7 @@ TEST_F(UploadTest, keeps_the_collector_away_however_long_it_takes) {
   ASSERT_TRUE(begin("up1").ok());
   io::ManualClock later;
   later.advance(std::chrono::years(100));
-  chunks::Claims of_another_server(place(), "0123", later);
+  repository::Claims of_another_server(place(), "0123", later);
   EXPECT_EQ(of_another_server.enter_collect().error().code, Code::kBusy);
 }
 
@@ -178,16 +178,16 @@ TEST_F(UploadTest, one_that_an_older_release_left_in_its_folder_is_completed) {
   ASSERT_TRUE(begin("up1").ok());
   ASSERT_TRUE(put("up1", 0, 5).ok());
   ASSERT_TRUE(uploads_->complete("up1", {.blocks = 1, .checksum = {}}).ok());
-  chunks::ChunkStore& store = service().repository("own").value()->store();
-  const chunks::Manifest parent = store.manifest("up1").value();
+  repository::ChunkStore& store = service().repository("own").value()->store();
+  const repository::Manifest parent = store.manifest("up1").value();
   const ByteVector block(kChunkBytes, std::byte{7});
-  ASSERT_TRUE(store.put_chunk(chunks::chunk_id(block), block).ok());
+  ASSERT_TRUE(store.put_chunk(repository::chunk_id(block), block).ok());
   const std::string file =
-      upload_file("old", parent.id, kUploadSize, {{3, chunks::chunk_id(block)}});
+      upload_file("old", parent.id, kUploadSize, {{3, repository::chunk_id(block)}});
   ASSERT_TRUE(io::create_directories(files_, folder_ / "uploads").ok());
   ASSERT_TRUE(io::write_file_atomic(files_, folder_ / "uploads/old", as_bytes(file)).ok());
   ASSERT_TRUE(io::write_file_atomic(files_, folder_ / "uploads/.old.parent",
-                                    chunks::encode_manifest(parent))
+                                    repository::encode_manifest(parent))
                   .ok());
   restart();
   EXPECT_TRUE(files_.list(folder_ / "uploads")->empty());
@@ -197,7 +197,7 @@ TEST_F(UploadTest, one_that_an_older_release_left_in_its_folder_is_completed) {
 }
 
 TEST(UploadFile, ends_at_its_first_bad_record_and_is_refused_with_a_bad_head) {
-  const chunks::ChunkId id = chunks::chunk_id(ByteVector(kChunkBytes));
+  const repository::ChunkId id = repository::chunk_id(ByteVector(kChunkBytes));
   const std::string good = upload_file("up", "-", kGiB, {{1, id}, {2, id}, {3, id}});
   const size_t head = upload_file("up", "-", kGiB, {}).size();
   EXPECT_EQ(decode_upload_file(as_bytes(good))->blocks.size(), 3U);
@@ -216,8 +216,8 @@ TEST(UploadFile, ends_at_its_first_bad_record_and_is_refused_with_a_bad_head) {
 TEST_F(UploadTest, after_a_restart_missing_chunks_are_noticed) {
   ASSERT_TRUE(begin("up1").ok());
   ASSERT_TRUE(put("up1", 3, 7).ok());
-  const auto id = chunks::chunk_id(ByteVector(kChunkBytes, std::byte{7}));
-  ASSERT_TRUE(place().remove(chunks::chunk_key(id)).ok());
+  const auto id = repository::chunk_id(ByteVector(kChunkBytes, std::byte{7}));
+  ASSERT_TRUE(place().remove(repository::chunk_key(id)).ok());
   restart();
   EXPECT_EQ(uploads_->complete("up1", {.blocks = 1, .checksum = {}}).error().code, Code::kCorrupt);
   EXPECT_TRUE(uploads_->abandon("up1").ok());
@@ -227,7 +227,8 @@ TEST_F(UploadTest, does_not_inherit_a_damaged_chunk_of_its_parent) {
   ASSERT_TRUE(begin("up1").ok());
   ASSERT_TRUE(put("up1", 3, 7).ok());
   ASSERT_TRUE(uploads_->complete("up1", {.blocks = 1, .checksum = {}}).ok());
-  place().flip_bit(chunks::chunk_key(chunks::chunk_id(ByteVector(kChunkBytes, std::byte{7}))), 9);
+  place().flip_bit(
+      repository::chunk_key(repository::chunk_id(ByteVector(kChunkBytes, std::byte{7}))), 9);
   ASSERT_FALSE(finish(service().verify("up1", "own")).ok());
   ASSERT_TRUE(begin("up2", "up1").ok());
   ASSERT_FALSE(uploads_->complete("up2", {.blocks = 0, .checksum = {}}).ok());

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 BannerInfo facts() {
@@ -16,7 +16,7 @@ BannerInfo facts() {
   out.region = "us-east-1";
   out.credentials = {std::string(kDevelopmentUser), std::string(kDevelopmentPassword), true, ""};
   out.store.replicas = 3;
-  replica::DriveStatus& drive = out.store.drives.emplace_back();
+  store::DriveStatus& drive = out.store.drives.emplace_back();
   drive.path = "./strata-data/drive1";
   drive.id = "c5b4375543452bb08b3644323a1c3146";
   drive.capacity_bytes = 2 * kGiB;
@@ -73,7 +73,7 @@ TEST(Banner, says_that_a_success_is_not_flushed_yet) {
 
 TEST(Banner, a_folder_that_is_not_used_is_named_and_is_none_of_the_drives) {
   BannerInfo more = facts();
-  replica::DriveStatus& left_out = more.store.drives.emplace_back();
+  store::DriveStatus& left_out = more.store.drives.emplace_back();
   left_out.path = "./strata-data/drive2";
   left_out.state = "not used: it has left the cluster";
   const std::string text = banner(more);
@@ -83,11 +83,11 @@ TEST(Banner, a_folder_that_is_not_used_is_named_and_is_none_of_the_drives) {
 }
 
 // One drive in service for each filesystem named.
-replica::StoreStatus drives_on(std::initializer_list<uint64_t> filesystems) {
-  replica::StoreStatus store;
+store::StoreStatus drives_on(std::initializer_list<uint64_t> filesystems) {
+  store::StoreStatus store;
   store.replicas = 3;
   for (const uint64_t filesystem : filesystems) {
-    replica::DriveStatus& drive = store.drives.emplace_back();
+    store::DriveStatus& drive = store.drives.emplace_back();
     drive.id = "c5b4375543452bb08b3644323a1c3146";
     drive.in_service = true;
     drive.filesystem = filesystem;
@@ -163,4 +163,4 @@ TEST(Banner, nbd_with_tls_required_is_shown_as_such_and_tried_over_the_unix_sock
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

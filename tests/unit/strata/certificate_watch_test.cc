@@ -6,7 +6,7 @@
 #include "tests/support/self_signed.h"
 #include "tests/support/temp_folder.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 using strata::testing::PemPair;
@@ -95,4 +95,4 @@ TEST_F(Certificates, a_client_authority_is_read_and_a_wrong_one_named) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

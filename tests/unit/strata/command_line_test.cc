@@ -3,7 +3,7 @@
 #include "strata/command_line.h"
 #include "strata/options/options.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct Outcome {
@@ -82,4 +82,4 @@ TEST(CommandLine, no_server_is_status_3) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

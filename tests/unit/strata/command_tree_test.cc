@@ -7,7 +7,7 @@
 #include "strata/cli/manual.h"
 #include "strata/command_line.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 struct Said {
@@ -64,4 +64,4 @@ TEST(CommandTree, a_manual_page_has_a_verbs_actions_with_their_options) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

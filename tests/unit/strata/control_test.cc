@@ -14,7 +14,7 @@
 #include "strata/control/control_volumes.h"
 #include "tests/support/temp_folder.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 using Folder = strata::testing::TempFolder;
@@ -27,7 +27,7 @@ class Control : public ::testing::Test {
     loops_ = *async::LoopThreads::start(2);
     handler_ = std::make_unique<ControlApi>(pool_, [] { return nlohmann::json{{"version", "0"}}; });
     handler_->mount(kVolumesPath, volumes_route(exports::VolumeService(*catalog_)));
-    server_ = std::make_unique<front::WebServer>(
+    server_ = std::make_unique<gateway::WebServer>(
         "control", *loops_, *async::Listener::unix_socket(control_socket_path(folder_.path())),
         *handler_, registry_, http::ServerLimits{});
     server_->start();
@@ -56,7 +56,7 @@ class Control : public ::testing::Test {
   std::unique_ptr<volume::Catalog> catalog_;
   std::unique_ptr<async::LoopThreads> loops_;
   std::unique_ptr<ControlApi> handler_;
-  std::unique_ptr<front::WebServer> server_;
+  std::unique_ptr<gateway::WebServer> server_;
 };
 
 TEST_F(Control, a_volume_is_made_listed_shown_and_deleted) {
@@ -138,7 +138,7 @@ class Admin : public ::testing::Test {
  protected:
   void SetUp() override {
     loops_ = *async::LoopThreads::start(1);
-    server_ = std::make_unique<front::WebServer>(
+    server_ = std::make_unique<gateway::WebServer>(
         "admin", *loops_, *async::Listener::unix_socket(folder_.path() + "/a"), handler_, registry_,
         http::ServerLimits{});
     server_->start();
@@ -162,7 +162,7 @@ class Admin : public ::testing::Test {
                       return ready_ ? Readiness{true, "ready"} : Readiness{false, "no drives"};
                     }};
   std::unique_ptr<async::LoopThreads> loops_;
-  std::unique_ptr<front::WebServer> server_;
+  std::unique_ptr<gateway::WebServer> server_;
 };
 
 TEST_F(Admin, health_is_served_under_both_names) {
@@ -209,4 +209,4 @@ TEST(DataFolder, a_second_server_is_refused_with_the_process_of_the_first) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -2,7 +2,7 @@
 
 #include "tests/unit/exports/ublk_fixture.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 using exports::ServedByUblk;
@@ -26,4 +26,4 @@ TEST_F(ServedByUblk, the_control_socket_makes_lists_and_ends_devices) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -4,7 +4,7 @@
 
 #include <map>
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 using Variables = std::map<std::string, std::string>;
@@ -137,4 +137,4 @@ TEST(ChooseCredentials, unfit_keys_are_refused_without_showing_them) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -7,7 +7,7 @@
 #include "strata/options/options.h"
 #include "tests/support/source_path.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 std::string read_text(const std::string& path) {
@@ -43,4 +43,4 @@ TEST(Documentation, names_keys_and_variables_are_unique) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

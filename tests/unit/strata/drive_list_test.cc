@@ -4,7 +4,7 @@
 
 #include "tests/disk/memory_file_system.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 using Paths = std::vector<std::string>;
@@ -59,4 +59,4 @@ TEST_F(DriveListTest, a_file_that_is_not_as_it_was_written_is_refused) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

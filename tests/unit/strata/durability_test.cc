@@ -11,7 +11,7 @@
 #include "strata/command_line.h"
 #include "tests/support/source_path.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // What the program prints for a command line; its exit status too.
@@ -52,22 +52,22 @@ TEST(DurabilityDocument, every_output_in_it_is_what_the_command_prints) {
 }
 
 TEST(DurabilityArguments, the_defaults_are_the_models_own_but_for_sizes_in_powers_of_1024) {
-  const durability::DurabilityInput question = durability::parse_durability({}).value();
-  EXPECT_EQ(question.model.drives, durability::Model().drives);
-  EXPECT_DOUBLE_EQ(question.model.afr, durability::Model().afr);
+  const loss_model::DurabilityInput question = loss_model::parse_durability({}).value();
+  EXPECT_EQ(question.model.drives, loss_model::Model().drives);
+  EXPECT_DOUBLE_EQ(question.model.afr, loss_model::Model().afr);
   EXPECT_DOUBLE_EQ(question.model.capacity_bytes, std::ldexp(4, 40));
   EXPECT_DOUBLE_EQ(question.model.rebuild_bytes_per_s, std::ldexp(100, 20));
-  EXPECT_DOUBLE_EQ(question.model.scrub_s, durability::Model().scrub_s);
+  EXPECT_DOUBLE_EQ(question.model.scrub_s, loss_model::Model().scrub_s);
 }
 
 TEST(DurabilityArguments, what_is_wrong_is_refused_with_the_name_of_the_option) {
   const auto message = [](auto change) {
-    durability::DurabilityArguments arguments;
+    loss_model::DurabilityArguments arguments;
     change(arguments);
-    const auto parsed = durability::parse_durability(arguments);
+    const auto parsed = loss_model::parse_durability(arguments);
     return parsed.ok() ? std::string("accepted") : parsed.error().message;
   };
-  using A = durability::DurabilityArguments;
+  using A = loss_model::DurabilityArguments;
   EXPECT_TRUE(message([](A& a) { a.afr = "often"; }).starts_with("--afr: "));
   EXPECT_TRUE(message([](A& a) { a.drives = "three"; }).starts_with("--drives: "));
   EXPECT_TRUE(message([](A& a) { a.capacity = "4XB"; }).starts_with("--capacity: "));
@@ -91,10 +91,10 @@ TEST(DurabilityReport, json_has_both_ways_side_by_side) {
 }
 
 TEST(DurabilityReport, nines_count_what_they_say) {
-  EXPECT_NEAR(durability::nines_of(1e-11), 11, 1e-12);
-  EXPECT_EQ(durability::nines_of(1), 0);
-  EXPECT_TRUE(std::isinf(durability::nines_of(0)));
+  EXPECT_NEAR(loss_model::nines_of(1e-11), 11, 1e-12);
+  EXPECT_EQ(loss_model::nines_of(1), 0);
+  EXPECT_TRUE(std::isinf(loss_model::nines_of(0)));
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -20,7 +20,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/source_path.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 std::string read_document(const std::string& name) {
@@ -120,10 +120,10 @@ TEST(FormatDocuments, the_rows_of_the_object_format_decode_as_told) {
   EXPECT_EQ(*simple.find("metadata"), "x: y");
   EXPECT_EQ(*simple.find("checksum"), "CRC32 3610a686");
   const std::string version_name = bytes_behind(document, "A version of `a/b` that is not current");
-  EXPECT_EQ(version_name, object::rows::version("demo", "a/b", replica::Sequence(8)));
+  EXPECT_EQ(version_name, object::rows::version("demo", "a/b", store::Sequence(8)));
   const Description version = show(version_name, "one tag and a retention. Its value");
   EXPECT_EQ(*version.find("version"), "AAECAwQFBgcICQoLDA0OD4NV46b2F3DT");
-  EXPECT_EQ(object::stamp_of_version_id(*version.find("version")), replica::Sequence(8));
+  EXPECT_EQ(object::stamp_of_version_id(*version.find("version")), store::Sequence(8));
   EXPECT_EQ(*version.find("owner"), "000000000001");
   EXPECT_EQ(*version.find("tag"), "team: blue");
   EXPECT_EQ(*version.find("retention"), "governance until 1700000000123 ms since 1970");
@@ -176,27 +176,27 @@ TEST(FormatDocuments, the_data_key_of_the_encrypted_examples_opens_and_decrypts_
   ASSERT_TRUE(key.ok()) << key.error().message;
   EXPECT_EQ(std::to_integer<int>(key->bytes().front()), 0x20);
   EXPECT_EQ(std::to_integer<int>(key->bytes().back()), 0x3f);
-  const auto manifest = chunks::decode_manifest(
+  const auto manifest = repository::decode_manifest(
       as_bytes(bytes_behind(read_document("snapshot-format.md"), "example there:")));
   ASSERT_TRUE(manifest.ok()) << manifest.error().message;
   EXPECT_EQ(manifest->data_key, metadata->data_key);
-  ByteVector ones(chunks::kChunkBytes, std::byte{1});
-  cipher::SectorCipher(*key).encrypt(chunks::kChunkBytes, ones, ones);
+  ByteVector ones(repository::kChunkBytes, std::byte{1});
+  cipher::SectorCipher(*key).encrypt(repository::kChunkBytes, ones, ones);
   ASSERT_NE(manifest->find(1), nullptr);
-  EXPECT_EQ(*manifest->find(1), chunks::chunk_id(ones));
+  EXPECT_EQ(*manifest->find(1), repository::chunk_id(ones));
 }
 
 TEST(FormatDocuments, the_manifest_and_the_tracking_of_the_snapshot_format_decode_as_told) {
   const std::string document = read_document("snapshot-format.md");
   const auto manifest =
-      chunks::decode_manifest(as_bytes(bytes_behind(document, "512 KiB of the byte 0x01:")));
+      repository::decode_manifest(as_bytes(bytes_behind(document, "512 KiB of the byte 0x01:")));
   ASSERT_TRUE(manifest.ok()) << manifest.error().message;
   EXPECT_EQ(manifest->name, "db-1");
   EXPECT_EQ(manifest->volume_name, "db");
   EXPECT_EQ(manifest->size_bytes, kMiB);
-  const ByteVector ones(chunks::kChunkBytes, std::byte{1});
+  const ByteVector ones(repository::kChunkBytes, std::byte{1});
   ASSERT_NE(manifest->find(1), nullptr);
-  EXPECT_EQ(*manifest->find(1), chunks::chunk_id(ones));
+  EXPECT_EQ(*manifest->find(1), repository::chunk_id(ones));
   EXPECT_EQ(manifest->find(0), nullptr);
   const auto tracking =
       snapshot::decode_tracking(as_bytes(block_of(document, "strata-tracking 1")));
@@ -206,4 +206,4 @@ TEST(FormatDocuments, the_manifest_and_the_tracking_of_the_snapshot_format_decod
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

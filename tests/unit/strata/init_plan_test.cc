@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr std::string_view kWhole = R"(
@@ -102,4 +102,4 @@ TEST(InitPlan, what_is_wrong_is_named) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

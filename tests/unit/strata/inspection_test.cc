@@ -10,7 +10,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/temp_folder.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 void write(io::FileSystem& files, const std::string& path, std::string_view text) {
@@ -102,4 +102,4 @@ TEST(Printable, keeps_text_and_escapes_the_rest) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

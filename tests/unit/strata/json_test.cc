@@ -4,7 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 TEST(Json, what_is_too_long_too_deep_or_broken_is_refused) {
@@ -43,4 +43,4 @@ TEST(Json, bytes_that_are_not_text_are_written_as_text) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -7,7 +7,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/manual_clock.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 class Keys : public ::testing::Test {
@@ -63,4 +63,4 @@ TEST_F(Keys, refuse_what_they_do_not_know) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

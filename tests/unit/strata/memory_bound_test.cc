@@ -7,7 +7,7 @@
 #include "common/base/bytes.h"
 #include "strata/options/options.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr uint64_t kMachine = 8 * kGiB;
@@ -74,4 +74,4 @@ TEST(MemoryBound, a_tiny_group_leaves_what_the_server_needs) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

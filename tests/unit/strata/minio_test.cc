@@ -8,7 +8,7 @@
 #include "strata/serve/minio_variables.h"
 #include "tests/support/temp_folder.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 using Texts = std::vector<std::string>;
@@ -128,4 +128,4 @@ TEST_F(MinioVariablesTest, what_has_no_effect_is_named_unless_it_is_off) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

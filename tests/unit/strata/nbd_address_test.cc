@@ -7,7 +7,7 @@
 #include "common/runtime/async/socket.h"
 #include "tests/support/temp_folder.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 TEST(NbdAddress, what_means_something_in_a_uri_is_encoded) {
@@ -40,4 +40,4 @@ TEST(NbdAddress, an_address_of_ipv6_is_named_as_each_program_takes_it) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

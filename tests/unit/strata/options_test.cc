@@ -6,7 +6,7 @@
 
 #include "common/base/bytes.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 size_t option(std::string_view key) {
@@ -339,4 +339,4 @@ TEST(Options, what_is_not_given_follows_from_the_memory) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 // Each runs in a process of its own, because signals and limits belong to the whole process: in one
@@ -75,4 +75,4 @@ TEST(Process, its_memory_is_known) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace strata::outside {
+namespace strata::s3_backend {
 namespace {
 
 TEST(S3Endpoint, is_a_bucket_a_prefix_and_an_http_address) {
@@ -30,4 +30,4 @@ TEST(S3Endpoint, what_is_none_is_refused) {
 }
 
 }  // namespace
-}  // namespace strata::outside
+}  // namespace strata::s3_backend

@@ -5,7 +5,7 @@
 #include "strata/control/public_bucket.h"
 #include "tests/support/object_fixture.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr const char* kAccount = "000000000001";
@@ -77,4 +77,4 @@ TEST_F(SnapshotBucket, beside_it_a_bucket_is_opened_and_closed_unless_it_has_a_p
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -6,7 +6,7 @@
 #include "tests/support/block_exports.h"
 #include "tests/support/temp_folder.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 constexpr int64_t kPid = 4242;
@@ -62,4 +62,4 @@ TEST_F(SocketActivation, refuses_numbers_that_are_none_and_descriptors_that_do_n
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

@@ -12,7 +12,7 @@
 #include "strata/control/control_api.h"
 #include "tests/support/temp_folder.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 using Words = std::vector<std::string>;
@@ -69,7 +69,7 @@ class Terminal : public ::testing::Test {
     handler_->mount("/v1", [](const auto&, const auto&, const auto&) {
       return ControlResponse{200, tricky_answer().dump()};
     });
-    server_ = std::make_unique<front::WebServer>(
+    server_ = std::make_unique<gateway::WebServer>(
         "control", *loops_, *async::Listener::unix_socket(control_socket_path(folder_.path())),
         *handler_, registry_, http::ServerLimits{});
     server_->start();
@@ -93,7 +93,7 @@ class Terminal : public ::testing::Test {
   async::BlockingPool pool_{"test", 1};
   std::unique_ptr<async::LoopThreads> loops_;
   std::unique_ptr<ControlApi> handler_;
-  std::unique_ptr<front::WebServer> server_;
+  std::unique_ptr<gateway::WebServer> server_;
 };
 
 TEST_F(Terminal, text_of_users_stays_text_in_every_verb) {
@@ -144,4 +144,4 @@ TEST_F(Terminal, programs_get_every_text_as_it_is) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

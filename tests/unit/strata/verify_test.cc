@@ -16,7 +16,7 @@
 #include "tests/support/manual_clock.h"
 #include "tests/support/replica_fixture.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 using drive::Index;
@@ -117,7 +117,7 @@ TEST_F(Verify, a_receipt_names_every_copy_with_the_checksum_of_its_bytes) {
 
 TEST_F(Verify, what_the_scrub_has_verified_says_since_when_until_it_is_written_anew) {
   put("large", random_text(1, 300'000));
-  replica::Scrub& scrub = fixture_.store().scrub();
+  store::local::Scrub& scrub = fixture_.store().scrub();
   const int64_t began = clock_.wall_now().time_since_epoch().count();
   scrub.begin();
   while (scrub.step().value().more) continue;
@@ -210,4 +210,4 @@ TEST_F(Verify, what_is_not_there_and_what_is_no_request_are_errors) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

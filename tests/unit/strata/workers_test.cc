@@ -7,7 +7,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/manual_clock.h"
 
-namespace strata::roof {
+namespace strata::app {
 namespace {
 
 class Idler final : public worker::Worker {
@@ -73,4 +73,4 @@ TEST_F(Workers, refuse_what_they_do_not_know) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::app

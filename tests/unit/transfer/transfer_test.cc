@@ -4,7 +4,7 @@
 #include "objstore/object/records/soft_delete.h"
 #include "tests/support/object_fixture.h"
 
-namespace strata::transfer {
+namespace strata::migration {
 namespace {
 
 using testing::MemoryStore;
@@ -88,35 +88,35 @@ TEST_F(TransferTest, everything_is_there_afterwards) {
 }
 
 // A store whose scans find nothing, and say nothing of it.
-class StoreThatScansShort final : public replica::Store {
+class StoreThatScansShort final : public store::Store {
  public:
-  explicit StoreThatScansShort(replica::Store& real) : real_(real) {}
-  replica::Sequence next_stamp() override { return real_.next_stamp(); }
-  async::Task<Result<std::optional<replica::Row>>> get(std::string placement,
-                                                       std::string key) override {
+  explicit StoreThatScansShort(store::Store& real) : real_(real) {}
+  store::Sequence next_stamp() override { return real_.next_stamp(); }
+  async::Task<Result<std::optional<store::Row>>> get(std::string placement,
+                                                     std::string key) override {
     return real_.get(std::move(placement), std::move(key));
   }
-  async::Task<Result<std::vector<replica::Row>>> scan(replica::ScanRequest) override {
-    co_return std::vector<replica::Row>();
+  async::Task<Result<std::vector<store::Row>>> scan(store::ScanRequest) override {
+    co_return std::vector<store::Row>();
   }
-  async::Task<Result<std::unique_ptr<replica::BlobWriter>>> create_blob(
+  async::Task<Result<std::unique_ptr<store::BlobWriter>>> create_blob(
       std::string placement, std::optional<uint64_t> bytes) override {
     return real_.create_blob(std::move(placement), bytes);
   }
   async::Task<Result<std::unique_ptr<async::ByteSource>>> read_blob(std::string placement,
-                                                                    replica::BlobRef blob,
+                                                                    store::BlobRef blob,
                                                                     uint64_t offset,
                                                                     uint64_t length) override {
     return real_.read_blob(std::move(placement), blob, offset, length);
   }
-  async::Task<Result<replica::Sequence>> commit(replica::Mutation mutation) override {
+  async::Task<Result<store::Sequence>> commit(store::Mutation mutation) override {
     return real_.commit(std::move(mutation));
   }
-  std::unique_ptr<replica::ReadPin> pin() override { return real_.pin(); }
-  [[nodiscard]] replica::StoreStatus status() const override { return real_.status(); }
+  std::unique_ptr<store::ReadPin> pin() override { return real_.pin(); }
+  [[nodiscard]] store::StoreStatus status() const override { return real_.status(); }
 
  private:
-  replica::Store& real_;
+  store::Store& real_;
 };
 
 TEST_F(TransferTest, a_short_scan_of_the_source_removes_nothing_from_the_target) {
@@ -240,4 +240,4 @@ TEST_F(TransferTest, a_store_that_is_closed_refuses_changes_and_is_read) {
 }
 
 }  // namespace
-}  // namespace strata::transfer
+}  // namespace strata::migration

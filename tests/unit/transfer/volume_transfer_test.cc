@@ -4,7 +4,7 @@
 
 #include "tests/support/snapshot_fixture.h"
 
-namespace strata::transfer {
+namespace strata::migration {
 namespace {
 
 class VolumeTransferTest : public ::testing::Test {
@@ -123,4 +123,4 @@ TEST(RangeSet, too_many_ranges_become_fewer_that_hold_them_all) {
 }
 
 }  // namespace
-}  // namespace strata::transfer
+}  // namespace strata::migration

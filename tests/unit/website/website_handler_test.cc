@@ -36,9 +36,9 @@ class Website : public testing::ObjectFixture {
   }
   void configure(const std::string& inside) {
     const auto parsed =
-        settings::parse_website("<WebsiteConfiguration>" + inside + "</WebsiteConfiguration>");
+        bucket_config::parse_website("<WebsiteConfiguration>" + inside + "</WebsiteConfiguration>");
     ASSERT_TRUE(parsed.ok()) << parsed.error().to_string();
-    set(BucketSetting::kWebsite, settings::render_website(*parsed));
+    set(BucketSetting::kWebsite, bucket_config::render_website(*parsed));
   }
 
   Reply visit(const std::string& path, Headers headers = {}, const std::string& method = "GET",
@@ -62,7 +62,7 @@ class Website : public testing::ObjectFixture {
 
   iam::Directory directory_{store, {access::kRootAccount, s3::kKey, s3::kSecret}};
   WebsiteProtocol dialect_{{objects, directory_, clock}, {"localhost"}, random};
-  front::Pipeline handler_{dialect_};
+  gateway::Pipeline handler_{dialect_};
 };
 
 TEST_F(Website, the_root_and_folders_show_their_index_documents) {

@@ -14,7 +14,7 @@
 #include "common/base/bytes.h"
 #include "common/base/result.h"
 
-namespace strata::chunks {
+namespace strata::repository {
 
 struct BackendObject {
   std::string key;
@@ -71,4 +71,4 @@ class RepositoryBackend {
   [[nodiscard]] virtual int64_t damage_seen_ms() { return 0; }
 };
 
-}  // namespace strata::chunks
+}  // namespace strata::repository

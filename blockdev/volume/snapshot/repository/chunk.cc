@@ -7,7 +7,7 @@
 #include "common/base/codec/text.h"
 #include "common/base/digest/checksum.h"
 
-namespace strata::chunks {
+namespace strata::repository {
 
 std::string ChunkId::to_hex() const {
   return codec::to_hex(Bytes(hash));
@@ -30,4 +30,4 @@ std::optional<ChunkId> parse_chunk_id(std::string_view text) {
   return id;
 }
 
-}  // namespace strata::chunks
+}  // namespace strata::repository

@@ -11,7 +11,7 @@
 
 #include "common/base/bytes.h"
 
-namespace strata::chunks {
+namespace strata::repository {
 
 // The size of EBS's snapshot blocks. The last chunk of a volume is filled up with zeroes.
 inline constexpr uint64_t kChunkBytes = 512 * kKiB;
@@ -40,4 +40,4 @@ struct ChunkId {
   return size_bytes - start < kChunkBytes ? size_bytes - start : kChunkBytes;
 }
 
-}  // namespace strata::chunks
+}  // namespace strata::repository

@@ -6,7 +6,7 @@
 #include "common/base/check.h"
 #include "common/base/log.h"
 
-namespace strata::chunks {
+namespace strata::repository {
 namespace {
 
 std::string manifest_key(const std::string& name) {
@@ -168,4 +168,4 @@ Result<std::vector<StoredManifest>> ChunkStore::list_manifests() {
   }
 }
 
-}  // namespace strata::chunks
+}  // namespace strata::repository

@@ -19,7 +19,7 @@
 #include "blockdev/volume/snapshot/repository/manifest.h"
 #include "common/base/mutex.h"
 
-namespace strata::chunks {
+namespace strata::repository {
 
 inline constexpr std::string_view kChunksPrefix = "chunks/";
 inline constexpr std::string_view kManifestsPrefix = "snapshots/";
@@ -91,4 +91,4 @@ class ChunkStore {
 // "chunks/ab/abcd..."
 [[nodiscard]] std::string chunk_key(const ChunkId& id);
 
-}  // namespace strata::chunks
+}  // namespace strata::repository

@@ -6,7 +6,7 @@
 #include "blockdev/volume/snapshot/repository/chunk_store.h"
 #include "common/base/log.h"
 
-namespace strata::chunks {
+namespace strata::repository {
 namespace {
 
 std::string damage_key(const ChunkId& id) {
@@ -102,4 +102,4 @@ Result<std::vector<uint32_t>> ChunkStore::suspect_chunks(const Manifest& manifes
   return out;
 }
 
-}  // namespace strata::chunks
+}  // namespace strata::repository

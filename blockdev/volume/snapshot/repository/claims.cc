@@ -9,7 +9,7 @@
 #include "blockdev/volume/snapshot/repository/chunk_store.h"
 #include "common/base/random.h"
 
-namespace strata::chunks {
+namespace strata::repository {
 namespace {
 
 constexpr std::string_view kVolumes = "claims/volume-";
@@ -245,4 +245,4 @@ Status Claims::clean(const IsNeeded& is_needed) {
   return {};
 }
 
-}  // namespace strata::chunks
+}  // namespace strata::repository

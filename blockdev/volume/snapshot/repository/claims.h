@@ -32,7 +32,7 @@
 #include "common/runtime/io/clock.h"
 #include "common/runtime/worker/peers.h"
 
-namespace strata::chunks {
+namespace strata::repository {
 
 // Key prefixes.
 inline constexpr std::string_view kCreateClaims = "claims/create-";
@@ -142,4 +142,4 @@ class Claims {
   std::atomic<bool> reached_{false};  // a claim has been written
 };
 
-}  // namespace strata::chunks
+}  // namespace strata::repository

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-namespace strata::chunks {
+namespace strata::repository {
 
 Collector::~Collector() {
   if (phase_ != Phase::kIdle) (void)claims_.leave_collect(claim_);
@@ -149,4 +149,4 @@ Result<bool> Collector::sweep_page() {
   return true;
 }
 
-}  // namespace strata::chunks
+}  // namespace strata::repository

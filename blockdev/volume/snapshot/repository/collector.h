@@ -16,7 +16,7 @@
 #include "blockdev/volume/snapshot/repository/chunk_store.h"
 #include "blockdev/volume/snapshot/repository/claims.h"
 
-namespace strata::chunks {
+namespace strata::repository {
 
 // Chunks that the manifests of one backend may name together: 4 TiB of different data.
 inline constexpr size_t kMarkedChunksMax = 8 * kMiB;
@@ -65,4 +65,4 @@ class Collector {
   std::set<std::string> unlisted_;  // names that are still to be asked for
 };
 
-}  // namespace strata::chunks
+}  // namespace strata::repository

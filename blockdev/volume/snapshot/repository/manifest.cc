@@ -10,7 +10,7 @@
 #include "common/base/digest/checksum.h"
 #include "common/base/parse.h"
 
-namespace strata::chunks {
+namespace strata::repository {
 namespace {
 
 constexpr std::string_view kMagic = "STRASNAP";
@@ -262,4 +262,4 @@ std::vector<ChangedRange> changed_ranges(const Manifest& from, const Manifest& t
   return out;
 }
 
-}  // namespace strata::chunks
+}  // namespace strata::repository

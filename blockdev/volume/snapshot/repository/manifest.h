@@ -13,7 +13,7 @@
 #include "common/base/crypto/sealed_key.h"
 #include "common/base/result.h"
 
-namespace strata::chunks {
+namespace strata::repository {
 
 inline constexpr uint32_t kManifestVersion = 2;
 inline constexpr size_t kSnapshotNameBytesMax = 128;
@@ -66,4 +66,4 @@ struct ChangedRange {
 // The ranges where `to` differs from `from`: ascending, merged, and clipped to the larger size.
 [[nodiscard]] std::vector<ChangedRange> changed_ranges(const Manifest& from, const Manifest& to);
 
-}  // namespace strata::chunks
+}  // namespace strata::repository

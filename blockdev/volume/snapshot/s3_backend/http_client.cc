@@ -9,7 +9,7 @@
 
 #include "common/net/http_client/curl_util.h"
 
-namespace strata::outside {
+namespace strata::s3_backend {
 namespace {
 
 constexpr long kConnectSecondsMax = 10;
@@ -52,7 +52,7 @@ struct HttpClient::Transfer {
 };
 
 HttpClient::HttpClient(HostPort address, bool tls)
-    : address_(std::move(address)), tls_(tls), authorities_(post::find_ca_bundle()) {}
+    : address_(std::move(address)), tls_(tls), authorities_(http_client::find_ca_bundle()) {}
 
 std::string HttpClient::host() const {
   std::string text = address_.to_string();
@@ -68,7 +68,7 @@ Result<HttpClient::Handle> HttpClient::take_handle() {
     idle_.pop_back();
     return handle;
   }
-  return post::new_handle();
+  return http_client::new_handle();
 }
 
 void HttpClient::keep_handle(Handle handle) {
@@ -86,7 +86,7 @@ void HttpClient::close_idle() {
 }
 
 void HttpClient::set_connection_options(void* handle) const {
-  post::set_common_options(handle, authorities_, tls_, address_.is_loopback());
+  http_client::set_common_options(handle, authorities_, tls_, address_.is_loopback());
   curl_easy_setopt(handle, CURLOPT_CONNECTTIMEOUT, kConnectSecondsMax);
   curl_easy_setopt(handle, CURLOPT_LOW_SPEED_LIMIT, kStallBytesPerSecond);
   curl_easy_setopt(handle, CURLOPT_LOW_SPEED_TIME, kStallSeconds);
@@ -94,7 +94,7 @@ void HttpClient::set_connection_options(void* handle) const {
 }
 
 Result<HttpClient::Response> HttpClient::send(const Request& request) {
-  TRY_ASSIGN(const post::CurlHeaders headers, post::header_list(request.headers));
+  TRY_ASSIGN(const http_client::CurlHeaders headers, http_client::header_list(request.headers));
   TRY_ASSIGN(Handle handle, take_handle());
   CURL* const curl = handle.get();
   set_connection_options(curl);
@@ -125,7 +125,7 @@ Result<HttpClient::Response> HttpClient::send(const Request& request) {
   curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
   keep_handle(std::move(handle));
   if (code != CURLE_OK && !transfer.response.too_large) {
-    return post::transfer_error(code, detail.data());
+    return http_client::transfer_error(code, detail.data());
   }
   transfer.response.status = static_cast<int>(status);
   return std::move(transfer.response);
@@ -151,4 +151,4 @@ void HttpClient::stop() {
   stopping_.notify_all();
 }
 
-}  // namespace strata::outside
+}  // namespace strata::s3_backend

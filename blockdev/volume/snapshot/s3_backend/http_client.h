@@ -17,7 +17,7 @@
 #include "common/base/parse.h"
 #include "common/base/result.h"
 
-namespace strata::outside {
+namespace strata::s3_backend {
 
 class HttpClient {
  public:
@@ -71,4 +71,4 @@ class HttpClient {
   std::vector<Idle> idle_ GUARDED_BY(mutex_);
 };
 
-}  // namespace strata::outside
+}  // namespace strata::s3_backend

@@ -11,7 +11,7 @@
 #include "common/base/codec/text.h"
 #include "common/base/codec/xml.h"
 
-namespace strata::outside {
+namespace strata::s3_backend {
 namespace {
 
 constexpr std::string_view kScheme = "s3://";
@@ -21,15 +21,15 @@ constexpr size_t kListingBytesMax = 2 * kMiB;
 // Pages without a key in a row. S3 sends them where it passes over many delete markers.
 constexpr size_t kEmptyPagesMax = 1000;
 
-class S3Backend final : public chunks::RepositoryBackend {
+class S3Backend final : public repository::RepositoryBackend {
  public:
   S3Backend(S3Endpoint endpoint, const io::Clock& clock) : client_(std::move(endpoint), clock) {}
 
   Status put(const std::string& key, Bytes bytes, bool if_absent) override;
   Result<ByteVector> get(const std::string& key, uint64_t bytes_max) override;
   Result<bool> exists(const std::string& key) override;
-  Result<std::vector<chunks::BackendObject>> list(const std::string& prefix,
-                                                  const std::string& after) override;
+  Result<std::vector<repository::BackendObject>> list(const std::string& prefix,
+                                                      const std::string& after) override;
   Status remove(const std::string& key) override;
   [[nodiscard]] std::string name() const override { return client_.name(); }
   void stop() override { client_.http().stop(); }
@@ -108,8 +108,8 @@ Status S3Backend::remove(const std::string& key) {
   return confirms_change(response) || says_absent(response) ? Status() : refused(response, key);
 }
 
-Result<std::vector<chunks::BackendObject>> S3Backend::list(const std::string& prefix,
-                                                           const std::string& after) {
+Result<std::vector<repository::BackendObject>> S3Backend::list(const std::string& prefix,
+                                                               const std::string& after) {
   const std::string& root = client_.prefix();
   std::string query = "list-type=2&max-keys=1000&prefix=" + codec::uri_encode(root + prefix, true);
   if (!after.empty()) query += "&start-after=" + codec::uri_encode(root + after, true);
@@ -120,10 +120,10 @@ Result<std::vector<chunks::BackendObject>> S3Backend::list(const std::string& pr
     if (!response.succeeded()) return refused(response, "the listing");
     auto page = parse_s3_listing(response.body, root + prefix);
     if (!page.ok()) return page.error().with_context(name());
-    std::vector<chunks::BackendObject> out;
-    for (chunks::BackendObject& one : page->objects) {
+    std::vector<repository::BackendObject> out;
+    for (repository::BackendObject& one : page->objects) {
       one.key.erase(0, root.size());
-      if (one.key > after && out.size() < chunks::kListedKeysMax) out.push_back(std::move(one));
+      if (one.key > after && out.size() < repository::kListedKeysMax) out.push_back(std::move(one));
     }
     if (!out.empty() || !page->truncated) return out;
     if (page->token.empty() || page->token == token) break;
@@ -174,9 +174,9 @@ Result<S3Endpoint> parse_s3_endpoint(std::string_view url) {
   return out;
 }
 
-std::unique_ptr<chunks::RepositoryBackend> make_s3_backend(S3Endpoint endpoint,
-                                                           const io::Clock& clock) {
+std::unique_ptr<repository::RepositoryBackend> make_s3_backend(S3Endpoint endpoint,
+                                                               const io::Clock& clock) {
   return std::make_unique<S3Backend>(std::move(endpoint), clock);
 }
 
-}  // namespace strata::outside
+}  // namespace strata::s3_backend

@@ -12,7 +12,7 @@
 #include "common/base/parse.h"
 #include "common/runtime/io/clock.h"
 
-namespace strata::outside {
+namespace strata::s3_backend {
 
 struct S3Endpoint {
   HostPort address;
@@ -28,7 +28,7 @@ struct S3Endpoint {
 [[nodiscard]] Result<S3Endpoint> parse_s3_endpoint(std::string_view url);
 
 // The clock outlives it.
-[[nodiscard]] std::unique_ptr<chunks::RepositoryBackend> make_s3_backend(S3Endpoint endpoint,
-                                                                         const io::Clock& clock);
+[[nodiscard]] std::unique_ptr<repository::RepositoryBackend> make_s3_backend(
+    S3Endpoint endpoint, const io::Clock& clock);
 
-}  // namespace strata::outside
+}  // namespace strata::s3_backend

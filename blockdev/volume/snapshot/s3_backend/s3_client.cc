@@ -11,7 +11,7 @@
 #include "common/base/digest/checksum.h"
 #include "common/base/random.h"
 
-namespace strata::outside {
+namespace strata::s3_backend {
 namespace {
 
 constexpr uint64_t kS3AttemptsDefault = 10;
@@ -119,4 +119,4 @@ Result<S3Client::Reply> S3Client::attempt(const Call& call, const sigv4::Keys& k
   return reply;
 }
 
-}  // namespace strata::outside
+}  // namespace strata::s3_backend

@@ -9,7 +9,7 @@
 #include "blockdev/volume/snapshot/s3_backend/s3_backend.h"
 #include "common/base/mutex.h"
 
-namespace strata::outside {
+namespace strata::s3_backend {
 
 class S3Client {
  public:
@@ -55,4 +55,4 @@ class S3Client {
   sigv4::Keys keys_ GUARDED_BY(mutex_);
 };
 
-}  // namespace strata::outside
+}  // namespace strata::s3_backend

@@ -8,7 +8,7 @@
 #include "common/base/codec/xml.h"
 #include "common/base/parse.h"
 
-namespace strata::outside {
+namespace strata::s3_backend {
 
 Result<S3Listing> parse_s3_listing(std::string_view body, std::string_view prefix) {
   const auto xml = codec::parse_xml(body);
@@ -47,4 +47,4 @@ Result<S3Listing> parse_s3_listing(std::string_view body, std::string_view prefi
   return out;
 }
 
-}  // namespace strata::outside
+}  // namespace strata::s3_backend

@@ -8,10 +8,10 @@
 
 #include "blockdev/volume/snapshot/repository/backend.h"
 
-namespace strata::outside {
+namespace strata::s3_backend {
 
 struct S3Listing {
-  std::vector<chunks::BackendObject> objects;  // ascending; may be empty though more follow
+  std::vector<repository::BackendObject> objects;  // ascending; may be empty though more follow
   bool truncated = false;
   std::string token;  // for the next page; may be missing
 };
@@ -19,4 +19,4 @@ struct S3Listing {
 // prefix: the requested prefix. Fails with kIo and a description of the problem.
 [[nodiscard]] Result<S3Listing> parse_s3_listing(std::string_view body, std::string_view prefix);
 
-}  // namespace strata::outside
+}  // namespace strata::s3_backend

@@ -23,7 +23,7 @@ struct AppendConditions {
 Result<std::optional<uint64_t>> long_header(const http::Headers& headers, std::string_view name) {
   const std::string* const text = headers.find(name);
   if (text == nullptr) return std::optional<uint64_t>();
-  const std::optional<uint64_t> number = front::parse_long(*text);
+  const std::optional<uint64_t> number = gateway::parse_long(*text);
   if (!number) return bad_header(name);
   return number;
 }

@@ -69,7 +69,8 @@ Status apply_sequence(const http::Headers& headers, BlobState& state) {
     ++state.sequence;
     return {};
   }
-  const std::optional<uint64_t> number = text == nullptr ? std::nullopt : front::parse_long(*text);
+  const std::optional<uint64_t> number =
+      text == nullptr ? std::nullopt : gateway::parse_long(*text);
   if (!number) return bad_header("x-ms-blob-sequence-number");
   if (action != "max" && action != "update") return bad_header("x-ms-sequence-number-action");
   state.sequence = action == "max" ? std::max(state.sequence, *number) : *number;

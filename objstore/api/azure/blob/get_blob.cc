@@ -44,7 +44,7 @@ ResponseTask range_error(const Call& call, object::VersionName name, Error error
                 co_await call.service.store.describe(std::move(name)));
   CO_TRY_ASSIGN(const BlobState state, state_of(info));
   CO_TRY(check_readable(call, info, state));
-  co_return wire::no_such_range(info, std::move(error));
+  co_return api::no_such_range(info, std::move(error));
 }
 
 // Checksums of a part, where the client asks for them.
@@ -83,7 +83,7 @@ ResponseTask described(const Call& call, bool with_metadata_only) {
     response.length = 0;
     co_return std::move(response);
   }
-  wire::redact_for(requester_of(call), call.rules, wire::Seen::kRead, info);
+  api::redact_for(requester_of(call), call.rules, api::Seen::kRead, info);
   add_blob_headers(info, state, call.now(), false, response.head.headers);
   apply_overrides(call, response.head.headers);
   response.length = info.size_bytes;
@@ -100,8 +100,8 @@ ResponseTask get_blob(const Call& call) {
   get.key = name.key;
   get.version_id = name.version_id;
   CO_TRY_ASSIGN(get.customer_key, customer_key_of(call));
-  wire::apply_range(range_header(call.headers()), call.headers(), get);
-  if (get.if_range) co_await wire::translate_if_range(call.service.store, etag_of, get);
+  api::apply_range(range_header(call.headers()), call.headers(), get);
+  if (get.if_range) co_await api::translate_if_range(call.service.store, etag_of, get);
   Result<object::OpenObject> opened = co_await call.service.store.get(std::move(get));
   if (!opened.ok()) {
     if (opened.error().reason != object::reason::kInvalidRange) co_return opened.error();
@@ -112,8 +112,8 @@ ResponseTask get_blob(const Call& call) {
   CO_TRY_ASSIGN(const BlobState state, state_of(open.info));
   CO_TRY(check_readable(call, open.info, state));
   if (state.tier == "Archive") co_return refuse(code::kBlobArchived);
-  wire::redact_for(requester_of(call), call.rules, wire::Seen::kRead, open.info);
-  Response response = wire::ranged_response(open);
+  api::redact_for(requester_of(call), call.rules, api::Seen::kRead, open.info);
+  Response response = api::ranged_response(open);
   // Content-MD5 would be of the body as it is sent.
   add_blob_headers(open.info, state, call.now(), open.partial || structured, response.head.headers);
   apply_overrides(call, response.head.headers);

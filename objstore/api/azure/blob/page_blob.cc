@@ -62,7 +62,7 @@ Status check_sequence(const http::Headers& headers, const BlobState& state) {
   for (const SequenceRule& rule : kSequenceRules) {
     const std::string* const text = headers.find(rule.field);
     if (text == nullptr) continue;
-    const std::optional<uint64_t> number = front::parse_long(*text);
+    const std::optional<uint64_t> number = gateway::parse_long(*text);
     if (!number) return bad_header(rule.field);
     if (!rule.holds(state.sequence, *number)) return refuse(code::kSequenceCondition);
   }

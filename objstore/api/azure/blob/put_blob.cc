@@ -84,7 +84,7 @@ ResponseTask put_sparse(const Call& call, NewBlob blob) {
     }
     create.size_bytes = *bytes;
     if (const std::string* sequence = headers.find("x-ms-blob-sequence-number")) {
-      const std::optional<uint64_t> number = front::parse_long(*sequence);
+      const std::optional<uint64_t> number = gateway::parse_long(*sequence);
       if (!number) co_return bad_header("x-ms-blob-sequence-number");
       blob.state.sequence = *number;
     }

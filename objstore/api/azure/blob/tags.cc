@@ -45,14 +45,14 @@ ResponseTask get_blob_tags(const Call& call) {
 }
 
 ResponseTask set_blob_tags(const Call& call) {
-  CO_TRY_ASSIGN(const front::Document body, co_await read_document(call, kTagsBytesMax));
+  CO_TRY_ASSIGN(const gateway::Document body, co_await read_document(call, kTagsBytesMax));
   CO_TRY_ASSIGN(const object::Tags tags, parse_tags(body.text));
   CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
   object::UpdateRequest update;
   update.cause = call.cause;
   update.event = tags.empty() ? object::EventKind::kTagsDelete : object::EventKind::kTagsPut;
   CO_TRY_ASSIGN(update.name, named_version(call));
-  wire::ConditionValues stated;
+  api::ConditionValues stated;
   stated.tags = tags;
   CO_TRY(co_await require(call, call.operation.action, update.name, &stated));
   update.unseen = true;  // as on Azure, the entity tag stays

@@ -143,7 +143,7 @@ Result<object::Tags> parse_tags_header(const http::Headers& headers) {
   object::Tags tags;
   const std::string* const sent = headers.find("x-ms-tags");
   if (sent == nullptr) return tags;
-  const Result<front::Parameters> parsed = front::Parameters::parse(*sent);
+  const Result<gateway::Parameters> parsed = gateway::Parameters::parse(*sent);
   if (!parsed.ok()) return Error(Code::kInvalidArgument, object::reason::kInvalidTag, "x-ms-tags");
   TRY(check_tag_characters(parsed->all()));
   return parsed->all();
@@ -251,7 +251,7 @@ void add_blob_headers(const object::ObjectInfo& info, const BlobState& state, io
 }
 
 std::string owner_of_new(const Call& call) {
-  return wire::owner_of_new(call.rules, call.identity.caller.account);
+  return api::owner_of_new(call.rules, call.identity.caller.account);
 }
 
 Result<std::optional<encryption::Choice>> encryption_of_new(const Call& call) {
@@ -261,9 +261,9 @@ Result<std::optional<encryption::Choice>> encryption_of_new(const Call& call) {
     choice.method = encryption::Method::kCustomer;
     choice.key_text = call.headers().get("x-ms-encryption-key-sha256");
     choice.customer = std::move(customer);
-    return rules::permitted_choice(call.settings, std::move(choice));
+    return bucket_config::permitted_choice(call.settings, std::move(choice));
   }
-  return rules::default_choice(call.service.key_context(), call.settings);
+  return bucket_config::default_choice(call.service.key_context(), call.settings);
 }
 
 Result<Response> changed_response(int status, const object::ObjectInfo& info) {

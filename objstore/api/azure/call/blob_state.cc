@@ -218,7 +218,7 @@ std::string_view content_type_of(const object::ObjectInfo& info, const BlobState
 }
 
 std::string md5_of(const object::ObjectInfo& info, const BlobState& state) {
-  return state.md5 ? *state.md5 : wire::content_md5(info);
+  return state.md5 ? *state.md5 : api::content_md5(info);
 }
 
 }  // namespace strata::azure

@@ -23,10 +23,10 @@ Response xml_response(std::string document, int status) {
   return response;
 }
 
-async::Task<Result<front::Document>> read_document(const Call& call, size_t bytes_max) {
-  const front::DocumentLimits limits{bytes_max,
-                                     codec::XmlLimits().elements_max * front::kXmlElementBytes};
-  return front::read_document(call.body, call.head.content_length, limits, call.service.memory);
+async::Task<Result<gateway::Document>> read_document(const Call& call, size_t bytes_max) {
+  const gateway::DocumentLimits limits{bytes_max,
+                                       codec::XmlLimits().elements_max * gateway::kXmlElementBytes};
+  return gateway::read_document(call.body, call.head.content_length, limits, call.service.memory);
 }
 
 std::string make_uuid(RandomSource& random) {

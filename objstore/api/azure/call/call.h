@@ -22,12 +22,12 @@
 
 namespace strata::azure {
 
-using front::empty_response;
-using front::Response;
-using front::ResponseTask;
+using gateway::empty_response;
+using gateway::Response;
+using gateway::ResponseTask;
 
 // The dependencies of the operations.
-struct Service : wire::Service {
+struct Service : api::Service {
   object::ComposedObjects composed;
   RandomSource& random;  // from any thread
   Authenticator authenticator;
@@ -38,14 +38,14 @@ struct Call {
   const OperationInfo& operation;
   const http::RequestHead& head;
   const Target& target;
-  const front::Parameters& query;
+  const gateway::Parameters& query;
   const Identity& identity;
   async::ByteSource& body;
   // The container's bucket, looked up once per request. Its name is empty if it does not exist yet.
   const object::BucketInfo& bucket;
-  const rules::BucketRules& rules;
-  const rules::ParsedSettings& settings;
-  front::FaultPlan* fault_plan = nullptr;      // injected faults; null: none
+  const bucket_config::BucketRules& rules;
+  const bucket_config::ParsedSettings& settings;
+  gateway::FaultPlan* fault_plan = nullptr;    // injected faults; null: none
   const object::CauseSource* cause = nullptr;  // of the events that it makes
 
   [[nodiscard]] io::WallTime now() const { return service.clock.wall_now(); }
@@ -60,8 +60,8 @@ struct Call {
 
 // Reads the request body and reserves memory for its parse tree. Keep the result alive while the
 // tree is in use. Fails with RequestBodyTooLarge.
-[[nodiscard]] async::Task<Result<front::Document>> read_document(const Call& call,
-                                                                 size_t bytes_max);
+[[nodiscard]] async::Task<Result<gateway::Document>> read_document(const Call& call,
+                                                                   size_t bytes_max);
 
 // An id that nobody can guess: 8-4-4-4-12 hex digits.
 [[nodiscard]] std::string make_uuid(RandomSource& random);

@@ -28,7 +28,7 @@ constexpr size_t kUrlBytesMax = 2048;
 struct SourceUrl {
   std::string plain;  // of its query only what names a snapshot or version
   Target target;
-  front::Parameters query;
+  gateway::Parameters query;
 };
 
 // Without "ACCOUNT.blob." in front.
@@ -139,7 +139,7 @@ Result<bool> copies_tags(const http::Headers& headers) {
 
 async::Task<Result<Source>> open_source(const Call& call, const SourceUrl& url, bool with_tags) {
   CO_TRY_ASSIGN(const Identity reader, reader_of(call, url));
-  CO_TRY_ASSIGN(const wire::Bucket found,
+  CO_TRY_ASSIGN(const api::Bucket found,
                 co_await call.service.find_bucket(bucket_of_container(url.target.container)));
   const Call read{call.service, kReadSource, call.head,  url.target,  url.query,
                   reader,       call.body,   found.info, found.rules, found.settings()};
@@ -208,7 +208,7 @@ async::Task<Result<Source>> find_source(const Call& call, Archived archived) {
   }
   if (!source->tags.empty()) {
     const object::VersionName copy = call.current();
-    wire::ConditionValues stated;
+    api::ConditionValues stated;
     stated.tags = source->tags;
     CO_TRY(co_await require(call, "s3:PutObjectTagging", copy, &stated));
   }

@@ -8,15 +8,15 @@
 #include "common/base/result.h"
 #include "common/runtime/async/task.h"
 
-namespace strata::front {
+namespace strata::gateway {
 struct Response;
-}  // namespace strata::front
+}  // namespace strata::gateway
 
 namespace strata::azure {
 
 struct Call;
 // See call.h.
-using OperationHandler = async::Task<Result<front::Response>> (*)(const Call& call);
+using OperationHandler = async::Task<Result<gateway::Response>> (*)(const Call& call);
 
 enum class Level : uint8_t { kService, kContainer, kBlob };
 

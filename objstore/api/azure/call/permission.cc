@@ -67,8 +67,8 @@ Status check_resource(const Call& call, const SasToken& sas) {
 }
 
 // Only what the operation goes by: a parameter that it ignores must not satisfy a policy.
-void add_listing_terms(const Call& call, wire::ConditionValues& terms) {
-  const front::Parameters& query = call.query;
+void add_listing_terms(const Call& call, api::ConditionValues& terms) {
+  const gateway::Parameters& query = call.query;
   if (call.operation.name == "List Blobs") {
     for (const char* key : {"prefix", "delimiter"}) terms.add(key, query.find(key));
   } else if (call.operation.name == "Path List") {
@@ -82,7 +82,7 @@ void add_listing_terms(const Call& call, wire::ConditionValues& terms) {
   terms.add("max-keys", query.find("maxresults"));
 }
 
-void add_blob_terms(const Call& call, wire::ConditionValues& terms) {
+void add_blob_terms(const Call& call, api::ConditionValues& terms) {
   const http::Headers& headers = call.headers();
   const OperationInfo& row = call.operation;
   if (!headers.get("if-match").empty()) terms.add("if-match", headers.find("if-match"));
@@ -121,8 +121,8 @@ io::WallTime time_of_sas(const Call& call) {
   return io::signer_now(call.service.clock, {}, call.query.get("sig"));
 }
 
-wire::ConditionValues terms_of(const Call& call) {
-  wire::ConditionValues terms;
+api::ConditionValues terms_of(const Call& call) {
+  api::ConditionValues terms;
   add_listing_terms(call, terms);
   if (call.operation.level == Level::kBlob) add_blob_terms(call, terms);
   if (call.identity.sas) {
@@ -133,7 +133,7 @@ wire::ConditionValues terms_of(const Call& call) {
   return terms;
 }
 
-Error denied(const access::Caller& caller, const rules::BucketRules& rules,
+Error denied(const access::Caller& caller, const bucket_config::BucketRules& rules,
              std::string_view /*action*/) {
   if (!caller.is_anonymous()) return refuse(code::kAuthorizationFailure);
   // As on Azure, callers who may not know that it exists are told that it does not.
@@ -153,10 +153,10 @@ constexpr ActionOfHeader kActionsOfHeaders[] = {
 
 }  // namespace
 
-wire::Requester requester_of(const Call& call) {
+api::Requester requester_of(const Call& call) {
   return {call.service,
           call.identity.caller,
-          front::request_info_of(call.head),
+          gateway::request_info_of(call.head),
           [&call] { return terms_of(call); },
           denied,
           nullptr,
@@ -177,25 +177,25 @@ Status authorize_sas(const Call& call) {
 }
 
 async::Task<Status> require(const Call& call, std::string_view action,
-                            const object::VersionName& blob, const wire::ConditionValues* stated) {
-  return wire::require(requester_of(call), {call.rules, action, blob.key, blob.version_id, stated});
+                            const object::VersionName& blob, const api::ConditionValues* stated) {
+  return api::require(requester_of(call), {call.rules, action, blob.key, blob.version_id, stated});
 }
 
 Status require_of_version(const Call& call, std::string_view action,
                           const object::ObjectInfo& version) {
-  return wire::require_of(requester_of(call), {call.rules, action, version.key, version.version_id},
-                          &version.extras);
+  return api::require_of(requester_of(call), {call.rules, action, version.key, version.version_id},
+                         &version.extras);
 }
 
 Status require_of_container(const Call& call, std::string_view action) {
   const std::string name = bucket_of_container(call.target.container);
-  return wire::require_of(requester_of(call), {call.rules, action, {}, {}, nullptr, name}, nullptr);
+  return api::require_of(requester_of(call), {call.rules, action, {}, {}, nullptr, name}, nullptr);
 }
 
 Status require_of_bucket(const Call& call, std::string_view action,
                          const object::BucketInfo& bucket) {
-  TRY_ASSIGN(const rules::BucketRules rules, call.service.rules->rules_of(bucket));
-  return wire::require_of(requester_of(call), {rules, action}, nullptr);
+  TRY_ASSIGN(const bucket_config::BucketRules rules, call.service.rules->rules_of(bucket));
+  return api::require_of(requester_of(call), {rules, action}, nullptr);
 }
 
 async::Task<Status> admit(const Call& call) {
@@ -206,8 +206,8 @@ async::Task<Status> admit(const Call& call) {
     co_return row.trait == Trait::kAuthorizesItself ? Status()
                                                     : require_of_container(call, row.action);
   }
-  const wire::Requester requester = requester_of(call);
-  if (wire::owns(requester, call.rules)) co_return Status();
+  const api::Requester requester = requester_of(call);
+  if (api::owns(requester, call.rules)) co_return Status();
   CO_TRY_ASSIGN(const object::VersionName blob,
                 row.of_version() ? named_version(call) : call.current());
   if (row.trait != Trait::kAuthorizesItself) CO_TRY(co_await require(call, row.action, blob));
@@ -215,8 +215,8 @@ async::Task<Status> admit(const Call& call) {
     if (!call.headers().get(more.field).empty()) CO_TRY(co_await require(call, more.action, blob));
   }
   if (row.reads()) co_return Status();
-  Status allowed = co_await wire::require_match(requester, call.rules, blob.key,
-                                                call.headers().find("if-match"));
+  Status allowed =
+      co_await api::require_match(requester, call.rules, blob.key, call.headers().find("if-match"));
   co_return allowed;
 }
 

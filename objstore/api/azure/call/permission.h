@@ -16,7 +16,7 @@
 namespace strata::azure {
 
 // The call must outlive the result.
-[[nodiscard]] wire::Requester requester_of(const Call& call);
+[[nodiscard]] api::Requester requester_of(const Call& call);
 
 // Checks that the request's SAS allows the operation. A stored policy that it names is looked up in
 // the container.
@@ -25,7 +25,7 @@ namespace strata::azure {
 // Whether the caller may do the action to the blob, or to a version or snapshot of it.
 [[nodiscard]] async::Task<Status> require(const Call& call, std::string_view action,
                                           const object::VersionName& blob,
-                                          const wire::ConditionValues* stated = nullptr);
+                                          const api::ConditionValues* stated = nullptr);
 // The same for a version or snapshot that is already loaded.
 [[nodiscard]] Status require_of_version(const Call& call, std::string_view action,
                                         const object::ObjectInfo& version);

@@ -106,7 +106,7 @@ class Packer final : public async::ByteSource {
 
 }  // namespace
 
-void make_structured(front::Response& response) {
+void make_structured(gateway::Response& response) {
   const uint64_t bytes = response.length.value_or(0);
   auto packer = std::make_unique<Packer>(std::move(response.stream), bytes);
   response.length = packer->length();

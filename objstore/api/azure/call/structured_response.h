@@ -8,6 +8,6 @@ namespace strata::azure {
 
 // Wraps the response's stream, whose length must be known, and sets the matching headers. The data
 // is streamed, not buffered.
-void make_structured(front::Response& response);
+void make_structured(gateway::Response& response);
 
 }  // namespace strata::azure

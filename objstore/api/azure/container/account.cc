@@ -55,7 +55,7 @@ ResponseTask get_user_delegation_key(const Call& call) {
     co_return refuse_with(code::kAuthenticationFailed, "AuthenticationErrorDetail",
                           "Only authentication scheme Bearer is supported");
   }
-  CO_TRY_ASSIGN(const front::Document body, co_await read_document(call, kKeyInfoBytesMax));
+  CO_TRY_ASSIGN(const gateway::Document body, co_await read_document(call, kKeyInfoBytesMax));
   const Result<codec::XmlElement> info = codec::parse_xml(body.text);
   if (!info.ok() || info->name != "KeyInfo") co_return refuse(code::kInvalidXml);
   if (!info->child_text("DelegatedUserTid").empty()) co_return not_supported("DelegatedUserTid");
@@ -77,7 +77,7 @@ ResponseTask get_user_delegation_key(const Call& call) {
   const std::string signed_fields = fmt::format(
       "skoid={}&sktid={}&skt={}&ske={}&sks=b&skv={}", oid, tid, codec::uri_encode(from, true),
       codec::uri_encode(until, true), codec::uri_encode(version, true));
-  CO_TRY_ASSIGN(const front::Parameters parameters, front::Parameters::parse(signed_fields));
+  CO_TRY_ASSIGN(const gateway::Parameters parameters, gateway::Parameters::parse(signed_fields));
   codec::XmlWriter xml("UserDelegationKey", "");
   xml.element("SignedOid", oid).element("SignedTid", tid).element("SignedStart", from);
   xml.element("SignedExpiry", until).element("SignedService", "b");

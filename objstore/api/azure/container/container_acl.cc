@@ -92,7 +92,7 @@ ResponseTask get_container_acl(const Call& call) {
 
 ResponseTask set_container_acl(const Call& call) {
   CO_TRY(check_own_account(call));
-  CO_TRY_ASSIGN(const front::Document body, co_await read_document(call, kAclBytesMax));
+  CO_TRY_ASSIGN(const gateway::Document body, co_await read_document(call, kAclBytesMax));
   CO_TRY_ASSIGN(const std::vector<StoredPolicy> policies, parse_policies(body.text));
   CO_TRY_ASSIGN(const std::string access, public_access_header(call));
   ContainerState changed;

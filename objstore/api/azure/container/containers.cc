@@ -40,19 +40,19 @@ Status check_lease_of(const Call& call, const ContainerState& state) {
 
 // Where there never were versions, deleting a blob deletes it for good.
 Status require_removal(const Call& call, const object::ListVersionsPage& page) {
-  const wire::Requester requester = requester_of(call);
+  const api::Requester requester = requester_of(call);
   for (const object::ListedVersion& version : page.versions) {
-    wire::AccessQuery question{call.rules, "s3:DeleteObject", version.info.key};
+    api::AccessQuery question{call.rules, "s3:DeleteObject", version.info.key};
     if (object::versioning_of(call.bucket) != object::Versioning::kNever)
       question.version = version.info.version_id;
-    TRY(wire::require_of(requester, question, &version.info.extras));
+    TRY(api::require_of(requester, question, &version.info.extras));
   }
   return {};
 }
 
 // Before the first is deleted, so that a refusal leaves the container whole.
 async::Task<Status> require_removal_of_all(const Call& call) {
-  if (wire::owns(requester_of(call), call.rules)) co_return Status();
+  if (api::owns(requester_of(call), call.rules)) co_return Status();
   object::ListVersionsRequest list;
   list.bucket = call.bucket.name;
   for (;;) {

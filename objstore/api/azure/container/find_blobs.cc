@@ -29,13 +29,13 @@ struct Search {
 
   [[nodiscard]] bool full() const noexcept { return found >= most || looked_at >= kLookedAtMax; }
 
-  Status look_at(const rules::BucketRules& rules, const object::ListedObject& listed) {
+  Status look_at(const bucket_config::BucketRules& rules, const object::ListedObject& listed) {
     TRY_ASSIGN(const object::ObjectRecord record,
                object::decode_object(listed.record, object::ObjectDepth::kSummary));
     ++looked_at;
     if (record.extras.tags.empty() || !query.holds(record.extras.tags)) return {};
-    const wire::AccessQuery read{rules, "s3:GetObjectTagging", listed.key};
-    if (!wire::require_of(requester_of(call), read, &record.extras).ok()) return {};
+    const api::AccessQuery read{rules, "s3:GetObjectTagging", listed.key};
+    if (!api::require_of(requester_of(call), read, &record.extras).ok()) return {};
     ++found;
     xml.open("Blob");
     write_name(xml, listed.key);
@@ -49,7 +49,7 @@ struct Search {
     return {};
   }
 
-  async::Task<Status> in_bucket(const rules::BucketRules& rules, std::string after) {
+  async::Task<Status> in_bucket(const bucket_config::BucketRules& rules, std::string after) {
     const std::string& bucket = rules.name;
     while (!full()) {
       object::ListRequest list;
@@ -90,8 +90,8 @@ ResponseTask find_blobs_by_tags(const Call& call) {
     if (call.bucket.name.empty() ? bucket.owner != owner : bucket.name != call.bucket.name)
       continue;
     if (!query.container.empty() && bucket_of_container(query.container) != bucket.name) continue;
-    CO_TRY_ASSIGN(const rules::BucketRules rules, call.service.rules->rules_of(bucket));
-    if (!wire::require_of(requester_of(call), {rules, "s3:ListBucket"}, nullptr).ok()) continue;
+    CO_TRY_ASSIGN(const bucket_config::BucketRules rules, call.service.rules->rules_of(bucket));
+    if (!api::require_of(requester_of(call), {rules, "s3:ListBucket"}, nullptr).ok()) continue;
     if (search.full()) {
       if (search.next.empty()) search.next = bucket.name + '\0';
       break;

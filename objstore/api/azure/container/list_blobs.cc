@@ -174,18 +174,19 @@ void cut(Listing& listing, size_t most) {
   }
 }
 
-Status check_blob_includes(const front::Parameters& query) {
+Status check_blob_includes(const gateway::Parameters& query) {
   return check_includes(
       query, {"copy", "deleted", "deletedwithversions", "immutabilitypolicy", "legalhold",
               "metadata", "permissions", "snapshots", "tags", "uncommittedblobs", "versions"});
 }
 
 // Removes attributes that the caller could not read through S3.
-void hide_in(const wire::Requester& requester, const rules::BucketRules& rules, Entry& entry) {
+void hide_in(const api::Requester& requester, const bucket_config::BucketRules& rules,
+             Entry& entry) {
   const auto hide_old = [&](object::ObjectInfo& info) {
-    wire::redact_for(requester, rules, wire::Seen::kListedVersion, info);
+    api::redact_for(requester, rules, api::Seen::kListedVersion, info);
   };
-  if (entry.blob) wire::redact_for(requester, rules, wire::Seen::kListed, *entry.blob);
+  if (entry.blob) api::redact_for(requester, rules, api::Seen::kListed, *entry.blob);
   for (object::ObjectInfo& info : entry.snapshots) hide_old(info);
   for (object::ObjectInfo& info : entry.deleted) hide_old(info);
   for (object::ListedVersion& version : entry.versions) hide_old(version.info);
@@ -224,9 +225,9 @@ async::Task<Status> fill(Listing& listing, const std::string& after, size_t want
   const bool deleted = includes(call.query, "deleted");
   const bool uncommitted = includes(call.query, "uncommittedblobs");
   object::ListRequest asked{call.bucket.name, listing.prefix, listing.delimiter, after, wanted};
-  CO_TRY_ASSIGN(const wire::PagePlan plan,
-                co_await wire::plan_page(call.fault_plan, call.service.store, std::move(asked),
-                                         !deleted && !uncommitted));
+  CO_TRY_ASSIGN(const api::PagePlan plan,
+                co_await api::plan_page(call.fault_plan, call.service.store, std::move(asked),
+                                        !deleted && !uncommitted));
   listing.next = plan.gap;
   if (!plan.gap.empty()) co_return Status();
   const size_t most = plan.entries_max;
@@ -257,7 +258,7 @@ ResponseTask list_blobs(const Call& call) {
   Listing listing{call, std::string(call.query.get("prefix")),
                   std::string(call.query.get("delimiter"))};
   CO_TRY(co_await fill(listing, *after, most));
-  const wire::Requester requester = requester_of(call);
+  const api::Requester requester = requester_of(call);
   for (Entry& entry : listing.entries) hide_in(requester, call.rules, entry);
   codec::XmlWriter xml("EnumerationResults", "");
   xml.attribute("ServiceEndpoint", address_of_account(call) + "/");

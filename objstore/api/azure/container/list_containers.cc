@@ -27,7 +27,7 @@ void write_container(const Call& call, const object::BucketInfo& bucket,
   xml.close();
 }
 
-Status check_container_includes(const front::Parameters& query) {
+Status check_container_includes(const gateway::Parameters& query) {
   return check_includes(query, {"deleted", "metadata", "system"});
 }
 

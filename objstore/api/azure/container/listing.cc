@@ -81,13 +81,13 @@ void write_properties(const Call& call, const ListedBlob& blob, const BlobState&
 
 }  // namespace
 
-Result<size_t> parse_max_results(const front::Parameters& query) {
+Result<size_t> parse_max_results(const gateway::Parameters& query) {
   TRY_ASSIGN(const std::optional<uint64_t> wanted, query.number("maxresults"));
   if (wanted == 0) return refuse(code::kOutOfRangeQuery);
   return std::min<size_t>(wanted.value_or(kEntriesMax), kEntriesMax);
 }
 
-Status check_includes(const front::Parameters& query,
+Status check_includes(const gateway::Parameters& query,
                       std::initializer_list<std::string_view> known) {
   for (std::string_view list = query.get("include"); !list.empty();) {
     const std::string item = ascii_lower(take_item(list));
@@ -96,7 +96,7 @@ Status check_includes(const front::Parameters& query,
   return {};
 }
 
-bool includes(const front::Parameters& query, std::string_view what) {
+bool includes(const gateway::Parameters& query, std::string_view what) {
   for (std::string_view list = query.get("include"); !list.empty();) {
     if (ascii_iequals(take_item(list), what)) return true;
   }

@@ -14,13 +14,13 @@ namespace strata::azure {
 inline constexpr size_t kEntriesMax = 5000;
 
 // Parses "maxresults", capped at kEntriesMax. 0 fails with OutOfRangeQueryParameterValue.
-[[nodiscard]] Result<size_t> parse_max_results(const front::Parameters& query);
+[[nodiscard]] Result<size_t> parse_max_results(const gateway::Parameters& query);
 
 // InvalidQueryParameterValue if "include" names something else than these.
-[[nodiscard]] Status check_includes(const front::Parameters& query,
+[[nodiscard]] Status check_includes(const gateway::Parameters& query,
                                     std::initializer_list<std::string_view> known);
 // Whether the "include" parameter lists `what`.
-[[nodiscard]] bool includes(const front::Parameters& query, std::string_view what);
+[[nodiscard]] bool includes(const gateway::Parameters& query, std::string_view what);
 
 // <Metadata><name>value</name></Metadata>
 void write_metadata(codec::XmlWriter& xml, const Metadata& metadata);

@@ -43,17 +43,17 @@ std::vector<std::string> split_list(std::string_view text) {
   return items;
 }
 
-Result<settings::CorsConfiguration> cors_of(const codec::XmlElement* element) {
-  settings::CorsConfiguration cors;
+Result<bucket_config::CorsConfiguration> cors_of(const codec::XmlElement* element) {
+  bucket_config::CorsConfiguration cors;
   if (element == nullptr) return cors;
   if (element->children.size() > kRulesMax) return refuse(code::kInvalidXml);
   for (const codec::XmlElement& child : element->children) {
-    settings::CorsRule& rule = cors.rules.emplace_back();
+    bucket_config::CorsRule& rule = cors.rules.emplace_back();
     rule.origins = split_list(child.child_text("AllowedOrigins"));
     rule.methods = split_list(child.child_text("AllowedMethods"));
     rule.headers = split_list(ascii_lower(child.child_text("AllowedHeaders")));
     rule.expose_headers = split_list(child.child_text("ExposedHeaders"));
-    const std::optional<uint64_t> age = front::parse_long(child.child_text("MaxAgeInSeconds"));
+    const std::optional<uint64_t> age = gateway::parse_long(child.child_text("MaxAgeInSeconds"));
     if (!age || rule.origins.empty() || rule.methods.empty()) return refuse(code::kInvalidXml);
     rule.max_age_seconds = static_cast<int64_t>(*age);
   }
@@ -62,7 +62,7 @@ Result<settings::CorsConfiguration> cors_of(const codec::XmlElement* element) {
 
 Result<std::chrono::seconds> kept_of(const codec::XmlElement* policy) {
   if (!enabled(policy)) return std::chrono::seconds(0);
-  const std::optional<uint64_t> days = front::parse_long(policy->child_text("Days"));
+  const std::optional<uint64_t> days = gateway::parse_long(policy->child_text("Days"));
   if (!days || *days < 1 || *days > kDaysMax) return refuse(code::kInvalidXml);
   return std::chrono::seconds(std::chrono::days(*days));
 }

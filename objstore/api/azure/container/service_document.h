@@ -22,7 +22,7 @@ struct StaticWebsite {
 struct ServiceDocument {
   codec::XmlElement root;  // StorageServiceProperties, complete
   std::chrono::seconds keep_deleted{};
-  settings::CorsConfiguration cors;
+  bucket_config::CorsConfiguration cors;
   StaticWebsite website;
 };
 

@@ -35,10 +35,10 @@ async::Task<Status> keep_deleted(const Call& call, const Buckets& all, std::chro
 
 std::optional<std::string> website_document(const StaticWebsite& website) {
   if (!website.enabled) return std::nullopt;
-  settings::WebsiteConfiguration configuration;
+  bucket_config::WebsiteConfiguration configuration;
   configuration.index_suffix = website.index.empty() ? "index.html" : website.index;
   if (!website.error.empty()) configuration.error_key = website.error;
-  return settings::render_website(configuration);
+  return bucket_config::render_website(configuration);
 }
 
 // The container $web is a bucket with a website: the port for websites serves it.
@@ -55,8 +55,8 @@ async::Task<Status> serve_website(const Call& call, const StaticWebsite& website
     if (there.error().code != Code::kNotFound) co_return there.error();
     if (!document) co_return Status();
     for (const char* action : {"s3:CreateBucket", "s3:PutBucketWebsite"}) {
-      CO_TRY(wire::require_of(requester_of(call), {call.rules, action, {}, {}, nullptr, name},
-                              nullptr));
+      CO_TRY(api::require_of(requester_of(call), {call.rules, action, {}, {}, nullptr, name},
+                             nullptr));
     }
     object::CreateBucketRequest create;
     create.name = name;
@@ -75,7 +75,8 @@ Status require_changes(const Call& call, const Buckets& all, const ServiceDocume
                        const ServiceDocument& after, bool says_keep) {
   constexpr std::string_view kKeep = "s3:PutLifecycleConfiguration";
   constexpr std::string_view kCors = "s3:PutBucketCORS";
-  const bool other_cors = settings::render_cors(before.cors) != settings::render_cors(after.cors);
+  const bool other_cors =
+      bucket_config::render_cors(before.cors) != bucket_config::render_cors(after.cors);
   if (other_cors) TRY(require_of_container(call, kCors));
   if (before.keep_deleted != after.keep_deleted) TRY(require_of_container(call, kKeep));
   // All accounts share the CORS rules: only the owner's account sets them for the others.
@@ -119,7 +120,7 @@ ResponseTask get_service_properties(const Call& call) {
 }
 
 ResponseTask set_service_properties(const Call& call) {
-  CO_TRY_ASSIGN(const front::Document body, co_await read_document(call, kPropertiesBytesMax));
+  CO_TRY_ASSIGN(const gateway::Document body, co_await read_document(call, kPropertiesBytesMax));
   const auto attempt = [&call, &body] { return try_set_properties(call, body.text); };
   CO_TRY(co_await object::retry_on_race(attempt));
   co_return empty_response(202);

@@ -50,10 +50,10 @@ Status check_path(BlobConditions conditions, const Path& path, io::WallTime now)
 
 Status require_below(const Call& call, const Identity& who, const std::string& path) {
   if (who.sas && who.sas->resource == "b") return refuse(code::kAuthorizationFailure);
-  wire::ConditionValues stated;
+  api::ConditionValues stated;
   stated.values.set("prefix", path + "/");
-  return wire::require_of(requester_of(call), {call.rules, "s3:ListBucket", {}, {}, &stated},
-                          nullptr);
+  return api::require_of(requester_of(call), {call.rules, "s3:ListBucket", {}, {}, &stated},
+                         nullptr);
 }
 
 Result<std::vector<std::pair<std::string, std::string>>> parse_properties(std::string_view text) {

@@ -90,8 +90,8 @@ ResponseTask list_paths(const Call& call) {
   object::ListRequest asked{call.bucket.name, directory.empty() ? std::string() : directory + "/",
                             recursive ? "" : "/", *after, most};
   object::ListRequest list = asked;
-  CO_TRY_ASSIGN(const wire::PagePlan plan,
-                co_await wire::plan_page(call.fault_plan, call.service.store, std::move(list)));
+  CO_TRY_ASSIGN(const api::PagePlan plan,
+                co_await api::plan_page(call.fault_plan, call.service.store, std::move(list)));
   std::string next = plan.gap;
   for (bool more = plan.gap.empty(); more;) {
     list = asked;

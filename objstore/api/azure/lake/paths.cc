@@ -86,7 +86,7 @@ ResponseTask get_path_properties(const Call& call) {
   http::Headers& headers = response.head.headers;
   if (path.info) {
     CO_TRY(check_read(conditions, *path.info, path.state, call.now()));
-    wire::redact_for(requester_of(call), call.rules, wire::Seen::kRead, *path.info);
+    api::redact_for(requester_of(call), call.rules, api::Seen::kRead, *path.info);
     // Status and permissions need no key; the metadata does.
     if (!check_customer_key(call, *path.info).ok()) path.info->attributes.user_metadata.clear();
     add_blob_headers(*path.info, path.state, call.now(), false, headers);

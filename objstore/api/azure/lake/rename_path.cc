@@ -38,9 +38,9 @@ Result<Identity> mover_of(const Call& call, const std::string& from) {
   if (!call.identity.sas) return call.identity;
   const std::string_view field = call.headers().get("x-ms-rename-source");
   const size_t question = field.find('?');
-  TRY_ASSIGN(const front::Parameters own,
+  TRY_ASSIGN(const gateway::Parameters own,
              parse_query(question == std::string_view::npos ? "" : field.substr(question + 1)));
-  const front::Parameters& query = has_sas(own) ? own : call.query;
+  const gateway::Parameters& query = has_sas(own) ? own : call.query;
   Target source = call.target;
   source.blob = from;
   TRY_ASSIGN(Identity mover, call.service.authenticator.identify_url(call.head, source, query));
@@ -55,7 +55,7 @@ async::Task<Result<object::ObjectInfo>> move_blob(const Call& call, std::string 
                                                   const object::ObjectInfo* seen = nullptr) {
   const object::VersionName name{call.bucket.name, from, {}};
   const object::VersionName new_name{call.bucket.name, to, {}};
-  wire::ConditionValues stated;
+  api::ConditionValues stated;
   stated.values.set("x-amz-copy-source", call.bucket.name + "/" + from);
   CO_TRY(co_await require(call, "s3:GetObject", name));
   CO_TRY(co_await require(call, "s3:DeleteObject", name));
@@ -76,8 +76,8 @@ async::Task<Result<object::ObjectInfo>> move_blob(const Call& call, std::string 
   copy.attributes = info.attributes;
   copy.from_archive = true;  // and there it stays
   copy.extras.restore = info.extras.restore;
-  const wire::Requester requester = requester_of(call);
-  copy.may_copy_tags = co_await wire::may_copy_tags(requester, call.rules, copy, call.rules);
+  const api::Requester requester = requester_of(call);
+  copy.may_copy_tags = co_await api::may_copy_tags(requester, call.rules, copy, call.rules);
   copy.extras.owner = owner_of_new(call);
   copy.extras.azure = info.extras.azure;
   CO_TRY_ASSIGN(copy.encryption, encryption_of_new(call));

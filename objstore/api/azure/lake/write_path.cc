@@ -22,7 +22,7 @@ std::string piece_name(uint64_t position) {
   return std::string(as_text(name));
 }
 
-Result<uint64_t> position_of(const front::Parameters& query) {
+Result<uint64_t> position_of(const gateway::Parameters& query) {
   TRY_ASSIGN(const std::optional<uint64_t> position, query.number("position"));
   if (!position) return refuse(code::kMissingQuery);
   return *position;

@@ -33,7 +33,7 @@ bool signed_by(const std::vector<std::string>& keys, std::string_view text,
 
 bool signed_request(const SharedKeyClaim& claim, const std::vector<std::string>& keys,
                     const http::RequestHead& head, const Target& target,
-                    const front::Parameters& query) {
+                    const gateway::Parameters& query) {
   for (const HeaderOrder order : {HeaderOrder::kBytewise, HeaderOrder::kAzureCollation}) {
     const std::string text = shared_key_string_to_sign(head, target, query, claim.lite, order);
     if (signed_by(keys, text, claim.signature)) return true;
@@ -96,12 +96,12 @@ std::optional<Authenticator::Account> Authenticator::find_account(
 std::string Authenticator::why_unknown(const std::string& name,
                                        const http::RequestHead& head) const {
   if (name != kDevelopmentAccount || credentials_.find(name) != nullptr) return {};
-  if (!options_.local.key.empty()) return wire::why_not_local(options_.local, head);
+  if (!options_.local.key.empty()) return api::why_not_local(options_.local, head);
   return "The development account counts only on a server with --azure-clients local.";
 }
 
 Result<Identity> Authenticator::identify(const http::RequestHead& head, const Target& target,
-                                         const front::Parameters& query) const {
+                                         const gateway::Parameters& query) const {
   const std::string_view authorization = trim(head.headers.get("authorization"));
   if (head.headers.count("authorization") > 1) return refuse(code::kInvalidAuthentication);
   if (authorization.empty()) return has_sas(query) ? identify_url(head, target, query) : Identity();
@@ -125,7 +125,7 @@ Result<Identity> Authenticator::identify(const http::RequestHead& head, const Ta
 }
 
 Result<Identity> Authenticator::identify_url(const http::RequestHead& head, const Target& target,
-                                             const front::Parameters& query) const {
+                                             const gateway::Parameters& query) const {
   const std::optional<Account> account = find_account(target.account, head);
   if (!account) return refuse(code::kAuthenticationFailed);
   TRY_ASSIGN(SasToken sas, parse_sas(query));

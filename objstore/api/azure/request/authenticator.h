@@ -29,7 +29,7 @@ namespace strata::azure {
 inline constexpr std::string_view kDevelopmentAccount = "devstoreaccount1";
 
 struct AuthenticatorOptions {
-  wire::LocalPrograms local{};  // the development account's identity and allowed clients
+  api::LocalPrograms local{};  // the development account's identity and allowed clients
   // Verifies bearer tokens; null: none is accepted.
   std::shared_ptr<const TokenVerifier> tokens{};
 };
@@ -51,10 +51,10 @@ class Authenticator {
   [[nodiscard]] Result<Target> locate(std::string_view host, std::string_view raw_path) const;
 
   [[nodiscard]] Result<Identity> identify(const http::RequestHead& head, const Target& target,
-                                          const front::Parameters& query) const;
+                                          const gateway::Parameters& query) const;
   // Authenticates by the SAS in `query` alone, which may come from the URL of a source.
   [[nodiscard]] Result<Identity> identify_url(const http::RequestHead& head, const Target& target,
-                                              const front::Parameters& query) const;
+                                              const gateway::Parameters& query) const;
   // Why the development account does not count for this client; empty for other accounts.
   [[nodiscard]] std::string why_unknown(const std::string& name,
                                         const http::RequestHead& head) const;

@@ -21,7 +21,7 @@ Error not_genuine(std::string_view why) {
 }  // namespace
 
 Status TokenVerifier::check(std::string_view token, io::WallTime now) const {
-  const std::optional<wire::WebToken> parsed = wire::WebToken::parse(token);
+  const std::optional<api::WebToken> parsed = api::WebToken::parse(token);
   if (!parsed) return not_genuine("it has another form");
   if (!parsed->signed_by(key_)) return not_genuine("another key signed it");
   if (!parsed->is_valid_at(now)) return not_genuine("its time is over, or has not come");

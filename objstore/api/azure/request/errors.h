@@ -83,7 +83,7 @@ inline constexpr std::string_view kDirectoryNotEmpty = "DirectoryNotEmpty";
 inline constexpr std::string_view kInvalidFlush = "InvalidFlushPosition";
 }  // namespace code
 
-using front::ApiError;
+using gateway::ApiError;
 
 // Never reveals internal details; those belong in the log.
 [[nodiscard]] ApiError to_api_error(const Error& error);

@@ -39,7 +39,7 @@ Error malformed(std::string_view what) {
 
 class Lines {
  public:
-  explicit Lines(const front::Parameters& query) : query_(query) {}
+  explicit Lines(const gateway::Parameters& query) : query_(query) {}
   Lines& text(std::string_view value) {
     out_.append(value).append("\n");
     return *this;
@@ -56,13 +56,13 @@ class Lines {
   [[nodiscard]] std::string take() && { return std::move(out_); }
 
  private:
-  const front::Parameters& query_;
+  const gateway::Parameters& query_;
   std::string out_;
 };
 
 // What the grant is about: of a directory the path up to its depth.
 std::string canonical_name(const SasToken& sas, const Target& target,
-                           const front::Parameters& query) {
+                           const gateway::Parameters& query) {
   std::string name = "/blob/" + target.account + "/" + target.container;
   if (sas.resource == "c" || target.blob.empty()) return name;
   if (sas.resource != "d") return name + "/" + target.blob;
@@ -88,7 +88,7 @@ bool in_range(std::string_view range, std::string_view client) {
 }
 
 // A user delegation SAS is valid only as long as its signing key.
-Status limit_to_key(const front::Parameters& query, SasToken& sas) {
+Status limit_to_key(const gateway::Parameters& query, SasToken& sas) {
   const std::optional<io::WallTime> from = parse_sas_time(query.get("skt"));
   const std::optional<io::WallTime> until = parse_sas_time(query.get("ske"));
   if (!from || !until || !sas.expiry) return malformed("ske");
@@ -99,7 +99,7 @@ Status limit_to_key(const front::Parameters& query, SasToken& sas) {
 
 }  // namespace
 
-bool has_sas(const front::Parameters& query) noexcept {
+bool has_sas(const gateway::Parameters& query) noexcept {
   return query.has("sig") && query.has("sv");
 }
 
@@ -115,7 +115,7 @@ std::optional<io::WallTime> parse_sas_time(std::string_view text) {
   return codec::parse_iso8601(whole);
 }
 
-Result<SasToken> parse_sas(const front::Parameters& query) {
+Result<SasToken> parse_sas(const gateway::Parameters& query) {
   SasToken sas;
   sas.permissions = query.get("sp");
   sas.types = query.get("srt");
@@ -155,7 +155,7 @@ Result<SasToken> parse_sas(const front::Parameters& query) {
 }
 
 std::string sas_string_to_sign(const SasToken& sas, const Target& target,
-                               const front::Parameters& query) {
+                               const gateway::Parameters& query) {
   const std::string_view version = query.get("sv");
   Lines lines(query);
   if (sas.kind == SasToken::Kind::kAccount) {
@@ -182,7 +182,7 @@ std::string sas_string_to_sign(const SasToken& sas, const Target& target,
   return std::move(lines).finish();
 }
 
-std::string delegation_key(std::string_view account_key, const front::Parameters& signed_key) {
+std::string delegation_key(std::string_view account_key, const gateway::Parameters& signed_key) {
   std::string text = "strata user delegation key 1";
   for (const char* name : {"skoid", "sktid", "skt", "ske", "sks", "skv"}) {
     text.append("\n").append(signed_key.get(name));

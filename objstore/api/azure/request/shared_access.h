@@ -33,16 +33,16 @@ struct SasToken {
 };
 
 // Whether the URL has one.
-[[nodiscard]] bool has_sas(const front::Parameters& query) noexcept;
+[[nodiscard]] bool has_sas(const gateway::Parameters& query) noexcept;
 // Does not verify the signature. AuthenticationFailed if the SAS is malformed, FeatureNotSupported
 // for a restriction that this server cannot enforce.
-[[nodiscard]] Result<SasToken> parse_sas(const front::Parameters& query);
+[[nodiscard]] Result<SasToken> parse_sas(const gateway::Parameters& query);
 // The text that the signature covers.
 [[nodiscard]] std::string sas_string_to_sign(const SasToken& sas, const Target& target,
-                                             const front::Parameters& query);
+                                             const gateway::Parameters& query);
 // Derives a user delegation key from the account key.
 [[nodiscard]] std::string delegation_key(std::string_view account_key,
-                                         const front::Parameters& signed_key);
+                                         const gateway::Parameters& signed_key);
 
 // Checks that the SAS is valid now and for this client's connection. Returns Azure's error if not.
 [[nodiscard]] Status check_sas(const SasToken& sas, const http::RequestHead& head,

@@ -51,7 +51,7 @@ std::string canonical_headers(const http::Headers& headers, HeaderOrder order) {
 }
 
 std::string canonical_resource(const http::RequestHead& head, const Target& target,
-                               const front::Parameters& query, bool lite) {
+                               const gateway::Parameters& query, bool lite) {
   std::string out = (target.account.empty() ? "" : "/" + target.account) + head.path;
   if (lite) {
     if (const std::string* comp = query.find("comp")) out += "?comp=" + *comp;
@@ -86,7 +86,7 @@ std::optional<SharedKeyClaim> parse_shared_key(std::string_view authorization) {
 }
 
 std::string shared_key_string_to_sign(const http::RequestHead& head, const Target& target,
-                                      const front::Parameters& query, bool lite,
+                                      const gateway::Parameters& query, bool lite,
                                       HeaderOrder order) {
   const http::Headers& headers = head.headers;
   const std::string_view date = headers.find("x-ms-date") != nullptr ? "" : headers.get("date");

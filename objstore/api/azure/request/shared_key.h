@@ -28,7 +28,7 @@ enum class HeaderOrder : uint8_t { kBytewise, kAzureCollation };
 // Without the account where the target names none.
 [[nodiscard]] std::string shared_key_string_to_sign(const http::RequestHead& head,
                                                     const Target& target,
-                                                    const front::Parameters& query, bool lite,
+                                                    const gateway::Parameters& query, bool lite,
                                                     HeaderOrder order = HeaderOrder::kBytewise);
 
 }  // namespace strata::azure

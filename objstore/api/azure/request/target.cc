@@ -48,7 +48,7 @@ void take_account(std::string name, Target& target) {
 
 // Whether a parameter may not come twice.
 bool is_single_valued(std::string_view name) {
-  return front::is_among(
+  return gateway::is_among(
       name,
       "action blockid blocklisttype comp continuation delimiter deletetype directory flush include "
       "marker maxresults position prefix prevsnapshot recursive resource restype rscc rscd rsce "
@@ -77,14 +77,14 @@ Result<Target> parse_target(std::string_view host, std::string_view raw_path) {
   return target;
 }
 
-Result<front::Parameters> parse_query(std::string_view raw_query) {
+Result<gateway::Parameters> parse_query(std::string_view raw_query) {
   std::string query(raw_query);
   bool in_name = true;
   for (char& c : query) {
     if (c == '&' || c == '=') in_name = c == '&';
     if (in_name && c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
   }
-  return front::parse_url_query(query, is_single_valued);
+  return gateway::parse_url_query(query, is_single_valued);
 }
 
 std::string clean_path(std::string_view path) {

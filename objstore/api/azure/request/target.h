@@ -25,7 +25,7 @@ struct Target {
 [[nodiscard]] Result<Target> parse_target(std::string_view host, std::string_view raw_path);
 
 // Converts parameter names to lower case, because Azure ignores their case.
-[[nodiscard]] Result<front::Parameters> parse_query(std::string_view raw_query);
+[[nodiscard]] Result<gateway::Parameters> parse_query(std::string_view raw_query);
 
 // A path of the Data Lake API: without slashes at its ends; empty: the root.
 [[nodiscard]] std::string clean_path(std::string_view path);

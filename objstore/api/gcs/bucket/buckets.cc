@@ -39,7 +39,7 @@ Status check_bucket_conditions(const Call& call, const object::BucketInfo& bucke
   return {};
 }
 
-bool names_lists(const front::Parameters& query) {
+bool names_lists(const gateway::Parameters& query) {
   return query.has("predefinedAcl") || query.has("predefinedDefaultObjectAcl");
 }
 
@@ -61,10 +61,10 @@ Status require_members(const Call& call, const Json& document, BucketUpdateMode 
 // Omits settings that the caller could not read through S3.
 std::string shown_bucket(const Call& call, const object::BucketInfo& bucket,
                          const std::string& owner_id = {}) {
-  const Result<rules::BucketRules> rules = call.service.rules->rules_of(bucket);
-  const wire::Requester requester = requester_of(call);
+  const Result<bucket_config::BucketRules> rules = call.service.rules->rules_of(bucket);
+  const api::Requester requester = requester_of(call);
   return bucket_json(bucket, address_of_request(call.head), owner_id, [&](std::string_view action) {
-    return rules.ok() && wire::require_of(requester, {*rules, action}, nullptr).ok();
+    return rules.ok() && api::require_of(requester, {*rules, action}, nullptr).ok();
   });
 }
 

@@ -70,7 +70,7 @@ class UserContext final : public access::GlobalContext {
 Status require_of_user(const Call& call, std::string_view action, const std::string& name) {
   const std::shared_ptr<const iam::State> state = call.service.directory.state();
   const iam::User* const user = state->user(call.caller.account, name);
-  access::RequestInfo info = front::request_info_of(call.head);
+  access::RequestInfo info = gateway::request_info_of(call.head);
   info.now_ms = call.service.clock.wall_now().time_since_epoch().count();
   info.region = call.service.region;
   const std::string arn = user != nullptr ? iam::user_arn(*user)

@@ -28,7 +28,7 @@ Result<seconds> seconds_in(const Json& object, const char* name) {
   std::optional<uint64_t> number;
   if (found != object.end() && found->is_number_unsigned()) number = found->get<uint64_t>();
   if (found != object.end() && found->is_string()) {
-    number = front::parse_long(found->get_ref<const std::string&>());
+    number = gateway::parse_long(found->get_ref<const std::string&>());
   }
   const auto most = static_cast<uint64_t>(object::kRetentionPeriodMax.count());
   if (!number || *number > most) return invalid("Invalid value for " + std::string(name) + ".");

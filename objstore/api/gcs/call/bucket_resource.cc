@@ -114,7 +114,7 @@ Status apply_labels(const Json& document, bool whole, BucketSettings& settings) 
   std::map<std::string, std::string> kept;
   const std::string* const before = settings.find(BucketSetting::kTagging);
   if (before != nullptr && !whole && !labels->is_null()) {
-    TRY_ASSIGN(const settings::TagList tags, settings::parse_tags(*before));
+    TRY_ASSIGN(const bucket_config::TagList tags, bucket_config::parse_tags(*before));
     kept.insert(tags.begin(), tags.end());
   }
   if (labels != nullptr && !labels->is_null()) {
@@ -128,13 +128,13 @@ Status apply_labels(const Json& document, bool whole, BucketSettings& settings) 
   }
   const object::Tags tags(kept.begin(), kept.end());
   TRY(object::check_tags(tags, object::kBucketTagsMax));
-  if (rules::has_abac(settings)) {
-    TRY_ASSIGN(const object::Tags now, rules::bucket_tags(settings));
+  if (bucket_config::has_abac(settings)) {
+    TRY_ASSIGN(const object::Tags now, bucket_config::bucket_tags(settings));
     if (std::ranges::is_permutation(now, tags)) return {};
     return invalid("The labels decide access to this bucket (ABAC): change them with S3 Control.");
   }
   std::optional<std::string> text;
-  if (!tags.empty()) text = settings::render_tags(tags);
+  if (!tags.empty()) text = bucket_config::render_tags(tags);
   settings.set(BucketSetting::kTagging, std::move(text));
   return {};
 }
@@ -142,7 +142,7 @@ Status apply_labels(const Json& document, bool whole, BucketSettings& settings) 
 Status apply_website(const Json& document, bool whole, BucketSettings& settings) {
   const Json* const website = member(document, "website");
   if (website == nullptr && !whole) return {};
-  settings::WebsiteConfiguration site;
+  bucket_config::WebsiteConfiguration site;
   if (website != nullptr) {
     site.index_suffix = text_in(*website, "mainPageSuffix");
     const std::string error = text_in(*website, "notFoundPage");
@@ -153,8 +153,8 @@ Status apply_website(const Json& document, bool whole, BucketSettings& settings)
     return {};
   }
   if (site.index_suffix.empty()) return not_implemented("A website without a mainPageSuffix");
-  std::string text = settings::render_website(site);
-  TRY(settings::parse_website(text));
+  std::string text = bucket_config::render_website(site);
+  TRY(bucket_config::parse_website(text));
   settings.set(BucketSetting::kWebsite, std::move(text));
   return {};
 }
@@ -167,11 +167,11 @@ Status apply_encryption(const Json& document, bool whole, BucketSettings& settin
   const std::string key =
       encryption == nullptr ? std::string() : text_in(*encryption, "defaultKmsKeyName");
   std::optional<std::string> text;
-  if (!key.empty()) text = settings::render_default_encryption({true, key, false});
+  if (!key.empty()) text = bucket_config::render_default_encryption({true, key, false});
   // A default without a key of its own is S3's to set and to remove.
   const std::string* const before = settings.find(BucketSetting::kEncryption);
   if (!text && before != nullptr) {
-    TRY_ASSIGN(const auto parsed, settings::parse_default_encryption(*before));
+    TRY_ASSIGN(const auto parsed, bucket_config::parse_default_encryption(*before));
     if (!parsed.kms) return {};
   }
   settings.set(BucketSetting::kEncryption, std::move(text));
@@ -183,7 +183,7 @@ Status apply_cors_and_lifecycle(const Json& document, bool whole, BucketSettings
   if (cors != nullptr || whole) {
     TRY_ASSIGN(const auto parsed, cors_of_json(cors == nullptr ? Json() : *cors));
     std::optional<std::string> text;
-    if (!parsed.rules.empty()) text = settings::render_cors(parsed);
+    if (!parsed.rules.empty()) text = bucket_config::render_cors(parsed);
     settings.set(BucketSetting::kCors, std::move(text));
   }
   const Json* const lifecycle = member(document, "lifecycle");
@@ -236,26 +236,26 @@ Status apply_own(const Json& document, BucketUpdateMode update_mode, object::Wal
 // The documents that S3 shares; one that cannot be read is left out.
 void add_documents(const BucketSettings& settings, Json& out) {
   if (const std::string* tagging = settings.find(BucketSetting::kTagging)) {
-    const auto tags = settings::parse_tags(*tagging);
+    const auto tags = bucket_config::parse_tags(*tagging);
     if (tags.ok()) {
       for (const auto& [name, value] : *tags) out["labels"][name] = value;
     }
   }
   if (const std::string* cors = settings.find(BucketSetting::kCors)) {
-    const auto parsed = settings::parse_cors(*cors);
+    const auto parsed = bucket_config::parse_cors(*cors);
     if (parsed.ok()) out["cors"] = json_of_cors(*parsed);
   }
   Json lifecycle = json_of_lifecycle(settings);
   if (!lifecycle.is_null()) out["lifecycle"] = std::move(lifecycle);
   if (const std::string* website = settings.find(BucketSetting::kWebsite)) {
-    const auto parsed = settings::parse_website(*website);
+    const auto parsed = bucket_config::parse_website(*website);
     if (parsed.ok() && !parsed->redirect_all) {
       out["website"]["mainPageSuffix"] = parsed->index_suffix;
       if (parsed->error_key) out["website"]["notFoundPage"] = *parsed->error_key;
     }
   }
   if (const std::string* encryption = settings.find(BucketSetting::kEncryption)) {
-    const auto parsed = settings::parse_default_encryption(*encryption);
+    const auto parsed = bucket_config::parse_default_encryption(*encryption);
     if (parsed.ok() && parsed->kms) out["encryption"]["defaultKmsKeyName"] = parsed->kms_key_id;
   }
 }

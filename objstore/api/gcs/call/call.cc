@@ -5,7 +5,7 @@
 
 namespace strata::gcs {
 
-Call Call::at(const wire::Bucket& other, const std::string& key) const {
+Call Call::at(const api::Bucket& other, const std::string& key) const {
   return {
       service,          operation,       head,    query,      identity,    caller,     body,
       document_memory,  other.info.name, key,     third_name, fourth_name, other.info, other.rules,
@@ -13,7 +13,7 @@ Call Call::at(const wire::Bucket& other, const std::string& key) const {
 }
 
 Response json_response(std::string document, int status) {
-  return front::text_response(status, kJsonType, std::move(document));
+  return gateway::text_response(status, kJsonType, std::move(document));
 }
 
 async::Task<Result<object::BucketInfo>> edited_bucket(const Call& call, object::BucketEdit edit) {

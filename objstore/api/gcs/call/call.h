@@ -25,13 +25,13 @@
 
 namespace strata::gcs {
 
-using front::empty_response;
-using front::Response;
-using front::ResponseTask;
+using gateway::empty_response;
+using gateway::Response;
+using gateway::ResponseTask;
 using http::address_of_request;
 
 // The dependencies of the operations.
-struct Service : wire::Service {
+struct Service : api::Service {
   RandomSource* secrets = nullptr;  // fit for access keys; null: none are made
   UploadSessions sessions;
   std::shared_ptr<CrcCache> crcs = std::make_shared<CrcCache>();
@@ -41,7 +41,7 @@ struct Call {
   Service& service;
   const OperationInfo& operation;
   const http::RequestHead& head;
-  const front::Parameters& query;
+  const gateway::Parameters& query;
   const Identity& identity;
   const access::Caller& caller;  // the identity's
   async::ByteSource& body;
@@ -53,15 +53,15 @@ struct Call {
   const std::string& fourth_name;
   // Looked up once per request. Its name is empty if the bucket does not exist yet.
   const object::BucketInfo& bucket;
-  const rules::BucketRules& rules;
-  const rules::ParsedSettings& settings;
-  const forms::FormFields* form = nullptr;  // of an upload by form, whose file is the body
-  front::FaultPlan* fault_plan = nullptr;   // injected faults; null: none
+  const bucket_config::BucketRules& rules;
+  const bucket_config::ParsedSettings& settings;
+  const form_upload::FormFields* form = nullptr;  // of an upload by form, whose file is the body
+  gateway::FaultPlan* fault_plan = nullptr;       // injected faults; null: none
   std::string* resource = nullptr;  // of its record, for an upload that has its name in the body
   const object::CauseSource* cause = nullptr;  // of the events that it makes
 
   // The same request about another object, as the other end of a copy. Both outlive the result.
-  [[nodiscard]] Call at(const wire::Bucket& other, const std::string& key) const;
+  [[nodiscard]] Call at(const api::Bucket& other, const std::string& key) const;
 };
 
 inline constexpr std::string_view kJsonType = "application/json; charset=UTF-8";

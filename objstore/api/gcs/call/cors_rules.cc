@@ -15,20 +15,20 @@ constexpr std::string_view kEveryMethod[] = {"GET", "PUT", "HEAD", "POST", "DELE
 
 }  // namespace
 
-Result<settings::CorsConfiguration> cors_of_json(const Json& list) {
-  settings::CorsConfiguration configuration;
+Result<bucket_config::CorsConfiguration> cors_of_json(const Json& list) {
+  bucket_config::CorsConfiguration configuration;
   if (list.is_null()) return configuration;
-  if (!list.is_array() || list.size() > settings::kCorsRulesMax) {
+  if (!list.is_array() || list.size() > bucket_config::kCorsRulesMax) {
     return invalid("Invalid value for cors: it is a list of rules.");
   }
   for (const Json& item : list) {
     if (!item.is_object()) return invalid("A rule of cors is no object.");
-    settings::CorsRule rule;
+    bucket_config::CorsRule rule;
     TRY_ASSIGN(rule.origins, texts_in(item, "origin"));
     TRY_ASSIGN(const std::vector<std::string> methods, texts_in(item, "method"));
     for (const std::string& method : methods) {
       if (method == "*") rule.methods.assign(std::begin(kEveryMethod), std::end(kEveryMethod));
-      if (settings::is_cors_method(method)) rule.methods.push_back(method);
+      if (bucket_config::is_cors_method(method)) rule.methods.push_back(method);
     }
     if (rule.origins.empty() || rule.methods.empty()) {
       return invalid("A rule of cors needs an origin and a method that can be allowed.");
@@ -42,12 +42,12 @@ Result<settings::CorsConfiguration> cors_of_json(const Json& list) {
   }
   if (configuration.rules.empty()) return configuration;
   // Apply S3's limits, because the stored document must parse again.
-  return settings::parse_cors(settings::render_cors(configuration));
+  return bucket_config::parse_cors(bucket_config::render_cors(configuration));
 }
 
-Json json_of_cors(const settings::CorsConfiguration& configuration) {
+Json json_of_cors(const bucket_config::CorsConfiguration& configuration) {
   Json list = Json::array();
-  for (const settings::CorsRule& rule : configuration.rules) {
+  for (const bucket_config::CorsRule& rule : configuration.rules) {
     std::set<std::string> headers(rule.headers.begin(), rule.headers.end());
     headers.insert(rule.expose_headers.begin(), rule.expose_headers.end());
     Json item = {{"origin", rule.origins}, {"method", rule.methods}};

@@ -9,7 +9,7 @@
 namespace strata::gcs {
 
 // The list "cors"; without rules for an empty list.
-[[nodiscard]] Result<settings::CorsConfiguration> cors_of_json(const Json& list);
-[[nodiscard]] Json json_of_cors(const settings::CorsConfiguration& configuration);
+[[nodiscard]] Result<bucket_config::CorsConfiguration> cors_of_json(const Json& list);
+[[nodiscard]] Json json_of_cors(const bucket_config::CorsConfiguration& configuration);
 
 }  // namespace strata::gcs

@@ -19,8 +19,9 @@ constexpr size_t kVpcNetworksMax = 25;
 constexpr size_t kRangeBytesMax = 64;
 constexpr size_t kVpcNameBytesMax = 256;
 constexpr const char* kRanges = "allowedIpCidrRanges";
-constexpr const char* kEnforcements[] = {rules::kServerKeysMember, rules::kKmsKeysMember,
-                                         rules::kCustomerKeysMember};
+constexpr const char* kEnforcements[] = {bucket_config::kServerKeysMember,
+                                         bucket_config::kKmsKeysMember,
+                                         bucket_config::kCustomerKeysMember};
 
 Result<Json> ranges_in(const Json& source, size_t& count) {
   TRY_ASSIGN(const std::vector<std::string> ranges, texts_in(source, kRanges));
@@ -65,13 +66,13 @@ Result<Json> checked_filter(const Json& stated) {
 }
 
 Status apply_ip_filter(const Json& document, Json& own) {
-  if (!document.contains(rules::kIpFilterMember)) return {};
-  TRY_ASSIGN(const Json stated, object_in(document, rules::kIpFilterMember));
-  Json merged = own.value(rules::kIpFilterMember, Json::object());
-  own.erase(rules::kIpFilterMember);
+  if (!document.contains(bucket_config::kIpFilterMember)) return {};
+  TRY_ASSIGN(const Json stated, object_in(document, bucket_config::kIpFilterMember));
+  Json merged = own.value(bucket_config::kIpFilterMember, Json::object());
+  own.erase(bucket_config::kIpFilterMember);
   if (stated.empty()) return {};
   merged.merge_patch(stated);
-  TRY_ASSIGN(own[rules::kIpFilterMember], checked_filter(merged));
+  TRY_ASSIGN(own[bucket_config::kIpFilterMember], checked_filter(merged));
   return {};
 }
 
@@ -112,7 +113,8 @@ Status apply_guards(const Json& document, object::WallTime now, Json& own) {
 }
 
 void add_guards(const Json& own, Json& out) {
-  if (own.contains(rules::kIpFilterMember)) out["ipFilter"] = own[rules::kIpFilterMember];
+  if (own.contains(bucket_config::kIpFilterMember))
+    out["ipFilter"] = own[bucket_config::kIpFilterMember];
   for (const char* name : kEnforcements) {
     if (own.contains(name)) out["encryption"][name] = own[name];
   }

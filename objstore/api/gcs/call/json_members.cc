@@ -26,7 +26,7 @@ Result<std::optional<int64_t>> number_in(const Json& object, const char* name) {
   constexpr uint64_t kMost = 2'147'483'647;
   std::optional<uint64_t> number;
   if (found->is_number_integer() && found->get<int64_t>() >= 0) number = found->get<uint64_t>();
-  if (found->is_string()) number = front::parse_long(found->get_ref<const std::string&>());
+  if (found->is_string()) number = gateway::parse_long(found->get_ref<const std::string&>());
   if (!number || *number > kMost) {
     return invalid("Invalid value for " + std::string(name) + ": it is a number.");
   }

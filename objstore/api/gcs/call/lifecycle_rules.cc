@@ -16,9 +16,9 @@ namespace strata::gcs {
 
 namespace {
 
+using bucket_config::ConditionRule;
+using bucket_config::LifecycleRule;
 using object::BucketSetting;
-using settings::ConditionRule;
-using settings::LifecycleRule;
 
 constexpr std::string_view kIdHead = "gcs-";
 // Google's age counts for older versions too, S3's does not: the rule for these has this mark, and
@@ -35,7 +35,7 @@ constexpr NumberName kNumbers[] = {{"age", &ConditionRule::age_days},
                                    {"daysSinceCustomTime", &ConditionRule::custom_days}};
 struct DateName {
   const char* name;
-  std::optional<settings::Time> ConditionRule::* member;
+  std::optional<bucket_config::Time> ConditionRule::* member;
 };
 constexpr DateName kDates[] = {{"createdBefore", &ConditionRule::created_before},
                                {"noncurrentTimeBefore", &ConditionRule::noncurrent_before},
@@ -107,20 +107,20 @@ std::optional<LifecycleRule> as_s3_rule(std::string_view type, const ConditionRu
   }
   if (type != "Delete") return std::nullopt;
   if (only_age) {
-    rule.expiration = settings::Expiration{age, {}, {}};
+    rule.expiration = bucket_config::Expiration{age, {}, {}};
     return rule;
   }
   const int64_t days = conditions.noncurrent_days.value_or(0);
   if (days > 0 && !is_anything_but(conditions, &ConditionRule::noncurrent_days)) {
-    rule.noncurrent_expiration = settings::NoncurrentExpiration{days, {}};
+    rule.noncurrent_expiration = bucket_config::NoncurrentExpiration{days, {}};
     return rule;
   }
   return std::nullopt;
 }
 
 struct KeptRules {
-  settings::LifecycleConfiguration plain;
-  settings::ConditionLifecycle conditions;
+  bucket_config::LifecycleConfiguration plain;
+  bucket_config::ConditionLifecycle conditions;
 };
 
 Status add_rule(const Json& item, size_t number, KeptRules& kept) {
@@ -158,7 +158,7 @@ Status add_rule(const Json& item, size_t number, KeptRules& kept) {
   // One of Google's is one of S3's for each prefix.
   if (conditions.prefixes.empty()) conditions.prefixes.emplace_back();
   for (size_t i = 0; i < conditions.prefixes.size(); ++i) {
-    if (kept.plain.rules.size() == settings::kLifecycleRulesMax) {
+    if (kept.plain.rules.size() == bucket_config::kLifecycleRulesMax) {
       return invalid("The lifecycle has too many rules and prefixes.");
     }
     plain->id = id + "." + std::to_string(i + 1);
@@ -194,14 +194,14 @@ std::vector<Json> rules_of_s3_rule(const LifecycleRule& rule) {
   };
   const Json remove = {{"type", "Delete"}};
   if (rule.expiration && rule.expiration->days) add(remove, {{"age", *rule.expiration->days}});
-  for (const settings::Transition& transition : rule.transitions) {
+  for (const bucket_config::Transition& transition : rule.transitions) {
     if (transition.days) add(class_action(transition.storage_class), {{"age", *transition.days}});
   }
   if (rule.noncurrent_expiration) {
     add(remove, noncurrent_json(rule.noncurrent_expiration->days,
                                 rule.noncurrent_expiration->newer_versions));
   }
-  for (const settings::NoncurrentTransition& transition : rule.noncurrent_transitions) {
+  for (const bucket_config::NoncurrentTransition& transition : rule.noncurrent_transitions) {
     add(class_action(transition.storage_class),
         noncurrent_json(transition.days, transition.newer_versions));
   }
@@ -238,7 +238,7 @@ Json json_of_conditions(const ConditionRule& rule) {
 
 using PlacedRules = std::vector<std::pair<size_t, Json>>;
 
-void add_s3_rules(const settings::LifecycleConfiguration& configuration, PlacedRules& out) {
+void add_s3_rules(const bucket_config::LifecycleConfiguration& configuration, PlacedRules& out) {
   for (const LifecycleRule& rule : configuration.rules) {
     // What filters by tags or size would say too much without them.
     const bool filtered =
@@ -265,7 +265,7 @@ Status apply_lifecycle(const Json& lifecycle, object::BucketSettings& settings) 
   KeptRules kept;
   const Json rules = lifecycle.is_object() ? lifecycle.value("rule", Json()) : Json();
   if (!rules.is_null()) {
-    if (!rules.is_array() || rules.size() > settings::kConditionRulesMax) {
+    if (!rules.is_array() || rules.size() > bucket_config::kConditionRulesMax) {
       return invalid("Invalid value for lifecycle.rule: it is a list of at most 100 rules.");
     }
     for (size_t i = 0; i < rules.size(); ++i) {
@@ -274,11 +274,12 @@ Status apply_lifecycle(const Json& lifecycle, object::BucketSettings& settings) 
   }
   std::optional<std::string> plain;
   if (!kept.plain.rules.empty()) {
-    plain = settings::render_lifecycle(kept.plain);
-    TRY(settings::parse_lifecycle(*plain, 0));
+    plain = bucket_config::render_lifecycle(kept.plain);
+    TRY(bucket_config::parse_lifecycle(*plain, 0));
   }
   std::optional<std::string> conditions;
-  if (!kept.conditions.rules.empty()) conditions = settings::render_conditions(kept.conditions);
+  if (!kept.conditions.rules.empty())
+    conditions = bucket_config::render_conditions(kept.conditions);
   for (const std::optional<std::string>* document : {&plain, &conditions}) {
     if (*document && (*document)->size() > object::kBucketSettingBytesMax) {
       return invalid("The lifecycle configuration is too long.");
@@ -292,11 +293,11 @@ Status apply_lifecycle(const Json& lifecycle, object::BucketSettings& settings) 
 Json json_of_lifecycle(const object::BucketSettings& settings) {
   PlacedRules rules;
   if (const std::string* const plain = settings.find(BucketSetting::kLifecycle)) {
-    const auto parsed = settings::parse_lifecycle(*plain, 0);
+    const auto parsed = bucket_config::parse_lifecycle(*plain, 0);
     if (parsed.ok()) add_s3_rules(*parsed, rules);
   }
   if (const std::string* const kept = settings.find(BucketSetting::kLifecycleConditions)) {
-    const auto parsed = settings::parse_conditions(*kept);
+    const auto parsed = bucket_config::parse_conditions(*kept);
     if (parsed.ok()) {
       for (const ConditionRule& rule : parsed->rules) {
         if (rule.id.ends_with(kSecondHalf)) continue;

@@ -240,7 +240,7 @@ std::string crc32c_of(const object::ObjectInfo& info) {
 }
 
 std::string md5_of(const object::ObjectInfo& info) {
-  return codec::to_base64(wire::content_md5(info));
+  return codec::to_base64(api::content_md5(info));
 }
 
 std::string object_json(const object::ObjectInfo& info, const ObjectJsonContext& context) {

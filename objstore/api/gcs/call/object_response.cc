@@ -26,28 +26,28 @@ ObjectJsonContext object_context_of(const Call& call, bool full_by_default) {
 }
 
 std::string visible_json(const Call& call, const object::ObjectInfo& info,
-                         const ObjectJsonContext& context, wire::Seen seen) {
-  const wire::Requester requester = requester_of(call);
-  if (wire::owns(requester, call.rules)) return object_json(info, context);
+                         const ObjectJsonContext& context, api::Seen seen) {
+  const api::Requester requester = requester_of(call);
+  if (api::owns(requester, call.rules)) return object_json(info, context);
   ObjectJsonContext visible_context = context;
-  wire::AccessQuery list{call.rules, "s3:GetObjectAcl", info.key};
-  if (seen == wire::Seen::kListedVersion || names_generation(call.query))
+  api::AccessQuery list{call.rules, "s3:GetObjectAcl", info.key};
+  if (seen == api::Seen::kListedVersion || names_generation(call.query))
     list.version = info.version_id;
-  visible_context.full = context.full && wire::require_of(requester, list, &info.extras).ok();
+  visible_context.full = context.full && api::require_of(requester, list, &info.extras).ok();
   object::ObjectInfo shown = info;
   // A session URL acts for the caller who began the upload and supplied these attributes.
   if (call.operation.trait != Trait::kBySession)
-    wire::redact_for(requester, call.rules, seen, shown);
+    api::redact_for(requester, call.rules, seen, shown);
   return object_json(shown, visible_context);
 }
 
 Response object_response(const Call& call, const object::ObjectInfo& info, bool full_by_default,
-                         wire::Seen seen) {
+                         api::Seen seen) {
   return json_response(visible_json(call, info, object_context_of(call, full_by_default), seen));
 }
 
 ResponseTask found_object_response(const Call& call, object::ObjectInfo info, bool full_by_default,
-                                   wire::Seen seen) {
+                                   api::Seen seen) {
   ObjectJsonContext context = object_context_of(call, full_by_default);
   std::optional<encryption::CustomerKey> key;
   if (customer_hash_of(info.extras.encryption)) {

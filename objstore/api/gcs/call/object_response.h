@@ -15,16 +15,16 @@ namespace strata::gcs {
 
 // Omits attributes that the caller could not read through S3.
 [[nodiscard]] std::string visible_json(const Call& call, const object::ObjectInfo& info,
-                                       const ObjectJsonContext& context, wire::Seen seen);
+                                       const ObjectJsonContext& context, api::Seen seen);
 
 [[nodiscard]] Response object_response(const Call& call, const object::ObjectInfo& info,
                                        bool full_by_default = false,
-                                       wire::Seen seen = wire::Seen::kRead);
+                                       api::Seen seen = api::Seen::kRead);
 
 // For an object that this request did not write. Computes a missing CRC32C. With a customer key,
 // checksums are shown only if the request has that key; a GET with a different key fails.
 [[nodiscard]] ResponseTask found_object_response(const Call& call, object::ObjectInfo info,
                                                  bool full_by_default = false,
-                                                 wire::Seen seen = wire::Seen::kRead);
+                                                 api::Seen seen = api::Seen::kRead);
 
 }  // namespace strata::gcs

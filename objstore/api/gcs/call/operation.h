@@ -9,15 +9,15 @@
 #include "common/runtime/async/task.h"
 #include "objstore/api/gcs/request/target.h"
 
-namespace strata::front {
+namespace strata::gateway {
 struct Response;
-}  // namespace strata::front
+}  // namespace strata::gateway
 
 namespace strata::gcs {
 
 struct Call;
 // See call.h.
-using OperationHandler = async::Task<Result<front::Response>> (*)(const Call& call);
+using OperationHandler = async::Task<Result<gateway::Response>> (*)(const Call& call);
 
 enum class Trait : uint8_t {
   kNone = 0,

@@ -15,7 +15,7 @@ namespace strata::gcs {
 
 namespace {
 
-void add_proof_terms(const Call& call, wire::ConditionValues& terms) {
+void add_proof_terms(const Call& call, api::ConditionValues& terms) {
   const Identity& identity = call.identity;
   if (identity.caller.is_anonymous()) return;
   terms.values.set("signatureversion", identity.version_2 ? "AWS" : "AWS4-HMAC-SHA256");
@@ -30,10 +30,10 @@ void add_proof_terms(const Call& call, wire::ConditionValues& terms) {
 }
 
 // Only what the operation applies: a parameter that it ignores must not satisfy a policy.
-wire::ConditionValues terms_of(const Call& call) {
+api::ConditionValues terms_of(const Call& call) {
   const http::Headers& headers = call.head.headers;
   const std::string_view name = call.operation.name;
-  wire::ConditionValues terms;
+  api::ConditionValues terms;
   if (name.ends_with(".list") || name.starts_with("GET Bucket")) {
     const bool xml = call.operation.surface == Surface::kXml;
     terms.add("prefix", call.query.find("prefix"));
@@ -72,10 +72,10 @@ Error refused(const access::Caller& caller, std::string_view action) {
           caller.principal->arn + " does not have permission for " + what};
 }
 
-wire::Requester requester_of(const Call& call) {
-  wire::Requester requester{call.service, call.caller, front::request_info_of(call.head),
-                            [&call] { return terms_of(call); }};
-  requester.denied = [](const access::Caller& caller, const rules::BucketRules& /*rules*/,
+api::Requester requester_of(const Call& call) {
+  api::Requester requester{call.service, call.caller, gateway::request_info_of(call.head),
+                           [&call] { return terms_of(call); }};
+  requester.denied = [](const access::Caller& caller, const bucket_config::BucketRules& /*rules*/,
                         std::string_view action) { return refused(caller, action); };
   requester.denied_event = "gcs.denied";
   return requester;
@@ -83,18 +83,18 @@ wire::Requester requester_of(const Call& call) {
 
 async::Task<Status> require(const Call& call, std::string_view action, const std::string& key,
                             std::optional<uint64_t> generation,
-                            const wire::ConditionValues* stated) {
-  const wire::Requester requester = requester_of(call);
-  if (wire::owns(requester, call.rules)) co_return Status();
-  wire::AccessQuery question{call.rules, action, key, {}, stated};
-  if (!generation) co_return co_await wire::require(requester, question);
+                            const api::ConditionValues* stated) {
+  const api::Requester requester = requester_of(call);
+  if (api::owns(requester, call.rules)) co_return Status();
+  api::AccessQuery question{call.rules, action, key, {}, stated};
+  if (!generation) co_return co_await api::require(requester, question);
   object::ObjectStore& store = call.service.store;
   object::VersionName name{call.bucket_name, key, {}};
   Result<object::ObjectInfo> info = co_await store.describe(std::move(name));
   if (!info.ok() || info->delete_marker || info->generation != *generation) {
     info = co_await store.find_generation(call.bucket_name, key, *generation);
   } else if (action != "s3:DeleteObject" &&
-             wire::require_of(requester, question, &info->extras).ok()) {
+             api::require_of(requester, question, &info->extras).ok()) {
     co_return Status();
   }
   if (!info.ok() && info.error().code == Code::kNotFound) {
@@ -103,16 +103,16 @@ async::Task<Status> require(const Call& call, std::string_view action, const std
   }
   if (!info.ok() && info.error().code != Code::kNotFound) co_return std::move(info).error();
   question.version = info.ok() ? info->version_id : std::to_string(*generation);
-  co_return wire::require_of(requester, question, info.ok() ? &info->extras : nullptr);
+  co_return api::require_of(requester, question, info.ok() ? &info->extras : nullptr);
 }
 
 Status require_of_bucket(const Call& call, std::string_view action, std::string_view predefined,
                          std::string_view new_bucket) {
-  wire::ConditionValues stated;
+  api::ConditionValues stated;
   if (!predefined.empty()) stated.values.set("x-amz-acl", std::string(canned_name(predefined)));
   if (!new_bucket.empty()) stated.add("locationconstraint", &call.service.region);
-  return wire::require_of(requester_of(call), {call.rules, action, {}, {}, &stated, new_bucket},
-                          nullptr);
+  return api::require_of(requester_of(call), {call.rules, action, {}, {}, &stated, new_bucket},
+                         nullptr);
 }
 
 Error missing_error(const Call& call, const std::string& key, Error error) {

@@ -16,7 +16,7 @@ namespace strata::gcs {
 // The error for a denied action: 401 for anonymous callers, 403 for others.
 [[nodiscard]] Error refused(const access::Caller& caller, std::string_view action);
 
-[[nodiscard]] wire::Requester requester_of(const Call& call);
+[[nodiscard]] api::Requester requester_of(const Call& call);
 
 // Authorizes the action on the key in the call's bucket, or on the bucket if the key is empty. A
 // generation is authorized as a version. Links and client libraries add the current generation on
@@ -24,7 +24,7 @@ namespace strata::gcs {
 [[nodiscard]] async::Task<Status> require(const Call& call, std::string_view action,
                                           const std::string& key,
                                           std::optional<uint64_t> generation = {},
-                                          const wire::ConditionValues* stated = nullptr);
+                                          const api::ConditionValues* stated = nullptr);
 
 // Authorizes an action on the call's bucket, or on `new_bucket`. predefined: the ACL being set.
 [[nodiscard]] Status require_of_bucket(const Call& call, std::string_view action,

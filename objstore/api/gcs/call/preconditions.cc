@@ -43,7 +43,7 @@ Result<object::Conditions> number_conditions(const Call& call, std::string_view 
       if (rest.empty()) continue;
       const auto* const row = std::ranges::find(kNumberConditions, rest, name_in_row);
       if (row == std::end(kNumberConditions)) continue;
-      const std::optional<uint64_t> number = front::parse_long(trim(value));
+      const std::optional<uint64_t> number = gateway::parse_long(trim(value));
       std::optional<uint64_t>& kept = conditions.*row->member;
       if (!number) return invalid("Invalid value for " + name + ": it is no number.");
       if (kept && kept != number) return invalid("The condition " + name + " has two values.");
@@ -102,14 +102,14 @@ void add_date_conditions(const http::Headers& headers, object::Conditions& condi
   }
 }
 
-Result<std::optional<uint64_t>> generation_of(const front::Parameters& query,
+Result<std::optional<uint64_t>> generation_of(const gateway::Parameters& query,
                                               std::string_view name) {
   TRY_ASSIGN(const std::optional<uint64_t> generation, query.number(name));
   if (generation && *generation == 0) return std::optional<uint64_t>();
   return generation;
 }
 
-bool names_generation(const front::Parameters& query) noexcept {
+bool names_generation(const gateway::Parameters& query) noexcept {
   const Result<std::optional<uint64_t>> generation = generation_of(query);
   return !generation.ok() || generation->has_value();
 }
@@ -144,7 +144,7 @@ Result<object::Conditions> write_conditions(const Call& call) {
   const size_t slash = std::min(numbers.find('/'), numbers.size());
   // An entity tag that is malformed or contradicts a parameter matches no object.
   const auto demand = [](std::optional<uint64_t>& kept, const std::string& text) {
-    const std::optional<uint64_t> number = front::parse_long(text);
+    const std::optional<uint64_t> number = gateway::parse_long(text);
     kept = number && kept.value_or(*number) == *number ? *number
                                                        : std::numeric_limits<uint64_t>::max();
   };

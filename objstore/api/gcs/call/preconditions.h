@@ -24,9 +24,9 @@ namespace strata::gcs {
 void add_date_conditions(const http::Headers& headers, object::Conditions& conditions);
 
 // Whether "generation" names a version: some clients send 0 for the current one.
-[[nodiscard]] bool names_generation(const front::Parameters& query) noexcept;
+[[nodiscard]] bool names_generation(const gateway::Parameters& query) noexcept;
 // Which version is meant; absent: the current one.
-[[nodiscard]] Result<std::optional<uint64_t>> generation_of(const front::Parameters& query,
+[[nodiscard]] Result<std::optional<uint64_t>> generation_of(const gateway::Parameters& query,
                                                             std::string_view name = "generation");
 
 // An object's entity tag, without quotes: new whenever its data or its metadata is.

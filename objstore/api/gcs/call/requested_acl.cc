@@ -56,9 +56,9 @@ Result<std::optional<access::Acl>> stated(std::string_view predefined, const Jso
 }
 
 // A document that cannot be applied is refused when that is tried.
-wire::ConditionValues terms_of_write(const Call& call, std::string_view predefined,
-                                     const Json& document, std::string_view source) {
-  wire::ConditionValues terms;
+api::ConditionValues terms_of_write(const Call& call, std::string_view predefined,
+                                    const Json& document, std::string_view source) {
+  api::ConditionValues terms;
   if (!predefined.empty()) terms.values.set("x-amz-acl", std::string(canned_name(predefined)));
   if (!source.empty()) {
     const bool replaces = call.operation.surface == Surface::kXml
@@ -89,9 +89,9 @@ wire::ConditionValues terms_of_write(const Call& call, std::string_view predefin
 async::Task<Status> require_write(const Call& call, const std::string& key,
                                   std::string_view predefined, const Json& document,
                                   std::string_view source, std::optional<uint64_t> generation) {
-  const wire::Requester requester = requester_of(call);
-  if (wire::owns(requester, call.rules)) co_return Status();
-  const wire::ConditionValues terms = terms_of_write(call, predefined, document, source);
+  const api::Requester requester = requester_of(call);
+  if (api::owns(requester, call.rules)) co_return Status();
+  const api::ConditionValues terms = terms_of_write(call, predefined, document, source);
   CO_TRY(co_await require(call, "s3:PutObject", key, generation, &terms));
   if (!predefined.empty() || document.contains("acl")) {
     CO_TRY(co_await require(call, "s3:PutObjectAcl", key, generation, &terms));
@@ -102,8 +102,8 @@ async::Task<Status> require_write(const Call& call, const std::string& key,
   if (document.contains("temporaryHold") || document.contains("eventBasedHold")) {
     CO_TRY(co_await require(call, "s3:PutObjectLegalHold", key, generation, &terms));
   }
-  co_return co_await wire::require_match(requester, call.rules, key,
-                                         call.head.headers.find("if-match"));
+  co_return co_await api::require_match(requester, call.rules, key,
+                                        call.head.headers.find("if-match"));
 }
 
 Status check_public(const BucketSettings& settings, const access::Acl& acl) {

@@ -17,7 +17,7 @@ namespace strata::gcs {
 
 namespace {
 
-constexpr front::DocumentLimits kJsonDocument{
+constexpr gateway::DocumentLimits kJsonDocument{
     .bytes_max = kJsonBytesMax, .tree_bytes_max = kJsonValuesMax * codec::kJsonValueBytes};
 constexpr size_t kCrcBytes = 4;
 constexpr size_t kDigestBytes = 16;
@@ -33,7 +33,7 @@ Status add_stated(std::string value, std::string_view name, std::string& into) {
   return {};
 }
 
-Result<Json> parse_document(const Call& call, front::Document body) {
+Result<Json> parse_document(const Call& call, gateway::Document body) {
   TRY_ASSIGN(Json tree, parse_json_object(body.text));
   body.parsed_into(codec::count_values(tree) * codec::kJsonValueBytes);
   call.document_memory = std::move(body.memory);
@@ -43,7 +43,7 @@ Result<Json> parse_document(const Call& call, front::Document body) {
 }  // namespace
 
 std::string owner_of_new(const Call& call) {
-  return wire::owner_of_new(call.rules, call.caller.account);
+  return api::owner_of_new(call.rules, call.caller.account);
 }
 
 std::string_view kms_key_of(const Call& call, std::string_view stated) {
@@ -55,7 +55,7 @@ std::string_view kms_key_of(const Call& call, std::string_view stated) {
   return unversioned_key(stated);
 }
 
-void add_kms_terms(std::string_view key, wire::ConditionValues& terms) {
+void add_kms_terms(std::string_view key, api::ConditionValues& terms) {
   if (key.empty()) return;
   terms.values.set("x-amz-server-side-encryption", "aws:kms");
   terms.values.set("x-amz-server-side-encryption-aws-kms-key-id", std::string(key));
@@ -66,7 +66,7 @@ Result<std::optional<encryption::Choice>> encryption_of_new(const Call& call,
   const std::string_view key = kms_key_of(call, stated_key);
   TRY_ASSIGN(std::optional<encryption::CustomerKey> customer, customer_key(call.head.headers));
   if (!customer && key.empty())
-    return rules::default_choice(call.service.key_context(), call.settings);
+    return bucket_config::default_choice(call.service.key_context(), call.settings);
   if (customer && !key.empty())
     return invalid("An object has a KMS key or a customer-supplied key, not both.");
   encryption::Choice choice;
@@ -75,22 +75,22 @@ Result<std::optional<encryption::Choice>> encryption_of_new(const Call& call,
     choice.key_text = sha256_of(*customer);
     choice.customer = std::move(customer);
   } else {
-    TRY_ASSIGN(choice, rules::kms_choice(call.service.key_context(), key));
+    TRY_ASSIGN(choice, bucket_config::kms_choice(call.service.key_context(), key));
   }
-  return rules::permitted_choice(call.settings, std::move(choice));
+  return bucket_config::permitted_choice(call.settings, std::move(choice));
 }
 
 async::Task<Result<Json>> document_of(const Call& call, std::string_view text) {
-  front::Document body{std::string(text), {}};
+  gateway::Document body{std::string(text), {}};
   const uint64_t needed = kJsonDocument.memory_bytes(body.text.size());
   CO_TRY_ASSIGN(body.memory, co_await async::take_memory(call.service.memory, needed));
   co_return parse_document(call, std::move(body));
 }
 
 async::Task<Result<Json>> read_document(const Call& call) {
-  CO_TRY_ASSIGN(front::Document body,
-                co_await front::read_document(call.body, call.head.content_length, kJsonDocument,
-                                              call.service.memory));
+  CO_TRY_ASSIGN(gateway::Document body,
+                co_await gateway::read_document(call.body, call.head.content_length, kJsonDocument,
+                                                call.service.memory));
   co_return parse_document(call, std::move(body));
 }
 

@@ -20,7 +20,7 @@ namespace strata::gcs {
 [[nodiscard]] std::string owner_of_new(const Call& call);
 // The KMS key named in the request head, else `stated` (from the body); may be empty.
 [[nodiscard]] std::string_view kms_key_of(const Call& call, std::string_view stated);
-void add_kms_terms(std::string_view key, wire::ConditionValues& terms);
+void add_kms_terms(std::string_view key, api::ConditionValues& terms);
 
 // By the key that came with the request or is named in it, else by the bucket's default; nullopt:
 // in the clear.

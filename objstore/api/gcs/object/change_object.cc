@@ -50,7 +50,7 @@ ResponseTask change_object(const Call& call, UpdateMode update_mode) {
   // Who may change an object need not be allowed to read it.
   co_return co_await found_object_response(
       call, info, document.contains("acl") || !predefined.empty(),
-      generation ? wire::Seen::kListedVersion : wire::Seen::kListed);
+      generation ? api::Seen::kListedVersion : api::Seen::kListed);
 }
 
 }  // namespace

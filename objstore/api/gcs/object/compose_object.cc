@@ -30,7 +30,7 @@ Result<std::optional<uint64_t>> long_member(const Json& object, const char* name
   const auto found = object.find(name);
   if (found == object.end() || found->is_null()) return std::optional<uint64_t>();
   if (found->is_number_unsigned()) return std::optional<uint64_t>(found->get<uint64_t>());
-  const std::optional<uint64_t> number = front::parse_long(text_in(object, name));
+  const std::optional<uint64_t> number = gateway::parse_long(text_in(object, name));
   if (!number) return invalid("Invalid value for " + std::string(name) + ".");
   return number;
 }

@@ -31,17 +31,17 @@ Result<ContentRange> parse_content_range(const http::RequestHead& head) {
   const std::string_view total = trim(text.substr(slash + 1));
   const std::string_view piece = trim(text.substr(kUnit.size(), slash - kUnit.size()));
   if (total != "*") {
-    range.total = front::parse_long(total);
+    range.total = gateway::parse_long(total);
     if (!range.total) return bad_content_range(*field);
   }
   if (piece == "*") return range;
   const size_t dash = piece.find('-');
   if (dash == std::string_view::npos) return bad_content_range(*field);
-  range.first = front::parse_long(piece.substr(0, dash));
+  range.first = gateway::parse_long(piece.substr(0, dash));
   if (!range.first) return bad_content_range(*field);
   const std::string_view last = piece.substr(dash + 1);
   if (last == "*") return range;
-  range.last = front::parse_long(last);
+  range.last = gateway::parse_long(last);
   if (!range.last || *range.last < *range.first || (range.total && *range.last >= *range.total)) {
     return bad_content_range(*field);
   }

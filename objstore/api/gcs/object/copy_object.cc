@@ -87,8 +87,8 @@ async::Task<Result<object::CopyRequest>> copy_request(const Call& from, const Ca
   copy.bucket = to.bucket_name;
   copy.key = to.object_name;
   if (by_generation) copy.source_version_id = source.version_id;
-  const wire::Requester requester = requester_of(to);
-  copy.may_copy_tags = co_await wire::may_copy_tags(requester, to.rules, copy, from.rules);
+  const api::Requester requester = requester_of(to);
+  copy.may_copy_tags = co_await api::may_copy_tags(requester, to.rules, copy, from.rules);
   copy.source_version_id = source.version_id;
   CO_TRY_ASSIGN(copy.source_conditions, conditions_on(to, source));
   copy.conditions = std::move(target.conditions);
@@ -194,8 +194,7 @@ std::string rewrite_json(const RewriteProgress& rewriting, uint64_t size, const 
   out.long_number("totalBytesRewritten", rewriting.rewritten).long_number("objectSize", size);
   out.boolean("done", rewriting.done.has_value());
   if (rewriting.done) {
-    out.raw("resource",
-            visible_json(to, *rewriting.done, object_context_of(to), wire::Seen::kRead));
+    out.raw("resource", visible_json(to, *rewriting.done, object_context_of(to), api::Seen::kRead));
   } else {
     out.text("rewriteToken", rewriting.token);
   }
@@ -229,7 +228,7 @@ async::Task<Result<object::ObjectInfo>> copy_found(const Call& from, const Call&
 }
 
 ResponseTask copy_object(const Call& call) {
-  CO_TRY_ASSIGN(const wire::Bucket destination, co_await call.service.find_bucket(call.third_name));
+  CO_TRY_ASSIGN(const api::Bucket destination, co_await call.service.find_bucket(call.third_name));
   const Call to = call.at(destination, call.fourth_name);
   CO_TRY_ASSIGN(CopyPlan copying, co_await plan_copy(call, to));
   if (copying.source.size_bytes > object::kSinglePutBytesMax) {
@@ -240,7 +239,7 @@ ResponseTask copy_object(const Call& call) {
 }
 
 ResponseTask move_object(const Call& call) {
-  CO_TRY_ASSIGN(const wire::Bucket same, co_await call.service.find_bucket(call.bucket_name));
+  CO_TRY_ASSIGN(const api::Bucket same, co_await call.service.find_bucket(call.bucket_name));
   const Call to = call.at(same, call.third_name);
   if (call.third_name == call.object_name) co_return invalid("An object moves to another name.");
   CO_TRY_ASSIGN(CopyPlan copying, co_await plan_copy(call, to));
@@ -266,7 +265,7 @@ ResponseTask rewrite_object(const Call& call) {
     co_return invalid("maxBytesRewrittenPerCall is a multiple of 1 MiB.");
   }
   const uint64_t most = std::min(wanted.value_or(kBytesOfOneCall), kBytesOfOneCall);
-  CO_TRY_ASSIGN(const wire::Bucket destination, co_await call.service.find_bucket(call.third_name));
+  CO_TRY_ASSIGN(const api::Bucket destination, co_await call.service.find_bucket(call.third_name));
   const Call to = call.at(destination, call.fourth_name);
   CO_TRY_ASSIGN(CopyPlan copying, co_await plan_copy(call, to));
   const uint64_t size = copying.source.size_bytes;

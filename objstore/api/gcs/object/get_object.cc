@@ -140,16 +140,16 @@ ResponseTask download(const Call& call, object::Conditions conditions) {
     CO_TRY_ASSIGN(const object::ObjectInfo info, co_await named_object(call));
     get.version_id = info.version_id;
   }
-  wire::apply_range(headers.find("range"), headers, get);
+  api::apply_range(headers.find("range"), headers, get);
   // This API sends its entity tags without quotes, and gets them back so.
   if (!xml && get.if_range && !get.if_range->etag && !get.if_range->modified) {
     get.if_range->etag = std::string(headers.get("if-range"));
   }
-  if (!xml && get.if_range) co_await wire::translate_if_range(call.service.store, etag_of, get);
+  if (!xml && get.if_range) co_await api::translate_if_range(call.service.store, etag_of, get);
   Result<object::OpenObject> open = co_await open_with_crc32c(call, get);
   if (!open.ok() && open.error().reason == object::reason::kInvalidRange) {
     CO_TRY_ASSIGN(const object::ObjectInfo info, co_await named_object(call));
-    co_return wire::no_such_range(info, std::move(open).error());
+    co_return api::no_such_range(info, std::move(open).error());
   }
   if (!open.ok()) co_return missing_error(call, call.object_name, std::move(open).error());
   const object::ObjectInfo& info = open->info;
@@ -160,7 +160,7 @@ ResponseTask download(const Call& call, object::Conditions conditions) {
   const std::string etag = xml ? std::string() : etag_of(info);
   if (!xml) CO_TRY(check_etags(headers, etag));
   if (must_decompress(headers, info)) co_return decompressed_response(std::move(*open));
-  Response response = wire::ranged_response(*open);
+  Response response = api::ranged_response(*open);
   response.head.headers.reserve(20);
   (xml ? add_xml_headers : add_media_headers)(info, response.head.headers);
   if (!xml) response.head.headers.add("etag", etag);

@@ -141,7 +141,7 @@ ResponseTask begin_upload(const Call& call, NewObject object, std::string_view p
   session.md5 = std::move(object.stated.md5);
   session.xml = xml;
   if (const std::string* length = call.head.headers.find("x-upload-content-length")) {
-    session.size_bytes = front::parse_long(trim(*length));
+    session.size_bytes = gateway::parse_long(trim(*length));
     if (!session.size_bytes) co_return invalid("X-Upload-Content-Length is no number.");
   }
   CO_TRY_ASSIGN(session.conditions, co_await session_conditions(call, object));

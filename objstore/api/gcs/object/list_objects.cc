@@ -109,7 +109,7 @@ class ObjectsPage {
 
   async::Task<void> add(object::ObjectInfo info) {
     co_await budget_.learn(info);
-    items_.push_back(visible_json(call_, info, context_, wire::Seen::kListed));
+    items_.push_back(visible_json(call_, info, context_, api::Seen::kListed));
     ++entries_;
   }
 
@@ -178,9 +178,9 @@ ResponseTask list_objects(const Call& call) {
   CO_TRY_ASSIGN(MemoryLease memory, co_await async::take_memory(call.service.memory, needed));
   object::ListRequest asked{call.bucket_name, options.prefix, options.delimiter, start.name,
                             options.most};
-  CO_TRY_ASSIGN(const wire::PagePlan plan,
-                co_await wire::plan_page(call.fault_plan, call.service.store, std::move(asked),
-                                         !soft_deleted && start.version.empty()));
+  CO_TRY_ASSIGN(const api::PagePlan plan,
+                co_await api::plan_page(call.fault_plan, call.service.store, std::move(asked),
+                                        !soft_deleted && start.version.empty()));
   options.most = plan.entries_max;
   if (!plan.gap.empty()) co_return empty_page(plan.gap);
   if (versions || soft_deleted) {

@@ -49,7 +49,7 @@ ResponseTask list_all_versions(const Call& call, const ListOptions& options, Pag
     }
     newer = &info;
     if (!info.delete_marker && options.takes(info.key))
-      out.raw_item(visible_json(call, info, context, wire::Seen::kListedVersion));
+      out.raw_item(visible_json(call, info, context, api::Seen::kListedVersion));
   }
   out.close_list().close();
   co_return json_response(std::move(out).take());
@@ -61,7 +61,7 @@ ResponseTask list_soft_deleted(const Call& call, const ListOptions& options, Pag
   request.prefix = options.prefix;
   request.delimiter = options.delimiter;
   request.after_key = std::move(start.name);
-  request.after_generation = front::parse_long(start.version).value_or(0);
+  request.after_generation = gateway::parse_long(start.version).value_or(0);
   request.versions_max = options.most;
   CO_TRY_ASSIGN(object::ListSoftDeletedPage page,
                 co_await call.service.store.list_soft_deleted(std::move(request)));
@@ -76,7 +76,7 @@ ResponseTask list_soft_deleted(const Call& call, const ListOptions& options, Pag
   for (object::ObjectInfo& info : page.versions) {
     (void)lookup_crc32c(call, info);  // its bytes cannot be read until it is restored
     if (options.takes(info.key))
-      out.raw_item(visible_json(call, info, context, wire::Seen::kListedVersion));
+      out.raw_item(visible_json(call, info, context, api::Seen::kListedVersion));
   }
   out.close_list().close();
   co_return json_response(std::move(out).take());

@@ -14,7 +14,7 @@ bool ListOptions::takes(std::string_view name) const {
   return name >= start && (end.empty() || name < end) && glob.matches(name);
 }
 
-Result<ListOptions> parse_list_options(const front::Parameters& query) {
+Result<ListOptions> parse_list_options(const gateway::Parameters& query) {
   ListOptions options;
   options.prefix = query.get("prefix");
   options.delimiter = query.get("delimiter");
@@ -38,7 +38,7 @@ std::string page_token(std::string_view name, std::string_view version) {
   return codec::to_base64(text);
 }
 
-Result<PageStart> page_start(const front::Parameters& query) {
+Result<PageStart> page_start(const gateway::Parameters& query) {
   const std::string_view token = query.get("pageToken");
   if (token.empty()) return PageStart();
   const std::optional<std::string> text = codec::from_base64(token);

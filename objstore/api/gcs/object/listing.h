@@ -26,7 +26,7 @@ struct ListOptions {
   // Whether the name passes the offsets and the glob. The store applies prefix and delimiter.
   [[nodiscard]] bool takes(std::string_view name) const;
 };
-[[nodiscard]] Result<ListOptions> parse_list_options(const front::Parameters& query);
+[[nodiscard]] Result<ListOptions> parse_list_options(const gateway::Parameters& query);
 
 // Where the previous page ended: its last name and, in a version listing, its last version.
 struct PageStart {
@@ -34,7 +34,7 @@ struct PageStart {
   std::string version;
 };
 [[nodiscard]] std::string page_token(std::string_view name, std::string_view version = {});
-[[nodiscard]] Result<PageStart> page_start(const front::Parameters& query);
+[[nodiscard]] Result<PageStart> page_start(const gateway::Parameters& query);
 
 // What begins every page; the list of items comes after it.
 void write_page_head(JsonWriter& out, std::string_view next_token,

@@ -42,7 +42,7 @@ Status expect_body(std::string_view stated, Identity& identity) {
 
 // Unchecked; empty where the token is of another kind.
 std::string issuer_of(std::string_view authorization) {
-  const auto token = wire::WebToken::parse(authorization.substr(authorization.rfind(' ') + 1));
+  const auto token = api::WebToken::parse(authorization.substr(authorization.rfind(' ') + 1));
   const std::string_view issuer = token ? token->claim("iss") : std::string_view();
   return issuer.find('@') == std::string_view::npos ? std::string() : std::string(issuer);
 }
@@ -71,7 +71,7 @@ Result<std::optional<access::Caller>> Authenticator::bearer(std::string_view aut
   constexpr std::string_view kBearer = "bearer ";
   const std::string_view kind = authorization.substr(0, kBearer.size());
   if (!ascii_iequals(kind, kBearer)) return std::optional<access::Caller>();
-  const auto token = wire::WebToken::parse(trim(authorization.substr(kBearer.size())));
+  const auto token = api::WebToken::parse(trim(authorization.substr(kBearer.size())));
   if (!token) return std::optional<access::Caller>();
   const auto account = options_.service_accounts.find(token->claim("iss"));
   if (account == options_.service_accounts.end()) return std::optional<access::Caller>();
@@ -89,7 +89,7 @@ Result<std::optional<access::Caller>> Authenticator::bearer(std::string_view aut
   return std::optional<access::Caller>(owner->caller);
 }
 
-Result<access::Caller> Authenticator::signer_of(const forms::FormFields& form_fields,
+Result<access::Caller> Authenticator::signer_of(const form_upload::FormFields& form_fields,
                                                 const access::Caller& sender) const {
   TRY_ASSIGN(const std::optional<FormClaim> claim, find_signature(form_fields));
   if (claim) {
@@ -143,7 +143,7 @@ Result<Identity> Authenticator::identify(const http::RequestHead& head) const {
     return identity;
   }
   if (!options_.local.key.empty()) {
-    identity.hint = wire::why_not_local(options_.local, head);
+    identity.hint = api::why_not_local(options_.local, head);
     const auto owner = identity.hint.empty() ? credentials_.find(options_.local.key) : nullptr;
     if (owner != nullptr) {
       identity.caller = owner->caller;

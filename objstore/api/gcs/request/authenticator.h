@@ -25,7 +25,7 @@
 namespace strata::gcs {
 
 struct AuthenticatorOptions {
-  wire::LocalPrograms local{};
+  api::LocalPrograms local{};
   // Service accounts whose keys this server has. They stand for the owner of this access key.
   ServiceAccounts service_accounts{};
   std::string owner_key{};
@@ -54,7 +54,7 @@ class Authenticator {
 
   // Returns the signer of a form's policy. If the request's `sender` needs no signature, an
   // unverifiable one is accepted.
-  [[nodiscard]] Result<access::Caller> signer_of(const forms::FormFields& form_fields,
+  [[nodiscard]] Result<access::Caller> signer_of(const form_upload::FormFields& form_fields,
                                                  const access::Caller& sender) const;
 
  private:

@@ -29,7 +29,7 @@ inline constexpr std::string_view kGone = "gone";  // an upload that has to begi
 }  // namespace code
 
 // Its code is the JSON API's reason ("notFound"), its detail the XML API's code ("NoSuchKey").
-using front::ApiError;
+using gateway::ApiError;
 
 // Never reveals internal details; those belong in the log.
 [[nodiscard]] ApiError to_api_error(const Error& error);

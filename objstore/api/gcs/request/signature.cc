@@ -160,7 +160,7 @@ Status check_signature(const http::RequestHead& head, const SignatureClaim& clai
   return {};
 }
 
-Result<std::optional<FormClaim>> find_signature(const forms::FormFields& form_fields) {
+Result<std::optional<FormClaim>> find_signature(const form_upload::FormFields& form_fields) {
   for (const SignatureScheme& scheme : kSchemes) {
     const std::string prefix(scheme.header_prefix);
     if (form_fields.get(prefix + "algorithm") != scheme.algorithm) continue;

@@ -56,7 +56,8 @@ struct FormClaim {
   sigv4::Credential credential;
   std::string signature;
 };
-[[nodiscard]] Result<std::optional<FormClaim>> find_signature(const forms::FormFields& form_fields);
+[[nodiscard]] Result<std::optional<FormClaim>> find_signature(
+    const form_upload::FormFields& form_fields);
 [[nodiscard]] Status check_signature(std::string_view policy, const FormClaim& claim,
                                      std::string_view secret);
 

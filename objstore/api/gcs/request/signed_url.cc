@@ -47,12 +47,12 @@ std::vector<std::string> split_names(std::string_view list) {
   return names;
 }
 
-Result<UrlClaim> claim_of_version_4(const http::RequestHead& head, const front::Parameters& query,
+Result<UrlClaim> claim_of_version_4(const http::RequestHead& head, const gateway::Parameters& query,
                                     const io::Clock& clock) {
   const std::string_view credential = query.get("X-Goog-Credential");
   const std::string_view date = query.get("X-Goog-Date");
   const auto signed_at = codec::parse_iso8601_basic(date);
-  const std::optional<uint64_t> seconds = front::parse_long(query.get("X-Goog-Expires"));
+  const std::optional<uint64_t> seconds = gateway::parse_long(query.get("X-Goog-Expires"));
   const auto longest = static_cast<uint64_t>(sigv4::kPresignedValidityMax.count());
   const size_t slash = credential.find('/');
   if (!signed_at || !seconds || *seconds > longest || slash == std::string_view::npos) {
@@ -98,7 +98,7 @@ std::string extension_headers(const http::Headers& headers) {
 }
 
 // The path, and what else the URL names of the object.
-std::string signed_resource(const http::RequestHead& head, const front::Parameters& query) {
+std::string signed_resource(const http::RequestHead& head, const gateway::Parameters& query) {
   std::map<std::string, std::string> more;
   for (const auto& [name, value] : query.all()) {
     if (std::find(std::begin(kUnsigned), std::end(kUnsigned), name) != std::end(kUnsigned))
@@ -116,10 +116,10 @@ std::string signed_resource(const http::RequestHead& head, const front::Paramete
   return resource;
 }
 
-Result<UrlClaim> claim_of_version_2(const http::RequestHead& head, const front::Parameters& query,
+Result<UrlClaim> claim_of_version_2(const http::RequestHead& head, const gateway::Parameters& query,
                                     const io::Clock& clock) {
   const std::string expires(query.get("Expires"));
-  const std::optional<uint64_t> seconds = front::parse_long(expires);
+  const std::optional<uint64_t> seconds = gateway::parse_long(expires);
   constexpr uint64_t kSecondsMax = 253'402'300'799;  // the year 9999
   if (!seconds || *seconds > kSecondsMax) return invalid("Expires is no time.");
   const io::WallTime now = io::signer_now(clock, {}, query.get("Signature"));
@@ -147,12 +147,12 @@ bool is_signed_url(std::string_view raw_query) noexcept {
 }
 
 Result<UrlClaim> parse_signed_url(const http::RequestHead& head, const io::Clock& clock) {
-  TRY_ASSIGN(const front::Parameters query, front::Parameters::parse(head.query));
+  TRY_ASSIGN(const gateway::Parameters query, gateway::Parameters::parse(head.query));
   if (query.has("GoogleAccessId")) return claim_of_version_2(head, query, clock);
   return claim_of_version_4(head, query, clock);
 }
 
-Result<UrlClaim> parse_signed_form(const forms::FormFields& form_fields) {
+Result<UrlClaim> parse_signed_form(const form_upload::FormFields& form_fields) {
   UrlClaim claim;
   claim.text = form_fields.get("policy");
   claim.version_2 = form_fields.find("googleaccessid") != nullptr;

@@ -29,6 +29,6 @@ struct UrlClaim {
 [[nodiscard]] Result<UrlClaim> parse_signed_url(const http::RequestHead& head,
                                                 const io::Clock& clock);
 // The same of a form: what is signed is its policy, as sent.
-[[nodiscard]] Result<UrlClaim> parse_signed_form(const forms::FormFields& form_fields);
+[[nodiscard]] Result<UrlClaim> parse_signed_form(const form_upload::FormFields& form_fields);
 
 }  // namespace strata::gcs

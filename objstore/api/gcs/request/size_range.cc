@@ -12,8 +12,8 @@ namespace strata::gcs {
 
 Status SizeRange::narrow(std::string_view text) {
   const size_t comma = text.find(',');
-  const auto least = front::parse_long(trim(text.substr(0, comma)));
-  const auto most = front::parse_long(trim(text.substr(comma + 1)));
+  const auto least = gateway::parse_long(trim(text.substr(0, comma)));
+  const auto most = gateway::parse_long(trim(text.substr(comma + 1)));
   if (comma == std::string_view::npos || !least || !most || *least > *most) {
     return invalid("x-goog-content-length-range is MIN,MAX in bytes.");
   }
@@ -30,7 +30,7 @@ Status SizeRange::check(uint64_t bytes, bool ended) const {
   if (bytes <= bytes_max && (!ended || bytes >= bytes_min)) return {};
   return Error(
       Code::kInvalidArgument,
-      bytes > bytes_max ? forms::reason::kFileTooLarge : forms::reason::kFileTooSmall,
+      bytes > bytes_max ? form_upload::reason::kFileTooLarge : form_upload::reason::kFileTooSmall,
       "The size of the upload is outside its x-goog-content-length-range of " + text() + ".");
 }
 

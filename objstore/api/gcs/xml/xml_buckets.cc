@@ -68,7 +68,7 @@ ResponseTask xml_list_objects(const Call& call) {
   if (!request.delimiter.empty()) xml.element("Delimiter", request.delimiter);
   xml.element("MaxKeys", static_cast<uint64_t>(request.keys_max));
   CO_TRY_ASSIGN(const object::ListPage page,
-                co_await wire::list_page(call.fault_plan, call.service.store, std::move(request)));
+                co_await api::list_page(call.fault_plan, call.service.store, std::move(request)));
   xml.element("IsTruncated", page.truncated);
   if (version_2) {
     const uint64_t count = page.objects.size() + page.common_prefixes.size();

@@ -37,7 +37,7 @@ std::string header_of_field(std::string_view name) {
 }  // namespace
 
 Result<http::RequestHead> head_of_form(const http::RequestHead& post,
-                                       const forms::FormFields& form_fields) {
+                                       const form_upload::FormFields& form_fields) {
   http::RequestHead head = post;
   head.headers = http::Headers();
   head.content_length.reset();
@@ -47,7 +47,7 @@ Result<http::RequestHead> head_of_form(const http::RequestHead& post,
   for (const auto& [name, value] : form_fields.all()) {
     std::string header = header_of_field(name);
     if (header.empty()) continue;
-    if (!forms::is_header_value(header) || !forms::is_header_value(value)) {
+    if (!form_upload::is_header_value(header) || !form_upload::is_header_value(value)) {
       return invalid("The field '" + name + "' holds a control character.");
     }
     head.headers.add(std::move(header), value);
@@ -63,8 +63,8 @@ ResponseTask xml_post_form(const Call& call) {
   const std::string etag = "\"" + info.etag + "\"";
   const std::string location = address_of_request(call.head) + "/" + call.bucket_name + "/" +
                                codec::uri_encode(object_name, false);
-  forms::FormResponse told =
-      forms::form_response(*call.form, {location, call.bucket_name, object_name, etag});
+  form_upload::FormResponse told =
+      form_upload::form_response(*call.form, {location, call.bucket_name, object_name, etag});
   Response response =
       told.xml.empty() ? empty_response(told.status) : xml_response(std::move(told.xml));
   response.head.status = told.status;

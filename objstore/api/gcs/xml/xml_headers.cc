@@ -60,7 +60,7 @@ async::Task<Result<NewObject>> object_of_headers(const Call& call, std::string_v
 }
 
 Response xml_response(std::string document) {
-  return front::text_response(200, "application/xml; charset=UTF-8", std::move(document));
+  return gateway::text_response(200, "application/xml; charset=UTF-8", std::move(document));
 }
 
 }  // namespace strata::gcs

@@ -15,7 +15,7 @@ namespace strata::gcs {
 
 // The head of the PUT that a form stands for.
 [[nodiscard]] Result<http::RequestHead> head_of_form(const http::RequestHead& post,
-                                                     const forms::FormFields& form_fields);
+                                                     const form_upload::FormFields& form_fields);
 
 [[nodiscard]] Response xml_response(std::string document);
 // Google's Python library looks up elements in this namespace.

@@ -16,9 +16,9 @@ namespace strata::gcs {
 
 namespace {
 
-constexpr front::DocumentLimits kPartsDocument{
+constexpr gateway::DocumentLimits kPartsDocument{
     .bytes_max = codec::XmlLimits().bytes_max,
-    .tree_bytes_max = codec::XmlLimits().elements_max * front::kXmlElementBytes};
+    .tree_bytes_max = codec::XmlLimits().elements_max * gateway::kXmlElementBytes};
 
 Result<std::vector<object::CompletePart>> parse_parts(std::string_view text) {
   TRY_ASSIGN(const codec::XmlElement root, codec::parse_xml(text));
@@ -75,9 +75,9 @@ ResponseTask xml_put_part(const Call& call) {
 }
 
 ResponseTask xml_complete_parts(const Call& call) {
-  CO_TRY_ASSIGN(front::Document list,
-                co_await front::read_document(call.body, call.head.content_length, kPartsDocument,
-                                              call.service.memory));
+  CO_TRY_ASSIGN(gateway::Document list,
+                co_await gateway::read_document(call.body, call.head.content_length, kPartsDocument,
+                                                call.service.memory));
   object::CompleteRequest complete;
   complete.cause = call.cause;
   CO_TRY_ASSIGN(complete.parts, parse_parts(list.text));

@@ -66,10 +66,10 @@ ResponseTask copy_here(const Call& call, std::string_view source_header) {
   CO_TRY_ASSIGN(NewObject target, co_await object_of_headers(call, whole_name));
   std::optional<uint64_t> generation;
   if (const std::string* stated = headers.find("x-goog-copy-source-generation")) {
-    generation = front::parse_long(*stated);
+    generation = gateway::parse_long(*stated);
     if (!generation) co_return invalid("x-goog-copy-source-generation is no number.");
   }
-  CO_TRY_ASSIGN(const wire::Bucket bucket, co_await call.service.find_bucket(name.bucket));
+  CO_TRY_ASSIGN(const api::Bucket bucket, co_await call.service.find_bucket(name.bucket));
   const Call from = call.at(bucket, name.object);
   CO_TRY(co_await require(from, "s3:GetObject", name.object, generation));
   CO_TRY_ASSIGN(const object::ObjectInfo source,

@@ -74,10 +74,10 @@ ResponseTask get_bucket_cors(const Call& call) {
 }
 
 ResponseTask put_bucket_cors(const Call& call) {
-  CO_TRY_ASSIGN(const std::string xml,
-                co_await read_document(call, settings::kCorsXmlBytesMax, Integrity::kRequired));
-  CO_TRY_ASSIGN(const settings::CorsConfiguration cors, settings::parse_cors(xml));
-  CO_TRY(co_await store_document(call, BucketSetting::kCors, settings::render_cors(cors)));
+  CO_TRY_ASSIGN(const std::string xml, co_await read_document(call, bucket_config::kCorsXmlBytesMax,
+                                                              Integrity::kRequired));
+  CO_TRY_ASSIGN(const bucket_config::CorsConfiguration cors, bucket_config::parse_cors(xml));
+  CO_TRY(co_await store_document(call, BucketSetting::kCors, bucket_config::render_cors(cors)));
   co_return empty_response(200);
 }
 
@@ -90,7 +90,7 @@ ResponseTask get_bucket_lifecycle(const Call& call) {
                 co_await stored_document(call, BucketSetting::kLifecycle,
                                          "The lifecycle configuration does not exist"));
   const bool varies = call.settings.lifecycle && call.settings.lifecycle->archives_small;
-  if (varies) document = settings::render_lifecycle({.rules = call.settings.lifecycle->rules});
+  if (varies) document = bucket_config::render_lifecycle({.rules = call.settings.lifecycle->rules});
   Response response = xml_response(200, std::move(document));
   response.head.headers.add(kMinimumSize, varies ? kMinimumSizeVaries : kMinimumSizeDefault);
   co_return std::move(response);
@@ -100,18 +100,20 @@ ResponseTask put_bucket_lifecycle(const Call& call) {
   const std::string* const size = call.request.headers().find(kMinimumSize);
   const bool varies = size != nullptr && *size == kMinimumSizeVaries;
   if (size != nullptr && !varies && *size != kMinimumSizeDefault) {
-    co_return settings::invalid_request("Invalid TransitionDefaultMinimumObjectSize found: " +
-                                        size->substr(0, kOperationNameBytesMax));
+    co_return bucket_config::invalid_request("Invalid TransitionDefaultMinimumObjectSize found: " +
+                                             size->substr(0, kOperationNameBytesMax));
   }
-  CO_TRY_ASSIGN(const std::string xml, co_await read_document(call, settings::kLifecycleXmlBytesMax,
-                                                              Integrity::kRequired));
+  CO_TRY_ASSIGN(
+      const std::string xml,
+      co_await read_document(call, bucket_config::kLifecycleXmlBytesMax, Integrity::kRequired));
   // The time is seed enough for names that only have to differ within one document.
   const auto seed = static_cast<uint64_t>(call.service.clock.wall_now().time_since_epoch().count());
-  CO_TRY_ASSIGN(settings::LifecycleConfiguration lifecycle, settings::parse_lifecycle(xml, seed));
-  if (lifecycle.archives_small) co_return settings::malformed();
+  CO_TRY_ASSIGN(bucket_config::LifecycleConfiguration lifecycle,
+                bucket_config::parse_lifecycle(xml, seed));
+  if (lifecycle.archives_small) co_return bucket_config::malformed();
   lifecycle.archives_small = varies;
   CO_TRY(co_await store_document(call, BucketSetting::kLifecycle,
-                                 settings::render_lifecycle(lifecycle)));
+                                 bucket_config::render_lifecycle(lifecycle)));
   Response response = empty_response(200);
   response.head.headers.add(kMinimumSize, varies ? kMinimumSizeVaries : kMinimumSizeDefault);
   co_return std::move(response);
@@ -130,10 +132,13 @@ ResponseTask get_bucket_website(const Call& call) {
 }
 
 ResponseTask put_bucket_website(const Call& call) {
-  CO_TRY_ASSIGN(const std::string xml,
-                co_await read_document(call, settings::kWebsiteXmlBytesMax, Integrity::kOptional));
-  CO_TRY_ASSIGN(const settings::WebsiteConfiguration website, settings::parse_website(xml));
-  CO_TRY(co_await store_document(call, BucketSetting::kWebsite, settings::render_website(website)));
+  CO_TRY_ASSIGN(
+      const std::string xml,
+      co_await read_document(call, bucket_config::kWebsiteXmlBytesMax, Integrity::kOptional));
+  CO_TRY_ASSIGN(const bucket_config::WebsiteConfiguration website,
+                bucket_config::parse_website(xml));
+  CO_TRY(co_await store_document(call, BucketSetting::kWebsite,
+                                 bucket_config::render_website(website)));
   co_return empty_response(200);
 }
 
@@ -144,7 +149,7 @@ ResponseTask delete_bucket_website(const Call& call) {
 ResponseTask get_bucket_encryption(const Call& call) {
   if (call.service.key_options.encrypt_always &&
       call.bucket.settings->find(BucketSetting::kEncryption) == nullptr) {
-    co_return xml_response(200, settings::render_default_encryption({}));
+    co_return xml_response(200, bucket_config::render_default_encryption({}));
   }
   CO_TRY_ASSIGN(std::string document,
                 co_await stored_document(call, BucketSetting::kEncryption,
@@ -155,11 +160,11 @@ ResponseTask get_bucket_encryption(const Call& call) {
 ResponseTask put_bucket_encryption(const Call& call) {
   CO_TRY_ASSIGN(
       const std::string xml,
-      co_await read_document(call, settings::kEncryptionXmlBytesMax, Integrity::kOptional));
-  CO_TRY_ASSIGN(const settings::DefaultEncryption encryption,
-                settings::parse_default_encryption(xml));
+      co_await read_document(call, bucket_config::kEncryptionXmlBytesMax, Integrity::kOptional));
+  CO_TRY_ASSIGN(const bucket_config::DefaultEncryption encryption,
+                bucket_config::parse_default_encryption(xml));
   CO_TRY(co_await store_document(call, BucketSetting::kEncryption,
-                                 settings::render_default_encryption(encryption)));
+                                 bucket_config::render_default_encryption(encryption)));
   co_return empty_response(200);
 }
 

@@ -35,7 +35,7 @@ async::Task<Status> check_destination(const Call& call, const Subscription& rule
   const auto found = call.service.events->targets.find(rule.target);
   if (!found.ok()) co_return bad_destination(rule, found.error().message);
   const auto arn =
-      hooks::split_arn(std::string_view(rule.target).substr(rule.target.find(':') + 1));
+      notifications::split_arn(std::string_view(rule.target).substr(rule.target.find(':') + 1));
   if (arn && call.service.checks == Checks::kStrict &&
       arn->region != call.service.region_of(call.bucket)) {
     co_return Error(Code::kInvalidArgument, code::kInvalidArgument,
@@ -78,7 +78,8 @@ async::Task<Status> validate_destinations(const Call& call,
 
 ResponseTask get_bucket_notification(const Call& call) {
   codec::XmlWriter xml = s3_document("NotificationConfiguration");
-  if (call.bucket.subscriptions) hooks::write_notification_rules(xml, *call.bucket.subscriptions);
+  if (call.bucket.subscriptions)
+    notifications::write_notification_rules(xml, *call.bucket.subscriptions);
   co_return xml_response(200, xml.finish());
 }
 
@@ -87,7 +88,7 @@ ResponseTask put_bucket_notification(const Call& call) {
   CO_TRY_ASSIGN(const codec::XmlElement root,
                 parse_root(document, "NotificationConfiguration", kNotificationBytesMax,
                            kNotificationElementsMax));
-  CO_TRY_ASSIGN(const std::vector<Subscription> rules, hooks::subscriptions_of(root));
+  CO_TRY_ASSIGN(const std::vector<Subscription> rules, notifications::subscriptions_of(root));
   CO_TRY(co_await validate_destinations(call, rules));
   object::BucketEdit edit = [&rules](const object::BucketInfo& /*bucket*/,
                                      object::BucketSettings& all) {
@@ -100,15 +101,15 @@ ResponseTask put_bucket_notification(const Call& call) {
 ResponseTask listen_bucket_notification(const Call& call) {
   const Service& service = call.service;
   if (service.events == nullptr) co_return not_implemented("listening for events");
-  hooks::Origin origin;
+  notifications::Origin origin;
   origin.region = service.region_of(call.bucket);
   origin.canonical_id = [id = service.directory.canonical_id(call.rules.owner)](const auto&) {
     return id;
   };
   Response response = empty_response(200);
   CO_TRY_ASSIGN(response.stream,
-                hooks::open_listen_stream(service.events->feed, call.bucket, call.request.query(),
-                                          std::move(origin)));
+                notifications::open_listen_stream(service.events->feed, call.bucket,
+                                                  call.request.query(), std::move(origin)));
   response.head.headers.add("content-type", "text/event-stream");
   response.head.headers.add("cache-control", "no-cache");
   response.head.headers.add("x-accel-buffering", "no");  // for nginx

@@ -71,7 +71,7 @@ ResponseTask list_object_versions(const Call& call) {
                     "A version-id marker cannot be empty.");
   }
   CO_TRY_ASSIGN(const object::ListVersionsPage page,
-                co_await wire::list_page(call.fault_plan, call.service.store, std::move(list)));
+                co_await api::list_page(call.fault_plan, call.service.store, std::move(list)));
 
   codec::XmlWriter xml = s3_document("ListVersionsResult");
   xml.element("Name", call.request.bucket()).element("Prefix", encode(query.get("prefix")));

@@ -134,10 +134,10 @@ Status set_acl(const Call& call, object::BucketSettings& settings) {
 Status set_tags(const Call& call, const object::Tags& tags, object::BucketSettings& settings) {
   if (tags.empty()) return {};
   TRY(object::check_tags(tags, object::kBucketTagsMax));
-  const wire::ConditionValues stated{.tags = tags};
-  TRY(wire::require_of(requester_of(call),
-                       {call.rules, "s3:TagResource", {}, {}, &stated, call.request.bucket()},
-                       nullptr));
+  const api::ConditionValues stated{.tags = tags};
+  TRY(api::require_of(requester_of(call),
+                      {call.rules, "s3:TagResource", {}, {}, &stated, call.request.bucket()},
+                      nullptr));
   settings.set(BucketSetting::kTagging, render_tagging(tags));
   return {};
 }
@@ -197,7 +197,7 @@ ResponseTask create_bucket(const Call& call) {
   const Result<std::string> region =
       document.ok() ? region_of_new(call, document->location) : document.error();
   // Authorize only now, because policies can test the location constraint.
-  wire::ConditionValues told;
+  api::ConditionValues told;
   if (region.ok()) told.add("locationconstraint", &*region);
   if (document.ok()) told.tags = document->tags;
   CO_TRY(co_await authorize_action(call, &told));

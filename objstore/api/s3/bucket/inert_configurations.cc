@@ -13,8 +13,8 @@
 namespace strata::s3 {
 namespace {
 
-using settings::InertKind;
-using settings::InertSet;
+using bucket_config::InertKind;
+using bucket_config::InertSet;
 
 constexpr size_t kInertPageMax = 100;
 
@@ -27,7 +27,8 @@ Result<std::string> inert_id(const Call& call, const InertKind& kind) {
   if (kind.list_root.empty()) return std::string();
   const std::string_view id = call.request.query().get("id");
   const auto is_control = [](char c) { return static_cast<unsigned char>(c) < 0x20; };
-  if (id.empty() || id.size() > settings::kInertIdBytesMax || std::ranges::any_of(id, is_control)) {
+  if (id.empty() || id.size() > bucket_config::kInertIdBytesMax ||
+      std::ranges::any_of(id, is_control)) {
     return Error(Code::kInvalidArgument, "InvalidId", "The id must have 1 to 64 characters.");
   }
   return std::string(id);
@@ -41,7 +42,7 @@ Status keep_inert(const InertSet& set, object::BucketSettings& all) {
   std::optional<std::string> kept;
   if (!set.all().empty()) kept = set.render();
   if (kept && kept->size() > object::kBucketSettingBytesMax)
-    return settings::too_many_configurations();
+    return bucket_config::too_many_configurations();
   all.set(object::BucketSetting::kInert, std::move(kept));
   return {};
 }
@@ -49,23 +50,23 @@ Status keep_inert(const InertSet& set, object::BucketSettings& all) {
 }  // namespace
 
 ResponseTask get_inert(const Call& call) {
-  const InertKind& kind = settings::inert_kind(call.operation.selector);
+  const InertKind& kind = bucket_config::inert_kind(call.operation.selector);
   CO_TRY_ASSIGN(const std::string id, inert_id(call, kind));
   CO_TRY_ASSIGN(const InertSet set, inert_of(*call.bucket.settings));
   const codec::XmlElement* const found = set.find(kind, id);
   if (found == nullptr && !id.empty()) co_return no_such_configuration();
   codec::XmlWriter xml = s3_document(kind.root);
-  if (found != nullptr) settings::write_children(xml, *found);
+  if (found != nullptr) bucket_config::write_children(xml, *found);
   co_return xml_response(200, xml.finish());
 }
 
 ResponseTask put_inert(const Call& call) {
-  const InertKind& kind = settings::inert_kind(call.operation.selector);
+  const InertKind& kind = bucket_config::inert_kind(call.operation.selector);
   CO_TRY_ASSIGN(const std::string id, inert_id(call, kind));
   CO_TRY_ASSIGN(const std::string xml, co_await read_document(call, kConfigurationXmlBytesMax));
-  CO_TRY_ASSIGN(const codec::XmlElement configuration, settings::parse_inert(kind, id, xml));
+  CO_TRY_ASSIGN(const codec::XmlElement configuration, bucket_config::parse_inert(kind, id, xml));
   if (kind.selector == "accelerate" && call.request.bucket().find('.') != std::string::npos) {
-    co_return settings::invalid_request(
+    co_return bucket_config::invalid_request(
         "S3 Transfer Acceleration is not supported for buckets with periods (.) in their names");
   }
   object::BucketEdit edit = [&configuration](const object::BucketInfo& /*bucket*/,
@@ -79,7 +80,7 @@ ResponseTask put_inert(const Call& call) {
 }
 
 ResponseTask delete_inert(const Call& call) {
-  const InertKind& kind = settings::inert_kind(call.operation.selector);
+  const InertKind& kind = bucket_config::inert_kind(call.operation.selector);
   CO_TRY_ASSIGN(const std::string id, inert_id(call, kind));
   object::BucketEdit edit = [&kind, &id](const object::BucketInfo& /*bucket*/,
                                          object::BucketSettings& all) -> Status {
@@ -92,7 +93,7 @@ ResponseTask delete_inert(const Call& call) {
 }
 
 ResponseTask list_inert(const Call& call) {
-  const InertKind& kind = settings::inert_kind(call.operation.selector);
+  const InertKind& kind = bucket_config::inert_kind(call.operation.selector);
   const std::string_view token = call.request.query().get("continuation-token");
   std::string after;
   if (!token.empty()) {
@@ -106,7 +107,7 @@ ResponseTask list_inert(const Call& call) {
     if (one.name != kind.root || one.child_text("Id") <= after) continue;
     truncated = listed++ == kInertPageMax;
     if (truncated) break;
-    settings::write_children(xml.open(one.name), one);
+    bucket_config::write_children(xml.open(one.name), one);
     xml.close();
     after = one.child_text("Id");
   }

@@ -23,14 +23,14 @@ enum class Retag : bool { kAdd, kRemove };
 
 // On the tags as they are when the change is made: others may change other keys meanwhile.
 ResponseTask retag(const Call& call, Result<object::Tags> named, Retag how) {
-  wire::ConditionValues stated;
+  api::ConditionValues stated;
   if (named.ok()) stated.tags = *named;
   CO_TRY(co_await authorize_action(call, &stated));
   if (!named.ok()) co_return std::move(named).error();
   CO_TRY(object::check_tags(*named, object::kBucketTagsMax));
   object::BucketEdit edit = [&named, how](const object::BucketInfo& /*bucket*/,
                                           object::BucketSettings& settings) -> Status {
-    TRY_ASSIGN(object::Tags tags, rules::bucket_tags(settings));
+    TRY_ASSIGN(object::Tags tags, bucket_config::bucket_tags(settings));
     for (const auto& tag : *named) {
       std::erase_if(tags, [&tag](const auto& there) { return there.first == tag.first; });
       if (how == Retag::kAdd) tags.push_back(tag);
@@ -60,7 +60,7 @@ Result<object::Tags> keys_to_remove(const Query& query) {
 }  // namespace
 
 ResponseTask list_tags_for_resource(const Call& call) {
-  CO_TRY_ASSIGN(const object::Tags tags, rules::bucket_tags(*call.bucket.settings));
+  CO_TRY_ASSIGN(const object::Tags tags, bucket_config::bucket_tags(*call.bucket.settings));
   codec::XmlWriter xml("ListTagsForResourceResult", kControlNamespace);
   xml.open("Tags");
   for (const auto& [key, value] : tags) {
@@ -82,7 +82,7 @@ ResponseTask untag_resource(const Call& call) {
 
 ResponseTask get_bucket_abac(const Call& call) {
   codec::XmlWriter xml = s3_document("AbacStatus");
-  xml.element("Status", rules::has_abac(*call.bucket.settings) ? "Enabled" : "Disabled");
+  xml.element("Status", bucket_config::has_abac(*call.bucket.settings) ? "Enabled" : "Disabled");
   co_return xml_response(200, xml.finish());
 }
 

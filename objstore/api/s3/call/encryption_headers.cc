@@ -93,8 +93,9 @@ Result<std::optional<Choice>> stated_choice(Service& service, const http::Header
   }
   if (*method != kKms)
     return invalid_sse_header("The encryption method specified is not supported");
-  TRY_ASSIGN(Choice choice, rules::kms_choice(service.key_context(),
-                                              key_id == nullptr ? std::string_view() : *key_id));
+  TRY_ASSIGN(Choice choice,
+             bucket_config::kms_choice(service.key_context(),
+                                       key_id == nullptr ? std::string_view() : *key_id));
   TRY_ASSIGN(choice.context, parse_context(headers));
   return std::optional<Choice>(std::move(choice));
 }
@@ -155,15 +156,15 @@ Result<std::optional<Choice>> write_encryption(const Call& call) {
     Choice choice;
     choice.method = Method::kCustomer;
     choice.customer = std::move(customer);
-    return rules::permitted_choice(call.settings, std::move(choice));
+    return bucket_config::permitted_choice(call.settings, std::move(choice));
   }
   TRY_ASSIGN(std::optional<Choice> choice, stated_choice(call.service, headers));
   TRY_ASSIGN(const std::optional<bool> bucket_key, parse_bucket_key(headers));
   if (!choice) {
-    TRY_ASSIGN(choice, rules::default_choice(call.service.key_context(), call.settings));
+    TRY_ASSIGN(choice, bucket_config::default_choice(call.service.key_context(), call.settings));
   }
   if (choice && choice->method == Method::kKms && bucket_key) choice->bucket_key = *bucket_key;
-  return rules::permitted_choice(call.settings, std::move(choice));
+  return bucket_config::permitted_choice(call.settings, std::move(choice));
 }
 
 Status check_read_encryption(const http::Headers& headers) {

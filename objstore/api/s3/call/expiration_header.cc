@@ -8,20 +8,21 @@ namespace strata::s3 {
 
 void add_expiration_header(const Call& call, const object::ObjectInfo& info, Response& response) {
   if (!call.settings.lifecycle) return;
-  settings::VersionInfo request_info;
+  bucket_config::VersionInfo request_info;
   request_info.key = call.request.key();
   request_info.size_bytes = info.size_bytes;
   request_info.modified = info.modified;
   request_info.tags = info.extras.tags;
   request_info.storage_class = info.attributes.storage_class;
-  const std::optional<settings::Expiry> expiry =
-      settings::expiry_of(*call.settings.lifecycle, request_info, call.service.lifecycle_day);
-  if (expiry) response.head.headers.add("x-amz-expiration", settings::expiration_header(*expiry));
+  const std::optional<bucket_config::Expiry> expiry =
+      bucket_config::expiry_of(*call.settings.lifecycle, request_info, call.service.lifecycle_day);
+  if (expiry)
+    response.head.headers.add("x-amz-expiration", bucket_config::expiration_header(*expiry));
 }
 
 void add_abort_headers(const Call& call, const object::UploadInfo& upload, Response& response) {
   if (!call.settings.lifecycle) return;
-  const std::optional<settings::Expiry> abort = settings::upload_abort_of(
+  const std::optional<bucket_config::Expiry> abort = bucket_config::upload_abort_of(
       *call.settings.lifecycle, upload.key, upload.started, call.service.lifecycle_day);
   if (!abort) return;
   response.head.headers.add("x-amz-abort-date", codec::format_http_date(abort->when));

@@ -26,8 +26,8 @@
 
 namespace strata::s3 {
 
-using rules::BucketRules;
-using rules::ParsedSettings;
+using bucket_config::BucketRules;
+using bucket_config::ParsedSettings;
 
 // S3-specific server options.
 struct Config {
@@ -45,13 +45,13 @@ struct Config {
   // A caller who may not list all buckets gets the accessible ones, as on MinIO.
   bool list_usable_buckets = false;
   Checks checks = Checks::kUsual;
-  settings::DayLength lifecycle_day = settings::kRealDay;
+  bucket_config::DayLength lifecycle_day = bucket_config::kRealDay;
 };
 
 // The dependencies and options of S3 operations.
-struct Service : wire::Service, Config {
+struct Service : api::Service, Config {
   // Default CORS rules, for buckets without their own and for service-level requests. May be null.
-  std::shared_ptr<const settings::CorsConfiguration> cors;
+  std::shared_ptr<const bucket_config::CorsConfiguration> cors;
 
   // A bucket that was made with the constraint "EU" keeps that name of its region.
   [[nodiscard]] const std::string& region_of(const object::BucketInfo& bucket) const {
@@ -71,7 +71,7 @@ struct Call {
   const object::BucketInfo& bucket;
   const BucketRules& rules;
   const ParsedSettings& settings;
-  front::FaultPlan* fault_plan = nullptr;      // null: no fault injection
+  gateway::FaultPlan* fault_plan = nullptr;    // null: no fault injection
   const object::CauseSource* cause = nullptr;  // of the events that it makes
 };
 

@@ -34,7 +34,7 @@ constexpr std::string_view kHeaderKeys[] = {
     "if-none-match",
 };
 
-void add_signature_terms(const Call& call, wire::ConditionValues& terms) {
+void add_signature_terms(const Call& call, api::ConditionValues& terms) {
   const Mechanism mechanism = call.request.mechanism();
   if (mechanism == Mechanism::kAnonymous) return;
   const bool version2 = mechanism == Mechanism::kHeaderV2 || mechanism == Mechanism::kQueryV2;
@@ -47,10 +47,10 @@ void add_signature_terms(const Call& call, wire::ConditionValues& terms) {
   terms.add_url_age(signed_at, io::signer_now(call.service.clock, signed_at));
 }
 
-wire::ConditionValues terms_of(const Call& call) {
+api::ConditionValues terms_of(const Call& call) {
   const http::Headers& headers = call.request.headers();
   const Query& query = call.request.query();
-  wire::ConditionValues terms;
+  api::ConditionValues terms;
   for (const std::string_view key : kHeaderKeys) terms.add(key, headers.find(key));
   for (const char* key : {"prefix", "delimiter", "max-keys"}) terms.add(key, query.find(key));
   terms.add("versionid", query.find("versionId"));
@@ -74,13 +74,13 @@ wire::ConditionValues terms_of(const Call& call) {
 }
 
 bool may_list(const Call& call, const BucketRules& rules) {
-  return wire::require_of(requester_of(call), {rules, "s3:ListBucket"}, nullptr).ok();
+  return api::require_of(requester_of(call), {rules, "s3:ListBucket"}, nullptr).ok();
 }
 
 // A missing object has no ACL to grant the read. A caller with list permission learns that it is
 // missing, unless a policy explicitly denies the read.
-Status require_of_missing(const Call& call, const wire::AccessQuery& question) {
-  TRY_ASSIGN(const access::Decision decision, wire::decide(requester_of(call), question, nullptr));
+Status require_of_missing(const Call& call, const api::AccessQuery& question) {
+  TRY_ASSIGN(const access::Decision decision, api::decide(requester_of(call), question, nullptr));
   if (decision.allowed) return {};
   if (!decision.policy.empty() || !may_list(call, call.rules)) return access_denied();
   if (question.version) {
@@ -96,45 +96,45 @@ Error access_denied() {
   return {Code::kPermissionDenied, code::kAccessDenied, "Access Denied"};
 }
 
-wire::Requester requester_of(const Call& call) {
-  wire::Requester requester{call.service, call.request.caller(),
-                            front::request_info_of(call.request.head()),
-                            [&call] { return terms_of(call); }};
+api::Requester requester_of(const Call& call) {
+  api::Requester requester{call.service, call.request.caller(),
+                           gateway::request_info_of(call.request.head()),
+                           [&call] { return terms_of(call); }};
   requester.request_info.region = call.request.signed_region();
   return requester;
 }
 
-async::Task<Status> authorize_action(const Call& call, const wire::ConditionValues* stated) {
+async::Task<Status> authorize_action(const Call& call, const api::ConditionValues* stated) {
   const VerifiedRequest& request = call.request;
-  const wire::Requester requester = requester_of(call);
-  if (wire::owns(requester, call.rules)) co_return Status();
-  wire::AccessQuery question{call.rules, call.operation.action, request.key(), {},
-                             stated,     request.bucket()};
+  const api::Requester requester = requester_of(call);
+  if (api::owns(requester, call.rules)) co_return Status();
+  api::AccessQuery question{call.rules, call.operation.action, request.key(), {},
+                            stated,     request.bucket()};
   const std::string* const version = request.query().find("versionId");
   if (version != nullptr && call.operation.level == Level::kObject) question.version = *version;
   CO_TRY_ASSIGN(const std::optional<object::Extras> found,
-                co_await wire::look_up(requester, question));
+                co_await api::look_up(requester, question));
   const object::Extras* const object = found ? &*found : nullptr;
   if (!found && !request.key().empty() &&
       access::needs_object(*call.rules.access, question.action)) {
     CO_TRY(require_of_missing(call, question));
   }
-  CO_TRY(wire::require_of(requester, question, object));
+  CO_TRY(api::require_of(requester, question, object));
   if (!call.operation.is(Trait::kReadsToo)) co_return Status();
   // Reading an object's attributes also requires permission to read the object.
   question.action = "s3:GetObject";
-  co_return wire::require_of(requester, question, object);
+  co_return api::require_of(requester, question, object);
 }
 
 Status require(const Call& call, std::string_view action, std::string_view key,
                const object::Extras* object) {
-  return wire::require_of(requester_of(call),
-                          {call.rules, action, key, {}, nullptr, call.request.bucket()}, object);
+  return api::require_of(requester_of(call),
+                         {call.rules, action, key, {}, nullptr, call.request.bucket()}, object);
 }
 
 async::Task<Result<std::vector<object::BucketInfo>>> buckets_to_list(const Call& call) {
   CO_TRY_ASSIGN(const access::Decision all,
-                wire::decide(requester_of(call), {call.rules, call.operation.action}, nullptr));
+                api::decide(requester_of(call), {call.rules, call.operation.action}, nullptr));
   const bool asked = call.service.list_usable_buckets ||
                      call.request.headers().find("x-strata-list-buckets") != nullptr;
   const bool anonymous = call.request.caller().kind == access::CallerKind::kAnonymous;
@@ -147,7 +147,7 @@ async::Task<Result<std::vector<object::BucketInfo>>> buckets_to_list(const Call&
   for (object::BucketInfo& bucket : buckets) {
     CO_TRY_ASSIGN(const BucketRules rules, call.service.rules->rules_of(bucket));
     if (may_list(call, rules) ||
-        wire::require_of(requester_of(call), {rules, "s3:GetBucketLocation"}, nullptr).ok()) {
+        api::require_of(requester_of(call), {rules, "s3:GetBucketLocation"}, nullptr).ok()) {
       usable.push_back(std::move(bucket));
     }
   }
@@ -155,21 +155,21 @@ async::Task<Result<std::vector<object::BucketInfo>>> buckets_to_list(const Call&
   co_return std::move(usable);
 }
 
-async::Task<Result<wire::Bucket>> require_source(const Call& call, const CopySource& source) {
-  CO_TRY_ASSIGN(wire::Bucket found, co_await call.service.find_bucket(source.bucket));
+async::Task<Result<api::Bucket>> require_source(const Call& call, const CopySource& source) {
+  CO_TRY_ASSIGN(api::Bucket found, co_await call.service.find_bucket(source.bucket));
   const std::string* expected = call.request.headers().find("x-amz-source-expected-bucket-owner");
   if (expected != nullptr && *expected != found.rules.owner) co_return access_denied();
-  const wire::Requester requester = requester_of(call);
-  const wire::AccessQuery read{found.rules, "s3:GetObject", source.key, source.version_id};
-  CO_TRY(co_await wire::require(requester, read));
+  const api::Requester requester = requester_of(call);
+  const api::AccessQuery read{found.rules, "s3:GetObject", source.key, source.version_id};
+  CO_TRY(co_await api::require(requester, read));
   CO_TRY(check_version_kept(found.info, source.version_id ? &*source.version_id : nullptr));
   co_return std::move(found);
 }
 
 async::Task<Status> require_match(const Call& call, const object::Conditions& conditions,
                                   const std::string& key) {
-  return wire::require_match(requester_of(call), call.rules, key,
-                             conditions.if_match ? &*conditions.if_match : nullptr);
+  return api::require_match(requester_of(call), call.rules, key,
+                            conditions.if_match ? &*conditions.if_match : nullptr);
 }
 
 async::Task<Status> check_conditions_now(const Call& call) {

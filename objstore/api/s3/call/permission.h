@@ -19,13 +19,13 @@ namespace strata::s3 {
 // Authorizes the operation on the request's resource. Operations with Trait::kAuthorizesItself call
 // this with the values from their body. The arguments outlive the task.
 [[nodiscard]] async::Task<Status> authorize_action(const Call& call,
-                                                   const wire::ConditionValues* stated = nullptr);
+                                                   const api::ConditionValues* stated = nullptr);
 
 // Authorizes a further action on a key in the request's bucket; AccessDenied otherwise. `object`:
 // the existing version, or null if there is none or it is irrelevant.
 [[nodiscard]] Status require(const Call& call, std::string_view action, std::string_view key,
                              const object::Extras* object = nullptr);
-[[nodiscard]] wire::Requester requester_of(const Call& call);
+[[nodiscard]] api::Requester requester_of(const Call& call);
 
 // The buckets that ListBuckets returns: all with s3:ListAllMyBuckets, otherwise AccessDenied. With
 // list_usable_buckets or the header x-strata-list-buckets, falls back to the buckets that the
@@ -35,8 +35,8 @@ namespace strata::s3 {
 
 // Authorizes reading a copy's source, checks x-amz-source-expected-bucket-owner and returns the
 // source bucket. The arguments outlive the task.
-[[nodiscard]] async::Task<Result<wire::Bucket>> require_source(const Call& call,
-                                                               const CopySource& source);
+[[nodiscard]] async::Task<Result<api::Bucket>> require_source(const Call& call,
+                                                              const CopySource& source);
 // Maps a failed source read so that callers without list permission cannot tell that a key is
 // missing.
 [[nodiscard]] Error source_error(const Call& call, const BucketRules& source, Error error);

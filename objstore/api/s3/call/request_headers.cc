@@ -28,10 +28,10 @@ constexpr std::string_view kStorageClasses[] = {
 constexpr std::string_view kConditionalWrites =
     "|PutObject|PostObject|CopyObject|DeleteObject|CreateMultipartUpload|UploadPart|"
     "UploadPartCopy|CompleteMultipartUpload|";
-constexpr wire::GuardedHeader kWriteConditions[] = {{"if-match", kConditionalWrites},
-                                                    {"if-none-match", kConditionalWrites},
-                                                    {"if-modified-since"},
-                                                    {"if-unmodified-since"}};
+constexpr api::GuardedHeader kWriteConditions[] = {{"if-match", kConditionalWrites},
+                                                   {"if-none-match", kConditionalWrites},
+                                                   {"if-modified-since"},
+                                                   {"if-unmodified-since"}};
 
 bool contains(std::span<const std::string_view> names, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
@@ -123,7 +123,7 @@ Status check_supported(const http::Headers& headers, const OperationInfo& operat
                        std::string_view owner) {
   const bool reads = operation.method == "GET" || operation.method == "HEAD";
   const std::string_view dropped =
-      reads ? "" : wire::ignored_header(kWriteConditions, headers, operation.name);
+      reads ? "" : api::ignored_header(kWriteConditions, headers, operation.name);
   if (!dropped.empty())
     return not_implemented(std::string(dropped) + " with " + std::string(operation.name));
   for (const auto& [name, value] : headers.all()) {

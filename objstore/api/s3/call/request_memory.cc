@@ -12,9 +12,9 @@ namespace strata::s3 {
 namespace {
 
 // The largest document: a list of parts, with eight elements for each.
-constexpr front::DocumentLimits kLargestDocument{
+constexpr gateway::DocumentLimits kLargestDocument{
     .bytes_max = kCompleteXmlBytesMax,
-    .tree_bytes_max = front::kXmlElementBytes * 8 * object::kPartNumberMax};
+    .tree_bytes_max = gateway::kXmlElementBytes * 8 * object::kPartNumberMax};
 // A listed key: its record, and its lines in the response.
 constexpr uint64_t kListedBytes = 2 * kKiB;
 

@@ -145,7 +145,7 @@ Result<NewBucket> parse_create_bucket(std::string_view xml) {
 }
 
 std::string render_tagging(const object::Tags& tags) {
-  return settings::render_tags(tags);
+  return bucket_config::render_tags(tags);
 }
 
 Result<object::Tags> parse_tagging(std::string_view xml) {

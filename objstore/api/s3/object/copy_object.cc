@@ -106,11 +106,11 @@ async::Task<Status> check_not_only_encrypted_anew(const Call& call,
 ResponseTask copy_object(const Call& call) {
   const http::Headers& headers = call.request.headers();
   CO_TRY_ASSIGN(CopySource source, parse_copy_source(headers.get("x-amz-copy-source")));
-  CO_TRY_ASSIGN(const wire::Bucket from, co_await require_source(call, source));
+  CO_TRY_ASSIGN(const api::Bucket from, co_await require_source(call, source));
   CO_TRY_ASSIGN(object::CopyRequest copy, copy_request(call, std::move(source)));
   CO_TRY(co_await require_match(call, copy.conditions, copy.key));
-  const wire::Requester requester = requester_of(call);
-  copy.may_copy_tags = co_await wire::may_copy_tags(requester, call.rules, copy, from.rules);
+  const api::Requester requester = requester_of(call);
+  copy.may_copy_tags = co_await api::may_copy_tags(requester, call.rules, copy, from.rules);
   CO_TRY_ASSIGN(copy.encryption, write_encryption(call));
   CO_TRY_ASSIGN(const bool replace, replaces_metadata(headers));
   if (replace) {

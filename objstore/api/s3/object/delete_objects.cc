@@ -30,11 +30,11 @@ Error not_a_version() {
 // The call and the entry outlive the task: its caller waits for all of them.
 async::Task<Outcome> delete_one(const Call& call, const DeleteEntry& entry) {
   const std::string& bucket = call.request.bucket();
-  wire::ConditionValues stated;
+  api::ConditionValues stated;
   if (entry.if_match) stated.add("if-match", &*entry.if_match);
-  CO_TRY(wire::require_of(requester_of(call),
-                          {call.rules, "s3:DeleteObject", entry.key, entry.version_id, &stated},
-                          nullptr));
+  CO_TRY(api::require_of(requester_of(call),
+                         {call.rules, "s3:DeleteObject", entry.key, entry.version_id, &stated},
+                         nullptr));
   if (entry.version_id && entry.version_id->empty()) {
     co_return Error(Code::kInvalidArgument, code::kInvalidArgument,
                     "Version id cannot be the empty string");

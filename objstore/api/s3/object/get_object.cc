@@ -76,7 +76,7 @@ Status read_get_request(const Call& call, object::GetRequest& get) {
   TRY(check_read_encryption(request.headers()));
   TRY_ASSIGN(get.customer_key, customer_key(request.headers()));
   const std::string* range = request.headers().find("range");
-  wire::apply_range(range, request.headers(), get);
+  api::apply_range(range, request.headers(), get);
   if (request.query().has("partNumber")) {
     if (range != nullptr) {
       return Error(Code::kInvalidArgument, code::kInvalidRequest,
@@ -102,11 +102,11 @@ void add_extras(const object::Extras& extras, http::Headers& headers) {
 Result<Response> response_for(const Call& call, object::OpenObject& open) {
   const VerifiedRequest& request = call.request;
   object::ObjectInfo& info = open.info;
-  Response response = wire::ranged_response(open);
+  Response response = api::ranged_response(open);
   http::Headers& headers = response.head.headers;
   // Of a current version, by all its tags: an older one has no date of its own.
   if (!request.query().has("versionId")) add_expiration_header(call, info, response);
-  wire::redact_for(requester_of(call), call.rules, wire::Seen::kRead, info);
+  api::redact_for(requester_of(call), call.rules, api::Seen::kRead, info);
   add_validators(headers, info);
   add_content_headers(headers, info.attributes);
   if (const std::string& elsewhere = info.attributes.website_redirect_location;
@@ -155,7 +155,7 @@ ResponseTask error_response(const Call& call, Error error) {
   if (error.reason == object::reason::kInvalidRange) {
     const Result<object::ObjectInfo> info = co_await call.service.store.describe(std::move(name));
     if (!info.ok()) co_return std::move(error);
-    co_return wire::no_such_range(*info, std::move(error));
+    co_return api::no_such_range(*info, std::move(error));
   }
   Result<Response> response = co_await explain_missing(call, std::move(name), std::move(error));
   co_return std::move(response);

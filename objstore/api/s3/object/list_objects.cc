@@ -122,9 +122,9 @@ async::Task<Result<object::ListPage>> list_after(const Call& call, object::ListR
                                                  std::string begun) {
   const bool alone = !begun.empty() && list.keys_max == 1;
   if (!begun.empty() && !alone) --list.keys_max;
-  front::FaultPlan* const fault_plan = alone ? nullptr : call.fault_plan;
+  gateway::FaultPlan* const fault_plan = alone ? nullptr : call.fault_plan;
   CO_TRY_ASSIGN(object::ListPage page,
-                co_await wire::list_page(fault_plan, call.service.store, std::move(list)));
+                co_await api::list_page(fault_plan, call.service.store, std::move(list)));
   if (begun.empty()) co_return std::move(page);
   if (alone) {
     object::ListPage first;
@@ -146,7 +146,7 @@ ResponseTask list_objects(const Call& call) {
   object::ListRequest list = list_request(call.request, keys_max);
   list.after = query.get("marker");
   CO_TRY_ASSIGN(const object::ListPage page,
-                co_await wire::list_page(call.fault_plan, call.service.store, std::move(list)));
+                co_await api::list_page(call.fault_plan, call.service.store, std::move(list)));
 
   codec::XmlWriter xml = s3_document("ListBucketResult");
   write_request(xml, call.request, encode, keys_max, page.truncated);

@@ -39,7 +39,7 @@ ResponseTask list_parts(const Call& call) {
       const object::ListPartsPage page,
       co_await call.service.store.list_parts(call.request.bucket(), call.request.key(),
                                              std::move(upload_id), static_cast<uint32_t>(marker),
-                                             wire::entries_of_page(call.fault_plan, parts_max)));
+                                             api::entries_of_page(call.fault_plan, parts_max)));
   codec::XmlWriter xml = s3_document("ListPartsResult");
   xml.element("Bucket", call.request.bucket()).element("Key", encode(call.request.key()));
   xml.element("UploadId", page.upload.upload_id);
@@ -74,7 +74,7 @@ ResponseTask list_multipart_uploads(const Call& call) {
   list.delimiter = query.get("delimiter");
   list.key_marker = query.get("key-marker");
   list.upload_id_marker = query.get("upload-id-marker");
-  list.uploads_max = wire::entries_of_page(call.fault_plan, uploads_max);
+  list.uploads_max = api::entries_of_page(call.fault_plan, uploads_max);
   CO_TRY_ASSIGN(const object::ListUploadsPage page,
                 co_await call.service.store.list_uploads(std::move(list)));
   codec::XmlWriter xml = s3_document("ListMultipartUploadsResult");

@@ -72,7 +72,7 @@ ResponseTask put_object_retention(const Call& call) {
   const Result<std::string> document = co_await read_document(call, kConfigurationXmlBytesMax);
   Result<std::optional<object::Retention>> parsed =
       document.ok() ? parse_retention(*document) : document.error();
-  wire::ConditionValues stated;
+  api::ConditionValues stated;
   if (parsed.ok()) stated.add_protection(*parsed, std::nullopt);
   CO_TRY(co_await authorize_action(call, &stated));
   CO_TRY_ASSIGN(const std::optional<object::Retention> retention, std::move(parsed));
@@ -100,7 +100,7 @@ ResponseTask put_object_legal_hold(const Call& call) {
   CO_TRY_ASSIGN(object::VersionName name, named_version(call.request));
   const Result<std::string> document = co_await read_document(call, kConfigurationXmlBytesMax);
   const Result<bool> parsed = document.ok() ? parse_legal_hold(*document) : document.error();
-  wire::ConditionValues stated;
+  api::ConditionValues stated;
   if (parsed.ok()) stated.add_protection(std::nullopt, *parsed);
   CO_TRY(co_await authorize_action(call, &stated));
   CO_TRY_ASSIGN(const bool hold, parsed);

@@ -78,7 +78,7 @@ std::string location_of(const VerifiedRequest& request) {
 Response post_response(const VerifiedRequest& request, Response stored) {
   const std::string etag(stored.head.headers.get("etag"));
   const std::string location = location_of(request);
-  forms::FormResponse told = forms::form_response(
+  form_upload::FormResponse told = form_upload::form_response(
       request.form()->form_fields(), {location, request.bucket(), request.key(), etag});
   Response response = told.xml.empty() ? empty_response(told.status)
                                        : xml_response(told.status, std::move(told.xml));
@@ -103,7 +103,8 @@ Result<std::string> boundary_of_post(const http::Headers& headers) {
                "Bucket POST must be of the enclosure-type multipart/form-data");
 }
 
-Result<ParsedRequest> request_of_form(const ParsedRequest& post, const forms::FormUpload& form) {
+Result<ParsedRequest> request_of_form(const ParsedRequest& post,
+                                      const form_upload::FormUpload& form) {
   http::Headers headers;
   for (const auto& [name, value] : post.head().headers.all()) {
     if (names_contain(kKeptHeaders, name)) headers.add(name, value);
@@ -125,13 +126,14 @@ Result<ParsedRequest> request_of_form(const ParsedRequest& post, const forms::Fo
     if (header.empty()) continue;
     // Metadata are encoded when they become a header again.
     const bool any_value = header.starts_with("x-amz-meta-");
-    if (!forms::is_header_value(header) || (!any_value && !forms::is_header_value(value))) {
+    if (!form_upload::is_header_value(header) ||
+        (!any_value && !form_upload::is_header_value(value))) {
       return Error(Code::kInvalidArgument, code::kInvalidArgument,
                    "The field '" + std::string(name) + "' holds a control character.");
     }
     headers.add(std::move(header), value);
   }
-  return ParsedRequest::of_form(post, forms::key_of_form(*key, form.file_name()),
+  return ParsedRequest::of_form(post, form_upload::key_of_form(*key, form.file_name()),
                                 std::move(headers));
 }
 

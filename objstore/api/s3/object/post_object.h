@@ -14,6 +14,6 @@ namespace strata::s3 {
 // Takes the key and headers from the form. InvalidArgument without a key, or for an invalid header
 // value. The result refers only to the head of `post`, not to `post` itself.
 [[nodiscard]] Result<ParsedRequest> request_of_form(const ParsedRequest& post,
-                                                    const forms::FormUpload& form);
+                                                    const form_upload::FormUpload& form);
 
 }  // namespace strata::s3

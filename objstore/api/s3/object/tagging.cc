@@ -37,7 +37,7 @@ ResponseTask changed(const Call& call, object::VersionName name, object::Tags ta
 }
 
 Status check_no_abac(const object::BucketInfo& bucket) {
-  if (!rules::has_abac(*bucket.settings)) return {};
+  if (!bucket_config::has_abac(*bucket.settings)) return {};
   return Error(Code::kInvalidArgument, code::kBadRequest,
                "This S3 general purpose bucket has attribute-based access control (ABAC) enabled. "
                "To add tags to this bucket, initiate a TagResource request. To delete tags from "
@@ -64,7 +64,7 @@ ResponseTask put_object_tagging(const Call& call) {
   CO_TRY_ASSIGN(object::VersionName name, named_version(call.request));
   const Result<std::string> document = co_await read_document(call, kConfigurationXmlBytesMax);
   Result<object::Tags> parsed = document.ok() ? parse_tagging(*document) : document.error();
-  wire::ConditionValues stated;
+  api::ConditionValues stated;
   if (parsed.ok()) stated.tags = *parsed;
   CO_TRY(co_await authorize_action(call, &stated));
   CO_TRY_ASSIGN(object::Tags tags, std::move(parsed));

@@ -49,7 +49,7 @@ ResponseTask upload_part_copy(const Call& call) {
   CO_TRY(co_await check_conditions_now(call));
   CO_TRY_ASSIGN(CopySource source,
                 parse_copy_source(call.request.headers().get("x-amz-copy-source")));
-  CO_TRY_ASSIGN(const wire::Bucket from, co_await require_source(call, source));
+  CO_TRY_ASSIGN(const api::Bucket from, co_await require_source(call, source));
   CO_TRY_ASSIGN(object::CopyPartRequest copy, copy_part_request(call, std::move(source)));
   Result<object::CopyPartResult> done = co_await call.service.store.copy_part(std::move(copy));
   if (!done.ok()) co_return source_error(call, from.rules, std::move(done).error());

@@ -293,10 +293,10 @@ Result<access::Caller> Authenticator::verify_query_call(const ParsedRequest& req
   return owner->caller;
 }
 
-Result<front::Sender> Authenticator::verify_service_call(const http::RequestHead& head,
-                                                         std::string_view service,
-                                                         std::string_view body,
-                                                         bool may_be_unsigned) {
+Result<gateway::Sender> Authenticator::verify_service_call(const http::RequestHead& head,
+                                                           std::string_view service,
+                                                           std::string_view body,
+                                                           bool may_be_unsigned) {
   TRY_ASSIGN(const ParsedRequest request, ParsedRequest::parse(head, {}));
   TRY_ASSIGN(const Mechanism mechanism, mechanism_of(request));
   if (mechanism != Mechanism::kHeader) return one_mechanism_only();
@@ -328,7 +328,7 @@ Result<front::Sender> Authenticator::verify_service_call(const http::RequestHead
   const sigv4::PreparedKey key = keys_.get(credential.access_key, owner->secret, scope);
   TRY(check_signature(request, claim, key,
                       [](std::string_view name) { return name == "x-amz-user-agent"; }));
-  return front::Sender{owner->caller, scope.region};
+  return gateway::Sender{owner->caller, scope.region};
 }
 
 }  // namespace strata::s3

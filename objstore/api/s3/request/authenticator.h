@@ -55,7 +55,7 @@ class VerifiedRequest {
   [[nodiscard]] const std::optional<ChunkSeed>& chunk_seed() const noexcept { return chunk_seed_; }
   [[nodiscard]] Mechanism mechanism() const noexcept { return mechanism_; }
   // Of a PostObject: its form, whose file is the body. Outlives the request; null otherwise.
-  [[nodiscard]] forms::FormUpload* form() const noexcept { return form_; }
+  [[nodiscard]] form_upload::FormUpload* form() const noexcept { return form_; }
 
  private:
   friend class Authenticator;
@@ -67,7 +67,7 @@ class VerifiedRequest {
   std::string signed_region_;
   std::optional<ChunkSeed> chunk_seed_;
   Mechanism mechanism_ = Mechanism::kAnonymous;
-  forms::FormUpload* form_ = nullptr;
+  form_upload::FormUpload* form_ = nullptr;
 };
 
 struct AuthenticatorOptions {
@@ -95,7 +95,8 @@ class Authenticator {
 
   // The same for a form: the signature is over its policy, and the policy must allow its fields.
   // `request`: what the form makes of the POST (see post_object.h). The form outlives the result.
-  [[nodiscard]] Result<VerifiedRequest> verify_form(ParsedRequest request, forms::FormUpload& form);
+  [[nodiscard]] Result<VerifiedRequest> verify_form(ParsedRequest request,
+                                                    form_upload::FormUpload& form);
 
   // Verifies an IAM or STS call whose body has been read; body_sha256 is its digest in lower-case
   // hex. Version 4 only, in the header or the URL. An unsigned call is anonymous.
@@ -104,15 +105,15 @@ class Authenticator {
 
   // Verifies a call whose credential scope names `service`. Version 4 in the header only, and every
   // x-amz-* header must be signed. may_be_unsigned: whether an unsigned payload is allowed.
-  [[nodiscard]] Result<front::Sender> verify_service_call(const http::RequestHead& head,
-                                                          std::string_view service,
-                                                          std::string_view body,
-                                                          bool may_be_unsigned);
+  [[nodiscard]] Result<gateway::Sender> verify_service_call(const http::RequestHead& head,
+                                                            std::string_view service,
+                                                            std::string_view body,
+                                                            bool may_be_unsigned);
 
   // Details for an error from verify() or verify_form(): the unknown key, or the strings that were
   // signed. form: null if the request has none.
   [[nodiscard]] ErrorDetails explain(std::string_view code, const ParsedRequest& request,
-                                     const forms::FormUpload* form) const;
+                                     const form_upload::FormUpload* form) const;
 
  private:
   struct Claim;
@@ -122,7 +123,7 @@ class Authenticator {
     std::string string_to_sign;
     std::string canonical_request;  // of Version 4, outside forms
   };
-  [[nodiscard]] static SignedText signed_text_of(const forms::FormFields& form);
+  [[nodiscard]] static SignedText signed_text_of(const form_upload::FormFields& form);
   [[nodiscard]] Result<SignedText> signed_text_v2(const ParsedRequest& request,
                                                   Mechanism mechanism) const;
   [[nodiscard]] Result<SignedText> signed_text_v4(const ParsedRequest& request,
@@ -154,8 +155,9 @@ class Authenticator {
   // authenticator_v2.cc
   [[nodiscard]] Result<VerifiedRequest> verify_v2(ParsedRequest request, Mechanism mechanism) const;
   // authenticator_form.cc
-  [[nodiscard]] Result<access::Caller> verify_policy(const forms::FormFields& form_fields);
-  [[nodiscard]] Result<access::Caller> verify_policy_v2(const forms::FormFields& form_fields) const;
+  [[nodiscard]] Result<access::Caller> verify_policy(const form_upload::FormFields& form_fields);
+  [[nodiscard]] Result<access::Caller> verify_policy_v2(
+      const form_upload::FormFields& form_fields) const;
 
   const access::CredentialSource& credentials_;
   const io::Clock& clock_;

@@ -20,27 +20,27 @@ Error missing_field(std::string_view name) {
               "'.  If it is specified, please check the order of the fields."};
 }
 
-Result<std::string_view> needed(const forms::FormFields& form_fields, std::string_view lower_name,
-                                std::string_view name) {
+Result<std::string_view> needed(const form_upload::FormFields& form_fields,
+                                std::string_view lower_name, std::string_view name) {
   const std::string* value = form_fields.find(lower_name);
   if (value == nullptr) return missing_field(name);
   return std::string_view(*value);
 }
 
-bool has_v4_field(const forms::FormFields& form_fields) {
+bool has_v4_field(const form_upload::FormFields& form_fields) {
   for (const char* name : {"x-amz-algorithm", "x-amz-credential", "x-amz-signature"}) {
     if (form_fields.find(name) != nullptr) return true;
   }
   return false;
 }
 
-bool has_v2_field(const forms::FormFields& form_fields) {
+bool has_v2_field(const form_upload::FormFields& form_fields) {
   return form_fields.find("awsaccesskeyid") != nullptr || form_fields.find("signature") != nullptr;
 }
 
 }  // namespace
 
-Result<access::Caller> Authenticator::verify_policy(const forms::FormFields& form_fields) {
+Result<access::Caller> Authenticator::verify_policy(const form_upload::FormFields& form_fields) {
   TRY_ASSIGN(const std::string_view algorithm,
              needed(form_fields, "x-amz-algorithm", "X-Amz-Algorithm"));
   TRY_ASSIGN(const std::string_view credential_text,
@@ -78,7 +78,8 @@ Result<access::Caller> Authenticator::verify_policy(const forms::FormFields& for
   return owner->caller;
 }
 
-Result<access::Caller> Authenticator::verify_policy_v2(const forms::FormFields& form_fields) const {
+Result<access::Caller> Authenticator::verify_policy_v2(
+    const form_upload::FormFields& form_fields) const {
   if (!accepts_version2(false)) return version2_not_supported();
   TRY_ASSIGN(const std::string_view access_key,
              needed(form_fields, "awsaccesskeyid", "AWSAccessKeyId"));
@@ -92,10 +93,11 @@ Result<access::Caller> Authenticator::verify_policy_v2(const forms::FormFields& 
   return owner->caller;
 }
 
-Result<VerifiedRequest> Authenticator::verify_form(ParsedRequest request, forms::FormUpload& form) {
+Result<VerifiedRequest> Authenticator::verify_form(ParsedRequest request,
+                                                   form_upload::FormUpload& form) {
   TRY_ASSIGN(const Mechanism mechanism, mechanism_of(request));
   if (mechanism != Mechanism::kAnonymous) return one_mechanism_only();
-  const forms::FormFields& form_fields = form.form_fields();
+  const form_upload::FormFields& form_fields = form.form_fields();
   access::Caller caller = access::Caller::anonymous();
   const std::string* document = form_fields.find("policy");
   if (document == nullptr) {
@@ -107,7 +109,7 @@ Result<VerifiedRequest> Authenticator::verify_form(ParsedRequest request, forms:
       return Error(Code::kPermissionDenied, code::kAccessDenied, "Access Denied");
     }
     TRY_ASSIGN(caller, version2 ? verify_policy_v2(form_fields) : verify_policy(form_fields));
-    TRY_ASSIGN(const forms::FormPolicy policy, forms::FormPolicy::parse(*document));
+    TRY_ASSIGN(const form_upload::FormPolicy policy, form_upload::FormPolicy::parse(*document));
     const auto signed_at = codec::parse_iso8601_basic(form_fields.get("x-amz-date"));
     const io::WallTime now = io::signer_now(clock_, signed_at, *document);
     TRY(policy.check(form_fields, request.bucket(), request.key(), now));

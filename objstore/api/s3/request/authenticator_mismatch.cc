@@ -18,7 +18,7 @@ void add_with_bytes(ErrorDetails& details, std::string_view name, std::string_vi
 
 }  // namespace
 
-Authenticator::SignedText Authenticator::signed_text_of(const forms::FormFields& form) {
+Authenticator::SignedText Authenticator::signed_text_of(const form_upload::FormFields& form) {
   const bool version2 = form.find("awsaccesskeyid") != nullptr;
   const std::string_view credential = form.get("x-amz-credential");
   SignedText text;
@@ -30,7 +30,7 @@ Authenticator::SignedText Authenticator::signed_text_of(const forms::FormFields&
 }
 
 ErrorDetails Authenticator::explain(std::string_view code, const ParsedRequest& request,
-                                    const forms::FormUpload* form) const {
+                                    const form_upload::FormUpload* form) const {
   const bool mismatch = code == code::kSignatureDoesNotMatch;
   if (!mismatch && code != code::kInvalidAccessKeyId) return {};
   const Result<Mechanism> mechanism = mechanism_of(request);

@@ -63,7 +63,7 @@ constexpr Mapping kByReason[] = {
     {object::reason::kRestoreInProgress, "RestoreAlreadyInProgress", 409},
     {object::reason::kNoSuchSpeed, "InvalidTier", 400},
     {object::reason::kTooFewDrives, "ServiceUnavailable", 503},
-    {front::kBadQueryReason, "InvalidURI", 400},
+    {gateway::kBadQueryReason, "InvalidURI", 400},
     // From common/auth/sigv4.
     {sigv4::kReasonHeaderMalformed, "AuthorizationHeaderMalformed", 400},
     {sigv4::kReasonQueryMalformed, "AuthorizationQueryParametersError", 400},
@@ -91,10 +91,10 @@ constexpr Mapping kByReason[] = {
     {code::kInvalidEncryptionAlgorithm, code::kInvalidEncryptionAlgorithm, 400},
     {code::kKmsNotFound, code::kKmsNotFound, 400},
     // From bucket configuration and encryption.
-    {settings::reason::kMalformedXml, code::kMalformedXml, 400},
-    {settings::reason::kInvalidRequest, code::kInvalidRequest, 400},
-    {settings::reason::kInvalidArgument, code::kInvalidArgument, 400},
-    {settings::reason::kUnsupported, code::kNotImplemented, 501},
+    {bucket_config::reason::kMalformedXml, code::kMalformedXml, 400},
+    {bucket_config::reason::kInvalidRequest, code::kInvalidRequest, 400},
+    {bucket_config::reason::kInvalidArgument, code::kInvalidArgument, 400},
+    {bucket_config::reason::kUnsupported, code::kNotImplemented, 501},
     {encryption::kKeyNeededReason, code::kInvalidRequest, 400},
     {encryption::kKeyNotApplicableReason, code::kInvalidRequest, 400},
     {encryption::kWrongKeyReason, code::kAccessDenied, 403},

@@ -61,7 +61,7 @@ inline constexpr std::string_view kUnexpectedContent = "UnexpectedContent";
 inline constexpr std::string_view kUnresolvableGrant = "UnresolvableGrantByEmailAddress";
 }  // namespace code
 
-using front::ApiError;
+using gateway::ApiError;
 
 // Never exposes internal details, which belong in the log.
 [[nodiscard]] ApiError to_api_error(const Error& error);

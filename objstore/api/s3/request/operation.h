@@ -10,7 +10,7 @@ namespace strata::s3 {
 
 struct Call;
 // See operations.h.
-using OperationFunction = front::ResponseTask (*)(const Call& call);
+using OperationFunction = gateway::ResponseTask (*)(const Call& call);
 
 enum class Level : uint8_t { kService, kBucket, kObject };
 

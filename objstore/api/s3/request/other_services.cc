@@ -28,7 +28,7 @@ constexpr OtherService kOtherServices[] = {
 std::string_view other_service_of(const http::RequestHead& head) {
   std::string credential(head.headers.get("authorization"));
   if (credential.empty()) {
-    const Result<front::Parameters> query = front::Parameters::parse(head.query);
+    const Result<gateway::Parameters> query = gateway::Parameters::parse(head.query);
     if (query.ok()) credential = query->get("X-Amz-Credential");
   }
   for (const OtherService& row : kOtherServices) {
@@ -44,8 +44,8 @@ bool reads_json_errors(std::string_view service) noexcept {
   return false;
 }
 
-front::Response json_error(const front::ApiError& error) {
-  front::Response response = front::text_response(
+gateway::Response json_error(const gateway::ApiError& error) {
+  gateway::Response response = gateway::text_response(
       error.status, "application/json", fmt::format(R"({{"message":"{}"}})", error.message));
   response.head.headers.add("x-amzn-errortype", std::string(error.code));
   return response;

@@ -15,6 +15,6 @@ namespace strata::s3 {
 [[nodiscard]] bool reads_json_errors(std::string_view service) noexcept;
 
 // error: with a message of ours, which needs no escapes.
-[[nodiscard]] front::Response json_error(const front::ApiError& error);
+[[nodiscard]] gateway::Response json_error(const gateway::ApiError& error);
 
 }  // namespace strata::s3

@@ -46,11 +46,12 @@ bool stands_for_header(std::string_view given) {
 bool has_meaning(std::string_view name) {
   return is_selector(name) || name.starts_with("response-") || name.starts_with("max-") ||
          name.ends_with("marker") ||
-         front::is_among(name,
-                         "AWSAccessKeyId Action Expires Signature annotation-prefix annotationName "
-                         "bucket-region content-md5 content-type continuation-token delimiter "
-                         "encoding-type fetch-owner id partNumber prefix select-type start-after "
-                         "versionId");
+         gateway::is_among(
+             name,
+             "AWSAccessKeyId Action Expires Signature annotation-prefix annotationName "
+             "bucket-region content-md5 content-type continuation-token delimiter "
+             "encoding-type fetch-owner id partNumber prefix select-type start-after "
+             "versionId");
 }
 
 // SDKs that presign a URL before the body exists add the checksum of an empty body. S3 ignores it
@@ -103,7 +104,7 @@ Result<ParsedRequest> ParsedRequest::parse(const http::RequestHead& head,
   const std::string host_bucket = bucket_of_host(head.headers.get("host"), domains);
   request.virtual_host_ = !host_bucket.empty();
   TRY(request.parse_path(host_bucket));
-  TRY_ASSIGN(request.query_, front::parse_url_query(head.query, has_meaning, "events"));
+  TRY_ASSIGN(request.query_, gateway::parse_url_query(head.query, has_meaning, "events"));
   TRY(request.hoist_query());
   return request;
 }

@@ -15,7 +15,7 @@
 
 namespace strata::s3 {
 
-using Query = front::Parameters;
+using Query = gateway::Parameters;
 
 // A parsed but unauthenticated request. The head outlives it.
 class ParsedRequest {

@@ -25,7 +25,7 @@ std::string_view checksum_type(bool composite) noexcept {
 }
 
 Response xml_response(int status, std::string document) {
-  return front::text_response(status, "application/xml", std::move(document));
+  return gateway::text_response(status, "application/xml", std::move(document));
 }
 
 codec::XmlWriter s3_document(std::string_view root) {

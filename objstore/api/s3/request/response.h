@@ -18,9 +18,9 @@
 
 namespace strata::s3 {
 
-using front::empty_response;
-using front::Response;
-using front::ResponseTask;
+using gateway::empty_response;
+using gateway::Response;
+using gateway::ResponseTask;
 
 inline constexpr std::string_view kXmlNamespace = "http://s3.amazonaws.com/doc/2006-03-01/";
 

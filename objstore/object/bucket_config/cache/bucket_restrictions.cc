@@ -7,7 +7,7 @@
 
 #include "common/base/codec/json_reader.h"
 
-namespace strata::rules {
+namespace strata::bucket_config {
 
 namespace {
 
@@ -61,4 +61,4 @@ std::shared_ptr<const BucketRestrictions> restrictions_of(const object::BucketSe
   return any ? std::make_shared<const BucketRestrictions>(std::move(restrictions)) : nullptr;
 }
 
-}  // namespace strata::rules
+}  // namespace strata::bucket_config

@@ -13,7 +13,7 @@
 #include "common/base/result.h"
 #include "objstore/object/records/bucket_settings.h"
 
-namespace strata::rules {
+namespace strata::bucket_config {
 
 // Members of the setting kGoogle, which has them as the JSON API shows them.
 inline constexpr const char* kIpFilterMember = "ipFilter";
@@ -36,4 +36,4 @@ struct BucketRestrictions {
 [[nodiscard]] std::shared_ptr<const BucketRestrictions> restrictions_of(
     const object::BucketSettings& settings);
 
-}  // namespace strata::rules
+}  // namespace strata::bucket_config

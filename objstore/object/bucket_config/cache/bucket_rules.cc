@@ -7,7 +7,7 @@
 #include "objstore/object/bucket_config/cache/bucket_restrictions.h"
 #include "objstore/object/bucket_config/tag_document.h"
 
-namespace strata::rules {
+namespace strata::bucket_config {
 
 namespace {
 
@@ -29,7 +29,7 @@ bool has_abac(const object::BucketSettings& settings) noexcept {
 Result<object::Tags> bucket_tags(const object::BucketSettings& settings) {
   const std::string* const document = settings.find(object::BucketSetting::kTagging);
   if (document == nullptr) return object::Tags();
-  Result<object::Tags> tags = settings::parse_tags(*document);
+  Result<object::Tags> tags = bucket_config::parse_tags(*document);
   if (!tags.ok()) return Error(Code::kCorrupt, "the bucket's tags cannot be read");
   return tags;
 }
@@ -69,4 +69,4 @@ Result<BucketRules> BucketRulesCache::rules_of(const object::BucketInfo& bucket)
   return rules;
 }
 
-}  // namespace strata::rules
+}  // namespace strata::bucket_config

@@ -12,7 +12,7 @@
 #include "common/base/result.h"
 #include "objstore/object/records/types.h"
 
-namespace strata::rules {
+namespace strata::bucket_config {
 
 struct BucketRestrictions;
 
@@ -51,4 +51,4 @@ class BucketRulesCache {
   std::unordered_map<std::string, Entry> entries_ GUARDED_BY(mutex_);
 };
 
-}  // namespace strata::rules
+}  // namespace strata::bucket_config

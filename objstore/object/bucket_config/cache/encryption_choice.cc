@@ -9,7 +9,7 @@
 #include "objstore/object/encryption/key_ring.h"
 #include "objstore/object/encryption/volume_keys.h"
 
-namespace strata::rules {
+namespace strata::bucket_config {
 
 using encryption::Choice;
 using encryption::Method;
@@ -100,4 +100,4 @@ Result<std::optional<Choice>> default_choice(const KeyContext& context,
   return permitted_choice(parsed, std::move(choice));
 }
 
-}  // namespace strata::rules
+}  // namespace strata::bucket_config

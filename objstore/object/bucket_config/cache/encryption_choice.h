@@ -12,7 +12,7 @@
 #include "objstore/object/encryption/key_ring.h"
 #include "objstore/object/encryption/vault.h"
 
-namespace strata::rules {
+namespace strata::bucket_config {
 
 // Options for compatibility with other S3 servers.
 struct KeyOptions {
@@ -51,4 +51,4 @@ inline constexpr std::string_view kEncryptionRestricted = "encryption_restricted
 [[nodiscard]] Result<std::optional<encryption::Choice>> default_choice(
     const KeyContext& context, const ParsedSettings& settings);
 
-}  // namespace strata::rules
+}  // namespace strata::bucket_config

@@ -4,7 +4,7 @@
 #include "common/base/log.h"
 #include "objstore/object/bucket_config/cache/bucket_restrictions.h"
 
-namespace strata::rules {
+namespace strata::bucket_config {
 namespace {
 
 using object::BucketSetting;
@@ -24,17 +24,17 @@ void take(const object::BucketInfo& bucket, Result<T> parsed, std::optional<T>& 
 ParsedSettings parse(const object::BucketInfo& bucket) {
   ParsedSettings parsed;
   if (const std::string* cors = bucket.settings->find(BucketSetting::kCors)) {
-    take(bucket, settings::parse_cors(*cors), parsed.cors);
+    take(bucket, bucket_config::parse_cors(*cors), parsed.cors);
   }
   if (const std::string* lifecycle = bucket.settings->find(BucketSetting::kLifecycle)) {
-    take(bucket, settings::parse_lifecycle(*lifecycle, 0), parsed.lifecycle);
+    take(bucket, bucket_config::parse_lifecycle(*lifecycle, 0), parsed.lifecycle);
   }
   if (const std::string* encryption = bucket.settings->find(BucketSetting::kEncryption)) {
-    take(bucket, settings::parse_default_encryption(*encryption), parsed.encryption);
+    take(bucket, bucket_config::parse_default_encryption(*encryption), parsed.encryption);
     parsed.unreadable_encryption = !parsed.encryption;
   }
   if (const std::string* website = bucket.settings->find(BucketSetting::kWebsite)) {
-    take(bucket, settings::parse_website(*website), parsed.website);
+    take(bucket, bucket_config::parse_website(*website), parsed.website);
   }
   parsed.restrictions = restrictions_of(*bucket.settings);
   return parsed;
@@ -66,4 +66,4 @@ std::shared_ptr<const ParsedSettings> SettingsCache::of(const object::BucketInfo
   return parsed;
 }
 
-}  // namespace strata::rules
+}  // namespace strata::bucket_config

@@ -15,17 +15,17 @@
 #include "objstore/object/records/bucket_settings.h"
 #include "objstore/object/records/types.h"
 
-namespace strata::rules {
+namespace strata::bucket_config {
 
 struct BucketRestrictions;
 
 // Immutable. A document that does not parse (a newer program wrote it) counts as absent but for the
 // default encryption, where writing in the clear would break a promise: see unreadable_encryption.
 struct ParsedSettings {
-  std::optional<settings::CorsConfiguration> cors;
-  std::optional<settings::LifecycleConfiguration> lifecycle;
-  std::optional<settings::DefaultEncryption> encryption;
-  std::optional<settings::WebsiteConfiguration> website;
+  std::optional<bucket_config::CorsConfiguration> cors;
+  std::optional<bucket_config::LifecycleConfiguration> lifecycle;
+  std::optional<bucket_config::DefaultEncryption> encryption;
+  std::optional<bucket_config::WebsiteConfiguration> website;
   bool unreadable_encryption = false;
   std::shared_ptr<const BucketRestrictions> restrictions{};  // null: none
 };
@@ -48,4 +48,4 @@ class SettingsCache {
   std::map<std::string, Entry, std::less<>> by_bucket_ GUARDED_BY(mutex_);
 };
 
-}  // namespace strata::rules
+}  // namespace strata::bucket_config

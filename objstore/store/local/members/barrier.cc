@@ -7,7 +7,7 @@
 
 #include "common/base/mutex.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -98,4 +98,4 @@ Status run_on_drive(Core& core, size_t instance, std::function<Status(drive::Ind
   return outcome.get();
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

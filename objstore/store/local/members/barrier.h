@@ -9,7 +9,7 @@
 
 #include "objstore/store/local/core.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // How long one drive may take for what it is asked here.
 inline constexpr Duration kDriveWait = std::chrono::seconds(30);
@@ -25,4 +25,4 @@ inline constexpr Duration kDriveWait = std::chrono::seconds(30);
 [[nodiscard]] Status run_on_drive(Core& core, size_t instance,
                                   std::function<Status(drive::Index&)> function);
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

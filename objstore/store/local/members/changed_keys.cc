@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <set>
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -54,4 +54,4 @@ Result<std::optional<ChangedKeys>> changed_keys(Core& core, size_t instance,
   return std::optional<ChangedKeys>(gathered.keys());
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -11,7 +11,7 @@
 
 #include "objstore/store/local/core.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // With more, everything is compared: it would take too much memory, and hardly less time.
 inline constexpr size_t kChangedKeysMax = 200'000;
@@ -28,4 +28,4 @@ struct ChangedKeys {
                                                               const std::vector<size_t>& sources,
                                                               uint64_t agreed);
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -5,7 +5,7 @@
 
 #include "objstore/store/local/members/barrier.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -75,4 +75,4 @@ Status mark_strays(Core& core, const View& view) {
   return {};
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

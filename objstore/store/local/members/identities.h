@@ -5,7 +5,7 @@
 
 #include "objstore/store/local/core.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // The view's members as a list for an identity.
 [[nodiscard]] drive::Identity identity_of(const Core& core, const View& view,
@@ -19,4 +19,4 @@ namespace strata::replica {
 // before that can be so.
 [[nodiscard]] Status mark_strays(Core& core, const View& view);
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -9,7 +9,7 @@
 #include "objstore/store/local/members/barrier.h"
 #include "objstore/store/local/scrub/repair.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 using drive::Table;
 
@@ -273,4 +273,4 @@ void Join::note_progress(const std::vector<size_t>& sources) {
   percent_ = static_cast<uint32_t>(std::min(keys_seen_ * 100 / all, kAlmostPercent));
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

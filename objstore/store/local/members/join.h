@@ -25,7 +25,7 @@
 #include "objstore/store/local/core.h"
 #include "objstore/store/local/members/changed_keys.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // One step looks at this many keys at most, and copies at most about so many bytes of small things
 // or of one blob's file.
@@ -133,4 +133,4 @@ class Join {
   std::atomic<uint64_t> changed_{0};
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

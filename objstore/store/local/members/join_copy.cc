@@ -5,7 +5,7 @@
 #include "common/base/log.h"
 #include "objstore/store/local/members/join.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -113,4 +113,4 @@ Result<Join::StepResult> Join::step_of_copy() {
   return StepResult{.complete = false, .bytes = bytes_};
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -5,7 +5,7 @@
 #include "objstore/store/local/healer.h"
 #include "objstore/store/local/members/join.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 using drive::Table;
 
@@ -138,4 +138,4 @@ Result<std::vector<Join::Seen>> Join::gather_changed(const std::vector<size_t>& 
   return found;
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -12,7 +12,7 @@
 #include "objstore/store/local/scrub/scrub_records.h"
 #include "objstore/store/local/scrub/union_walk.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 using drive::Table;
 
@@ -332,4 +332,4 @@ void MoveCheck::note_unreadable(Key key, const std::vector<size_t>& instances, c
   unreadable_.push_back(std::move(key));
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -21,7 +21,7 @@
 #include "objstore/store/local/core.h"
 #include "objstore/store/local/table_check.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // With so many things that cannot be read, the check waits for them before it looks for more.
 inline constexpr size_t kUnreadableMax = 1000;
@@ -92,4 +92,4 @@ class MoveCheck {
   bool loss_accepted_ = false;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -8,7 +8,7 @@
 #include "common/base/log.h"
 #include "objstore/store/local/members/identities.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -275,4 +275,4 @@ Status Moves::give_up_move() {
   return {};
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -12,7 +12,7 @@
 #include "objstore/store/local/core.h"
 #include "objstore/store/local/members/resync.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 inline constexpr std::string_view kReasonOlderCopy = "older_copy";
 
@@ -72,4 +72,4 @@ class Moves {
   drive::IndexCache& cache_;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -8,7 +8,7 @@
 #include "objstore/store/local/members/moves.h"
 #include "objstore/store/local/table_check.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 constexpr Duration kReturnedCloseWait = std::chrono::seconds(10);
@@ -206,4 +206,4 @@ Status Moves::replace_instance(size_t old_instance, size_t new_instance, Role ro
   return {};
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

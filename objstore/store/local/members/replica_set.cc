@@ -24,13 +24,9 @@
 #include "objstore/store/local/scrub/scrub.h"
 #include "objstore/store/move_placement.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 using async::Task;
-
-std::string BlobId::to_hex() const {
-  return codec::to_hex(Bytes(bytes));
-}
 
 namespace {
 
@@ -366,4 +362,4 @@ StoreStatus ReplicaSet::status() const {
   return status_of(*core_, *resync_);
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -14,15 +14,15 @@
 #include "common/runtime/async/blocking_pool.h"
 #include "common/runtime/worker/worker.h"
 #include "objstore/store/commit_count.h"
+#include "objstore/store/inspector.h"
 #include "objstore/store/local/membership.h"
 #include "objstore/store/store.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 struct Core;
 class Scrub;
 class OrphanSweep;
-class Inspector;
 class Moves;
 class Resync;
 class ReturnMonitor;
@@ -111,4 +111,4 @@ class ReplicaSet final : public Store {
   CommitCount commits_;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

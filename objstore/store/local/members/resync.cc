@@ -9,7 +9,7 @@
 #include "objstore/store/local/members/barrier.h"
 #include "objstore/store/local/members/identities.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -353,4 +353,4 @@ Result<worker::Step> Resync::sweep(bool& idle) {
   return step;
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

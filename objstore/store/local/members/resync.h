@@ -19,7 +19,7 @@
 #include "objstore/store/local/members/move_check.h"
 #include "objstore/store/local/members/stray_sweep.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // Unlimited by default, because redundancy is reduced until the drive is filled.
 inline constexpr uint64_t kResyncRate = 0;
@@ -109,4 +109,4 @@ class Resync final : public worker::Worker {
   std::string blocked_reason_ GUARDED_BY(mutex_);
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

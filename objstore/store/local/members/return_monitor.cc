@@ -8,7 +8,7 @@
 #include "common/base/log.h"
 #include "objstore/store/local/drive/usable.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -125,4 +125,4 @@ worker::Progress ReturnMonitor::progress() const {
   return shown_;
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

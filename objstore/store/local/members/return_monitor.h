@@ -23,7 +23,7 @@
 #include "objstore/store/local/core.h"
 #include "objstore/store/local/members/moves.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // How often the folders are looked at.
 inline constexpr Duration kReturnPollInterval = std::chrono::seconds(5);
@@ -70,4 +70,4 @@ class ReturnMonitor final : public worker::Worker {
   worker::Progress shown_ GUARDED_BY(mutex_);
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

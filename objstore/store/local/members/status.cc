@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -104,4 +104,4 @@ StoreStatus status_of(const Core& core, const Resync& resync) {
   return status;
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

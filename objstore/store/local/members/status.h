@@ -5,9 +5,9 @@
 #include "objstore/store/local/members/resync.h"
 #include "objstore/store/store.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // From any thread; may ask file systems for their free space.
 [[nodiscard]] StoreStatus status_of(const Core& core, const Resync& resync);
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

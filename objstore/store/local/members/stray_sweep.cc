@@ -4,7 +4,7 @@
 #include "common/base/log.h"
 #include "objstore/store/local/members/barrier.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 using drive::Table;
 
@@ -78,4 +78,4 @@ Result<bool> StraySweep::step() {
   return true;
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -8,7 +8,7 @@
 
 #include "objstore/store/local/core.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 inline constexpr size_t kSweepKeysMax = 1000;
 
@@ -38,4 +38,4 @@ class StraySweep {
   uint64_t removed_ = 0;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

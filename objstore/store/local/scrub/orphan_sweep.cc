@@ -6,7 +6,7 @@
 #include "common/base/log.h"
 #include "objstore/store/local/scrub/repair.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -112,4 +112,4 @@ worker::Progress OrphanSweep::progress() const {
   return shown_;
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -15,7 +15,7 @@
 #include "common/runtime/worker/worker.h"
 #include "objstore/store/local/core.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 inline constexpr uint64_t kOrphanSweepRate = 4 * kMiB;
 // What looking at one file counts for: a look-up in the index.
@@ -57,4 +57,4 @@ class OrphanSweep final : public worker::Worker {
   worker::Progress shown_ GUARDED_BY(mutex_);
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

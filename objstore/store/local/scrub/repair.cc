@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <future>
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -96,4 +96,4 @@ Result<Repaired> repair_record(Core& core, RecordRepair repair) {
   return done.get();
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -10,7 +10,7 @@
 #include "common/base/deadline.h"
 #include "objstore/store/local/core.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // How long a repair waits for the drive's writing thread.
 inline constexpr Duration kRepairWait = std::chrono::seconds(10);
@@ -48,4 +48,4 @@ enum class Repaired { kDone, kCancelled };
 [[nodiscard]] Result<uint64_t> last_mention(const drive::Drive& drive, drive::Table table,
                                             std::string_view key, uint64_t after);
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

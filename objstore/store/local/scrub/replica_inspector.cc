@@ -8,7 +8,7 @@
 #include "objstore/store/local/scrub/union_walk.h"
 #include "objstore/store/local/table_check.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -200,4 +200,4 @@ Result<std::vector<std::string>> ReplicaInspector::keys(const std::string& from,
   return found;
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

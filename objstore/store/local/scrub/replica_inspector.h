@@ -4,7 +4,7 @@
 #include "objstore/store/inspector.h"
 #include "objstore/store/local/core.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 class ReplicaInspector final : public Inspector {
  public:
@@ -39,4 +39,4 @@ class ReplicaInspector final : public Inspector {
   Core& core_;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -11,7 +11,7 @@
 #include "objstore/store/local/healer.h"
 #include "objstore/store/local/table_check.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -376,4 +376,4 @@ worker::Progress Scrub::progress() const {
   return shown_;
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -29,7 +29,7 @@
 #include "objstore/store/local/scrub/scrub_records.h"
 #include "objstore/store/local/scrub/union_walk.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // The default rate limit of a pass.
 inline constexpr uint64_t kScrubRate = 32 * kMiB;
@@ -105,4 +105,4 @@ class Scrub final : public worker::Worker {
   worker::Progress shown_ GUARDED_BY(mutex_);
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -6,7 +6,7 @@
 #include "common/base/log.h"
 #include "objstore/store/local/scrub/repair.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 using drive::Table;
 using drive::Tier;
@@ -178,4 +178,4 @@ void BlobVerifier::conclude(const drive::BlobName& blob, uint64_t placement,
   ++counts_->lost;
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -13,7 +13,7 @@
 #include "objstore/store/local/healer.h"
 #include "objstore/store/local/scrub/scrub_counts.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 class BlobVerifier {
  public:
@@ -68,4 +68,4 @@ class BlobVerifier {
   uint64_t bytes_ = 0;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

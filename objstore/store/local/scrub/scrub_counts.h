@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace strata::replica {
+namespace strata::store::local {
 
 struct ScrubCounts {
   // Verified.
@@ -53,4 +53,4 @@ struct ScrubCounts {
   }
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

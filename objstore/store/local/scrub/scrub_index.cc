@@ -7,7 +7,7 @@
 
 #include "objstore/store/local/healer.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -129,4 +129,4 @@ void IndexVerifier::check_identity(size_t member) {
   core_.corrupt_healed += *repaired;
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -17,7 +17,7 @@
 #include "objstore/store/local/core.h"
 #include "objstore/store/local/scrub/scrub_counts.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 class IndexVerifier {
  public:
@@ -54,4 +54,4 @@ class IndexVerifier {
   uint64_t bytes_ = 0;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -1,7 +1,7 @@
 // Encodes, stores and looks up the scrub's position and verified ranges.
 #include "objstore/store/local/scrub/scrub_marks.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -126,4 +126,4 @@ std::optional<VerifiedRange> find_range(const drive::Drive& drive, ScrubPart par
   return std::move(*range);
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

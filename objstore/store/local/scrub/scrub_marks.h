@@ -11,7 +11,7 @@
 
 #include "objstore/store/local/drive/drive.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // The parts of a pass, in the order in which they are gone through: tables, then files. Stored:
 // never renumbered.
@@ -63,4 +63,4 @@ inline constexpr std::string_view kScrubPositionName = "scrub";
 // What the names of ranges begin with; the part's letter and the range's end follow.
 inline constexpr std::string_view kScrubRangeHead = "scrub/";
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -9,7 +9,7 @@
 #include "objstore/store/local/scrub/repair.h"
 #include "objstore/store/local/scrub/scrub_marks.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 namespace {
 
@@ -390,4 +390,4 @@ void RecordVerifier::meta_record(const std::string& name, const std::vector<Held
   }
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -18,7 +18,7 @@
 #include "objstore/store/local/scrub/scrub_counts.h"
 #include "objstore/store/local/scrub/union_walk.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // Gives the target the blob's bytes again, from whichever other drive has a good copy; may take
 // long. observed_at: as in RecordRepair.
@@ -76,4 +76,4 @@ class RecordVerifier {
 void repair_and_count(Core& core, ScrubCounts& counts, struct RecordRepair repair,
                       std::string_view kind);
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

@@ -1,7 +1,7 @@
 // Merges the drives' cursors, and falls back to lookups where a cursor fails.
 #include "objstore/store/local/scrub/union_walk.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 UnionWalk::UnionWalk(const Core& core, const std::vector<size_t>& members, drive::Table table,
                      std::string_view from)
@@ -67,4 +67,4 @@ std::vector<HeldCopy> UnionWalk::stopped() const {
   return out;
 }
 
-}  // namespace strata::replica
+}  // namespace strata::store::local

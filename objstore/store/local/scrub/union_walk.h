@@ -12,7 +12,7 @@
 
 #include "objstore/store/local/core.h"
 
-namespace strata::replica {
+namespace strata::store::local {
 
 // What one drive has under a key, as stored.
 struct HeldCopy {
@@ -52,4 +52,4 @@ class UnionWalk {
   uint64_t bytes_ = 0;
 };
 
-}  // namespace strata::replica
+}  // namespace strata::store::local
