@@ -7,8 +7,7 @@
 
 namespace strata {
 
-// Prints the condition, the source location and the note to standard error and aborts. Never
-// returns.
+// Prints the condition, the source location and the note to standard error, and aborts.
 [[noreturn]] void check_failed(const char* condition, const char* file, int line,
                                std::string_view note) noexcept;
 

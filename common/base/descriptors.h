@@ -20,7 +20,7 @@ enum class DescriptorUse : uint8_t {
   kObjectFile,  // of requests that read or write objects, and operators' connections: 7 of 8
 };
 
-// The limit, as it is now.
+// The process's current descriptor limit.
 [[nodiscard]] uint64_t descriptors_max() noexcept;
 // Whether a newly opened descriptor is within the share of `use`. If not, close it or let it wait.
 [[nodiscard]] bool may_use(int fd, DescriptorUse use) noexcept;

@@ -52,7 +52,7 @@ size_t character_bytes(std::string_view text) noexcept {
   return 0;
 }
 
-// The C library knows how wide a character is, in a locale that knows characters.
+// Looks up character widths in the C library, under a UTF-8 locale.
 class Widths {
  public:
   Widths() : before_(locale() == nullptr ? nullptr : uselocale(locale())) {}

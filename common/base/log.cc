@@ -69,7 +69,7 @@ bool is_ascii_text(char c) {
   return byte >= 0x20 && byte < 0x7f;
 }
 
-// U+FFFD stands for what is no UTF-8, so that a line of JSON is always valid.
+// U+FFFD replaces invalid UTF-8, so that a line of JSON is always valid.
 void append_escape(std::string& out, const Character& character) {
   constexpr char32_t kReplacement = 0xfffd;
   constexpr char32_t kPairsFrom = 0x10000;

@@ -15,7 +15,7 @@ namespace strata::log {
 enum class Level { kDebug, kInfo, kWarning, kError, kOff };
 enum class Format { kHuman, kJson };
 
-// Where and how lines are written from now on: standard error. The default is human, warnings on.
+// Sets the level and format of the log on standard error. Defaults: warning, human-readable.
 void start(Level level, Format format);
 
 using Value = std::variant<std::string_view, int64_t, uint64_t, double, bool>;

@@ -74,7 +74,7 @@ bool MemoryAccount::cancel(Waiter& waiter) noexcept {
   if (!waiter.waits_) return false;
   unlink(waiter);
   refusals_.fetch_add(1, std::memory_order_relaxed);
-  serve();  // the one behind it may want less
+  serve();  // the next waiter may need less
   return true;
 }
 

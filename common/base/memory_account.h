@@ -55,7 +55,8 @@ class MemoryAccount {
     bool waits_ GUARDED_BY(&MemoryAccount::mutex_) = false;
   };
   void wait(Waiter& waiter, uint64_t bytes) noexcept;
-  // True: it waits no more, and granted() will not be called. False: it has been, or is being.
+  // True if the waiter was dequeued; granted() will not be called. False if granted() has been or
+  // is being called.
   [[nodiscard]] bool cancel(Waiter& waiter) noexcept;
   // Counts a caller that waits outside this queue, so that is_short() reflects it.
   void begin_external_wait() noexcept { external_waiters_.fetch_add(1, std::memory_order_relaxed); }

@@ -35,7 +35,7 @@ class CAPABILITY("mutex") SharedMutex {
 class CAPABILITY("mutex") TimedMutex {
  public:
   void lock() ACQUIRE() { mutex_.lock(); }
-  // By the system's clock: ThreadSanitizer of GCC 12 does not see a wait by the steady one.
+  // Uses the system clock, because GCC 12's ThreadSanitizer misses waits on the steady clock.
   [[nodiscard]] bool try_lock_for(std::chrono::milliseconds limit) TRY_ACQUIRE(true) {
     return mutex_.try_lock_until(std::chrono::system_clock::now() + limit);
   }
@@ -45,7 +45,7 @@ class CAPABILITY("mutex") TimedMutex {
   std::timed_mutex mutex_;
 };
 
-// Holds any of the three to the end of its scope.
+// A scoped lock for any of the three mutex types.
 template <typename Lockable>
 class SCOPED_CAPABILITY MutexLock {
  public:

@@ -36,7 +36,7 @@ std::pair<std::string_view, std::string> take_quantity(std::string_view& text) {
   return {number, std::move(unit)};
 }
 
-// 0 for what is no unit of bytes.
+// 0 for an unknown unit.
 uint64_t bytes_of_unit(std::string_view unit) {
   if (unit.ends_with("/s")) unit.remove_suffix(2);
   if (unit.empty() || unit == "b" || unit == "bytes") return 1;
@@ -46,7 +46,7 @@ uint64_t bytes_of_unit(std::string_view unit) {
   return known && power != std::string_view::npos ? kKiB << (10 * power) : 0;
 }
 
-// 0 for what is no unit of time.
+// 0 for an unknown unit.
 double ms_of_unit(std::string_view unit) {
   constexpr auto kUnits = std::to_array<std::pair<std::string_view, double>>({
       {" ms msec millisecond milliseconds ", 1.0},

@@ -8,7 +8,7 @@
 
 namespace strata {
 
-// A source of random bytes. Thread rule: each implementation says.
+// A source of random bytes. Thread rule: see each implementation.
 class RandomSource {
  public:
   virtual ~RandomSource() = default;

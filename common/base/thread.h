@@ -11,7 +11,7 @@
 
 namespace strata {
 
-// kBusy: what cannot be done, why, and which limits to look at.
+// A kBusy error that names the work, the cause and the limits to check.
 [[nodiscard]] Error thread_refused(std::string_view what, const std::system_error& refusal);
 
 // what: the work, for the error: "an event loop".

@@ -8,19 +8,19 @@
 #define THREAD_ANNOTATION(...)
 #endif
 
-// Of data. PT_GUARDED_BY: what the pointer points to.
+// For data members. PT_GUARDED_BY guards the pointee.
 #define GUARDED_BY(mutex) THREAD_ANNOTATION(guarded_by(mutex))
 #define PT_GUARDED_BY(mutex) THREAD_ANNOTATION(pt_guarded_by(mutex))
 
-// Of a mutex: the order in which two are taken.
+// For mutexes: their lock order.
 #define ACQUIRED_BEFORE(...) THREAD_ANNOTATION(acquired_before(__VA_ARGS__))
 #define ACQUIRED_AFTER(...) THREAD_ANNOTATION(acquired_after(__VA_ARGS__))
 
-// Of a function or lambda: what its caller holds, and does not hold.
+// For functions and lambdas: the locks that the caller must, or must not, hold.
 #define REQUIRES(...) THREAD_ANNOTATION(requires_capability(__VA_ARGS__))
 #define EXCLUDES(...) THREAD_ANNOTATION(locks_excluded(__VA_ARGS__))
 
-// Of a function that takes, gives back or names a mutex.
+// For functions that acquire, release or return a mutex.
 #define ACQUIRE(...) THREAD_ANNOTATION(acquire_capability(__VA_ARGS__))
 #define ACQUIRE_SHARED(...) THREAD_ANNOTATION(acquire_shared_capability(__VA_ARGS__))
 #define TRY_ACQUIRE(...) THREAD_ANNOTATION(try_acquire_capability(__VA_ARGS__))
@@ -29,9 +29,9 @@
 #define ASSERT_CAPABILITY(...) THREAD_ANNOTATION(assert_capability(__VA_ARGS__))
 #define RETURN_CAPABILITY(mutex) THREAD_ANNOTATION(lock_returned(mutex))
 
-// Of a class.
+// For mutex and lock classes.
 #define CAPABILITY(kind) THREAD_ANNOTATION(capability(kind))
 #define SCOPED_CAPABILITY THREAD_ANNOTATION(scoped_lockable)
 
-// Of a function that the analysis cannot follow. Say why in a comment.
+// For functions that the analysis cannot follow. Say why in a comment.
 #define NO_THREAD_SAFETY_ANALYSIS THREAD_ANNOTATION(no_thread_safety_analysis)

@@ -13,7 +13,7 @@ namespace strata::gateway {
 namespace {
 
 constexpr size_t kHeadersOfCallMax = 100;
-constexpr uint64_t kBatchCopies = 3;  // of its bytes: as they come, as calls, and the responses
+constexpr uint64_t kBatchCopies = 3;  // the raw body, the parsed calls and the responses
 constexpr std::string_view kResponseBoundary = "batch_of_answers_7f3a9c51";
 // Each call inherits these headers from the batch, overriding its own.
 constexpr std::string_view kOfConnection[] = {"host",    "origin",          "forwarded",

@@ -12,7 +12,7 @@ namespace {
 // maximum.
 constexpr size_t kDocumentStartBytes = 4 * kKiB;
 
-// Until the text has at least `enough` bytes. True: the body has ended.
+// Reads until the text has at least `enough` bytes. True: the body has ended.
 async::Task<Result<bool>> read_on(async::ByteSource& body, std::string& text, size_t enough,
                                   size_t bytes_max) {
   while (text.size() < enough) {

@@ -15,7 +15,7 @@ constexpr std::chrono::milliseconds kSettleTimeMax{200};
 constexpr std::chrono::milliseconds kSettleStep{1};
 constexpr size_t kResourceBytesMax = 255 + 1 + 1024;  // bucket, slash, key
 
-// What follows the mark, up to one of two ends.
+// The text after `mark`, up to `end` or `or_end`.
 std::string_view after_mark(std::string_view text, std::string_view mark, char end, char or_end) {
   const size_t at = text.find(mark);
   if (at == std::string_view::npos) return {};
@@ -90,7 +90,7 @@ void Journal::add(const http::ExchangeRecord& record) noexcept {
 
   const MutexLock lock(mutex_);
   const uint64_t id = last_id() + 1;
-  // A record's texts lie in one piece.
+  // A record's strings are contiguous: they never wrap around the ring.
   if (const size_t left = kTextBytes - text_end_ % kTextBytes; left < bytes) text_end_ += left;
   const uint64_t text_at = text_end_;
   text_end_ += bytes;

@@ -129,7 +129,7 @@ Result<JournalQuery> JournalQuery::parse(std::string_view body) {
 bool JournalQuery::matches(const JournalRecord& record) const {
   if (record.status < status_min || record.status > status_max) return false;
   return std::ranges::all_of(patterns, [&](const Pattern& pattern) {
-    // "*" asks for a record that has one, "" for one that has none.
+    // "*" matches only a non-empty field, and "" only an empty one.
     const auto fits = [&](std::string_view text) {
       return text.empty() ? pattern.glob.empty() : access::glob_matches(pattern.glob, text);
     };

@@ -53,7 +53,7 @@ class JournalRoute {
   }
 
  private:
-  // Until enough have come or the time is over. Looks at each record once, and only counts.
+  // Waits for enough matches or the timeout. Examines each record once, and only counts.
   async::Task<Status> wait(JournalQuery query) {
     const Deadline end = Deadline::after(std::chrono::milliseconds(query.wait_ms));
     query.limit = 0;

@@ -48,7 +48,8 @@ class PauseBarrier {
   // Returns the request's number, or 0 while the barrier is closed.
   [[nodiscard]] uint64_t enter(http::Exchange& exchange);
   void leave(uint64_t number);
-  // On the request's loop.
+  // Stops waiting for a request that has responded or is exempt; otherwise interrupts it if
+  // `interrupt` is set. Runs on the request's loop.
   void look_at(uint64_t number, bool interrupt);
 
   Mutex mutex_;

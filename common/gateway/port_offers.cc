@@ -14,7 +14,7 @@
 namespace strata::gateway {
 namespace {
 
-constexpr int kAskMs = 1000;  // from connecting to asking
+constexpr int kAskMs = 1000;  // from connecting to sending the claim
 constexpr int kGiveUpMs = 10'000;
 
 // Binds or connects. Not valid if that fails.
@@ -27,7 +27,7 @@ UniqueFd offer_socket(uint16_t port, decltype(&::connect) use) {
   return fd.valid() && use(fd.get(), raw, sizeof address) == 0 ? std::move(fd) : UniqueFd();
 }
 
-// False at the peer's end too.
+// Waits for one byte. False on timeout or end of stream.
 bool byte_comes(int fd, int within_ms) {
   pollfd wait{fd, POLLIN, 0};
   char byte = 0;

@@ -62,7 +62,7 @@ class Handler {
   [[nodiscard]] virtual ApiError map_error(const Error& error) const = 0;
   // Like map_error(), for a request that the HTTP layer rejected with this status.
   [[nodiscard]] virtual ApiError map_http_error(int status, std::string_view why) const;
-  // Builds the error response. told: the operation's headers for it, which the pipeline adds.
+  // Builds the error response. error_headers: set by the operation; the pipeline adds them.
   [[nodiscard]] virtual Response render(const ApiError& error, const http::Headers& told) const = 0;
   // Adds the headers that every response carries, errors included, such as request ids.
   virtual void add_common_headers(http::Headers& /*headers*/) const {}

@@ -155,7 +155,7 @@ std::optional<Acl> canned_acl(std::string_view name, AclOf of, const std::string
       acl.grants.push_back(to_id(bucket_owner_id, Permission::kFullControl));
     }
   } else if ((name == "bucket-owner-read" || name == "bucket-owner-full-control") && !object) {
-    return acl;  // S3 takes the names for a bucket, where they say nothing
+    return acl;  // S3 accepts these names for a bucket and ignores them
   } else if (name != "aws-exec-read") {
     return std::nullopt;
   }

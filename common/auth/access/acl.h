@@ -37,10 +37,10 @@ struct Acl {
   friend bool operator==(const Acl&, const Acl&) = default;
 };
 
-// "READ_ACP" and back.
+// Converts between a permission and its name, such as "READ_ACP".
 [[nodiscard]] std::string_view permission_name(Permission permission) noexcept;
 [[nodiscard]] std::optional<Permission> parse_permission(std::string_view name) noexcept;
-// "http://acs.amazonaws.com/groups/global/AllUsers" and back.
+// Converts between a group and its URI: "http://acs.amazonaws.com/groups/global/AllUsers".
 [[nodiscard]] std::string_view group_uri(Group group) noexcept;
 [[nodiscard]] std::optional<Group> parse_group_uri(std::string_view uri) noexcept;
 
@@ -54,8 +54,8 @@ enum class AclOf : uint8_t { kBucket, kObject };
                                             const std::string& owner_id,
                                             const std::string& bucket_owner_id);
 
-// The grantees of x-amz-grant-read and its like: `id="...", uri="..."`. kInvalidArgument for what
-// is no such list; an emailAddress is refused, because no account here has one.
+// The grantees of x-amz-grant-read and its like: `id="...", uri="..."`. kInvalidArgument if the
+// list is malformed; an emailAddress is refused, because no account here has one.
 [[nodiscard]] Result<std::vector<Grantee>> parse_grant_header(std::string_view value);
 
 // Whether it grants anything to AllUsers or AuthenticatedUsers.

@@ -13,10 +13,10 @@ namespace {
 struct AclRule {
   std::string_view action;
   Permission permission;
-  bool object;  // the object's list is asked, else the bucket's
+  bool object;  // checks the object's ACL, else the bucket's
 };
 
-// Which permission of a list stands for which actions.
+// The ACL permission that grants each action.
 constexpr AclRule kAclRules[] = {
     {"s3:ListBucket", Permission::kRead, false},
     {"s3:ListBucketVersions", Permission::kRead, false},
@@ -77,7 +77,7 @@ void say(Trace* trace, std::string line) {
 
 }  // namespace
 
-// What belongs to an object's owner and not to its bucket's, beside what the lists speak of.
+// The actions that an object's ACL governs, plus those on its tags and reads of its object lock.
 bool is_about_object(std::string_view action) noexcept {
   constexpr std::string_view kOthers[] = {
       "s3:GetObjectTagging",        "s3:GetObjectVersionTagging", "s3:PutObjectTagging",

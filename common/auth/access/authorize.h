@@ -37,26 +37,27 @@ struct BucketSide {
   const ObjectSide* object = nullptr;  // null: there is none, or it does not matter
 };
 
-// Whether nothing but ownership decides, which needs no policy, no context and no object: the
-// owner's root in a bucket without policy and access control lists.
+// Whether ownership alone authorizes the request, so that no policy, context or object is needed.
+// True for the owner's root in a bucket without a policy and ACLs.
 [[nodiscard]] inline bool owner_decides(const Caller& caller, std::string_view owner,
                                         const BucketAccess& access) noexcept {
   return is_owner(*caller.principal, owner) && access.is_plain();
 }
 
-// Whether the action is done to an object that is there, and so may depend on its tags and owner.
+// Whether the action targets an existing object, and so may depend on its tags and owner.
 [[nodiscard]] bool is_about_object(std::string_view action) noexcept;
 
 // Whether the decision depends on who owns the object and on its access control list.
 [[nodiscard]] bool needs_object(const BucketAccess& access, std::string_view action) noexcept;
 
-// For everything in a bucket that exists. The context is asked only for what policies name.
+// Authorizes an action on an existing bucket or its objects. Only the condition keys that policies
+// name are looked up in the context.
 [[nodiscard]] Decision authorize(const Caller& caller, std::string_view action,
                                  const Resource& resource, const Context& context,
                                  const BucketSide& side, Trace* trace = nullptr);
 
-// For what is done to no bucket yet (ListAllMyBuckets, CreateBucket) or to another service: the
-// caller's own policies decide. `arn`: the resource as that service writes it.
+// Authorizes an action without an existing bucket (ListAllMyBuckets, CreateBucket) or of another
+// service: the caller's own policies decide. `arn`: the resource as that service writes it.
 [[nodiscard]] Decision authorize_own(const Caller& caller, std::string_view action,
                                      std::string_view arn, const Context& context,
                                      Trace* trace = nullptr);

@@ -28,9 +28,9 @@ struct PublicAccessBlock {
   friend bool operator==(const PublicAccessBlock&, const PublicAccessBlock&) = default;
 };
 
-// The documents as they are kept with a bucket; absent: the defaults of a new bucket, which are
-// AWS's (ownership enforced, all public access blocked). What was deleted is kept as kDeleted,
-// and then nothing of it holds: objects belong to their writers, nothing is blocked.
+// A bucket's stored access settings. An absent one has AWS's default for a new bucket (ownership
+// enforced, all public access blocked). A deleted one is stored as kDeleted, which turns it off:
+// objects belong to their writers, nothing is blocked.
 inline constexpr std::string_view kDeleted = "deleted";
 [[nodiscard]] std::string encode_public_access_block(const PublicAccessBlock& block);
 // nullopt: it was deleted.
@@ -55,13 +55,13 @@ struct BucketAccess {
   [[nodiscard]] bool acls_count() const noexcept {
     return ownership != Ownership::kBucketOwnerEnforced;
   }
-  // Nothing but the defaults.
+  // Whether the bucket has no policy and its ACLs are disabled.
   [[nodiscard]] bool is_plain() const noexcept { return policy.policy == nullptr && !acls_count(); }
 
-  // kCorrupt for documents that were never written so.
+  // kCorrupt if a stored document is malformed.
   [[nodiscard]] static Result<BucketAccess> parse(std::string_view bucket,
                                                   const BucketDocuments& documents);
-  // Of a bucket without any settings.
+  // The defaults, for a bucket without stored settings.
   [[nodiscard]] static std::shared_ptr<const BucketAccess> plain();
 };
 

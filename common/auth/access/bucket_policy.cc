@@ -14,8 +14,7 @@ namespace {
 
 constexpr std::string_view kS3Arn = "arn:aws:s3:::";
 
-// "arn:aws:s3:::bucket", or the same with '/' and what may be anything; a wildcard may stand in
-// for the bucket only where it is followed by nothing that could name another.
+// Whether the resource is "arn:aws:s3:::bucket", alone or followed by '/' or '*' and any text.
 bool speaks_of(const Pattern& resource, std::string_view bucket) {
   std::string_view text = resource.text();
   if (!text.starts_with(kS3Arn)) return false;

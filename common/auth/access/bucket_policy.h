@@ -11,11 +11,11 @@
 
 namespace strata::access {
 
-// kInvalidArgument/kMalformedPolicy with S3's sentence for what it does not take.
+// kInvalidArgument/kMalformedPolicy with S3's message if the policy is invalid.
 [[nodiscard]] Result<Policy> parse_bucket_policy(std::string_view text, std::string_view bucket);
 
-// Whether some statement allows something to everyone without a condition that pins down who or
-// from where: fixed values, networks of at least /8 (IPv4) or /32 (IPv6).
+// Whether some statement allows something to everyone without a condition that restricts the caller
+// or source to fixed values, or to networks of at least /8 (IPv4) or /32 (IPv6).
 [[nodiscard]] bool is_public(const Policy& policy);
 
 }  // namespace strata::access

@@ -23,7 +23,7 @@ struct Caller {
     caller.principal = std::move(who);
     return caller;
   }
-  // An account itself, which nothing needs to be granted to.
+  // The account's root user, which needs no grants.
   [[nodiscard]] static Caller root(std::string account, std::string canonical_id = {});
 
   [[nodiscard]] bool is_anonymous() const noexcept { return kind == CallerKind::kAnonymous; }

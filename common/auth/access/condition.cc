@@ -103,8 +103,7 @@ bool in_network(std::string_view address, std::string_view network) {
   return net && net->contains(address);
 }
 
-// The six parts of an ARN are compared each for itself: no wildcard reaches across a colon, but in
-// the last part.
+// Compares the six parts of an ARN separately. A wildcard spans colons only in the last part.
 bool arn_matches(std::string_view pattern, std::string_view value) {
   if (pattern == "*") return true;
   for (int part = 0; part < 5; ++part) {
@@ -156,7 +155,7 @@ bool matches_value(const Condition& condition, const Pattern& wanted, const std:
   }
 }
 
-// What one value of the request has to do: equal one of the policy's, or, negated, none.
+// Whether a request value matches one of the condition's values, or none if it is negated.
 bool satisfies(const Condition& condition, const std::string& given, const Context& context) {
   const bool found = std::any_of(
       condition.values.begin(), condition.values.end(),
@@ -197,7 +196,7 @@ Result<Condition> parse_condition_operator(std::string_view name) {
 }
 
 Status add_condition_value(Condition& condition, std::string_view text, bool variables) {
-  // Requests tell the source as "bucket/key"; clients, and so policies, may put a slash in front.
+  // Requests give the source as "bucket/key"; clients, and so policies, may put a slash in front.
   if (condition.key == "s3:x-amz-copy-source" && text.starts_with('/')) text.remove_prefix(1);
   const bool wildcards =
       condition.type == ConditionType::kStringLike || condition.type == ConditionType::kArn;

@@ -42,12 +42,12 @@ struct Condition {
   std::vector<Pattern> values;
 };
 
-// The operator by its name ("ForAnyValue:StringLikeIfExists"), in the case that AWS takes; the rest
-// of the condition is empty. kInvalidArgument with AWS's sentence.
+// Parses an operator name ("ForAnyValue:StringLikeIfExists"), in the letter case that AWS accepts,
+// into an otherwise empty condition. kInvalidArgument with AWS's message.
 [[nodiscard]] Result<Condition> parse_condition_operator(std::string_view name);
 
-// Adds a value as the operator understands it; kInvalidArgument when it cannot be one (a number
-// that is none, an address that is none).
+// Parses a value by the operator's type and adds it. kInvalidArgument if it is malformed, such as
+// an invalid number or address.
 [[nodiscard]] Status add_condition_value(Condition& condition, std::string_view text,
                                          bool variables);
 

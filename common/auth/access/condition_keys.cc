@@ -1,5 +1,5 @@
-// The condition keys that requests here can have or that AWS documents for S3 and every service. A
-// key that nobody knows is refused: a condition on it would never hold, or always.
+// The condition keys that requests here can have or that AWS documents for S3 and every service. An
+// unknown key is rejected: a condition on it would never hold, or always.
 #include <algorithm>
 #include <iterator>
 

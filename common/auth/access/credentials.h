@@ -22,13 +22,13 @@ inline constexpr size_t kSecretBytesMax = 128;
 struct Credential {
   std::string secret;  // never logged, never sent
   Caller caller;
-  // Of a temporary key: what x-amz-security-token has to be, and until when, in milliseconds since
-  // 1970. Empty and 0: a key that stays, with which no token may be sent.
+  // For a temporary key: the required x-amz-security-token, and its expiry in milliseconds since
+  // 1970. Empty and 0 for a permanent key, with which no token may be sent.
   std::string session_token{};
   int64_t expires_ms = 0;
 };
 
-// Where signatures look up keys.
+// Looks up access keys for signature verification.
 class CredentialSource {
  public:
   virtual ~CredentialSource() = default;
@@ -37,8 +37,8 @@ class CredentialSource {
       std::string_view access_key) const = 0;
 };
 
-// Whether an access key holds nothing that a credential scope cannot carry ('/', '=', ',', white
-// space and what is not ASCII), and at most kAccessKeyBytesMax of the rest.
+// Whether an access key can appear in a credential scope: at most kAccessKeyBytesMax of ASCII,
+// without '/', '=', ',' or white space.
 [[nodiscard]] bool fits_in_scope(std::string_view access_key) noexcept;
 
 // Whether key and secret lie in the bounds above and fit into a scope; kInvalidArgument otherwise.

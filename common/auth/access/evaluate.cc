@@ -108,7 +108,7 @@ Decision decide_by(bool allowed, std::string_view reason, const NamedPolicy& pol
   return {allowed, reason, policy.name, statement_name(*policy.policy, statement)};
 }
 
-// What several policies say together: a denial counts at once, else the first that allows.
+// The combined effect of several policies: any deny wins, otherwise the first allow.
 struct CombinedResult {
   PolicyEffect effect = PolicyEffect::kNothing;
   const NamedPolicy* policy = nullptr;
@@ -129,7 +129,7 @@ CombinedResult ask_all(const std::vector<NamedPolicy>& policies, const Principal
   return together;
 }
 
-// What the principal's own side says, its session policies not yet counted.
+// Evaluates the principal's identity policies, without its session policies.
 CombinedResult identity_side(const Principal& principal, const AccessRequest& request,
                              Trace* trace) {
   if (principal.kind == CallerKind::kRoot) {

@@ -2,9 +2,9 @@
 //
 // In AWS's order: an explicit deny anywhere ends it; else, inside one account, either the
 // resource's policy or the principal's own has to allow it; between accounts both have to. A
-// session policy takes away from what identity policies allow, and from what a resource's policy
-// allows to the user or role; not from what it allows to the very session. Source: IAM user guide,
-// "Policy evaluation logic". Thread rule: pure functions on plain data.
+// session policy restricts the grants of identity policies, and a resource policy's grants to the
+// user or role, but not its grants to the session itself. Source: IAM user guide, "Policy
+// evaluation logic". Thread rule: pure functions on plain data.
 #pragma once
 
 #include <string>
@@ -15,16 +15,16 @@
 
 namespace strata::access {
 
-// What is asked: an action ("s3:GetObject") on a resource ("arn:aws:s3:::bucket/key").
+// The request to evaluate: an action ("s3:GetObject") on a resource ("arn:aws:s3:::bucket/key").
 struct AccessRequest {
   std::string_view action;
   std::string_view resource;
-  const Context* context = nullptr;  // never null when policies are asked
+  const Context* context = nullptr;  // never null when policies are evaluated
 };
 
 // The resource's side of the decision: its owner, its policy and the result of its ACL.
 struct ResourceSide {
-  std::string_view account;             // whose it is
+  std::string_view account;             // the resource's owner
   const NamedPolicy* policy = nullptr;  // null: none
   bool policy_may_allow = true;         // false: only its denials count
   bool acl_allows = false;

@@ -1,5 +1,5 @@
 // Federated users: sessions that GetFederationToken makes of a user or a root, under a name of
-// their own. Their kind is their maker's, and Principal::role_arn has the maker's ARN.
+// their own. They have the CallerKind of their creator, whose ARN is in Principal::role_arn.
 //
 // Thread rule: pure.
 #pragma once

@@ -52,7 +52,7 @@ GlobalContext::Values GlobalContext::of_caller(std::string_view key) const {
     if (key == "aws:principalarn") return one(who_.arn);
     if (key == "aws:principaltype") return one("FederatedUser");
   }
-  // Of a session the role: policies name that.
+  // For a session this is the role's ARN, which is what policies name.
   if (key == "aws:principalarn") return if_any(who_.role_arn.empty() ? who_.arn : who_.role_arn);
   if (key == "aws:principalaccount") return if_any(who_.account);
   if (key == "aws:principaltype") return one(type_of(who_.kind));

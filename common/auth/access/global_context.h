@@ -24,15 +24,15 @@ struct RequestInfo {
   const std::string* user_agent = nullptr;
   const std::string* referer = nullptr;
   int64_t now_ms = 0;                   // since 1970
-  std::string_view region{};            // that was asked
-  std::string_view resource_account{};  // whose the resource is; empty: nobody's yet
+  std::string_view region{};            // the requested region
+  std::string_view resource_account{};  // the resource's owner; empty: none yet
 };
 
 class GlobalContext : public Context {
  public:
   using Values = std::optional<std::vector<std::string>>;
 
-  // who outlives this.
+  // `who` outlives this.
   GlobalContext(const Principal& who, const RequestInfo& info) : who_(who), info_(info) {}
 
   [[nodiscard]] Values find(std::string_view key) const override;

@@ -11,7 +11,7 @@
 namespace strata::access {
 
 // Whether this is the account's root with all its rights: by a key of the root, or by a session
-// that no policy narrows. A narrowed session, and so every federated user, has its maker's kind
+// that no policy narrows. A narrowed session, and so every federated user, has its creator's kind
 // and account, and is not the owner.
 [[nodiscard]] inline bool is_owner(const Principal& who, std::string_view account) noexcept {
   return who.kind == CallerKind::kRoot && !who.narrowed && who.account == account;

@@ -121,7 +121,7 @@ std::optional<std::vector<Pattern::Symbol>> Pattern::replace(const Context* cont
     std::optional<std::string> value = variable.otherwise;
     if (context != nullptr) {
       const auto found = context->find(variable.key);
-      // A key of several values has none that a variable could stand for.
+      // A multivalued key cannot be used as a variable.
       if (found && found->size() == 1) value = found->front();
     }
     if (!value) return std::nullopt;

@@ -21,7 +21,7 @@ class Context {
       std::string_view key) const = 0;
 };
 
-// A request of which nothing is known.
+// A context without any keys.
 class EmptyContext final : public Context {
  public:
   [[nodiscard]] std::optional<std::vector<std::string>> find(std::string_view) const override {
@@ -77,7 +77,7 @@ class Pattern {
   bool fixed_ = true;
 };
 
-// Whether '*' and '?' of `pattern` can be filled so that it becomes `value`.
+// Whether `value` matches `pattern`, with '*' and '?' as wildcards.
 [[nodiscard]] bool glob_matches(std::string_view pattern, std::string_view value,
                                 CaseMatch letters = CaseMatch::kExact);
 

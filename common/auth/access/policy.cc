@@ -16,12 +16,12 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-// A value has two characters at least, and no kind of policy more than a bucket's.
+// values_max: a value takes at least two characters, and bucket policies are the largest kind.
 constexpr codec::JsonLimits kPolicyJson{.bytes_max = kPolicyBytesMax,
                                         .depth_max = kPolicyDepthMax,
                                         .values_max = kBucketPolicyBytesMax / 2};
 
-// What the parts of a document need to know of the whole.
+// Document-wide parser state.
 struct Parsing {
   PolicyKind kind;
   bool variables = false;  // version 2012-10-17
@@ -50,7 +50,7 @@ Result<std::vector<std::string>> strings_of(const Json& value, std::string_view 
   return out;
 }
 
-// Of CloudFront. Only buckets' policies name them, and no caller is one.
+// A CloudFront origin access identity. Only bucket policies name one, and it matches no caller.
 bool is_origin_identity(const std::string& arn) {
   return arn.starts_with("arn:aws:iam::cloudfront:user/");
 }
@@ -118,7 +118,7 @@ Result<std::string> condition_text(const Json& value) {
 Status read_condition_key(const Parsing& parsing, Condition condition, const std::string& key,
                           const Json& values, std::vector<Condition>& into) {
   condition.key = ascii_lower(key);
-  // What other services ask is never there. S3 refuses it, IAM keeps it for them.
+  // Other services' keys never occur in requests here. S3 rejects them; IAM accepts them.
   const bool known = is_condition_key(condition.key) || (parsing.kind != PolicyKind::kBucket &&
                                                          is_key_of_other_service(condition.key));
   if (!known) {
@@ -162,7 +162,7 @@ Status read_actions(const Json& value, std::string_view element, Statement& stat
       return malformed_policy(
           "Actions/Conditions must be prefaced by a vendor, e.g., iam, sdb, ec2, etc.");
     }
-    // No variable stands in an action.
+    // Actions cannot contain variables.
     statement.actions.push_back(Pattern::parse(name, {true, false}));
   }
   return {};

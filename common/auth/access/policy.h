@@ -1,8 +1,8 @@
 // Policy: a parsed IAM policy document, and its parser.
 //
-// The parser is strict: what it does not know it refuses, because a condition that is passed over
-// would allow too much. Source: IAM user guide, "JSON policy element reference"; Amazon S3 user
-// guide, "Policies and permissions in Amazon S3". Thread rule: immutable once parsed.
+// The parser is strict: it rejects unknown elements, because an ignored condition would allow too
+// much. Source: IAM user guide, "JSON policy element reference"; Amazon S3 user guide, "Policies
+// and permissions in Amazon S3". Thread rule: immutable once parsed.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +23,7 @@ namespace strata::access {
 inline constexpr size_t kBucketPolicyBytesMax = 20 * kKiB;  // S3's
 inline constexpr size_t kSessionPolicyBytesMax = 2048;      // STS's
 inline constexpr size_t kTrustPolicyBytesMax = 4096;
-// Of any document as it comes, white space too; IAM's own bound.
+// IAM's limit on the raw text of any policy, including white space.
 inline constexpr size_t kPolicyBytesMax = 128 * kKiB;
 inline constexpr int kPolicyDepthMax = 12;
 inline constexpr size_t kStatementsMax = 1000;
@@ -42,13 +42,13 @@ enum class PolicyKind : uint8_t {
   kTrust      // of a role: a principal, no resources
 };
 
-// Whom a statement speaks of.
+// The principals that a statement names.
 struct PrincipalSet {
   bool everyone = false;               // "*" or {"AWS": "*"}
   std::vector<std::string> accounts;   // twelve digits, from ids and arn:aws:iam::ID:root
   std::vector<std::string> arns;       // of users, roles and sessions
   std::vector<std::string> canonical;  // canonical user ids
-  std::vector<std::string> services;   // and federated providers: nobody here, but well-formed
+  std::vector<std::string> services;   // service principals and federated providers
 };
 
 struct Statement {
@@ -69,10 +69,10 @@ struct Policy {
   bool reads_object_tags = false;  // some condition or variable names s3:ExistingObjectTag/...
 };
 
-// kInvalidArgument/kMalformedPolicy with a sentence as AWS words it.
+// kInvalidArgument/kMalformedPolicy with AWS's message.
 [[nodiscard]] Result<Policy> parse_policy(std::string_view text, PolicyKind kind);
 
-// How a statement is called in explanations: its Sid, or "statement 2".
+// A statement's name in explanations: its Sid, or "statement 2".
 [[nodiscard]] std::string statement_name(const Policy& policy, size_t index);
 
 // A policy and where it is attached, for decisions and their explanations.

@@ -45,7 +45,7 @@ std::optional<PrincipalArn> parse_principal_arn(std::string_view text) {
   arn.account = std::string(text.substr(0, kAccountDigits));
   if (!is_account_id(arn.account)) return std::nullopt;
   text.remove_prefix(kAccountDigits + 1);
-  // A principal names somebody: no wildcard stands in it.
+  // A principal ARN cannot contain wildcards.
   if (text.find_first_of("*? ") != std::string_view::npos) return std::nullopt;
   arn.root = iam && text == "root";
   if (arn.root) return arn;

@@ -29,8 +29,7 @@ struct PrincipalArn {
 
 // The size that counts against a policy's limit: its characters without white space.
 [[nodiscard]] size_t counted_characters(std::string_view text) noexcept;
-// A document as it is kept: as it was written, or, where that is long, without the white space
-// between its names and values.
+// The text to store for a policy: unchanged, or without white space between tokens if it is long.
 [[nodiscard]] std::string stored_policy_text(std::string_view text);
 
 }  // namespace strata::access

@@ -113,7 +113,7 @@ inline constexpr std::string_view kStreamingSigned = "STREAMING-AWS4-HMAC-SHA256
 inline constexpr std::string_view kStreamingSignedTrailer =
     "STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER";
 inline constexpr std::string_view kStreamingUnsignedTrailer = "STREAMING-UNSIGNED-PAYLOAD-TRAILER";
-// SHA-256 of nothing, in hex.
+// SHA-256 of the empty string, in hex.
 inline constexpr std::string_view kEmptySha256Hex =
     "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
 

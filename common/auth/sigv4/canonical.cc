@@ -43,7 +43,7 @@ Status append_path(std::string& out, std::string_view raw_path) {
 }
 
 // The query without its signature, if that comes last and the rest is canonical as it stands, as
-// signers leave it. Says nothing of other queries.
+// signers leave it. Otherwise nullopt.
 std::optional<std::string_view> already_canonical(std::string_view query) {
   constexpr std::string_view kLast = "&X-Amz-Signature=";
   if (query.size() < kLast.size() + kSignatureBytes) return std::nullopt;

@@ -15,8 +15,7 @@
 
 namespace strata::sigv4 {
 
-// Header fields with lower-case names in the order received, as common/net/http's Headers::all()
-// gives.
+// Headers with lower-case names in the order received, as from http::Headers::all().
 using HeaderList = std::span<const std::pair<std::string, std::string>>;
 using NameList = std::span<const std::string>;
 
@@ -51,9 +50,9 @@ struct RequestView {
                                                     NameList signed_headers,
                                                     std::string_view payload_hash);
 
-// The server's rule: host and every x-amz-* header of the request must be signed, but those that
-// `ignored` says it does nothing with: a proxy on the way may have added them.
-// kPermissionDenied kReasonHeadersNotSigned, naming the first that is not.
+// The server's rule: host and every x-amz-* header of the request must be signed, except those that
+// the server ignores (`ignored`): a proxy may have added them. kPermissionDenied
+// kReasonHeadersNotSigned, naming the first that is not.
 using IsIgnored = bool (*)(std::string_view lower_name);
 [[nodiscard]] Status check_headers_signed(HeaderList headers, NameList signed_headers,
                                           IsIgnored ignored = nullptr);

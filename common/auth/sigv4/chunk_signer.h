@@ -20,9 +20,9 @@ class ChunkSigner {
   ChunkSigner(const SigningKey& key, std::string amz_date, const Scope& scope,
               std::string seed_signature);
 
-  // For a chunk with this raw SHA-256 (the last chunk: of nothing). Advances the chain.
+  // Signs a chunk, given its raw SHA-256 (the last chunk is empty). Advances the chain.
   [[nodiscard]] std::string sign_chunk(std::string_view chunk_sha256);
-  // For the trailing headers, after the last chunk. Advances the chain.
+  // Signs the trailing headers, after the last chunk. Advances the chain.
   [[nodiscard]] std::string sign_trailers(HeaderList trailers);
 
  private:

@@ -154,7 +154,7 @@ Result<ChunkedDecoder::Event> ChunkedDecoder::read_data_end(Bytes& input) {
 }
 
 Result<ChunkedDecoder::Event> ChunkedDecoder::read_trailers(Bytes& input) {
-  // Each turn takes at least one byte of a number of bytes that is bounded.
+  // Terminates: each iteration consumes input, and the trailers' size is bounded.
   while (true) {
     const size_t before = input.size();
     TRY_ASSIGN(const bool whole,

@@ -72,7 +72,7 @@ PreparedKey SigningKeyCache::get(std::string_view access_key, std::string_view s
   UniqueLock lock(mutex_);
   // Most requests have the key of the one before.
   if (!entries_.empty() && fits(entries_.front())) return entries_.front().ready;
-  // None of the parts can hold a line feed where a request was parsed; elsewhere it separates.
+  // A line feed separates the parts, since a parsed credential cannot contain one.
   std::string name =
       joined({access_key, "\n", scope.date, "\n", scope.region, "\n", scope.service});
   auto found = by_name_.find(name);
@@ -84,7 +84,7 @@ PreparedKey SigningKeyCache::get(std::string_view access_key, std::string_view s
   const PreparedKey ready(derive_signing_key(secret, scope));
   lock.lock();
   found = by_name_.find(name);
-  if (found != by_name_.end()) drop(found->second);  // of another secret, or a faster thread's
+  if (found != by_name_.end()) drop(found->second);  // an old secret, or another thread won a race
   if (entries_.size() == capacity_) drop(std::prev(entries_.end()));
   entries_.push_front(
       Entry{std::move(name), std::string(access_key), scope, std::string(secret), ready});

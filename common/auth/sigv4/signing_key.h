@@ -44,8 +44,8 @@ struct PreparedKey {
 
 // Keeps derived keys, because deriving one costs four HMACs a request.
 //
-// Thread rule: any thread. At most `capacity` keys; the one unused for longest goes first. A call
-// with another secret for the same access key derives anew and replaces what was kept.
+// Thread rule: any thread. At most `capacity` keys; the least recently used is evicted. A call with
+// another secret for the same access key derives anew and replaces what was kept.
 class SigningKeyCache {
  public:
   static constexpr size_t kCapacity = 1024;

@@ -46,8 +46,8 @@ struct V2Request {
   std::string_view method;
   std::string_view content_md5;  // empty if absent, like the next two
   std::string_view content_type;
-  std::string_view date;    // the Date header; of a presigned URL its Expires; empty if x-amz-date
-                            // is there
+  // The Date header, or a presigned URL's Expires; empty if x-amz-date is present.
+  std::string_view date;
   HeaderList headers;       // of which x-amz-* are used
   std::string_view bucket;  // of a virtual host, decoded; empty in path style
   std::string_view path;    // as sent, still encoded

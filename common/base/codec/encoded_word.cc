@@ -44,7 +44,7 @@ std::string to_header_text(std::string_view text) {
                                    [](char c) { return (c >= ' ' && c <= '~') || c == '\t'; });
   if (ascii == static_cast<ptrdiff_t>(text.size())) return std::string(text);
   if (!is_utf8(text)) return to_header_text(from_latin1(text));
-  // The bytes that begin a character of several.
+  // Counts the lead bytes of multibyte characters.
   const auto other = std::count_if(text.begin(), text.end(),
                                    [](char c) { return static_cast<unsigned char>(c) >= 0xc0; });
   if (ascii <= other) return "=?UTF-8?B?" + to_base64(text) + "?=";

@@ -9,7 +9,7 @@
 namespace strata::codec {
 
 // The text itself where it is ASCII, else as one encoded word: Q where most of it is ASCII, B
-// otherwise. Bytes that are no UTF-8 are taken for ISO 8859-1.
+// otherwise. Bytes that are not UTF-8 are read as ISO 8859-1.
 [[nodiscard]] std::string to_header_text(std::string_view text);
 
 }  // namespace strata::codec

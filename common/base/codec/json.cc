@@ -11,7 +11,7 @@
 namespace strata::codec {
 namespace {
 
-// No real document of the greatest length has shorter values on average.
+// Sets the limit on values: real documents of maximum size average at least this many bytes each.
 constexpr size_t kBytesOfValueMin = 4;
 constexpr size_t kValuesAlways = 1024;
 

@@ -11,7 +11,7 @@
 namespace strata::codec {
 
 // root: "CORSConfiguration". Lists become repeated elements of their singular name.
-// kInvalidArgument for what is no object, or holds a value that XML cannot say.
+// kInvalidArgument if the document is not an object, or has a value that XML cannot represent.
 [[nodiscard]] Result<std::string> aws_json_to_xml(std::string_view root,
                                                   const nlohmann::json& document);
 

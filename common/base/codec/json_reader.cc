@@ -15,8 +15,8 @@ size_t closing_quote(std::string_view text, size_t quote) noexcept {
   return at;
 }
 
-// The number of values, within the limits. The parser stops at the first fault of syntax, and up
-// to there both read the text alike.
+// Counts the values and checks the limits. This scan agrees with the parser up to the first syntax
+// error, where the parser stops.
 Result<size_t> measure_json(std::string_view text, const JsonLimits& limits) {
   if (text.size() > limits.bytes_max) {
     return Error(Code::kTooLarge, fmt::format("JSON of more than {} bytes", limits.bytes_max));

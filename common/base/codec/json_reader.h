@@ -24,7 +24,7 @@ struct JsonLimits {
 inline constexpr JsonLimits kOwnJson{
     .bytes_max = 256 * kMiB, .depth_max = 64, .values_max = 4'000'000};
 
-// What a value takes in a tree at most, without the bytes of its name and text.
+// Upper bound on the memory of one parsed value, excluding the bytes of its name and text.
 inline constexpr uint64_t kJsonValueBytes = 160;
 
 // kTooLarge past bytes_max; kInvalidArgument past the other limits and for bad syntax.

@@ -20,7 +20,7 @@ namespace strata::codec {
 // AWS's UriEncode: unreserved bytes stay, all others become %XX in upper case; '/' only if asked.
 [[nodiscard]] std::string uri_encode(std::string_view raw, bool encode_slash);
 void append_uri_encoded(std::string& out, std::string_view raw, bool encode_slash);
-// Whether the text is what UriEncode makes of what it decodes to, so that it can stay as it is.
+// Whether the text is already in UriEncode's canonical form.
 [[nodiscard]] bool is_uri_encoded(std::string_view text, bool encode_slash) noexcept;
 // %XX once; nullopt on a bad escape. '+' becomes a space only in query strings.
 [[nodiscard]] std::optional<std::string> uri_decode(std::string_view text,

@@ -11,8 +11,8 @@ namespace strata::codec {
 namespace {
 
 // Walks the text without building anything. toml++ bounds only arrays and inline tables, and
-// recurses once for each part of a key. It stops at the first fault of syntax, and up to there
-// both read the text alike.
+// recurses once for each part of a key. This scan agrees with toml++ up to the first syntax error,
+// where toml++ stops.
 class TomlScanner {
  public:
   explicit TomlScanner(std::string_view text) : text_(text) {}
@@ -72,7 +72,7 @@ class TomlScanner {
     ++values_;
   }
 
-  // Of the innermost array or inline table. In a table its key goes the level down.
+  // Starts an item of the innermost array or inline table. In a table, the key adds the level.
   void begin_item() {
     const Open& inner = open_.back();
     depth_ = std::max(inner.depth, open_.size());
@@ -80,7 +80,7 @@ class TomlScanner {
     if (!inner.is_table) descend();
   }
 
-  // To the string's last character.
+  // Advances to the string's last character.
   void skip_string(char quote) {
     const std::string three(3, quote);
     const size_t quotes = text_.substr(at_).starts_with(three) ? 3 : 1;

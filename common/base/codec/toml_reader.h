@@ -12,9 +12,9 @@
 
 namespace strata::codec {
 
-// The parts of a table's header and of a dotted key, arrays and inline tables, all together.
+// Nesting limit. Parts of table headers and dotted keys, arrays and inline tables all count.
 inline constexpr size_t kTomlDepthMax = 32;
-// Each part of a header or key, and each item of an array.
+// Each part of a header or key, and each item of an array, counts as a value.
 inline constexpr size_t kTomlValuesMax = 250'000;
 
 struct TomlError {

@@ -28,7 +28,7 @@ struct XmlElement {
   [[nodiscard]] std::string_view child_text(std::string_view child_name) const noexcept;
 };
 
-// kInvalidArgument for what is not well-formed, holds a DOCTYPE or passes a limit.
+// kInvalidArgument if the text is not well-formed, has a DOCTYPE or exceeds a limit.
 [[nodiscard]] Result<XmlElement> parse_xml(std::string_view text, const XmlLimits& limits = {});
 
 // Builds a document front to back. Characters that XML 1.0 cannot hold are written as U+FFFD.
@@ -49,7 +49,7 @@ class XmlWriter {
   XmlWriter& text(std::string_view text);  // of the element that is open
   // Adds an attribute to the element opened last, before anything inside it.
   XmlWriter& attribute(std::string_view name, std::string_view value);
-  // Closes what is open and gives the text.
+  // Closes all open elements and returns the document.
   [[nodiscard]] std::string finish();
 
  private:

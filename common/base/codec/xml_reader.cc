@@ -15,7 +15,7 @@ namespace {
 constexpr std::string_view kReason = "malformed_xml";
 constexpr size_t kEntityBytesMax = 10;  // "#x10FFFF" plus leading zeros
 constexpr size_t kDepthCeiling = 256;   // the copy is recursive: more depth than this is refused
-// Attributes and pieces of text: so many for each element that is allowed, and some to spare.
+// Limit on attributes and text nodes: a number per allowed element, plus a fixed allowance.
 constexpr size_t kLeavesOfElement = 2;
 constexpr size_t kLeavesToSpare = 256;
 
@@ -192,7 +192,7 @@ std::string local_name(std::string_view name) {
   return std::string(colon == name.npos ? name : name.substr(colon + 1));
 }
 
-// Recursive, which the depth bounds; false past it. The scanner has refused such a text before.
+// Copies recursively. False past the depth limit, which the scanner has already enforced.
 bool copy_element(const pugi::xml_node& from, XmlElement& to, size_t depth_left) {
   if (depth_left == 0) return false;
   to.name = local_name(from.name());

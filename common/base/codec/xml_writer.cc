@@ -25,7 +25,7 @@ size_t character_length(std::string_view text) {
   return length;
 }
 
-// Whether a byte stands for itself wherever it is: nearly every byte of nearly every text.
+// The bytes that never need escaping.
 constexpr std::array<bool, 256> kPlain = [] {
   std::array<bool, 256> plain{};
   for (size_t byte = 0x20; byte < 0x80; ++byte) plain[byte] = true;

@@ -10,7 +10,7 @@
 namespace strata::codec {
 
 ByteVector deflate_zlib(Bytes bytes) {
-  // What cannot be packed is stored in blocks of at most 64 KiB, with 5 bytes before each.
+  // Incompressible data is stored in blocks of at most 64 KiB, with 5 bytes before each.
   constexpr size_t kFrameBytes = 64;
   constexpr size_t kStoredBlock = 32 * kKiB;
   ByteVector out(bytes.size() + bytes.size() / kStoredBlock * 8 + kFrameBytes);

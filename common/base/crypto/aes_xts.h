@@ -20,8 +20,8 @@ class AesXts {
   AesXts(const AesXts&) = delete;
   AesXts& operator=(const AesXts&) = delete;
 
-  // A data unit: whole blocks of 16 bytes, the same number for both (CHECK). `into` may be `from`.
-  // unit: its number, which is the tweak, as 16 bytes, the lowest first.
+  // Processes one data unit. `from` and `into` have the same size, a multiple of 16 (CHECK), and
+  // may be the same buffer. unit: its number, used as the 16-byte little-endian tweak.
   void encrypt(uint64_t unit, Bytes from, MutableBytes into) noexcept;
   void decrypt(uint64_t unit, Bytes from, MutableBytes into) noexcept;
 

@@ -23,23 +23,23 @@ inline constexpr size_t kSealedBytes =
 // Nothing in it is secret. Thread rule: plain data.
 struct SealedKey {
   std::string master;      // the name of the master key: a-z A-Z 0-9 / _ -
-  std::string generation;  // of it, 16 hexadecimal digits
+  std::string generation;  // of the master key, 16 hexadecimal digits
   std::array<std::byte, kSealedBytes> sealed{};
   friend bool operator==(const SealedKey&, const SealedKey&) = default;
 };
 
-// Whether a program of this version would have written it.
+// Whether the fields are well-formed for this version of the format.
 [[nodiscard]] bool is_sealed_key(const SealedKey& key) noexcept;
 
 // Thread rule: from any thread; may block.
 class DataKeys {
  public:
   virtual ~DataKeys() = default;
-  // A new random key, sealed by the newest generation of the master key; empty: the usual one of
-  // volumes. kNotFound if there is none of that name.
+  // A new random key, sealed by the newest generation of the master key. An empty name selects the
+  // default master key for volumes. kNotFound if there is none of that name.
   [[nodiscard]] virtual Result<SealedKey> make(std::string_view master) = 0;
-  // kPermissionDenied/volume_key if the master key is not there, or is another one: says what to
-  // do.
+  // Unwraps the key. kPermissionDenied/volume_key, with advice, if the master key is missing or is
+  // not the one that sealed it.
   [[nodiscard]] virtual Result<Secret> open(const SealedKey& key) = 0;
 };
 

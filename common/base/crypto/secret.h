@@ -15,14 +15,14 @@ inline constexpr size_t kKeyBytes = 32;
 class Secret {
  public:
   Secret() = default;
-  // Of kKeyBytes (CHECK).
+  // `bytes` must be kKeyBytes long (CHECK).
   explicit Secret(Bytes bytes);
   Secret(const Secret&) = default;
   Secret& operator=(const Secret&) = default;
   ~Secret();
 
   [[nodiscard]] Bytes bytes() const noexcept { return bytes_; }
-  // To be filled.
+  // For writing the key in place.
   [[nodiscard]] MutableBytes mutable_bytes() noexcept { return bytes_; }
 
  private:

@@ -34,7 +34,7 @@ inline constexpr ChecksumAlgorithm kChecksumAlgorithms[] = {
 // "XXHASH3", "XXHASH128"; parsing ignores case.
 [[nodiscard]] std::string_view checksum_name(ChecksumAlgorithm algorithm) noexcept;
 [[nodiscard]] std::optional<ChecksumAlgorithm> parse_checksum_name(std::string_view name) noexcept;
-// Bytes of its raw value.
+// The size of the algorithm's raw digest.
 [[nodiscard]] size_t checksum_size(ChecksumAlgorithm algorithm) noexcept;
 // Whether the checksum of a whole follows from its parts' (the CRC family).
 [[nodiscard]] bool checksum_combines(ChecksumAlgorithm algorithm) noexcept;
@@ -51,7 +51,7 @@ class Hasher {
 [[nodiscard]] std::unique_ptr<Hasher> make_md5();
 [[nodiscard]] std::unique_ptr<Hasher> make_sha256();
 
-// One call each; raw values.
+// One-shot digests, returned as raw bytes.
 [[nodiscard]] std::string checksum(ChecksumAlgorithm algorithm, Bytes bytes);
 [[nodiscard]] std::string md5(Bytes bytes);
 [[nodiscard]] std::string sha256(Bytes bytes);
@@ -74,7 +74,7 @@ class Xxh3 {
   Xxh3(const Xxh3&) = delete;
   Xxh3& operator=(const Xxh3&) = delete;
   void update(Bytes bytes) noexcept;
-  // Of everything so far.
+  // The hash of all input so far.
   [[nodiscard]] uint64_t value() const noexcept;
 
  private:

@@ -20,7 +20,7 @@ struct Md5::Impl {
   [[nodiscard]] size_t to_block() const noexcept {
     return (kMd5BlockBytes - context.num) % kMd5BlockBytes;
   }
-  // Whole blocks were added without it. It counts bits, in two halves.
+  // Adds blocks hashed outside OpenSSL to its length, a bit count in two 32-bit words.
   void count(uint64_t bytes) noexcept {
     const uint64_t bits = (uint64_t{context.Nh} << 32 | context.Nl) + 8 * bytes;
     context.Nl = static_cast<MD5_LONG>(bits);

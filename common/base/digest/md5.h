@@ -16,7 +16,7 @@ class Md5 final : public Hasher {
   // The state after a whole number of blocks, to save and resume later. It holds no input bytes.
   struct Midstate {
     uint64_t bytes = 0;               // a multiple of kMd5BlockBytes
-    std::array<uint32_t, 4> words{};  // A to D of RFC 1321; they mean nothing without bytes
+    std::array<uint32_t, 4> words{};  // A to D of RFC 1321; unused if `bytes` is 0
   };
 
   Md5();
@@ -24,16 +24,16 @@ class Md5 final : public Hasher {
   ~Md5() override;
   void update(Bytes bytes) override;
   [[nodiscard]] std::string finish() override;
-  // As far as the last whole block. Before finish().
+  // The state after the last whole block. Call before finish().
   [[nodiscard]] Midstate midstate() const noexcept;
 
-  // What is still to be added to an MD5.
+  // A hasher and its remaining input.
   struct Rest {
     Md5* md5;
     Bytes bytes;
   };
-  // Adds an equal part of each text, as much as the shortest has but at most bytes_max, and
-  // shortens it by that. At most kMd5Lanes texts, each of another MD5.
+  // Hashes the same amount of each input, as much as the shortest has but at most bytes_max, and
+  // advances the inputs. At most kMd5Lanes inputs, each for a different hasher.
   static void update_together(std::span<Rest> rests, size_t bytes_max);
 
  private:

@@ -27,7 +27,7 @@ constexpr std::array<uint32_t, 64> kSines = {
     0x6fa87e4f, 0xfe2ce6e0, 0xa3014314, 0x4e0811a1, 0xf7537e82, 0xbd3af235, 0x2ad7d2bb, 0xeb86d391};
 constexpr int kTurns[4][4] = {{7, 12, 17, 22}, {5, 9, 14, 20}, {4, 11, 16, 23}, {6, 10, 15, 21}};
 
-// A sine in every lane: loaded, where a number would first have to be spread.
+// The sine constants repeated in every lane, so that a step loads them without a broadcast.
 template <typename Lanes>
 struct Sines {
   alignas(Lanes) std::array<std::array<uint32_t, kCount<Lanes>>, 64> spread;
@@ -38,8 +38,8 @@ struct Sines {
 template <typename Lanes>
 constexpr Sines<Lanes> kSpreadSines;
 
-// The words at `offset` of each text, as many as there are lanes, each as a vector with that word
-// of every text.
+// Loads N words at `offset` of each of the N lanes and transposes them: words[i] holds word i of
+// every lane.
 STRATA_INLINE void load_words(const std::byte* const* texts, size_t offset, Four* words) {
   Four rows[4];
   for (size_t lane = 0; lane < 4; ++lane) {
@@ -66,8 +66,8 @@ STRATA_INLINE void load_words(const std::byte* const* texts, size_t offset, Eigh
   }
 }
 
-// Adds a step's mixture of the other three words, of which b is known last. RFC 1321 has other
-// formulas for the same.
+// Adds the round function (F, G, H or I). RFC 1321's formulas are rearranged, because b is the last
+// operand to become available.
 template <size_t kStep, typename Lanes>
 STRATA_INLINE void add_mixture(Lanes& sum, const Lanes& b, const Lanes& c, const Lanes& d) {
   if constexpr (kStep < 16) sum += d ^ (b & (c ^ d));

@@ -17,8 +17,8 @@ inline constexpr size_t kMd5BlockBytes = 64;
 using Md5LaneStates = std::array<std::array<uint32_t, kMd5Lanes>, 4>;
 using Md5LaneTexts = std::array<const std::byte*, kMd5Lanes>;
 
-// Advances the first `lanes` lanes over the next `blocks` blocks of their texts. What the states of
-// the others become means nothing, but they must have a text as well: any.
+// Advances the first `lanes` lanes over the next `blocks` blocks of their texts. The other lanes
+// need readable input too, and their states become garbage.
 void md5_lanes(Md5LaneStates& states, const Md5LaneTexts& texts, size_t lanes,
                size_t blocks) noexcept;
 

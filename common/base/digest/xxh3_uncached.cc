@@ -27,7 +27,7 @@ uint64_t xxh3_uncached(Bytes bytes, uint64_t seed) noexcept {
         "there is memory for a digest");
   while (!bytes.empty()) {
     const Bytes slice = bytes.first(std::min(kSliceBytes, bytes.size()));
-    // As a number: it may lie past the end, where a prefetch does no harm.
+    // Computed as an integer: the address may be past the end, which is harmless for a prefetch.
     const uintptr_t ahead = reinterpret_cast<uintptr_t>(slice.data()) + kAheadBytes;
     for (size_t line = 0; line < kSliceBytes; line += kLineBytes) {
       // NOLINTNEXTLINE(performance-no-int-to-ptr)

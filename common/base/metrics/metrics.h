@@ -55,7 +55,7 @@ class Registry {
   // most kSeriesMax series a name: beyond, every new label set shares one with the value "other".
   Counter& counter(const std::string& name, const std::string& help, const Labels& labels);
   LatencyHistogram& latency(const std::string& name, const std::string& help, const Labels& labels);
-  // A gauge that is asked for its value at each scrape.
+  // Registers a gauge whose function is called at each scrape.
   void gauge(const std::string& name, const std::string& help, const Labels& labels,
              std::function<double()> value);
   static constexpr size_t kSeriesMax = 1000;

@@ -20,8 +20,8 @@ class ZipWriter {
   // The directory at the archive's end is kept in memory until then.
   static constexpr size_t kDirectoryBytesMax = 64 * kMiB;
 
-  // Returns the local header, which precedes the file's bytes. name: see zip_name(); at most 64 KiB
-  // - 1.
+  // Returns the local header, which precedes the file's bytes. name: see zip_name(); shorter than
+  // 64 KiB.
   [[nodiscard]] std::string begin_file(std::string_view name, std::chrono::sys_seconds modified);
   // The file's next bytes, which the caller sends itself.
   void add(Bytes bytes);
@@ -35,7 +35,7 @@ class ZipWriter {
   std::string directory_;
   uint64_t files_ = 0;
   uint64_t offset_ = 0;  // of what comes next
-  // Of the file that was begun:
+  // The current file:
   std::string name_;
   std::chrono::sys_seconds modified_{};
   uint64_t begins_at_ = 0;
@@ -43,8 +43,8 @@ class ZipWriter {
   std::unique_ptr<digest::Hasher> checksum_;
 };
 
-// The name that an object gets in an archive. Parts that unpacking would take for a way out of its
-// folder (empty, "." and "..") are percent-encoded.
+// The name that an object gets in an archive. Path segments that could escape the extraction folder
+// (empty, "." and "..") are percent-encoded.
 [[nodiscard]] std::string zip_name(std::string_view key);
 
 }  // namespace strata::zip

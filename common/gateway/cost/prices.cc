@@ -31,7 +31,7 @@ constexpr std::pair<std::string_view, double Price::*> kAmounts[] = {
     {"snapshot_write_per_million", &Price::snapshot_write_per_million}};
 constexpr std::string_view kTextKeys[] = {"name", "as_of", "source", "region", "bills_errors"};
 constexpr std::string_view kSwitchKeys[] = {"checked", "bills_chunks", "changes_are_writes"};
-// Read elsewhere, or by the comparison only.
+// Keys that are parsed elsewhere, or used only by bench/compare.
 constexpr std::string_view kOtherKeys[] = {"classes",
                                            "volumes",
                                            "gb_in",
@@ -83,7 +83,7 @@ bool read_steps(const toml::node& node, Price& into) {
   return std::ranges::is_sorted(into.iops_steps);
 }
 
-// Empty if the value is right.
+// Returns an error message, or empty if the value is valid.
 std::string_view read_price_key(std::string_view key, const toml::node& value, Price& into) {
   const auto is_among = [&](const auto& keys) {
     return std::ranges::find(keys, key) != std::end(keys);

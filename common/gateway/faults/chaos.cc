@@ -39,7 +39,7 @@ Result<Faults::Draft> draft_of_chaos(Faults& faults, const nlohmann::json& given
   for (const char* name : {"region", "operation", "probability"}) {
     if (given.contains(name)) rule[name] = given[name];
   }
-  // A list may have faults of services that are not here. They are kept, and meet no request.
+  // Faults for services that this server lacks are kept, but match no request.
   const bool here = !service || std::ranges::count(faults.apis(), *service, &ApiNames::api) > 0;
   if (service && here) rule["api"] = *service;
   if (!here) rule.erase("operation");

@@ -15,7 +15,7 @@ inline constexpr std::string_view kRetryTestHeader = "x-retry-test-id";
 
 class Emulator final : public gateway::FaultInjector {
  public:
-  // retry_tests: whether requests may name one.
+  // retry_tests: whether kRetryTestHeader is honoured.
   Emulator(std::vector<ApiNames> apis, bool retry_tests)
       : profiles(apis), faults(std::move(apis)), retry_tests_(retry_tests) {}
 

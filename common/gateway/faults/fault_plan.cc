@@ -17,7 +17,7 @@ using gateway::Response;
 constexpr Duration kStallMax = 600s;
 constexpr Duration kStallStep = 250ms;
 
-// Where a request's body lies in its upload. Those of Google's resumable uploads say so.
+// The byte range of a request's body within its upload. Google's resumable uploads state it.
 struct UploadSpan {
   uint64_t first = 0;
   uint64_t end = 0;
@@ -183,7 +183,7 @@ class RequestFaultPlan final : public gateway::FaultPlan {
     return admitted;
   }
 
-  // Whether the rule acts before the operation does, or has to be decided on then.
+  // Whether the rule must be evaluated before the operation runs.
   [[nodiscard]] bool acts_first(const FaultRule& rule) const {
     // A part of a batch has no connection of its own.
     if (inputs_.within) {
@@ -299,7 +299,7 @@ class RequestFaultPlan final : public gateway::FaultPlan {
   UploadSpan span_;
   std::shared_ptr<const Profile> profile_;
   Duration first_byte_{};
-  const Fault* fired_ = nullptr;  // but for delays, keys and pages
+  const Fault* fired_ = nullptr;  // the rule that fired, except delay, per-key and page rules
   bool upload_broken_ = false;
 };
 

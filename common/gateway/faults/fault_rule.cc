@@ -23,8 +23,8 @@ constexpr uint64_t kStallUsMax = 600'000'000;
 
 struct EffectRow {
   std::string_view name;
-  std::string_view settings;      // that it takes
-  std::string_view operations{};  // that it fits, in normalized names; empty: all
+  std::string_view settings;      // the settings that the effect accepts
+  std::string_view operations{};  // normalized names of those it applies to; empty: all
 };
 #define STRATA_OBJECT_LISTINGS                                                         \
   "listobjects,listobjectsv2,listobjectversions,storage.objects.list,getbucket(list*," \
@@ -59,7 +59,7 @@ bool pattern_takes(std::string_view pattern, std::string_view value) {
   return pattern.empty() || access::glob_matches(pattern, value);
 }
 
-// Takes the first off a list.
+// Removes and returns the first name of a comma-separated list.
 std::string next_name(std::string_view& list) {
   const size_t end = std::min(list.find(','), list.size());
   std::string name = normalized_name(list.substr(0, end));

@@ -33,7 +33,7 @@ std::string operations_of_method(const std::string& method) {
   return method;
 }
 
-// The numbers of the text, if it has the form; '#' stands for one.
+// Matches the text against `form`, where '#' stands for a number, and returns the numbers.
 std::optional<std::vector<uint64_t>> numbers_in(std::string_view text, std::string_view form) {
   constexpr size_t kDigitsMax = 12;
   std::vector<uint64_t> numbers;
@@ -77,7 +77,7 @@ Result<Faults::Draft> draft_of(Faults& faults, Origin origin) {
   return Faults::Draft{std::move(rule), std::move(origin)};
 }
 
-// By their ids, with the instructions that are left.
+// The retry tests by id, each with its remaining instructions.
 std::map<std::string, nlohmann::json> tests_of(const FaultList& faults) {
   std::map<std::string, nlohmann::json> tests;
   for (const std::shared_ptr<Fault>& fault : faults) {

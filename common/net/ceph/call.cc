@@ -17,7 +17,7 @@ bool Call::await_suspend(std::coroutine_handle<> waiter) {
   result_ = api_.aio_create_completion2(this, &Call::done, &completion);
   if (result_ < 0) return false;
   const int begun = begin(completion);
-  // The library keeps what it needs; from here on this object may be gone.
+  // Once started, the operation may complete and destroy this object: do not touch its members.
   if (begun >= 0) {
     return true;
   }

@@ -13,7 +13,7 @@
 namespace strata::ceph {
 namespace {
 
-// A client that was fenced may not write when it comes back later; by then its sessions have ended.
+// How long a client stays blocklisted. Its sessions have ended by then, so it cannot write later.
 constexpr uint32_t kFenceSeconds = 7 * 24 * 3600;
 constexpr std::chrono::seconds kMonitorPatience{10};
 

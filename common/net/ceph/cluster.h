@@ -24,7 +24,7 @@
 namespace strata::ceph {
 
 inline constexpr std::chrono::seconds kConnectMax{30};
-// For a write that is carried out in a full pool too: the little that is needed to go on serving.
+// Flags that force a write in a full pool. Only for the small writes needed to keep serving.
 inline constexpr int kEvenIfFull = LIBRADOS_OPERATION_FULL_TRY | LIBRADOS_OPERATION_FULL_FORCE;
 
 class Cluster;
@@ -39,7 +39,7 @@ struct PoolConnection {
   const std::shared_ptr<Cluster> cluster;
   const RadosFunctions& api;
   const rados_ioctx_t handle;
-  // Of the pool's data pool, once that has been opened (data_pool.h).
+  // The handle of the data pool, once that has been opened (data_pool.h).
   std::atomic<rados_ioctx_t> data_handle{nullptr};
   // The cluster has refused this client, because another one has fenced it.
   std::atomic<bool> fenced{false};
@@ -84,7 +84,7 @@ struct Preference {
 
 class Cluster : public std::enable_shared_from_this<Cluster> {
  public:
-  // With the cluster's own files, found as Ceph's programs find them: CEPH_CONF or
+  // Connects with the configuration that Ceph's own tools would use: CEPH_CONF or
   // /etc/ceph/ceph.conf, the keyring that it names, and the user of CEPH_ARGS ("--id NAME"), else
   // client.admin. timeout: how long an operation waits for unresponsive OSDs, unless ceph.conf says
   // something else; 0: for ever, as a disk does.
@@ -107,7 +107,7 @@ class Cluster : public std::enable_shared_from_this<Cluster> {
   // This client's address, which other clients pass to fence(), and its cluster-wide unique id.
   [[nodiscard]] Result<std::string> address() const;
   [[nodiscard]] uint64_t number() const { return api_.get_instance_id(handle_); }
-  // When this has succeeded, nothing that the client at this address still sends is carried out.
+  // Blocklists the client at this address. After success the cluster executes none of its requests.
   [[nodiscard]] Status fence(const std::string& address);
 
   // Lasts as long as this connection.

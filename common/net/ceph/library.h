@@ -24,7 +24,7 @@ class Library {
   // file: as the linker knows it, "librados.so.2"; package: what Debian calls the package.
   [[nodiscard]] static Result<Library> load(const char* file, const char* package);
 
-  // Becomes a pointer to any function.
+  // Converts implicitly to any function pointer.
   struct Symbol {
     void* address;
     template <typename Function>
@@ -32,8 +32,8 @@ class Library {
       return reinterpret_cast<Function*>(address);
     }
   };
-  // Finds a function under the first of the names that the library has. What is missing is
-  // remembered: ask complete() when all have been looked up.
+  // Finds a function under the first of the names that the library has. A failure is recorded: call
+  // complete() after the last lookup.
   [[nodiscard]] Symbol find(std::initializer_list<const char*> names);
   // kUnsupported if any function was not found.
   [[nodiscard]] Status complete() const;

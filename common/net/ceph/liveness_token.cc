@@ -36,7 +36,7 @@ LivenessToken::LivenessToken(std::string_view address) : socket_(datagram_socket
   if (::stat("/proc/self/ns/net", &network) != 0) return;
   const std::string_view nonce = address.substr(slash + 1);
   if (with_name(::bind, socket_, nonce) != 0) return;
-  // With the host's address: copies of a running virtual machine agree in the other two.
+  // Includes the host address, because clones of a running VM share boot id and network namespace.
   prefix_ = fmt::format("{}/{}/{}/", boot, network.st_ino, address.substr(0, slash));
   text_ = prefix_ + std::string(nonce);
 }

@@ -21,12 +21,12 @@ class LivenessToken {
   static constexpr std::string_view kEnded = "ended";
 
   LivenessToken() = default;
-  // address: of a client of the cluster's, "HOST:0/NONCE".
+  // address: the Ceph client's address, "HOST:0/NONCE".
   explicit LivenessToken(std::string_view address);
 
-  // Empty where the system gives none.
+  // Empty if no token could be created.
   [[nodiscard]] const std::string& text() const noexcept { return text_; }
-  // False also where that cannot be known from here.
+  // Whether the owner of the token `other` has exited. False if it cannot be probed from here.
   [[nodiscard]] bool has_ended(std::string_view other) const;
 
  private:

@@ -60,7 +60,7 @@ struct RadosFunctions {
   CEPH_FUNCTION(rados, getxattrs_next);
   CEPH_FUNCTION(rados, getxattrs_end);
   CEPH_FUNCTION(rados, read_op_omap_get_keys2);
-  // Here and in the next one a name ends at its first NUL.
+  // This function and the next truncate a name at its first NUL.
   CEPH_FUNCTION(rados, read_op_omap_get_vals2);
   CEPH_FUNCTION(rados, read_op_omap_get_vals_by_keys2);
   CEPH_FUNCTION(rados, omap_get_next2);
@@ -79,7 +79,7 @@ struct RadosFunctions {
   CEPH_FUNCTION(rados, aio_notify);
   CEPH_FUNCTION(rados, notify_ack);
 
-  // Keeps a client's further requests away from the cluster. Ceph 15 has the second name.
+  // Blocklists a client. Ceph 15 has the second name.
   CEPH_FUNCTION_TYPE(rados_blocklist_add)
   blocklist_add = library.find({"rados_blocklist_add", "rados_blacklist_add"});
 };

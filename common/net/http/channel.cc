@@ -25,7 +25,7 @@ class PeerWait {
   Channel& channel_;
 };
 
-// A piece for a buffer that is large only while there is something to receive.
+// Receives into a large buffer, which is shrunk while waiting for data.
 async::Task<Result<size_t>> receive_large(async::Socket& socket, ReadBuffer& into,
                                           Deadline deadline) {
   for (;;) {

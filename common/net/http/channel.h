@@ -52,7 +52,7 @@ struct Channel {
                                               Deadline deadline);
   // Sends both pieces (in one call without TLS) and counts them. Sets `broken` on failure.
   [[nodiscard]] async::Task<Status> send(Bytes first, Bytes second, Duration timeout);
-  // The same for bytes in a pipe; without TLS only.
+  // Like send(), for bytes in a pipe; without TLS only.
   [[nodiscard]] async::Task<Status> send_pages(async::PagePipe& pages, size_t bytes,
                                                Duration timeout);
   // Receives into the buffer's free space. Returns the byte count, 0 at end of stream.

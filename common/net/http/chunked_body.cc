@@ -17,7 +17,7 @@ namespace strata::http {
 namespace {
 
 constexpr uint64_t kChunkSizeMax = std::numeric_limits<int64_t>::max();
-// Beast's parser must not be asked again about a last chunk that is shorter.
+// Beast mishandles a partial last chunk, so it is not fed again until this many bytes are there.
 constexpr size_t kLastChunkMin = 5;
 constexpr std::string_view kHexDigits = "0123456789abcdefABCDEF";
 
@@ -103,8 +103,8 @@ class ChunkedDecoder::Parser final : public BeastParser<true> {
     return Step{.consumed = taken, .data = input.first(taken)};
   }
 
-  // A chunk's size line, with the CRLF after the chunk before; the last one with all trailers. 0 if
-  // it is not complete.
+  // Parses a chunk's size line with the preceding CRLF, and all trailers if it is the last chunk.
+  // Returns the bytes consumed, or 0 if the input is incomplete.
   [[nodiscard]] Result<size_t> take_line(std::string_view bytes) {
     ErrorCode error = boost::beast::http::error::need_more;
     size_t parsed = fed_;
@@ -155,7 +155,7 @@ class ChunkedDecoder::Parser final : public BeastParser<true> {
     if (trailers - begin > kExtensionBytesMax + kSizeDigitsMax + kCrlf.size()) {
       return too_long("the chunk extensions are too long");
     }
-    last_ = trailers < bytes.size();  // if it is not complete even so
+    last_ = trailers < bytes.size();  // only the last chunk continues past its size line
     if (bytes.size() - trailers > kTrailerBytesMax) return too_long("the trailers are too long");
     return {};
   }
@@ -179,7 +179,7 @@ class ChunkedDecoder::Parser final : public BeastParser<true> {
   }
 
   void on_field_impl(Field /*field*/, Text name, Text /*value*/, ErrorCode& error) override {
-    if (!this->is_header_done()) return;  // of the head that stands for the real one
+    if (!this->is_header_done()) return;  // a header of the dummy head
     const std::string key = ascii_lower(to_std(name));
     if (++trailer_fields_ > kTrailerFieldsMax) {
       refuse(too_long("the body has too many trailer fields"), error);
@@ -191,9 +191,9 @@ class ChunkedDecoder::Parser final : public BeastParser<true> {
 
   uint64_t left_ = 0;  // bytes of the chunk that are still to come
   bool follows_data_ = false;
-  bool last_ = false;  // the size line of the last chunk has come
-  std::string held_;   // a line of which the end has not come
-  size_t fed_ = 0;  // bytes of the line that the parser is done with: newer ones take each trailer
+  bool last_ = false;     // the size line of the last chunk has come
+  std::string held_;      // an incomplete line
+  size_t fed_ = 0;        // bytes of the line that Beast consumed; newer versions take each trailer
   size_t validated_ = 0;  // bytes of the line whose line ends were looked at
   uint64_t extension_bytes_ = 0;
   size_t trailer_fields_ = 0;

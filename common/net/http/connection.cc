@@ -221,7 +221,7 @@ async::Task<bool> Connection::serve_request() {
     std::string body = shard_.common.handler.refusal(500, "the request was not answered",
                                                      request_id_, head.headers);
     const Status sent = co_await exchange.respond(std::move(head), std::move(body));
-    static_cast<void>(sent);  // channel_.broken says it
+    static_cast<void>(sent);  // a failure sets channel_.broken
   }
   const bool again = co_await exchange.finish();
   report(exchange.summary(), exchange.status());
@@ -238,7 +238,7 @@ async::Task<void> Connection::refuse() {
   write_response_head(head, body.size(), ConnectionHeader::kClose, shard_.date.now(), scratch_);
   const Status sent =
       co_await channel_.send(as_bytes(scratch_), as_bytes(body), shard_.common.limits.body_timeout);
-  static_cast<void>(sent);  // channel_.broken says it
+  static_cast<void>(sent);  // a failure sets channel_.broken
   head_ = RequestHead();    // a partly parsed head must not reach the log
   report({.operation = "refused", .parts = {}}, refusal_.status);
 }

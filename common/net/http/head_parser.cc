@@ -122,7 +122,7 @@ MaybeRefusal validate_framing(const Control& control, RequestHead& out) noexcept
   return std::nullopt;
 }
 
-// Beast does not say which version it met: another one of HTTP is told apart from nonsense here.
+// Beast does not report the bad version, so this separates other HTTP versions from garbage.
 Refusal explain_version(std::string_view head) noexcept {
   const std::string_view line = head.substr(0, head.find("\r\n"));
   const std::string_view version = line.substr(line.rfind(' ') + 1);
@@ -194,7 +194,7 @@ class RequestParser final : public BeastParser<true> {
     out_.headers.add(std::move(lower), std::string(to_std(value)));
   }
 
-  // Whether the header that failed did so because the other one of the two stands before it.
+  // Whether the error comes from having both Content-Length and Transfer-Encoding.
   [[nodiscard]] bool excluded(const ErrorCode& error) const noexcept {
     using Failure = boost::beast::http::error;
     return (error == Failure::bad_content_length && out_.headers.count("transfer-encoding") > 0) ||

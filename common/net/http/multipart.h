@@ -60,12 +60,12 @@ class MultipartScanner {
  private:
   enum class State { kData, kDelimiter, kHead, kEnd };
 
-  // Each may use up some input and have no event yet.
+  // Each of these may consume input without producing an event.
   [[nodiscard]] Event scan_data(Bytes& input);
   [[nodiscard]] Result<Event> scan_delimiter(char byte);
   [[nodiscard]] Result<Event> scan_head(char byte);
   [[nodiscard]] Status add_head_line(std::string_view line);
-  // A delimiter may follow at once: the line end before it is that of the line before.
+  // Starts a part's data. A delimiter may follow at once, sharing the previous line's line end.
   void begin_data();
 
   const Lines lines_;

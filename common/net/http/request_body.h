@@ -50,12 +50,12 @@ class RequestBody final : public async::ByteSource {
   Channel& channel_;
   const ServerLimits& limits_;
   Duration timeout_;
-  Duration waited_{};          // for the peer, in all
+  Duration waited_{};          // total time spent waiting for the peer
   uint64_t waited_bytes_ = 0;  // received during those waits
   bool chunked_;
   uint64_t left_;  // without chunks: bytes not yet given out
   ChunkedDecoder decoder_;
-  size_t given_ = 0;  // bytes at the buffer's front that the last piece shows
+  size_t given_ = 0;  // buffered bytes that the last returned piece refers to
   bool continue_pending_;
   bool continue_allowed_ = true;
   bool done_;

@@ -16,7 +16,7 @@ using namespace std::chrono_literals;
 // Up to this much unread body is drained to keep the connection. More costs more than reconnecting.
 constexpr uint64_t kDrainBytesMax = 256 * kKiB;
 constexpr Duration kDrainPieceTimeout = 2s;
-// How often a request that is paused looks whether it should go on.
+// How often a paused request checks whether to resume.
 constexpr Duration kPauseStep = 500ms;
 // The tail of a streamed body that is withheld until its source confirms success.
 constexpr size_t kHeldBytesMax = 64 * kKiB;

@@ -63,7 +63,7 @@ class RequestExchange final : public Exchange {
   bool responded_ = false;
   bool interrupted_ = false;
   bool sent_any_ = false;   // of the final response
-  bool closing_ = false;    // the response said so, or the connection is beyond use
+  bool closing_ = false;    // "Connection: close" was sent, or the connection is unusable
   bool streaming_ = false;  // between begin_stream() and end_stream()
   std::string_view before_next_chunk_;
 };

@@ -29,8 +29,8 @@ enum class ConnectionHeader { kNone, kClose, kKeepAlive };
 [[nodiscard]] bool status_has_body(int status) noexcept;
 
 // Replaces `out` by the status line and headers up to and with the empty line. The server's own
-// headers (Content-Length, Transfer-Encoding, Connection, Date) are left out of head.fields;
-// a header whose name is no token is dropped and logged; control bytes in values become spaces.
+// headers (Content-Length, Transfer-Encoding, Connection, Date) are left out of head.headers; a
+// header whose name is no token is dropped and logged; control bytes in values become spaces.
 // length: the Content-Length, or absent for none; chunked: says that the body comes in chunks.
 void write_response_head(const ResponseHead& head, std::optional<uint64_t> length,
                          ConnectionHeader connection, std::string_view date, std::string& out,

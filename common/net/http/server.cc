@@ -200,7 +200,7 @@ void Server::Impl::stop_shard(size_t number, std::shared_ptr<Countdown> countdow
   monitors[number]->stop();
   shard.stopping = true;
   shard.tasks.close();
-  // A shutdown ends receives through the ring, later: the set does not change under this loop.
+  // break_off() takes effect asynchronously, so the set does not change during this loop.
   for (Connection* connection : shard.connections) {
     if (connection->idle()) connection->break_off();
   }

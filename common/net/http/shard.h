@@ -1,6 +1,7 @@
 // Shard: an HTTP server's per-event-loop state, shared by that loop's connections.
 //
-// Thread rule: everything belongs to the shard's loop, except `common`, whose members say.
+// Thread rule: everything belongs to the shard's loop, except `common`, whose members have their
+// own rules.
 #pragma once
 
 #include <atomic>

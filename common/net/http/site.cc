@@ -26,7 +26,7 @@ std::vector<std::string_view> forwarded_items(const Headers& headers, std::strin
   return items;
 }
 
-// Some proxies add the port, and some write IPv4 as IPv6. "unknown" for what is no address.
+// Some proxies add the port, and some write IPv4 as IPv6. "unknown" for an invalid address.
 std::string_view forwarded_address(std::string_view item) {
   constexpr std::string_view kMapped = "::ffff:";
   if (item.starts_with('[')) item = item.substr(1, item.find(']') - 1);

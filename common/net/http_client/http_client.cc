@@ -71,7 +71,7 @@ struct Job {
     curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, kConnectSeconds);
     curl_easy_setopt(curl, CURLOPT_TIMEOUT, static_cast<long>(kPostTimeMax.count()));
 #if CURL_AT_LEAST_VERSION(7, 87, 0)
-    // Else a name look-up that hangs holds up all other requests once its time is over.
+    // Otherwise a hung DNS lookup blocks all other requests when it times out.
     curl_easy_setopt(curl, CURLOPT_QUICK_EXIT, 1L);
 #endif
     curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, detail.data());

@@ -2,8 +2,8 @@
 // own, which starts with the first request. Connections are reused. Certificates are verified, no
 // redirect is followed, and only HTTPS to another machine goes through a proxy of the environment.
 //
-// Thread rule: post() and deliver() on any event loop, stop() on any thread. No task waits any more
-// when it is destroyed.
+// Thread rule: post() and deliver() on any event loop, stop() on any thread. It must outlive all
+// pending requests.
 #pragma once
 
 #include <chrono>
@@ -21,10 +21,10 @@ namespace strata::http_client {
 
 inline constexpr size_t kUrlBytesMax = 2048;
 inline constexpr size_t kReplyBytesMax = 256 * kKiB;  // of a body; the rest is not read
-inline constexpr size_t kPostsMax = 512;              // under way at a time
+inline constexpr size_t kPostsMax = 512;              // concurrent requests
 inline constexpr std::chrono::seconds kPostTimeMax{15};
 
-// The parts of an address that can be called.
+// A parsed HTTP or HTTPS URL.
 struct Url {
   bool tls = false;
   std::string host;   // with the port, if the address names one
@@ -60,7 +60,7 @@ class HttpClient {
   [[nodiscard]] async::Task<Result<Reply>> post(Request request);
   // The same, but a status outside 200 to 299 is kIo.
   [[nodiscard]] async::Task<Status> deliver(Request request);
-  // Ends the requests that are under way, and all later ones at once.
+  // Aborts the requests in flight. Later ones fail at once.
   void stop();
 
  private:

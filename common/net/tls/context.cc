@@ -43,8 +43,8 @@ CertificateHandle next_certificate(BIO* pem) {
   return CertificateHandle(PEM_read_bio_X509(pem, nullptr, &no_passphrase, nullptr));
 }
 
-// After next_certificate() gave none: whether that was for the end of a whole file. OpenSSL reports
-// the end as an error too, and passes over a first line that is cut.
+// After next_certificate() returned null: checks that it reached the end of an intact file. OpenSSL
+// reports end of file as an error too, and skips a truncated BEGIN line.
 Status check_read_to_end(std::string_view pem, std::string_view what) {
   const bool at_end = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
   ERR_clear_error();
@@ -141,7 +141,7 @@ unsigned int offer_psk(SSL* session, const char* /*hint*/, char* identity,
   return static_cast<unsigned int>(state.psk_key.size());
 }
 
-// What both ends have in common.
+// The settings that server and client contexts share.
 std::unique_ptr<ContextState> make_state(bool is_server) {
   auto state = std::make_unique<ContextState>();
   state->is_server = is_server;
@@ -152,7 +152,7 @@ std::unique_ptr<ContextState> make_state(bool is_server) {
   CHECK(SSL_CTX_set_min_proto_version(handle, TLS1_2_VERSION) == 1);
   SSL_CTX_set_options(handle, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION |
                                   SSL_OP_CIPHER_SERVER_PREFERENCE | SSL_OP_PRIORITIZE_CHACHA);
-  // An idle session gives its buffers back; a write that was cut short may be repeated elsewhere.
+  // An idle session gives its buffers back; a partial write may be retried from another address.
   SSL_CTX_set_mode(handle, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_ENABLE_PARTIAL_WRITE |
                                SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
   SSL_CTX_set_session_cache_mode(handle, SSL_SESS_CACHE_OFF);  // tickets need no memory here

@@ -20,8 +20,7 @@ inline constexpr size_t kPemBytesMax = kMiB;
 inline constexpr size_t kAlpnNameBytesMax = 255;
 inline constexpr size_t kAlpnNamesMax = 8;
 
-// PEM texts: the certificate first, then those between it and the root; the key without a
-// passphrase.
+// PEM texts: the certificate first, then the intermediates; the key without a passphrase.
 struct Identity {
   std::string certificate_pem;
   std::string private_key_pem;

@@ -19,7 +19,7 @@ class CurrentContext {
     const MutexLock lock(mutex_);
     return context_;
   }
-  // Sessions that began before keep what they have.
+  // Existing sessions keep their old context.
   void set(std::shared_ptr<const Context> context) {
     const MutexLock lock(mutex_);
     context_.swap(context);

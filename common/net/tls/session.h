@@ -46,16 +46,16 @@ class Session {
   // the peer has ended the session (ended()). Call again while it gives bytes: there may be more
   // inside. kReasonBadRecord for what does not decrypt. Needs established(). `into` is not empty.
   [[nodiscard]] Result<size_t> read(Bytes& input, MutableBytes into);
-  // Whether the peer said that it sends no more. A connection that ends without it was cut off.
+  // Whether the peer sent close_notify. A connection that ends without it was truncated.
   [[nodiscard]] bool ended() const noexcept { return ended_; }
 
   // Encrypts as much of `plain` as the output buffer takes; the number of bytes taken. Needs
   // established().
   [[nodiscard]] Result<size_t> write(Bytes plain);
-  // Says that no more will be written.
+  // Queues close_notify. Nothing may be written afterwards.
   void close();
 
-  // For the peer, in order. Valid until the next call that is not const.
+  // The bytes to send to the peer. Valid until the next call that is not const.
   [[nodiscard]] Bytes output() const noexcept;
   void consume(size_t sent) noexcept;
   // Gives back what memory an idle session does not need.

@@ -91,7 +91,7 @@ void BlockingPool::run_watchdog() {
       refused = !thread.ok();
       if (!refused) threads_.push_back(std::move(thread).value());
     }
-    // Where the system gives no more threads, the next job that waits asks again.
+    // If thread creation failed, the next job that has to wait triggers another attempt.
     watchdog_active_ = !refused && !jobs_.empty() && threads_.size() < threads_max_;
   }
 }

@@ -49,7 +49,7 @@ class ByteSource {
     co_return PieceToSend{.bytes = piece};
   }
   // True once the piece given last was the last one and nothing of the stream is left to verify:
-  // next() could only give the end, and need not be called. A source may never say so.
+  // next() could only give the end, and need not be called. A source may always return false.
   [[nodiscard]] virtual bool ended() const noexcept { return false; }
 };
 

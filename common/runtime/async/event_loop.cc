@@ -43,14 +43,14 @@ Status EventLoop::run() {
     lines.flush();
     Deadline until = Deadline::never();
     if (!timers_.empty()) until = Deadline::at(timers_.first_time());
-    if (posted_to_itself_) until = Deadline::at(SteadyTime::min());  // only look, do not wait
+    if (posted_to_itself_) until = Deadline::at(SteadyTime::min());  // poll without waiting
     outcome = ring_->run_once(until);
     if (!outcome.ok()) break;
     run_posted();
     run_timers();
     run_lockstep_tasks();
   }
-  // What was posted before the stop, but after this turn's look.
+  // Runs work that was posted before stop(), but after the last turn drained the queue.
   if (outcome.ok()) run_posted();
   run_lockstep_tasks();
   stopping_.store(false, std::memory_order_release);

@@ -35,13 +35,13 @@ class EventLoop {
   [[nodiscard]] static EventLoop& current() noexcept;
   [[nodiscard]] static bool inside_any() noexcept;
 
-  // Runs until stop(); what was posted before is still run. Fails only if the ring broke.
+  // Runs until stop(); work posted before that still runs. Fails only if the ring broke.
   [[nodiscard]] Status run();
   void stop() noexcept;
 
   // Runs the handle or function on the loop's thread, in order. Any thread; never blocks. The loop
-  // must be alive when the call begins; what was posted may end it meanwhile, its destructor waits
-  // for the call.
+  // must be alive when the call begins; if the posted work destroys it, the destructor waits for
+  // this call to return.
   void post(std::coroutine_handle<> handle);
   void post(std::function<void()> function);
 

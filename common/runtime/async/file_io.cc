@@ -64,7 +64,7 @@ class WriteAwaiter final : public FileAwaiter {
   int flags_;
 };
 
-// A read that its task may leave behind: it owns itself until it has ended.
+// A read that its task may abandon. It owns itself until it completes.
 struct AbandonableRead final : ring::Operation, Timer {
   std::shared_ptr<const void> keep_alive;
   std::shared_ptr<AbandonableRead> self;
@@ -84,8 +84,8 @@ bool try_again(int32_t result) {
   return result == -EINTR || result == -EAGAIN;
 }
 
-// Nobody cancels these: the kernel had no thread for the call, as at the limit on processes. The
-// pool has some.
+// File I/O is never cancelled here, so ECANCELED means that io_uring could not start a worker
+// thread, as at the process limit. The blocking pool then makes the call.
 bool had_no_thread(int32_t result) {
   return result == -ECANCELED;
 }

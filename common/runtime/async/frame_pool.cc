@@ -52,7 +52,7 @@ FramePool::Scope::~Scope() {
 void* allocate_frame(size_t bytes) {
   if (kPlainBlocks) return ::operator new(bytes);
   if (current_pool != nullptr) return current_pool->take(bytes);
-  return ::operator new(FramePool::rounded(bytes));  // a pool may come to keep it
+  return ::operator new(FramePool::rounded(bytes));  // it may later be freed to a pool
 }
 
 void free_frame(void* frame, size_t bytes) noexcept {

@@ -25,9 +25,9 @@ class FramePool {
   FramePool(const FramePool&) = delete;
   FramePool& operator=(const FramePool&) = delete;
 
-  // A block of at least so many bytes, one at the least.
+  // Allocates a block of at least `bytes`, which must not be 0.
   [[nodiscard]] void* take(size_t bytes);
-  // A block that a pool gave out, or operator new for rounded(bytes).
+  // Frees a block that came from any pool, or from operator new(rounded(bytes)).
   void give(void* block, size_t bytes) noexcept;
   [[nodiscard]] static constexpr size_t rounded(size_t bytes) noexcept {
     return (bytes + kStep - 1) / kStep * kStep;
@@ -55,7 +55,7 @@ class FramePool {
   size_t kept_bytes_ = 0;
 };
 
-// What promises allocate their frames with.
+// The frame allocator of coroutine promises.
 [[nodiscard]] void* allocate_frame(size_t bytes);
 void free_frame(void* frame, size_t bytes) noexcept;
 

@@ -14,7 +14,7 @@ class LoopThread {
  public:
   // name: what the thread is called in ps and gdb, 15 characters at most.
   [[nodiscard]] static Result<std::unique_ptr<LoopThread>> start(const std::string& name);
-  // Stops and joins; no task may be under way any more.
+  // Stops and joins. All tasks must have finished.
   ~LoopThread();
   LoopThread(const LoopThread&) = delete;
   LoopThread& operator=(const LoopThread&) = delete;

@@ -17,7 +17,7 @@ class LoopThreads {
  public:
   // Starts `count` loops, each on a thread named "loop-N".
   [[nodiscard]] static Result<std::unique_ptr<LoopThreads>> start(uint32_t count);
-  // Stops and joins; no task may be under way any more.
+  // Stops and joins. All tasks must have finished.
   ~LoopThreads() = default;
   LoopThreads(const LoopThreads&) = delete;
   LoopThreads& operator=(const LoopThreads&) = delete;

@@ -29,14 +29,14 @@ class PagePipe {
 
   // The range to verify, and the part of it to send.
   struct Range {
-    uint64_t offset = 0;  // of what is checked, in the file
-    size_t length = 0;    // of it: 1 to kBytesMax
-    size_t skip = 0;      // the first so many of these are not sent
-    size_t bytes = 0;     // that are sent; from the start of their first page on at most kBytesMax
+    uint64_t offset = 0;  // file offset of the range to verify
+    size_t length = 0;    // of that range: 1 to kBytesMax
+    size_t skip = 0;      // leading bytes that are verified but not sent
+    size_t bytes = 0;     // to send; at most kBytesMax counted from their first page's start
   };
   using Check = std::function<Status(Bytes)>;
-  // Fills the empty pipe. False, without having waited: not all is in memory, or the system cannot
-  // do it; read the file instead. After an error or false what lies in the pipe must not be sent.
+  // Fills the empty pipe without blocking. False if the range is not fully cached or cannot be
+  // spliced; read the file instead. After an error or false, do not send the pipe's contents.
   [[nodiscard]] Result<bool> fill(io::CachedPages& pages, const Range& range, const Check& check);
   // Bytes in it.
   [[nodiscard]] size_t size() const noexcept { return size_; }
@@ -49,15 +49,15 @@ class PagePipe {
   size_t size_ = 0;
 };
 
-// Sends the next `bytes` of the pipe, at most its size. The process ignores SIGPIPE: there is no
-// call that would not raise it.
+// Sends the next `bytes` of the pipe, at most its size. The process must ignore SIGPIPE, which
+// splice() cannot suppress.
 [[nodiscard]] Task<Status> send_pages(Socket& socket, PagePipe& pages, size_t bytes,
                                       Deadline deadline);
 
 // A bounded pool of reusable pipes. Thread rule: any thread.
 class PagePipePool {
  public:
-  // In use at a time: the kernel limits a user's pipe memory, and each takes two descriptors.
+  // Limit on pipes in use: the kernel limits a user's pipe memory, and each takes two descriptors.
   static constexpr size_t kPipesMax = 32;
 
   // Null if no pipe is available; read and copy instead.

@@ -128,7 +128,7 @@ Result<Listener> Listener::tcp(const HostPort& address) {
   addrinfo hints{};
   hints.ai_family = AF_UNSPEC;
   hints.ai_socktype = SOCK_STREAM;
-  // Numbers only: what listens where must not depend on what a name server says.
+  // Numeric hosts only: the listening address must not depend on DNS.
   hints.ai_flags = AI_PASSIVE | AI_NUMERICSERV | AI_NUMERICHOST;
   const std::string host = address.host == "localhost" ? "127.0.0.1" : address.host;
   addrinfo* found = nullptr;

@@ -17,7 +17,7 @@
 
 namespace strata::async {
 
-// One system call on the ring with a deadline; what every socket awaitable is made of.
+// One system call on the ring with a deadline; the base of every socket awaitable.
 class IoAwaiter : public ring::Operation, public Timer {
  public:
   explicit IoAwaiter(Deadline deadline) noexcept;
@@ -53,7 +53,7 @@ class ReceiveAwaiter final : public IoAwaiter {
   MutableBytes into_;
 };
 
-// Waits until something can be received, the peer's end included, and holds no buffer meanwhile.
+// Waits until something can be received, including end of stream, and holds no buffer meanwhile.
 class ReadableAwaiter final : public IoAwaiter {
  public:
   ReadableAwaiter(int fd, Deadline deadline) noexcept : IoAwaiter(deadline), fd_(fd) {}

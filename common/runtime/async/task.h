@@ -27,7 +27,7 @@ class Task;
 
 namespace detail {
 
-// What every promise of a Task shares: who waits, and whether it finished before they suspended.
+// The base of Task promises: the awaiter, and whether the task finished before it suspended.
 class PromiseBase {
  public:
   static void* operator new(size_t bytes) { return allocate_frame(bytes); }

@@ -70,7 +70,7 @@ inline Detached run_in_group(TaskGroup& group, Task<void> task) {
   {
     Task<void> mine = std::move(task);
     co_await std::move(mine);
-  }  // The task's frame, with all that it holds, is gone before it counts as having left.
+  }  // The task's frame, with all that it holds, is gone before the task leaves the group.
   group.leave();
 }
 }  // namespace detail

@@ -22,7 +22,7 @@ Detached run_one_of_all(Task<T> task, std::optional<T>& slot, AllState& state) {
     Task<T> mine = std::move(task);
     T value = co_await std::move(mine);
     slot.emplace(std::move(value));
-  }  // The task's frame, with all that it holds, is gone before anybody hears of its end.
+  }  // The task's frame, with all that it holds, is gone before the waiter resumes.
   if (--state.left == 0 && state.waiter) state.waiter.resume();
 }
 

@@ -23,7 +23,7 @@ size_t cache_page_bytes() noexcept {
   return bytes;
 }
 
-// What this thread looks at; its own signal handler reads it.
+// The mapped range that this thread is reading, for the SIGBUS handler.
 thread_local volatile uintptr_t mapped_begin = 0;
 thread_local volatile uintptr_t mapped_end = 0;
 thread_local volatile bool page_was_lost = false;
@@ -32,7 +32,7 @@ std::atomic<size_t> windows_mapped{0};
 
 struct sigaction action_before{};
 
-// Only what a signal handler may do: memory of this thread and one system call.
+// The SIGBUS handler. Async-signal-safe: it uses thread-local memory and one system call.
 void on_lost_page(int number, siginfo_t* info, void* context) {
   const auto address = reinterpret_cast<uintptr_t>(info->si_addr);
   if (address >= mapped_begin && address < mapped_end) {
@@ -68,7 +68,7 @@ bool guard_is_installed() noexcept {
   return installed;
 }
 
-// Of whole pages.
+// Whether all pages of a page-aligned range are resident.
 bool are_in_memory(MutableBytes whole) noexcept {
   // One more: the piece may begin within a page.
   std::array<unsigned char, CachedPages::kBytesMax / kSmallestPage + 1> pages{};
@@ -78,7 +78,7 @@ bool are_in_memory(MutableBytes whole) noexcept {
                      [](unsigned char page) { return (page & 1U) != 0; });
 }
 
-// Names the pages to the signal handler while it lives.
+// Registers the pages with the SIGBUS handler while in scope.
 class GuardedPages {
  public:
   explicit GuardedPages(Bytes whole) noexcept {

@@ -23,18 +23,18 @@ class CachedPages {
  public:
   static constexpr size_t kBytesMax = kMiB;
 
-  // A mapping for several pieces, and how many the process may have: their pages count as resident.
+  // The size of a window, and the limit per process: mapped pages count as resident memory.
   static constexpr size_t kWindowBytes = 8 * kMiB;
   static constexpr size_t kWindowsMax = 8;
 
-  // The file outlives this. end: up to where in it pieces are expected.
+  // The file outlives this. end: the file offset at which the expected reads end.
   CachedPages(const File& file, uint64_t end) noexcept : file_(file), end_(end) {}
   CachedPages(const CachedPages&) = delete;
   CachedPages& operator=(const CachedPages&) = delete;
   ~CachedPages() { unmap(); }
 
   using Look = std::function<Result<bool>(Bytes)>;
-  // Returns the result of `look` for the piece, which is valid during that call. False without a
+  // Returns the result of `visit` for the piece, which is valid during that call. False without a
   // call: not all of it is in memory, it passes the file's end, or the file cannot be mapped.
   // length: 1 to kBytesMax.
   [[nodiscard]] Result<bool> look_at(uint64_t offset, size_t length, const Look& look);
@@ -46,7 +46,7 @@ class CachedPages {
   uint64_t end_;
   MutableBytes mapped_;
   uint64_t mapped_offset_ = 0;
-  bool is_window_ = false;  // it stays for the next piece
+  bool is_window_ = false;  // the mapping is kept for the next piece
 };
 
 }  // namespace strata::io

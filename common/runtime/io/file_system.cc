@@ -76,8 +76,8 @@ Status create_directories(FileSystem& files, const std::string& path) {
     missing.push_back(std::move(existing));
     existing = std::move(parent);
   }
-  // Each entry is flushed before the next is made, so only the deepest directory that exists can
-  // be one whose maker died before the flush. Parents that may not be read are not of our making.
+  // Each entry is flushed before the next is made, so only the deepest directory that exists can be
+  // unflushed after a crash. An unreadable parent was not created by us.
   Status flushed = files.sync_directory(parent_path(existing));
   if (!flushed.ok() && flushed.error().code != Code::kPermissionDenied) return flushed;
   for (auto next = missing.rbegin(); next != missing.rend(); ++next) {

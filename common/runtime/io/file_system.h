@@ -123,7 +123,7 @@ class FileSystem {
   // missing and leaves it there.
   [[nodiscard]] virtual Result<std::unique_ptr<FileLock>> lock(const std::string& path) = 0;
   [[nodiscard]] virtual Result<Space> space(const std::string& path) = 0;
-  // kUnsupported in the layers that only read.
+  // Holds the folder open; see PinnedFolder. kUnsupported in read-only layers.
   [[nodiscard]] virtual Result<PinnedFolder> pin(const std::string& folder);
 };
 

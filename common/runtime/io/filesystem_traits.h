@@ -9,8 +9,8 @@
 
 namespace strata::io {
 
-// Whether a write with RWF_DSYNC is on stable media when it returns. Some filesystems take the flag
-// and may leave the flush out: there a write is followed by one.
+// Whether a write with RWF_DSYNC is on stable media when it returns. Some filesystems accept the
+// flag but may skip the flush, so writes there need an explicit one.
 [[nodiscard]] bool flushes_flagged_writes(int fd) noexcept;
 
 // Whether the folder is on a memory-backed filesystem.

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::string_view kClockFileHead = "strata clock 1";
 constexpr uint64_t kClockFileBytesMax = kMiB;
-// Beyond these the oldest are forgotten, and what was signed so long ago ages less than it should.
+// History limits. The oldest entries are dropped, so very old signatures age less than they should.
 constexpr size_t kAdvancesKept = 4096;
 constexpr size_t kFirstUsesKept = 10'000;
 

@@ -22,14 +22,14 @@ namespace strata::io {
 
 class FileSystem;
 
-// Of all advances together. Times stay far from the year 2262, where nanoseconds overflow.
+// Limit on the total offset. Times stay far from the year 2262, where nanoseconds overflow.
 inline constexpr std::chrono::seconds kClockOffsetMax = std::chrono::days(36'525);
 
 class MovableClock final : public Clock {
  public:
-  // Moves the clock on by so much, and no further than the advance that handed it out.
+  // Moves the clock forward by one step, never past the target of the current advance().
   using Move = std::function<void(std::chrono::seconds)>;
-  // Takes the clock through an advance in steps of its choice, and does what becomes due.
+  // Performs an advance in steps of its choice, running the work that becomes due.
   using CatchUp = std::function<Status(const Move& move)>;
 
   // `real` outlives this.
@@ -76,17 +76,16 @@ class MovableClock final : public Clock {
   Mutex advancing_ ACQUIRED_BEFORE(mutex_);
   mutable Mutex mutex_;
   std::deque<Advance> advances_ GUARDED_BY(mutex_);
-  // By the hash of a signature: the offset.
+  // The clock's offset at each signature's first use, keyed by the signature's hash.
   mutable std::unordered_map<uint64_t, int64_t> first_uses_ GUARDED_BY(mutex_);
   mutable std::deque<uint64_t> use_order_ GUARDED_BY(mutex_);
 };
 
-// The time of the clients' own clocks, whether or not this one can be moved.
+// The real time, without the offset if `clock` is a MovableClock.
 [[nodiscard]] WallTime real_now(const Clock& clock);
 
 // The time to compare with the dates in a URL or form that a client signed: the real time plus the
-// advances since then. Where it does not say when it was signed, they count from its first use,
-// and `signature` tells it from others.
+// advances since then. Without `signed_at`, advances count from the first use of `signature`.
 [[nodiscard]] WallTime signer_now(const Clock& clock, std::optional<WallTime> signed_at,
                                   std::string_view signature = {});
 

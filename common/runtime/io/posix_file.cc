@@ -42,7 +42,7 @@ class PosixFile final : public File {
       if (got < 0 && errno == EINVAL && direct_ && make_indirect()) continue;
       if (got < 0) return path_error(errno, "read", path_);
       done += static_cast<size_t>(got);
-      // Asking again from within a sector would be refused by a direct file.
+      // Direct I/O would reject another read from the middle of a sector.
       if (got == 0 || (direct_ && done % kDirectUnit != 0)) break;
     }
     return done;
@@ -99,7 +99,7 @@ class PosixFile final : public File {
     };
     if (retry_on_eintr(call) == 0) return {};
     if (!is_unsupported(errno)) return path_error(errno, "reserve space for", path_);
-    // A filesystem that reserves nothing may be full later, and then says so.
+    // Without fallocate, only extend the file. A later write reports a full disk.
     TRY_ASSIGN(const uint64_t there, size());
     return there >= offset + length ? Status() : truncate(offset + length);
   }
@@ -113,7 +113,7 @@ class PosixFile final : public File {
  private:
   enum class Flag : uint8_t { kUnknown, kFlushes, kDoesNot };
 
-  // For a filesystem that has no reads without waiting, as a container's overlay and tmpfs.
+  // The fallback for filesystems without RWF_NOWAIT, such as a container's overlay and tmpfs.
   Result<std::optional<size_t>> read_if_resident(uint64_t offset, MutableBytes out) {
     if (out.size() > CachedPages::kBytesMax) return std::optional<size_t>();
     CachedPages pages(*this, offset + out.size());
@@ -153,7 +153,7 @@ class PosixFile final : public File {
   std::atomic<Flag> flag_{Flag::kUnknown};  // RWF_DSYNC
 };
 
-// Whether a direct read works. It asks for bytes past the end, for which no disk is asked.
+// Whether a direct read works. It reads past the end of the file, which causes no disk I/O.
 bool reads_directly(int fd, uint64_t size_bytes) {
   constexpr size_t kBlock = 4096;
   alignas(kBlock) std::array<std::byte, kBlock> nothing;

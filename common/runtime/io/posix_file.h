@@ -11,7 +11,7 @@
 
 namespace strata::io::posix {
 
-// Calls until the call was not interrupted by a signal.
+// Retries the call on EINTR.
 template <typename Call>
 auto retry_on_eintr(Call call) {
   auto result = call();

@@ -14,7 +14,8 @@ namespace strata::io {
 
 namespace {
 
-// No disk is written faster than this, in bytes a second: so long the known free space lasts.
+// Upper bound on any disk's write rate in bytes per second. It determines how long a reading of the
+// free space can be trusted.
 constexpr uint64_t kFillingRateMax = 8 * kGiB;
 constexpr Duration kGrowthLookMin = std::chrono::milliseconds(1);
 constexpr Duration kGrowthLookMax = std::chrono::milliseconds(200);
@@ -50,12 +51,12 @@ struct SpaceShare::Account {
   uint64_t filesystem GUARDED_BY(mutex) = 0;
   Space space GUARDED_BY(mutex);
   SteadyTime looked_at GUARDED_BY(mutex){};
-  uint64_t promised GUARDED_BY(mutex) = 0;  // let through since then
-  uint64_t held GUARDED_BY(mutex) = 0;      // by the holds that live
-  // By holds since `space` was read: it may not show that yet.
+  uint64_t promised GUARDED_BY(mutex) = 0;  // bytes admitted by take() since then
+  uint64_t held GUARDED_BY(mutex) = 0;      // bytes in live SpaceHolds
+  // Bytes of holds released since `space` was read, which it may not reflect yet.
   uint64_t released GUARDED_BY(mutex) = 0;
-  uint64_t claimed GUARDED_BY(mutex) = 0;  // by the claims that count
-  uint64_t lacking GUARDED_BY(mutex) = 0;  // of all users
+  uint64_t claimed GUARDED_BY(mutex) = 0;  // bytes in claims that have not stalled
+  uint64_t lacking GUARDED_BY(mutex) = 0;  // the sum of all users' shortfalls
   uint64_t drives GUARDED_BY(mutex) = 0;
   uint64_t next_number GUARDED_BY(mutex) = 1;
   std::map<uint64_t, User> users GUARDED_BY(mutex);
@@ -74,7 +75,7 @@ struct SpaceShare::Account {
     if (now - looked_at <= kSpaceAge && promised + released <= reserve() / kPromisedDivisor) return;
     ask(now);
   }
-  // Asks by any folder that is still there: a drive's may have been moved away.
+  // Queries through any user's folder that still exists: a drive's may have been moved away.
   void read_space() REQUIRES(mutex) {
     for (const auto& [number, user] : users) {
       const auto found = user.files->space(user.folder);
@@ -194,7 +195,7 @@ bool SpaceShare::may_grow() noexcept {
   if (ticks(now) < account_->growth_until.load(std::memory_order_relaxed)) {
     return account_->growth.load(std::memory_order_relaxed);
   }
-  // Somebody else may be asking just now.
+  // If another thread holds the mutex, use the cached result.
   if (!account_->mutex.try_lock()) return account_->growth.load(std::memory_order_relaxed);
   const MutexLock lock(account_->mutex, std::adopt_lock);
   account_->ask(now);
@@ -203,7 +204,7 @@ bool SpaceShare::may_grow() noexcept {
   const auto lasts = std::chrono::nanoseconds(usable_bytes / (kFillingRateMax / 1'000'000'000));
   const SteadyTime until = now + std::clamp<Duration>(std::chrono::duration_cast<Duration>(lasts),
                                                       kGrowthLookMin, kGrowthLookMax);
-  // Without a drive nothing is kept, and the filesystem itself says when it is full.
+  // Without a drive there is no reserve, and the filesystem itself reports when it is full.
   account_->growth.store(usable_bytes > 0 || account_->drives == 0, std::memory_order_relaxed);
   account_->growth_until.store(ticks(until), std::memory_order_relaxed);
   return account_->growth.load(std::memory_order_relaxed);

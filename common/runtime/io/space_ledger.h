@@ -118,7 +118,7 @@ class SpaceClaim {
   // Holds now_bytes, and later_bytes will follow: kNoSpace, and the claim stays as it was, if the
   // two do not fit.
   [[nodiscard]] Result<SpaceHold> expect(uint64_t now_bytes, uint64_t later_bytes);
-  // Nothing will follow.
+  // Drops the claim: the upload will write nothing more.
   void release();
 
  private:

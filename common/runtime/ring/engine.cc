@@ -93,7 +93,7 @@ Result<std::unique_ptr<Ring>> Ring::create(RingOptions options) {
   if (used.engine == Engine::kThreads) return make_epoll_ring();
   Result<std::unique_ptr<Ring>> made = make_uring_ring(options);
   if (made.ok() || used.only) return made;
-  // One ring more than the limits of this process or user allow.
+  // This ring exceeds a limit of the process or user, so it falls back to epoll.
   log::warning("ring.without_io_uring", {{"error", made.error().message}});
   return make_epoll_ring();
 }

@@ -14,7 +14,7 @@
 namespace strata::ring {
 namespace {
 
-// What a pipe takes for certain when it says that it is writable.
+// The bytes that a writable pipe is guaranteed to accept.
 constexpr size_t kPipeBytes = 4096;
 
 // The result of a call, made again while signals interrupt it.
@@ -27,8 +27,8 @@ int32_t result_of(Call call) noexcept {
   }
 }
 
-// A listener that came from another process, as from a service manager, keeps its flags, so that
-// accept could wait: for a client that another thread has taken since the poll.
+// An inherited listener, as from a service manager, may be in blocking mode. accept would then
+// block if another thread took the connection after the poll.
 int32_t accept_now(int listener) noexcept {
   static Mutex one_at_a_time;
   const MutexLock lock(one_at_a_time);
@@ -62,7 +62,7 @@ int32_t read_stream(const Job& job) noexcept {
   const int32_t read =
       result_of([&] { return ::preadv2(job.fd, job.vector(), count, -1, RWF_NOWAIT); });
   if (read != -EOPNOTSUPP && read != -ENOSYS) return read;
-  // Older kernels and some devices cannot be told not to wait.
+  // Older kernels and some devices do not support RWF_NOWAIT.
   const int32_t events = events_now(job.fd, POLLIN);
   if (events <= 0) return events == 0 ? -EAGAIN : events;
   return result_of([&] { return ::readv(job.fd, job.vector(), count); });
@@ -90,7 +90,7 @@ int32_t write_blocking(const Job& job) noexcept {
   const int32_t put =
       result_of([&] { return ::pwritev2(job.fd, job.vector(), count, offset, job.flags); });
   if (put != -EOPNOTSUPP && put != -ENOSYS) return put;
-  // The kernel or the filesystem does not know the flag: what it promises is kept by a flush.
+  // The kernel or filesystem lacks the flag, so emulate RWF_DSYNC with a flush.
   const int32_t plain = result_of([&] { return ::pwritev(job.fd, job.vector(), count, offset); });
   if (plain < 0 || (job.flags & RWF_DSYNC) == 0) return plain;
   const int32_t flushed = result_of([&] { return ::fdatasync(job.fd); });

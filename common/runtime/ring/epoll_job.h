@@ -18,7 +18,7 @@ class JobList;
 
 // Pool threads push finished jobs here for the ring. It outlives those jobs.
 struct CompletionQueue {
-  std::atomic<Job*> newest{nullptr};     // the others by `next`
+  std::atomic<Job*> newest{nullptr};     // head of a list linked by `next`
   std::atomic<uint32_t> outstanding{0};  // jobs whose thread may still touch them or this queue
   Notifier notifier;
 };
@@ -36,14 +36,14 @@ struct Job {
   Stage stage = Stage::kQueued;
   bool socket = true;      // for a stream job: false if the stream is not a socket
   bool data_only = false;  // of a sync
-  bool begun = false;      // by a thread; under the mutex of its pool
+  bool begun = false;      // a pool thread has started it; guarded by the pool's mutex
   int fd = -1;
   int flags = 0;  // of the message, the write or the allocation; the events of a poll
   int32_t result = 0;
   uint32_t queue = 0;  // for a file job: the index of its disk's queue
   uint32_t part_count = 1;
   const iovec* parts = nullptr;     // the caller's; null: `part`
-  const msghdr* message = nullptr;  // the caller's, of a send with one
+  const msghdr* message = nullptr;  // the caller's, for send_message()
   iovec part{};
   uint64_t offset = 0;
   uint64_t length = 0;  // of an allocation
@@ -101,13 +101,14 @@ struct FileKind {
 };
 [[nodiscard]] FileKind kind_of(int fd) noexcept;
 
-// Each returns what the system call did, or -errno.
+// These functions return the system call's result, or -errno. This one tries a stream job without
+// blocking: -EAGAIN if it would block.
 
 // On a stream, without waiting: -EAGAIN where it would have to.
 [[nodiscard]] int32_t try_stream(const Job& job) noexcept;
-// The events of `events` that are true now, errors too.
+// Polls without waiting. Returns the ready subset of `events`, and any error events.
 [[nodiscard]] int32_t events_now(int fd, uint32_t events) noexcept;
-// A read of a file as far as the page cache holds it: -EAGAIN where it does not.
+// Reads from the page cache only; -EAGAIN on a miss.
 [[nodiscard]] int32_t read_cached(const Job& job) noexcept;
 // Runs a file job, blocking until it is done.
 [[nodiscard]] int32_t run_blocking(const Job& job) noexcept;

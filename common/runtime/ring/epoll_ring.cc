@@ -15,7 +15,7 @@ namespace {
 
 // Rounds of completions, and of what they start, before the caller gets to its other work.
 constexpr unsigned kRoundsPerTurn = 16;
-// Allocated at a time; a connection that is warm then allocates nothing.
+// Jobs are allocated in blocks and reused, so the steady state allocates nothing.
 constexpr size_t kJobsPerBlock = 64;
 
 }  // namespace
@@ -67,7 +67,7 @@ class EpollRing final : public Ring {
   bool running_ = false;
   CompletionQueue completions_;
   using JobBlock = std::array<Job, kJobsPerBlock>;
-  std::deque<JobBlock> jobs_;  // enough for all that were ever under way at a time
+  std::deque<JobBlock> jobs_;  // grows to the peak number of jobs in flight
   Job* free_ = nullptr;        // by `next`
   JobList queued_;
   JobList ended_;
@@ -258,7 +258,7 @@ void EpollRing::begin_queued() noexcept {
 }
 
 void EpollRing::complete_ended() noexcept {
-  // Those that end meanwhile have their turn in the next round.
+  // Jobs that complete meanwhile are handled in the next round.
   Job* const last = ended_.last();
   for (bool more = last != nullptr; more;) {
     Job& job = *ended_.take();

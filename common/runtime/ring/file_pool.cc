@@ -36,8 +36,8 @@ struct FilePool::State {
   std::condition_variable available;
   JobList jobs GUARDED_BY(mutex);
   uint32_t threads GUARDED_BY(mutex) = 0;
-  uint32_t idle GUARDED_BY(mutex) = 0;    // wait, and nobody has called them
-  uint32_t called GUARDED_BY(mutex) = 0;  // were called, and have not woken up yet
+  uint32_t idle GUARDED_BY(mutex) = 0;    // waiting threads that were not signalled
+  uint32_t called GUARDED_BY(mutex) = 0;  // signalled threads that have not woken up yet
   bool stopping GUARDED_BY(mutex) = false;
 };
 

@@ -28,7 +28,7 @@ class FilePool {
 
   // Runs each job and pushes it onto its completion queue. `count` is the length of the list.
   void add(JobList& jobs, uint32_t count) noexcept;
-  // True: the job has not begun and is the caller's again.
+  // Dequeues a job and returns it to the caller. False if it has already started.
   [[nodiscard]] bool withdraw(Job& job) noexcept;
 
  private:

@@ -10,9 +10,9 @@
 namespace strata::ring {
 namespace {
 
-// A read from the page cache of up to this is made at once; a longer one would hold the loop.
+// Cached reads up to this size run inline; a longer one would stall the loop.
 constexpr uint64_t kCachedReadBytesMax = 256 * kKiB;
-// Disks with threads of their own; those beyond share the last one's.
+// Limit on per-disk queues. Further disks share the last one.
 constexpr size_t kQueuesMax = 64;
 
 }  // namespace
@@ -103,7 +103,7 @@ void FileQueues::add(Job& job) noexcept {
 
 void FileQueues::add_refused(JobList& jobs) noexcept {
   while (Job* const job = jobs.take()) {
-    // Its filesystem cannot promise not to wait.
+    // The filesystem does not support RWF_NOWAIT.
     if (job->result == -EOPNOTSUPP) queues_[job->queue].by_kernel = false;
     add(*job);
   }

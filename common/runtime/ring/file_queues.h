@@ -16,7 +16,7 @@ namespace strata::ring {
 
 class FileQueues {
  public:
-  // ended: takes the jobs that have ended.
+  // Completed jobs are appended to `ended`.
   FileQueues(CompletionQueue& completions, JobList& ended)
       : completions_(completions), ended_(ended) {}
   // Waits until no thread is inside a job; those that have not begun must have been withdrawn.
@@ -28,7 +28,7 @@ class FileQueues {
   // Returns false, and does nothing, for a transfer on a stream.
   [[nodiscard]] bool begin(Job& job) noexcept;
   void dispatch() noexcept;
-  // True: the job has not begun and is the caller's again.
+  // Dequeues a job and returns it to the caller. False if it has already started.
   [[nodiscard]] bool withdraw(Job& job) noexcept;
   // Ends the jobs that threads have done.
   void collect() noexcept;

@@ -62,7 +62,7 @@ void KernelAio::submit(JobList& refused) noexcept {
       in_flight_ += static_cast<uint32_t>(taken);
       continue;
     }
-    // It stops at one that it refuses, and tells the error when that is the first.
+    // io_submit stops at a job that it rejects, and returns the error only if that job is first.
     Job& job = *jobs_[at++];
     job.result = taken < 0 ? -errno : -EAGAIN;
     refused.add(job);

@@ -39,9 +39,9 @@ class KernelAio {
 
   Notifier& notifier_;
   aio_context_t context_ = 0;
-  bool failed_ = false;     // there is no context to be had
+  bool failed_ = false;     // the AIO context could not be created
   uint32_t in_flight_ = 0;  // submitted and not collected
-  uint32_t count_ = 0;      // of the next three
+  uint32_t count_ = 0;      // entries used in the three arrays below
   std::array<iocb, kJobsMax> blocks_;
   std::array<iocb*, kJobsMax> pointers_;
   std::array<Job*, kJobsMax> jobs_;

@@ -83,10 +83,9 @@ class Ring {
   // Asks for the operation to end early; it still completes. Unknown or finished ones are ignored.
   virtual void cancel(Operation& target) noexcept = 0;
 
-  // Memory that read() and write() use often: for a buffer inside it the kernel need not look up
-  // and pin the pages each time. It stays where it is until it is unregistered, with no operation
-  // under way in it. An error where the limit of locked memory (ulimit -l) or kBuffersMax is
-  // reached; then everything works as without.
+  // Registers memory that read() and write() use often, so that the kernel need not look up and pin
+  // its pages each time. It must stay valid until it is unregistered, with no I/O in flight on it.
+  // Fails at the locked memory limit (ulimit -l) or kBuffersMax; I/O then works unregistered.
   [[nodiscard]] virtual Status register_buffer(MutableBytes memory) noexcept = 0;
   virtual void unregister_buffer(const std::byte* memory) noexcept = 0;
   // The same for a descriptor, which must not be closed before it is unregistered as often as it
@@ -104,8 +103,8 @@ class Ring {
   void set_timer(Timer& timer, SteadyTime due);
   void clear_timer(Timer& timer) noexcept;
 
-  // Gives the kernel what is queued, and waits for nothing: so that it begins while the caller
-  // still prepares more. Without it run_once does. Before the first run_once it does nothing.
+  // Submits queued operations without waiting, so that they start while the caller prepares more.
+  // Optional, since run_once submits too. Does nothing before the first run_once.
   virtual void submit() noexcept = 0;
 
   // Submits what is queued, waits until a completion, a wake, a timer or the deadline, and runs

@@ -89,7 +89,7 @@ void StreamPoller::withdraw(Job& job) noexcept {
   stream_of(job.fd).waiting.remove(job);
 }
 
-// afresh: epoll may not know of the descriptor, or has told of it.
+// afresh: the descriptor may not be registered with epoll, or its one-shot event has fired.
 void StreamPoller::arm(int fd, Stream& stream, bool afresh) noexcept {
   uint32_t wanted = 0;
   for (const Job* job = stream.waiting.first(); job != nullptr; job = job->next) {
@@ -109,7 +109,7 @@ void StreamPoller::arm(int fd, Stream& stream, bool afresh) noexcept {
   stream.known = failed == 0;
   stream.armed = wanted;
   if (failed == 0) return;
-  // Out of memory or of watches, or not to be waited for.
+  // Out of memory or epoll watches, or the descriptor cannot be polled.
   while (Job* const job = stream.waiting.take()) job->end(-error, ended_);
 }
 
@@ -141,7 +141,7 @@ int StreamPoller::ask_epoll(epoll_event* events, Deadline until) noexcept {
   if (!whole_milliseconds_) {
     constexpr int64_t kSecond = 1'000'000'000;
     const timespec wait{.tv_sec = left.count() / kSecond, .tv_nsec = left.count() % kSecond};
-    // By its number: glibc has the function only from 2.35 on.
+    // A raw system call: glibc has the function only from 2.35 on.
     const auto count =
         static_cast<int>(syscall(SYS_epoll_pwait2, epoll_.get(), events, kEventsPerTurn,
                                  until.is_never() ? nullptr : &wait, nullptr, 0));

@@ -19,7 +19,7 @@ namespace strata::ring {
 
 class StreamPoller {
  public:
-  // ended: takes the jobs that have ended.
+  // Completed jobs are appended to `ended`.
   StreamPoller(Notifier& notifier, JobList& ended) : notifier_(notifier), ended_(ended) {}
   [[nodiscard]] Status open();
 
@@ -34,8 +34,8 @@ class StreamPoller {
  private:
   struct Stream {
     JobList waiting;
-    uint32_t armed = 0;    // what epoll was asked for while jobs wait
-    bool known = false;    // epoll was asked for it before, and may have forgotten it
+    uint32_t armed = 0;    // the events registered with epoll while jobs wait
+    bool known = false;    // added to epoll earlier; a close may have removed it since
     bool drained = false;  // the last receive took all there was
   };
 
@@ -49,7 +49,7 @@ class StreamPoller {
   JobList& ended_;
   UniqueFd epoll_;
   std::vector<Stream> streams_;      // by descriptor
-  bool whole_milliseconds_ = false;  // all that this kernel can wait for
+  bool whole_milliseconds_ = false;  // epoll_pwait2 is unavailable
 };
 
 }  // namespace strata::ring

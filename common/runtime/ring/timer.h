@@ -21,7 +21,7 @@ struct Timer {
 // a walk over all of them is cheaper than keeping them sorted.
 class TimerList {
  public:
-  // Setting one that is set moves it.
+  // Setting an active timer reschedules it.
   void set(Timer& timer, SteadyTime due);
   void clear(Timer& timer) noexcept;
   // The earliest due time; SteadyTime::max() if none is set.

@@ -19,7 +19,7 @@
 namespace strata::ring {
 namespace {
 
-// Completions with this user data are the ring's own (cancellations) and have nobody to tell.
+// Completions with this user data are the ring's own (cancellations) and have no callback.
 constexpr uint64_t kNobody = 0;
 constexpr unsigned kCompletionsPerBatch = 64;
 // Batches that one turn runs before the caller gets to its other work.
@@ -298,7 +298,7 @@ void UringRing::command(Operation& op, int fd, uint32_t number, Bytes bytes,
   io_uring_prep_rw(IORING_OP_URING_CMD, entry, fd, nullptr, 0, 0);
   entry->off = number;  // its lower half is the command's number
   entry->addr = address;
-  // Where the bytes of a command lie in an entry of 64.
+  // The command area at the end of a 64-byte submission entry.
   auto* const area = reinterpret_cast<std::byte*>(entry) + sizeof *entry - kCommandBytesMax;
   std::memset(area, 0, kCommandBytesMax);
   std::memcpy(area, bytes.data(), bytes.size());
@@ -412,7 +412,7 @@ int UringRing::enter(Deadline until) noexcept {
   }
   // Compared before subtracting: a deadline far in the past must not wrap.
   const SteadyTime now = std::chrono::steady_clock::now();
-  // A wait of no time would set a timer and go to sleep until it rings.
+  // A zero timeout would still arm a timer and sleep until it fires.
   if (until.when() <= now) return io_uring_submit_and_get_events(&uring_);
   const Duration left = until.when() - now;
   __kernel_timespec wait{.tv_sec = left.count() / 1'000'000'000,

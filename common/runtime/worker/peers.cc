@@ -7,7 +7,7 @@
 namespace strata::worker {
 namespace {
 
-// A lock seems taken for a moment after it was given back, and while somebody asks about it.
+// A lock appears held briefly after its release, and while another server queries it.
 constexpr Duration kLockGrace = std::chrono::milliseconds(300);
 constexpr Duration kLockPauseMin = std::chrono::milliseconds(4);
 constexpr Duration kLockPauseMax = std::chrono::milliseconds(100);

@@ -25,11 +25,11 @@ inline constexpr std::chrono::seconds kLockTimeout{45};
 // The reason of the kBusy error for a lock that is already held.
 inline constexpr std::string_view kLockTaken = "lock_taken";
 
-// Given back by its destructor, on any thread.
+// A held lock. The destructor releases it, on any thread.
 class PeerLock {
  public:
   virtual ~PeerLock() = default;
-  // False once another server may have it: this one stood still, or was cut off from the store.
+  // False once another server may have it: this one stalled, or was cut off from the store.
   [[nodiscard]] virtual bool held() const = 0;
 };
 
@@ -69,7 +69,7 @@ class Peers {
   }
 
  protected:
-  // One attempt, against the other servers only. Null: one of them has it. Only where shared().
+  // Tries once to lock against the other servers. Null if one holds it. Called only if shared().
   [[nodiscard]] virtual Result<std::unique_ptr<PeerLock>> take(const std::string& /*name*/) {
     return std::unique_ptr<PeerLock>();
   }

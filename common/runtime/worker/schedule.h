@@ -14,10 +14,10 @@
 
 namespace strata::worker {
 
-// After a step that failed: doubled from the first to the last with every failure in a row.
+// The delay after a failed step. It doubles with each consecutive failure, up to the maximum.
 inline constexpr Duration kBackoffFirst = std::chrono::seconds(1);
 inline constexpr Duration kBackoffLast = std::chrono::minutes(5);
-// A worker that asks for a longer wait is asked again after this one.
+// Caps the wait that a worker may request.
 inline constexpr Duration kWaitMax = std::chrono::hours(24 * 30);
 
 enum class State {
@@ -46,7 +46,7 @@ class Schedule {
   [[nodiscard]] uint64_t rate() const noexcept { return bucket_.rate(); }
   [[nodiscard]] uint64_t bytes() const noexcept { return bytes_; }
   [[nodiscard]] uint32_t failures() const noexcept { return failures_; }
-  // Of the last step, if it failed.
+  // The last step's error, if it failed.
   [[nodiscard]] const std::string& reason() const noexcept { return reason_; }
 
  private:

@@ -119,7 +119,7 @@ Status Scheduler::stop(Deadline deadline) {
       if (deadline.is_never()) {
         changed_.wait(lock, ended);
       } else if (!changed_.wait_until(lock, deadline.when(), ended)) {
-        if (late == nullptr) late = slot.get();  // those behind it had no time left to end
+        if (late == nullptr) late = slot.get();  // later workers had no time left to stop
       }
     }
   }

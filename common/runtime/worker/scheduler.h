@@ -25,7 +25,7 @@ namespace strata::worker {
 
 inline constexpr size_t kWorkersMax = 32;
 
-// One worker as it stands now.
+// A snapshot of one worker's state.
 struct WorkerStatus {
   std::string name;
   std::string purpose;
@@ -55,7 +55,7 @@ class Scheduler {
   void add(Worker& worker, uint64_t default_rate);
   // kBusy if a worker's thread cannot be started; destroy the scheduler then.
   [[nodiscard]] Status start();
-  // No step begins any more. kTimeout, naming the worker, if a step is still under way at the
+  // Starts no further steps. kTimeout, naming the worker, if a step is still running at the
   // deadline; the destructor waits for it without one.
   [[nodiscard]] Status stop(Deadline deadline);
 
@@ -64,12 +64,12 @@ class Scheduler {
   [[nodiscard]] Result<WorkerStatus> show(std::string_view name) const;
   // Begins a pass now, or wakes the one in progress. kConflict while it is paused.
   [[nodiscard]] Status begin(std::string_view name);
-  // A step under way ends first.
+  // A running step finishes first.
   [[nodiscard]] Status pause(std::string_view name);
   [[nodiscard]] Status resume(std::string_view name);
   // Bytes a second; 0: no limit; absent: the default again.
   [[nodiscard]] Status set_rate(std::string_view name, std::optional<uint64_t> rate);
-  // No worker is paused, and each has its default rate.
+  // Resumes all workers and restores their default rates.
   [[nodiscard]] Status use_defaults();
 
   // Call after moving the clock manually: every thread reads it again.

@@ -3,8 +3,7 @@
 // A step's cost is known only afterwards, so a step may run whenever there is no debt, and its cost
 // then becomes debt.
 //
-// Thread rule: none of its own; the owner's lock guards it. It never asks for the time: every call
-// is told.
+// Thread rule: none of its own; the owner's lock guards it. Callers pass the time.
 #pragma once
 
 #include <cstdint>
@@ -13,9 +12,9 @@
 
 namespace strata::worker {
 
-// Credit that gathers while nothing is taken: this long at the full rate.
+// The most credit that builds up while idle, as time at the full rate.
 inline constexpr Duration kBurst = std::chrono::seconds(1);
-// More than this is never owed, whatever a single step took.
+// Caps the debt, however large a step was.
 inline constexpr Duration kDebtMax = std::chrono::hours(24);
 
 class TokenBucket {
@@ -24,10 +23,10 @@ class TokenBucket {
   explicit TokenBucket(uint64_t rate) : rate_(rate) {}
 
   [[nodiscard]] uint64_t rate() const noexcept { return rate_; }
-  // What is owed stays owed, in bytes: at a higher rate it is paid sooner.
+  // The debt is kept in bytes, so a higher rate pays it off sooner.
   void set_rate(uint64_t rate, SteadyTime now);
   void take(uint64_t bytes, SteadyTime now);
-  // From then on nothing is owed. May lie in the past.
+  // When the debt is paid off. May be in the past.
   [[nodiscard]] SteadyTime ready() const noexcept { return free_at_; }
 
  private:

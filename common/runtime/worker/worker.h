@@ -22,15 +22,15 @@ struct Progress {
   uint64_t findings = 0;         // what the pass met: bad copies, orphans, expired uploads
   int64_t pass_started_ms = 0;   // wall time, milliseconds since 1970; 0: no pass was begun yet
   int64_t pass_finished_ms = 0;  // of the last whole pass; 0: never
-  std::string note;              // one line for a person: where it stands
+  std::string note;              // a one-line status for the operator
 };
 
 // What a step did, and when the next one is wanted.
 struct Step {
   uint64_t bytes = 0;  // read or written: what the rate limits
   bool more = false;   // there is more of this pass to do
-  // !more: when to ask again, unless somebody starts it before. Also how often a worker whose work
-  // comes from elsewhere looks for it.
+  // If !more: the delay before the next step, unless the worker is started earlier. For a worker
+  // whose work comes from elsewhere, this is the poll interval.
   Duration wait = std::chrono::hours(1);
 };
 
@@ -44,7 +44,7 @@ class Worker {
   // One bounded piece of work: at most about a MiB or a thousand rows, so that pausing, stopping
   // and the rate take effect soon. A failure is shown and the step is tried again later.
   [[nodiscard]] virtual Result<Step> step() = 0;
-  // The next step begins a pass, or goes on with the one under way.
+  // Makes the next step start a pass, or continue the current one.
   virtual void begin() = 0;
   [[nodiscard]] virtual Progress progress() const = 0;
 };
