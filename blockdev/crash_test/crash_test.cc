@@ -80,7 +80,7 @@ class CrashTest {
     return {};
   }
 
-  // After its first line may come what a command printed.
+  // Lines after the first, if any, are a command's output.
   void show_error(const std::string& message) const {
     std::istringstream lines(message);
     std::string line;
@@ -182,7 +182,7 @@ class CrashTest {
     TRY(disk.begin(std::move(marks)));
     TRY(run_to_success("workload", workload));
     if (mounts_) return commit_journal();
-    // The checker of a bare disk may tell by the missing folder that nothing is mounted.
+    // Remove the folder: its absence shows the checker of a bare disk that nothing is mounted.
     const bool has_files = rmdir(folder_.mount_point().c_str()) != 0 && errno == ENOTEMPTY;
     left_files_off_disk_ = has_files && arguments_.filesystem.empty();
     return {};
@@ -205,7 +205,7 @@ class CrashTest {
     return {recording_.workload.size(), layers::Keep::kAll};
   }
 
-  // Tells a wrong checker from a bug.
+  // Runs the checker on the disk without a power cut, to tell a faulty checker from a crash bug.
   Status check_without_cut() {
     if (std::ranges::none_of(recording_.workload, &Entry::changes_disk)) {
       std::string message = "the workload wrote nothing to the disk";
@@ -228,7 +228,7 @@ class CrashTest {
   Status check_one(const CrashState& state) {
     TRY(check_counted(state));
     if (arguments_.check.empty() || require_checker_on_disk().ok()) return {};
-    // In a state before the first mark it may have had nothing to look for.
+    // Before the first mark the checker may have no reason to read the disk: try without a cut.
     TRY(check(without_cut()));
     return require_checker_on_disk();
   }
@@ -288,7 +288,7 @@ class CrashTest {
     return {};
   }
 
-  // Leaves the state to the user until Ctrl-C. One that cannot be mounted is there for fsck.
+  // Keeps the state available until Ctrl-C. An unmountable state is still served, for fsck.
   Status hold(const FailedState& state, const Status& mounted, LogDevice& disk) const {
     if (!mounted.ok()) output_.note(fmt::format("{}: {}", state.what, state.output));
     if (state.last_mark) output_.note("Last mark before the cut: " + *state.last_mark);
@@ -312,7 +312,7 @@ class CrashTest {
   Recording recording_;
   CrashReport report_;
   bool mounts_ = false;
-  bool left_files_off_disk_ = false;  // the workload, in place of a mount that it could not have
+  bool left_files_off_disk_ = false;  // the workload wrote to the plain folder instead
   bool checker_used_disk_ = false;
   bool discard_recording_ = false;
   bool progress_shown_ = false;

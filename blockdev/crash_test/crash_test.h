@@ -28,10 +28,10 @@ struct CrashArguments {
   bool json = false;
 };
 
-// Where the text goes. Each call flushes.
+// Output callbacks. Each call flushes.
 struct CrashOutput {
   std::function<void(std::string_view)> result;    // lines for people
-  std::function<void(std::string_view)> json;      // exactly as it is
+  std::function<void(std::string_view)> json;      // printed verbatim
   std::function<void(std::string_view)> note;      // one line
   std::function<void(std::string_view)> error;     // one line
   std::function<void(std::string_view)> progress;  // replaces the last one, on a terminal

@@ -12,8 +12,8 @@ namespace strata::crash_test {
 
 class DiskMap {
  public:
-  // The range, a part of a write or zero entry, gets what that entry put there. `file` has the
-  // entry's data, and stays open while the map is read.
+  // Maps the range, which is part of a write or zero entry, to that entry's data. `file` holds the
+  // data, and must stay open while the map is read.
   void apply(int file, const Entry& entry, uint64_t offset, uint64_t length);
   [[nodiscard]] Status read(uint64_t offset, MutableBytes into) const;
 

@@ -33,7 +33,7 @@ class LogDevice final : public device::BlockDevice {
 
   // The workload begins: what was written so far counts as durable, and marks are recorded.
   [[nodiscard]] Status begin(MarkPipe marks);
-  // Records the marks that wait. Returns the first failure, such as a full recording.
+  // Records pending marks. Returns the first failure, such as a full recording.
   [[nodiscard]] Status catch_up();
   // Ends the recording; no request follows.
   [[nodiscard]] Status finish();

@@ -14,7 +14,7 @@ namespace strata::crash_test {
 
 Result<MarkPipe> MarkPipe::create(const std::string& path) {
   if (mkfifo(path.c_str(), 0600) != 0) return errno_error(errno, "making " + path);
-  // For writing too, so that it has no end when a writer closes it.
+  // Opened for writing too, so that there is no EOF when a writer closes it.
   UniqueFd pipe(open(path.c_str(), O_RDWR | O_NONBLOCK | O_CLOEXEC));
   if (!pipe.valid() || fchmod(pipe.get(), 0622) != 0) return errno_error(errno, "opening " + path);
   return MarkPipe(std::move(pipe));

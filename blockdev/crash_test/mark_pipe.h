@@ -17,7 +17,7 @@ class MarkPipe {
   [[nodiscard]] static Result<MarkPipe> create(const std::string& path);
   // All lines that were written before the call and not yet taken. It does not wait.
   [[nodiscard]] Result<std::vector<std::string>> take();
-  // kInvalidArgument if the last line has no end.
+  // kInvalidArgument if the last line lacks its newline.
   [[nodiscard]] Status check_complete() const;
   [[nodiscard]] int descriptor() const noexcept { return pipe_.get(); }
 

@@ -43,7 +43,7 @@ void handle_signal(int signal, void (*handler)(int)) {
   sigaction(signal, &action, nullptr);
 }
 
-// By /proc/PID/stat: "PID (NAME) STATE PARENT ...".
+// Finds the children in /proc/PID/stat: "PID (NAME) STATE PARENT ...".
 void kill_own_children() {
   std::error_code error;
   std::filesystem::directory_iterator at("/proc", error);
@@ -72,14 +72,14 @@ void end_descendants() {
   }
 }
 
-// Returns the failure as CommandResult has it.
+// Waits for the shell, and returns the text for CommandResult::failure.
 Result<std::string> await_command(pid_t shell, const UserCommand& command) {
   const Deadline deadline = Deadline::after(command.timeout);
   while (!deadline.passed(std::chrono::steady_clock::now())) {
     TRY(check_interrupt());
     TRY(command.watch());
     int status = 0;
-    // Adopted daemons too: whoever stops one waits for its process to be gone.
+    // Reap adopted daemons too: a script that stops one waits for its process to disappear.
     const pid_t ended = waitpid(-1, &status, WNOHANG);
     if (ended == shell) {
       if (!WIFEXITED(status)) return fmt::format("was killed by signal {}", WTERMSIG(status));

@@ -24,7 +24,7 @@ struct UserCommand {
   std::vector<std::string> environment;  // NAME=VALUE
   std::string output_file;
   std::chrono::milliseconds timeout{};
-  // Called while it runs, at once when `wake` can be read. An error ends the command.
+  // Polled while the command runs, and at once when `wake` is readable. An error ends the command.
   std::function<Status()> watch;
   int wake = -1;
 };

@@ -13,7 +13,7 @@
 namespace strata::crash_test {
 
 inline constexpr uint64_t kEntriesMax = uint64_t{1} << 24;
-inline constexpr uint64_t kMarkBytesMax = 4095;  // with its newline, what a pipe takes in one piece
+inline constexpr uint64_t kMarkBytesMax = 4095;  // PIPE_BUF less the newline: one atomic write
 inline constexpr uint64_t kAllMarksBytesMax = 256 * kMiB;
 
 struct VolumeSpec {
@@ -61,7 +61,7 @@ class RecordingWriter {
 };
 
 struct Recording {
-  // Reads and verifies all of it. kCorrupt if it is damaged, unfinished or no recording.
+  // Reads and verifies the whole file. kCorrupt if it is damaged, unfinished or not a recording.
   [[nodiscard]] static Result<Recording> open(const std::string& path);
 
   UniqueFd file;
@@ -72,7 +72,7 @@ struct Recording {
   std::vector<std::string> marks;
 };
 
-// kCorrupt if the file ends before.
+// kCorrupt if the file ends before `into` is full.
 [[nodiscard]] Status read_exactly(int file, uint64_t position, MutableBytes into);
 
 }  // namespace strata::crash_test

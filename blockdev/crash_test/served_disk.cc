@@ -59,7 +59,7 @@ Status check_sends_flushes(const std::string& loop) {
                fmt::format("{} passes on no flushes; write 'write back' to {}", loop, setting));
 }
 
-// By the folder's own name, which is unique and has nothing that the kernel's list would encode.
+// Matches the folder's base name, which is unique and needs no escaping in the mount table.
 bool may_have_mounts(const std::string& folder) {
   const std::string name = folder.substr(folder.rfind('/')) + "/";
   std::ifstream mounts("/proc/self/mounts");

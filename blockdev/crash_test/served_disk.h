@@ -24,10 +24,10 @@ namespace strata::crash_test {
 // The temporary folder of one run, and what is in it.
 struct WorkFolder {
   [[nodiscard]] static Result<WorkFolder> create();
-  // Where nothing is mounted: a plain folder at the mount point, so that a command that changes
-  // into it does not go on in the user's own folder.
+  // For runs without a mount: creates a plain folder at the mount point, so that a command's `cd`
+  // does not fail and leave it running in the user's own folder.
   [[nodiscard]] Status make_plain_folder() const;
-  // Unmounts and detaches whatever the kernel has below it.
+  // Releases all mounts and loop devices under this folder.
   void release_mounts() const;
   void remove() const;
 
@@ -54,7 +54,7 @@ class ServedDisk final : public device::ExportTable {
   ServedDisk(const ServedDisk&) = delete;
   ServedDisk& operator=(const ServedDisk&) = delete;
 
-  // In this order, as far as needed.
+  // Setup steps: call them in this order, as far as needed.
   [[nodiscard]] Status listen();
   [[nodiscard]] Status attach();
   [[nodiscard]] Status make_filesystem(const VolumeSpec& volume) const;

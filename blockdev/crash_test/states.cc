@@ -13,7 +13,7 @@ namespace {
 
 using layers::Keep;
 
-// So many proposals in a row that were all tried before mean that few states are left, if any.
+// After this many duplicate candidates in a row, few untried states are left, if any.
 constexpr int kRepeatsMax = 500;
 
 // The writes between the last flush and the cut, and what is left of them.
@@ -110,7 +110,7 @@ uint64_t StatePicker::draw() noexcept {
   return mix_bits(random_++);
 }
 
-// Any point at all if there are none of the kind.
+// Picks one of `points` at random, or any point of the workload if the list is empty.
 uint64_t StatePicker::one_of(const std::vector<uint64_t>& points) {
   return points.empty() ? draw() % (recording_.workload.size() + 1)
                         : points[draw() % points.size()];

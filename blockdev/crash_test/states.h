@@ -14,7 +14,7 @@
 namespace strata::crash_test {
 
 struct CrashState {
-  uint64_t point = 0;  // the power fails after so many entries of the workload
+  uint64_t point = 0;  // the number of workload entries before the power fails
   layers::Keep keep = layers::Keep::kNone;
   uint64_t seed = 0;  // of Keep::kRandom
 };
@@ -32,21 +32,21 @@ struct LostWrite {
 
 struct CrashedDisk {
   DiskMap content;       // points into the recording
-  size_t marks = 0;      // so many were set before the cut
-  size_t unflushed = 0;  // writes that the cut could take
+  size_t marks = 0;      // marks recorded before the cut
+  size_t unflushed = 0;  // writes that the cut could lose
   std::vector<LostWrite> lost;
 };
 
 // kOutOfRange if the recording ends before the state's point.
 [[nodiscard]] Result<CrashedDisk> build_state(const Recording& recording, const CrashState& state);
 
-// Takes turns between the kinds of states that expose the usual bugs; see the .cc file.
+// Rotates through the kinds of crash states that expose common bugs; see the .cc file.
 class StatePicker {
  public:
   // The recording outlives it.
   StatePicker(const Recording& recording, uint64_t seed);
-  // One that differs from all before in its surviving writes or its marks. None when it finds no
-  // more such states.
+  // Returns a state that differs from all earlier ones in its surviving writes or its marks;
+  // nullopt when it finds no more.
   [[nodiscard]] std::optional<CrashState> next();
 
  private:

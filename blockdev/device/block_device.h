@@ -70,7 +70,7 @@ struct RegisteredBuffer {
 
 struct IoRequest;
 
-// The ring's operation of a request, so that a completion finds its request again.
+// A ring operation that points back to its request, for the completion handler.
 struct RequestOperation : ring::Operation {
   IoRequest* request = nullptr;
 };
@@ -82,13 +82,13 @@ struct DeviceState {
   void* context = nullptr;
   IoRequest* next = nullptr;  // in the guard's list of held or waiting ranges
   IoRequest* previous = nullptr;
-  IoRequest* next_queued = nullptr;  // in a list of the queue's
+  IoRequest* next_queued = nullptr;  // link in one of the queue's lists
   std::byte* bounce = nullptr;
   uint64_t first = 0;  // the range held against other writers: [first, last)
   uint64_t last = 0;
   uint64_t progress = 0;  // bytes done from the request's start
   uint64_t piece = 0;     // bytes of the current step
-  uint32_t attempts = 0;  // steps in a row that moved nothing
+  uint32_t attempts = 0;  // consecutive steps that transferred no bytes
   int32_t error = 0;      // result from another thread
   uint8_t step = 0;
   uint8_t guard = 0;
@@ -104,7 +104,7 @@ struct IoRequest {
   bool may_punch = true;   // write zeroes: the range may be deallocated
   bool fast_only = false;  // write zeroes: fail with -EOPNOTSUPP rather than write bytes
   uint64_t offset = 0;
-  uint64_t length = 0;  // bytes; a read's or write's is its buffer's, if it has one
+  uint64_t length = 0;  // bytes; for a read or write with a buffer, its size counts
   MutableBytes buffer;  // read into, or written from
   // Replaces `buffer` in a read or write, if the device supports it (registered_alignment). If its
   // page layout does not suit the disk, the request fails with -EINVAL and must be retried with

@@ -4,7 +4,7 @@
 //   db:exclusive-ID    all connections that name this ID are one client
 //
 // Export tables lease the name without the suffix. The NBD server does the rest
-// (nbd/write_order.h).
+// (blockdev/export/nbd/write_order.h).
 #pragma once
 
 #include <algorithm>
@@ -21,7 +21,7 @@ struct ExclusiveName {
   std::string_view client_id = {};  // empty: none
 };
 
-// A name without a well-formed ending is plain as a whole.
+// Without a well-formed suffix, the whole name is returned as `plain`.
 [[nodiscard]] inline ExclusiveName split_exclusive(std::string_view name) noexcept {
   constexpr std::string_view kAlone = ":exclusive";
   constexpr std::string_view kWithId = ":exclusive-";

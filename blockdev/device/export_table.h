@@ -37,8 +37,8 @@ class ExportTable {
   [[nodiscard]] virtual std::vector<ExportInfo> exports() const = 0;
   // kNotFound if there is no such export. The empty name is the only export, if there is just one.
   [[nodiscard]] virtual Result<std::unique_ptr<ExportLease>> lease(std::string_view name) = 0;
-  // The same for a client that is known: kThisMachine, or the address of another host. A table may
-  // give a second client less than the first, such as a read-only device.
+  // Like lease(), for an identified client: kThisMachine, or the address of another host. A table
+  // may give a second client less access than the first, such as a read-only device.
   [[nodiscard]] virtual Result<std::unique_ptr<ExportLease>> lease_for(
       std::string_view name, std::string_view /*client*/) {
     return lease(name);

@@ -64,10 +64,10 @@ void CipherQueue::submit(IoRequest& request) noexcept {
   request.state = device::DeviceState{};
   request.length = length_of(request);
   if (request.registered.exists()) return request.complete(request, -EINVAL);
-  request.state.piece = 1;  // given back when all of it is in flight
+  request.state.piece = 1;  // a reference, dropped once all pieces are submitted
   if (!changes(request)) return advance(request, false);
   const uint64_t end = request.offset + request.length;
-  // Parts of sectors would be written before the disk has said whether it refuses the rest.
+  // Refuse now: partial sectors would be written before the disk could refuse the rest.
   if (request.op == Op::kWriteZeroes && request.fast_only && !whole_sectors(request.offset, end)) {
     return request.complete(request, -EOPNOTSUPP);
   }
@@ -96,7 +96,7 @@ void CipherQueue::run_granted() noexcept {
   }
 }
 
-// first: it has waited, and goes before the others if it has to wait again.
+// first: the request has waited already, and goes to the front if it must wait again.
 void CipherQueue::advance(IoRequest& request, bool first) noexcept {
   while (request.state.progress < request.length && request.state.error == 0) {
     if (free_ == nullptr || (!first && first_waiting_ != nullptr)) {
@@ -130,7 +130,7 @@ void CipherQueue::start_piece(IoRequest& request, Piece& piece) noexcept {
   };
   const uint64_t end = request.offset + request.length;
   piece.from = request.offset + request.state.progress;
-  // Pieces meet between sectors.
+  // Split at sector boundaries.
   piece.end = std::min(end, round_down(piece.from, kSectorBytes) + kPieceBytes);
   piece.reads_first = false;
   if (request.op == Op::kRead) return start_read(piece, end);
@@ -177,7 +177,7 @@ void CipherQueue::start_zeroes(Piece& piece, uint64_t end) noexcept {
   send(piece);
 }
 
-// All sectors that the piece touches, into its own memory.
+// Reads all sectors that the piece touches into the piece's buffer.
 void CipherQueue::read_sectors(Piece& piece) noexcept {
   piece.op = Op::kRead;
   piece.offset = round_down(piece.from, kSectorBytes);

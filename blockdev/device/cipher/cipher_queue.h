@@ -42,7 +42,7 @@ class CipherQueue final : public device::BlockQueue {
     device::IoRequest* outer = nullptr;
     Piece* next_free = nullptr;
     std::byte* memory = nullptr;  // kPieceBytes
-    // The bytes of the request that it is about: [from, end).
+    // The part of the request's range that this piece covers: [from, end).
     uint64_t from = 0;
     uint64_t end = 0;
     bool reads_first = false;

@@ -18,7 +18,7 @@ crypto::Secret derived(const crypto::Secret& data_key, std::string_view label) {
   return out;
 }
 
-// Calls step(unit, where it begins in its unit, the part of the range) for every unit of a range.
+// Calls step(unit, offset in the unit, part of the range) for each XTS unit of the range.
 template <typename Step>
 void for_units(uint64_t offset, uint64_t length, Step step) noexcept {
   CHECK((offset | length) % kSectorBytes == 0, "a volume is encrypted by whole sectors");
@@ -45,7 +45,7 @@ void SectorCipher::encrypt(uint64_t offset, Bytes plain, MutableBytes stored) no
     if (bytes == kUnitBytes) {
       return xts_.encrypt(unit, plain.subspan(at, bytes), stored.subspan(at, bytes));
     }
-    // The other sectors of the unit do not matter for these.
+    // The unit's other sectors do not affect the ciphertext of these.
     std::memcpy(&unit_.at(skip), &plain[at], bytes);
     xts_.encrypt(unit, unit_, unit_);
     std::memcpy(&stored[at], &unit_.at(skip), bytes);

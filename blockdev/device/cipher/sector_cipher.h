@@ -2,10 +2,10 @@
 //
 // AES-256-XTS over units of 4096 bytes; the tweak is the unit's number in the volume. A sector of
 // 512 bytes that is stored as zeroes reads as zeroes, so holes, trim and sparse copies work as
-// without encryption. A sector that is written is never stored so: that would take 2^4096 tries.
+// without encryption. A written sector encrypts to all zeroes with a probability of only 2^-4096.
 //
-// Every 16 bytes are encrypted by themselves, so a write that the power cuts short leaves every
-// sector old or new, as on a disk.
+// Each 16-byte block is encrypted independently, so a write torn by a power cut leaves every sector
+// old or new, as on a plain disk.
 //
 // Thread rule: one thread at a time.
 #pragma once
@@ -29,7 +29,7 @@ class SectorCipher {
   SectorCipher(const SectorCipher&) = delete;
   SectorCipher& operator=(const SectorCipher&) = delete;
 
-  // Whole sectors from the offset on (CHECK). `stored` is as long as `plain`, and may be the same.
+  // Takes whole sectors (CHECK). `stored` is as long as `plain`, and may be the same buffer.
   void encrypt(uint64_t offset, Bytes plain, MutableBytes stored) noexcept;
   // In place.
   void decrypt(uint64_t offset, MutableBytes bytes) noexcept;
@@ -38,7 +38,7 @@ class SectorCipher {
   void decrypt_unit(uint64_t unit, MutableBytes bytes) noexcept;
 
   crypto::AesXts xts_;
-  std::array<std::byte, kUnitBytes> unit_{};  // of which a request has a part
+  std::array<std::byte, kUnitBytes> unit_{};  // scratch buffer for a partial unit
 };
 
 // Re-encrypts bytes in place from one key to another; a null cipher means plaintext. Takes whole

@@ -59,7 +59,7 @@ Result<uint64_t> size_of(int fd, const std::string& name) {
 // zeroes are written as data.
 bool zeroes_by_command(dev_t device) {
   const std::string folder = fmt::format("/sys/dev/block/{}:{}", major(device), minor(device));
-  for (const char* queue : {"/queue", "/../queue"}) {  // a partition has that of its disk
+  for (const char* queue : {"/queue", "/../queue"}) {  // a partition uses its disk's queue
     std::ifstream file(folder + queue + "/write_zeroes_max_bytes");
     uint64_t bytes = 0;
     if (file >> bytes) return bytes > 0;
@@ -152,7 +152,7 @@ Capabilities FileDevice::capabilities() const noexcept {
           .fast_zero = limits_.can_deallocate,
           .cache = true,
           .block_status = limits_.has_extents,
-          // Into the page cache a copy is cheaper than the thread that the kernel would start.
+          // With buffered I/O, a copy is cheaper than the kernel's worker thread.
           .registered_alignment = direct() ? limits_.block : 0};
 }
 

@@ -4,13 +4,13 @@
 // multiples of the block go straight to the disk. Others pass through a buffer, and writes of parts
 // of blocks are read-modify-write under a RangeGuard. Without direct I/O the page cache does that.
 //
-// Flush is fdatasync, one for all that wait (SharedSyncs), and none if nothing was changed through
-// this device since the last. FUA is RWF_DSYNC with direct I/O, else a write and a flush.
+// Flush is one fdatasync shared by all waiters (SharedSyncs), skipped if this device has changed
+// nothing since the last. FUA is RWF_DSYNC with direct I/O, else a write and a flush.
 // Trim and write zeroes deallocate whole filesystem blocks and write zeroes to what is left at the
 // edges, so that both read back as zeroes.
 //
-// Block status asks the filesystem, on a thread of the device's own (ExtentScanner). Cache reads,
-// which leaves the range in the page cache or, with direct I/O, in the disk's own.
+// Block status queries the filesystem on a background thread (ExtentScanner). Op::kCache reads the
+// range, which leaves it in the page cache or, with direct I/O, in the disk's cache.
 //
 // A failed flush may have lost acknowledged writes, and a later flush might not report that again.
 // So every later write and flush fails with -EIO until the device is reopened.
@@ -66,10 +66,10 @@ class FileDevice final : public BlockDevice {
     uint64_t size = 0;
     uint32_t block = 1;          // offsets and lengths of direct I/O; 1 through the page cache
     uint32_t memory = 1;         // buffers of direct I/O
-    uint32_t deallocate = 4096;  // pieces that are worth deallocating
+    uint32_t deallocate = 4096;  // the smallest unit worth deallocating
     bool read_only = false;
     bool can_deallocate = true;
-    bool has_links = false;    // a regular file with a name, on a filesystem that counts names
+    bool has_links = false;    // a linked regular file, on a filesystem with link counts
     bool has_extents = false;  // a regular file: its filesystem knows what is allocated
     // A write with RWF_DSYNC is durable; else it is followed by a flush.
     bool flushes_flagged_writes = true;

@@ -25,8 +25,8 @@ constexpr uint64_t kZeroBytes = 256 * kKiB;
 // worker thread, which costs several times as much as the copy.
 constexpr uint64_t kCachedWriteBytesMax = 128 * kKiB;
 
-// The kernel keeps what one call writes as one piece of its page cache, and a later write of 4 KiB
-// looks at every block of the piece: at 1 MiB that costs more than all else about it.
+// The page cache keeps the data of one write call as one folio, and a later 4 KiB write visits
+// every block of the folio. At 1 MiB that dominates the write's cost.
 constexpr uint64_t kCachedPieceBytes = 64 * kKiB;
 
 // DeviceState::step: what the completion in progress means.
@@ -140,11 +140,11 @@ bool FileQueue::takes_registered(const IoRequest& request) const noexcept {
 
 int FileQueue::write_flags(const IoRequest& request) const noexcept {
   const bool durable = request.fua && request.op == Op::kWrite;
-  // In the page cache one result would not tell a refused write from the loss of earlier ones.
+  // With buffered I/O, one result could not distinguish a refused write from lost earlier ones.
   return durable && limits_.block > 1 && limits_.flushes_flagged_writes ? RWF_DSYNC : 0;
 }
 
-// Something is left to deallocate beside the edges, which are written.
+// Whether the range has a whole unit to deallocate. Its unaligned edges are written as data.
 bool FileQueue::zeroes_fast(const IoRequest& request) const noexcept {
   return limits_.can_deallocate && round_up(request.offset, limits_.deallocate) <
                                        round_down(end_of(request), limits_.deallocate);
@@ -168,14 +168,14 @@ void FileQueue::next_step(IoRequest& request) noexcept {
       case Op::kWrite:
         return step_write(request);
       case Op::kCache:
-        // Through the page cache the read leaves it there; a direct one warms the disk's own.
+        // A buffered read fills the page cache; a direct read warms the disk's cache.
         if (want_bounce(request)) read_bounce(request);
         return;
       default:
         return step_zero(request);
     }
   }
-  // Deallocation has no FUA of its own, nor have the writes of some filesystems.
+  // Emulate FUA with a sync: deallocation lacks it, and so do writes on some filesystems.
   if (writes(request) && write_flags(request) == 0) {
     device_.syncs_.mark_dirty();
     if (request.fua) return join_sync(request);
@@ -228,7 +228,7 @@ void FileQueue::write_cached(IoRequest& request, uint64_t at) noexcept {
   completed(request, put < 0 ? -errno : static_cast<int32_t>(put));
 }
 
-// Reads the blocks from where the request is into the bounce buffer, as many as it takes.
+// Reads as many blocks as fit into the bounce buffer, from the request's current position.
 void FileQueue::read_bounce(IoRequest& request) noexcept {
   DeviceState& state = request.state;
   const uint64_t start = round_down(request.offset + state.progress, limits_.block);
@@ -272,7 +272,7 @@ void FileQueue::deallocate(IoRequest& request, uint64_t at, uint64_t bytes) noex
                  bytes);
 }
 
-// Reads the block around `at`, of which the request changes a part. The piece is what it changes.
+// Starts a read-modify-write of the block around `at`. state.piece is the length to modify.
 void FileQueue::step_part(IoRequest& request, uint64_t at) noexcept {
   const uint64_t block = round_down(at, limits_.block);
   request.state.step = kPartRead;
@@ -280,7 +280,7 @@ void FileQueue::step_part(IoRequest& request, uint64_t at) noexcept {
   ring_.read(request.state.operation, fd_, {request.state.bounce, limits_.block}, block);
 }
 
-// Writes whole blocks from the bounce buffer: the block of a part, or `piece` bytes.
+// Writes whole blocks from the bounce buffer: a partly modified block, or `piece` bytes.
 void FileQueue::write_back(IoRequest& request) noexcept {
   DeviceState& state = request.state;
   const uint64_t at = request.offset + state.progress;
@@ -394,7 +394,7 @@ void FileQueue::moved(IoRequest& request, uint64_t bytes) noexcept {
   DeviceState& state = request.state;
   state.progress += bytes;
   state.attempts = bytes == 0 ? state.attempts + 1 : 0;
-  // Nothing moves when the image is shorter than its volume.
+  // Steps transfer no bytes if the image is shorter than its volume.
   if (state.attempts > kAttemptsMax) return finish(request, -EIO);
   next_step(request);
 }
@@ -461,7 +461,7 @@ void FileQueue::run_granted() noexcept {
 
 void FileQueue::hand_back(IoRequest& request) noexcept {
   FileQueue& queue = *static_cast<FileQueue*>(request.state.queue);
-  // Signalled under the mutex: after it the queue may be gone.
+  // Signal under the mutex: once it is released, the queue may be destroyed.
   const MutexLock lock(queue.returned_mutex_);
   request.state.next_queued = std::exchange(queue.returned_, &request);
   RangeGuard::signal(queue.guard_state_);

@@ -44,7 +44,7 @@ class FileQueue final : public BlockQueue {
   // Bytes of one buffer for unaligned requests, and how many a queue has.
   static constexpr uint64_t kBounceBytes = 128 * kKiB;
   static constexpr size_t kBounceBuffers = 4;
-  // Steps in a row that may move nothing.
+  // Limit on consecutive steps that transfer no bytes.
   static constexpr uint32_t kAttemptsMax = 32;
 
   struct FreeAligned {

@@ -11,7 +11,7 @@
 namespace strata::device {
 
 void FileQueue::join_sync(IoRequest& request) noexcept {
-  // Others need not wait for a sync to get its range or its buffer.
+  // Release the range and the bounce buffer first, so that other requests do not wait for the sync.
   device_.guard_.leave(guard_state_, request);
   if (request.state.bounce != nullptr) release_bounce(request);
   switch (device_.syncs_.join(request, ring_)) {
@@ -53,7 +53,7 @@ void FileQueue::synced(IoRequest& request, int32_t result) noexcept {
   finish_sync(request, result);
 }
 
-// Its followers may be of other queues on this ring.
+// The leader's followers may belong to other queues on this ring.
 void FileQueue::finish_sync(IoRequest& leader, int32_t error) noexcept {
   if (error == 0 && device_.failed_.load()) error = -EIO;
   for (IoRequest* next = &leader; next != nullptr;) {
@@ -62,8 +62,8 @@ void FileQueue::finish_sync(IoRequest& leader, int32_t error) noexcept {
   }
 }
 
-// A write with RWF_DSYNC has one result for the write and its sync. It counts as the sync's unless
-// the write was refused: for its memory, or because the filesystem had no blocks for it.
+// A write with RWF_DSYNC has one result for the write and its sync. An error is attributed to the
+// sync, unless the write was refused because of its buffer or for lack of free blocks.
 bool FileQueue::may_be_sync_error(const IoRequest& request, int32_t error) const noexcept {
   if (error == -ENOSPC || error == -EDQUOT) {
     return !limits_.has_extents ||

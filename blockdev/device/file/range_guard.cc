@@ -105,7 +105,7 @@ void RangeGuard::signal(QueueState& queue) noexcept {
 
 IoRequest* RangeGuard::take_granted(QueueState& queue) noexcept {
   uint64_t count = 0;
-  // Nothing to read means a signal for requests that were taken before: fine.
+  // The read may find nothing, if the signalled requests were taken earlier.
   (void)!::read(queue.signal.get(), &count, sizeof count);
   const MutexLock lock(mutex_);
   return std::exchange(queue.granted, nullptr);

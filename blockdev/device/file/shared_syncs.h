@@ -27,8 +27,8 @@ namespace strata::device {
 
 class SharedSyncs {
  public:
-  // Gives a leader back to its queue, on any thread. With state.synced its group's sync has ended
-  // with state.error. Without, it is its turn: it calls begin() and runs the sync.
+  // Returns a leader to its queue, on any thread. If state.synced is set, its group's sync has
+  // ended with state.error. Otherwise the leader must call begin() and run the sync.
   using Release = void (*)(IoRequest& leader) noexcept;
   explicit SharedSyncs(Release release) noexcept : release_(release) {}
 
@@ -45,8 +45,8 @@ class SharedSyncs {
   // The request is in no other list.
   [[nodiscard]] Role join(IoRequest& request, ring::Ring& ring) noexcept;
   void begin() noexcept;
-  // The sync has returned, and the caller has recorded an error. Releases the other leaders of its
-  // group, and the runner of the next.
+  // Call after the sync has returned and any error has been recorded. Releases the group's other
+  // leaders, and the runner of the next group.
   void end(int32_t error) noexcept;
 
  private:

@@ -13,9 +13,9 @@
 
 namespace strata::device {
 
-// For the last writes of a server that was killed. On a healthy disk they take milliseconds.
+// How long to wait for a killed server's last writes. On a healthy disk they take milliseconds.
 inline constexpr std::chrono::seconds kEarlierWriterWait{10};
-// Between two tries. The kernel's own wait for a lock has no deadline.
+// The retry interval. A blocking lock call would have no deadline.
 inline constexpr std::chrono::milliseconds kWriterLockPause{2};
 
 // fd: the descriptor that the writes will use. Blocks while another open file of the image has the
@@ -23,8 +23,7 @@ inline constexpr std::chrono::milliseconds kWriterLockPause{2};
 // another program's lock covers it.
 [[nodiscard]] Status take_writer_lock(int fd, const std::string& name, Deadline deadline);
 
-// Whether an open file of the image has the lock now, be it one of this process. False if that
-// cannot be found out.
+// Whether any open file of the image holds the lock, including this process's. False if unknown.
 [[nodiscard]] bool has_writer_lock(const std::string& path);
 // The kBusy error for a wait for the lock that timed out.
 [[nodiscard]] Error writer_busy_error(const std::string& name);

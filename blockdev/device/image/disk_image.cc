@@ -39,7 +39,7 @@ class RawImage final : public DiskImage {
     return round_up(file_.size_bytes(), kSectorBytes);
   }
   [[nodiscard]] Result<bool> read(uint64_t offset, MutableBytes to) override {
-    // The last sector may be a part of one.
+    // The file may end in a partial sector.
     const uint64_t there = std::min<uint64_t>(to.size(), file_.size_bytes() - offset);
     TRY(file_.read(offset, to.first(there)));
     std::ranges::fill(to.subspan(there), std::byte{0});

@@ -42,8 +42,8 @@ class DiskImage {
   virtual ~DiskImage() = default;
   // A multiple of a sector.
   [[nodiscard]] virtual uint64_t disk_bytes() const = 0;
-  // Fills `to`: whole sectors, which lie within the disk. False: there is nothing but zeroes, and
-  // `to` is as it was. kCorrupt for an image that is damaged there.
+  // Fills `to` with whole sectors, which must lie within the disk. False: the range is all zeroes,
+  // and `to` is untouched. kCorrupt if the image is damaged there.
   [[nodiscard]] virtual Result<bool> read(uint64_t offset, MutableBytes to) = 0;
 };
 
@@ -61,7 +61,7 @@ class DiskContent {
  public:
   virtual ~DiskContent() = default;
   [[nodiscard]] virtual uint64_t disk_bytes() const = 0;
-  // Whether the piece of that index has anything but zeroes; always the same.
+  // Whether the piece at that index has non-zero data. The result must not change between calls.
   [[nodiscard]] virtual bool has(uint64_t piece) const = 0;
   [[nodiscard]] virtual Status read(uint64_t piece, MutableBytes to) = 0;
 };

@@ -77,7 +77,7 @@ Status check_tables(ImageFile& file, const Shape& shape, Bytes l1) {
   for (size_t i = 0; i < l1.size() / sizeof(uint64_t); ++i) {
     const uint64_t file_offset = load_big<uint64_t>(&l1[i * sizeof(uint64_t)]) & kOffsetMask;
     if (file_offset == 0) continue;
-    // Tables do not overlap, so no more is read than the file has.
+    // Valid tables do not overlap, so the file's size bounds their total size.
     table_bytes += shape.cluster_bytes();
     TRY(check_within(file, 0, table_bytes));
     TRY_ASSIGN(const ByteVector l2, read_within(file, file_offset, shape.cluster_bytes()));

@@ -25,7 +25,7 @@ struct Footer {
   uint32_t type = 0;
 };
 
-// Nothing where there is no footer.
+// Parses a footer; nullopt if the bytes are not one.
 std::optional<Footer> footer_of(Bytes bytes) {
   if (!as_text(bytes).starts_with(kFooterCookie) ||
       load_big<uint32_t>(&bytes[kFooterSumAt]) != checksum(bytes, kFooterSumAt)) {
@@ -93,7 +93,7 @@ class DynamicVhd final : public DiskImage {
   const uint64_t disk_bytes_;
   const uint64_t block_bytes_;
   ByteVector bitmap_;
-  uint32_t known_bitmap_ = kNoBlock;  // the sector of the block that it is of
+  uint32_t known_bitmap_ = kNoBlock;  // the sector of the block whose bitmap is cached
   const std::vector<uint32_t> blocks_;
 };
 
@@ -115,7 +115,7 @@ Result<std::unique_ptr<DiskImage>> open_dynamic(ImageFile& file, const Footer& f
   if (!power || block_bytes < kSectorBytes || block_bytes > kBlockBytesMax) {
     return bad_vhd(fmt::format("its blocks have {} bytes", block_bytes));
   }
-  // More entries than the disk has blocks mean nothing.
+  // Table entries beyond the disk's last block are ignored.
   const uint64_t entries = (footer.size_bytes + block_bytes - 1) / block_bytes;
   if (entries > kTableEntriesMax) {
     return Error(Code::kUnsupported,
@@ -153,7 +153,7 @@ Result<std::unique_ptr<DiskImage>> open_vhd(ImageFile& file) {
   std::optional<Footer> footer = footer_of(bytes);
   const bool ends_in_footer = footer.has_value();
   if (!footer) {
-    // A dynamic one has it at the beginning too.
+    // A dynamic VHD has a copy of the footer at its start.
     TRY(file.read(0, bytes));
     footer = footer_of(bytes);
   }

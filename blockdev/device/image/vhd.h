@@ -9,7 +9,7 @@
 
 namespace strata::image {
 
-// What the format can hold.
+// The format's maximum disk size.
 inline constexpr uint64_t kVhdBytesMax = 2040 * kGiB;
 
 [[nodiscard]] Result<std::unique_ptr<DiskImage>> open_vhd(ImageFile& file);

@@ -148,7 +148,7 @@ class SparseVmdk final : public DiskImage {
   const uint64_t grain_bytes_;
   const std::vector<uint32_t> directory_;
   ByteVector table_;
-  uint32_t known_table_ = 0;  // where it is from; 0: nowhere
+  uint32_t known_table_ = 0;  // the cached table's sector; 0: none
   ByteVector grain_;          // unpacked
   uint32_t known_grain_ = 0;
 };

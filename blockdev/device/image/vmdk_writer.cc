@@ -82,7 +82,7 @@ class VmdkWriter final : public ImageWriter {
  private:
   enum class Stage { kHead, kGrains, kEnd, kOver };
 
-  // The next piece's grains, and the table after the last one of each.
+  // Appends the next piece's grains, and their grain table once it is complete.
   [[nodiscard]] Status add_piece() {
     if (next_ == pieces_) {
       stage_ = Stage::kEnd;
@@ -139,7 +139,7 @@ class VmdkWriter final : public ImageWriter {
     out_.insert(out_.end(), footer.begin(), footer.end());
     add_marker(0, vmdk::kEndMarker);
   }
-  // Where what is added next begins.
+  // The file sector at which the next output begins.
   [[nodiscard]] uint32_t sector() const {
     return static_cast<uint32_t>((file_offset_ + out_.size()) / kSectorBytes);
   }

@@ -44,15 +44,15 @@ class RangeSet {
   Ranges ranges_;
 };
 
-// [first, end) is to hold what it held before the write.
+// Restores [first, end) to its contents before the write.
 struct Restore {
   const CachedWrite* write;
   uint64_t first;
   uint64_t end;
 };
 
-// A byte gets what it held before the first write after the last one that survives there. No two
-// results overlap.
+// Restores each byte from the oldest lost write that follows the last surviving write to that byte.
+// The returned ranges do not overlap.
 std::vector<Restore> plan_restores(const std::deque<CachedWrite>& writes,
                                    std::span<const Survivor> survivors) {
   std::vector<Restore> newest_first;

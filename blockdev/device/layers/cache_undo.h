@@ -12,7 +12,7 @@
 
 namespace strata::layers {
 
-// A write, trim or write-zeroes that is on the disk and can still be taken back.
+// A write, trim or write-zeroes that is on the disk and can still be rolled back.
 struct CachedWrite {
   device::Op op = device::Op::kWrite;
   UnflushedWrite range = {};
@@ -30,7 +30,7 @@ struct LostWrite {
 
 struct CutReport {
   static constexpr size_t kListedMax = 100;
-  // Of the writes in the cache.
+  // The number of cached writes with each outcome.
   uint64_t kept = 0;
   uint64_t torn = 0;
   uint64_t dropped = 0;

@@ -13,7 +13,7 @@ using device::IoRequest;
 using device::Op;
 
 constexpr uint64_t kSectorBytes = 512;
-// Of a registered buffer a disk takes whole blocks only.
+// A disk accepts only whole blocks from a registered buffer.
 constexpr uint64_t kBlockSectors = 8;
 
 }  // namespace
@@ -24,7 +24,7 @@ class FaultQueue final : public LayerQueue {
       : LayerQueue(next), layer_(layer) {}
 
   void submit(IoRequest& request) noexcept override {
-    // The bytes of a registered buffer are out of reach; ublk asks again with a buffer of its own.
+    // A registered buffer cannot be modified here; ublk retries with a buffer of its own.
     if (flips() && request.op == Op::kRead && request.registered.exists()) {
       return request.complete(request, -EINVAL);
     }

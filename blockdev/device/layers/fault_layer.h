@@ -24,8 +24,8 @@ struct FaultSettings {
   FaultEffect effect = FaultEffect::kError;
   uint32_t per_million = 1'000'000;  // probability
   uint64_t seed = 1;
-  uint64_t after = 0;  // so many matching requests are spared first
-  uint64_t times = 0;  // at most so many are hit; 0: no bound
+  uint64_t after = 0;  // matching requests to skip first
+  uint64_t times = 0;  // the maximum number of hits; 0: no limit
   uint64_t from = 0;   // requests that touch [from, to) only; flushes always match
   uint64_t to = ~uint64_t{0};
   Window window = {};
@@ -46,7 +46,7 @@ class FaultLayer final : public Layer {
 
  private:
   friend class FaultQueue;
-  // Counts the request. If it is hit: a number that follows from the seed.
+  // Counts the request. If it is hit, returns a random number derived from the seed.
   [[nodiscard]] std::optional<uint64_t> decide(const device::IoRequest& request) noexcept;
 
   const FaultSettings settings_;

@@ -29,7 +29,7 @@ enum class FaultTarget : uint8_t { kRead, kWrite, kFlush, kTrim, kAny };
   return false;
 }
 
-// When a layer acts, counted from when the layers were set.
+// The period in which a layer is active, relative to when the layers were set.
 struct Window {
   static constexpr uint64_t kUsMax = uint64_t{24} * 3600 * 1'000'000;
   uint64_t start_us = 0;

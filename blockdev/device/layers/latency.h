@@ -13,7 +13,7 @@ namespace strata::layers {
 using strata::kLatencyUsMax;
 using strata::LatencySettings;
 
-// The settings now, changeable while requests are in flight.
+// The current settings, which can change while requests are in flight.
 class Latency {
  public:
   void set(const LatencySettings& settings) noexcept {

@@ -28,17 +28,17 @@ class LayerQueue : public device::BlockQueue {
 
   // Releases all held requests and holds no more. The queue still serves new requests.
   virtual void retire() noexcept {}
-  // No request is held or watched, and none of its code is running: it may be destroyed.
+  // Whether the queue may be destroyed: no shadow is in use, and none of its code is running.
   [[nodiscard]] bool idle() const noexcept { return in_flight_ == 0 && depth_ == 0; }
 
  protected:
   struct Shadow : device::IoRequest {
     LayerQueue* layer = nullptr;
     device::IoRequest* original = nullptr;
-    Shadow* next = nullptr;  // in the list of free ones, or in one of the layer's
-    SteadyTime time{};       // the layer's
-    int32_t error = 0;       // the layer's
-    uint64_t number = 0;     // the layer's
+    Shadow* next = nullptr;  // link in the free list, or in a list of the layer
+    SteadyTime time{};       // for the layer's use
+    int32_t error = 0;       // for the layer's use
+    uint64_t number = 0;     // for the layer's use
   };
   // A FIFO queue of shadows.
   class WaitQueue {
@@ -65,7 +65,7 @@ class LayerQueue : public device::BlockQueue {
 
   // A shadow with the original's command; nullptr when there is no memory for one.
   [[nodiscard]] Shadow* shadow(device::IoRequest& original) noexcept;
-  // Hands the shadow on; completed() is called for it, possibly at once.
+  // Submits the shadow to the next queue; completed() is called for it, possibly at once.
   void pass(Shadow& shadow) noexcept { next_.submit(shadow); }
   // Completes the original with the shadow's result, and frees the shadow. Must be the caller's
   // last use of the queue, unless it holds a Busy.
@@ -89,7 +89,7 @@ class LayerQueue : public device::BlockQueue {
 class Layer {
  public:
   virtual ~Layer() = default;
-  // `next` outlives the queue; the layer too.
+  // `next` and this layer must outlive the queue.
   [[nodiscard]] virtual std::unique_ptr<LayerQueue> open(device::BlockQueue& next,
                                                          ring::Ring& ring) = 0;
   // What the device can do with this layer over it.

@@ -109,7 +109,8 @@ Result<uint32_t> parse_per_million(std::string_view text) {
   return static_cast<uint32_t>(std::llround(share * 1e6));
 }
 
-// The last kind of option that a layer looks for; `others` are the rest of its options.
+// Parses start, for or every, and rejects any other name. `others` lists the layer's remaining
+// options for the error message.
 Status parse_window_option(Window& out, std::string_view name, std::string_view value,
                            std::string_view layer, std::string_view others) {
   if (name != "start" && name != "for" && name != "every") {

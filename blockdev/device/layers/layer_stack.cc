@@ -26,7 +26,7 @@ class LayerChain {
     for (const LayerSpec& spec : specs) std::visit([this](const auto& one) { add(one); }, spec);
   }
 
-  // Over `bottom`, innermost layer first: the last one is where requests enter.
+  // Opens the layers' queues on top of `bottom`, innermost first: requests enter at the last.
   [[nodiscard]] std::vector<std::unique_ptr<LayerQueue>> open(device::BlockQueue& bottom,
                                                               ring::Ring& ring) {
     std::vector<std::unique_ptr<LayerQueue>> queues;
@@ -172,7 +172,7 @@ class StackQueue final : public device::BlockQueue {
     Layers old = std::exchange(now_, Layers{});
     enter_generation();
     if (unthrottled_) stop_throttling();
-    // Requests that are let go enter the layers below them, which are still there.
+    // Outermost first: released requests enter the layers below, which still exist.
     for (auto queue = old.queues.rbegin(); queue != old.queues.rend(); ++queue) (*queue)->retire();
     retired_.push_back(std::move(old));
     std::erase_if(retired_, [](Layers& layers) {
@@ -220,7 +220,7 @@ void LayerStack::set(const StackSettings& settings, std::optional<SteadyTime> si
   auto made = std::make_shared<LayerChain>(settings.layers, time_, registry_, volume_, seed_,
                                            since.value_or(time_.now()));
   const MutexLock lock(mutex_);
-  // A client whose requests are all paused sends no next one that would notice the change.
+  // End the pauses here: a fully paused client sends no new request that would notice the change.
   chain_->end_pauses();
   chain_ = std::move(made);
   generation_.fetch_add(1, std::memory_order_acq_rel);

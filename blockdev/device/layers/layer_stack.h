@@ -25,21 +25,21 @@
 
 namespace strata::layers {
 
-// The layers of one setting, with what they share between queues.
+// The layers built from one StackSettings, with the state that their queues share.
 class LayerChain;
 class PauseLayer;
 
 class LayerStack final : public device::BlockDevice {
  public:
   // next, time and registry (if any) outlive the stack. `volume` names it in the metrics; the seed
-  // decides the delays. A cache that is handed in keeps its writes when the stack goes.
+  // decides the delays. A cache supplied by the caller keeps its writes after the stack is gone.
   LayerStack(device::BlockDevice& next, TimeSource& time, metrics::Registry* registry,
              std::string volume, uint64_t seed,
              std::shared_ptr<VolatileCache> cache = std::make_shared<VolatileCache>());
   ~LayerStack() override;
 
-  // kLayersMax layers at most: the caller has checked. Their time windows count from `since`,
-  // or from now. The same layers since the same time stay as they are.
+  // The caller ensures at most kLayersMax layers. Their time windows count from `since`, or from
+  // now. If the layers and `since` are unchanged, the layers keep their state.
   void set(const StackSettings& settings, std::optional<SteadyTime> since = {});
   // Holds new requests above all layers for `time`; zero ends the pause.
   void pause(Duration time);

@@ -26,7 +26,7 @@ size_t kind_of(Op op) noexcept {
   }
 }
 
-// The upper bound of the bucket in which the share lies, in microseconds.
+// The upper bound of the bucket that holds the quantile `share`, in microseconds.
 uint64_t quantile_us(const metrics::LatencyHistogram::Snapshot& seen, double share) noexcept {
   const auto wanted = static_cast<uint64_t>(static_cast<double>(seen.count) * share);
   uint64_t below = 0;

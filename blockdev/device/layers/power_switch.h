@@ -24,11 +24,11 @@ class PowerSwitch {
  public:
   enum class State : uint8_t { kArmed, kTripped, kCancelled };
 
-  // on_trip runs on the thread that trips, which may be a queue's with a cache locked: it does not
-  // block and calls no cache.
+  // on_trip runs on the tripping thread, which may be a queue thread that holds a cache's mutex. It
+  // must not block or call into a cache.
   explicit PowerSwitch(std::function<void()> on_trip = {}) : on_trip_(std::move(on_trip)) {}
 
-  // Once, when every volume has the switch.
+  // Call once, after every volume is armed with this switch.
   void start_counting(CutTrigger trigger) noexcept {
     trigger_ = trigger;
     counting_ = true;
@@ -39,12 +39,12 @@ class PowerSwitch {
   void count_flush() noexcept {
     if (counting_ && ++flushes_ == trigger_.at_flush) trip();
   }
-  // Whichever comes first counts.
+  // Only the first call of trip() or cancel() has an effect.
   void trip() noexcept { settle(State::kTripped); }
   void cancel() noexcept { settle(State::kCancelled); }
 
   [[nodiscard]] State state() const noexcept { return state_; }
-  // Until it is cancelled, or tripped and on_trip has returned.
+  // Blocks until the switch is cancelled, or is tripped and on_trip has returned.
   [[nodiscard]] State wait() {
     UniqueLock lock(mutex_);
     settled_changed_.wait(lock, [this]() REQUIRES(mutex_) { return settled_; });

@@ -32,9 +32,9 @@ class ThrottleQueue final : public LayerQueue {
   }
 
  private:
-  // Passes on what may go, and waits for the rest.
+  // Forwards waiting requests while the rate limit admits them, then sets the alarm for the next.
   void let_through() noexcept {
-    if (letting_through_) return;  // called from inside a completion of one that was passed on
+    if (letting_through_) return;  // re-entered from a forwarded request's completion
     const Busy busy(*this);
     letting_through_ = true;
     const SteadyTime now = time_.now();
@@ -71,8 +71,8 @@ class ThrottleQueue final : public LayerQueue {
 
   RateLimit& limit_;
   TimeSource& time_;
-  SteadyTime due_ = SteadyTime::max();  // when the first that waits may go
-  Duration late_{0};                    // still to be made up for, until:
+  SteadyTime due_ = SteadyTime::max();  // when the first waiting request is due
+  Duration late_{0};                    // lost time still to be made up for
   SteadyTime make_up_until_ = SteadyTime::min();
   WaitQueue waiting_;
   bool letting_through_ = false;

@@ -13,7 +13,7 @@ namespace strata::layers {
 class Alarm {
  public:
   virtual ~Alarm() = default;
-  virtual void set(SteadyTime due) = 0;  // moves it, if it is set
+  virtual void set(SteadyTime due) = 0;  // replaces an earlier setting
   virtual void clear() noexcept = 0;
 };
 

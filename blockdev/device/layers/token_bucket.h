@@ -16,15 +16,15 @@ namespace strata::layers {
 
 class TokenBucket {
  public:
-  // per_second 0: everything passes. `tokens`: what the bucket holds when full. What has been used
-  // stays used. A bucket begins full.
+  // per_second 0: no limit. `tokens`: the capacity. Changing the rate does not refund used tokens.
+  // A bucket starts full.
   void set_rate(uint64_t per_second, uint64_t tokens, SteadyTime now) noexcept;
   [[nodiscard]] bool limits() const noexcept {
     return per_second_.load(std::memory_order_relaxed) != 0;
   }
   // Takes the tokens and returns SteadyTime::min(), or takes none and returns the time to retry.
   [[nodiscard]] SteadyTime take(uint64_t tokens, SteadyTime now) noexcept;
-  // Undoes a take of so many.
+  // Refunds the tokens of a take().
   void give_back(uint64_t tokens) noexcept;
   // Tokens that are there now; 0 while in debt.
   [[nodiscard]] uint64_t level(SteadyTime now) const noexcept;

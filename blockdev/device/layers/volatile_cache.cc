@@ -176,7 +176,7 @@ void VolatileCache::end_write(Ticket& ticket, Outcome outcome) {
   }
   if (write.range.durable) write.before.reset();
   if (write.before == nullptr) write.memory.shrink_to(0);
-  // A durable write is remembered only to keep older ones off its range.
+  // A durable write is logged only so that undoing older writes does not overwrite it.
   if (write.range.durable && writes_.empty()) return;
   used_ += footprint(write.range);
   writes_.push_back(std::move(write));

@@ -1,13 +1,13 @@
 // VolatileCache: simulates a disk's write cache, whose contents a power cut loses.
 //
-// Every write goes to the disk at once. The cache keeps what its range held before, until a flush
-// covers the write or newer ones push it out; a cut puts those bytes back. So reads, snapshots and
-// the end of the server need nothing of it, and it never looks at the data of a request.
+// Every write goes to the disk at once. The cache is an undo log: it keeps the range's old contents
+// until a flush covers the write or newer writes evict it; a cut restores them. So reads, snapshots
+// and shutdown do not involve the cache, and it never reads a request's data.
 //
 // Invariants
 //   1. Overlapping writes take turns, each from reading the old bytes to completion. So the order
 //      of `writes_` is, for every byte, the order in which the disk got them.
-//   2. Only the oldest writes leave `writes_`: none comes back over one that has left.
+//   2. Only the oldest writes leave `writes_`, so an undo never overwrites a write that has left.
 //   3. Whether a request succeeds is decided under the mutex, with the power on.
 //
 // Thread rule: any thread; cut() blocks. cache_queue.h is the part on a ring's thread.
@@ -54,8 +54,8 @@ class VolatileCache {
   // The power fails when the switch is tripped; cut() must follow then. kInvalidArgument without a
   // cache, kConflict if another switch is armed or its cut is not over.
   [[nodiscard]] Status arm(std::shared_ptr<PowerSwitch> power);
-  // Waits for the writes that are in flight, takes back what is lost, and turns the power on. Until
-  // then the requests of new queues wait; those of older queues fail for good.
+  // Waits for in-flight writes, rolls back the lost writes, and restores power. Until then the
+  // requests of new queues wait; those of older queues fail permanently.
   [[nodiscard]] Result<CutReport> cut(const SurvivalRule& rule, device::BlockDevice& disk,
                                       Deadline deadline);
   // Queues that were opened before the last cut and are still there.
@@ -71,13 +71,13 @@ class VolatileCache {
     bool is_pending = false;
     std::list<Ticket*>::iterator position = {};
     uint64_t generation = 0;
-    uint64_t reserved_bytes = 0;  // reserved for it
-    uint64_t flushes_before = 0;  // a flush: the writes before this number
+    uint64_t reserved_bytes = 0;  // cache space reserved for the write
+    uint64_t flushes_before = 0;  // a flush covers the writes below this number
   };
   enum class Admission : uint8_t { kGo, kWait, kDead };
   enum class Outcome : uint8_t { kDone, kFailed, kRefused };  // refused: nothing was changed
 
-  // Gives the queue's epoch.
+  // Registers a queue and returns its epoch.
   [[nodiscard]] uint64_t add_queue();
   void remove_queue(uint64_t epoch);
   [[nodiscard]] bool involved() const noexcept { return involved_; }
@@ -107,8 +107,8 @@ class VolatileCache {
   uint64_t used_ GUARDED_BY(mutex_) = 0;          // by writes_
   uint64_t reserved_ GUARDED_BY(mutex_) = 0;      // by writes in flight
   uint64_t written_back_ GUARDED_BY(mutex_) = 0;
-  uint64_t generation_ GUARDED_BY(mutex_) =
-      0;  // a write that began before forget() is not remembered
+  // Keeps a write that began before forget() out of the undo log.
+  uint64_t generation_ GUARDED_BY(mutex_) = 0;
   // Writes that wait or are in flight, in the order of arrival.
   std::list<Ticket*> pending_ GUARDED_BY(mutex_);
   uint64_t in_flight_ GUARDED_BY(mutex_) = 0;

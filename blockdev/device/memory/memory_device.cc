@@ -11,7 +11,7 @@ namespace strata::device {
 namespace {
 
 constexpr uint64_t kMemoryPageBytes = 4096;
-// Less than this is zeroed faster than the page tables are changed.
+// Below this size, a memset is faster than changing the page tables.
 constexpr uint64_t kPunchBytesMin = 128 * kKiB;
 
 class MemoryQueue final : public BlockQueue {

@@ -14,7 +14,7 @@ namespace strata::device {
 
 class MemoryDevice final : public BlockDevice {
  public:
-  // Zeroed, and taken from the system when first written. kNoSpace if there is no such memory.
+  // Pages start zeroed and are allocated on first write. kNoSpace if the memory is not available.
   [[nodiscard]] static Result<std::unique_ptr<MemoryDevice>> create(uint64_t size_bytes);
   ~MemoryDevice() override;
   MemoryDevice(const MemoryDevice&) = delete;

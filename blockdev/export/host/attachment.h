@@ -2,7 +2,7 @@
 //
 // DATA/attached/NAME.json is written before each step that leaves something in the kernel, so that
 // whatever a killed program or server leaves behind is found and undone by the next attach or
-// detach. What is really there is asked from the kernel each time, never taken from the file.
+// detach. The actual state is always read from the kernel, never from the file.
 //
 // Thread rule: one thread; AttachmentStore::lock() excludes other processes.
 #pragma once
@@ -23,7 +23,7 @@ inline constexpr const char* kServeFileAction = "serve-file";
 struct Attachment {
   std::string volume;
   std::string volume_id;
-  std::string token;   // names it in the export's name
+  std::string token;   // identifies the attachment in the export name
   std::string method;  // "ublk", "nbd" or "fuse"
   bool read_only = false;
   std::string device;  // "/dev/loop3"; empty until it is known
@@ -52,10 +52,10 @@ class AttachmentStore {
  private:
   [[nodiscard]] std::string path(const std::string& volume, std::string_view ending) const;
   io::FileSystem& files_;
-  std::string folder_;  // as real_path() has it
+  std::string folder_;  // normalized by real_path()
 };
 
-// Absolute and without symbolic links, as the kernel tells paths; what is not there yet is kept.
+// The absolute path without symbolic links, as the kernel reports it. Missing components are kept.
 [[nodiscard]] std::string real_path(const std::string& path);
 
 }  // namespace strata::host

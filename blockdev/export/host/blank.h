@@ -8,8 +8,8 @@
 
 namespace strata::host {
 
-// kConflict, saying what was found, unless blkid and wipefs know nothing on the device and what is
-// read of it is zeroes: all of it if `allocated_bytes` is small, else its first and last parts.
+// kConflict, saying what was found, unless blkid and wipefs find no signature and the data is zero.
+// Reads the whole device if `allocated_bytes` is small, else only its start and end.
 // allocated_bytes: what the volume's image occupies.
 [[nodiscard]] Status check_blank(const std::string& device, uint64_t allocated_bytes);
 

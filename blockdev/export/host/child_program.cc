@@ -88,7 +88,7 @@ void ChildProgram::end(std::chrono::milliseconds patience) {
   request_stop();
   const Deadline deadline = Deadline::after(patience);
   while (runs() && !deadline.passed(std::chrono::steady_clock::now())) poll(nullptr, 0, kLookMs);
-  // Those that it leaves behind, too.
+  // Kill the whole process group, including processes that the program left behind.
   kill(-session, SIGKILL);
   if (pid_ == 0) return;
   waitpid(pid_, nullptr, 0);

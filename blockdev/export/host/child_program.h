@@ -31,8 +31,8 @@ class ChildProgram {
   ChildProgram(const ChildProgram&) = delete;
   ChildProgram& operator=(const ChildProgram&) = delete;
 
-  // In a session of its own, with output to the end of `log`. kNotFound if there is no such
-  // program.
+  // Starts the program in a new session, appending its output to `log`. kNotFound if there is no
+  // such program.
   [[nodiscard]] static Result<ChildProgram> start(const std::vector<std::string>& arguments,
                                                   const std::string& log);
 
@@ -44,7 +44,7 @@ class ChildProgram {
   [[nodiscard]] uint64_t bytes_written() const;
   // Asks it to end, and returns at once.
   void request_stop();
-  // The same, and waits; kills it and all that it has started if that takes longer than `patience`.
+  // Requests a stop and waits. After `timeout`, kills the program and its descendants.
   void end(std::chrono::milliseconds patience = std::chrono::seconds(10));
 
  private:

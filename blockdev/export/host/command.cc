@@ -65,7 +65,7 @@ std::vector<char*> pointers(std::vector<std::string>& texts) {
   _exit(127);
 }
 
-// Reads what has come; false at the end.
+// Reads the available output; false at EOF.
 bool take(int fd, std::string& into, size_t most, bool keep_end) {
   std::array<char, 4096> piece{};
   const ssize_t got = read(fd, piece.data(), piece.size());
@@ -97,7 +97,7 @@ namespace {
 struct RunOptions {
   std::chrono::seconds timeout = kCommandTimeout;
   int output = -1;  // redirects standard output instead of capturing it
-  // Asked often while it runs; an error ends it.
+  // Polled while the program runs; an error ends the program.
   std::function<Status()> may_go_on = {};
 };
 
@@ -216,7 +216,7 @@ Result<pid_t> start_daemon(const std::vector<std::string>& given, const std::str
   if (pipe2(ids, O_CLOEXEC) != 0) return errno_error(errno, "pipe");
   const UniqueFd id_read(ids[0]);
   UniqueFd id_write(ids[1]);
-  // Twice, so that the daemon is init's child and leaves no zombie behind.
+  // Fork twice, so that the daemon is init's child and leaves no zombie behind.
   const pid_t middle = fork();
   if (middle < 0) return errno_error(errno, "fork");
   if (middle == 0) {

@@ -24,8 +24,8 @@ inline constexpr std::chrono::seconds kCommandTimeout{60};
 // Whether there is a program of that name on the PATH, or in /sbin and /usr/sbin.
 [[nodiscard]] bool has_program(const std::string& name);
 
-// Runs it without a shell and waits; it is killed when this process ends before it, however that
-// comes. kNotFound if there is no such program, kTimeout (after killing it) when the time is over.
+// Runs a program without a shell and waits. It is killed if this process ends first, for any
+// reason. kNotFound if there is no such program; kTimeout, after killing it, on timeout.
 [[nodiscard]] Result<CommandOutput> run_command(const std::vector<std::string>& arguments,
                                                 std::chrono::seconds timeout = kCommandTimeout);
 // Runs a program that copies a whole image, for up to kCopyTime. It is stopped with kNoSpace before
@@ -34,15 +34,16 @@ inline constexpr std::chrono::seconds kCommandTimeout{60};
 inline constexpr std::chrono::hours kCopyTime{24};
 [[nodiscard]] Status run_copy(const std::vector<std::string>& arguments, const std::string& folder,
                               int output = -1);
-// kNoSpace if the filesystem of the folder has no more free than that.
+// kNoSpace if the free space of the folder's filesystem is at or below the server's reserve.
 [[nodiscard]] Status check_reserve(const std::string& folder);
 // Like run_command(), but a non-zero exit status is an error that carries the program's message.
 [[nodiscard]] Result<std::string> run_or_fail(const std::vector<std::string>& arguments,
                                               std::chrono::seconds timeout = kCommandTimeout);
-// Starts it in a session of its own, with output to the end of `log`; it lives on when we end.
+// Starts a program that outlives this process, in a new session, appending its output to `log`.
 [[nodiscard]] Result<pid_t> start_daemon(const std::vector<std::string>& arguments,
                                          const std::string& log);
-// The same as our child: it gets SIGTERM when the thread that started it ends. See child_program.h.
+// Like start_daemon(), but as a child that gets SIGTERM when the starting thread ends. See
+// child_program.h.
 [[nodiscard]] Result<pid_t> start_child(const std::vector<std::string>& arguments,
                                         const std::string& log);
 

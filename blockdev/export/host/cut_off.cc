@@ -19,7 +19,7 @@ namespace {
 constexpr unsigned long kShutDownFilesystem = _IOR('X', 125, uint32_t);
 constexpr uint32_t kWithoutFlush = 2;
 
-// Whether nothing can be read there any more.
+// Shuts the filesystem down, or else unmounts it. True if it is no longer accessible.
 bool shut_down_mount(const std::string& point) {
   const UniqueFd root(open(point.c_str(), O_RDONLY | O_CLOEXEC));
   if (!root.valid() && errno == EIO) return true;
@@ -39,7 +39,7 @@ std::vector<std::string> cut_off_attachment(io::FileSystem& files, const std::st
   if (!known.ok() || !*known || (*known)->device.empty()) return {};
   const Attachment& one = **known;
   const auto is_its = [&](const std::string& token) { return one.token.starts_with(token); };
-  // A device of that name that works is another volume's by now.
+  // If the device is still readable, its name has been reused for another volume.
   if (std::ranges::none_of(tokens, is_its) || is_readable(one.device)) return {};
   const auto lock = store.lock(volume);
   std::vector<std::string> points = mounts_of(one.device);

@@ -93,8 +93,7 @@ std::string blkid_value(const std::string& text, std::string_view key) {
   return {};
 }
 
-// Whether something known begins where the table, read with sectors of that size, says that its
-// first partition does.
+// Whether blkid finds a signature at the start of the first partition, assuming this sector size.
 Result<bool> leads_to_something(const std::string& device, uint64_t first_sector,
                                 uint64_t sector_bytes, uint64_t device_bytes) {
   const uint64_t offset = first_sector * sector_bytes;
@@ -116,7 +115,7 @@ Result<DeviceContent> content_of(const std::string& device, uint64_t offset) {
   out.type = blkid_value(said.output, "TYPE=");
   out.filesystem = blkid_value(said.output, "USAGE=") == "filesystem";
   out.partition_table = blkid_value(said.output, "PTTYPE=");
-  // Traces of several filesystems, which is more than nothing.
+  // Signatures of several filesystems: the device must not count as blank.
   if (said.status != 0 && out.type.empty()) out.type = "ambiguous";
   return out;
 }
@@ -151,7 +150,7 @@ Result<uint32_t> sector_bytes_for(const std::string& device) {
 void find_partitions(const std::string& device) {
   const auto content = content_of(device);
   if (!content.ok() || content->partition_table.empty() || !partitions_of(device).empty()) return;
-  // A kernel that reads no tables itself takes partitions that it is told of.
+  // Add the partitions explicitly, for kernels that do not parse partition tables.
   (void)run_command({"partx", "--add", device});
 }
 

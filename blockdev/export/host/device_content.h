@@ -10,7 +10,7 @@ namespace strata::host {
 
 struct DeviceContent {
   std::string type;             // "ext4", "LVM2_member"; empty: nothing known
-  bool filesystem = false;      // the type is one
+  bool filesystem = false;      // `type` names a filesystem
   std::string partition_table;  // "gpt", "dos"; empty: none
 };
 
@@ -25,7 +25,7 @@ inline constexpr uint32_t kSectorBytesLarge = 4096;
 // counts in bytes or in blocks of its own, and is the same with sectors of 512 bytes.
 [[nodiscard]] Result<uint32_t> sector_bytes_for(const std::string& device);
 
-// Has the kernel look for partitions, where it has not by itself.
+// Registers the device's partitions with the kernel, if it has not found them itself.
 void find_partitions(const std::string& device);
 
 // Mounts the filesystem of the device, or of its only partition that has one. Works even if a

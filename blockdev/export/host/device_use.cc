@@ -27,7 +27,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* kBlockDevices = "/sys/class/block";
-// Partitions and what stands on them, of one device.
+// Limit on the partitions and stacked devices examined for one device.
 constexpr size_t kFamilyMax = 1024;
 // losetup, blkid and LVM's scans open other programs' devices for a moment.
 constexpr std::chrono::seconds kProbeTime{2};
@@ -66,7 +66,7 @@ std::optional<dev_t> number_of(std::string_view text) {
   return makedev(static_cast<unsigned>(*major_part), static_cast<unsigned>(*minor_part));
 }
 
-// Of the node at the path, through links; nothing if it is no block device.
+// The device number of the node at `path`, following links; nullopt if it is not a block device.
 std::optional<dev_t> number_of_node(const std::string& path) {
   struct stat info{};
   if (stat(path.c_str(), &info) != 0 || !S_ISBLK(info.st_mode)) return std::nullopt;
@@ -97,11 +97,11 @@ std::vector<Mount> mounts() {
   return all;
 }
 
-// A device, a partition of it, or what LVM, device mapper or RAID made with one of these.
+// A device, one of its partitions, or an LVM, device mapper or RAID device stacked on them.
 struct Member {
   std::string name;  // as in /sys/class/block
   dev_t number = 0;
-  bool made_of_it = false;  // no partition, but a device of its own
+  bool made_of_it = false;  // a stacked device, not a partition
 };
 
 std::vector<Member> family_of(const std::string& device) {
@@ -136,7 +136,7 @@ bool is_member(const std::vector<Member>& family, std::optional<dev_t> number) {
 std::vector<std::string> mounts_of(const std::vector<Member>& family) {
   std::vector<std::string> out;
   for (const Mount& one : mounts()) {
-    // btrfs has numbers of its own; then the source tells.
+    // btrfs reports its own device numbers, so check the mount source too.
     const bool on_it =
         is_member(family, one.number) ||
         (one.source.starts_with("/dev/") && is_member(family, number_of_node(one.source)));
@@ -155,7 +155,7 @@ bool is_below(const std::string& path, const std::string& folder) {
   return path == folder || (path.starts_with(folder) && path[folder.size()] == '/');
 }
 
-// udev looks at every device that somebody has closed, and soon lets go of it.
+// udev briefly probes every device after it is closed.
 bool is_udev(const std::string& process) {
   return process == "(udev-worker)" || process == "systemd-udevd" || process == "udevd";
 }

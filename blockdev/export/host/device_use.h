@@ -1,8 +1,7 @@
 // Finds the users of a host block device: mounts, stacked devices and processes.
 //
-// A device is used through its partitions and through what LVM, device mapper or RAID made of them,
-// too; all of that is looked at. Devices are compared by their numbers, so it does not matter by
-// which of its names or links somebody opened one.
+// Users of its partitions, and of LVM, device mapper or RAID devices stacked on them, count too.
+// Devices are compared by number, so the name or link by which one was opened does not matter.
 //
 // Thread rule: from any thread.
 #pragma once
@@ -20,12 +19,11 @@ namespace strata::host {
 [[nodiscard]] std::vector<std::string> loops_over(const std::string& file);
 // Whether something is mounted exactly there. The path has no symbolic links.
 [[nodiscard]] bool is_mounted(const std::string& point);
-// Whether the path of a mount may lead to another: one more is on it, or was put over a folder
-// above it.
+// Whether the mount may be hidden by a later mount on the same path or on a parent folder.
 [[nodiscard]] bool is_covered(const std::string& point);
 // The partitions that the kernel has of the device: "/dev/loop0p1".
 [[nodiscard]] std::vector<std::string> partitions_of(const std::string& device);
-// Where the device, or what stands on it, is mounted.
+// The mount points of the device, its partitions and the devices stacked on it.
 [[nodiscard]] std::vector<std::string> mounts_of(const std::string& device);
 // Processes that have a file below the folder open: "1234 (postgres)". At most kHoldersMax.
 inline constexpr size_t kHoldersMax = 10;

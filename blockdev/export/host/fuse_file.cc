@@ -49,7 +49,7 @@ class FuseFile {
  public:
   FuseFile(const NbdConnection& disk, UniqueFd fuse) : disk_(disk), fuse_(std::move(fuse)) {}
 
-  // Until the file is unmounted.
+  // Handles the kernel's requests until the file is unmounted.
   void take_requests() {
     ByteVector buffer(kTransferBytesMax + kFusePageBytes);
     while (true) {
@@ -62,7 +62,7 @@ class FuseFile {
     }
   }
 
-  // Until the connection ends.
+  // Handles the server's replies until the connection ends.
   void take_replies() {
     ByteVector buffer(kTransferBytesMax);
     while (take_reply(buffer)) {
@@ -94,7 +94,7 @@ class FuseFile {
         return reply_with_attributes(head.unique);
       case FUSE_STATFS: {
         fuse_statfs_out out{};
-        out.st.bsize = out.st.frsize = kFusePageBytes;  // a loop device discards in these
+        out.st.bsize = out.st.frsize = kFusePageBytes;  // a loop device's discard granularity
         return send_reply(head.unique, 0, bytes_of_message(out));
       }
       case FUSE_OPEN: {
@@ -147,7 +147,7 @@ class FuseFile {
   }
 
   void transfer(const fuse_in_header& head, Bytes body) {
-    // A write begins like a read.
+    // fuse_write_in begins with the same fields as fuse_read_in.
     const auto wanted = message_in<fuse_read_in>(body);
     const uint64_t left = disk_.size_bytes() - std::min(wanted.offset, disk_.size_bytes());
     const nbd::RequestHeader request{.cookie = head.unique,
@@ -161,7 +161,7 @@ class FuseFile {
     pass_on(nbd::Command::kWrite, request, body.subspan(sizeof(fuse_write_in), request.length));
   }
 
-  // Both read back as zeroes.
+  // Maps hole punching to trim, and range zeroing to write-zeroes. Both read back as zeroes.
   void deallocate(uint64_t unique, const fuse_fallocate_in& wanted) {
     const bool punches = (wanted.mode & FALLOC_FL_PUNCH_HOLE) != 0;
     const bool can =
@@ -216,7 +216,7 @@ class FuseFile {
   const NbdConnection& disk_;
   const UniqueFd fuse_;
   Mutex mutex_;
-  // By FUSE's number of the request.
+  // Keyed by the FUSE request id.
   std::unordered_map<uint64_t, nbd::RequestHeader> in_flight_ GUARDED_BY(mutex_);
   bool ended_ GUARDED_BY(mutex_) = false;
 };
@@ -224,7 +224,7 @@ class FuseFile {
 }  // namespace
 
 Status serve_as_file(const NbdConnection& disk, const std::string& path) {
-  // Memory that this process asks for must not wait for writes that go through it.
+  // This process's allocations must not wait for writeback that passes through it.
   (void)prctl(PR_SET_IO_FLUSHER, 1, 0, 0, 0);
   UniqueFd fuse(open("/dev/fuse", O_RDWR | O_CLOEXEC));
   if (!fuse.valid()) return errno_error(errno, "opening /dev/fuse");

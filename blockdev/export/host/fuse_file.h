@@ -1,8 +1,8 @@
 // Exposes an NBD export as a single FUSE file, to back a loop device.
 //
-// Requests are passed on as they come and answered in any order, so a volume sees the queue depth
-// of its users. Nothing is cached. nbdfuse cannot do this: it has a thread for each request under
-// way, ten at most, and version 1.14 aborts when they meet.
+// Requests are forwarded as they arrive and complete in any order, so a volume sees the queue depth
+// of its users. Nothing is cached. nbdfuse cannot do this: it needs a thread for each request in
+// flight, has ten at most, and version 1.14 aborts on concurrent requests.
 #pragma once
 
 #include <string>

@@ -28,7 +28,7 @@ using std::string_view_literals::operator""sv;
 struct Packing {
   std::string_view name;
   std::string_view ending;
-  size_t offset = 0;  // of the bytes by which it is known
+  size_t offset = 0;  // of its magic bytes
   std::string_view mark;
   std::string_view program;  // which unpacks it with -dc; empty: this is left to the user
 };
@@ -49,8 +49,8 @@ bool is_url(const std::string& source) {
   return source.starts_with("http://") || source.starts_with("https://");
 }
 
-// An image may be one of a volume that holds an archive, written to it as to a tape: so a file that
-// is said to be raw counts as packed only if its name says so too.
+// A raw volume may itself hold an archive, written to it as to a tape. So a file declared as raw
+// counts as an archive only if its extension matches too.
 const Packing* packing_of(std::string_view head, std::string_view name, bool as_it_looks) {
   for (const Packing& one : kPackings) {
     if (head.size() < one.offset || !head.substr(one.offset).starts_with(one.mark)) continue;
@@ -158,7 +158,7 @@ Result<ImageSource> ImageSource::open(const std::string& source, const std::stri
                   "60", "--output", out.path_, source},
                  data));
   } else {
-    // QEMU takes what stands before a colon for a protocol, unless there is a slash before it.
+    // QEMU parses the text before a colon as a protocol, unless it contains a slash.
     out.path_ = std::filesystem::absolute(source).string();
   }
   TRY(out.unpack(data, format == "auto"));
@@ -186,7 +186,7 @@ Status ImageSource::unpack(const std::string& data, bool as_it_looks) {
                                                  source_, packing->name));
   }
   TRY_ASSIGN(UnnamedFile file, scratch_file(data, "unpacked"));
-  // A small file may hold more than any disk has: the copy ends before the disk is full.
+  // A small file may expand without bound; run_copy() stops before the disk is full.
   const Status unpacked =
       run_copy({std::string(packing->program), "-dc", path_}, data, file.descriptor());
   if (!unpacked.ok()) {

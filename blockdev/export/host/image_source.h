@@ -31,10 +31,10 @@ class ImageSource {
   [[nodiscard]] Status examine(const std::string& format);
   [[nodiscard]] Status ask_qemu(const std::string& format);
 
-  std::string source_;  // as the user calls it
-  std::string name_;    // the same without a query, and without the ending of what was unpacked
+  std::string source_;  // as the user gave it
+  std::string name_;    // source_ without a URL query or compression suffix
   std::string path_;
-  std::optional<UnnamedFile> own_;  // of what was downloaded or unpacked
+  std::optional<UnnamedFile> own_;  // the downloaded or unpacked copy
   std::unique_ptr<image::ImageFile> file_;
   std::unique_ptr<image::DiskImage> disk_;  // of a VHD or VMDK; null: qemu-img reads it
   std::string format_;                      // as qemu-img calls it

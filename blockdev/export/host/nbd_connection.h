@@ -15,11 +15,11 @@ namespace strata::host {
 
 class NbdConnection {
  public:
-  // Does the handshake on a connected socket. A refusal comes with the server's own words.
+  // Does the handshake on a connected socket. A refusal carries the server's error message.
   [[nodiscard]] static Result<NbdConnection> open(UniqueFd socket, const std::string& export_name);
 
   [[nodiscard]] uint64_t size_bytes() const noexcept { return size_bytes_; }
-  // Of the transmission flags: nbd::kReadOnly, nbd::kSendTrim ...
+  // Tests a transmission flag, such as nbd::kReadOnly or nbd::kSendTrim.
   [[nodiscard]] bool has(uint16_t flag) const noexcept { return (flags_ & flag) != 0; }
 
   // All three give kClosed when the connection has ended.

@@ -68,7 +68,7 @@ Result<UnnamedFile> UnnamedFile::create(const std::string& folder, const std::st
                                         mode_t mode) {
   UniqueFd fd(open(folder.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, mode));
   if (fd.valid()) return UnnamedFile(std::move(fd), "");
-  // Kernels that do not know such files take it for a folder that somebody wants to write to.
+  // Kernels without O_TMPFILE see an attempt to open a folder for writing (EISDIR).
   if (errno != EOPNOTSUPP && errno != EISDIR && errno != EINVAL && errno != ENOENT) {
     return errno_error(errno, "making a file in " + folder);
   }

@@ -16,24 +16,24 @@ namespace strata::host {
 
 class UnnamedFile {
  public:
-  // An empty file on the filesystem of the folder. Filesystems that have no files without a name
-  // (FAT, NFS) get one called `otherwise` in that folder, which the destructor removes, and so do
-  // Ctrl-C and SIGTERM; one that SIGKILL left is replaced by the next.
+  // Creates an empty file on the folder's filesystem. Without O_TMPFILE (FAT, NFS) it is called
+  // `fallback_name` in that folder, and the destructor, Ctrl-C and SIGTERM remove it. A file left
+  // by SIGKILL is replaced next time.
   [[nodiscard]] static Result<UnnamedFile> create(const std::string& folder,
                                                   const std::string& otherwise, mode_t mode);
-  // What create() does where the filesystem has no files without a name.
+  // The fallback of create() for filesystems without O_TMPFILE.
   [[nodiscard]] static Result<UnnamedFile> of_name(const std::string& folder,
                                                    const std::string& otherwise, mode_t mode);
   ~UnnamedFile();
   UnnamedFile(UnnamedFile&& other) noexcept;
   UnnamedFile& operator=(UnnamedFile&&) = delete;
 
-  // Where this program and those that it runs find the file while this lives.
+  // A path by which this process and its children can open the file while this object lives.
   [[nodiscard]] std::string path() const;
   [[nodiscard]] int descriptor() const noexcept { return fd_.get(); }
-  // kTooLarge says what the filesystem can hold. For an empty file.
+  // Sets the size of an empty file. kTooLarge names the filesystem's limit.
   [[nodiscard]] Status set_size(uint64_t size_bytes);
-  // The user and group of that file, as far as this process may.
+  // Copies the owner and group of the file `other`, if permitted.
   void set_owner_of(const std::string& other) const;
   // Syncs the file and gives it that name, on the same filesystem. kAlreadyExists if the name is
   // taken.

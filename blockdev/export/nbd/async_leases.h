@@ -21,7 +21,7 @@ namespace strata::nbd {
 class AsyncLeases {
  public:
   using Lease = std::unique_ptr<device::ExportLease>;
-  // One lease that was asked for.
+  // The future result of acquire().
   class PendingLease {
    public:
     // nullopt while pending; then the result of lease_for(), once.
@@ -50,7 +50,7 @@ class AsyncLeases {
   // Releases a lease that is no longer needed, pending or not.
   void give_back(std::shared_ptr<PendingLease> wanted);
   void give_back(Lease lease);
-  // Call after the last ask(). Later calls of give_back() release synchronously.
+  // Call after the last acquire(). Later calls of give_back() release synchronously.
   void stop();
 
  private:

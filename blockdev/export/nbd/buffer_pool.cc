@@ -12,7 +12,7 @@
 namespace strata::nbd {
 namespace {
 
-// Parts of what may be out: what is kept for later, and what the arena of large buffers may take.
+// Idle buffers, and the arena of large buffers, may each take 1/kKeptDivisor of bytes_max.
 constexpr uint64_t kKeptDivisor = 8;
 
 }  // namespace

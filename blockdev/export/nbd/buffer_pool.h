@@ -94,7 +94,7 @@ class BufferPool {
     std::unique_ptr<std::byte, Free> memory{};
     bool tried = false;
     bool registered = false;
-    uint64_t used = 0;  // bytes of it that were ever given out; they stay of their class
+    uint64_t used = 0;  // bytes carved into buffers so far; a buffer keeps its size class
     std::array<std::vector<std::byte*>, kClasses> unused{};
 
     [[nodiscard]] bool holds(const std::byte* buffer) const noexcept {

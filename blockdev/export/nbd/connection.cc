@@ -55,10 +55,10 @@ Connection::Connection(ConnectionContext context, Listener arrival, uint64_t id)
       negotiation_(std::make_unique<Negotiation>(
           context.exports, arrival.tls, peer_of(socket_.get()), &context.uses,
           &context.async_leases, std::bind_front(&Connection::admit_writer, this))) {
-  // Replies must not wait for each other. On a Unix socket this fails, and is not needed.
+  // Send replies without Nagle's delay. On a Unix socket this fails, and is not needed.
   const int on = 1;
   (void)setsockopt(socket_.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-  // A peer that vanished without a word is noticed after two minutes.
+  // Keepalive detects a vanished peer after two minutes.
   constexpr int kKeepIdleSeconds = 60;
   constexpr int kKeepIntervalSeconds = 15;
   constexpr int kKeepProbes = 4;

@@ -48,8 +48,7 @@ namespace strata::nbd {
 
 class Connection;
 
-// Bytes of buffers that the connections of one thread hold, by export; an export that holds none
-// may be left in it.
+// Buffer bytes held by one thread's connections, by export. Entries of 0 bytes may remain.
 using ExportBytes = std::map<std::string, uint64_t, std::less<>>;
 
 // The connections that have something to do in this turn of the loop.
@@ -57,8 +56,8 @@ class PumpList {
  public:
   void add(Connection& connection) noexcept;
   [[nodiscard]] Connection* pop() noexcept;
-  // If several are listed, they start the requests that have come, and stay listed. True: one of
-  // them has replies to send.
+  // If several connections are listed, starts their received requests and leaves them listed. True
+  // if any of them has replies to send.
   [[nodiscard]] bool start_requests() noexcept;
 
  private:
@@ -73,8 +72,8 @@ struct ConnectionContext {
   device::ExportTable& exports;
   Instruments& instruments;
   const ServerOptions& options;
-  SteadyTime& next_due;   // when the thread looks at the connections' due times next
-  const SteadyTime& now;  // taken once a turn
+  SteadyTime& next_due;   // when the thread next checks for timeouts
+  const SteadyTime& now;  // sampled once per loop iteration
   bool& starved;          // a connection waits for buffers that others of the thread hold
   uint64_t& priority_id;  // a starved connection that gets buffers first; 0: none
   ExportConnections& uses;
@@ -91,11 +90,11 @@ class Connection {
 
   // Makes all progress that is possible without blocking.
   void pump() noexcept;
-  // The server stops: serves what the client has queued, and closes by the deadline.
+  // For server shutdown: serves the client's queued requests, and closes by the deadline.
   void stop(SteadyTime until) noexcept;
   // Shuts the socket down now; unsent replies are lost.
   void close(std::string_view why) noexcept;
-  // The kernel and the device hold nothing of it: it may be destroyed.
+  // Whether no kernel or device operation is pending, so that the connection may be destroyed.
   [[nodiscard]] bool finished() const noexcept;
   // When to check next for a handshake, stall or drain timeout.
   [[nodiscard]] SteadyTime due() const noexcept { return due_; }
@@ -116,7 +115,7 @@ class Connection {
     bool started = false;
     bool arrived = false;
   };
-  // While an export is being opened (async_leases.h), or a request waits for other connections.
+  // Used while an export is being opened (async_leases.h) or a request waits for other connections.
   static constexpr Duration kPollInterval = std::chrono::milliseconds(2);
   struct PollTimer : ring::Timer {
     Connection* connection = nullptr;
@@ -146,7 +145,7 @@ class Connection {
     std::array<std::byte, kReplyBytesMax> reply;
   };
 
-  // connection.cc: life and handshake
+  // connection.cc: lifecycle and handshake
   void take_completions() noexcept;
   void parse_received() noexcept;
   void on_received() noexcept;
@@ -168,7 +167,7 @@ class Connection {
   void starve() noexcept;
   void release_priority() noexcept;
 
-  // blockdev/export/nbd/connection_shutdown.cc: when this client, another one or the server leaves
+  // connection_shutdown.cc: hang-ups, server shutdown and write ordering
   void drain() noexcept;
   void pump_draining() noexcept;
   void stop_throttling() noexcept;
@@ -183,7 +182,7 @@ class Connection {
     return static_cast<size_t>(&slots_.back() - &slot) + 1;
   }
 
-  // blockdev/export/nbd/connection_tls.cc: with TLS between the connection and its socket
+  // connection_tls.cc: TLS
   void start_tls() noexcept;
   [[nodiscard]] bool pump_tls_handshake() noexcept;
   void receive_secure() noexcept;
@@ -193,7 +192,7 @@ class Connection {
   [[nodiscard]] bool send_output() noexcept;
   [[nodiscard]] bool sent_secure(size_t bytes) noexcept;
 
-  // transmission.cc: requests in
+  // transmission.cc: receiving requests
   void parse() noexcept;
   [[nodiscard]] bool take_payload() noexcept;
   [[nodiscard]] std::optional<RequestHeader> decode() const noexcept;
@@ -211,7 +210,7 @@ class Connection {
   void free_slot(Slot& slot) noexcept;
   void completed(Slot& slot, int32_t error) noexcept;
 
-  // blockdev/export/nbd/reply_encoding.cc: reply encoding
+  // reply_encoding.cc: encoding replies
   void reply_success(Slot& slot) noexcept;
   void reply_with_error(Slot& slot, uint32_t error, std::string_view problem) noexcept;
   void reply_with_device_error(Slot& slot, int32_t device_error) noexcept;
@@ -223,7 +222,7 @@ class Connection {
                                            size_t from, size_t bytes, bool hole) const noexcept;
   [[nodiscard]] bool split_read(Slot& slot) noexcept;
 
-  // blockdev/export/nbd/reply_sending.cc: sending replies
+  // reply_sending.cc: sending replies
   void push_reply(Slot& slot) noexcept;
   void on_sent() noexcept;
   void send_replies() noexcept;
@@ -237,7 +236,7 @@ class Connection {
   const uint64_t id_;
   State state_ = State::kHandshake;
   SteadyTime due_ = SteadyTime::max();
-  SteadyTime progress_{};  // when the client last took or gave bytes that it owed
+  SteadyTime progress_{};  // when the client last made progress in a transfer
   // When the server stops: until when requests are taken, and when the connection is closed.
   SteadyTime serve_until_ = SteadyTime::max();
   SteadyTime close_by_ = SteadyTime::max();
@@ -261,11 +260,11 @@ class Connection {
   Slot* ready_first_ = nullptr;
   Slot* ready_last_ = nullptr;
 
-  std::unique_ptr<TlsChannel> secure_;  // none: the bytes are plain
-  bool tls_failed_ = false;             // and is closed once the alert has left
+  std::unique_ptr<TlsChannel> secure_;  // null without TLS
+  bool tls_failed_ = false;             // close once the alert has been sent
   bool secure_waits_ = false;           // more plaintext is pending than fitted
-  bool ended_ = false;                  // the client said that it sends no more
-  Bytes sending_secure_;                // encrypted, on its way
+  bool ended_ = false;                  // the client sent close_notify
+  Bytes sending_secure_;                // ciphertext being sent
   std::unique_ptr<Negotiation> negotiation_;
   PollTimer poll_timer_;
   ByteVector handshake_out_;
@@ -276,11 +275,11 @@ class Connection {
   std::unique_ptr<ExportConnections::Use> use_;
   std::unique_ptr<WriteOrder::Writer> writer_;     // none: it cannot write, or writes no more
   std::optional<WriteOrder::Change> next_change_;  // of the first request without a slot
-  bool turn_known_ = false;  // the writer said kGo for all that has been received
-  bool waited_ = false;      // the last pump left requests waiting, and no reply has left since
-  bool probing_ = false;     // requests wait until a reply has left
+  bool turn_known_ = false;  // Writer::turn() returned kGo for all received requests
+  bool waited_ = false;      // the last pump left requests waiting; no reply was sent since
+  bool probing_ = false;     // requests wait until a reply has been sent
   uint64_t* export_bytes_ = nullptr;  // of its export on this thread
-  // The lease goes last: the queue must be gone before the device may be.
+  // Declared before the queue, which must be destroyed before the device is released.
   std::unique_ptr<device::ExportLease> lease_;
   bool async_lease_ = false;  // it is given back by async_leases
   std::unique_ptr<device::BlockQueue> queue_;

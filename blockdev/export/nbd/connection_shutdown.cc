@@ -14,8 +14,7 @@ namespace {
 constexpr Duration kHangupPollInterval = std::chrono::milliseconds(20);
 // Most waits for another connection last as long as one write.
 constexpr Duration kFirstOrderPoll = std::chrono::microseconds(100);
-// A server that stops serves a busy client until it pauses for kStopPause, for kStopServeMax at
-// most.
+// At shutdown, a busy client is served until it pauses for kStopPause, or for kStopServeMax in all.
 constexpr Duration kStopPause = std::chrono::milliseconds(250);
 constexpr Duration kStopServeMax = std::chrono::seconds(2);
 
@@ -112,8 +111,8 @@ bool Connection::has_turn(const RequestHeader& header, device::Op op) noexcept {
 
 void Connection::took_turn(const Slot& slot) noexcept {
   if (writer_ == nullptr) return;
-  // The client may have died while this request waited, and the others knew nothing of those behind
-  // it. The next reply will show.
+  // The client may have died while this request waited, and its later requests were not published
+  // to other writers. Hold them until the next reply shows whether it is alive.
   probing_ = waited_ && !discards_replies_ && writer_->overtaken();
   if (!next_change_) return;
   writer_->publish(change_index(slot), *next_change_);

@@ -8,7 +8,7 @@
 
 namespace strata::nbd {
 
-// What came with STARTTLS or after it was not protected: whoever sent it, it is dropped.
+// Drops any plaintext that followed STARTTLS: anyone could have injected it.
 void Connection::start_tls() noexcept {
   receive_begin_ = 0;
   receive_end_ = 0;
@@ -16,7 +16,7 @@ void Connection::start_tls() noexcept {
   handshake_state_ = Negotiation::State::kContinue;
 }
 
-// True once the connection is protected; else it waits for the socket, or is closed.
+// True once TLS is established. Otherwise the connection waits for the socket, or is closed.
 bool Connection::pump_tls_handshake() noexcept {
   if (!secure_->established() && !tls_failed_) {
     const Status status = secure_->handshake();
@@ -88,7 +88,7 @@ void Connection::send_secure() noexcept {
       const Result<size_t> taken =
           secure_->write({static_cast<const std::byte*>(part.iov_base), part.iov_len});
       if (!taken.ok()) return close("the TLS session broke");
-      // Full: the rest follows when what is encrypted has left.
+      // The output buffer is full: continue once it has been sent.
       if (*taken == 0) break;
       part.iov_base = static_cast<std::byte*>(part.iov_base) + *taken;
       part.iov_len -= *taken;
@@ -109,7 +109,7 @@ bool Connection::send_output() noexcept {
   return true;
 }
 
-// After `bytes` have left. True when all that was encrypted has.
+// Records that `bytes` were sent. True when no ciphertext remains.
 bool Connection::sent_secure(size_t bytes) noexcept {
   sending_secure_ = sending_secure_.subspan(bytes);
   if (sending_secure_.empty()) return true;

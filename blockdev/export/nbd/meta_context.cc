@@ -48,7 +48,7 @@ MetaContextParse parse_meta_context(Bytes data) noexcept {
     return refused_query(OptionReply::kErrorTooBig, "the export name is longer than 4096 bytes");
   }
   MetaContextQuery query{.export_name = *name, .any = *count > 0};
-  // Each query takes bytes of the option, whose length is bounded: the count need not be.
+  // The count needs no limit: each query consumes bytes of the option, whose length is bounded.
   for (uint32_t i = 0; i < *count; ++i) {
     const auto text = reader.text();
     if (!text) {

@@ -13,7 +13,7 @@ struct MetaContextQuery {
   std::string_view export_name{};
   bool any = false;         // there was at least one query
   bool allocation = false;  // base:allocation was named
-  bool base = false;        // "base:" was: all contexts of that namespace
+  bool base = false;        // "base:" was named: all contexts of that namespace
 };
 
 struct MetaContextParse {

@@ -34,7 +34,7 @@ std::string_view counted_as(std::string_view name, const device::ExportLease& le
 
 device::Capabilities capabilities_for(std::string_view name, device::ExportLease& lease) {
   device::Capabilities out = lease.device().capabilities();
-  // A second connection would end the first.
+  // Without a client id, a second exclusive connection would disconnect the first.
   const device::ExclusiveName asked = device::split_exclusive(name);
   if (asked.exclusive && asked.client_id.empty() && !out.read_only) out.multi_queue = false;
   return out;
@@ -60,7 +60,7 @@ Result<AsyncLeases::Lease> Negotiation::lease(std::string_view name) {
   return std::move(*there);
 }
 
-// Clients ask about an export before they choose it: it is not opened twice.
+// Clients query an export before they choose it. Keeping the lease avoids opening it twice.
 void Negotiation::keep(std::string_view name, AsyncLeases::Lease lease) {
   if (async_leases_ == nullptr || !exports_.may_wait(name)) return;
   if (kept_ != nullptr) async_leases_->give_back(std::move(kept_));
@@ -245,7 +245,7 @@ void Negotiation::on_extended_headers(ByteVector& out) {
   reply(out, OptionReply::kAck);
 }
 
-// LIST tells what there is, SET selects; a SET that fails has selected nothing.
+// LIST reports the available contexts, and SET selects them. A failed SET clears the selection.
 void Negotiation::on_meta_context(ByteVector& out) {
   const bool is_set = option_ == static_cast<uint32_t>(Option::kSetMetaContext);
   if (is_set) {
@@ -304,7 +304,7 @@ bool Negotiation::choose(std::string_view name, std::unique_ptr<device::ExportLe
   if (admit_ && !capabilities_.read_only) capabilities_.read_only = !admit_(use_->order(), name);
   lease_ = std::move(lease);
   export_name_ = name;
-  // Metadata was agreed on for one export, by its name.
+  // The metadata context applies only to the export name that it was negotiated for.
   if (context_export_ != export_name_) session_.allocation = false;
   return true;
 }
@@ -441,7 +441,7 @@ void Negotiation::reply_lease_error(ByteVector& out, const Error& error) const {
     log::info("nbd.export_unknown", {{"error", error.message}});
     return reply_error(out, OptionReply::kErrorUnknown, "no such export; LIST shows the names");
   }
-  // What is wrong with the volume is the operator's to know; the client learns that it is refused.
+  // The details go to the operator's log; the client learns only that it is refused.
   log::warning("nbd.export_refused", {{"error", error.to_string()}});
   const bool damaged = error.code == Code::kCorrupt || error.code == Code::kIo;
   reply_error(out, OptionReply::kErrorPolicy,

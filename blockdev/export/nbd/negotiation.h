@@ -48,8 +48,8 @@ enum class TlsMode : uint8_t {
 
 class Negotiation {
  public:
-  // Is asked once, when an export that can be written has been chosen by this name. False: the
-  // client gets it read-only.
+  // Called once, when the client has chosen a writable export by this name. False: the client gets
+  // it read-only.
   using AdmitWriter = std::function<bool(WriteOrder& order, std::string_view name)>;
 
   // client: as for ExportTable::lease_for(). uses: counts and limits each export's connections, and
@@ -80,21 +80,21 @@ class Negotiation {
   // Appends what must be sent to `out`. After kClosed: send it, then close.
   [[nodiscard]] Step consume(Bytes input, ByteVector& out);
 
-  // After kWait.
+  // After kWait: whether consume() can continue.
   [[nodiscard]] bool is_ready() const {
     return pending_lease_ == nullptr || pending_lease_->is_done();
   }
 
-  // The connection is protected from here on. Once, after kStartTls.
+  // Call once, after kStartTls, when the TLS handshake has succeeded.
   void tls_started() noexcept { protected_ = true; }
 
-  // Why the handshake ended; empty after a polite end. Points at static storage.
+  // Why the handshake ended; empty after an orderly end. Points at static storage.
   [[nodiscard]] std::string_view problem() const noexcept { return problem_; }
-  // The name that the chosen export was asked for by; empty for the only one.
+  // The export name that the client requested; empty for the default export.
   [[nodiscard]] std::string_view export_name() const noexcept { return export_name_; }
-  // What was agreed on. After kTransmission.
+  // The negotiated options. Valid after kTransmission.
   [[nodiscard]] const Session& session() const noexcept { return session_; }
-  // What the client was told that it may do. After kTransmission.
+  // The capabilities advertised to the client. Valid after kTransmission.
   [[nodiscard]] const device::Capabilities& capabilities() const noexcept { return capabilities_; }
   // The export that was chosen. Once, after kTransmission.
   [[nodiscard]] std::unique_ptr<device::ExportLease> take_lease() noexcept {
@@ -108,7 +108,7 @@ class Negotiation {
  private:
   enum class Expect { kClientFlags, kOptionHeader, kOptionData, kOversizedData };
 
-  // The export for this client. While it is waited for: kBusy, and the option is taken up again.
+  // Leases the export for this client. kBusy while that is pending; the option is then retried.
   [[nodiscard]] Result<AsyncLeases::Lease> lease(std::string_view name);
   // Caches the lease of an export that the client only queried.
   void keep(std::string_view name, AsyncLeases::Lease lease);
@@ -142,13 +142,13 @@ class Negotiation {
   ExportConnections* const uses_;
   AsyncLeases* const async_leases_;
   const AdmitWriter admit_;
-  std::shared_ptr<AsyncLeases::PendingLease> pending_lease_;  // what is waited for
-  std::string kept_name_;                                     // what was waited for already
+  std::shared_ptr<AsyncLeases::PendingLease> pending_lease_;  // being acquired
+  std::string kept_name_;                                     // the export name of kept_
   AsyncLeases::Lease kept_;
   std::unique_ptr<ExportConnections::Use> use_;
   const std::string client_;
   Expect expect_ = Expect::kClientFlags;
-  ByteVector pending_;  // what has come of the message that is expected
+  ByteVector pending_;  // the bytes received so far of the current message
   size_t expected_bytes_ = 4;
   uint32_t option_ = 0;
   uint32_t options_ = 0;

@@ -138,7 +138,7 @@ struct RequestHeader {
   uint64_t length = 0;
 };
 
-// Nothing if the magic is wrong: the stream has lost its frame and must be closed.
+// nullopt if the magic is wrong: framing is lost, and the connection must be closed.
 [[nodiscard]] inline std::optional<RequestHeader> decode_request(
     std::span<const std::byte, kRequestBytes> from) noexcept {
   if (load_big<uint32_t>(from.data()) != kRequestMagic) return std::nullopt;

@@ -110,8 +110,8 @@ void QueueThread::run() {
 }
 
 void QueueThread::pump() {
-  // The disk gets its work first. Every send wakes a client, which may take this thread's core, and
-  // the kernel holds back the writes of a submission until it has made all sends of it.
+  // Submit disk requests first. Every send wakes a client, which may take this thread's core, and
+  // the kernel holds back a submission's writes until it has made all its sends.
   if (pumps_.start_requests()) ring_->submit();
   while (Connection* connection = pumps_.pop()) {
     connection->pump();
@@ -119,7 +119,7 @@ void QueueThread::pump() {
   }
 }
 
-// What one connection gave back may be what another waits for.
+// Retries connections that wait for buffers, since others may have released some.
 void QueueThread::retry_starved() {
   if (std::exchange(starved_, false)) {
     for (const auto& connection : connections_) pumps_.add(*connection);

@@ -62,7 +62,7 @@ class QueueThread {
   struct Accept : ring::Operation {
     QueueThread* thread = nullptr;
     Listener listener;
-    UniqueFd arrived;  // waits for descriptors
+    UniqueFd arrived;  // accepted, but waiting for the descriptor budget
     bool started = false;
   };
 
@@ -102,7 +102,7 @@ class QueueThread {
   std::vector<Listener> arrivals_ GUARDED_BY(mutex_);
   std::vector<std::string> ended_ GUARDED_BY(mutex_);  // exports whose connections are closed
   std::optional<Deadline> stop_ GUARDED_BY(mutex_);
-  std::atomic<bool> inbox_pending_{false};  // set after any of them
+  std::atomic<bool> inbox_pending_{false};  // set after any of the above changes
   std::thread thread_;
 };
 

@@ -9,12 +9,12 @@
 namespace strata::nbd {
 namespace {
 
-// Zeroes are looked for in pieces of this size; a run of them leaves as a hole of a few bytes.
+// Granularity of zero detection. A run of zeroes is sent as a hole chunk of a few bytes.
 constexpr size_t kHoleBytes = 4096;
 constexpr size_t kChunkHeaderBytesMax = kExtendedReplyBytes + 12;
 
 bool is_zero(Bytes bytes) noexcept {
-  // Data mostly differs from zero at once.
+  // Fast path: non-zero data usually shows in the first bytes.
   std::byte first{};
   constexpr size_t kWord = 8;
   const size_t head = std::min(bytes.size(), kWord);
@@ -24,7 +24,7 @@ bool is_zero(Bytes bytes) noexcept {
          std::memcmp(bytes.data(), bytes.data() + kWord, bytes.size() - kWord) == 0;
 }
 
-// The length of the run at the front: pieces that are all zero, or none of them.
+// The length of the leading run of pieces that are all zero, or all non-zero.
 size_t run_of(Bytes bytes, bool& zero) noexcept {
   zero = is_zero(bytes.first(std::min(bytes.size(), kHoleBytes)));
   size_t length = kHoleBytes;
@@ -60,7 +60,7 @@ void Connection::reply_success(Slot& slot) noexcept {
     slot.reply_bytes = static_cast<uint32_t>(encode_chunk(
         slot.reply.data(), true, kChunkDone, Chunk::kNone, slot.cookie, slot.offset, 0));
   } else {
-    // Shorter than a chunk, and allowed for all that returns no data.
+    // A simple reply is shorter than a chunk, and allowed for every command that returns no data.
     encode_simple_reply(std::span(slot.reply).first<kSimpleReplyBytes>(), 0, slot.cookie);
   }
   slot.body_bytes = 0;
@@ -78,7 +78,7 @@ void Connection::reply_with_device_error(Slot& slot, int32_t device_error) noexc
   encode_error(slot, error, problem_of(error), has_offset ? &slot.error_offset : nullptr);
 }
 
-// Chunk: error (32), length of the text (16), the text, and where it was (64) if that is known.
+// Chunk: error (32), length of the text (16), the text, and the error's offset (64) if known.
 void Connection::encode_error(Slot& slot, uint32_t error, std::string_view problem,
                               const uint64_t* error_offset) noexcept {
   slot.body_bytes = 0;
@@ -188,7 +188,7 @@ void Connection::reply_to_block_status(Slot& slot) noexcept {
       store_big(to + 8, uint64_t{state});
       to += 16;
     } else {
-      // A request's length has 32 bits here, and so has each part of it.
+      // Without extended headers a request's length fits in 32 bits, so each extent's does too.
       store_big(to, static_cast<uint32_t>(extent.length));
       store_big(to + 4, state);
       to += 8;

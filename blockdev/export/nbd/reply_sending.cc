@@ -8,7 +8,7 @@
 namespace strata::nbd {
 namespace {
 
-// Parts of one send; the kernel takes no more (UIO_MAXIOV).
+// The kernel's limit on iovecs per send (UIO_MAXIOV).
 constexpr size_t kPartsMax = IOV_MAX;
 
 }  // namespace
@@ -19,7 +19,7 @@ void Connection::push_reply(Slot& slot) noexcept {
   ready_last_ = &slot;
 }
 
-// All replies that are ready leave in one send; those that become ready meanwhile in the next.
+// Sends all ready replies at once. Those that become ready meanwhile go in the next send.
 void Connection::send_replies() noexcept {
   if (send_op_.started || ready_first_ == nullptr) return;
   if (discards_replies_) {

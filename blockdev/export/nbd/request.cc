@@ -140,8 +140,8 @@ Validation validate(const RequestHeader& header, uint64_t size_bytes,
   if (command == Command::kDisconnect) return {.disconnect = true};
   Validation validation = validate_command(header, size_bytes, capabilities, session);
   validation.op = operation(command);
-  // With extended headers any command may say that a payload follows; it is taken off the stream
-  // even where it means nothing. A write has one, said or not.
+  // With extended headers any command may flag a payload, which is consumed even if the command has
+  // no use for it. A write always has one, flagged or not.
   const bool says_payload = session.extended && (header.flags & kFlagPayload) != 0;
   if (command == Command::kWrite || says_payload) validation.payload_bytes = header.length;
   if ((header.flags & ~flags_allowed(command, capabilities, session)) != 0) {
@@ -154,7 +154,7 @@ Validation validate(const RequestHeader& header, uint64_t size_bytes,
 
 Validation validate_status_payload(RequestHeader& header, Bytes payload,
                                    uint64_t size_bytes) noexcept {
-  // The length of the effect (64), then numbers of contexts (32 each). There is one to name.
+  // Payload: effect length (64), then context ids (32 each). This server has only one context.
   if (payload.size() != kStatusPayloadMax ||
       load_big<uint32_t>(payload.data() + sizeof(uint64_t)) != kAllocationContextId) {
     return refused(kErrorInvalid, "the payload must name a context that was agreed on");

@@ -9,7 +9,7 @@
 
 namespace strata::nbd {
 
-// The export's transmission flags as the handshake tells them.
+// The transmission flags that the handshake advertises for the export.
 [[nodiscard]] uint16_t transmission_flags(const device::Capabilities& capabilities,
                                           const Session& session) noexcept;
 
@@ -19,7 +19,7 @@ struct Validation {
   bool past_end = false;              // refused because the range does not lie inside the device
   uint64_t payload_bytes = 0;         // that follow the header, to receive or, if refused, to drain
   bool disconnect = false;            // NBD_CMD_DISC; it gets no reply
-  bool status_payload = false;        // the payload says what a block status is about
+  bool status_payload = false;        // a block status whose length is in its payload
   device::Op op = device::Op::kRead;  // if error is 0
 };
 

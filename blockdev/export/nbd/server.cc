@@ -112,7 +112,7 @@ void Server::stop(Deadline deadline) {
   if (std::exchange(impl_->stopped, true)) return;
   for (const auto& thread : impl_->threads) thread->request_stop(deadline);
   for (const auto& thread : impl_->threads) thread->join();
-  // The metrics gauge keeps what is shared; the exports may be gone by then.
+  // The metrics gauge keeps ServerShared alive, possibly longer than the export table.
   impl_->shared->async_leases.stop();
 }
 

@@ -42,7 +42,7 @@ struct ServerOptions {
   // Bytes of request buffers of all connections together, shared equally by the threads, each of
   // which gets at least 32 MiB. A connection has a fair share of its thread's; see buffer_pool.h.
   uint64_t memory_bytes_max = uint64_t{1024} * 1024 * 1024;
-  // The same for the connections of one export; 0: only the limit of all.
+  // The same for the connections of one export; 0: only the global limit applies.
   uint64_t export_bytes_max = 0;
   // How long a client may take to go on with a payload it began, or to read more of its replies.
   Duration stall_time = std::chrono::seconds(60);
@@ -73,9 +73,8 @@ class Server {
   // Stops accepting, serves received requests until the deadline, then closes every connection.
   // Overruns the deadline only while the disk still holds requests, which cannot be cancelled.
   void stop(Deadline deadline);
-  // Closes the connections that use the export of this name (ExportLease::name), or asked for it
-  // by this name, now; replies in flight are lost. It does not wait for that. An empty name: of
-  // every export.
+  // Closes the connections whose export has this name (ExportLease::name) or was requested by it;
+  // replies in flight are lost. Does not wait. An empty name matches every export.
   void disconnect(const std::string& export_name);
   [[nodiscard]] uint32_t connections() const noexcept;
 

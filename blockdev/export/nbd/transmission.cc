@@ -130,8 +130,8 @@ bool Connection::refuse(const RequestHeader& header, const Validation& validatio
   return true;
 }
 
-// Clients send a payload whole before they read: one that is answered in the middle of it may give
-// up the connection.
+// Replies only after the payload is drained: clients send a whole payload before they read, and may
+// drop the connection if the reply comes early.
 void Connection::refuse_slot(Slot& slot, const RequestHeader& header,
                              const Validation& validation) noexcept {
   record_refusal(header, validation);

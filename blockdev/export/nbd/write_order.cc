@@ -23,8 +23,8 @@ bool is_unix_socket(int socket) noexcept {
 }  // namespace
 
 struct WriteOrder::Member {
-  // A reader may see parts of two changes. Then the first has ended, and the second is not earlier
-  // than the reader's own, so either result is right.
+  // A torn read may mix two changes. Then the first has ended, and the second is not earlier than
+  // the reader's own, so either result is right.
   struct ChangeSlot {
     std::atomic<uint64_t> offset{0};
     std::atomic<uint64_t> end{0};  // 0: empty
@@ -51,7 +51,7 @@ struct WriteOrder::Member {
   [[nodiscard]] bool is_same_client(const Claim& other) const noexcept {
     return !claim.client_id.empty() && claim.client_id == other.client_id;
   }
-  // The end of a dead client's handshake may come late too, and must not end its successor.
+  // A dead client's handshake may also finish late, and must not disconnect its successor.
   [[nodiscard]] bool keeps_out(const Claim& other) const noexcept {
     return claim.exclusive && (!other.exclusive || other.connection < claim.connection) &&
            !is_same_client(other) && is_connected();
@@ -82,7 +82,8 @@ Result<std::unique_ptr<WriteOrder::Writer>> WriteOrder::join(int socket, size_t 
   }
   for (const auto& other : members_) {
     if (!member->claim.exclusive || other->is_same_client(member->claim)) continue;
-    // One that has hung up keeps its requests. It loses only replies, which it may never read.
+    // A client that has hung up still has its requests run. It loses only replies, which it may
+    // never read.
     if (other->is_connected()) {
       log::warning("nbd.taken_over",
                    {{"connection", other->claim.connection}, {"by", member->claim.connection}});
@@ -128,7 +129,7 @@ WriteOrder::Admission WriteOrder::Writer::turn() noexcept {
     hung_up_ = true;
     if ((event.events & EPOLLHUP) != 0 && overtaken()) return Admission::kDrop;
   }
-  // Several that have hung up finish in the order in which they came.
+  // Connections that have hung up finish in the order in which they joined.
   return first == self_->number ? Admission::kGo : Admission::kWait;
 }
 
@@ -137,9 +138,9 @@ bool WriteOrder::Writer::admit(const Change& change) noexcept {
   for (const auto& other : others_) {
     if (!other->overtaken.load()) {
       other->overtaken.store(true);
-      admitted = false;  // it may have been reset since turn(), and gone on without the mark
+      admitted = false;  // it may have been reset since turn(), and missed the flag
     }
-    // One that has hung up cannot wait for the others: they wait for it.
+    // A connection that has hung up must not wait for the others: they wait for it (rule 1).
     if (!hung_up_ && other->holds_back(change)) admitted = false;
   }
   return admitted;

@@ -68,7 +68,7 @@ class WriteOrder {
 
     // Rules 1 and 3, for all requests that have been received so far.
     [[nodiscard]] Admission turn() noexcept;
-    // Rule 2, after turn() said kGo. False: ask both again later.
+    // Applies rule 2, after turn() returned kGo. False: call both again later.
     [[nodiscard]] bool admit(const Change& change) noexcept;
     // Publishes a change to the other writers until its slot is cleared. Low slots are cheaper.
     void publish(size_t slot, const Change& change) noexcept;
@@ -80,9 +80,9 @@ class WriteOrder {
     WriteOrder& order_;
     const std::shared_ptr<Member> self_;
     const int socket_;
-    const int hangups_;  // the order's, which stays the same once it is made
+    const int hangups_;  // WriteOrder's epoll descriptor, which never changes
     bool hung_up_ = false;
-    uint64_t generation_ = 0;                      // of the next two
+    uint64_t generation_ = 0;                      // when the next two were refreshed
     std::vector<std::shared_ptr<Member>> others_;  // those over TCP
     std::vector<epoll_event> events_;              // one for each member
   };

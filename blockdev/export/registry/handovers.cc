@@ -12,11 +12,11 @@
 namespace strata::exports {
 namespace {
 
-// For closed connections to give their leases back. A client that comes sooner is still safe: it
-// waits for their requests in flight (nbd::WriteOrder), or gets the volume read-only.
+// How long to wait for closed connections to release their leases. A client that comes sooner is
+// still safe: it waits for their requests (nbd::WriteOrder), or gets the volume read-only.
 constexpr std::chrono::seconds kLeaseReturnTime{5};
 
-// Whether a client of this server writes. VolumeInfo::writer may also name one of another server.
+// Whether the writer is a client of this server. VolumeInfo::writer may also name a peer's client.
 bool is_written_here(const Result<volume::VolumeInfo>& info) {
   return info.ok() && info->clients != 0 && !info->writer.empty();
 }

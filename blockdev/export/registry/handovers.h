@@ -47,9 +47,9 @@ class Handovers {
   // reserved: the volume is reserved for an instance, whose address then decides.
   [[nodiscard]] bool refuses(std::string_view volume, std::string_view client, bool reserved) const;
 
-  // The volume's instance has this address now. Closes its connections if another address writes,
-  // or if the instance had another address before (moved), and waits for them. A volume that is
-  // attached on this host is left alone.
+  // Applies the new address of the volume's instance. If another address is writing, or the
+  // instance's address changed (`moved`), closes the volume's connections and waits for them. A
+  // volume that is attached on this host is left alone.
   [[nodiscard]] Status follow_address(const std::string& volume, const std::string& client,
                                       bool moved);
 
@@ -61,7 +61,7 @@ class Handovers {
   std::function<void(const std::string&)> disconnect_;
   mutable Mutex mutex_;
   std::multiset<std::string, std::less<>> refused_ GUARDED_BY(mutex_);
-  std::map<std::string, std::string, std::less<>> forced_ GUARDED_BY(mutex_);  // the client of each
+  std::map<std::string, std::string, std::less<>> forced_ GUARDED_BY(mutex_);  // volume -> client
 };
 
 }  // namespace strata::exports

@@ -11,7 +11,7 @@ namespace strata::exports {
 namespace {
 
 constexpr std::string_view kVolumeIdPrefix = "vol-";
-// An id that is shorter could be several volumes'.
+// A shorter id could match several volumes.
 constexpr size_t kVolumeIdDigits = 17;
 
 }  // namespace

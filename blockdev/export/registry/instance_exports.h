@@ -14,7 +14,7 @@ namespace strata::exports {
 
 class InstanceExports final : public device::ExportTable {
  public:
-  // All outlive this. others: with the catalogue's volumes among them.
+  // The arguments must outlive this. others: the wrapped table, including the catalogue's volumes.
   InstanceExports(device::ExportTable& others, const volume::Catalog& volumes, Instances& instances)
       : others_(others), volumes_(volumes), instances_(instances) {}
   [[nodiscard]] std::vector<device::ExportInfo> exports() const override {
@@ -32,7 +32,7 @@ class InstanceExports final : public device::ExportTable {
     bool is_local = false;  // only this server has it
   };
   [[nodiscard]] Resolved resolve(std::string_view name) const;
-  // Whether another server may just have made or attached it.
+  // Whether a peer may just have created or attached the volume.
   [[nodiscard]] bool may_be_stale(const Resolved& asked) const;
   [[nodiscard]] Status check_admitted(const Resolved& asked, std::string_view client);
 

@@ -37,7 +37,7 @@ enum class InstanceState : uint8_t { kPending, kRunning, kStopped, kShuttingDown
 // Attributes of an instance created by RunInstances. Volumes attach to it, but no machine runs.
 struct Launch {
   std::string reservation;  // "r-...", the same for all of one call
-  uint64_t index = 0;       // among those
+  uint64_t index = 0;       // the launch index within that call
   std::string image;
   std::string type;
   std::string architecture;
@@ -45,7 +45,7 @@ struct Launch {
   std::string key_name;
   std::string subnet;
   std::string token;    // ClientToken; empty: none
-  std::string request;  // digest of what was asked with it
+  std::string request;  // digest of the request that used the token
   std::string zone;     // "us-east-1b"
   InstanceState state = InstanceState::kPending;
   int64_t changed_ms = 0;  // when it got that state
@@ -74,12 +74,12 @@ struct Reservation {
   std::string device;  // as the instance calls it
   int64_t since_ms = 0;
   bool ends_with_instance = false;
-  bool read_only = false;  // of a host
-  // Of several servers: the one whose data folder has the volume; empty: it is in the cluster.
+  bool read_only = false;  // for attachments to a host
+  // With peers: the server whose data folder has the volume; empty if it is in the cluster.
   std::string server = {};
 };
 
-// The machine of one of several servers that share the list.
+// The host machine of a server that shares the list with peers.
 struct Host {
   std::string server;  // its id
   std::string name;
@@ -111,9 +111,9 @@ struct InstanceList {
   std::vector<Reservation> reservations;
   // The rest is empty unless servers share the list.
   uint64_t revision = 0;    // counts its changes
-  std::vector<Host> hosts;  // in the order of their coming
+  std::vector<Host> hosts;  // in order of registration
   std::vector<HostOrder> orders;
-  std::vector<std::string> merged;  // servers whose own lists are in this one, and still there
+  std::vector<std::string> merged;  // servers whose local list is merged but not yet deleted
 };
 
 // kTooLarge if the result would be too large to read back.

@@ -72,7 +72,7 @@ Result<Instance> Instances::add(const std::string& account, const std::string& n
     return Error(Code::kInvalidArgument, "the address of an instance is an IPv4 or IPv6 address");
   }
   Instance out;
-  std::string before;  // its address
+  std::string before;  // the instance's previous address
   const auto enter = [&](InstanceList& list) -> Status {
     const auto there = std::ranges::find_if(list.instances, [&](const Instance& one) {
       return one.account == account && one.name == name && !one.is_terminated();
@@ -115,7 +115,7 @@ Result<bool> Instances::has_volume(const Reservation& one, const InstanceList& l
   };
   if (is_known()) return true;
   if (!is_shared()) return false;
-  // Without RBD this server cannot tell.
+  // Without RBD this server cannot check cluster volumes, so it assumes that they exist.
   if (volumes.cluster() == nullptr) return one.server.empty();
   TRY(volumes.catch_up());
   return is_known();

@@ -2,7 +2,7 @@
 // reserved for each (instance_list.h).
 //
 // A machine registers under its name, and then uses its volumes over NBD or vhost-user. The server
-// only keeps others off: see instance_exports.h. A change is durable when its method returns.
+// only refuses other machines: see instance_exports.h. A change is durable when its method returns.
 //
 // A server with drives has the list in DATA/instances.json. Servers that share a store have it
 // there as one object, which changes by compare-and-swap: edits may run several times, and readers
@@ -51,7 +51,7 @@ class Instances {
   [[nodiscard]] bool is_shared() const noexcept { return store_.shared; }
   // Learns what other servers have changed.
   [[nodiscard]] Status refresh();
-  // Puts the file's list into the store, for servers that are to share a copy of that.
+  // Copies the local list into the object store, for servers that will share a copy of the store.
   [[nodiscard]] Status copy_to_store();
   // Used by a migration: while set, changes fail with kBusy.
   void refuse_changes(bool refuse) noexcept { refuses_changes_ = refuse; }
@@ -67,22 +67,22 @@ class Instances {
   // Adds all instances or none, evicting terminated ones if needed. If their token was used before,
   // adds none and returns the earlier instances. Sorted by launch index.
   [[nodiscard]] Result<std::vector<Instance>> add_launched(const std::vector<Instance>& launched);
-  // kNotFound. The edit's error changes nothing.
+  // Edits one instance; kNotFound if it does not exist. If `edit` fails, nothing changes.
   [[nodiscard]] Status change(const std::string& id,
                               const std::function<Status(Instance& instance)>& edit);
-  // By id. terminated_too: with those that were terminated in the last hour.
+  // Sorted by id. terminated_too: includes instances terminated in the last hour.
   [[nodiscard]] std::vector<Instance> list(bool terminated_too = false) const;
 
   // Reserves the volume for the instance or host. kConflict if it is reserved for one already;
   // kAlreadyExists if the instance has a device of that name.
   [[nodiscard]] Status reserve(const Reservation& wanted);
-  // instance: only if it is reserved for that one; empty: for whichever.
+  // Ends the volume's reservation. If `instance` is given, only a reservation for that instance.
   [[nodiscard]] Status release(const std::string& volume, const std::string& instance = {});
   // Sets whether that volume ends with that instance; kNotFound if it is not reserved for it.
   [[nodiscard]] Status amend(const Reservation& wanted);
   [[nodiscard]] std::vector<Reservation> reservations() const;
   [[nodiscard]] std::optional<Reservation> reservation(std::string_view volume) const;
-  // Whether it is for this server's host, which knows better what is attached to it.
+  // Whether the reservation is for this server's host, whose own attachment state takes precedence.
   [[nodiscard]] bool is_for_this_host(const Reservation& one) const;
   // False for a reservation whose volume no longer exists.
   [[nodiscard]] Result<bool> has_volume(const Reservation& one, const InstanceList& list,
@@ -95,7 +95,7 @@ class Instances {
   [[nodiscard]] Handovers& handovers() noexcept { return handovers_; }
 
   [[nodiscard]] std::shared_ptr<const InstanceList> now() const;
-  // Any change. The edit's error changes nothing.
+  // Applies an arbitrary edit to the list. If the edit fails, nothing changes.
   using Edit = std::function<Status(InstanceList& list)>;
   [[nodiscard]] Status update(const Edit& edit);
 
@@ -108,17 +108,17 @@ class Instances {
         random_(random),
         store_(std::move(store)) {}
   [[nodiscard]] bool is_forgotten(const Instance& one) const;
-  // kTooLarge if the list cannot have so many more.
+  // kTooLarge if the list cannot hold `more` further instances.
   [[nodiscard]] Status ensure_capacity(InstanceList& list, size_t more) const;
 
   // instances_storage.cc
   [[nodiscard]] Status load();
   void take_from_store();
-  // The shared list, with the file's in it. stored: null if there is no object yet.
+  // The shared list, merged with the local file's. stored: null if there is no object yet.
   [[nodiscard]] Result<InstanceList> shared_list(const ByteVector* stored) const;
   [[nodiscard]] Status update_shared(const Edit& edit) REQUIRES(changing_);
   [[nodiscard]] bool has_file_to_share() const;
-  // Once the shared list has what the file had.
+  // Removes the local file, once the shared list includes its contents.
   void retire_file() REQUIRES(changing_);
   void remember(InstanceList list);
 

@@ -41,7 +41,7 @@ Result<std::unique_ptr<Instances>> Instances::open(io::FileSystem& files, const 
                                              self->path_, loaded.error().message));
   }
   if (!self->is_shared()) return self;
-  // With a full pool the file's list counts all the same, and the next change takes it along.
+  // If the pool is full, the local list still applies, and the next change shares it.
   Status shared = self->refresh();
   if (shared.ok() && self->has_file_to_share()) {
     shared = self->update([](InstanceList&) { return Status(); });
@@ -64,7 +64,8 @@ Status Instances::load() {
   return {};
 }
 
-// The drives may have been filled from a cluster. Volumes are served without them.
+// Adopts a list that a migration from a cluster left in the store. A failure is not fatal: volumes
+// are served without the drives.
 void Instances::take_from_store() {
   const auto bytes = store_.backend->get(kInstancesName, kInstanceListBytesMax);
   if (!bytes.ok() && bytes.error().code == Code::kNotFound) return;
@@ -97,7 +98,7 @@ std::shared_ptr<const InstanceList> Instances::now() const {
   return list_;
 }
 
-// Of two reads, the older one may end last.
+// Caches the list unless it is stale: concurrent reads may finish out of order.
 void Instances::remember(InstanceList list) {
   const MutexLock lock(mutex_);
   if (list.revision >= list_->revision) list_ = std::make_shared<InstanceList>(std::move(list));

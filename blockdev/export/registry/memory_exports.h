@@ -20,8 +20,8 @@ struct MemoryVolume {
 
 class MemoryExports final : public device::ExportTable {
  public:
-  // `others` outlives this; what it has comes first. kInvalidArgument for a name or size that no
-  // volume can have, kAlreadyExists for a name that is taken, kNoSpace if there is no such memory.
+  // `others` outlives this, and its exports come first. kInvalidArgument for an invalid volume name
+  // or size, kAlreadyExists for a name that is taken, kNoSpace if the memory is not available.
   [[nodiscard]] static Result<std::unique_ptr<MemoryExports>> create(
       device::ExportTable& others, const std::vector<MemoryVolume>& specs);
 
@@ -32,14 +32,14 @@ class MemoryExports final : public device::ExportTable {
   [[nodiscard]] bool may_wait(std::string_view name) const override {
     return others_.may_wait(name);
   }
-  // All are full of zeroes again. kConflict while one has a client.
+  // Zeroes all RAM disks. kConflict while any has a client.
   [[nodiscard]] Status zero();
 
  private:
   explicit MemoryExports(device::ExportTable& others) : others_(others) {}
   device::ExportTable& others_;
   std::map<std::string, std::unique_ptr<device::MemoryDevice>, std::less<>> devices_;
-  // Each lease has a copy.
+  // Each lease holds a copy, so the use count shows whether there are clients.
   const std::shared_ptr<const bool> leased_ = std::make_shared<const bool>(true);
 };
 

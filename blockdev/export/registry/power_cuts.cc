@@ -14,9 +14,9 @@
 namespace strata::exports {
 namespace {
 
-// For the disk to finish the writes that are in flight.
+// How long to wait for the disk to finish in-flight writes.
 constexpr std::chrono::seconds kSettleTime{60};
-// For closed connections to give the volume back.
+// How long to wait for closed connections to release the volume.
 constexpr std::chrono::seconds kHangUpTime{2};
 
 }  // namespace
@@ -39,8 +39,8 @@ struct PowerCuts::Cut {
   }
 
   std::shared_ptr<layers::PowerSwitch> power;
-  std::vector<volume::PowerCutLease> holds;  // the thread's
-  std::vector<VolumeCut> volumes;            // the thread's
+  std::vector<volume::PowerCutLease> holds;  // owned by the thread
+  std::vector<VolumeCut> volumes;            // owned by the thread
   mutable Mutex mutex;
   CutRecord record GUARDED_BY(mutex);
   Mutex joining;

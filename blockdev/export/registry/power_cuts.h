@@ -24,7 +24,7 @@ struct CutRequest {
 struct VolumeCut {
   std::string name;
   layers::CutReport report = {};
-  std::string problem = {};                   // why not everything was taken back; empty: it was
+  std::string problem = {};                   // why the rollback is incomplete; empty on success
   std::vector<std::string> attachments = {};  // that were cut off, as VolumeInfo has them
 };
 
@@ -56,7 +56,7 @@ class PowerCuts {
   [[nodiscard]] Result<CutRecord> cut(const CutRequest& request);
   // The volume's latest cut; kNotFound if it has had none.
   [[nodiscard]] Result<CutRecord> latest(const std::string& volume) const;
-  // Cancels the volume's armed cut, for all volumes of it. One that is in progress is waited for.
+  // Cancels the volume's armed cut, on all volumes that it covers. Waits for a cut in progress.
   void cancel(const std::string& volume);
   void cancel_all();
 

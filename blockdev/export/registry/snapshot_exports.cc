@@ -40,7 +40,7 @@ Result<std::unique_ptr<device::ExportLease>> SnapshotExports::lease_for(std::str
   return snapshots_.lease(std::string(name));
 }
 
-// Whether a name that begins as a snapshot's is a form of the name of the volume "snap".
+// Whether a name that begins with "snap:" refers to the volume "snap" with a suffix.
 bool SnapshotExports::is_volume(std::string_view name) const {
   const auto parsed = volume::parse_export_name(name);
   if (!parsed) return false;

@@ -20,7 +20,7 @@ class SnapshotExports final : public device::ExportTable {
       : volumes_(volumes), snapshots_(snapshots) {}
   [[nodiscard]] std::vector<device::ExportInfo> exports() const override;
   [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> lease(std::string_view name) override;
-  // Snapshots are read-only for everybody; who a client is matters to volumes.
+  // `client` matters only for volumes: snapshots are read-only for everybody.
   [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> lease_for(
       std::string_view name, std::string_view client) override;
   [[nodiscard]] bool may_wait(std::string_view name) const override {

@@ -15,7 +15,7 @@ namespace strata::exports {
 namespace {
 
 constexpr uint32_t kQueuesByItself = 4;
-// For all devices together: the end of the last server is noticed within milliseconds.
+// Timeout for recovering all devices. The kernel notices a server's exit within milliseconds.
 constexpr std::chrono::seconds kRecoveryTime{15};
 
 uint16_t queues_for(uint32_t wanted) {
@@ -82,8 +82,7 @@ Result<bool> UblkDevices::recover(Entry& entry, Deadline deadline) {
   const UblkRecord& record = entry.record;
   TRY_ASSIGN(const bool there, ublk::Device::exists(*driver_, record.number, record.identity));
   if (!there) return false;
-  // A volume that is gone leaves its device waiting: what the kernel holds of it may be the last
-  // copy.
+  // If the volume is gone, its device is left waiting: the kernel may hold the last copy of data.
   TRY_ASSIGN(auto held, lease(record));
   auto device = ublk::Device::recover(*driver_, record.number, record.identity, std::move(held),
                                       instruments_, deadline);
@@ -123,7 +122,7 @@ void UblkDevices::stop() {
   const auto ends = [](const std::unique_ptr<Entry>& entry) {
     const std::unique_ptr<ublk::Device> device = std::move(entry->device);
     if (device == nullptr || device->recoverable()) return false;
-    // In use or not: it would end with this process in any case.
+    // Force the removal: the device would end with this process anyway.
     const Status done = device->end(true);
     if (!done.ok()) {
       log::error("ublk.not_ended",

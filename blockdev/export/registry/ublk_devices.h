@@ -25,7 +25,7 @@ struct UblkSpec {
   std::string token = {};  // of its attachment; empty: none
   bool read_only = false;
   uint32_t queues = 0;  // 0: as many as the host has processors, at most 4
-  bool copy = false;    // data is copied, though the kernel and the volume could do without
+  bool copy = false;    // copy data even if zero copy is possible
   uint32_t sector_bytes = ublk::kSectorBytes;
 };
 
@@ -67,7 +67,7 @@ class UblkDevices {
   // in use. A device that is not being served is always removed, and its waiting requests fail.
   [[nodiscard]] Status remove(const std::string& volume, bool force);
   [[nodiscard]] std::vector<UblkStatus> list() const;
-  // Its device; empty: none.
+  // The path of the volume's device; empty if it has none.
   [[nodiscard]] std::string path_of(const std::string& volume) const;
   // Tells the kernel that the volume was resized.
   void refresh(const std::string& volume);

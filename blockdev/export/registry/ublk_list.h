@@ -3,9 +3,9 @@
 //   {"version": 1, "devices": [{"volume": "db", "token": "0123...", "read_only": false,
 //                               "number": 0, "identity": "0123456789abcdef"}]}
 //
-// A device is on it before it appears, and until it is gone, so that whatever a killed server
-// leaves behind is found. The kernel keeps the identity too: after a restart of the host somebody
-// else's device may have the number. A list of a newer version is not touched.
+// A device is listed from before it appears until it is gone, so that a killed server's devices are
+// always found. The kernel stores the identity too, because after a reboot an unrelated device may
+// have the same number. A list of a newer version is not touched.
 #pragma once
 
 #include <cstdint>

@@ -33,7 +33,7 @@ struct VhostExport {
   uint32_t queues = vhost_user::kServerQueuesMax;  // that the machine may have
   bool read_only = false;
   std::string token = {};
-  // Of the running server.
+  // Runtime status; not stored.
   bool connected = false;
   std::string problem = {};  // why it is not served
 };
@@ -60,7 +60,7 @@ class VhostExports {
   void start();
   void stop(Deadline deadline);
 
-  // Serves the volume at the socket from now on. Asking again for what is there changes nothing;
+  // Starts serving the volume at the socket. Repeating an existing export changes nothing;
   // kConflict if the socket serves something else or the volume has a writing export already.
   [[nodiscard]] Result<VhostExport> add(VhostExport wanted);
   // Ends all exports of the volume, or the one at the socket. kNotFound if there is none; kConflict

@@ -1,7 +1,7 @@
 // VolumeService: deletes, renames and resizes volumes, taking their attachments and exports into
 // account. Both the control socket and the cloud APIs use it.
 //
-// Copies are the same service. Thread rule: from any thread that may block.
+// Copies share the same state. Thread rule: from any thread that may block.
 #pragma once
 
 #include <string>
@@ -43,7 +43,7 @@ class VolumeService {
   // The kernel and virtual machines are told of the new size.
   [[nodiscard]] Result<volume::VolumeInfo> resize(const std::string& name,
                                                   uint64_t size_bytes) const;
-  // kConflict as for remove(); clients are not looked at.
+  // kConflict as for remove(), but ignoring connected clients.
   [[nodiscard]] Status check_unclaimed(const std::string& name) const;
 
  private:

@@ -6,14 +6,14 @@
 namespace strata::exports {
 namespace {
 
-// For requests in flight of connections that are closed.
+// How long to wait for the in-flight requests of closed connections.
 constexpr std::chrono::seconds kWipeLeavingTime{20};
 
 Status unless_gone(Status status) {
   return !status.ok() && status.error().code == Code::kNotFound ? Status() : status;
 }
 
-// kConflict while somebody is still there.
+// kConflict while a volume is still in use.
 Status try_wipe(const WipeDeps& deps) {
   for (const UblkStatus& one : deps.devices.list()) {
     TRY(unless_gone(deps.devices.remove(one.record.volume, true)));
@@ -40,7 +40,7 @@ Status wipe_volumes(const WipeDeps& deps) {
     wiped = try_wipe(deps);
     return wiped.ok() || wiped.error().code != Code::kConflict;
   };
-  (void)wait_until(settled, kWipeLeavingTime);  // `wiped` says who stayed
+  (void)wait_until(settled, kWipeLeavingTime);  // on timeout, `wiped` has the error
   return wiped;
 }
 

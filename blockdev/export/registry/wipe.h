@@ -23,7 +23,7 @@ struct WipeDeps {
   UblkDevices& devices;
   VhostExports& machines;
   MemoryExports& in_memory;
-  std::function<void()> disconnect_all;  // NBD's clients; need not wait for that
+  std::function<void()> disconnect_all;  // closes all NBD connections; need not wait
 };
 
 // The snapshots themselves are objects: the caller removes them afterwards.

@@ -19,12 +19,12 @@ constexpr uint64_t kRecovery = kUserRecovery | kRecoveryReissue;
 constexpr uint64_t kZeroCopy = kAutoBuffers | kUserCopy;
 constexpr int kRecoveryPauseMs = 10;
 // Requests of an unprivileged device cannot wait long for a rate limit, so few are taken at a time.
-// The others wait in the kernel, where their time does not run yet.
+// The others wait in the kernel, where their timeout has not started yet.
 constexpr uint16_t kUnprivilegedDepth = 32;
 constexpr uint32_t kUnprivilegedRequestBytes = 256 * 1024;
 
-// Of the features that are wanted, those that the kernel has; all, if it cannot say: then the
-// device's flags tell.
+// The wanted features that the kernel supports. If it cannot report its features, returns all of
+// them; the new device's flags then show which were granted.
 uint64_t offered(const Driver& driver, uint64_t wanted) noexcept {
   return driver.features() == 0 ? wanted : wanted & driver.features();
 }
@@ -37,7 +37,7 @@ Result<DeviceInfo> add(Driver& driver, const DeviceOptions& options, bool zero_c
   wanted.server_flags = options.identity;
   wanted.flags = offered(driver, kRecovery | (options.user_copy ? kUserCopy : 0));
   if (zero_copy && (driver.features() & kZeroCopy) == kZeroCopy) wanted.flags |= kZeroCopy;
-  // Either both or none: a device that fails what was in flight would be worse than none.
+  // Recovery needs both flags: failing the in-flight requests would be worse than no recovery.
   if ((wanted.flags & kRecovery) != kRecovery) wanted.flags &= ~kRecovery;
   Result<DeviceInfo> made = driver.add(wanted);
   const bool refused = !made.ok() && made.error().code == Code::kPermissionDenied;
@@ -48,8 +48,7 @@ Result<DeviceInfo> add(Driver& driver, const DeviceOptions& options, bool zero_c
   return driver.add(wanted);
 }
 
-// True when the kernel lets the device be served anew; false if an earlier server began with that
-// and was killed.
+// True once the kernel has begun recovery; false if an earlier server began it and was killed.
 Result<bool> begin_recovery(Driver& driver, uint32_t number, Deadline deadline) {
   while (true) {
     const Status begun = driver.start_recovery(number);
@@ -140,7 +139,7 @@ Result<std::unique_ptr<Device>> Device::create(Driver& driver,
   if (done.ok()) done = self->start_queues(options);
   if (done.ok()) done = driver.start(number);
   if (done.ok()) return self;
-  // Nothing stays behind.
+  // Remove the half-created device.
   self->leave();
   (void)driver.remove(number);
   return done.error();
@@ -161,7 +160,7 @@ Result<std::unique_ptr<Device>> Device::recover(Driver& driver, uint32_t number,
   TRY(self->start_queues({}));
   TRY(driver.end_recovery(number));
   instruments.recovered.add();
-  // The volume may have grown while nobody could tell the kernel.
+  // The volume may have grown while the device had no server.
   self->told_sectors_ = 0;
   if ((driver.features() & kUpdateSize) != 0) TRY(self->refresh());
   return self;
@@ -213,7 +212,7 @@ void Device::leave() {
 
 Status Device::end(bool force) {
   TRY(driver_.stop(number(), force));
-  // Every tag has come back.
+  // The kernel has taken back every tag.
   leave();
   return driver_.remove(number());
 }

@@ -47,16 +47,16 @@ inline constexpr Duration kIdleTime = std::chrono::seconds(2);
 struct DeviceOptions {
   uint16_t queues = 1;  // 1 to kQueuesMax; the kernel gives as many as it has processors
   uint16_t depth = kQueueDepth;
-  // Kept by the kernel: by it a later server knows the device as its own. Not 0.
+  // Stored by the kernel, so that a later server recognizes the device as its own. Not 0.
   uint64_t identity = 0;
   bool user_copy = false;                // where the kernel has it
   bool zero_copy = true;                 // where the kernel and the disk can
   uint32_t sector_bytes = kSectorBytes;  // a power of two, up to the disk's preferred block
-  // After so long without a request a queue gives its buffers back.
+  // A queue releases its buffers after this long without a request.
   Duration idle_time = kIdleTime;
   // The kernel kills the server of an unprivileged device when a request takes this long.
   Duration request_timeout = std::chrono::seconds(30);
-  // Called when the device has its number, before it appears. An error undoes it.
+  // Called when the device has its number, before it appears. An error aborts the creation.
   std::function<Status(uint32_t number)> added = {};
 };
 

@@ -84,7 +84,7 @@ class KernelDriver final : public Driver {
                                kInstead));
     }
     note(out);
-    // The kernel goes by who may use the node.
+    // The kernel authorizes commands by the permissions of the device node.
     if ((out.flags & kUnprivileged) != 0) wait_for_node(character_path(out.device));
     return out;
   }

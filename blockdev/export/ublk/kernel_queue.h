@@ -13,7 +13,7 @@ namespace strata::ublk {
 
 class KernelQueue final : public QueueChannel {
  public:
-  // device: its character device, which all queues share, for it can be open once only.
+  // device: the character device. All queues share it, because it can be opened only once.
   [[nodiscard]] static Result<std::unique_ptr<QueueChannel>> open(std::shared_ptr<UniqueFd> device,
                                                                   const DeviceInfo& info,
                                                                   uint16_t queue, bool encoded);

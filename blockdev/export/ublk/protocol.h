@@ -14,12 +14,12 @@ namespace strata::ublk {
 inline constexpr const char* kControlPath = "/dev/ublk-control";
 inline constexpr uint32_t kSectorBytes = 512;
 
-// What this server asks for and takes. The kernel's own limits are larger.
+// This server's limits. The kernel's own are larger.
 inline constexpr uint16_t kQueuesMax = 16;
 inline constexpr uint16_t kQueueDepthMax = 1024;
 inline constexpr uint16_t kQueueDepth = 128;
 inline constexpr uint32_t kRequestBytesMax = 512 * 1024;  // a read's or write's
-inline constexpr uint32_t kRequestBytesMin = 4096;        // what a kernel may make of it at least
+inline constexpr uint32_t kRequestBytesMin = 4096;        // the lowest limit a kernel may grant
 
 // Control commands go to /dev/ublk-control in entries of 128 bytes, since 6.4 encoded as an ioctl.
 enum class ControlCommand : uint8_t {
@@ -76,7 +76,7 @@ struct ControlPayload {
 };
 static_assert(sizeof(ControlPayload) == kControlBytes);
 
-// What a kernel offers (GET_FEATURES), what a device is asked to have, and what it has then.
+// Feature bits, used in GET_FEATURES and in a device's requested and granted flags.
 inline constexpr uint64_t kUserRecovery = 1U << 3;
 inline constexpr uint64_t kRecoveryReissue = 1U << 4;
 inline constexpr uint64_t kUnprivileged = 1U << 5;
@@ -124,7 +124,7 @@ struct Params {
   uint32_t write_zeroes_sectors_max = 0;
   uint16_t discard_segments_max = 0;
   uint16_t reserved = 0;
-  uint32_t numbers[4] = {};  // of the device's nodes; the kernel's to say
+  uint32_t numbers[4] = {};  // major and minor numbers; set by the kernel
   uint32_t zoned[8] = {};
   uint32_t memory_alignment = 0;  // of direct I/O's buffers, less 1
   uint32_t padding[2] = {};
@@ -132,7 +132,7 @@ struct Params {
 static_assert(offsetof(Params, sectors) == 24 && offsetof(Params, discard_alignment) == 40 &&
               offsetof(Params, numbers) == 60 && offsetof(Params, memory_alignment) == 108 &&
               sizeof(Params) == 120);
-inline constexpr uint32_t kParamsBytes = 116;  // an older kernel takes the beginning that it knows
+inline constexpr uint32_t kParamsBytes = 116;  // an older kernel reads the prefix that it knows
 inline constexpr uint32_t kParamBasic = 1;
 inline constexpr uint32_t kParamDiscard = 2;
 inline constexpr uint32_t kParamMemoryAlignment = 16;
@@ -175,7 +175,7 @@ constexpr uint64_t descriptors_at(uint32_t queue, uint64_t page_bytes) noexcept 
   const uint64_t bytes = kDepthOfKernel * sizeof(IoDescriptor);
   return queue * ((bytes + page_bytes - 1) / page_bytes * page_bytes);
 }
-// Where a request's data lies in it, for pread and pwrite (user copy).
+// The offset of a request's data in the character device, for pread and pwrite (user copy).
 constexpr uint64_t data_at(uint32_t queue, uint32_t tag) noexcept {
   return 0x80000000U + (uint64_t{queue} << 41U | uint64_t{tag} << 25U);
 }

@@ -18,7 +18,7 @@ namespace {
 
 constexpr uint32_t kRingEntries = 512;
 constexpr Deadline kPast = Deadline::at(SteadyTime::min());
-// An idle queue gives its buffers back if they are worth it.
+// An idle queue releases its buffers only once it has used this much.
 constexpr uint64_t kWorthBytes = 4 * kMiB;
 // This many refusals in a row point to the disk, not to one request's page layout.
 constexpr uint32_t kRefusalsMax = 64;
@@ -31,8 +31,8 @@ Duration overdue_after(Duration request_timeout) noexcept {
 #define PR_SET_IO_FLUSHER 57
 #endif
 
-// The kernel may need this very disk to free memory: what this thread allocates must not wait for
-// that. Threads that io_uring makes for it inherit it.
+// Memory reclaim may write to this very disk, so this thread's allocations must not wait for it.
+// io_uring's worker threads inherit the setting.
 void become_flusher(uint32_t device) {
   static std::atomic<bool> told{false};
   if (prctl(PR_SET_IO_FLUSHER, 1, 0, 0, 0) == 0 || told.exchange(true)) return;
@@ -113,7 +113,7 @@ Status QueueLoop::make_slots() {
 QueueLoop::~QueueLoop() {
   request_stop();
   if (thread_.joinable()) thread_.join();
-  // The kernel gives up the offers with the ring; only then may the device be closed.
+  // Closing the ring cancels the pending fetches; only then may the device be closed.
   ring_.reset();
   if (memory_ != nullptr) munmap(memory_, memory_bytes());
 }
@@ -161,7 +161,7 @@ Status QueueLoop::offer_all() {
     ++offered_;
     channel_->fetch(*ring_, slot.arrived, slot.tag, slot.data);
   }
-  // What the kernel refuses it refuses at once.
+  // A refused fetch completes at once, so one poll finds it.
   TRY(ring_->run_once(kPast));
   if (refused_ == 0) return {};
   return errno_error(-refused_, fmt::format("offering requests to /dev/ublkb{}", device_));
@@ -209,7 +209,7 @@ void QueueLoop::arrived(Slot& slot, int32_t result) noexcept {
   }
   const bool first = refused_ == 0;
   refused_ = result < 0 ? result : -EPROTO;
-  if (refused_ == -ENODEV || !first) return;  // taken back, or told
+  if (refused_ == -ENODEV || !first) return;  // device stopped, or already logged
   log::error("ublk.offer_refused", {{"device", device_},
                                     {"tag", uint64_t{slot.tag}},
                                     {"error", errno_error(-refused_, "the kernel").message}});
@@ -225,7 +225,7 @@ void QueueLoop::begin(Slot& slot) noexcept {
   const IoDescriptor descriptor = channel_->descriptor(slot.tag);
   Validation validation = validate(descriptor, limits_, slot);
   if (validation.past_end) {
-    // It may have grown.
+    // The disk may have grown.
     limits_.device_bytes = disk_.geometry().size_bytes;
     validation = validate(descriptor, limits_, slot);
   }
@@ -255,7 +255,7 @@ void QueueLoop::move_data(Slot& slot, bool no_buffer) noexcept {
   submit(slot);
 }
 
-// By way of the slot's buffer.
+// Serves the request without zero copy, through the slot's buffer.
 void QueueLoop::copy(Slot& slot) noexcept {
   slot.registered = {};
   slot.length = slot.data_bytes;
@@ -335,7 +335,7 @@ void QueueLoop::commit(Slot& slot, int32_t error) noexcept {
 
 void QueueLoop::give_memory_back() noexcept {
   used_bytes_ = 0;
-  // Failing costs memory and nothing else.
+  // A failure only leaves the memory allocated.
   (void)madvise(memory_, memory_bytes(), MADV_DONTNEED);
 }
 

@@ -45,9 +45,9 @@ namespace strata::ublk {
 class QueueLoop {
  public:
   struct Timing {
-    Duration idle_time;              // a queue that is idle for so long gives its memory back
+    Duration idle_time;              // a queue releases its memory after idling this long
     Duration request_timeout;        // the kernel's
-    std::atomic<uint32_t>& overdue;  // requests, of all queues of the device; outlives the loop
+    std::atomic<uint32_t>& overdue;  // overdue requests of the whole device; outlives the loop
   };
   // When it returns every tag is offered. disk and instruments outlive the loop. The device's info
   // has been checked.
@@ -112,17 +112,17 @@ class QueueLoop {
   const bool unprivileged_;
   const Timing timing_;
   ThreadChecker own_thread_;
-  // No request is overdue before.
+  // The earliest time at which a request can become overdue.
   SteadyTime next_overdue_ GUARDED_BY(own_thread_) = SteadyTime::max();
   const uint32_t device_;  // its number, for the log
   DiskLimits limits_;
   std::unique_ptr<device::BlockQueue> block_ GUARDED_BY(own_thread_);
   std::vector<Slot> slots_;
   std::byte* memory_ = nullptr;                      // of all slots
-  uint64_t used_bytes_ GUARDED_BY(own_thread_) = 0;  // of it, since it was last given back
-  // What a request that goes by a registered buffer is aligned to; 0: none does.
+  uint64_t used_bytes_ GUARDED_BY(own_thread_) = 0;  // bytes of memory_ used since its release
+  // The alignment that zero-copy requests need; 0: zero copy is off.
   uint32_t registered_alignment_ GUARDED_BY(own_thread_) = 0;
-  uint32_t refusals_ GUARDED_BY(own_thread_) = 0;  // of such, since one was taken
+  uint32_t refusals_ GUARDED_BY(own_thread_) = 0;  // consecutive refused zero-copy requests
   // No request has arrived or been committed since this was set.
   bool quiet_ GUARDED_BY(own_thread_) = true;
   uint32_t in_device_ GUARDED_BY(own_thread_) = 0;

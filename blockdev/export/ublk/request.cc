@@ -89,7 +89,7 @@ Params params_of(const device::Geometry& geometry, const device::Capabilities& c
     out.memory_alignment = kSectorBytes - 1;
   }
   if (capabilities.read_only) out.attributes |= kReadOnly;
-  // With a volatile cache the kernel flushes. It knows no FUA without one.
+  // The kernel sends flushes and FUA only to a device that declares a volatile cache.
   if (capabilities.flush) out.attributes |= kVolatileCache | (capabilities.fua ? kFua : 0U);
   if (capabilities.read_only || (!capabilities.trim && !capabilities.write_zeroes)) return out;
   out.types |= kParamDiscard;

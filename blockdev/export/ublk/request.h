@@ -36,8 +36,7 @@ struct Validation {
                                const device::Capabilities& capabilities, uint32_t request_bytes_max,
                                bool zero_copy = false) noexcept;
 
-// Whether a device as the kernel describes it is one that this server can serve: kUnsupported with
-// what is wrong.
+// kUnsupported, with the reason, if this server cannot serve the device that the kernel describes.
 [[nodiscard]] Status check_info(const DeviceInfo& info);
 
 }  // namespace strata::ublk

@@ -8,7 +8,7 @@
 namespace strata::vhost_user {
 namespace {
 
-// Copies from the front of the segments without changing them; `bytes` are there.
+// Copies from the front of the segments, which must hold `bytes`, without consuming them.
 void copy_front(const std::vector<Segment>& segments, size_t first, std::byte* to, size_t bytes) {
   for (size_t i = first; bytes > 0; ++i) {
     const size_t part = std::min<size_t>(bytes, segments[i].bytes);

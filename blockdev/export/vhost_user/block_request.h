@@ -12,7 +12,7 @@
 
 namespace strata::vhost_user {
 
-// Of one range of a discard or write zeroes; told to the driver.
+// Limits on one range of a discard or write zeroes, advertised to the guest driver.
 inline constexpr uint32_t kDiscardSectorsMax = uint32_t{1} << 22;      // 2 GiB
 inline constexpr uint32_t kWriteZeroesSectorsMax = uint32_t{1} << 18;  // 128 MiB
 inline constexpr uint64_t kRequestBytesMax = uint64_t{1} << 30;
@@ -20,7 +20,7 @@ inline constexpr uint64_t kRequestBytesMax = uint64_t{1} << 30;
 struct BlockRequest {
   BlockHeader header;
   std::byte* status = nullptr;  // the status byte in guest memory
-  uint64_t data_bytes = 0;      // of the side that the type uses
+  uint64_t data_bytes = 0;      // in the direction that the request type uses
   uint64_t writable_bytes = 0;  // all that the device may write, the status included
 };
 

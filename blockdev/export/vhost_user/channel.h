@@ -1,8 +1,8 @@
 // Channel: the vhost-user control socket of one front end. It receives whole messages with their
 // file descriptors, and sends replies. It never blocks: a partial message is continued later.
 //
-// Descriptors come with the header; those that nobody takes are closed with the message. Thread
-// rule: its session's thread.
+// Descriptors arrive with the header; unclaimed ones are closed with the message.
+// Thread rule: its session's thread.
 #pragma once
 
 #include <array>
@@ -30,7 +30,7 @@ class Channel {
   // socket: a connected stream socket, owned by somebody else.
   explicit Channel(int socket) noexcept : socket_(socket) {}
 
-  // kClosed: the stream ended, or cannot be followed; problem() says why, empty for a plain end.
+  // kClosed: the stream ended or lost its framing. problem() says why; it is empty at a clean EOF.
   [[nodiscard]] State receive(Incoming& out);
   [[nodiscard]] std::string_view problem() const noexcept { return problem_; }
 
@@ -51,8 +51,7 @@ class Channel {
   std::string_view problem_;
 };
 
-// A message of this server's own, on the socket that SET_BACKEND_REQ_FD brought: nothing is
-// awaited.
+// Sends a back-end message on the socket from SET_BACKEND_REQ_FD, without waiting for a reply.
 [[nodiscard]] bool send_backend_message(int socket, uint32_t request) noexcept;
 
 }  // namespace strata::vhost_user

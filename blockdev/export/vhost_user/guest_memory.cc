@@ -58,7 +58,7 @@ Status GuestMemory::remove(const MemoryRegion& region) {
 }
 
 MutableBytes GuestMemory::at_guest(uint64_t address, uint64_t length) const noexcept {
-  // Requests come from the same region as the one before.
+  // Start at the last hit: consecutive requests usually use the same region.
   for (size_t step = 0; step < regions_.size(); ++step) {
     size_t index = last_hit_ + step;
     if (index >= regions_.size()) index -= regions_.size();

@@ -1,6 +1,6 @@
 // GuestMemory: the memory regions that a front end shares, looked up by guest or front-end address.
 //
-// Thread rule: its session's thread; what it gave out may be used on any while nothing is removed.
+// Thread rule: its session's thread. Returned spans are valid on any thread until a removal.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@ class GuestMemory {
   // Maps one more region. kInvalidArgument if it is empty, wraps around, overlaps another one or
   // does not fit the file; kTooLarge at kRegionsMax.
   [[nodiscard]] Status add(const MemoryRegion& region, int fd);
-  // Of exactly these addresses and this length; else kNotFound.
+  // Unmaps the region with exactly these addresses and this length; else kNotFound.
   [[nodiscard]] Status remove(const MemoryRegion& region);
   void clear() noexcept { regions_.clear(); }
   [[nodiscard]] bool empty() const noexcept { return regions_.empty(); }
@@ -25,7 +25,7 @@ class GuestMemory {
   // The longest prefix of [address, address + length) that lies in one region; empty if the address
   // is unmapped or the length is 0. Does not allocate.
   [[nodiscard]] MutableBytes at_guest(uint64_t address, uint64_t length) const noexcept;
-  // The whole range by the front end's addresses, or nothing.
+  // Translates a range of front-end addresses; empty unless all of it is mapped.
   [[nodiscard]] MutableBytes at_user(uint64_t address, uint64_t length) const noexcept;
 
   // Whether the front end has truncated any region (SharedMapping::lost).

@@ -4,15 +4,15 @@
 //
 //   taken       desc[head] = {inflight 1, counter}
 //   finished    linked into the list of the last batch: desc[head].next, last_batch_head
-//   published   the used ring's index moves; then the batch's inflight become 0; then used_idx
-//   moves
+//   published   the used ring's index advances; then the batch's inflight flags are cleared; then
+//               used_idx advances
 //
 // If used_idx is not the used ring's index, the server died between the two: what the list holds
 // has been published. Everything else in flight is served again, in the order of the counters.
 // A request in flight may have reached the disk already: serving it again writes the same bytes,
 // which the guest may not change until it is told.
 //
-// The memory belongs to the other side: numbers are bounded before use. Thread rule: one thread.
+// The front end can write this memory, so values are range-checked. Thread rule: one thread.
 #pragma once
 
 #include <cstdint>
@@ -45,7 +45,7 @@ class InflightLog {
   // Drops a malformed request: it is never completed, and the next server must not retry it.
   void forgotten(uint16_t head) noexcept;
   void finished(uint16_t head) noexcept;
-  // The used ring's index is `used` now, by everything finished since the last call.
+  // Records that the used ring's index is now `used`, covering all finished since the last call.
   void published(uint16_t used) noexcept;
 
  private:
@@ -60,7 +60,7 @@ class InflightLog {
 // that reconnects does not resend it while the guest still relies on it. A Strata extension; other
 // servers pass it on unread.
 enum class CacheChoice : uint8_t {
-  kUnknown = 0,  // also whatever else the other side put there
+  kUnknown = 0,  // also stands for any invalid stored value
   kWriteBack = 1,
   kWriteThrough = 2,
 };

@@ -89,10 +89,10 @@ std::string_view decode_regions(Form form, Bytes payload, size_t fds, Request& o
   uint32_t count = 1;  // ADD_MEM_REG and REM_MEM_REG begin with padding
   if (form == Form::kTable) count = load_little<uint32_t>(payload.data());
   if (count == 0 || count > kTableRegionsMax) return "it has an impossible number of regions";
-  // Some front ends send the descriptor of a region that goes, too.
+  // Some front ends send a descriptor with REM_MEM_REG too.
   const bool good_fds = fds == count || (form == Form::kRemoveRegion && fds == 0);
   if (!good_fds) return kDescriptors;
-  // SET_MEM_TABLE may come as the whole table with only the first ones meant.
+  // SET_MEM_TABLE may carry a full-size table of which only the first `count` entries are valid.
   const size_t bytes = count * sizeof(MemoryRegion);
   if (payload.size() < kTableHeaderBytes + bytes) return kLength;
   if (form != Form::kTable && payload.size() != kTableHeaderBytes + bytes) return kLength;
@@ -111,7 +111,7 @@ std::string_view decode_config(Bytes payload, size_t fds, Request& out) noexcept
   if (config.size == 0 || config.size > kConfigBytesMax || config.offset > kConfigBytesMax ||
       config.offset + config.size > kConfigBytesMax) {
     if (out.kind != Message::kGetConfig) return "the range is outside the configuration space";
-    config.size = 0;  // answered with nothing, as vhost-user.rst says
+    config.size = 0;  // gets an empty reply, as vhost-user.rst says
     return {};
   }
   out.config_bytes = rest;
@@ -134,7 +134,7 @@ std::string_view decode_inflight(Form form, Bytes payload, size_t fds, Request& 
 std::string_view decode_form(Form form, Bytes payload, size_t fds, Request& out) noexcept {
   switch (form) {
     case Form::kNothing:
-      // Some front ends send the payload of the reply along, empty.
+      // Ignore the payload: some front ends send a blank one in the shape of the reply.
       return fds == 0 ? std::string_view() : kDescriptors;
     case Form::kNumber:
       if (!take(payload, out.number)) return kLength;

@@ -22,7 +22,7 @@ struct Request {
   VringAddress address;
   std::span<const std::byte> regions;  // count of MemoryRegion, by region()
   uint32_t region_count = 0;
-  ConfigRange config;  // of a GET_CONFIG: of no bytes if the range does not exist
+  ConfigRange config;  // GET_CONFIG: its size is 0 if the range does not exist
   Bytes config_bytes;  // of a SET_CONFIG
   InflightDescription inflight;
   uint32_t payload_bytes = 0;
@@ -30,11 +30,11 @@ struct Request {
   [[nodiscard]] MemoryRegion region(uint32_t index) const noexcept;
 };
 
-// Empty text, or what is wrong with the header alone: the stream cannot be followed any further.
+// Returns an empty string, or the header's defect, after which the stream's framing is lost.
 [[nodiscard]] std::string_view check_header(const MessageHeader& header) noexcept;
 
-// payload: header.size bytes, which `out` goes on pointing into. fds: how many came with it. Empty
-// text, or why the message is refused.
+// payload: header.size bytes, which `out` points into. fds: the number of descriptors received.
+// Returns an empty string, or why the message is refused.
 [[nodiscard]] std::string_view decode(const MessageHeader& header, Bytes payload, size_t fds,
                                       Request& out) noexcept;
 

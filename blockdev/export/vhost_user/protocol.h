@@ -104,7 +104,7 @@ struct VringState {
 struct VringAddress {
   uint32_t index = 0;
   uint32_t flags = 0;
-  uint64_t descriptors = 0;  // addresses of the front end's own
+  uint64_t descriptors = 0;  // these are front-end virtual addresses
   uint64_t used = 0;
   uint64_t available = 0;
   uint64_t log = 0;
@@ -136,7 +136,7 @@ struct InflightDescription {
 inline constexpr size_t kInflightDescriptionBytes = 20;  // some front ends send the padding too
 static_assert(sizeof(InflightDescription) == 24);
 
-// The number of a SET_VRING_KICK, CALL or ERR.
+// Bits of the payload of SET_VRING_KICK, CALL and ERR.
 inline constexpr uint64_t kVringIndexMask = 0xff;
 inline constexpr uint64_t kVringNoFd = bit(8);
 

@@ -21,7 +21,7 @@ namespace {
 // batching a whole deep queue leaves the disk and the guest waiting.
 constexpr uint32_t kBatchRequests = 8;
 
-// Without waiting: others may hold the descriptor and have read it.
+// Drains the kick descriptor without blocking: another holder may have read it already.
 void take_kicks(FdPoll& kick) noexcept {
   std::array<uint64_t, 32> counts;  // an eventfd has one, a pipe one for each kick
   const iovec part{counts.data(), sizeof counts};
@@ -87,7 +87,7 @@ Status Queue::start(UniqueFd kick) {
     return Error(Code::kInvalidArgument, "a ring has no size or no address yet");
   }
   if (running()) {
-    // Another descriptor for the same ring.
+    // The running ring gets a new kick descriptor.
     shared_.retire(std::move(kick_));
     kick_ = shared_.watch(std::move(kick));
     shared_.pump_wanted = true;
@@ -121,7 +121,7 @@ Status Queue::start(UniqueFd kick) {
   finished_.reserve(entries_);
   chain_.segments.reserve(kSegmentsMax);
   kick_ = shared_.watch(std::move(kick));
-  // What was made available before is not announced again.
+  // The guest sends no new kick for requests that are already in the ring.
   shared_.pump_wanted = true;
   return {};
 }
@@ -136,7 +136,7 @@ uint16_t Queue::stop() {
 
 void Queue::set_call(UniqueFd call) noexcept {
   call_.set(std::move(call));
-  // What finished in between has not been announced.
+  // Signal completions that the guest may have missed while the descriptor changed.
   if (running()) call_.raise();
 }
 
@@ -212,11 +212,11 @@ void Queue::take(uint16_t head) {
   std::string_view problem = walk_chain(ring_, shared_.memory, head, indirect, chain_);
   BlockRequest request;
   if (problem.empty()) problem = parse_block_request(chain_, request);
-  // What was read may be the zeroes that stand for lost memory: the session ends before it acts,
-  // and the request, of which nothing is known, stays in the log.
+  // If the memory was truncated, the chain may have been read as zeroes. End the session without
+  // acting on it; the request stays in the in-flight log.
   if (shared_.memory.lost()) return break_ring("the shared memory was taken away");
   if (!problem.empty()) {
-    // Else it would break the ring again that the guest makes after its reset.
+    // Otherwise the request would be replayed, and break the ring again after the guest's reset.
     if (inflight_.present()) inflight_.forgotten(head);
     return break_ring(problem);
   }

@@ -42,7 +42,7 @@ struct Slot : device::IoRequest {
   int32_t error = 0;
   std::byte* status = nullptr;
   uint64_t writable_bytes = 0;
-  // The data, and how far it is: `piece` bytes are in flight from segments[at] + inside.
+  // The data and the position in it: `piece` bytes are in flight from segments[at] + inside.
   std::vector<Segment> segments;
   size_t at = 0;
   uint64_t inside = 0;
@@ -66,15 +66,15 @@ class Queue {
   [[nodiscard]] Status set_base(uint32_t base);
   [[nodiscard]] Status set_address(const VringAddress& address);
   void set_inflight(InflightLog log) noexcept { inflight_ = log; }
-  // Takes a running ring's areas from the changed memory. One that has none there is not served
-  // until it has: a front end changes its memory a region at a time.
+  // Remaps a running ring after the memory table changed. A ring that is no longer mapped pauses
+  // until it is, because a front end changes its memory one region at a time.
   void remap();
-  // Begins to serve; kInvalidArgument if what it needs has not been said.
+  // Starts serving; kInvalidArgument if the ring is not fully configured.
   [[nodiscard]] Status start(UniqueFd kick);
   // Stops serving, and returns the available index at which to resume.
   uint16_t stop();
 
-  // At any time.
+  // These may be called with requests in flight.
   void set_call(UniqueFd call) noexcept;
   void set_error(UniqueFd error) noexcept { error_.set(std::move(error)); }
   void set_enabled(bool enabled) noexcept { enabled_ = enabled; }
@@ -113,7 +113,7 @@ class Queue {
   bool has_address_ = false;
   bool enabled_ = false;
   bool broken_ = false;
-  bool mapped_ = false;  // its areas lie in the memory
+  bool mapped_ = false;  // the ring's areas lie in mapped guest memory
   SplitRing ring_;
   InflightLog inflight_;
   std::unique_ptr<FdPoll> kick_;
@@ -121,7 +121,7 @@ class Queue {
   EventNotifier error_;
   uint16_t next_available_ = 0;
   uint16_t used_ = 0;
-  std::vector<uint16_t> resume_;  // of an earlier server, served first
+  std::vector<uint16_t> resume_;  // heads left in flight by an earlier server; served first
   size_t resumed_ = 0;
   std::vector<Slot> slots_;
   Slot* done_ = nullptr;

@@ -10,7 +10,7 @@
 namespace strata::vhost_user {
 namespace {
 
-// A run of memory this long goes to the disk as it is, though more follows elsewhere.
+// A contiguous run this long skips the bounce buffer, even if the request has more segments.
 constexpr uint64_t kDirectBytesMin = 64 * kKiB;
 // Pieces but the last are whole blocks.
 constexpr uint64_t kPieceUnit = 4096;
@@ -85,7 +85,7 @@ void Queue::next_bounced(Slot& slot) {
   slot.bounce = shared_.bounces.take();
   if (slot.bounce == nullptr) {
     if (!shared_.bounces.empty()) return shared_.bounces.wait(slot);
-    // Nobody will give one back.
+    // No buffer exists, so waiting for one would never end.
     slot.piece = 0;
     ++shared_.in_device;
     return completed(slot, -ENOMEM);

@@ -136,7 +136,7 @@ void Server::Loop::run() {
     if (drain_until_ && drain_until_->passed(now_)) {
       drain_until_.reset();
       session_->close("the server stops");
-      // Its last operations are awaited.
+      // The session lives on until its pending operations complete.
     }
     if (!session_->finished()) continue;
     session_.reset();
@@ -187,8 +187,8 @@ void Server::Loop::accepted(int32_t result) noexcept {
 void Server::Loop::arrive(UniqueFd socket) {
   if (stopping_) return;
   if (!session_) return open_session(std::move(socket));
-  // A machine that starts again is often faster than the end of its last connection, and may have
-  // tried more than once since.
+  // A restarting virtual machine often reconnects before its old session has ended, possibly more
+  // than once.
   if (session_->hung_up() && (!waiting_.valid() || has_left(waiting_.get()))) {
     waiting_ = std::move(socket);
     return;

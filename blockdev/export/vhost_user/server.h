@@ -25,9 +25,9 @@ inline constexpr uint32_t kServerQueuesMax = 16;
 struct ServerOptions {
   std::string export_name = {};     // leased from the table for each front end
   std::string label = {};           // its name in the log
-  std::string serial = {};          // what the guest sees as the disk's; its first 20 bytes
+  std::string serial = {};          // the disk's serial number; the guest sees 20 bytes
   uint32_t queues = 1;              // 1 to kServerQueuesMax
-  MemoryAccount* memory = nullptr;  // what buffers are taken from; null: no limit; outlives it
+  MemoryAccount* memory = nullptr;  // charged for buffers; null: no limit; outlives the server
 };
 
 class Server {

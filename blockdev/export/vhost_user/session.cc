@@ -13,7 +13,7 @@
 namespace strata::vhost_user {
 namespace {
 
-// Turns over the queues before the loop is asked for completions again.
+// Passes over the queues before returning to the event loop for completions.
 constexpr int kRoundsMax = 4;
 // A new size is announced after this long without a message, so that the front end does not get it
 // in the middle of starting the device.
@@ -64,7 +64,7 @@ Result<std::unique_ptr<Session>> Session::open(const Deps& deps, UniqueFd socket
   for (uint32_t i = 0; i < deps.options.queues; ++i) {
     self->queues_.push_back(std::make_unique<Queue>(shared, i));
   }
-  // A duplicate: the watch may outlive the session's own descriptor's use.
+  // Poll a duplicate: the poll may outlive the session's own descriptor.
   UniqueFd watched(fcntl(self->socket_.get(), F_DUPFD_CLOEXEC, 0));
   if (!watched.valid()) return errno_error(errno, "watching a front end's socket");
   self->watch_ = shared.watch(std::move(watched));

@@ -10,8 +10,8 @@
 // carried out when no request is in flight; until then none is fetched and no further message is
 // read. So guest memory needs no reference counts.
 //
-// Refused messages: with REPLY_ACK the front end is told; otherwise the connection ends, for it
-// would go on as if it had been done.
+// A refused message is reported to the front end if REPLY_ACK allows it. Otherwise the connection
+// is closed, because the front end would assume success.
 //
 // Thread rule: its server's thread.
 #pragma once
@@ -51,10 +51,10 @@ class Session {
   bool pump();
   void drain();
   void close(std::string_view why);
-  // Tells the front end if the disk has another size than it has read, once a ring runs.
+  // Notifies the front end, once a ring runs, if the disk's size differs from the one it last read.
   void refresh();
   [[nodiscard]] bool finished() const noexcept;
-  // Whether the front end has hung up, though that was not noticed yet.
+  // Whether the front end has hung up, even if pump() has not noticed yet.
   [[nodiscard]] bool hung_up() const noexcept;
 
  private:
@@ -72,7 +72,7 @@ class Session {
   void send_reply(Bytes payload, int fd = -1);
   void send_number(uint64_t number);
 
-  // blockdev/export/vhost_user/session_messages.cc
+  // session_messages.cc
   [[nodiscard]] Status handle_message(const Request& request, std::vector<UniqueFd>& fds);
   [[nodiscard]] Status handle_device_message(const Request& request, std::vector<UniqueFd>& fds);
   [[nodiscard]] Status handle_ring_message(const Request& request, std::vector<UniqueFd>& fds);
@@ -86,7 +86,7 @@ class Session {
 
   const ServerOptions& options_;
   const UniqueFd socket_;
-  // The lease goes last: the queue must be gone before the device may be.
+  // Declared before the queue, which must be destroyed before the device is released.
   std::unique_ptr<device::ExportLease> lease_;
   SessionState shared_;
   std::vector<std::unique_ptr<Queue>> queues_;
@@ -99,7 +99,7 @@ class Session {
   uint64_t protocol_features_ = 0;
   UniqueFd backend_channel_;
   SharedMapping inflight_;
-  MutableBytes cache_record_;  // in it
+  MutableBytes cache_record_;  // within the in-flight region
   bool has_run_ = false;       // a ring has run, so the guest's driver is not new
   uint64_t told_bytes_ = 0;    // the size that the front end read on this connection; 0: none
   SizeTimer size_timer_;

@@ -17,9 +17,9 @@
 namespace strata::vhost_user {
 namespace {
 
-// An eventfd, or the end of a pipe that has this access mode. Anything else could block the thread,
-// such as a file on a slow filesystem.
-// Its flags stay as they are: they are the front end's too, which may want to wait in a read.
+// Accepts only an eventfd, or a pipe end with this access mode. Anything else, such as a file on a
+// slow filesystem, could block the thread. The flags are left alone: they are shared with the front
+// end, which may rely on blocking reads.
 Status check_event(int fd, int pipe_mode) {
   std::array<char, 64> target{};
   const std::string link = fmt::format("/proc/self/fd/{}", fd);
@@ -111,7 +111,7 @@ Status Session::handle_device_message(const Request& request, std::vector<Unique
     case Message::kResetOwner:
       for (const auto& queue : queues_) queue->set_enabled(false);
       return {};
-    default:  // SET_OWNER: there is one front end a connection anyway
+    default:  // SET_OWNER: a connection has only one front end anyway
       return {};
   }
 }
@@ -130,10 +130,10 @@ Status Session::set_features(uint64_t features) {
 }
 
 void Session::get_config(const Request& request) {
-  if (request.config.size == 0) return send_reply({});  // nothing, or not there
+  if (request.config.size == 0) return send_reply({});  // an empty or invalid range
   (void)shared_.has_grown();
   told_bytes_ = shared_.device_bytes;
-  // A front end that asks before its rings run is a new one, and its driver begins with this.
+  // A front end that reads the config before any ring has run is new: it starts in write-back mode.
   if (!has_run_ && shared_.cache == CacheChoice::kUnknown) shared_.cache = CacheChoice::kWriteBack;
   const device::Geometry geometry = shared_.device->geometry();
   BlockConfig config;
@@ -151,7 +151,7 @@ void Session::get_config(const Request& request) {
   config.write_zeroes_sectors_max = kWriteZeroesSectorsMax;
   config.write_zeroes_ranges_max = kRangesMax;
   config.write_zeroes_may_unmap = 1;
-  // What lies behind the fields that this version knows is zero.
+  // Config space beyond the fields that this version knows reads as zeroes.
   std::array<std::byte, kConfigBytesMax> space{};
   std::memcpy(space.data(), &config, sizeof config);
   std::array<std::byte, sizeof(ConfigRange) + kConfigBytesMax> out{};
@@ -228,7 +228,7 @@ Status Session::handle_ring_message(const Request& request, std::vector<UniqueFd
 Status Session::handle_memory_message(const Request& request, std::vector<UniqueFd>& fds) {
   switch (request.kind) {
     case Message::kSetMemTable: {
-      // The old table goes only when the new one is good.
+      // Replace the old table only if the new one is valid.
       GuestMemory memory;
       for (uint32_t i = 0; i < request.region_count; ++i) {
         TRY(memory.add(request.region(i), fds[i].get()));

@@ -68,7 +68,7 @@ void EventNotifier::raise() const noexcept {
   pollfd asked{fd_.get(), POLLOUT, 0};
   if (may_block_ && poll(&asked, 1, 0) != 1) return;
   const uint64_t one = 1;
-  // Full, and so already signalled, or broken by its owner: nothing to be done.
+  // Ignore errors: the descriptor is full, so already signalled, or its owner broke it.
   [[maybe_unused]] const ssize_t written = write(fd_.get(), &one, sizeof one);
 }
 

@@ -27,7 +27,7 @@ class BouncePool {
   static constexpr uint64_t kBufferBytes = kMiB;
   static constexpr size_t kBuffersMax = 32;
 
-  // memory: where they are taken from, or null; outlives this.
+  // memory: the account charged for the buffers, or null; outlives this.
   explicit BouncePool(MemoryAccount* memory) noexcept : memory_(memory) {}
   ~BouncePool();
   BouncePool(const BouncePool&) = delete;
@@ -53,7 +53,7 @@ class BouncePool {
   Slot* last_ = nullptr;
 };
 
-// Waits until the descriptor is readable. It outlives its owner until the kernel lets go of it.
+// A poll for readability. It is kept after its owner is gone, until the kernel completes it.
 struct FdPoll : ring::Operation {
   UniqueFd fd;
   bool armed = false;
@@ -69,7 +69,7 @@ class EventNotifier {
 
  private:
   UniqueFd fd_;
-  bool may_block_ = false;  // the front end waits in its reads, so that a full one would hold us
+  bool may_block_ = false;  // a blocking descriptor: a write would block if it is full
 };
 
 struct SessionState {
@@ -79,25 +79,24 @@ struct SessionState {
 
   ring::Ring& ring;
   Instruments& instruments;
-  const SteadyTime& now;  // taken once a turn
+  const SteadyTime& now;  // sampled once per loop iteration
   GuestMemory memory;
   device::BlockDevice* device = nullptr;
   std::unique_ptr<device::BlockQueue> block;
   device::Capabilities capabilities;
   uint64_t device_bytes = 0;
   std::string serial;
-  uint64_t features = 0;  // that the front end took
-  // The driver's choice, if it has one. Unknown: a front end that connected again, and nobody noted
-  // what its driver was told.
+  uint64_t features = 0;  // negotiated with the front end
+  // The guest driver's cache mode. kUnknown: the front end reconnected, and no mode was recorded.
   CacheChoice cache = CacheChoice::kUnknown;
   BouncePool bounces;
   std::vector<std::unique_ptr<FdPoll>> retired;
   uint32_t active = 0;       // requests taken and not answered
   uint32_t in_device = 0;    // of them, at the disk
-  bool pump_wanted = false;  // a queue has something to do that was pumped already
+  bool pump_wanted = false;  // a queue that was already pumped has new work
 
-  // A driver that cannot flush, or chose so, or may have chosen so, has every write on stable media
-  // when it is answered.
+  // Whether each write must be durable on completion: the driver cannot flush, or has or may have
+  // chosen write-through.
   [[nodiscard]] bool write_through() const noexcept {
     if ((features & kBlkFlush) == 0) return true;
     return (features & kBlkConfigWce) != 0 && cache != CacheChoice::kWriteBack;
@@ -107,7 +106,7 @@ struct SessionState {
   [[nodiscard]] std::unique_ptr<FdPoll> watch(UniqueFd fd);
   void arm(FdPoll& watch) noexcept;
   void retire(std::unique_ptr<FdPoll> watch);
-  // Forgets the retired watches that the kernel has let go of.
+  // Frees the retired polls that the kernel has completed.
   void sweep() noexcept;
 };
 

@@ -158,7 +158,7 @@ SharedMapping& SharedMapping::operator=(SharedMapping&& other) noexcept {
 
 SharedMapping::~SharedMapping() {
   if (slot_ == kNoSlot) return;
-  // Out of the table first: the addresses may be somebody else's as soon as they are unmapped.
+  // Unregister first: the addresses may be reused as soon as they are unmapped.
   guarded[slot_].end.store(0, std::memory_order_release);
   munmap(whole_.data(), whole_.size());
   give_slot(slot_);

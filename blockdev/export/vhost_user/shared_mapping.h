@@ -7,8 +7,8 @@
 // marks it lost; the instruction that failed goes on. Any other SIGBUS is passed to the handler
 // that was there before. The kernel's own accesses (io_uring) fail with EFAULT and need nothing.
 //
-// What was read from a mapping is trusted only after lost() was asked: zeroes may stand for what
-// was there. Whoever owns the mapping gives it up then.
+// Check lost() before trusting data read from a mapping: it may be substituted zeroes. The owner
+// must discard a lost mapping.
 //
 // Thread rule: one thread at a time; the memory itself may be touched from every thread.
 #pragma once
@@ -37,7 +37,7 @@ class SharedMapping {
   ~SharedMapping();
 
   [[nodiscard]] MutableBytes bytes() const noexcept { return bytes_; }
-  // The other side took memory away: what was read is not to be believed.
+  // Whether the other process truncated the file, which invalidates the data read from it.
   [[nodiscard]] bool lost() const noexcept;
 
  private:

@@ -103,7 +103,7 @@ bool SplitRing::enable_kicks(bool event_index, uint16_t seen) noexcept {
 }
 
 void SplitRing::disable_kicks(bool event_index) noexcept {
-  // With event indices the old one stays behind by itself.
+  // With event indices, leaving the old index in place already suppresses kicks.
   if (!event_index) cell(used_).store(kUsedNoNotify, std::memory_order_relaxed);
 }
 

@@ -31,12 +31,12 @@ class SplitRing {
   // Device to driver.
   [[nodiscard]] uint16_t used_index() const noexcept;
   void put_used(uint16_t index, UsedElement element) noexcept;
-  // Everything put before `index` is the driver's from now on.
+  // Hands the used entries before `index` to the driver.
   void publish_used(uint16_t index) noexcept;
   // Whether the driver wants an interrupt for what was published between the two.
   [[nodiscard]] bool wants_interrupt(bool event_index, uint16_t before,
                                      uint16_t after) const noexcept;
-  // Asks for a kick when something is made available after `seen`; false: there is already.
+  // Asks for a kick when an entry after `seen` becomes available. False if one already is.
   [[nodiscard]] bool enable_kicks(bool event_index, uint16_t seen) noexcept;
   void disable_kicks(bool event_index) noexcept;
 
