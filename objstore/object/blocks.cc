@@ -25,7 +25,7 @@ Error invalid_block(std::string_view why) {
   return Error(Code::kInvalidArgument, reason::kInvalidPart, std::string(why));
 }
 
-// The blocks of a key that belong to no object yet: their rows, and how their bytes are encrypted.
+// A key's uncommitted blocks: their rows and their encryption.
 struct UncommittedBlocks {
   bool begun = false;
   std::string encryption;
@@ -127,7 +127,7 @@ struct BlockOps {
     co_return part_info(1, record);
   }
 
-  // All names of a key are of one length.
+  // All block names of a key must have the same length.
   async::Task<Status> check_name(const PutBlockRequest& request, std::string placement) {
     store::ScanRequest scan;
     scan.from = rows::blocks_prefix(request.bucket, request.key);

@@ -93,7 +93,7 @@ async::Task<Result<IngestedBody>> ingest_body(store::Store& store, Md5Batcher& b
       std::optional<uint64_t> stored;
       if (plan.size_bytes) stored = stored_bytes(plan, *plan.size_bytes);
       CO_TRY_ASSIGN(taken.writer, co_await store.create_blob(plan.placement, stored));
-      // What is stored is the body itself, unless it is encrypted.
+      // The writer can feed the MD5 only if it receives plaintext.
       if (!sealer && observer) taken.writer->set_observer(observer);
     }
     hashers.update_asked(piece);

@@ -21,7 +21,7 @@ namespace strata::object {
 struct Sealing {
   crypto::Secret data_key;
   encryption::Form form = encryption::Form::kObject;
-  RandomSource* random = nullptr;  // for a part's salt; outlives the intake
+  RandomSource* random = nullptr;  // for a part's salt; outlives the ingest
   // If false, IngestedBody::md5 is a keyed digest, which reveals nothing about the plaintext.
   bool keep_md5 = true;
 };
@@ -37,7 +37,7 @@ struct IngestOptions {
 
 struct IngestedBody {
   uint64_t size_bytes = 0;
-  std::string md5;                            // raw; what entity tags are made of
+  std::string md5;                            // raw; the basis of the ETag
   std::vector<StoredChecksum> computed;       // of the plan's algorithms, in their order
   std::unique_ptr<store::BlobWriter> writer;  // finished; null for an empty body
   std::optional<store::BlobRef> blob;         // absent for an empty body

@@ -66,7 +66,7 @@ BodyStream::BodyStream(store::Store& store, std::unique_ptr<store::ReadPin> pin,
   narrowing->hold_only(std::move(blobs));
 }
 
-// The salt lies in front of the part's bytes.
+// The salt is stored before the part's data.
 async::Task<Result<crypto::Secret>> BodyStream::key_of_part(Run run) {
   CO_TRY_ASSIGN(const Source source,
                 co_await store_.read_blob(placement_, *run.blob, 0, encryption::kSaltBytes));

@@ -17,8 +17,8 @@ namespace strata::object {
 // it is destroyed, so that the version stays readable when it is replaced or deleted meanwhile.
 class BodyStream final : public async::ByteSource {
  public:
-  // The extent lies inside the record (CHECK). The store outlives this. data_key: of a record that
-  // is encrypted, and of no other.
+  // The extent lies inside the record (CHECK). The store outlives this. `data_key` is set if and
+  // only if the record is encrypted.
   BodyStream(store::Store& store, std::unique_ptr<store::ReadPin> pin, std::string placement,
              const ObjectRecord& record, Extent extent,
              std::optional<crypto::Secret> data_key = std::nullopt);

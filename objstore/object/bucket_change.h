@@ -36,7 +36,7 @@ class BucketChange {
  private:
   explicit BucketChange(store::Store& store) : store_(&store) {}
   store::Store* store_;
-  std::unique_ptr<store::Lease> lease_;  // null: a store of one process
+  std::unique_ptr<store::Lease> lease_;  // null in a store without peers
   std::string bucket_;
   store::Row mark_;
 };

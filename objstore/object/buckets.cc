@@ -278,7 +278,7 @@ async::Task<Status> Buckets::remove_locked(std::string name, ObjectStore::Marker
                                 "markers: delete them first",
                                 name));
   }
-  // First, so that no later bucket of that name has them.
+  // Remove these first, so that a later bucket of the same name cannot inherit them.
   CO_TRY(co_await remove_all_uploads(store_, name));
   CO_TRY(co_await purge_all_soft_deleted(store_, name));
   store::Mutation mutation;
@@ -349,7 +349,7 @@ async::Task<Status> Buckets::replace(BucketInfo info, const BucketChange& change
   mutation.placement = info.name;
   mutation.puts.push_back({rows::bucket(info.name), encode(record_of(info))});
   change.end_with(mutation);
-  // A commit that fails may still have happened: what is on the drives decides.
+  // A failed commit may still have been applied, so drop the cached record first.
   forget(info.name);
   CO_TRY(co_await commit_without_event(store_, std::move(mutation)));
   remember(info);

@@ -40,7 +40,7 @@ class Buckets {
   [[nodiscard]] async::Task<Result<BucketInfo>> find(std::string name);
   // See ObjectStore::wipe.
   [[nodiscard]] async::Task<Status> wipe(const WipeRequest& request);
-  // By name.
+  // Sorted by name.
   [[nodiscard]] async::Task<Result<std::vector<BucketInfo>>> list();
 
   // A bucket under its shared lock: it cannot be deleted or reconfigured while this lives.
@@ -50,14 +50,14 @@ class Buckets {
   };
   // While it holds the result, a task may read and commit but must not wait for another lock.
   [[nodiscard]] async::Task<Result<LockedBucket>> lock_bucket(std::string bucket);
-  // With the events of the change: see Outbox::commit.
+  // Commits the mutation together with the change's events: see Outbox::commit.
   [[nodiscard]] async::Task<Status> commit(const LockedBucket& locked, store::Mutation mutation,
                                            Change change);
   [[nodiscard]] Outbox& outbox() noexcept { return outbox_; }
 
   // Commits if the bucket exists; it cannot be deleted in between. Every commit inside a bucket
-  // goes through here, so that a bucket found empty stays empty while it is deleted. No object
-  // changes.
+  // goes through here, so that a bucket found empty stays empty while it is deleted. This overload
+  // is for mutations that change no object.
   [[nodiscard]] async::Task<Status> commit(std::string bucket, store::Mutation mutation);
 
  private:

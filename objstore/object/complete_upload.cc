@@ -35,7 +35,7 @@ bool already_done(const ObjectRecord& current, const UploadId& id,
   return multipart_etag(md5s) == current.etag;
 }
 
-// As on AWS: the checksum of the whole says something of bytes that only the key's holder may know.
+// As on AWS, the SSE-C key is required, because a checksum reveals something about the plaintext.
 bool needs_customer_key(const UploadRecord& upload) {
   if (!upload.checksum_algorithm || upload.extras.encryption.empty()) return false;
   const Result<encryption::Envelope> envelope =

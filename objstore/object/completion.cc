@@ -50,7 +50,7 @@ Status check_part(const UploadRecord& upload, const CompletePart& named, const P
   return {};
 }
 
-// A checksum of checksums says nothing of which parts it is made of, so S3 wants all from 1 on.
+// A composite checksum does not identify its parts, so S3 requires consecutive numbers from 1.
 Status check_no_gaps(const UploadRecord& upload, const std::vector<CompletePart>& parts) {
   if (!upload.checksum_algorithm || upload.checksum_full_object) return {};
   if (parts.back().number == parts.size()) return {};
@@ -70,8 +70,8 @@ Segment segment_of(const NumberedPart& part, std::optional<digest::ChecksumAlgor
   return segment;
 }
 
-// Each part's checksum makes one of the whole: the upload's, or else the default one, which only
-// parts of an older release lack.
+// The algorithm whose part checksums are combined into the object's: the upload's, or else the
+// default, which only parts from an older release lack.
 std::optional<digest::ChecksumAlgorithm> checksum_of_parts(const UploadRecord& upload,
                                                            const std::vector<Segment>& segments) {
   if (upload.checksum_algorithm) return upload.checksum_algorithm;
@@ -92,7 +92,7 @@ std::vector<StoredChecksum> whole_checksums(const UploadRecord& upload,
   return {full ? full_object_checksum(*algorithm, parts) : composite_checksum(*algorithm, parts)};
 }
 
-// parts: as the client named the segments.
+// parts: the client's part list, parallel to `segments`.
 Status check_sizes(const std::vector<Segment>& segments, const std::vector<CompletePart>& parts,
                    uint64_t total_bytes, bool any_part_size) {
   for (size_t i = 0; !any_part_size && i + 1 < segments.size(); ++i) {

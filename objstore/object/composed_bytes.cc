@@ -99,7 +99,7 @@ struct ByteOps {
     const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
     CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
                   co_await impl.buckets.lock_bucket(request.bucket));
-    // The key's lock does not keep another process from dropping the bytes that are joined.
+    // The key's lock does not stop a peer from dropping the blobs being compacted.
     const std::unique_ptr<store::ReadPin> pin =
         impl.store.coordinator() != nullptr ? impl.store.pin() : nullptr;
     CO_TRY_ASSIGN(const MaybeRecord current,
@@ -118,7 +118,7 @@ struct ByteOps {
     CO_TRY_ASSIGN(Joined joint, co_await join(request, record, data_key, mutation));
     CO_TRY(apply(request, taken, record));
     const std::vector<store::BlobRef> used = record.blobs();
-    // All of it may have been written over.
+    // The write may have overwritten the whole compacted blob.
     if (std::binary_search(used.begin(), used.end(), joint.blob)) {
       mutation.adopts.push_back(std::move(joint.writer));
     }

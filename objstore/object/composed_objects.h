@@ -78,8 +78,8 @@ struct ChangeBytesRequest {
   std::string bucket;
   std::string key;
   Kind kind = Kind::kAppend;
-  uint64_t first = 0;                  // of what is written or cleared: inside the object
-  uint64_t size_bytes = 0;             // cleared, or the new size of all
+  uint64_t first = 0;                  // offset to write or clear; inside the object
+  uint64_t size_bytes = 0;             // bytes to clear, or the new object size
   std::optional<uint64_t> body_bytes;  // if known
   Conditions conditions;
   const CauseSource* cause = nullptr;
@@ -88,7 +88,7 @@ struct ChangeBytesRequest {
 struct SnapshotRequest {
   std::string bucket;
   std::string key;
-  Conditions conditions;  // may edit what the snapshot carries
+  Conditions conditions;  // may edit the snapshot's extras
   // Replaces the object's metadata in the snapshot; absent: it is copied.
   std::optional<std::vector<std::pair<std::string, std::string>>> metadata;
   const CauseSource* cause = nullptr;
@@ -122,15 +122,16 @@ class ComposedObjects {
   struct Written {
     ObjectInfo info;
     std::vector<Extent> runs;
-    std::vector<ChangedRun> changes{};  // instead, where an older version was named
+    std::vector<ChangedRun> changes{};  // replaces `runs` if since_version is set
   };
   [[nodiscard]] async::Task<Result<Written>> written(
       VersionName name, std::optional<ByteRange> range = std::nullopt,
       std::optional<std::string> since_version = std::nullopt);
 
-  // The current version stays readable under the id that is returned, whatever happens to it.
+  // Snapshots the current version. It stays readable under the returned id after the object
+  // changes.
   [[nodiscard]] async::Task<Result<ObjectInfo>> snapshot(SnapshotRequest request);
-  // The oldest first.
+  // Lists the key's snapshots, oldest first.
   [[nodiscard]] async::Task<Result<std::vector<ObjectInfo>>> snapshots(std::string bucket,
                                                                        std::string key);
 

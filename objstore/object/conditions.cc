@@ -43,7 +43,7 @@ std::optional<EntityTag> next_tag(std::string_view& list) noexcept {
   const size_t quote = quoted ? std::min(list.find('"', 1), list.size()) : 0;
   const size_t end = std::min(list.find(',', quote), list.size());
   tag.value = trim(list.substr(0, end));
-  // With text behind it a tag keeps its quotes, and so matches nothing.
+  // A tag with trailing text keeps its quotes, and so matches nothing.
   if (quoted && tag.value.size() <= quote + 1) tag.value = list.substr(1, quote - 1);
   list.remove_prefix(std::min(end + 1, list.size()));
   return tag;

@@ -15,8 +15,7 @@
 namespace strata::object {
 namespace {
 
-// As S3 copies: the content's description and user metadata, not where the object lives or
-// redirects to.
+// As in S3, content headers and user metadata are copied; storage class and redirect are not.
 Attributes copied_attributes(const ObjectRecord& source) {
   Attributes attributes = source.attributes;
   attributes.storage_class.clear();
@@ -24,8 +23,8 @@ Attributes copied_attributes(const ObjectRecord& source) {
   return attributes;
 }
 
-// What is computed on the copied bytes: what was asked for, and what the source had of its parts,
-// since the copy has no parts; the default where the source has nothing.
+// The checksums to compute during the copy: the requested one, or else the source's composite ones,
+// since the copy has no parts. The default if the source has none.
 std::vector<digest::ChecksumAlgorithm> algorithms_to_compute(const CopyRequest& request,
                                                              const ObjectRecord& source) {
   if (request.checksum_algorithm) return {*request.checksum_algorithm};

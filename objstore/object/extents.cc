@@ -10,7 +10,7 @@ namespace strata::object {
 
 namespace {
 
-// Joining reads and writes what it joins.
+// Compaction reads and rewrites its whole range, so the range is limited.
 constexpr uint64_t kJoinedBytes = 4 * kMiB;
 constexpr size_t kSmallAtEndMax = 32;
 constexpr uint64_t kSmallBytes = kJoinedBytes / kSmallAtEndMax;
@@ -60,7 +60,7 @@ void append(Extents& to, Segment extent) {
   if (last.blob_bytes == last.size_bytes) last.blob_bytes = 0;
 }
 
-// Adds what lies in the range of the object.
+// Appends the extents of `from` that cover the byte range [first, end).
 void append_range(Extents& to, const Extents& from, uint64_t first, uint64_t end) {
   uint64_t start = 0;
   for (const Segment& extent : from) {
@@ -72,7 +72,7 @@ void append_range(Extents& to, const Extents& from, uint64_t first, uint64_t end
   }
 }
 
-// Where an extent's bytes come from, so that two can be compared.
+// Whether both positions refer to the same offset of the same blob, or both to holes.
 bool same_bytes(const Segment& a, uint64_t a_skip, const Segment& b, uint64_t b_skip) {
   if (!a.blob || !b.blob) return !a.blob && !b.blob;
   return a.blob->id == b.blob->id && a.first + a_skip == b.first + b_skip;

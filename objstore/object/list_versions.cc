@@ -15,8 +15,7 @@ constexpr int kAttempts = 5;
 constexpr size_t kRowsMin = 16;
 constexpr size_t kRowsMax = 1000;
 
-// The rows of versions that are not current, key after key: scans go over many keys at once, since
-// most have none.
+// A cursor over the rows of noncurrent versions. Each scan covers many keys, since most have none.
 class OlderVersions {
  public:
   OlderVersions(store::Store& store, std::string to, size_t rows_wanted)
@@ -66,7 +65,7 @@ class OlderVersions {
 // One attempt at a page. The arguments outlive it.
 class VersionsPage {
  public:
-  // after: with the key marker, the stamp of the version to go on behind.
+  // after: with the key marker, the stamp of the version to resume after.
   VersionsPage(store::Store& store, const ListVersionsRequest& request,
                std::optional<store::Sequence> after, size_t entries_max)
       : store_(store),
@@ -110,9 +109,9 @@ class VersionsPage {
     return true;
   }
 
-  // The keys and common prefixes of the page, and one more, from the rows of current versions. All
-  // of them before the first row of an older version: a version that is replaced meanwhile is then
-  // seen by either scan, or by both.
+  // The keys and common prefixes of the page, and one more, from the rows of current versions.
+  // These are all read before any noncurrent row: a version that is replaced meanwhile is then seen
+  // by either scan, or by both.
   async::Task<Status> read_keys(std::vector<ListingWalk::Entry>& keys) {
     std::string from = listing_start(request_.prefix, request_.delimiter, request_.key_marker);
     if (after_ && from == request_.key_marker + '\x01') from = request_.key_marker;
@@ -134,8 +133,8 @@ class VersionsPage {
     const bool goes_on = after_ && key.name == request_.key_marker;
     if (!goes_on || newest < *after_) add(key.name, std::move(current), true);
     const std::string head = rows::versions_prefix(request_.bucket, key.name);
-    // What is newer than the current version was deleted, or was current a moment ago and is
-    // listed.
+    // Skip rows that are not older than `current`: those versions were deleted, or were current a
+    // moment ago and are already listed.
     const store::Sequence before = goes_on ? std::min(newest, *after_) : newest;
     const std::string from = rows::version(request_.bucket, key.name, before) + '\0';
     for (;;) {

@@ -14,7 +14,7 @@ Result<bool> is_listed(const store::Row& row) {
   return !object.delete_marker;
 }
 
-// Takes the row of a key into the page, unless its key is deleted.
+// Adds the row's object to the page, unless it is a delete marker.
 Status add_object(const ListingWalk& walk, store::Row& found, ListPage& page) {
   CHECK(page.rows.size() < page.rows.capacity(), "a page's texts must stay where they are");
   const store::Row& row = page.rows.emplace_back(std::move(found));

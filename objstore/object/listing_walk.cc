@@ -13,7 +13,7 @@ namespace {
 // Not UTF-8, so greater than the first byte of any key.
 constexpr std::string_view kPastEveryKey = "\xff";
 
-// No key holds a NUL or more than kKeyBytesMax bytes, so a cut name has the same keys after it.
+// Truncates a marker at its first NUL or at kKeyBytesMax. The same keys still sort after it.
 std::string_view cut_to_key(std::string_view name) {
   return name.substr(0, std::min({name.find('\0'), name.size(), kKeyBytesMax}));
 }
@@ -114,7 +114,7 @@ Result<ListingWalk::Step> ListingWalk::step() {
       from_ = rows::prefix_end(head_ + common_prefix_);
       return Step{Step::Kind::kCommonPrefix, common_prefix_, nullptr};
     }
-    // Rows ascend, so that within a batch nothing below this one comes.
+    // Rows are sorted, so from_ needs updating only at the end of a batch.
     if (at_ == batch_.size()) from_.assign(row.key).push_back('\0');
     return Step{Step::Kind::kKey, key, &row};
   }

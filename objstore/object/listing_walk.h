@@ -35,14 +35,14 @@ class ListingWalk {
     enum class Kind { kKey, kCommonPrefix, kFetch, kEnd };  // kFetch: fetch() has to come first
     Kind kind = Kind::kEnd;
     std::string_view name;
-    store::Row* row = nullptr;  // of a key; may be moved away, which ends `name`
+    store::Row* row = nullptr;  // of a key; moving from it invalidates `name`
   };
 
   // Row filter. A rejected row produces no common prefix.
   using Counts = Result<bool> (*)(const store::Row& row);
 
-  // head: what every row of the walk begins with. start: see listing_start. The store outlives
-  // this. entries_hint: how many will probably be wanted. counts: null if all rows do.
+  // head: the prefix of all rows of the walk. start: see listing_start. entries_hint: the expected
+  // number of entries. counts: the row filter, or null. The store outlives this.
   ListingWalk(store::Store& store, std::string head, std::string prefix, std::string delimiter,
               std::string_view start, size_t entries_hint, Counts counts = nullptr);
 
@@ -62,7 +62,7 @@ class ListingWalk {
   [[nodiscard]] size_t rows_for_next_batch() const;
 
   static constexpr size_t kRowsMin = 16;
-  // A whole page, and the entry that tells that there is more.
+  // A full page, plus one entry to detect truncation.
   static constexpr size_t kRowsMax = kListKeysMax + 1;
   static constexpr size_t kRowsToRollUp = 64;
 
@@ -74,10 +74,10 @@ class ListingWalk {
   std::string to_;    // exclusive end
   std::vector<store::Row> batch_;
   size_t at_ = 0;              // the next row of the batch
-  size_t passed_over_ = 0;     // rows of the batch that were read for nothing
+  size_t passed_over_ = 0;     // rows of the batch that were skipped
   std::string common_prefix_;  // of the last step
   Counts counts_;
-  size_t entries_left_;  // that will probably be wanted
+  size_t entries_left_;  // estimate of the entries still needed
   size_t rows_wanted_;
   bool at_end_ = false;  // nothing after this batch
 };

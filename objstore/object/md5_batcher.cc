@@ -16,7 +16,7 @@ namespace {
 // Bytes hashed per stream before others may join the batch.
 constexpr size_t kAtOnceBytes = 16 * kKiB;
 
-// Of the tasks that wait in hash_inline().
+// The pending input of the tasks that wait in hash_inline().
 thread_local std::vector<digest::Md5::Rest> rests_of_turn;
 
 void add_rests_of_turn() {
@@ -68,7 +68,7 @@ async::Task<void> Md5Batcher::Stream::hash_inline(Bytes bytes) {
 }
 
 bool Md5Batcher::take(Stream& stream) {
-  // One thread is filled up before another one takes a core.
+  // Fill one thread's SIMD lanes before starting another thread.
   const bool crowded = threads_.empty() || waiting_.size() >= digest::kMd5Lanes;
   if (idle_ == 0 && crowded && threads_.size() < threads_max_) {
     if (auto thread = start_thread("MD5", [this] { run(); }); thread.ok()) {

@@ -45,7 +45,7 @@ std::vector<Event> events_of(const BucketInfo& bucket, const Change& change, Wal
   event.kind = by_cause(*change.reason.kind, event.cause);
   if (change.version != nullptr) event.object = described(*change.version, change.key);
   const std::optional<Restore>& restore = event.object.extras.restore;
-  // A restore that takes no time.
+  // An instant restore also raises its completion event.
   if (event.kind == EventKind::kRestoreBegun && restore && restore->ready == kRestoreAnnounced) {
     events.push_back(event);
     event.kind = EventKind::kRestoreCompleted;

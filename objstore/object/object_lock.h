@@ -27,7 +27,7 @@ namespace strata::object {
 [[nodiscard]] Status apply_lock(const BucketInfo& bucket, WallTime now, Extras& extras);
 
 // kPermissionDenied/object_locked for a version that is held or retained, by itself or by the
-// bucket's retention policy. bypass: of governance.
+// bucket's retention policy. `bypass` overrides governance mode.
 [[nodiscard]] Status check_removable(const BucketInfo& bucket, const ObjectRecord& record,
                                      WallTime now, bool bypass);
 

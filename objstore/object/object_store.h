@@ -109,8 +109,8 @@ enum class Snapshots : uint8_t {
 struct RemoveRequest {
   std::string bucket;
   std::string key;
-  std::optional<std::string> version_id;     // absent: what is current is deleted
-  Conditions conditions;                     // on what is removed
+  std::optional<std::string> version_id;     // absent: the current version
+  Conditions conditions;                     // on the version being removed
   std::string owner;                         // of a delete marker, should one be made
   bool bypass_governance = false;            // requested and authorized
   Snapshots snapshots = Snapshots::kFollow;  // without a version
@@ -190,7 +190,7 @@ struct UploadPartRequest {
   uint32_t part_number = 0;  // 1 to kPartNumberMax
   std::optional<uint64_t> size_bytes;
   ChecksumsAtEnd checksums;
-  std::optional<encryption::CustomerKey> customer_key;  // that the upload was begun with
+  std::optional<encryption::CustomerKey> customer_key;  // the upload's SSE-C key
 };
 struct PartInfo {
   uint32_t number = 0;
@@ -212,7 +212,7 @@ struct CopyPartRequest {
   std::string upload_id;
   uint32_t part_number = 0;
   std::optional<encryption::CustomerKey> source_customer_key;
-  std::optional<encryption::CustomerKey> customer_key;  // that the upload was begun with
+  std::optional<encryption::CustomerKey> customer_key;  // the upload's SSE-C key
 };
 struct CopyPartResult {
   PartInfo part;
@@ -250,11 +250,10 @@ struct CompleteRequest {
   std::vector<StoredChecksum>
       checksums;                       // of the whole object, as the client states them; verified
   std::optional<uint64_t> size_bytes;  // as the client states it; verified
-  // Of an upload under a customer's key: verified, and needed where the upload has a checksum
-  // algorithm.
+  // The upload's SSE-C key. Verified if given; required if the upload has a checksum algorithm.
   std::optional<encryption::CustomerKey> customer_key;
-  // For protocols whose uploads have no parts that clients know of.
-  bool any_part_size = false;         // else kPartBytesMin is asked of all but the last
+  // For APIs whose clients do not see the parts of an upload.
+  bool any_part_size = false;         // else all but the last need kPartBytesMin
   std::vector<StoredChecksum> known;  // of the whole object, computed by the caller; stored
   const CauseSource* cause = nullptr;
 };
@@ -295,9 +294,9 @@ struct UpdateRequest {
   std::function<Status(Attributes& attributes, Extras& extras)> edit;
   bool bypass_governance = false;  // requested and authorized
   bool unseen = false;             // invisible to clients: the metageneration stays
-  bool from_archive = false;       // the edit may make readable what needs a restore
+  bool from_archive = false;       // the edit may bring an archived version online
   const CauseSource* cause = nullptr;
-  std::optional<EventKind> event = EventKind::kMetadata;  // absent: it has none
+  std::optional<EventKind> event = EventKind::kMetadata;  // absent: no event
 };
 
 // Edits all of a bucket's settings at once; an error cancels it.
@@ -342,7 +341,7 @@ class ObjectStore {
   [[nodiscard]] async::Task<Status> set_bucket_setting(std::string bucket, BucketSetting kind,
                                                        std::optional<std::string> document,
                                                        BucketCheck check = {});
-  // Several documents in one change.
+  // Changes several configuration documents atomically.
   [[nodiscard]] async::Task<Status> edit_bucket(std::string bucket, BucketEdit edit);
 
   // Removes all buckets, objects (locked or not) and metadata records, except for what the request

@@ -13,7 +13,7 @@ namespace strata::object {
 namespace {
 
 constexpr size_t kDoubtfulKeysMax = 1000;
-// Never refused: they are how a full store is emptied.
+// A full backlog never blocks these, because deleting is how a full store is emptied.
 constexpr EventKinds kRemovals = {EventKind::kDelete, EventKind::kDeleteMarker, EventKind::kExpire,
                                   EventKind::kExpireMarker};
 
@@ -46,8 +46,8 @@ async::Task<Status> Outbox::commit_test(BucketInfo bucket, Subscription subscrip
   co_return done;
 }
 
-// Servers' clocks differ, and their commits overtake each other: a row for each key and target
-// says which number the next one has to pass.
+// Servers' clocks differ and their commits can be reordered, so a row per key and target records
+// the number that the next event must exceed.
 async::Task<Result<Outbox::Lasts>> Outbox::read_lasts(const std::vector<Entry>& entries,
                                                       store::Mutation& mutation) {
   Lasts lasts;

@@ -37,7 +37,7 @@ class Outbox {
   // full backlog, unless the change removes something. The bucket outlives the task.
   [[nodiscard]] async::Task<Status> commit(const BucketInfo& bucket, store::Mutation mutation,
                                            Change change);
-  // An event of the kind kTest, in a commit of its own.
+  // Queues a kTest event in a separate commit.
   [[nodiscard]] async::Task<Status> commit_test(BucketInfo bucket, Subscription subscription,
                                                 const CauseSource* cause);
 
@@ -57,7 +57,7 @@ class Outbox {
   // Claims a range of row numbers that may hold events and has no local commit in flight. The range
   // is not returned again. Absent: nothing is due.
   [[nodiscard]] std::optional<Numbers> take_due(const std::string& target);
-  // Rows from this number on have to be looked at (again).
+  // Marks the target's rows from number `from` on as due.
   void make_due(const std::string& target, uint64_t from);
   void removed(const std::string& target, uint64_t rows);
 
@@ -73,12 +73,12 @@ class Outbox {
 
   struct Backlog {
     uint64_t waiting = 0;
-    uint64_t refused = 0;  // changes, since the backlog was last empty
+    uint64_t refused = 0;  // writes rejected since the backlog was last empty
   };
-  // Of every target for which something is due or being delivered.
+  // The backlog of each target that has events due or being delivered.
   [[nodiscard]] std::map<std::string, Backlog> backlogs() const;
   [[nodiscard]] uint64_t refused() const noexcept { return refused_; }  // since the start
-  // All rows were wiped.
+  // Resets the state in memory after all rows were wiped.
   void forget();
 
  private:
@@ -87,7 +87,7 @@ class Outbox {
     std::optional<uint64_t> due;
     std::set<uint64_t> in_flight;
     bool refusing = false;
-    bool woken = false;  // and has not found since that nothing is due
+    bool woken = false;  // set until take_due() finds nothing
   };
   // An event row that is about to be written.
   struct Entry {
@@ -102,7 +102,7 @@ class Outbox {
                                                    std::vector<Entry> entries);
   [[nodiscard]] async::Task<Result<Lasts>> read_lasts(const std::vector<Entry>& entries,
                                                       store::Mutation& mutation);
-  // Numbers events and entries, above `floor`, and counts the entries as waiting.
+  // Assigns numbers above `floor` to the events and entries, and adds the entries to the backlog.
   [[nodiscard]] Status begin(std::vector<Event>& events, std::vector<Entry>& entries,
                              uint64_t floor);
   void end(const std::vector<Entry>& entries, const std::string& placement, const Status& outcome);
@@ -121,8 +121,8 @@ class Outbox {
   std::function<void(const std::string&)> wake_ GUARDED_BY(mutex_);
   std::map<std::string, TargetQueue> queues_ GUARDED_BY(mutex_);
   uint64_t last_number_ GUARDED_BY(mutex_) = 0;
-  // By placement: the first number of a commit that failed. If it happens all the same, it does so
-  // before the key's next one.
+  // By placement: the first event number of a failed commit. If that commit is applied after all,
+  // this happens before the key's next commit.
   std::map<std::string, uint64_t> doubtful_ GUARDED_BY(mutex_);
 };
 

@@ -73,7 +73,7 @@ Result<std::vector<StoredChecksum>> part_checksums(const UploadRecord& upload,
   return sent;
 }
 
-// What is computed on a part's bytes besides MD5.
+// The checksums to compute on a part besides MD5.
 std::vector<digest::ChecksumAlgorithm> algorithms_of_part(const UploadRecord& upload) {
   if (!upload.checksum_algorithm) return {kDefaultChecksum};
   if (digest::checksum_combines(*upload.checksum_algorithm)) return {*upload.checksum_algorithm};
@@ -96,8 +96,8 @@ async::Task<Result<PartInfo>> ObjectStore::Impl::try_store_part(
   store::Mutation mutation;
   mutation.placement = rows::placement(target.bucket, target.key);
   const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
-  // Again: it may have been completed or aborted while the body came in, or have gone with its
-  // bucket, which is not deleted from here on.
+  // Reread the upload: it may have been completed, aborted or deleted with its bucket while the
+  // body arrived. The lock now keeps the bucket from being deleted.
   CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(target.bucket));
   CO_TRY_ASSIGN(UploadRecord upload,
                 co_await read_upload(target.bucket, target.key, target.upload_id, &mutation));
@@ -112,7 +112,7 @@ async::Task<Result<PartInfo>> ObjectStore::Impl::try_store_part(
     if (replaced.blob) mutation.drops.push_back(*replaced.blob);
     replaced_bytes = replaced.size_bytes;
   }
-  // After a part that its client numbered, the progress is not known any more.
+  // A part numbered by the client invalidates the progress of a resumable upload.
   const std::optional<UploadProgress> progress = std::exchange(upload.progress, std::nullopt);
   if (target.growth) {
     Result<UploadProgress> grown = target.growth(progress, replaced_bytes, record.size_bytes);
@@ -150,7 +150,7 @@ Error as_part_error(Error error) {
   return error;
 }
 
-// A part is encrypted as its upload was begun, with a key of its own.
+// A part uses its upload's encryption, with its own derived key.
 async::Task<Result<std::optional<Sealing>>> part_sealing(
     const encryption::Vault& vault, const UploadRecord& upload,
     const std::optional<encryption::CustomerKey>& customer, std::string_view bucket,

@@ -49,7 +49,7 @@ Result<Extent> resolve_range(const ByteRange& range, uint64_t size_bytes) {
     if (range.first || range.last) {
       return Error(Code::kInvalidArgument, "a range has either a first byte or a suffix length");
     }
-    // The last bytes of an empty object are all that it has.
+    // A suffix range is valid even for an empty object.
     if (*range.suffix == 0) return invalid_range(size_bytes);
     const uint64_t length = std::min(*range.suffix, size_bytes);
     return Extent{size_bytes - length, length};

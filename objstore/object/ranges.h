@@ -19,8 +19,8 @@ struct Extent {
 // several ranges; the whole object is then served.
 [[nodiscard]] std::optional<ByteRange> parse_range(std::string_view header) noexcept;
 
-// A range against a size. kOutOfRange/invalid_range, with the size in the message, if it selects
-// nothing; kInvalidArgument if it is no range at all.
+// Resolves a range against the object's size. kOutOfRange/invalid_range, with the size in the
+// message, if it selects nothing; kInvalidArgument if it is no range at all.
 [[nodiscard]] Result<Extent> resolve_range(const ByteRange& range, uint64_t size_bytes);
 
 // The bytes of the n-th part, counted from 1 in the order of the object; a simple object is its own

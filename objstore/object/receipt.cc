@@ -39,7 +39,7 @@ void add_row(CopyReceipt& copy, const store::CopyReport& row, uint64_t truth) {
   copy.sequence = row.sequence;
   copy.flushed = row.flushed;
   copy.verified_ms = row.verified_ms;
-  // Until a blob says otherwise; an object without bytes has none.
+  // The data counts as good until a blob fails verification. An empty object has no blobs.
   copy.data = row.state == State::kUnavailable ? State::kUnavailable : State::kGood;
   if (row.state == State::kGood && row.sequence < truth) {
     copy.row = State::kBad;
@@ -93,7 +93,7 @@ class ReceiptMaker {
   const ShouldContinue& go_on_;
 };
 
-// The rows are still what they were.
+// Whether two reads of a row's replicas agree.
 bool unchanged(const std::vector<store::CopyReport>& before,
                const std::vector<store::CopyReport>& now) {
   return std::ranges::equal(before, now, [](const auto& a, const auto& b) {
@@ -139,7 +139,7 @@ Result<ObjectReceipt> make_receipt(store::Inspector& inspector, const std::strin
       TRY(ReceiptMaker(inspector, go_on).add_data(receipt, placement, record));
     }
     if (receipt.good()) return receipt;
-    // What looks bad may be a change that came in between.
+    // Apparent damage may be a concurrent write, so reread the row.
     TRY_ASSIGN(const std::vector<store::CopyReport> again, inspector.row(placement, row_key));
     if (unchanged(found, again)) return receipt;
     if (attempt + 1 == kReceiptAttempts) {

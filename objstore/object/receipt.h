@@ -20,7 +20,7 @@ struct CopyReceipt {
   store::CopyReport::State data = store::CopyReport::State::kMissing;
   std::string error;           // for people, unless both are good
   uint64_t row_checksum = 0;   // xxh3 of the record as stored
-  uint64_t data_checksum = 0;  // xxh3 of the object's bytes, when they are good
+  uint64_t data_checksum = 0;  // human-readable; empty if both are good
   uint64_t sequence = 0;       // of the change that wrote the record
   bool flushed = true;         // false: with relaxed durability, it may not be flushed yet
   int64_t verified_ms = 0;     // the scrub has verified all of it after this time; 0: not yet
@@ -43,7 +43,7 @@ struct ObjectReceipt {
   }
 };
 
-// kNotFound/no_such_key when no drive has the object. go_on: asked often; false ends it with
+// kNotFound/no_such_key when no drive has the object. `go_on` is polled often; false aborts with
 // kClosed.
 using ShouldContinue = std::function<bool()>;
 [[nodiscard]] Result<ObjectReceipt> make_receipt(store::Inspector& inspector,

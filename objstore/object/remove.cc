@@ -90,7 +90,7 @@ async::Task<Result<Removal>> ObjectStore::Impl::remove_version(const Buckets::Lo
   if (!target) co_return Removal{*request.version_id, false};
   CO_TRY(check_removable(locked.info, *target, clock.wall_now(), request.bypass_governance));
   if (tick_of_snapshot(target->version_id)) {
-    mutation.drops = target->blobs();  // it is gone at once
+    mutation.drops = target->blobs();  // snapshots are never soft-deleted
   } else {
     CO_TRY(co_await retire_version(locked.info, request.key, *target, mutation));
   }
@@ -106,8 +106,8 @@ async::Task<Result<Removal>> ObjectStore::Impl::remove_version(const Buckets::Lo
   std::vector<store::Row> next;
   if (versioning_of(locked.info) != Versioning::kNever) {
     store::ScanRequest scan;
-    // All others are older. What lies before was deleted, perhaps by the thousand, the newest
-    // first.
+    // All other versions are older. Starting at the current stamp skips the deleted rows of newer
+    // versions, of which there may be thousands.
     scan.from = rows::version(request.bucket, request.key, current->stamp);
     scan.to = rows::prefix_end(rows::versions_prefix(request.bucket, request.key));
     scan.rows_max = 1;

@@ -42,7 +42,7 @@ struct UploadWithParts {
   std::vector<store::Row> rows;
 };
 
-// The upload last: if it is still there, its parts were too.
+// Reads the upload row last: if it still exists, no part was removed during the scan.
 async::Task<Result<UploadWithParts>> read_with_parts(ObjectStore::Impl& impl,
                                                      const UploadName& name) {
   UploadWithParts found;
@@ -99,8 +99,8 @@ async::Task<Result<ResumableUpload::Stored>> ResumableUpload::read_stored() {
   co_return std::move(stored);
 }
 
-// The record has the MD5 of whole blocks only, since the rest would be plain bytes of what may be
-// encrypted. Clients' pieces are whole blocks, so mostly nothing is left to read.
+// The record holds the MD5 state of whole blocks only, since a partial block would expose plaintext
+// of encrypted data. Clients send whole blocks, so there is usually nothing to reread.
 async::Task<Status> ResumableUpload::catch_up_md5() {
   const Extent rest{progress_.md5.bytes, progress_.bytes - progress_.md5.bytes};
   if (md5_ || rest.length > kReadAgainBytesMax) co_return Status();

@@ -26,11 +26,11 @@ struct UploadName {
   std::string bucket;
   std::string key;
   std::string upload_id;
-  std::optional<encryption::CustomerKey> customer_key;  // that the upload was begun with
+  std::optional<encryption::CustomerKey> customer_key;  // the upload's SSE-C key
 };
 
-// Made by ComposedObjects::growing. Each task fails with kNotFound/no_such_upload once the upload
-// is completed or aborted.
+// Created by ComposedObjects::resumable. Each task fails with kNotFound/no_such_upload once the
+// upload is completed or aborted.
 class ResumableUpload {
  public:
   ResumableUpload(ObjectStore::Impl& impl, UploadName name) : impl_(impl), name_(std::move(name)) {}
@@ -55,9 +55,9 @@ class ResumableUpload {
 
  private:
   struct Stored;
-  // The parts that make bytes().
+  // Reads the stored parts that add up to bytes().
   [[nodiscard]] async::Task<Result<Stored>> read_stored();
-  // Makes md5_ that of all bytes, if it can.
+  // Brings md5_ up to date with all stored bytes, if possible.
   [[nodiscard]] async::Task<Status> catch_up_md5();
   // The progress to record with a new part. `now` is the recorded progress, `replaced` the size of
   // an existing part with the same number.

@@ -26,7 +26,7 @@ Status RunOnce::run(const std::function<Status(bool done_before)>& work) const {
   const Result<std::optional<std::string>> before = loops.run(objects.metadata_record(name));
   if (others != nullptr && !before.ok()) return before.error();
   TRY(work(others != nullptr && *before == edition));
-  // Also on drives: their rows may move to a store that is shared.
+  // Record it in a local store too, which may later migrate to a shared one.
   if (before.ok() && *before != edition) record_edition(*this, *before);
   return {};
 }

@@ -16,7 +16,7 @@ constexpr uint64_t kTicksInMillisecond = 10'000;
 struct SnapshotOps {
   ObjectStore::Impl& impl;
 
-  // A moment that no snapshot of the key has yet.
+  // Returns a tick that no snapshot of the key uses yet.
   async::Task<Result<uint64_t>> next_tick(const SnapshotRequest& request,
                                           store::Mutation& mutation) {
     const int64_t now_ms = impl.clock.wall_now().time_since_epoch().count();
@@ -32,7 +32,7 @@ struct SnapshotOps {
       if (!name) co_return Error(Code::kCorrupt, "a row among the snapshots has no such name");
       tick = std::max(tick, name->tick + 1);
     }
-    // Two processes may choose the same one.
+    // A peer may choose the same tick.
     mutation.seen.push_back({rows::snapshot(request.bucket, request.key, tick), std::nullopt});
     co_return tick;
   }

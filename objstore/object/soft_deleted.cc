@@ -63,7 +63,7 @@ async::Task<Status> ObjectStore::Impl::retire_version(const BucketInfo& bucket,
   kept.marks.shares_blobs = record.marks.shares_blobs || shares;
   kept.marks.soft_deleted = SoftDeletion{now, now + keep};
   std::string row = rows::soft_deleted(bucket.name, key, kept.stamp);
-  // Stamps of several servers may collide, once a key has no current version to count on from.
+  // Stamps from different servers may collide when the key has no current version to order them.
   while (store.coordinator() != nullptr) {
     CO_TRY_ASSIGN(const std::optional<store::Row> there,
                   co_await read_row(mutation.placement, row, &mutation));
@@ -143,7 +143,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_restore(const RestoreRequ
   mutation.deletes.push_back(row_of(name));
   record.marks.soft_deleted.reset();
   if (!request.keep_acl) record.extras.acl.clear();
-  // A retention of its own is over by now, or was bypassed: it is kept as it is.
+  // The version's own retention has expired or was bypassed, and is left unchanged.
   if (!record.extras.retention) {
     CO_TRY(apply_lock(locked.info, clock.wall_now(), record.extras));
   }

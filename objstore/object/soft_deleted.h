@@ -5,7 +5,7 @@
 // Ordinary reads, listings and the S3 API do not see such versions. A version under object lock
 // cannot be removed, so it is never soft-deleted. Deleting an otherwise empty bucket purges them.
 //
-// The methods are those of ObjectStore; the lifecycle worker removes what is due.
+// The methods are those of ObjectStore; the lifecycle worker purges expired versions.
 #pragma once
 
 #include <cstdint>

@@ -67,9 +67,8 @@ struct ObjectStore::Impl {
   [[nodiscard]] async::Task<Result<MaybeRecord>> read_record(std::string placement,
                                                              std::string row_key,
                                                              store::Mutation* change);
-  // The named one among the versions of a key whose current one is `current`. Absent: it is not
-  // there. kInvalidArgument/invalid_version_id for what cannot be an id. The record outlives the
-  // task.
+  // Finds a version by id, given the key's `current` record. Absent if it does not exist;
+  // kInvalidArgument/invalid_version_id for a malformed id. The record outlives the task.
   [[nodiscard]] async::Task<Result<MaybeRecord>> find_version(std::string bucket, std::string key,
                                                               std::string version_id,
                                                               const MaybeRecord& current,
@@ -81,8 +80,7 @@ struct ObjectStore::Impl {
       const std::optional<std::string>& version_id);
   // The same, if it is an object and the conditions of a read hold. The request outlives the task.
   [[nodiscard]] async::Task<Result<MaybeRecord>> read_version(const GetRequest& request);
-  // The conditions of a write, against the current version as it is now. Without conditions
-  // nothing is read.
+  // Checks a write's preconditions against the current version. Reads nothing if there are none.
   [[nodiscard]] async::Task<Status> check_conditions_early(std::string bucket, std::string key,
                                                            Conditions conditions);
   // Makes the record the current version, if the conditions hold for the one before it. Takes the
@@ -96,9 +94,9 @@ struct ObjectStore::Impl {
       const std::string& bucket, const std::string& key, ObjectRecord& record,
       const std::shared_ptr<store::BlobWriter>& writer, const Conditions& conditions,
       EventTrigger why, bool guess);
-  // Gives the record its stamp, time and id, and puts into the mutation what makes it the current
-  // version and what becomes of the one before: kept as an old version, or removed. The caller has
-  // the key's lock and the bucket's; the arguments outlive the task.
+  // Assigns the record's stamp, time and id, and extends the mutation to make it current and to
+  // keep or remove the previous version. The caller holds the key's and the bucket's locks; the
+  // arguments outlive the task.
   [[nodiscard]] async::Task<Status> make_current(const BucketInfo& bucket, const std::string& key,
                                                  const MaybeRecord& current, ObjectRecord& record,
                                                  store::Mutation& mutation);
@@ -113,7 +111,7 @@ struct ObjectStore::Impl {
   [[nodiscard]] async::Task<Status> retire_version(const BucketInfo& bucket, const std::string& key,
                                                    const ObjectRecord& record,
                                                    store::Mutation& mutation, bool shares = false);
-  // Never none: kNotFound/no_such_key. The name outlives the task.
+  // A missing version is kNotFound/no_such_key. The name outlives the task.
   [[nodiscard]] async::Task<Result<MaybeRecord>> find_soft_deleted(const SoftDeletedName& name,
                                                                    store::Mutation* change);
   [[nodiscard]] async::Task<Result<ObjectInfo>> try_restore(const RestoreRequest& request);
@@ -156,7 +154,7 @@ struct ObjectStore::Impl {
   // replaced.
   using Growth = std::function<Result<UploadProgress>(
       const std::optional<UploadProgress>& now, std::optional<uint64_t> replaced, uint64_t bytes)>;
-  // As ObjectStore's. growth: empty for a part that its client numbers.
+  // Implements ObjectStore::upload_part. growth: empty if the client numbers the part.
   [[nodiscard]] async::Task<Result<PartInfo>> upload_part(UploadPartRequest request,
                                                           async::ByteSource& body, Growth growth);
   [[nodiscard]] async::Task<Result<CopyPartResult>> copy_part(CopyPartRequest request,
@@ -175,7 +173,7 @@ struct ObjectStore::Impl {
   [[nodiscard]] async::Task<Result<PartInfo>> try_store_part(
       const PartTarget& target, PartRecord& record,
       const std::shared_ptr<store::BlobWriter>& writer);
-  // kNotFound/no_such_upload for what is no upload's name or is not there any more.
+  // kNotFound/no_such_upload for a malformed id or an upload that no longer exists.
   [[nodiscard]] async::Task<Result<UploadRecord>> read_upload(std::string bucket, std::string key,
                                                               std::string upload_id,
                                                               store::Mutation* change = nullptr);
@@ -188,9 +186,9 @@ struct ObjectStore::Impl {
   Mutex random_mutex_;
 };
 
-// The conditions of a write that replaces `current`. If-Match where there is nothing to match is
-// kNotFound/no_such_key, as S3 has it; the rest is kPreconditionFailed. next: what the new version
-// carries.
+// Checks the preconditions of a write that replaces `current`. If-Match without an object is
+// kNotFound/no_such_key, as in S3; other failures are kPreconditionFailed. next: the new version's
+// extras.
 [[nodiscard]] Status check_replacement(const Conditions& conditions, const MaybeRecord& current,
                                        const std::string& key, Extras& next);
 // Runs the API's own precondition: see Conditions::decide.

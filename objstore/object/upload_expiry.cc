@@ -11,7 +11,7 @@ namespace {
 constexpr size_t kStepUploads = 500;
 // The I/O cost charged for examining one upload's row.
 constexpr uint64_t kLookBytes = 1024;
-// How often it looks: often enough that an upload does not outlive its age by much.
+// Passes per age limit: enough that no upload outlives the limit by much.
 constexpr int kLooksInAge = 24;
 constexpr Duration kWaitMin = std::chrono::minutes(1);
 constexpr Duration kWaitMax = std::chrono::hours(1);

@@ -10,7 +10,7 @@
 namespace strata::object {
 namespace {
 
-// Three bytes, so that an id from before there was a mark has it by chance once in 16 million.
+// Three bytes, so that an id from before the mark existed matches by chance once in 16 million.
 constexpr uint64_t kOverObjectMask = 0xff'ffff;
 constexpr uint64_t kOverObjectMark = 0x0b'1ec7;
 

@@ -38,7 +38,7 @@ Result<std::string> uploads_start(const ListUploadsRequest& request) {
     return Error(Code::kInvalidArgument, "the upload-id-marker is not the id of an upload");
   }
   std::string start = listing_start(request.prefix, request.delimiter, request.key_marker);
-  // Only where the marker is a listed key itself are there later uploads of the same key.
+  // Resume within the marker's key only if that key is itself listed.
   if (start == request.key_marker + '\x01') start = request.key_marker + '\0' + id->raw + '\0';
   return start;
 }
@@ -192,7 +192,7 @@ async::Task<Result<ListPartsPage>> ObjectStore::list_parts(std::string bucket, s
     CO_TRY_ASSIGN(found,
                   co_await impl.read_part_rows(bucket, key, *id, after_number, parts_max + 1));
   }
-  // The upload last: if it is still there, its parts were too.
+  // Read the upload row last: if it still exists, no part was removed during the scan.
   CO_TRY_ASSIGN(UploadRecord record, co_await impl.read_upload(bucket, key, upload_id));
   ListPartsPage page;
   page.upload = upload_info(key, *id, std::move(record));

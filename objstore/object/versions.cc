@@ -123,7 +123,7 @@ async::Task<Result<MaybeRecord>> ObjectStore::Impl::find_version(std::string buc
   std::string placement = rows::placement(bucket, key);
   CO_TRY_ASSIGN(MaybeRecord record,
                 co_await read_record(std::move(placement), std::move(row_key), change));
-  // Another process may have made it the current one since that was read.
+  // A peer may have promoted the version since `current` was read.
   if (!record && change != nullptr) CO_TRY(co_await check_seen(*change));
   // A different id may decode to the same stamp by chance.
   if (record && record->version_id != version_id) co_return MaybeRecord();
@@ -135,7 +135,7 @@ async::Task<Result<MaybeRecord>> ObjectStore::Impl::named_version(
     const std::optional<std::string>& version_id) {
   CO_TRY(check_names(bucket, key));
   CO_TRY_ASSIGN(MaybeRecord found, co_await read_current(bucket, key));
-  // The current version may be replaced, and so change its row, while another one is looked for.
+  // Try twice: a concurrent write may move the version to another row during the lookup.
   for (int attempt = 0; version_id && attempt < 2; ++attempt) {
     CO_TRY_ASSIGN(MaybeRecord version, co_await find_version(bucket, key, *version_id, found));
     if (version) co_return std::move(version);

@@ -9,12 +9,12 @@
 namespace strata::object {
 namespace {
 
-// Of one commit; a single row may bring more.
+// Limit per commit; a single row may exceed it.
 constexpr size_t kWipeNamesMax = 8192;
 constexpr size_t kWipePageRows = 2000;
 
-// By the first letters of rows, so that what an interruption leaves has what it depends on: older
-// versions go before current ones, buckets last. The rows at "i" are the directory's.
+// Row key ranges, ordered so that an interrupted wipe leaves no orphans: older versions are deleted
+// before current ones, buckets last. The "i" rows belong to the IAM directory.
 constexpr auto kWipeRanges = std::to_array<std::pair<const char*, const char*>>(
     {{"p", ""}, {"j", "p"}, {"c", "i"}, {"b", "c"}});
 
@@ -26,7 +26,7 @@ std::string placement_to_wipe(const rows::RowName& name) {
                                        : rows::placement(name.bucket, name.key);
 }
 
-// A record that cannot be read goes too; the scrub finds its blobs.
+// An undecodable record is deleted too; the scrub finds its blobs.
 std::vector<store::BlobRef> blobs_to_wipe(RowKind kind, const std::string& value) {
   if (kind == RowKind::kBucket || kind == RowKind::kMetadataRecord || kind == RowKind::kUpload)
     return {};

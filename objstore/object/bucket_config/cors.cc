@@ -20,7 +20,7 @@ bool fits_pattern(std::string_view pattern, std::string_view text) noexcept {
          text.ends_with(after);
 }
 
-// Header names have no case: the text is in lower case already.
+// Case-insensitive match. `lower_name` is already in lower case.
 bool header_fits(std::string_view pattern, std::string_view lower_name) {
   return fits_pattern(ascii_lower(pattern), lower_name);
 }

@@ -18,7 +18,7 @@ namespace strata::bucket_config {
 
 inline constexpr size_t kCorsRulesMax = 100;
 inline constexpr size_t kCorsXmlBytesMax = 64 * kKiB;
-// Of the headers that one preflight may ask for.
+// The most headers that one preflight request may list.
 inline constexpr size_t kCorsRequestHeadersMax = 100;
 
 struct CorsRule {
@@ -31,7 +31,7 @@ struct CorsRule {
 };
 
 struct CorsConfiguration {
-  std::vector<CorsRule> rules;  // 1 to kCorsRulesMax; the first that fits counts
+  std::vector<CorsRule> rules;  // 1 to kCorsRulesMax; the first match wins
 };
 
 [[nodiscard]] Result<CorsConfiguration> parse_cors(std::string_view xml);
@@ -59,8 +59,8 @@ struct CorsRequest {
 [[nodiscard]] std::vector<std::pair<std::string, std::string>> cors_headers(
     const CorsRule& rule, const CorsRequest& request);
 
-// The value of Access-Control-Allow-Origin under a rule that fits: "*" where the rule's first
-// fitting origin is just that, else the request's own origin.
+// The Access-Control-Allow-Origin value for a matching rule: "*" if the rule's first matching
+// origin is "*", else the request's origin.
 [[nodiscard]] std::string_view allowed_origin(const CorsRule& rule,
                                               std::string_view origin) noexcept;
 

@@ -28,13 +28,13 @@ constexpr InertKind kInertKinds[] = {
 
 enum class Occurs : uint8_t { kOnce, kAtMostOnce, kAnyNumber, kAtLeastOnce, kOneOfSiblings };
 
-// An element that may stand in one of a type. An element whose type has no rows holds text.
+// One child element allowed inside the type `in`. An element whose type has no rows holds text.
 struct SchemaRow {
   std::string_view in;
   std::string_view name;
   Occurs occurs;
   std::string_view type{};
-  std::string_view words{};  // that its text may be, a space around each; empty: any
+  std::string_view words{};  // allowed values, with a space around each; empty: any
 };
 
 using enum Occurs;
@@ -125,7 +125,7 @@ bool is_plain_leaf(const XmlElement& element, std::string_view words) {
                            words.find(" " + element.text + " ") != std::string_view::npos);
 }
 
-// No type holds itself, so the depth is the schema's.
+// No type contains itself, so the schema bounds the recursion depth.
 bool fits_schema(const XmlElement& element, std::string_view type) {
   size_t known = 0;
   for (const SchemaRow& row : kInertSchema) {
@@ -168,7 +168,7 @@ Status check_tierings(const XmlElement& root) {
   return {};
 }
 
-// Wherever reports are to go.
+// Validates every S3BucketDestination in the tree.
 Status check_destinations(const XmlElement& element) {
   for (const XmlElement& child : element.children) TRY(check_destinations(child));
   if (element.name != "S3BucketDestination") return {};

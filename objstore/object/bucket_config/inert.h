@@ -22,13 +22,13 @@ struct InertKind {
   std::string_view selector;    // the subresource: "metrics"
   std::string_view root;        // of its document
   std::string_view list_root;   // empty: a bucket has one, without an id
-  std::string_view wrong_id{};  // the code if the document's id is another; empty: MalformedXML
+  std::string_view wrong_id{};  // error code for a mismatched id; empty: MalformedXML
 };
 
-// The selector is one of theirs (CHECK).
+// Looks up a kind by its subresource, which must be a known one (CHECK).
 [[nodiscard]] const InertKind& inert_kind(std::string_view selector);
 
-// A client's document for this id. NotImplemented for an inventory that is turned on.
+// Parses a client's document for this id. NotImplemented for an inventory that is turned on.
 [[nodiscard]] Result<codec::XmlElement> parse_inert(const InertKind& kind, std::string_view id,
                                                     std::string_view xml);
 // Writes the contents of an element.

@@ -52,7 +52,7 @@ struct Transition {
 
 struct NoncurrentExpiration {
   int64_t days = 0;
-  std::optional<int64_t> newer_versions;  // so many noncurrent ones are kept
+  std::optional<int64_t> newer_versions;  // noncurrent versions to keep
 };
 
 struct NoncurrentTransition {
@@ -80,8 +80,8 @@ struct LifecycleRule {
 
 struct LifecycleConfiguration {
   std::vector<LifecycleRule> rules;  // 1 to kLifecycleRulesMax
-  // varies_by_storage_class: small objects move to GLACIER and DEEP_ARCHIVE too. Clients say it in
-  // a header; only the document that is kept has an element for it.
+  // varies_by_storage_class: small objects move to GLACIER and DEEP_ARCHIVE too. Clients set it in
+  // a header; only the stored document has an element for it.
   bool archives_small = false;
 };
 

@@ -13,7 +13,7 @@ namespace {
 constexpr std::string_view kTransitionClasses[] = {
     "STANDARD_IA", "ONEZONE_IA", "INTELLIGENT_TIERING", "GLACIER_IR", "GLACIER", "DEEP_ARCHIVE",
 };
-// The classes for infrequent access take objects from this age on.
+// The minimum age for a transition to an infrequent access class.
 constexpr int64_t kInfrequentDaysMin = 30;
 
 bool is_transition_class(std::string_view name) {
@@ -111,7 +111,7 @@ Status check_transitions(const LifecycleRule& rule) {
   return {};
 }
 
-// Actions about what has neither tags nor a size.
+// Validates the filter. Actions on uploads and delete markers cannot filter by tags or size.
 Status check_filter(const LifecycleRule& rule) {
   const LifecycleFilter& filter = rule.filter;
   if (rule.prefix().size() > kLifecyclePrefixBytesMax) {

@@ -20,16 +20,16 @@ inline constexpr size_t kConditionTextsMax = 1000;  // prefixes, suffixes and cl
 
 struct ConditionRule {
   std::string id;
-  std::string storage_class;  // it moves there; empty: it deletes
+  std::string storage_class;  // the class to transition to; empty: delete
   std::optional<int64_t> age_days;
   std::optional<Time> created_before;
   std::optional<bool> live;
-  std::optional<int64_t> newer_versions;  // so many or more, the live one included
+  std::optional<int64_t> newer_versions;  // minimum, including the live version
   std::optional<int64_t> noncurrent_days;
   std::optional<Time> noncurrent_before;
   std::optional<int64_t> custom_days;  // since the custom time
   std::optional<Time> custom_before;
-  std::vector<std::string> prefixes;  // of each list one must fit; empty: any
+  std::vector<std::string> prefixes;  // one entry of each list must match; empty: any
   std::vector<std::string> suffixes;
   std::vector<std::string> storage_classes;
 };
@@ -41,7 +41,8 @@ struct ConditionLifecycle {
 [[nodiscard]] Result<ConditionLifecycle> parse_conditions(std::string_view xml);
 [[nodiscard]] std::string render_conditions(const ConditionLifecycle& lifecycle);
 
-// As due_now of S3's rules, but to the moment, not to the next midnight. Deleting wins over moving.
+// Like due_now for S3 rules, but times are not rounded up to midnight. Deletion wins over
+// transition.
 [[nodiscard]] Due due_now(const ConditionLifecycle& lifecycle, const VersionInfo& version, Time now,
                           DayLength day);
 

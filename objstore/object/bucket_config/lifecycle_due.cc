@@ -36,7 +36,7 @@ std::optional<Time> expiration_time(const LifecycleRule& rule, const VersionInfo
   return std::nullopt;
 }
 
-// From warm to cold: objects move this way only.
+// Ranks storage classes from warm to cold. Transitions only go to a colder class.
 int temperature(std::string_view storage_class) {
   constexpr std::string_view kOrder[] = {
       "",           "STANDARD",   "STANDARD_IA", "INTELLIGENT_TIERING",
@@ -59,7 +59,7 @@ void current_due(const LifecycleRule& rule, const VersionInfo& version, Time now
   if (version.delete_marker) {
     if (!version.only_version || !rule.expiration) return;
     const bool asked = rule.expiration->expired_delete_marker.value_or(false);
-    // A rule that expires objects by age removes the markers that age leaves, too.
+    // A rule that expires objects by age also removes the delete markers left behind.
     const std::optional<Time> when = expiration_time(rule, version, day);
     if (asked || (rule.expiration->days && *when <= now)) {
       due = {DueAction::kRemoveMarker, {}, rule.id};

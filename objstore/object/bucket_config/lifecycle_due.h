@@ -31,7 +31,7 @@ struct VersionInfo {
   std::string_view storage_class;  // empty: STANDARD
   bool current = true;
   bool delete_marker = false;
-  bool only_version = false;             // of its key: nothing noncurrent lies behind it
+  bool only_version = false;             // the key has no noncurrent versions
   Time noncurrent_since{};               // of a noncurrent version: when its successor was made
   size_t newer_noncurrent_versions = 0;  // of a noncurrent version: how many are newer than it
   size_t newer_objects = 0;              // the current one too, but no delete markers
@@ -70,7 +70,7 @@ struct Expiry {
 // expiry-date="Fri, 23 Dec 2012 00:00:00 GMT", rule-id="..."
 [[nodiscard]] std::string expiration_header(const Expiry& expiry);
 
-// When an upload of this key, begun then, is to be aborted; nullopt: never.
+// When to abort an upload of this key that began at `started`; nullopt: never.
 [[nodiscard]] std::optional<Expiry> upload_abort_of(const LifecycleConfiguration& configuration,
                                                     std::string_view key, Time started,
                                                     DayLength day);

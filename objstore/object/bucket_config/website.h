@@ -19,7 +19,7 @@ inline constexpr size_t kWebsiteXmlBytesMax = 128 * kKiB;
 inline constexpr size_t kWebsiteKeyBytesMax = 1024;
 inline constexpr size_t kWebsiteHostBytesMax = 255;
 
-// Every condition that is there must hold; a rule has none or at least one.
+// All conditions that are set must hold. If a rule has a RoutingCondition, at least one is set.
 struct RoutingCondition {
   std::optional<std::string> key_prefix;
   std::optional<int> error_code;  // 400 to 599: the status that would be returned
@@ -48,7 +48,7 @@ struct WebsiteConfiguration {
   std::optional<RedirectAll> redirect_all;
   std::string index_suffix;
   std::optional<std::string> error_key;
-  std::vector<RoutingRule> routing_rules;  // the first that fits counts
+  std::vector<RoutingRule> routing_rules;  // the first match wins
 };
 
 [[nodiscard]] Result<WebsiteConfiguration> parse_website(std::string_view xml);

@@ -24,13 +24,13 @@ struct Redirect {
 // The redirect of a site that only redirects: host and protocol change, the key stays.
 [[nodiscard]] Redirect redirect_everything(const RedirectAll& all, const WebsiteRequest& request);
 
-// The first rule that fits before an object is looked for (no error code in its condition), or,
-// with `error_status`, the first that is about that error. nullopt: none.
+// The redirect of the first matching rule, or nullopt. Without `error_status` (before the object
+// lookup) only rules without an error code match; with it, only rules for that status.
 [[nodiscard]] std::optional<Redirect> route_website(const WebsiteConfiguration& website,
                                                     const WebsiteRequest& request,
                                                     std::optional<int> error_status);
 
-// The key that is looked for: folders (and the root) have the index document inside.
+// The object key to serve: a folder, or the root, maps to its index document.
 [[nodiscard]] std::string website_key(const WebsiteConfiguration& website, std::string_view key);
 
 }  // namespace strata::bucket_config

@@ -26,7 +26,7 @@ void put_text(std::string& out, std::string_view text) {
   out += text;
 }
 
-// Reads what put_text wrote; fails permanently at the first thing that is not there.
+// Reads what put_text wrote; fails permanently at the first missing field.
 class Reader {
  public:
   explicit Reader(std::string_view bytes) noexcept : left_(bytes) {}

@@ -41,7 +41,7 @@ struct Envelope {
 };
 
 [[nodiscard]] std::string encode(const Envelope& envelope);
-// kCorrupt for what encode does not give.
+// kCorrupt for input that encode() cannot have produced.
 [[nodiscard]] Result<Envelope> decode_envelope(std::string_view bytes);
 
 // Makes a data key and wraps it into the envelope, whose other fields are set.
@@ -49,8 +49,8 @@ struct Envelope {
                                            std::string_view bucket, std::string_view key,
                                            RandomSource& random);
 
-// The data key. kPermissionDenied/wrong_encryption_key if it does not open: another wrapping key,
-// or an envelope of another object.
+// Unwraps the data key. kPermissionDenied/wrong_encryption_key for a wrong wrapping key, or an
+// envelope of another object.
 inline constexpr std::string_view kWrongKeyReason = "wrong_encryption_key";
 [[nodiscard]] Result<crypto::Secret> open_data_key(const Envelope& envelope,
                                                    const crypto::Secret& wrapping_key,

@@ -18,7 +18,7 @@ namespace strata::encryption {
 namespace {
 
 constexpr size_t kGenerationRawBytes = 8;
-// Against other processes that change the keys.
+// Retries after a conflict with another process that changes the keys.
 constexpr int kAttemptsMax = 1000;
 constexpr std::chrono::milliseconds kConflictPause{5};
 
@@ -27,7 +27,7 @@ Error no_such_key(std::string_view name) {
                fmt::format("the key file has no key '{}'", name));
 }
 
-// A folder that is missing or closed is the server's fault, not the absence of what a client named.
+// A missing or inaccessible folder is a server error; clients must not see it as "not found".
 Error storage_error(Error error, std::string_view context) {
   if (error.code == Code::kNotFound || error.code == Code::kPermissionDenied)
     error.code = Code::kIo;

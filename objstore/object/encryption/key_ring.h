@@ -1,8 +1,9 @@
 // KeyRing: the master keys that wrap the data keys of objects, kept in a file, or where all
 // processes of a shared store find them.
 //
-// A key has a name and generations; the newest wraps, all of them open. Only a reset takes any out:
-// an object may still need it. Losing the file loses the objects: keep a copy of it.
+// A key has a name and generations; the newest wraps, all of them unwrap. Only a reset removes
+// generations, since objects may still need them. Losing the file loses the objects: keep a copy of
+// it.
 //
 //   file := "strata keys 1" NL (line NL)* "check " sha256-hex NL
 //   line := "key " name " " generation " " created " " base64-of-32-bytes
@@ -13,7 +14,8 @@
 // Other processes may add keys to the same storage. A change is a compare-and-swap, and a key that
 // is not in memory is looked for in the storage before it counts as missing.
 //
-// Thread rule: any thread. What is marked "blocks" uses the storage: never on an event loop.
+// Thread rule: any thread. Methods marked "Blocks" use the storage: never call them on an event
+// loop.
 #pragma once
 
 #include <atomic>
@@ -34,11 +36,11 @@ namespace strata::encryption {
 
 inline constexpr size_t kKeysMax = 4000;  // generations of all names together
 inline constexpr size_t kKeyFileBytesMax = 2 * kMiB;
-// The key of SSE-S3, which clients do not name, and the one of SSE-KMS when none is named.
+// The SSE-S3 key, which clients do not name, and the default SSE-KMS key.
 inline constexpr std::string_view kS3KeyName = "sse-s3";
 inline constexpr std::string_view kDefaultKmsKeyName = "aws/s3";
 inline constexpr std::string_view kNoSuchKeyReason = "no_such_encryption_key";
-// Reason (kInvalidArgument): a request names a key that does not exist; AWS's own word for it.
+// Reason (kInvalidArgument): a request names a key that does not exist; AWS's error code.
 inline constexpr std::string_view kKeyNotFound = "KMS.NotFoundException";
 
 struct MasterKey {
@@ -58,9 +60,9 @@ struct KeyInfo {
 
 class KeyRing {
  public:
-  // Reads the file, or makes one with the keys for SSE-S3 and for SSE-KMS by default. kCorrupt with
-  // advice for a file that is damaged: it is never overwritten. files and clock outlive this,
-  // random too and is cryptographically secure.
+  // Reads the key file, or creates it with the default SSE-S3 and SSE-KMS keys. A damaged file
+  // fails with kCorrupt and advice, and is never overwritten. `files`, `clock` and `random` outlive
+  // this; `random` must be cryptographically secure.
   [[nodiscard]] static Result<std::unique_ptr<KeyRing>> open(io::FileSystem& files,
                                                              std::string path,
                                                              const io::Clock& clock,
@@ -70,7 +72,7 @@ class KeyRing {
   [[nodiscard]] static Result<std::unique_ptr<KeyRing>> load(std::unique_ptr<KeyStorage> storage,
                                                              const io::Clock& clock,
                                                              RandomSource& random);
-  // The keys for SSE-S3 and for SSE-KMS by default, unless they are there. Blocks.
+  // Creates the default SSE-S3 and SSE-KMS keys if they are missing. Blocks.
   [[nodiscard]] Status make_default_keys();
   // kIo with advice if the ring has no keys.
   [[nodiscard]] Status check_not_lost() const;
@@ -88,20 +90,20 @@ class KeyRing {
   // key is in memory.
   [[nodiscard]] Result<MasterKey> key_to_open(std::string_view name, std::string_view generation);
 
-  // From memory alone. kNotFound/no_such_encryption_key.
+  // These look only in memory. kNotFound/no_such_encryption_key.
   [[nodiscard]] Result<MasterKey> newest(std::string_view name) const;
   [[nodiscard]] Result<MasterKey> find(std::string_view name, std::string_view generation) const;
   [[nodiscard]] bool has(std::string_view name) const;
 
-  // A new name. kAlreadyExists; kInvalidArgument for a name outside 1 to 256 of a-z A-Z 0-9 / _ -;
-  // kTooLarge past kKeysMax. Where the keys are lost this begins anew, with the default keys.
+  // Creates a key. kAlreadyExists; kInvalidArgument for a name outside 1 to 256 of a-z A-Z 0-9 / _
+  // -; kTooLarge past kKeysMax. If the keys are lost, this starts a new ring with the default keys.
   // Blocks.
   [[nodiscard]] Status create(std::string_view name);
-  // A new generation of a name that is there. Blocks.
+  // Adds a generation to an existing key. Blocks.
   [[nodiscard]] Status rotate(std::string_view name);
   // Keeps only what make_default_keys() made: for when nothing is encrypted any more. Blocks.
   [[nodiscard]] Status remove_later_keys();
-  // By name.
+  // Sorted by name.
   [[nodiscard]] std::vector<KeyInfo> list() const;
   // The serialized ring, secrets included, for copying to other storage. Wipe it after use.
   [[nodiscard]] std::string text() const;
@@ -112,7 +114,7 @@ class KeyRing {
         storage_name_(storage_->name()),
         clock_(clock),
         random_(random) {}
-  // Keys that only this process knows stay, as older than the stored ones.
+  // Merges in the stored keys. Keys known only to this process are kept, and count as older.
   void merge(std::vector<MasterKey> stored) REQUIRES(changing_);
   [[nodiscard]] Status read() REQUIRES(changing_);
   [[nodiscard]] Status add_if_absent(std::string_view name) REQUIRES(changing_);

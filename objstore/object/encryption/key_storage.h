@@ -18,7 +18,7 @@ class KeyStorage {
   [[nodiscard]] virtual Result<ByteVector> read() = 0;
   // Durable when it succeeds. kConflict: since the last read another process has written.
   [[nodiscard]] virtual Status write(Bytes text) = 0;
-  // For errors.
+  // The storage's name, for error messages.
   [[nodiscard]] virtual std::string name() const = 0;
 };
 

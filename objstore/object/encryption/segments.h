@@ -27,10 +27,10 @@ inline constexpr size_t kSaltBytes = 16;
 // How a run of bytes is sealed: as one object, or as a part that has a salt in front.
 enum class Form { kObject, kPart };
 
-// The stored length of so many plain bytes; 0 for none.
+// The stored length of `plain_bytes` of plaintext; 0 for 0.
 [[nodiscard]] uint64_t sealed_bytes(uint64_t plain_bytes, Form form) noexcept;
 
-// Where the plain bytes [offset, offset + length) of `plain_bytes` lie: whole segments.
+// The whole ciphertext segments that cover the plaintext range [offset, offset + length).
 struct SealedRange {
   uint64_t first_segment = 0;
   uint64_t offset = 0;  // in the sealed bytes, the salt counted
@@ -54,7 +54,7 @@ class Sealer {
 
   // Returns the ciphertext completed so far, valid until the next call.
   [[nodiscard]] Bytes update(Bytes plain);
-  // The rest. Call once. Nothing if there were no bytes at all.
+  // Returns the remaining ciphertext; empty if there was no input at all. Call once.
   [[nodiscard]] Bytes finish();
 
  private:
@@ -67,7 +67,7 @@ class Sealer {
   uint64_t next_segment_ = 0;
 };
 
-// Opens sealed segments as they come and gives the plain bytes of a range.
+// Decrypts a stream of segments and yields the plaintext of a range.
 class OpenedSource final : public async::ByteSource {
  public:
   // `sealed` begins with the range's first segment and has range.length bytes. length: of the plain
@@ -75,7 +75,7 @@ class OpenedSource final : public async::ByteSource {
   OpenedSource(const crypto::Secret& key, const SealedRange& range, uint64_t length,
                uint64_t plain_bytes, std::unique_ptr<async::ByteSource> sealed);
 
-  // kCorrupt for a segment that does not open, and for a stream that is too short.
+  // kCorrupt for a segment that fails authentication, and for a stream that is too short.
   [[nodiscard]] async::Task<Result<Bytes>> next() override;
   [[nodiscard]] bool ended() const noexcept override;
 
@@ -92,8 +92,8 @@ class OpenedSource final : public async::ByteSource {
   uint64_t segment_;
   uint64_t skip_;
   uint64_t left_;
-  ByteVector gathered_;  // of the segment that is coming in
-  Bytes piece_;          // of the source, not used yet
+  ByteVector gathered_;  // the partly received segment
+  Bytes piece_;          // unconsumed source bytes
   bool source_ended_ = false;
   ByteVector plain_;
 };

@@ -25,8 +25,8 @@ Error key_not_applicable() {
 
 }  // namespace
 
-// Not on a shared pool, whose threads may all be waiting for the task that asks. It is rare: once
-// for each new key.
+// Avoids shared pools, whose threads may all be waiting for the calling task. This runs only once
+// per new key.
 async::Task<Result<MasterKey>> Vault::off_loop(const Lookup& lookup) const {
   std::string all;
   const async::KeyMutex::Guard alone = co_await looking_.lock(std::move(all));
@@ -101,7 +101,7 @@ async::Task<Result<std::optional<crypto::Secret>>> Vault::unlock(
   CO_TRY_ASSIGN(const MasterKey master, std::move(found));
   Result<crypto::Secret> opened = open_data_key(envelope, master.secret, bucket, key);
   if (!opened.ok()) {
-    // The right key was found by its name: what does not open was damaged or moved.
+    // The master key is the right one, so the envelope was damaged or moved.
     co_return Error(Code::kCorrupt, "the data key of an encrypted object does not open");
   }
   co_return std::optional<crypto::Secret>(*opened);

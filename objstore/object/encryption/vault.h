@@ -69,7 +69,7 @@ class Vault {
 
  private:
   using Lookup = std::function<Result<MasterKey>()>;
-  // Runs a look-up that blocks on a thread of its own, one at a time.
+  // Runs a blocking lookup on a dedicated thread, one at a time.
   [[nodiscard]] async::Task<Result<MasterKey>> off_loop(const Lookup& lookup) const;
 
   mutable async::KeyMutex looking_;

@@ -1,4 +1,4 @@
-// VolumeKeys: the data keys of volumes and snapshots, sealed by the master keys that objects have.
+// VolumeKeys: the data keys of volumes and snapshots, wrapped by the object master keys.
 #pragma once
 
 #include "common/base/crypto/sealed_key.h"

@@ -6,7 +6,7 @@
 namespace strata::object {
 namespace {
 
-// The longest that the S3 User Guide names, under "Archive retrieval options".
+// The longest restore times in the S3 User Guide, under "Archive retrieval options".
 std::chrono::minutes restore_time(bool deep, RestoreSpeed speed) noexcept {
   if (speed == RestoreSpeed::kExpedited) return std::chrono::minutes(5);
   if (speed == RestoreSpeed::kStandard) return std::chrono::hours(deep ? 12 : 5);

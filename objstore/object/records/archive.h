@@ -13,10 +13,10 @@
 namespace strata::object {
 
 struct ArchiveRules {
-  // Whether archived versions of this bucket need a restore; empty: nowhere. Asked from any thread,
+  // Whether archived versions of this bucket need a restore; empty: never. Called from any thread,
   // also under a key's lock: it must not block.
   std::function<bool(std::string_view bucket)> need_restore{};
-  bool at_once = false;  // even there a restore takes no time
+  bool at_once = false;  // restores complete instantly
 
   [[nodiscard]] bool applies_to(std::string_view bucket) const {
     return need_restore && need_restore(bucket);
@@ -33,7 +33,7 @@ struct ArchiveRules {
 // Stored in Restore::ready once the restore-completed event has been raised.
 inline constexpr WallTime kRestoreAnnounced{};
 
-// Whether the bytes are out of reach where archives need a restore.
+// Whether the version is unreadable in a bucket whose archived versions need a restore.
 [[nodiscard]] bool is_offline(const Attributes& attributes, const Extras& extras,
                               WallTime now) noexcept;
 // kConflict with reason::kInGlacier or reason::kInDeepArchive.
@@ -50,7 +50,7 @@ void set_online_class(std::string_view storage_class, Attributes& attributes, Ex
 
 struct RestoreOptions {
   RestoreSpeed speed = RestoreSpeed::kStandard;
-  std::optional<std::chrono::days> days;  // for which the copy is kept
+  std::optional<std::chrono::days> days;  // lifetime of the restored copy
   bool takes_time = false;
 };
 // S3's restore: begins one, speeds up the one in progress, or gives the finished copy a new end.

@@ -8,16 +8,16 @@ namespace strata::object {
 
 namespace {
 
-// Without owner and settings, and with them.
+// Format versions. Version 2 adds the owner and settings.
 constexpr uint8_t kPlainBucket = 1;
 constexpr uint8_t kConfigured = 2;
-// With settings of kinds that the second version did not have.
+// Version 3 adds the setting kinds above kSecondKindsMax.
 constexpr uint8_t kLaterKinds = 3;
 constexpr uint8_t kSecondKindsMax = 11;
-// And the same of the third.
+// Version 4 adds the setting kinds above kThirdKindsMax.
 constexpr uint8_t kLatestKinds = 4;
 constexpr uint8_t kThirdKindsMax = 16;
-// With subscriptions: a program that would not make their events must not open it.
+// Version 5 adds subscriptions. Releases that would not raise their events must not open it.
 constexpr uint8_t kSubscribed = 5;
 
 uint8_t version_of(const BucketRecord& record) noexcept {

@@ -21,7 +21,7 @@ struct BucketRecord {
 // Uses the oldest format version that can represent the record, so that each record has one
 // encoding.
 [[nodiscard]] std::string encode(const BucketRecord& record);
-// kUnsupported for a newer format, with advice; kCorrupt for what is no such record.
+// kUnsupported for a newer format, with advice; kCorrupt for an invalid record.
 [[nodiscard]] Result<BucketRecord> decode_bucket(std::string_view value);
 
 }  // namespace strata::object

@@ -29,20 +29,20 @@ enum class BucketSetting : uint8_t {
   kLifecycle = 9,
   kWebsite = 10,
   kEncryption = 11,
-  kGoogle = 12,  // what only Google Cloud Storage knows of a bucket
+  kGoogle = 12,  // GCS-specific bucket settings
   kSoftDelete = 13,
   kRetentionPolicy = 14,
-  kLifecycleConditions = 15,  // rules that S3's documents cannot say
-  kAzure = 16,                // what only Azure Blob Storage knows of a container
+  kLifecycleConditions = 15,  // GCS rules that S3's schema cannot express
+  kAzure = 16,                // Azure-specific container settings
   kInert = 17,                // S3's configurations that are kept and have no effect
-  kAbac = 18,                 // there while policies see the bucket's tags
-  kSubscriptions = 19,        // to its events: event.h
+  kAbac = 18,                 // present while policies can see the bucket's tags
+  kSubscriptions = 19,        // event subscriptions: see event.h
 };
 inline constexpr size_t kBucketSettingsMax = 19;
-// Of one document. S3's largest is a lifecycle configuration of 1,000 rules.
+// Size limit per document. S3's largest is a lifecycle configuration of 1,000 rules.
 inline constexpr size_t kBucketSettingBytesMax = 320 * kKiB;
 
-// The name of a kind for people: "versioning".
+// The kind's display name, such as "versioning".
 [[nodiscard]] std::string_view bucket_setting_name(BucketSetting kind) noexcept;
 
 // A value; once it is part of a BucketInfo it is shared and does not change. Thread rule: plain

@@ -42,7 +42,7 @@ enum class EventKind : uint8_t {
   kTest = 24,  // no change, no object: for one subscription, whatever its kinds
 };
 inline constexpr uint8_t kEventKindsMax = 24;
-// For people: "delete-marker".
+// The kind's display name, such as "delete-marker".
 [[nodiscard]] std::string_view event_kind_name(EventKind kind) noexcept;
 
 struct EventKinds {
@@ -72,7 +72,7 @@ struct Cause {
   std::string account{};    // of the caller; empty: anonymous
   std::string principal{};  // aws:userid
   std::string address{};    // of the client, without a port
-  std::string host{};       // that the client asked, with its scheme: "http://localhost:9000"
+  std::string host{};       // as requested, with the scheme: "http://localhost:9000"
   std::string user_agent{};
 };
 
@@ -92,11 +92,11 @@ struct Event {
   // The version after the change, or the removed one. Without its access control list.
   ObjectInfo object{};
   bool versioned = false;  // the bucket keeps versions, or did
-  // Of a creation: the object that was current before. Of kOverwritten and kArchived: the object
-  // that replaced it. 0: none.
+  // For a creation, the generation of the previous current object. For kOverwritten and kArchived,
+  // that of its replacement. 0: none.
   uint64_t other_generation = 0;
   WallTime time{};
-  uint64_t sequencer = 0;  // later events of a key have greater ones; a repetition has the same
+  uint64_t sequencer = 0;  // increases per key; unchanged on redelivery
   Cause cause{};
 };
 
@@ -132,8 +132,8 @@ struct Notice {
 
 // The subscriptions of all APIs, in the order in which they were set. kCorrupt.
 [[nodiscard]] Result<std::vector<Subscription>> subscriptions_in(const BucketSettings& settings);
-// Replaces those that have one of the formats. For ObjectStore::edit_bucket, or a new bucket.
-// kInvalidArgument for what passes a limit.
+// Replaces the subscriptions that have one of `formats`. For ObjectStore::edit_bucket, or a new
+// bucket. kInvalidArgument if a limit is exceeded.
 [[nodiscard]] Status replace_subscriptions(BucketSettings& settings,
                                            std::initializer_list<PayloadFormat> formats,
                                            std::vector<Subscription> subscriptions);

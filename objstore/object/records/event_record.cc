@@ -48,7 +48,7 @@ class LifecycleCause final : public CauseSource {
   [[nodiscard]] Cause cause() const override { return {.api = std::string(kLifecycleApi)}; }
 };
 
-// What a waiting event needs of its subscription.
+// Writes the subscription fields that a pending event needs.
 void write_wording(RecordWriter& out, const Subscription& subscription) {
   out.text(subscription.id);
   out.u8(static_cast<uint8_t>(subscription.format));
@@ -96,7 +96,7 @@ Status check_subscription(const Subscription& subscription) {
   return refuse("the attributes", kSubscriptionExtrasBytesMax);
 }
 
-// As the record of an empty object: an event refers to no bytes.
+// Encodes the metadata as the record of an empty object, since an event refers to no data.
 std::string encode_described(const ObjectInfo& info) {
   ObjectRecord record;
   record.stamp = store::Sequence(info.generation);

@@ -12,11 +12,12 @@ namespace strata::object {
 
 struct EventRecord {
   Notice notice;
-  // The number of the key's event before this one, if that may still wait for the same target.
+  // The number of the key's previous event, if that may still be pending for the same target.
   uint64_t previous = 0;
 };
 
-// Target, bucket and key are in the row's name; of the subscription only id, format and extras.
+// Omits target, bucket and key, which are in the row key. Stores only the subscription's id, format
+// and extras.
 [[nodiscard]] std::string encode_event(const Event& event, const Subscription& subscription,
                                        uint64_t previous);
 [[nodiscard]] Result<EventRecord> decode_event(std::string_view name, std::string_view value);

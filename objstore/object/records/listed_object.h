@@ -23,7 +23,7 @@ class ChecksumKinds {
   [[nodiscard]] std::span<const digest::ChecksumAlgorithm> algorithms() const noexcept {
     return {algorithms_.data(), count_};
   }
-  // Whether the first is of the parts' checksums, not of the whole object.
+  // Whether the first checksum is composite rather than full-object.
   [[nodiscard]] bool composite() const noexcept { return composite_; }
 
  private:

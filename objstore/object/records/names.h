@@ -22,7 +22,7 @@ inline constexpr size_t kAccountBytesMax = 12;
 // kInvalidArgument for an attribute past kAttributeBytesMax or a nameless entry.
 [[nodiscard]] Status check_attributes(const Attributes& attributes);
 
-// Both names at once, as every request on an object starts.
+// Validates both the bucket name and the key.
 [[nodiscard]] Status check_names(std::string_view bucket, std::string_view key);
 
 }  // namespace strata::object

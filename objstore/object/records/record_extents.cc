@@ -66,7 +66,7 @@ void write_extents(RecordWriter& out, const std::vector<Segment>& extents, bool 
       out.raw(as_text(extent.blob->id.bytes));
       out.boolean(extent.blob->in_index);
     }
-    // The names of blocks mostly begin alike.
+    // Block names usually share a prefix.
     const size_t shared = shared_bytes(name, extent.name);
     out.varint(shared);
     out.text(std::string_view(extent.name).substr(shared));
@@ -90,7 +90,7 @@ std::vector<Segment> read_extents(RecordReader& in, uint64_t size_bytes, bool se
     const std::string_view rest =
         in.text(kBlockNameBytesMax - std::min(shared, kBlockNameBytesMax));
     const std::string_view before = std::string_view(name).substr(shared);
-    // Each list has one encoding.
+    // Reject non-canonical encodings.
     if (!rest.empty() && !before.empty() && rest.front() == before.front()) in.fail();
     name.resize(shared);
     name += rest;

@@ -17,18 +17,19 @@ namespace strata::object {
 // Length limit of a block id, before base64.
 inline constexpr size_t kBlockNameBytesMax = 64;
 
-// A run of an object's bytes. A simple object has at most one, a multipart one a run for each part.
+// A contiguous range of an object's bytes. A simple object has at most one segment, a multipart
+// object one per part.
 struct Segment {
   uint32_t part_number = 0;  // only of a multipart object
   uint64_t size_bytes = 0;
-  // Of an extent: absent where it is a hole. Else: absent if and only if size_bytes is 0.
+  // Absent for an extent that is a hole. Other segments lack it if and only if size_bytes is 0.
   std::optional<store::BlobRef> blob;
   std::string checksum;  // the part's, raw; empty if the upload asked for none
 
-  // Only of extents.
-  uint64_t first = 0;       // where in the blob the run begins
+  // Used only by extents.
+  uint64_t first = 0;       // offset within the blob
   uint64_t blob_bytes = 0;  // of the whole blob, before encryption; 0: size_bytes
-  std::string name{};       // of the block that it is
+  std::string name{};       // the block id, for a block
 
   [[nodiscard]] uint64_t whole_bytes() const noexcept {
     return blob_bytes == 0 ? size_bytes : blob_bytes;

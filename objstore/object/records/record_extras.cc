@@ -33,7 +33,7 @@ constexpr uint8_t kKindsMax = 17;
 constexpr size_t kTagsBytesMax = 16 * kKiB;
 constexpr size_t kRetentionBytesMax = 16;
 constexpr size_t kTwoTimesBytesMax = 24;
-constexpr std::string_view kHoldEnded = "-";  // a hold that lasts has an empty value
+constexpr std::string_view kHoldEnded = "-";  // an active hold has an empty value
 
 size_t count_extras(const Extras& extras, const VersionMarks& marks) noexcept {
   return (extras.owner.empty() ? 0u : 1u) + (extras.tags.empty() ? 0u : 1u) +
@@ -105,7 +105,7 @@ bool decode_time(std::string_view bytes, std::optional<WallTime>& into) {
   return in.ok() && in.at_end();
 }
 
-// Microseconds follow only where there are some.
+// Microseconds are appended only if nonzero.
 std::string encode_custom_time(const Extras& extras) {
   RecordWriter out;
   out.raw(encode_time(*extras.custom_time));
@@ -122,7 +122,7 @@ bool decode_custom_time(std::string_view bytes, Extras& extras) {
   return in.ok() && in.at_end() && extras.custom_micros > 0;
 }
 
-// Empty while it lasts; then when it ended.
+// The value is empty for an active hold, else the time of its release.
 bool decode_event_hold(std::string_view bytes, std::optional<EventHold>& into) {
   into.emplace();
   if (bytes.empty()) return true;

@@ -14,7 +14,7 @@ namespace strata::object {
 // Where a version stands among the others of its key.
 struct VersionMarks {
   bool delete_marker = false;
-  // Of a current version: the stamp of the version "null", if that one is kept and not current.
+  // Set in a current version: the stamp of the key's noncurrent "null" version, if there is one.
   std::optional<store::Sequence> null_stamp;
   uint64_t metageneration = 1;  // incremented by each in-place update
   std::optional<SoftDeletion> soft_deleted;
@@ -28,9 +28,8 @@ struct VersionMarks {
 // Whether there are kinds that the first version of the list lacks.
 [[nodiscard]] bool has_later_extras(const Extras& extras, const VersionMarks& marks) noexcept;
 void write_extras(RecordWriter& out, const Extras& extras, const VersionMarks& marks);
-// The reader fails on kinds that are unknown or do not ascend, on values of another form than
-// write_extras gives them, and on an empty list unless it may be one. marks: null where such a
-// record has none.
+// The reader fails on unknown or unsorted kinds, on malformed values, and on an empty list unless
+// `may_be_empty`. marks: null for record types that have none.
 void read_extras(RecordReader& in, Extras& extras, VersionMarks* marks, bool may_be_empty = false);
 
 // The few extras that a listing needs, as views into the record.

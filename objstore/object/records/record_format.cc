@@ -23,7 +23,7 @@ constexpr uint8_t kSealedPart = 2;
 constexpr uint8_t kWithLaterExtras = 3;
 constexpr uint8_t kWithMicroseconds = 4;
 constexpr uint8_t kWithProgress = 5;
-// What versions before the third hold.
+// The user metadata limit of format versions 1 and 2.
 constexpr size_t kPlainMetadataBytesMax = 2 * kKiB;
 
 size_t metadata_bytes(const Attributes& attributes) noexcept {
@@ -111,7 +111,7 @@ void write_attributes(RecordWriter& out, const Attributes& attributes) {
   }
 }
 
-// Into attributes that are empty, as most stay.
+// `attributes` must be empty on entry; most of its fields stay empty.
 void read_attributes(RecordReader& in, Attributes& attributes) {
   for (std::string* const attribute :
        {&attributes.content_type, &attributes.content_encoding, &attributes.content_language,
@@ -128,7 +128,7 @@ void read_attributes(RecordReader& in, Attributes& attributes) {
   }
 }
 
-// Skips all attributes but this one.
+// Reads the storage class and skips the other attributes.
 std::string_view read_storage_class(RecordReader& in) {
   constexpr int kBefore = 7;
   for (int i = 0; i < kBefore; ++i) (void)in.text(kAttributeBytesMax);
@@ -172,8 +172,8 @@ std::vector<StoredChecksum> read_checksums(RecordReader& in) {
   return checksums;
 }
 
-// The CRC32C that was computed later is told from the others by a count of parts, which no other
-// checksum of a whole object has. Programs that do not know this take it for what it is too.
+// A CRC32C computed after the write is marked by a part count, which no other full-object checksum
+// has. Releases that do not know the mark read it as an ordinary CRC32C.
 bool is_later_crc32c(ChecksumAlgorithm algorithm, bool composite, uint32_t parts) noexcept {
   return algorithm == ChecksumAlgorithm::kCrc32c && !composite && parts == 1;
 }
@@ -194,7 +194,7 @@ void read_checksums_of_object(RecordReader& in, ObjectRecord& record) {
   record.checksums.pop_back();
 }
 
-// How long a blob is that holds so many bytes of an object or part, encrypted or not.
+// The blob size for `size_bytes` of object or part data, including any encryption overhead.
 uint64_t blob_bytes(uint64_t size_bytes, bool sealed, encryption::Form form) {
   return sealed ? encryption::sealed_bytes(size_bytes, form) : size_bytes;
 }
@@ -203,7 +203,7 @@ encryption::Form form_of(const ObjectRecord& record) {
   return record.parts > 0 ? encryption::Form::kPart : encryption::Form::kObject;
 }
 
-// The size is written before; a blob follows only where there are bytes.
+// The caller has written the size. A blob reference follows only if it is nonzero.
 void write_blob(RecordWriter& out, uint64_t size_bytes, const std::optional<store::BlobRef>& blob) {
   CHECK(blob.has_value() == (size_bytes > 0), "bytes live in a blob, no bytes in none");
   if (!blob) return;

@@ -23,11 +23,10 @@
 
 namespace strata::object {
 
-// Records are written in the oldest version that can say what they hold: each has one encoding.
-// The second adds a list of extras, to objects and uploads; a part of the second is an encrypted
-// one. The third is an object or upload with extras of later kinds, or with more
-// metadata than S3 takes. The fourth has microseconds in its custom time. An upload of the
-// fifth is its progress, and then its record in one of the others.
+// Records use the oldest format version that can represent them, so each has one encoding. Version
+// 2 adds extras to objects and uploads, and marks a part as encrypted. Version 3 adds later kinds
+// of extras, and metadata beyond S3's limit. Version 4 adds microseconds to the custom time.
+// Version 5, for uploads only, is the progress followed by a record in an earlier version.
 inline constexpr uint8_t kRecordVersion = 4;
 
 // Per-object limits, along with kChecksumsMax. A record over them does not decode.
@@ -51,14 +50,14 @@ struct ObjectRecord {
   std::vector<Segment> segments;
   std::string later_crc32c{};  // as in ObjectInfo; counts as one of kChecksumsMax
 
-  // Everything but the segments, whose text moves out of the record; its numbers and segments stay.
+  // Builds an ObjectInfo by moving the strings out of the record. Numbers and segments stay.
   [[nodiscard]] ObjectInfo take_info(std::string key);
   // The blobs that it refers to, each once.
   [[nodiscard]] std::vector<store::BlobRef> blobs() const;
 };
 
-// A record or none, like std::optional. A record is large, and a read hands it up through several
-// tasks: so it moves by its address.
+// Like std::optional<ObjectRecord>, but heap-allocated: a record is large, and a read moves it up
+// through several tasks.
 class MaybeRecord {
  public:
   MaybeRecord() = default;
@@ -115,7 +114,7 @@ enum class ObjectDepth { kSummary, kWhole };
 
 [[nodiscard]] Result<ObjectRecord> decode_object(std::string_view value,
                                                  ObjectDepth depth = ObjectDepth::kWhole);
-// The same in place. The record is a new one, and of no use after a failure.
+// Decodes into `record`, which must be newly constructed and is unusable after a failure.
 [[nodiscard]] Status decode_object(std::string_view value, ObjectDepth depth, ObjectRecord& record);
 [[nodiscard]] Result<UploadRecord> decode_upload(std::string_view value);
 [[nodiscard]] Result<PartRecord> decode_part(std::string_view value);

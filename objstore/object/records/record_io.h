@@ -17,7 +17,7 @@ class RecordWriter {
   void varint(uint64_t value);
   // Zigzag: small magnitudes of either sign are short.
   void signed_varint(int64_t value);
-  // As many bytes as reader and writer have agreed on.
+  // No length prefix: the reader must know the size.
   void raw(std::string_view bytes) { bytes_ += bytes; }
   // A varint length, then the bytes.
   void text(std::string_view bytes);

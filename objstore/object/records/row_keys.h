@@ -14,7 +14,7 @@
 
 namespace strata::object {
 
-// An upload's name: its stamp, then random bytes, so that names sort by start and cannot be
+// An upload's id: its stamp, then random bytes, so that ids sort by start time and cannot be
 // guessed.
 struct UploadId {
   static constexpr size_t kBytes = 16;
@@ -23,10 +23,10 @@ struct UploadId {
   std::string raw;  // kBytes bytes
 
   [[nodiscard]] static UploadId make(store::Sequence stamp, uint64_t random);
-  // From what a client sent back; nullopt for anything that to_text does not produce.
+  // Parses an id from a client; nullopt for anything that to_text does not produce.
   [[nodiscard]] static std::optional<UploadId> parse(std::string_view text);
   [[nodiscard]] std::string to_text() const;  // 32 lower-case hex digits
-  // The upload that holds the blocks of a key which belong to no object yet.
+  // The pseudo-upload that holds a key's uncommitted blocks.
   [[nodiscard]] static UploadId of_blocks() { return UploadId{std::string(kBytes, '\xff')}; }
   friend bool operator==(const UploadId&, const UploadId&) = default;
 };
@@ -36,19 +36,19 @@ namespace rows {
 // `bucket` and `key` have been checked: no NUL inside.
 [[nodiscard]] std::string bucket(std::string_view bucket);
 [[nodiscard]] std::string object(std::string_view bucket, std::string_view key);
-// A version that is not current. Of one key the newest, with the greatest stamp, sorts first.
+// A noncurrent version. A key's versions sort newest (greatest stamp) first.
 [[nodiscard]] std::string version(std::string_view bucket, std::string_view key,
                                   store::Sequence stamp);
-// A version that was removed and is kept for a while. They sort as versions do.
+// A soft-deleted version. Sorts like version().
 [[nodiscard]] std::string soft_deleted(std::string_view bucket, std::string_view key,
                                        store::Sequence stamp);
 [[nodiscard]] std::string upload(std::string_view bucket, std::string_view key, const UploadId& id);
 [[nodiscard]] std::string part(std::string_view bucket, std::string_view key, const UploadId& id,
                                uint32_t number);
-// A block of a key that belongs to no object yet. name: any bytes.
+// An uncommitted block. `name` may hold any bytes.
 [[nodiscard]] std::string block(std::string_view bucket, std::string_view key,
                                 std::string_view name);
-// A snapshot of a key. Of one key the newest, with the greatest tick, sorts first.
+// An object snapshot. A key's snapshots sort newest (greatest tick) first.
 [[nodiscard]] std::string snapshot(std::string_view bucket, std::string_view key, uint64_t tick);
 // Marker rows, in shared stores only. The first changes with every part, so that completing an
 // upload detects concurrent parts. The second exists while a server changes the bucket.
@@ -56,13 +56,13 @@ namespace rows {
                                             const UploadId& id);
 [[nodiscard]] std::string bucket_change(std::string_view bucket);
 
-// An event that waits for its target. Those of a target sort by their numbers.
+// A pending event. A target's events sort by number.
 [[nodiscard]] std::string event(std::string_view target, uint64_t number, std::string_view bucket,
                                 std::string_view key);
 [[nodiscard]] std::string events_prefix();
 // Sorts before the target's events from this number on, and after the others.
 [[nodiscard]] std::string events_from(std::string_view target, uint64_t number);
-// Only in a shared store: the number of the last event of a key that waits.
+// In shared stores only: the row that holds the number of a key's last pending event.
 [[nodiscard]] std::string last_event(std::string_view target, std::string_view bucket,
                                      std::string_view key);
 
@@ -74,7 +74,7 @@ inline constexpr std::string_view kMetadataPlacement = "strata:notes";
 [[nodiscard]] std::string buckets_prefix();
 [[nodiscard]] std::string objects_prefix(std::string_view bucket);
 [[nodiscard]] std::string versions_prefix(std::string_view bucket);
-// Of one key.
+// The prefix of one key's version rows.
 [[nodiscard]] std::string versions_prefix(std::string_view bucket, std::string_view key);
 [[nodiscard]] std::string soft_deleted_prefix(std::string_view bucket);
 [[nodiscard]] std::string soft_deleted_prefix(std::string_view bucket, std::string_view key);
@@ -87,13 +87,13 @@ inline constexpr std::string_view kMetadataPlacement = "strata:notes";
 [[nodiscard]] std::string parts_prefix(std::string_view bucket, std::string_view key,
                                        const UploadId& id);
 
-// Parts of a row name, `head` removed. Empty or nullopt for what cannot be a row of that kind.
+// These parse a row key whose prefix has been removed. Empty or nullopt if it is malformed.
 [[nodiscard]] std::string_view key_of_tail(std::string_view tail);
 [[nodiscard]] std::optional<store::Sequence> stamp_of_tail(std::string_view tail);
 [[nodiscard]] std::optional<UploadId> upload_id_of_tail(std::string_view tail);
 [[nodiscard]] std::optional<uint32_t> part_number_of_tail(std::string_view tail);
 
-// A row's name taken apart.
+// A parsed row key.
 struct RowName {
   enum class Kind {
     kBucket,
@@ -117,7 +117,7 @@ struct RowName {
   uint64_t tick = 0;        // of a snapshot
   std::string_view target;  // of an event, whose number is `stamp`; its key may be empty
 };
-// nullopt for what the functions above do not make. Views into `name`.
+// nullopt unless a function above can have built `name`. The result holds views into it.
 [[nodiscard]] std::optional<RowName> parse(std::string_view name);
 
 // The least text greater than every text that begins with `prefix`; empty if there is none.

@@ -13,8 +13,8 @@ inline constexpr std::chrono::seconds kSoftDeleteMax = std::chrono::days(365);
 // Zero: soft delete is off. A document that cannot be parsed counts as kSoftDeleteMax.
 [[nodiscard]] std::chrono::seconds soft_delete_of(const BucketSettings& settings) noexcept;
 
-// For edit_bucket. Zero ends it for what is removed from now on; what is kept already stays until
-// its time is over. kInvalidArgument past kSoftDeleteMax.
+// For edit_bucket. Zero turns soft delete off; versions already soft-deleted stay until they
+// expire. kInvalidArgument past kSoftDeleteMax.
 [[nodiscard]] Status set_soft_delete(BucketSettings& settings, std::chrono::seconds keep);
 
 }  // namespace strata::object

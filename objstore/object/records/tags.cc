@@ -14,7 +14,7 @@ Error invalid_tag(std::string why) {
   return {Code::kInvalidArgument, reason::kInvalidTag, std::move(why)};
 }
 
-// Letters and digits of other scripts are beyond ASCII; which of those they are is not looked up.
+// All non-ASCII characters are accepted, without checking that they are letters or digits.
 bool is_allowed(char c) noexcept {
   const auto byte = static_cast<unsigned char>(c);
   if (byte >= 0x80) return true;
@@ -28,7 +28,7 @@ size_t characters(std::string_view text) noexcept {
   return count;
 }
 
-// of_key: the key whose value the text is; empty if it is a key itself.
+// of_key: the tag's key if `text` is a value; empty if `text` is a key.
 Status check_text(std::string_view text, size_t characters_max, std::string_view of_key) {
   const std::string_view what = of_key.empty() ? "Key" : "Value";
   if (!codec::is_utf8(text) || characters(text) > characters_max) {

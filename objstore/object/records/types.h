@@ -65,7 +65,7 @@ inline constexpr std::string_view kConditionalConflict = "conditional_request_co
 inline constexpr std::string_view kCopyToItself = "copy_to_itself";
 inline constexpr std::string_view kNoSuchVersion = "no_such_version";
 inline constexpr std::string_view kInvalidVersionId = "invalid_version_id";
-// The current version is a delete marker: there is no object, but something to tell of it.
+// The current version is a delete marker: there is no object, but the marker can be reported.
 inline constexpr std::string_view kDeleted = "deleted";
 inline constexpr std::string_view kIsDeleteMarker = "is_delete_marker";  // the version asked for
 inline constexpr std::string_view kInvalidTag = "invalid_tag";
@@ -75,17 +75,17 @@ inline constexpr std::string_view kInvalidBucketState = "invalid_bucket_state";
 inline constexpr std::string_view kBucketNotLockable = "bucket_without_object_lock";
 inline constexpr std::string_view kInvalidLockRequest = "invalid_lock_request";
 inline constexpr std::string_view kInvalidCopyRange = "invalid_copy_range";
-inline constexpr std::string_view kHasSnapshots = "has_snapshots";  // and goes only with them
+inline constexpr std::string_view kHasSnapshots = "has_snapshots";  // they must be removed too
 inline constexpr std::string_view kNotComposed = "not_composed";    // its bytes cannot be changed
 inline constexpr std::string_view kTooManyBlocks = "too_many_blocks";
 inline constexpr std::string_view kEventBacklog = "event_backlog";  // too many events wait
-// Of archives: archive.h.
+// For archived versions: see archive.h.
 inline constexpr std::string_view kInGlacier = "in_glacier";
 inline constexpr std::string_view kInDeepArchive = "in_deep_archive";
 inline constexpr std::string_view kNotArchived = "not_archived";
 inline constexpr std::string_view kRestoreInProgress = "restore_under_way";
 inline constexpr std::string_view kNoSuchSpeed = "no_such_restore_speed";
-// The drives that hold it are out of service or away: store::kReasonTooFewDrives.
+// The drives that hold the data are out of service or missing: store::kReasonTooFewDrives.
 inline constexpr std::string_view kTooFewDrives = "too_few_drives";
 }  // namespace reason
 
@@ -116,14 +116,14 @@ struct Retention {
   friend bool operator==(const Retention&, const Retention&) = default;
 };
 
-// A hold that lasts until an event: a retention policy counts from its end.
+// An event-based hold. The bucket's retention period counts from its release.
 struct EventHold {
   bool on = true;
   WallTime released{};  // when it ended
   friend bool operator==(const EventHold&, const EventHold&) = default;
 };
 
-// When a version was removed, and until when it is kept all the same.
+// When a version was soft-deleted, and until when it is retained.
 struct SoftDeletion {
   WallTime at{};
   WallTime until{};
@@ -151,12 +151,12 @@ struct Extras {
   Tags tags;
   std::string acl;  // a document, opaque here; empty: nobody but the owner
   std::optional<Retention> retention;
-  std::optional<bool> legal_hold;  // whether it holds; absent: none was ever set
+  std::optional<bool> legal_hold;  // on or off; absent: never set
   std::string encryption;          // how the bytes are encrypted, opaque here; empty: not at all
   std::optional<WallTime> custom_time;  // for lifecycle rules, as the client chose it
   std::optional<EventHold> event_hold;  // absent: there never was one
-  std::string azure{};                  // what only Azure Blob Storage says of it, opaque here
-  uint16_t custom_micros = 0;           // what custom_time has beyond its milliseconds
+  std::string azure{};                  // Azure-specific properties, opaque here
+  uint16_t custom_micros = 0;           // the sub-millisecond part of custom_time
   std::optional<Restore> restore{};
   friend bool operator==(const Extras&, const Extras&) = default;
 };
@@ -177,7 +177,7 @@ struct BucketInfo {
   std::string region;
   std::string owner;  // the account's number; empty: the account created at first start
   std::shared_ptr<const BucketSettings> settings;                    // never null in a result
-  std::shared_ptr<const std::vector<Subscription>> subscriptions{};  // in those; null: none
+  std::shared_ptr<const std::vector<Subscription>> subscriptions{};  // parsed; null: none
 };
 
 struct ObjectInfo {
@@ -242,7 +242,7 @@ struct VersionName {
 struct ByteRange {
   std::optional<uint64_t> first;
   std::optional<uint64_t> last;    // inclusive
-  std::optional<uint64_t> suffix;  // the last so many bytes
+  std::optional<uint64_t> suffix;  // the last N bytes
 };
 
 }  // namespace strata::object

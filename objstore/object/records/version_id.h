@@ -20,7 +20,7 @@ inline constexpr std::string_view kNullVersion = "null";
 // The stamp that an id of that form would have; nullopt for every other text.
 [[nodiscard]] std::optional<store::Sequence> stamp_of_version_id(std::string_view id) noexcept;
 
-// The id of a key's snapshot, from its moment in units of 100 ns since 1970; and back.
+// Converts between a snapshot's id and its time, in ticks of 100 ns since 1970.
 [[nodiscard]] std::string snapshot_id(uint64_t tick);
 [[nodiscard]] std::optional<uint64_t> tick_of_snapshot(std::string_view id) noexcept;
 

@@ -30,7 +30,8 @@ class Collector {
   // Updates the subscription and returns an encoded EventBatch. The same batch is repeated until a
   // request acknowledges it. Empty if there is no reply.
   [[nodiscard]] std::string serve_fetch(const FetchRequest& request);
-  // Waits until what is left was fetched, or the deadline. set_wanted is not called afterwards.
+  // Waits until the remaining events are fetched, or the deadline. set_wanted is not called
+  // afterwards.
   void close(Deadline deadline);
 
  private:

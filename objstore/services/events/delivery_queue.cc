@@ -91,7 +91,7 @@ async::Task<Result<bool>> DeliveryQueue::take_lease() {
 }
 
 async::Task<Status> DeliveryQueue::step() {
-  // Before anything later of the same key is delivered.
+  // Delete delivered rows before any later event of the same key is delivered.
   CO_TRY(co_await remove_delivered());
   CO_TRY_ASSIGN(const bool mine, co_await take_lease());
   if (!mine) {
@@ -132,7 +132,7 @@ async::Task<Result<DeliveryQueue::Batch>> DeliveryQueue::fetch() {
   CO_TRY_ASSIGN(std::vector<store::Row> rows, co_await deps_.rows.read(name_, *numbers_, asked));
   size_next_batch(rows);
   unsent_ = numbers_->from;
-  // Two servers can give one number to two keys: there the last number is read again.
+  // Peers can give one number to two keys, so in a shared store the last number is reread.
   const uint64_t last = rows.empty() ? 0 : number_of_row(rows.back().key);
   std::optional<uint64_t> next;
   if (rows.size() == asked) next = lease_ && !held_.contains(rows.back().key) ? last : last + 1;
@@ -146,7 +146,7 @@ async::Task<Result<DeliveryQueue::Batch>> DeliveryQueue::fetch() {
             ? std::string()
             : object::rows::event(name_, record.previous, event.bucket, event.object.key);
     if (!before.empty() && !met.contains(before) && !held_.contains(before)) {
-      // Another server committed it late, or with a clock that is behind.
+      // A peer may have committed the previous event late, or with a slow clock.
       CO_TRY_ASSIGN(const bool passed, co_await deps_.rows.waits(record.notice, record.previous));
       if (passed) {
         next = record.previous;
@@ -175,7 +175,7 @@ void DeliveryQueue::admit(Notice notice, std::string name, Batch& batch) {
     return;
   }
   batch.add(std::move(notice), std::move(name), fate.twice);
-  // The later first, so that all of them are out of order.
+  // Release the newest first, so that all of them arrive out of order.
   for (auto held = held_.end(); held != held_.begin();) {
     if (!(--held)->second.until_overtaken) continue;
     batch.add(std::move(held->second.notice), held->first, held->second.twice);

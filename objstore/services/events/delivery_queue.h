@@ -49,13 +49,13 @@ class DeliveryQueue {
 
  private:
   static constexpr size_t kFirstBatchRows = 64;
-  // In the order of delivery. The name is empty for a repetition that a fault rule asked for.
+  // Events in delivery order. The row name is empty for a duplicate injected by a fault rule.
   struct Batch {
     std::vector<Notice> notices;
     std::vector<std::string> names;
     void add(Notice notice, std::string name, bool twice);
   };
-  // Kept back by a fault rule. Its row stays until it is delivered.
+  // An event delayed by a fault rule. Its row stays until it is delivered.
   struct Held {
     Notice notice;
     Deadline until = Deadline::never();
@@ -64,9 +64,9 @@ class DeliveryQueue {
   };
 
   [[nodiscard]] async::Task<Status> step();
-  // False: another server delivers now.
+  // False if a peer holds the target's lease.
   [[nodiscard]] async::Task<Result<bool>> take_lease();
-  // Takes the front off numbers_.
+  // Reads the next batch from the start of numbers_, and advances that range.
   [[nodiscard]] async::Task<Result<Batch>> fetch();
   void size_next_batch(const std::vector<store::Row>& rows);
   // Puts the notice into the batch, or holds it back.
@@ -84,12 +84,12 @@ class DeliveryQueue {
   std::optional<object::Outbox::Numbers> numbers_;  // taken from the outbox, and not read yet
   std::optional<uint64_t> unsent_;                  // the lowest number read but not delivered
   std::map<std::string, Held> held_;                // by the name of the row
-  std::vector<std::string> delivered_;              // and not removed yet
+  std::vector<std::string> delivered_;              // rows still to be deleted
   size_t batch_rows_ = kFirstBatchRows;
   std::unique_ptr<store::Lease> lease_;
   std::shared_ptr<Target> target_;  // while it is being called
   bool idle_ = false;
-  bool stale_ = false;  // what was read may be gone
+  bool stale_ = false;  // the rows read may have been deleted
   bool stopped_ = false;
 };
 

@@ -37,7 +37,7 @@ Result<std::unique_ptr<Dispatcher>> Dispatcher::open(Hub& hub, GroupOf group_of,
   std::unique_ptr<Dispatcher> made(
       new Dispatcher(hub, std::move(group_of), faults, std::move(thread)));
   Dispatcher* const self = made.get();
-  // First, so that the bound holds from the first request on.
+  // Count now, so that the backlog limit applies from the first request.
   self->run_and_wait([self] { return self->count(); });
   return made;
 }

@@ -17,13 +17,13 @@ namespace strata::events {
 struct TargetState {
   std::string target;
   uint64_t waiting = 0;
-  uint64_t refused = 0;   // changes, since the backlog was last empty
-  uint64_t failures = 0;  // in a row
+  uint64_t refused = 0;   // writes rejected since the backlog was last empty
+  uint64_t failures = 0;  // consecutive
   std::string error;      // of the last one
 };
 // The counters are cumulative since the server started.
 struct DispatcherState {
-  uint64_t limit = 0;  // of events that wait for one target
+  uint64_t limit = 0;  // on pending events per target
   uint64_t waiting = 0;
   uint64_t delivered = 0;
   uint64_t failures = 0;
@@ -87,7 +87,7 @@ class Dispatcher final : DeliveryObserver {
   DispatcherState sums_ GUARDED_BY(mutex_);
   std::map<std::string, TargetState> failing_ GUARDED_BY(mutex_);  // by target
 
-  std::unique_ptr<async::LoopThread> thread_;  // last: it ends first
+  std::unique_ptr<async::LoopThread> thread_;  // last, so destroyed first
 };
 
 }  // namespace strata::events

@@ -77,7 +77,7 @@ class Feed::ListenerImpl final : public Listener {
     co_return take();
   }
 
-  // Tells the analysis, which cannot see it, that the mutex of `listeners` is that of listeners_.
+  // Asserts, for thread safety analysis, that `listeners` and listeners_ have the same mutex.
   void check_among(const ListenerSet& listeners) const REQUIRES(listeners.mutex)
       ASSERT_CAPABILITY(listeners_.mutex) {
     CHECK(&listeners == &listeners_);
@@ -138,7 +138,7 @@ class Feed::ListenerImpl final : public Listener {
   ListenerSet& listeners_;
   const std::string bucket_;
   const Subscription filter_;
-  // What that round fetches happened before this listener began.
+  // Events fetched in this round predate the listener.
   uint64_t first_round_ GUARDED_BY(listeners_.mutex) = UINT64_MAX;
   bool ready_ GUARDED_BY(listeners_.mutex) = false;
   FeedBatch pending_ GUARDED_BY(listeners_.mutex);

@@ -26,7 +26,7 @@ inline constexpr size_t kListenerBytesMax = 1 * kMiB;  // of events that were no
 
 struct FeedBatch {
   std::vector<Event> events;  // in order for each key; empty: the deadline has passed
-  uint64_t missed = 0;        // after these: the listener was too slow
+  uint64_t missed = 0;        // dropped after these, because the listener was too slow
 };
 
 // Receives events until it is destroyed. It must not outlive its feed.

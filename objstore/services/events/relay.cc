@@ -109,7 +109,7 @@ async::detail::Detached Relay::run(std::promise<void> started, std::promise<void
   ended.set_value();
 }
 
-// Subscribers' next round would come too late for the first changes through this server.
+// Asks peers for their subscriptions now: their next round would miss this server's first changes.
 async::Task<void> Relay::learn_subscribers() {
   const std::string topic = kSubscribersTopic;
   const std::string nothing;
@@ -126,7 +126,7 @@ async::Task<void> Relay::gather() {
   while (true) {
     request.buckets = stopped_ ? BucketNames() : sink_.begin_round(round_);
     Result<RoundResult> fetched = co_await fetch(request);
-    if (request.buckets.empty()) co_return;  // that round told the others
+    if (request.buckets.empty()) co_return;  // that round unsubscribed from the peers
     if (!fetched.ok() && !failing)
       log::warning("events.relay", {{"error", fetched.error().to_string()}});
     failing = !fetched.ok();

@@ -40,7 +40,7 @@ class Relay {
   [[nodiscard]] static Result<std::unique_ptr<Relay>> start(store::PeerQueries& peers,
                                                             RelaySink& sink,
                                                             std::function<void(bool)> set_wanted);
-  // Gives the others a moment to fetch this server's last events.
+  // Gives peers a moment to fetch this server's last events.
   ~Relay();
   Relay(const Relay&) = delete;
   Relay& operator=(const Relay&) = delete;
@@ -61,7 +61,7 @@ class Relay {
         std::unique_ptr<async::LoopThread> thread);
   async::detail::Detached run(std::promise<void> started, std::promise<void> ended);
   [[nodiscard]] async::Task<void> learn_subscribers() REQUIRES(on_loop_);
-  // Until nobody listens.
+  // Runs fetch rounds until there are no listeners.
   [[nodiscard]] async::Task<void> gather() REQUIRES(on_loop_);
   [[nodiscard]] async::Task<Result<RoundResult>> fetch(FetchRequest& request) REQUIRES(on_loop_);
   [[nodiscard]] async::Task<void> pass_on(RoundResult& before, RoundResult& now) REQUIRES(on_loop_);
@@ -77,7 +77,7 @@ class Relay {
   bool woken_ GUARDED_BY(on_loop_) = false;
   bool stopped_ GUARDED_BY(on_loop_) = false;
 
-  std::unique_ptr<async::LoopThread> thread_;  // last: it ends first
+  std::unique_ptr<async::LoopThread> thread_;  // last, so destroyed first
 };
 
 }  // namespace strata::events

@@ -73,7 +73,7 @@ Result<EventBatch> unpack_batch(std::string_view text) {
   return batch;
 }
 
-// As the row of an event that waits, for a target that does not matter.
+// Reuses the encoding of an outbox row, with a dummy target.
 std::string pack_event(const object::Event& event) {
   object::RecordWriter out;
   out.text(object::rows::event("-", 0, event.bucket, event.object.key));

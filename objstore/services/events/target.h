@@ -23,7 +23,7 @@ using object::Notice;
 using object::PayloadFormat;
 using object::Subscription;
 
-// Of one call of Target::deliver.
+// Limit per call of Target::deliver.
 inline constexpr size_t kBatchNoticesMax = 512;
 
 struct Delivered {
@@ -38,8 +38,8 @@ class Target {
   // Must deliver in order, at least per key, and finish in bounded time. It may accept only some
   // notices without failing: the rest are offered again at once. The notices outlive the task.
   [[nodiscard]] virtual async::Task<Delivered> deliver(std::span<const Notice> notices) = 0;
-  // Whether it exists and takes the events of this bucket. owner: as BucketInfo::owner. On any
-  // loop.
+  // Checks that the target exists and accepts this bucket's events. owner: as BucketInfo::owner. On
+  // any loop.
   [[nodiscard]] virtual async::Task<Status> check(std::string /*bucket*/, std::string /*owner*/) {
     co_return Status();
   }
@@ -56,7 +56,7 @@ class Targets {
   void add(std::string scheme, Resolver resolver) {
     resolvers_.insert_or_assign(std::move(scheme), std::move(resolver));
   }
-  // kNotFound for a scheme that nobody added; the resolver's error.
+  // kNotFound for an unregistered scheme, or the resolver's error.
   [[nodiscard]] Result<std::shared_ptr<Target>> find(std::string_view name) const;
 
  private:
@@ -76,7 +76,7 @@ class Formats {
   void add(PayloadFormat name, Format format) {
     formats_.at(static_cast<size_t>(name) - 1) = std::move(format);
   }
-  // In the subscription's format. kUnsupported if nobody added it.
+  // Renders the notice in its subscription's format. kUnsupported if that is not registered.
   [[nodiscard]] Result<Payload> render(const Notice& notice) const;
 
  private:

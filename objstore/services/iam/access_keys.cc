@@ -24,7 +24,7 @@ std::string_view status_of(const AccessKey& key) {
   return key.active ? "Active" : "Inactive";
 }
 
-// Whose keys are meant: UserName's, else the caller's own, which may be the root.
+// The owner of the keys: the user in UserName, or else the caller, which may be the root.
 Result<User> need_key_holder(const ApiCall& call) {
   const std::string& account = call.account();
   const bool own = call.find("UserName") == nullptr;
@@ -39,7 +39,7 @@ Result<User> need_key_holder(const ApiCall& call) {
   return root;
 }
 
-// The root has no user's name.
+// The root has no user name.
 void write_name(const ApiCall& call, const User& holder) {
   if (account_of_root(holder).empty()) call.xml.element("UserName", holder.name);
 }

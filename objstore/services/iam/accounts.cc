@@ -90,7 +90,7 @@ async::Task<Result<Account>> create_account(Directory& directory, NewAccount wan
     const int64_t now_ms = now.time_since_epoch().count();
     account.id = wanted.id ? *wanted.id : random_account_id(draft, random);
     account.name = wanted.name;
-    // An id that was chosen may have been used before it had a row.
+    // A caller-chosen id may have been in use before it had a row, so keep its canonical id.
     account.canonical_id =
         wanted.id ? canonical_id_of(draft, account.id) : random_canonical_id(random);
     account.created_ms = now_ms;

@@ -24,8 +24,8 @@ struct NewAccount {
 [[nodiscard]] async::Task<Result<Account>> create_account(Directory& directory, NewAccount wanted,
                                                           io::WallTime now, RandomSource& random);
 
-// By name or id, with its users, groups, roles, policies and sessions. The caller has made sure
-// that it owns no bucket. kNotFound.
+// Deletes an account, by name or id, with its users, groups, roles, policies and sessions. The
+// caller has made sure that it owns no bucket. kNotFound.
 [[nodiscard]] async::Task<Result<Account>> delete_account(Directory& directory,
                                                           std::string name_or_id);
 

@@ -44,8 +44,8 @@ struct ApiCall {
   const access::RequestInfo& request_info;
   io::WallTime now;
   RandomSource& random;  // cryptographically secure
-  const State& state;    // of a changing operation: the draft itself
-  State* draft;          // null for one that only reads
+  const State& state;    // the draft itself, in a mutating operation
+  State* draft;          // null in a read-only operation
   codec::XmlWriter& xml;
   // MinIO's AssumeRole: the root may call it, and an unknown role gives the caller's own rights.
   bool any_role = false;
@@ -54,7 +54,7 @@ struct ApiCall {
   [[nodiscard]] const std::string& account() const noexcept { return caller.account; }
   [[nodiscard]] int64_t now_ms() const noexcept { return now.time_since_epoch().count(); }
   [[nodiscard]] const std::string* find(std::string_view name) const;
-  // ValidationError when it is absent or longer than it may be.
+  // A required parameter. ValidationError if it is absent or too long.
   [[nodiscard]] Result<std::string> need(std::string_view name, size_t bytes_max) const;
   // A name of a user, role, group, policy: [A-Za-z0-9+=,.@_-]; ValidationError otherwise.
   [[nodiscard]] Result<std::string> need_name(std::string_view parameter, size_t bytes_max) const;
@@ -88,7 +88,7 @@ void write_page_end(const ApiCall& call, const Page& page, const std::vector<std
 [[nodiscard]] AccessKey make_key(const State& state, RandomSource& random, std::string_view prefix,
                                  int64_t now_ms);
 
-// The entities that parameters name; NoSuchEntity.
+// Look up the entities that the parameters name. NoSuchEntity if missing.
 [[nodiscard]] Result<User> need_user(const ApiCall& call);
 // UserName, or, where it is absent, the user who calls.
 [[nodiscard]] Result<User> need_user_or_caller(const ApiCall& call);

@@ -97,8 +97,8 @@ class Directory final : public access::CredentialSource {
   const OwnerKey owner_;
   async::KeyMutex changing_;
   std::atomic<bool> ending_{false};
-  bool uncertain_ = false;  // held by changing_: a commit failed, so the rows have to be read again
-  std::string revision_;    // held by changing_: of the published state
+  bool uncertain_ = false;  // guarded by changing_: a commit failed, so reload the rows
+  std::string revision_;    // guarded by changing_: of the published state
   mutable Mutex mutex_;
   std::shared_ptr<const View> view_ GUARDED_BY(mutex_);
 };

@@ -16,7 +16,7 @@
 namespace strata::iam {
 
 inline constexpr size_t kAccountsMax = 1000;
-inline constexpr size_t kUsersMax = 5000;  // of one account, as all below
+inline constexpr size_t kUsersMax = 5000;  // per account, like those below
 inline constexpr size_t kGroupsMax = 300;
 inline constexpr size_t kRolesMax = 1000;
 inline constexpr size_t kPoliciesMax = 1500;
@@ -26,7 +26,7 @@ inline constexpr size_t kAttachedMax = 10;
 inline constexpr size_t kPolicyVersionsMax = 5;
 inline constexpr size_t kSessionsMax = 10'000;  // live ones, of all accounts
 inline constexpr size_t kManagedPolicyBytesMax = 6144;
-inline constexpr size_t kUserInlineBytesMax = 2048;  // all inline policies of one together
+inline constexpr size_t kUserInlineBytesMax = 2048;  // total of a user's inline policies
 inline constexpr size_t kGroupInlineBytesMax = 5120;
 inline constexpr size_t kRoleInlineBytesMax = 10'240;
 inline constexpr size_t kPathBytesMax = 512;

@@ -53,7 +53,7 @@ Result<uint32_t> need_version(const ApiCall& call, const ManagedPolicy& policy) 
   return static_cast<uint32_t>(*number);
 }
 
-// One of the account's own: those of AWS cannot be changed.
+// Finds a customer managed policy. AWS managed policies are read-only.
 Result<ManagedPolicy> need_own_policy(const ApiCall& call) {
   TRY_ASSIGN(ManagedPolicy policy, need_policy(call));
   if (policy.account == "aws") {
@@ -134,7 +134,7 @@ Status list_policies(ApiCall& call) {
   std::vector<const ManagedPolicy*> policies;
   const auto add = [&](const ManagedPolicy& policy) {
     if (prefix != nullptr && !policy.path.starts_with(*prefix)) return;
-    // Nobody has a permissions boundary here.
+    // Permissions boundaries are not supported, so no policy is used as one.
     if (usage != nullptr && *usage == kBoundaryUsage) return;
     if (only_attached != nullptr && *only_attached == "true" &&
         attachments_of(call.state, call.account(), policy_arn(policy)) == 0) {

@@ -130,8 +130,7 @@ std::string_view parameter(const Parameters& parameters, std::string_view name) 
   return found == parameters.end() ? std::string_view() : std::string_view(found->second);
 }
 
-// The ARN of a name with the path of the entity that has it, or, before there is one, of the path
-// that it is to have.
+// Builds an ARN with the entity's path, or the requested path if the entity does not exist yet.
 std::string arn_of(const access::Caller& caller, std::string_view type, std::string_view path,
                    std::string_view name) {
   std::string arn = "arn:aws:iam::" + caller.account + ":";

@@ -68,7 +68,7 @@ using OperationFunction = Status (*)(ApiCall& call);
 [[nodiscard]] Status list_policy_versions(ApiCall& call);
 [[nodiscard]] Status delete_policy_version(ApiCall& call);
 [[nodiscard]] Status set_default_policy_version(ApiCall& call);
-// What PolicyUsageFilter may be, null where it is absent; ValidationError otherwise.
+// Validates PolicyUsageFilter (null if absent). ValidationError for an unknown value.
 [[nodiscard]] Status check_usage_filter(const std::string* usage);
 inline constexpr std::string_view kBoundaryUsage = "PermissionsBoundary";
 // How many users, groups and roles a policy is attached to.

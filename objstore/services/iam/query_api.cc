@@ -151,7 +151,7 @@ async::Task<Status> QueryApi::make_account(std::string id) {
   wanted.id = std::move(id);
   const Result<Account> made =
       co_await create_account(directory_, std::move(wanted), clock_.wall_now(), random_);
-  // Another request was faster.
+  // A concurrent request may have created the account.
   if (made.ok() || made.error().code == Code::kAlreadyExists) co_return Status();
   co_return made.error();
 }

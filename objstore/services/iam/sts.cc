@@ -130,7 +130,7 @@ const Role* find_role(const State& state, const std::string& arn) {
   return role != nullptr && role_arn(*role) == arn ? role : nullptr;
 }
 
-// kAssumeRole, and to pass tags kTagSession too.
+// Checks the role's trust policy for `action`: kAssumeRole, or kTagSession for passing tags.
 Status check_trust(const ApiCall& call, const Role& role, const std::string& arn,
                    std::string_view action) {
   access::RequestInfo request_info = call.request_info;
@@ -142,7 +142,7 @@ Status check_trust(const ApiCall& call, const Role& role, const std::string& arn
   side.policy = &trust;
   const access::Decision decision =
       access::evaluate(*call.caller.principal, {action, arn, &context}, side);
-  // Being of the same account is not enough: the role has to trust somebody.
+  // Even within the same account, the trust policy itself must allow the caller.
   if (!decision.allowed ||
       access::evaluate_policy(trust, *call.caller.principal, {action, arn, &context}).effect !=
           access::PolicyEffect::kAllow) {
@@ -196,7 +196,7 @@ access::Decision ask_own(const ApiCall& call, std::string_view action, std::stri
   return access::authorize_own(call.caller, action, arn, context);
 }
 
-// Tags that are passed stand beside the caller's own.
+// Adds the request's session tags to the caller's own tags.
 Status tag_own(const ApiCall& call, const std::string& arn, Session& session) {
   TRY_ASSIGN(const Tags tags, stated_tags(call));
   if (tags.empty()) return {};
@@ -216,7 +216,7 @@ Status assume_own_rights(ApiCall& call) {
   if (call.find("RoleSessionName") != nullptr) {
     TRY_ASSIGN(name, call.need("RoleSessionName", kArnBytesMax));
   }
-  // Nothing has to allow it, but a policy that denies it by name holds.
+  // No Allow is required, but an explicit Deny applies.
   const access::Decision decision = ask_own(call, kAssumeRole, arn);
   if (!decision.allowed && !decision.policy.empty()) return may_not_assume(call, arn);
   TRY_ASSIGN(const uint64_t seconds, duration(call, kRoleSecondsUsual, kOwnRightsSecondsMax));
@@ -259,7 +259,7 @@ Status assume_role(ApiCall& call) {
   const Role* role = find_role(call.state, arn);
   // Do not reveal whether the role exists.
   if (role == nullptr) return may_not_assume(call, arn);
-  // The root could change whom its own roles trust.
+  // The root skips the trust check of its own roles, since it could edit their policies.
   const bool trusted = access::is_owner(*call.caller.principal, role->account);
   if (!trusted) TRY(check_trust(call, *role, arn, kAssumeRole));
   TRY_ASSIGN(const Tags tags, stated_tags(call));
@@ -303,7 +303,7 @@ Status get_federation_token(ApiCall& call) {
   session.name = name;
   TRY(tag_own(call, arn, session));
   TRY(narrow(call, session));
-  // Without a policy it has only what buckets grant to its name.
+  // Without a session policy, a federated user has only what bucket policies grant it.
   session.narrowed = true;
   write_credentials(call, session);
   call.xml.open("FederatedUser").element("FederatedUserId", call.account() + ":" + name);

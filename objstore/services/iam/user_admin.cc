@@ -34,7 +34,7 @@ Result<std::string> find_policy(const State& state, const std::string& account,
                                 const std::string& name) {
   const std::string own = "arn:aws:iam::" + account + ":policy/" + name;
   std::string of_aws = name;
-  // MinIO's names of the same.
+  // MinIO's names for the equivalent AWS policies.
   if (name == "readwrite") of_aws = "AmazonS3FullAccess";
   if (name == "readonly") of_aws = "AmazonS3ReadOnlyAccess";
   if (name == "consoleAdmin") of_aws = "AdministratorAccess";

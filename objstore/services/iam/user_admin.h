@@ -16,22 +16,22 @@ namespace strata::iam {
 struct NewUser {
   std::string account;
   std::string name;
-  std::vector<std::string> policies;      // ARNs, or names: of the account, or of AWS's own
+  std::vector<std::string> policies;      // ARNs, or names of customer or AWS managed policies
   std::optional<std::string> access_key;  // both or neither: chosen by the server otherwise
   std::optional<std::string> secret;
 };
 
-// The user with its one key. kInvalidArgument, kAlreadyExists for a name or key that is taken,
-// kNotFound for a policy that is not there, kTooLarge past IAM's limits.
+// Creates the user with one access key. kInvalidArgument, kAlreadyExists for a name or key that is
+// taken, kNotFound for a policy that is not there, kTooLarge past IAM's limits.
 [[nodiscard]] async::Task<Result<User>> make_user(Directory& directory, NewUser wanted,
                                                   io::WallTime now, RandomSource& random);
 
-// More policies for a user, named as in NewUser. kNotFound, and kTooLarge past IAM's limit.
+// Attaches policies to a user, named as in NewUser. kNotFound, and kTooLarge past IAM's limit.
 [[nodiscard]] async::Task<Result<User>> attach_policies(Directory& directory, std::string account,
                                                         std::string name,
                                                         std::vector<std::string> policies);
 
-// Another key for a user; kNotFound, and kTooLarge past IAM's limit.
+// Adds an access key to a user. kNotFound, and kTooLarge past IAM's limit.
 [[nodiscard]] async::Task<Result<AccessKey>> add_key(Directory& directory, std::string account,
                                                      std::string name, io::WallTime now,
                                                      RandomSource& random);

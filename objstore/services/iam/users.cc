@@ -93,7 +93,7 @@ Status update_user(ApiCall& call) {
     }
     user.name = name;
     if (new_key != old_key) {
-      // Its sessions go on under the new name.
+      // The user's sessions continue under the new name.
       std::vector<Session> renamed;
       for (const auto& [row, session] : call.state.sessions) {
         if (session->holder_id != user.id) continue;

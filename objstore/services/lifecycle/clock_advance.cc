@@ -10,8 +10,8 @@ namespace {
 
 using MayGoOn = std::function<Status(std::string_view worker)>;
 
-// Steps become longer than a day where an advance would take more of them, or more looks at
-// versions, than this.
+// Steps grow beyond a day if an advance would otherwise exceed these numbers of steps or of
+// versions examined.
 constexpr uint64_t kStepsInAdvanceMax = 1000;
 constexpr uint64_t kLooksInAdvanceMax = 500'000;
 // Expire, delete, remove the marker: each can make the next due at once. Clients that go on writing

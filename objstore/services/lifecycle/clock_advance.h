@@ -22,9 +22,9 @@ struct AdvanceDeps {
   LifecycleWorker::RunOnLoop run;
 };
 
-// Goes day by day, so that what one rule does on its day starts the count of the next: a version
-// that expires becomes noncurrent, and is then deleted. `may_go_on` is asked with the name of each
-// worker whose work is done, before the clock moves and between steps; its error ends the work.
+// Advances day by day, so that one rule's action starts the next rule's countdown: an expired
+// version becomes noncurrent, and is later deleted. `may_go_on` is called with the name of each
+// worker involved, before the clock moves and between steps; its error aborts the advance.
 [[nodiscard]] Status advance(const AdvanceDeps& deps, std::chrono::seconds by,
                              const std::function<Status(std::string_view worker)>& may_go_on);
 

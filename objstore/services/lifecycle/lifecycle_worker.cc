@@ -14,7 +14,7 @@ using object::BucketSetting;
 constexpr size_t kStepEntries = 500;
 // The I/O cost charged for examining one version's or upload's row.
 constexpr uint64_t kLookBytes = 1024;
-// How often it looks: what is due is done soon after.
+// Passes per day, so that actions run soon after they fall due.
 constexpr int kLooksInDay = 24;
 constexpr Duration kWaitMin = std::chrono::milliseconds(500);
 constexpr Duration kWaitMax = std::chrono::hours(1);
@@ -84,7 +84,7 @@ async::Task<Status> tell_of_restore(object::ObjectStore& store, std::string buck
   co_return Status();
 }
 
-// Exactly the version that was looked at: it may have been replaced since.
+// Preconditions that match only the evaluated version, which may have been replaced since.
 object::Conditions same_version(const object::ObjectInfo& info) {
   object::Conditions conditions;
   conditions.if_match = "\"" + info.etag + "\"";
@@ -201,7 +201,7 @@ async::Task<Status> LifecycleWorker::act(const object::ObjectInfo& info, bool la
                                          const bucket_config::Due& due) {
   const auto is_the_rule = [&due](const auto& rule) { return rule.id == due.rule_id; };
   if (due.action == DueAction::kTransition && std::ranges::any_of(conditions_.rules, is_the_rule)) {
-    object::UpdateRequest update;  // by a rule of Google's
+    object::UpdateRequest update;  // for a GCS rule
     update.cause = object::lifecycle_cause();
     update.event = object::EventKind::kTransition;
     update.name = {bucket_, info.key, info.version_id};
@@ -269,7 +269,7 @@ async::Task<Result<size_t>> LifecycleWorker::walk_versions() {
   const size_t seen = page.versions.size();
   for (object::ListedVersion& version : page.versions) {
     const bool same_key = version.info.key == last_key_;
-    // The marker "null" has moved up to a new version: these were evaluated already.
+    // If the page marker "null" now names a newer version, skip those already evaluated.
     if (pending_ && same_key && version.info.generation >= pending_->version.info.generation)
       continue;
     if (pending_) {

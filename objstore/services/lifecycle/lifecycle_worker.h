@@ -22,7 +22,7 @@ class LifecycleWorker final : public worker::Worker {
   // Runs the task on an event loop and waits for its end.
   using RunOnLoop = std::function<Result<worker::Step>(async::Task<Result<worker::Step>>)>;
 
-  // day: how long a day is, 24 hours but for trials. Store and clock outlive it.
+  // day: the length of a day, 24 hours except in testing. Store and clock outlive it.
   LifecycleWorker(object::ObjectStore& store, const io::Clock& clock, bucket_config::DayLength day,
                   RunOnLoop run);
 

@@ -12,7 +12,7 @@ namespace {
 constexpr size_t kMd5Bytes = 16;
 constexpr digest::ChecksumAlgorithm kCompared = digest::ChecksumAlgorithm::kCrc64Nvme;
 
-// The checksum of the blob, which is appended to the writer if there is one.
+// Reads the blob and returns its checksum. Also appends the data to `writer`, if not null.
 async::Task<Result<std::string>> read_through(store::Store& store, const std::string& placement,
                                               store::BlobRef blob, store::BlobWriter* writer) {
   CO_TRY_ASSIGN(const std::unique_ptr<async::ByteSource> source,

@@ -20,7 +20,7 @@ namespace strata::migration {
 // Thread rule: any thread.
 struct Counts {
   std::atomic<uint64_t> rows{0};     // copied or replaced
-  std::atomic<uint64_t> removed{0};  // that only the target had
+  std::atomic<uint64_t> removed{0};  // rows that only the target had
   std::atomic<uint64_t> bytes{0};    // of bodies, copied and compared
 };
 
@@ -34,7 +34,7 @@ struct Stores {
 using BodyNames = std::map<store::BlobId, store::BlobRef>;
 
 struct CopiedBody {
-  std::shared_ptr<store::BlobWriter> writer;  // for the commit that is to own it
+  std::shared_ptr<store::BlobWriter> writer;  // for the commit that adopts the blob
   store::BlobRef blob;
   std::string checksum;
 };
@@ -42,14 +42,14 @@ struct CopiedBody {
 [[nodiscard]] async::Task<Result<CopiedBody>> copy_body(Stores stores, const std::string& placement,
                                                         store::BlobRef blob);
 
-// Commits the mutation, whose last row names the body, and compares the body. If that fails the row
-// is removed again: a later pass would take it for a good copy.
+// Commits the mutation, whose last row refers to the blob, then verifies the blob. On failure the
+// row is removed, or a later pass would treat it as a good copy.
 [[nodiscard]] async::Task<Status> commit_with_body(Stores stores, store::Mutation mutation,
                                                    const CopiedBody& body);
 
-// Makes the record name bodies of the target. Those that `names` lacks are copied, one commit each,
-// as parts of uploads that no client has; `last`, which is to put the record, deletes these parts.
-// An interrupted copy leaves them, and the next pass removes them.
+// Rewrites the record to refer to the target's blobs. Blobs missing from `names` are copied, one
+// commit each, as parts of temporary uploads. `last`, the mutation that will write the record,
+// deletes these parts. After an interrupted copy the next pass removes them.
 [[nodiscard]] async::Task<Status> copy_segments(Stores stores, const object::rows::RowName& name,
                                                 object::ObjectRecord& record, BodyNames& names,
                                                 store::Mutation& last);

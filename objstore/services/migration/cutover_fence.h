@@ -54,7 +54,7 @@ class CutoverFence {
   std::atomic<bool> stale_{false};
   std::atomic<uint64_t> readings_{0};
   mutable Mutex mutex_;
-  uint64_t last_applied_ GUARDED_BY(mutex_) = 0;  // the last reading
+  uint64_t last_applied_ GUARDED_BY(mutex_) = 0;  // the latest of readings_ applied
   std::optional<CutoverMarker> mark_ GUARDED_BY(mutex_);
 };
 

@@ -29,7 +29,7 @@ async::Task<Status> commit_marks(store::Store& store, store::Mutation mutation) 
   co_return Status();
 }
 
-// Removes the marker; another one takes its value if `row` names one. False: lost a race.
+// Deletes the marker, or renames it to `row` if that is not null. False after losing a race.
 async::Task<Result<bool>> replace_mark(store::Store& store, store::Row mark, const char* row) {
   store::Mutation mutation;
   mutation.deletes.push_back(mark.key);
@@ -59,8 +59,7 @@ std::string cutover_text(const CutoverMarker& cutover) {
   return std::string(kStageWords[static_cast<size_t>(cutover.stage)]) + cutover.to;
 }
 
-// With one copy of everything the markers may lie on a drive that is away; the others serve
-// meanwhile.
+// Without replication the markers may be on a missing drive; the other drives still serve.
 bool is_away(const Result<Mark>& mark) {
   return !mark.ok() && mark.error().reason == store::kReasonTooFewDrives;
 }

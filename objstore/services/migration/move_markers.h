@@ -24,7 +24,7 @@ namespace strata::migration {
 
 // Requires an empty store, or an unfinished copy of the same source; else kConflict.
 [[nodiscard]] async::Task<Status> claim_target(store::Store& target, std::string source);
-// From now on servers may start there. May be repeated.
+// Allows servers to start on the target. Idempotent.
 [[nodiscard]] async::Task<Status> open_target(store::Store& target, std::string source);
 // Marks the target as unfinished again. False, and nothing is changed, if a server has started
 // there.

@@ -176,7 +176,7 @@ Result<worker::Step> MoveWorker::step() {
   const std::optional<CutoverMarker> cutover = fence_.now();
   Status outcome;
   if (ending && !cutover) {
-    forget();  // through another server
+    forget();  // cancelled through a peer
   } else if (ending && cutover->stage != CutoverMarker::Stage::kFinished) {
     outcome = end(*cutover, next);
   } else if (!cutover && target_) {
@@ -210,7 +210,7 @@ Status MoveWorker::copy(worker::Step& next) {
   const Duration took = now - std::exchange(pass_began_, now);
   const bool shrinks = took < std::exchange(last_pass_, took) / 4 * 3;
   const MutexLock lock(status_mutex_);
-  // The pause at the end is about as long as the next pass would be.
+  // The cutover blocks writes for about as long as the next pass would take.
   if (took <= kShortPass || !shrinks) status_.state = State::kInSync;
   if (status_.state != State::kInSync) return {};
   // The target is in sync, so the next pass can wait.

@@ -37,15 +37,15 @@ struct MoveStatus {
 class MoveTarget {
  public:
   virtual ~MoveTarget() = default;
-  // Before the first step. kConflict if something else is there already. data_pool: for its
-  // large bodies from now on; empty: as it has recorded.
+  // Call before the first step. kConflict if the target holds other data. data_pool: the pool for
+  // its large blobs from now on; empty keeps the recorded one.
   [[nodiscard]] virtual Status claim(const std::string& data_pool) = 0;
   // Does one step of a full pass. True when the pass is complete.
   [[nodiscard]] virtual Result<bool> step() = 0;
   virtual void begin_again() = 0;
   // The last pass has found nothing to do.
   [[nodiscard]] virtual bool in_sync() const = 0;
-  // Sets the counts; gives the bytes that were read.
+  // Fills in the counters of `status` and returns the number of bytes read.
   [[nodiscard]] virtual uint64_t count(MoveStatus& status) const = 0;
   // After the data is copied: writes the items that go last, such as the master keys.
   [[nodiscard]] virtual Status finalize() = 0;
@@ -57,7 +57,7 @@ class MoveTarget {
 class MoveWorker final : public worker::Worker {
  public:
   using Opened = Result<std::unique_ptr<MoveTarget>>;
-  // What a move needs of the server; what it refers to outlives this.
+  // The server's facilities that a migration uses. The referenced objects outlive this.
   struct Deps {
     store::Store& store;
     async::LoopThreads& loops;
@@ -68,7 +68,7 @@ class MoveWorker final : public worker::Worker {
     // server runs there.
     std::function<Opened(const std::string& to)> open;
     std::function<Opened(const std::string& to)> reopen;
-    // The rest is about what the server keeps outside its store.
+    // The remaining callbacks handle state that the server keeps outside its store.
     std::function<Status(const std::string& to)> check_can_move;
     std::function<void(bool refuse)> refuse_changes;  // does not block
     std::function<Status(Deadline)> settle;           // drains the writes accepted earlier
@@ -83,11 +83,11 @@ class MoveWorker final : public worker::Worker {
 
   // Call before serving, so that a source that has been cut over rejects writes.
   [[nodiscard]] Status open() { return fence_.open(); }
-  // to: "ceph:POOL", or a folder that gets drives as a new data folder does.
+  // to: "ceph:POOL", or a folder, in which drives are created as in a new data folder.
   [[nodiscard]] Status start(const std::string& to, const std::string& data_pool);
   // Starts the cutover: rejects new writes and copies the remaining changes.
   [[nodiscard]] Status finish();
-  // Leaves the copy unfinished, and takes changes again. Gives a warning, or nothing.
+  // Leaves the copy unfinished and accepts writes again. Returns a warning, or an empty string.
   [[nodiscard]] Result<std::string> cancel();
   [[nodiscard]] MoveStatus status() const;
   // Explains why writes are rejected and what to do; empty if they are accepted.
@@ -112,7 +112,7 @@ class MoveWorker final : public worker::Worker {
   const Deps deps_;
   CutoverFence fence_;
   Mutex commands_ ACQUIRED_BEFORE(mutex_);      // one at a time
-  std::atomic<bool> ending_{false};             // this process was told to end the move
+  std::atomic<bool> ending_{false};             // this process runs the cutover
   std::atomic<bool> cancelling_{false};         // steps leave mutex_ alone
   Mutex mutex_ ACQUIRED_BEFORE(status_mutex_);  // held during a step
   std::unique_ptr<MoveTarget> target_ GUARDED_BY(mutex_);

@@ -14,11 +14,12 @@ namespace {
 namespace rows = object::rows;
 using Kind = rows::RowName::Kind;
 
-// Rows of accounts and users begin so, and lie together.
+// The key prefix and shared placement of the IAM directory's rows.
 constexpr char kDirectoryKind = 'i';
 constexpr std::string_view kDirectoryPlacement = "strata:directory";
 constexpr std::string_view kDirectoryEdition = "i=";
-// Those of queues and topics: this, one more letter, a name, NUL (objstore/services/queues/rows.h).
+// Row keys of queues and topics: this letter, another, a name, NUL
+// (objstore/services/queues/rows.h).
 constexpr char kQueueKind = 'q';
 constexpr std::string_view kQueuePlacement = "strata:queue:";
 
@@ -45,7 +46,7 @@ Result<std::vector<store::BlobRef>> blobs_of(const store::Row& row) {
   return blobs;
 }
 
-// The record without what only its store knows.
+// The record with its store-specific blob references blanked.
 Result<std::string> without_blobs(const store::Row& row, const rows::RowName& name) {
   const auto blank = [](std::optional<store::BlobRef>& blob) {
     if (blob) *blob = store::BlobRef{{}, blob->size_bytes, false};
@@ -60,7 +61,7 @@ Result<std::string> without_blobs(const store::Row& row, const rows::RowName& na
   return object::encode(part);
 }
 
-// A record with at most one body: the body, and then the row, in one commit.
+// Copies a record with at most one blob: writes the blob, then commits it with the row.
 template <typename Record>
 async::Task<Status> put_record(Stores stores, const std::string& key, const Record& record,
                                std::optional<store::BlobRef>* blob, store::Mutation mutation) {
@@ -131,7 +132,7 @@ Result<bool> copied_with_version_set(const store::Row& row) {
 
 async::Task<Status> copy_row(Stores stores, const store::Row& row,
                              const std::optional<store::Row>& before) {
-  // The row was read before: its bodies may be gone by now, and the row too.
+  // The row and its blobs may have been deleted since the scan.
   const std::unique_ptr<store::ReadPin> pin = stores.from.pin();
   store::Mutation mutation;
   mutation.placement = placement_of_row(row.key);

@@ -113,7 +113,7 @@ async::Task<Result<bool>> Transfer::step() {
   }
   std::vector<async::Task<Status>> changes;
   std::vector<async::Task<Status>> families;
-  std::set<std::string> placements;  // of those
+  std::set<std::string> placements;  // of the version sets
   bool ended = false;
   for (size_t looked = 0; looked < kRowsOfAStep && !ended; ++looked) {
     if (changes.size() + families.size() == kChangesAtOnce) break;
@@ -128,11 +128,11 @@ async::Task<Result<bool>> Transfer::step() {
     }
   }
   differences_ += changes.size() + families.size();
-  // One after the other: a version set may have rows that share nothing.
+  // Not concurrently: a version set may include rows that are also copied singly.
   CO_TRY(co_await run_together(std::move(changes)));
   CO_TRY(co_await run_together(std::move(families)));
   if (!placements.empty()) {
-    // They have changed rows that were read ahead.
+    // Copying version sets has changed target rows that the cursor read ahead.
     target_ = Side();
     target_.from = last_row_ + '\0';
   }

@@ -17,7 +17,7 @@ class Transfer {
   // Both outlive this. Nobody else changes the target.
   Transfer(store::Store& from, store::Store& to) : from_(from), to_(to) {}
 
-  // A bounded piece of the pass. True at its end; the next call begins another one.
+  // Runs one bounded step. True at the end of a pass; the next call starts a new pass.
   [[nodiscard]] async::Task<Result<bool>> step();
   void begin_again() noexcept { begins_ = true; }
   // Since the last pass began: rows copied, replaced or removed.
@@ -33,7 +33,7 @@ class Transfer {
     bool ended = false;
   };
   struct Change {
-    std::optional<store::Row> source;  // absent: it goes from the target
+    std::optional<store::Row> source;  // absent: delete from the target
     std::optional<store::Row> target;
     bool with_version_set = false;
   };
@@ -47,7 +47,7 @@ class Transfer {
   Side target_;
   std::atomic<uint64_t> differences_{0};
   bool begins_ = true;
-  std::string last_row_;  // that the pass has come to
+  std::string last_row_;  // the position of the pass
   BodyNames recent_;
   Counts counts_;
 };

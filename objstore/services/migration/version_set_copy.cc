@@ -45,7 +45,7 @@ async::Task<Result<VersionSet>> read_version_set(store::Store& store, const std:
 
 struct Bodies {
   std::map<store::BlobId, size_t> users;  // rows that refer to each
-  // A row shares one and does not say so: the version set may have changed while it was read.
+  // A row shares a blob without being marked so: the set may have changed while it was read.
   bool torn = false;
 };
 
@@ -74,7 +74,7 @@ class VersionSetCopy {
     mutation_.placement = placement_;
   }
 
-  // Finds the rows that differ, and the bodies that the target has already.
+  // Finds the rows that differ, and the blobs that the target has already.
   Status plan(const Bodies& wanted, const BodyNames& recent) {
     TRY_ASSIGN(there_, bodies_of(target_));
     for (const auto& [name, value] : target_) {
@@ -85,7 +85,7 @@ class VersionSetCopy {
       if (same) TRY(pair_bodies(original->second, value));
       if (!same) changed_.push_back(name);
     }
-    // After those: a row that is out of date must not take for its own what a new one shares.
+    // New rows go last: a stale row must not treat a blob shared with a new row as its own.
     for (const auto& [name, value] : source_) {
       if (!target_.contains(name)) changed_.push_back(name);
     }
@@ -155,7 +155,7 @@ class VersionSetCopy {
   const VersionSet target_;
   Bodies there_;
   BodyNames names_;
-  std::set<store::BlobId> kept_;  // of the target's, those that the source's rows need
+  std::set<store::BlobId> kept_;  // target blobs that the source's rows need
   std::vector<std::string> changed_;
   store::Mutation mutation_;
   size_t bytes_ = 0;  // of its values

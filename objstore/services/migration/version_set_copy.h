@@ -10,8 +10,8 @@
 namespace strata::migration {
 
 // Makes the key's version set in the target match the source's; nothing else may change the target
-// meanwhile. `recent` remembers bodies from call to call, so that a page written to a large blob
-// does not have all of it copied again. It outlives the task.
+// meanwhile. `recent` remembers copied blobs across calls, so that one page write does not cause a
+// large object to be copied again. It outlives the task.
 [[nodiscard]] async::Task<Status> copy_version_set(Stores stores, std::string bucket,
                                                    std::string key, BodyNames& recent);
 

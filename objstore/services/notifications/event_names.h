@@ -8,7 +8,7 @@
 
 namespace strata::notifications {
 
-// With "s3:" before it. Empty for a kind that the format does not have.
+// Includes the "s3:" prefix. Empty for a kind that the format does not have.
 [[nodiscard]] std::string_view event_name(object::EventKind kind, object::PayloadFormat format);
 
 // The kinds that a name or group ("s3:ObjectCreated:*") covers; an empty set for events that never

@@ -19,7 +19,7 @@ constexpr size_t kSqsBatchMax = 10;
 constexpr size_t kSqsCodeBytesMax = 80;
 constexpr std::chrono::seconds kSqsTurn{1};
 
-// Of the other server's error only the code is passed on: its message may quote our request.
+// Reports only the remote error's code, because its message may quote our request.
 Error sqs_refusal(int status, std::string_view code) {
   const bool missing = code.ends_with("NonExistentQueue") || code == "QueueDoesNotExist";
   std::string shown_code = codec::uri_encode(code.substr(0, kSqsCodeBytesMax), true);

@@ -10,7 +10,7 @@
 namespace strata::notifications {
 namespace {
 
-// Writing is how a client that has gone is noticed.
+// Keep-alive interval. A disconnected client is detected only by writing to it.
 constexpr std::chrono::seconds kBlankPeriod{1};
 constexpr uint64_t kPingSecondsMax = 60;
 
@@ -26,7 +26,7 @@ Result<object::Subscription> listening_filter(const gateway::Parameters& query) 
     return bad_listening("A prefix or a suffix has at most 1024 bytes.");
   }
   for (const auto& [name, value] : query.all()) {
-    // Clients ask for reads unless they are told otherwise.
+    // Clients subscribe to read events by default, so ignore those instead of failing.
     if (name != "events" || is_unreported(value)) continue;
     const std::optional<object::EventKinds> kinds = kinds_named(value, filter.format);
     if (!kinds) return bad_listening("A specified event is not supported for notifications.");

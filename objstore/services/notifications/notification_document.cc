@@ -23,8 +23,8 @@ constexpr size_t kArnBytesMax = 512;
 constexpr size_t kRuleIdBytesMax = 255;
 constexpr size_t kRuleEventsMax = 64;
 constexpr size_t kQuotedBytesMax = 100;
-// Subscription::extras: what the document said, to give it back. The events have a blank after
-// each.
+// Keys of Subscription::extras that preserve the document's text for reading it back. Each event
+// name is followed by a space.
 constexpr const char* kExtraArn = "arn";
 constexpr const char* kExtraEvents = "events";
 constexpr std::array<std::pair<const char*, const char*>, 2> kFilterNames = {
@@ -113,7 +113,7 @@ Status read_filter_rule(const XmlElement& rule, Subscription& into) {
   if (value.size() > object::kKeyBytesMax) {
     return bad_rule("Size of filter rule value cannot exceed 1024 bytes in UTF-8 representation");
   }
-  // AWS takes the value encoded as the keys in its events are.
+  // AWS expects the value URL-encoded, like the keys in its events.
   const bool encoded = into.format == PayloadFormat::kAws;
   (name == "prefix" ? into.prefix : into.suffix) =
       encoded ? codec::uri_decode(value, true).value_or(value) : value;

@@ -25,12 +25,12 @@ struct Arn {
 };
 [[nodiscard]] std::optional<Arn> split_arn(std::string_view text);
 
-// The subscriptions, in the formats kAws and kMinio, that the document's root asks for. Whether
-// their targets exist is not asked. Errors have S3's code as their reason.
+// Parses the document into subscriptions in the formats kAws and kMinio. Does not check that their
+// targets exist. Errors have S3's code as their reason.
 [[nodiscard]] Result<std::vector<object::Subscription>> subscriptions_of(
     const codec::XmlElement& root);
 
-// The root's children, for those of the subscriptions that have these two formats.
+// Writes the root's children for the subscriptions in those two formats.
 void write_notification_rules(codec::XmlWriter& xml,
                               std::span<const object::Subscription> subscriptions);
 

@@ -37,7 +37,7 @@ std::string record_time(object::WallTime time) {
   return codec::format_iso8601(std::chrono::floor<std::chrono::milliseconds>(time));
 }
 
-// As in a form. AWS keeps '/' and '*' and encodes '~'; MinIO does the opposite.
+// Form-encodes a key. AWS keeps '/' and '*' and encodes '~'; MinIO does the opposite.
 std::string form_encoded(std::string_view key, PayloadFormat format) {
   const bool aws = format == PayloadFormat::kAws;
   std::string out;

@@ -11,14 +11,14 @@ namespace strata::notifications {
 // The server details that payloads include.
 struct Origin {
   std::string region;  // of all buckets; empty: each has its own
-  // The canonical id of an account as records name it. From any thread.
+  // Maps an account, as stored in records, to its canonical id. Called from any thread.
   std::function<std::string(const std::string& account)> canonical_id;
 };
 
-// The formats kAws and kMinio.
+// Registers the formats kAws and kMinio.
 void add_s3_formats(events::Formats& formats, const Origin& origin);
 
-// A line of MinIO's listen call, without its end.
+// One line of the response to MinIO's listen call, without the newline.
 [[nodiscard]] std::string listen_line(const events::Event& event, const Origin& origin);
 
 }  // namespace strata::notifications

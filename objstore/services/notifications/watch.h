@@ -1,7 +1,7 @@
 // `strata watch`: its part of the control API (docs/reference/events.md), and its client.
 //
 //   POST   /v1/watches      begins to listen
-//   POST   /v1/watches/ID   what was heard since the last call; waits up to a second for something
+//   POST   /v1/watches/ID   the events since the last call; waits up to a second for one
 //   DELETE /v1/watches/ID   ends it
 #pragma once
 

@@ -11,7 +11,7 @@
 namespace strata::notifications {
 namespace {
 
-// How many events were shown.
+// Polls and prints events. Returns how many were shown.
 Result<uint64_t> show_watched(const std::string& path, const WatchOptions& options,
                               const WatchCallbacks& callbacks) {
   const Deadline end = options.timeout_ms == 0
@@ -43,7 +43,7 @@ Status follow_watch(const WatchOptions& options, const WatchCallbacks& callbacks
   callbacks.note("watching " + options.bucket);
   const std::string path = fmt::format("{}/{}", kWatchesPath, id);
   TRY_ASSIGN(const uint64_t shown, show_watched(path, options, callbacks));
-  (void)callbacks.ask("DELETE", path, "");  // else it ends by itself
+  (void)callbacks.ask("DELETE", path, "");  // on failure, the watch expires
   if (shown >= options.count) return {};
   return Error(Code::kTimeout, fmt::format("{} of {} events came in time", shown, options.count));
 }

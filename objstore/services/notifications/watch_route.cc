@@ -21,14 +21,14 @@ namespace {
 using nlohmann::json;
 
 constexpr std::chrono::seconds kWatchWait{1};
-// A watch that nobody asks about for so long has lost its client.
+// A watch that is not polled for this long has lost its client.
 constexpr std::chrono::seconds kWatchIdleMax{10};
 
 Error bad_watch(std::string text) {
   return {Code::kInvalidArgument, std::move(text)};
 }
 
-// names: null for all but those that only repeat what the next event says.
+// names: null selects all kinds but kOverwritten and kArchived, which the next event implies.
 Result<object::EventKinds> watched_kinds(const json& names) {
   using object::EventKind;
   if (!names.is_null() && !names.is_array()) return bad_watch("events is a list of names");
@@ -147,7 +147,7 @@ class Watches {
     co_return told;
   }
 
-  // While a call waits with a listener, nobody else finds it.
+  // Checks out the watch's listener, so that no other call can use it meanwhile.
   Result<Listener> take(const std::string& id) {
     const MutexLock lock(mutex_);
     auto node = resting_.extract(id);

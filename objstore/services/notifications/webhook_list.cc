@@ -64,7 +64,7 @@ Status add_webhook_tokens(Webhooks& into, std::string_view text) {
     if (trim_lines(line).empty()) continue;
     TRY_ASSIGN(const auto named, split_at_id(trim_lines(line), "TOKEN"));
     const auto webhook = into.find(named.first);
-    // What stands before a '=' may be the token itself, in base64.
+    // Do not echo the id: the text before '=' may be a base64 token.
     if (webhook == into.end() || !fits_in_a_header(named.second)) {
       return Error(Code::kInvalidArgument,
                    "write ID=TOKEN, with the ID of a --webhook and a token of printable ASCII");

@@ -35,7 +35,7 @@ struct MinioWebhooks {
   Webhooks webhooks;
   std::set<std::string> used;  // the variables that they come from
 };
-// Those that MINIO_NOTIFY_WEBHOOK_ENABLE[_ID] switches on and that have a good address.
+// The webhooks that MINIO_NOTIFY_WEBHOOK_ENABLE[_ID] enables and that have a valid address.
 [[nodiscard]] MinioWebhooks minio_webhooks(
     const std::map<std::string, std::string, std::less<>>& variables);
 

@@ -8,7 +8,7 @@
 namespace strata::notifications {
 namespace {
 
-// After so long a slow webhook's progress is stored, so that a crash repeats little.
+// Time limit per batch. A slow webhook's progress is then stored, so that a crash repeats little.
 constexpr std::chrono::seconds kWebhookTurn{1};
 
 class WebhookTarget final : public events::Target {

@@ -25,9 +25,9 @@ struct Subscriber {
   std::string endpoint{};
   std::string owner{};
   std::string address{};  // of this server, for the links in its messages
-  std::string token{};    // that confirms it
+  std::string token{};    // confirms the subscription
   bool pending = false;
-  bool authenticated = true;  // false: its link ends it without a signature
+  bool authenticated = true;  // false: the unsubscribe link needs no signature
   Texts attributes{};
 };
 
@@ -48,10 +48,10 @@ class Catalog {
   explicit Catalog(store::Store& store) : store_(store) {}
 
   [[nodiscard]] async::Task<Result<std::optional<Resource>>> find(std::string arn);
-  // Those whose ARN begins with `prefix` and is greater than `after`, in order.
+  // Lists the resources whose ARN begins with `prefix` and is greater than `after`, in order.
   [[nodiscard]] async::Task<Result<std::vector<Resource>>> list(std::string prefix,
                                                                 std::string after, size_t count);
-  // Creates, changes or removes it, durably. `change` may be called several times.
+  // Creates, changes or removes the resource durably. `change` may be called several times.
   using Change = std::function<Status(std::optional<Resource>&)>;
   [[nodiscard]] async::Task<Status> edit(std::string arn, Change change);
   [[nodiscard]] async::Task<Status> wipe();

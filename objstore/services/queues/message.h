@@ -39,12 +39,13 @@ struct Totals {
   uint64_t messages = 0;
   uint64_t bytes = 0;
   uint64_t next_number = 0;
-  // No row of that kind has a smaller tail, so no scan passes a deleted row twice.
+  // Lower bounds on the key suffixes (tails) of live due and head rows. Scans start here, so they
+  // never skip the same deleted row twice.
   std::string due_floor{};
   std::string head_floor{};
 };
 
-// Eight bytes that sort as the numbers do, and back; `text` has at least eight.
+// Order-preserving 8-byte encoding of a number, and its inverse. `text` has at least 8 bytes.
 [[nodiscard]] std::string sortable(uint64_t number);
 [[nodiscard]] uint64_t number_in(std::string_view text);
 

@@ -16,7 +16,7 @@ namespace {
 constexpr size_t kRemovedAtOnce = 2000;
 constexpr uint64_t kReceivedBytesEnough = kMiB;
 constexpr uint64_t kDeadHiddenMs = 30'000;
-constexpr uint64_t kHiddenCountedMax = 120'000;  // as many as SQS lets be in flight
+constexpr uint64_t kHiddenCountedMax = 120'000;  // SQS's limit on messages in flight
 constexpr size_t kRaisedMax = 4096;
 constexpr size_t kCheckedMax = 250'000;
 
@@ -24,7 +24,7 @@ bool needs_repair(const Status& done) {
   return !done.ok() && done.error().reason == kRowsDisagree;
 }
 
-// In all of these, what is referred to outlives the task.
+// In these functions, reference arguments outlive the task.
 
 async::Task<Status> take_due(QueueTransaction& change, const ReceiveOptions& how,
                              std::vector<Received>& taken) {
@@ -124,7 +124,7 @@ async::Task<Status> MessageStore::change_once(const std::string& queue_id, const
   QueueTransaction made(store_, queue_id, row, std::move(totals), now_ms());
   const Status stepped = co_await step(made);
   if (needs_repair(stepped)) {
-    // Every change rewrites the totals: if they are the same, nobody else was at work.
+    // Every change rewrites the totals, so unchanged totals rule out a concurrent writer.
     CO_TRY_ASSIGN(const auto now, co_await store_.get(placement_of(queue_id),
                                                       row_name(RowKind::kTotals, queue_id)));
     const bool same =
@@ -150,8 +150,8 @@ async::Task<Status> MessageStore::change(const std::string& queue_id, const Step
   co_return done;
 }
 
-// No receive would meet a message whose due row is lost, or that the totals do not count. Only
-// drives are salvaged, and only while their one server is stopped: so once a run is enough.
+// Finds messages that no receive would reach: their due row is lost, or the totals omit them. Only
+// local drives are salvaged, with their server stopped, so one check per run is enough.
 async::Task<Status> MessageStore::check_at_first_use(const std::string& queue_id) {
   if (store_.coordinator() != nullptr) co_return Status();
   const size_t hash = std::hash<std::string>{}(queue_id);

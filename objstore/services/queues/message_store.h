@@ -38,7 +38,7 @@ struct Received {
   std::string message_key{};
   Message message{};
   MessageHead head{};
-  bool dead = false;  // hidden for a while, for the caller to put elsewhere and remove
+  bool dead = false;  // hidden for a while, for the caller to dead-letter and remove
 };
 
 struct VisibilityChange {
@@ -101,7 +101,7 @@ class MessageStore {
   [[nodiscard]] Status check_limits(const Totals& totals) const;
   [[nodiscard]] uint64_t now_ms() const;
 
-  // Floors that scans have raised without a commit. They hold while the row is the same.
+  // Floors that scans have raised without a commit. Valid while the totals row is unchanged.
   struct Raised {
     store::Row row;
     Totals totals;

@@ -101,7 +101,7 @@ async::Task<Status> repair_body(QueueTransaction& change, const store::Row& row,
 
 async::Task<Status> check_counts(QueueTransaction& change) {
   const Totals& totals = change.totals();
-  // Without messages the floors say nothing. With some, a row below its floor is as good as lost.
+  // An empty queue's floors are meaningless. Otherwise a row below its floor counts as lost.
   const Totals floors = totals.messages == 0 ? Totals() : totals;
   CO_TRY_ASSIGN(const uint64_t heads,
                 co_await count_rows(change, RowKind::kHead, floors.head_floor));

@@ -17,8 +17,8 @@ namespace strata::queues {
 // The progress of a repair.
 struct QueueRepair {
   size_t stage = 0;
-  std::string from{};  // a tail
-  // Of the last step: they count once it is committed.
+  std::string from{};  // the row key suffix to resume from
+  // Counts of the last step, valid once it is committed.
   size_t lost = 0;      // messages without a body, which are dropped
   size_t restored = 0;  // rows
 

@@ -33,7 +33,7 @@ inline constexpr int kRacesMax = 200;
   return std::string(key.substr(2, key.find('\0') - 2));
 }
 
-// objstore/services/migration derives the same from a row's name.
+// objstore/services/migration derives the same placement from a row key.
 [[nodiscard]] inline std::string placement_of(std::string_view name) {
   return std::string("strata:queue:").append(name);
 }

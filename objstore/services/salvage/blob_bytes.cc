@@ -45,7 +45,7 @@ Result<std::optional<std::string>> BlobBytes::read_small(
 Result<bool> BlobBytes::copy_file(const drive::BlobName& blob) {
   const drive::BlobLayout layout{blob.size_bytes};
   TRY_ASSIGN(DamagedFile file, DamagedFile::open(from_.files, blob_file_path(from_.path, blob.id)));
-  // The checksums lie behind the blocks.
+  // The checksum table follows the blocks.
   if (blob.size_bytes > drive::kBlobBytesMax || file.size() <= layout.table_offset()) return false;
   const std::string path = blob_file_path(to_.path, blob.id);
   TRY(io::create_directories(to_.files, io::parent_path(path)));

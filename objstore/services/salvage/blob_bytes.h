@@ -25,8 +25,9 @@ class BlobBytes {
   // The record of a small blob, from the newest copy that is good.
   [[nodiscard]] Result<std::optional<std::string>> read_small(
       const drive::BlobName& blob, const std::vector<WithText<Copy>>& copies);
-  // Gives the new drive the blob's file, flushed. Bad blocks stay bad under their checksums, so
-  // that the others can be read; a file without a good block is left out. False if any is bad.
+  // Copies the blob's file to the new drive and flushes it. Bad blocks still fail their checksums
+  // there, and the others stay readable; a file without a good block is skipped. False if any block
+  // is bad.
   [[nodiscard]] Result<bool> copy_file(const drive::BlobName& blob);
 
  private:

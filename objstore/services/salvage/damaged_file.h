@@ -12,13 +12,13 @@
 
 namespace strata::salvage {
 
-// Whether the error says that something is gone or unreadable. Any other (no permission, no
-// descriptor) can be put right, so it ends a salvage and is never counted as a loss.
+// Whether the error means missing or unreadable data. Other errors (no permission, no descriptor)
+// are fixable, so they abort the salvage and never count as a loss.
 [[nodiscard]] bool is_damage(const Error& error);
 
 class DamagedFile {
  public:
-  // One that is missing or unreadable is empty.
+  // A missing or unreadable file opens as empty.
   [[nodiscard]] static Result<DamagedFile> open(io::FileSystem& files, const std::string& path);
 
   [[nodiscard]] bool is_missing() const noexcept { return file_ == nullptr; }
@@ -28,7 +28,7 @@ class DamagedFile {
   [[nodiscard]] std::string_view read(uint64_t offset, uint64_t bytes);
   // How many calls of read() have returned such zeros.
   [[nodiscard]] uint64_t failed_reads() const noexcept { return failed_reads_; }
-  // An error of a read that is no damage. Ask before anything is concluded from what was read.
+  // Any read error that is not damage (see is_damage). Check it before trusting the data read.
   [[nodiscard]] Status status() const { return status_; }
 
  private:
@@ -38,7 +38,7 @@ class DamagedFile {
   uint64_t size_ = 0;
   std::string window_;
   uint64_t window_at_ = 0;
-  std::vector<uint64_t> failed_pages_;  // their offsets, of the window
+  std::vector<uint64_t> failed_pages_;  // offsets of the window's unreadable pages
   uint64_t failed_reads_ = 0;
   Status status_;
 };

@@ -172,8 +172,8 @@ class DriveCopy {
     return index_.put(Table::kRows, traces.key, *resolution.record);
   }
 
-  // Whether this row, which sorts in front of the one being copied, is not on the new drive. False
-  // for none, and for the one that was asked for last.
+  // Whether `row`, which sorts before the row being copied, is missing from the new drive. False if
+  // `row` is empty or was also the last one checked.
   Result<bool> is_newly_missed(std::string row) {
     if (row.empty() || row == checked_row_) return false;
     if (!checked_row_.starts_with(row.front())) TRY(index_.write_out(false));
@@ -223,7 +223,7 @@ class DriveCopy {
     if (resolution.record) {
       TRY_ASSIGN(record, drive::decode_blob(seed_, *id, *resolution.record));
     } else {
-      // Rows say all that the record did. Its sequence may have been an earlier one.
+      // Rebuild the blob record from a row. The original's sequence may have been lower.
       const Reference& row = traces.references.front();
       record = {row.size_bytes, row.in_index, row.sequence, row.placement};
     }
@@ -242,10 +242,10 @@ class DriveCopy {
       if (!is_dropped(resolution)) continue;
       TRY(traces_.add(row.text, Flaw::kMaybeOutdated));
       lost_records_ = true;
-      has_lost_row_ = true;  // or the blob's record, and its rows may have gone the same way
+      has_lost_row_ = true;  // or the blob's record was lost, and perhaps its rows too
     }
     last_sequence_ = std::max(last_sequence_, record.sequence);
-    // Also without its bytes: a read must report damage, and a scrub repair it.
+    // Keep the record even if the data is lost, so that reads report it and a scrub repairs it.
     return index_.put(Table::kBlobs, traces.key, drive::encode_blob(seed_, *id, record));
   }
 
@@ -291,7 +291,7 @@ class DriveCopy {
       TRY(index_.put(Table::kMeta, drive::kLogStartName,
                      drive::encode_number(seed_, drive::kLogStartName, log_start_)));
     }
-    // The next start gives out sequences behind the last entry.
+    // The next start assigns sequences after the last log entry.
     if (in_doubt && last_sequence_ > last_entry_) {
       drive::LogRecord marker;
       marker.sequence = last_sequence_;
@@ -299,7 +299,7 @@ class DriveCopy {
       TRY(index_.put(Table::kLog, drive::encode_log_key(last_sequence_),
                      drive::encode_log(seed_, marker)));
     }
-    // Bad bytes alone do not keep it from being authoritative: reads of them go to another drive.
+    // Bad blob data alone leaves the drive authoritative: those reads go to another drive.
     TRY_ASSIGN(const bool may_have_filled, may_have_lost_mark(drive::kFillingName));
     if (job_.identity.replicas > 1 && (in_doubt || may_have_filled) && !filling_) filling_ = "1";
     result_.filling = filling_.has_value();

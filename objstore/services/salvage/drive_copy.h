@@ -17,7 +17,7 @@ struct CopyJob {
   const std::function<void(const Loss&)>& lost;
 };
 
-// All of it is durable afterwards. The identity is left to the caller.
+// Everything written is durable on return. The caller writes the drive's identity.
 [[nodiscard]] Result<Salvaged> copy_drive(const CopyJob& job);
 
 }  // namespace strata::salvage

@@ -8,7 +8,7 @@
 
 namespace strata::salvage {
 
-// A field that is not there reads as 0 or empty, and so does every field after it: ask ok().
+// A missing field, and every field after it, reads as 0 or empty: check ok().
 class FieldReader {
  public:
   explicit FieldReader(std::string_view bytes) : rest_(bytes) {}
@@ -31,7 +31,7 @@ class FieldReader {
     const std::string_view taken = bytes(sizeof(T));
     return ok_ ? load_little<T>(as_bytes(taken).data()) : T{0};
   }
-  // Seven bits a byte, lowest first; the eighth says that more follow.
+  // A varint: seven bits per byte, lowest first; the top bit means that more follow.
   uint64_t number() noexcept {
     constexpr unsigned kBits = 7;
     constexpr unsigned kMore = 1U << kBits;
@@ -44,7 +44,7 @@ class FieldReader {
     fail();
     return 0;
   }
-  // Its length as a number, then its bytes.
+  // A string prefixed with its varint length.
   std::string_view text() noexcept { return bytes(number()); }
 
  private:

@@ -8,7 +8,7 @@ namespace strata::salvage {
 namespace {
 constexpr size_t kWriterCacheBytes = 16 * kMiB;
 constexpr size_t kWriterTableBytes = 24 * kMiB;
-// One record of a segment, which is what later damage to it can cost.
+// A batch becomes one segment record, which is the unit that later damage can destroy.
 constexpr size_t kWriterBatchBytes = 256 * kKiB;
 // Half of what a server keeps free.
 constexpr uint64_t kKeptFreeDivisor = 32;
@@ -22,7 +22,7 @@ Result<std::unique_ptr<IndexWriter>> IndexWriter::create(io::FileSystem& files,
                                                          const std::string& path) {
   std::unique_ptr<IndexWriter> writer(new IndexWriter(files, path));
   TRY(io::create_directories(files, path));
-  // The next write meets a failure in the background.
+  // No error handler is needed: a background failure surfaces in the next write.
   TRY_ASSIGN(writer->index_, drive::Index::open(files, path, writer->cache_, [](const Error&) {}));
   writer->batch_ = writer->index_->batch();
   return writer;

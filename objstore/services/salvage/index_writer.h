@@ -18,7 +18,7 @@ class IndexWriter {
   // kNoSpace before the disk is completely full: RocksDB would wait for space for ever.
   [[nodiscard]] Status put(drive::Table table, std::string_view key, std::string_view first,
                            std::string_view second = {});
-  // From here on index() shows what was put. synced: and it is durable.
+  // Makes earlier puts visible through index(), and durable if `synced`.
   [[nodiscard]] Status write_out(bool synced);
   [[nodiscard]] drive::Index& index() noexcept { return *index_; }
 

@@ -23,9 +23,9 @@ struct ListedTable {
 
 struct Manifest {
   uint64_t damages = 0;                    // ranges where records are lost
-  bool whole = false;                      // else all below is what its readable records say
+  bool whole = false;                      // if false, the rest reflects only the readable records
   std::map<uint64_t, ListedTable> tables;  // by the number of the file
-  // By family: its tables have what the write-ahead logs with lower numbers have.
+  // By column family: write-ahead logs with lower numbers have been flushed to its tables.
   std::map<uint64_t, uint64_t> log_numbers;
   std::set<uint64_t> logs;  // write-ahead logs that were complete, and are still needed
   uint64_t next_file = 0;   // files from this number on were made after its last record

@@ -13,7 +13,7 @@ struct RecordVisitor {
   // Records in the bytes [from, to) are lost.
   std::function<void(uint64_t from, uint64_t to)> skipped;
 };
-// Zeros behind the last record are not skipped bytes. Returns where that record ends.
+// Trailing zeros are not reported as skipped. Returns the end offset of the last record.
 [[nodiscard]] Result<uint64_t> read_records(DamagedFile& file, const RecordVisitor& visitor);
 
 }  // namespace strata::salvage

@@ -25,7 +25,7 @@ Resolution resolution_of_put(drive::RecordSeed seed, drive::Table table, std::st
   return resolution;
 }
 
-// Of one key, a lower level has the older entry, whatever else its file has.
+// For a given key, a deeper level has the older entry, whatever else its file holds.
 bool may_be_newer(const Hole& hole, const std::optional<WithText<InTable>>& found) {
   if (!found) return true;
   const bool levels_known = hole.level != kUnknownLevel && found->level != kUnknownLevel;
@@ -49,8 +49,8 @@ Resolution resolve(const Survey& survey, drive::RecordSeed seed, drive::Table ta
   logged.sequence = last.sequence;
   if (!last.removed) logged = resolution_of_put(seed, table, traces.key, last.text);
   if (last.after_tables || last.position >= survey.unbroken_from) return logged;
-  // A gap follows, so the tables may have something newer. They have this too, unless it is in a
-  // hole or they end in front of it.
+  // A gap follows, so the tables may hold a newer entry. They also hold this write, unless it is in
+  // a hole or they end before it.
   const bool in_tables = last.position < std::max(survey.tables_from, Survey::position_of({}));
   if (in_tables && stored.holes.empty() && !stored.bad_record) return stored;
   if (stored.record && stored.sequence > logged.sequence) return stored;

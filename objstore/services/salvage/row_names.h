@@ -23,12 +23,12 @@ struct RowLabel {
 // value: empty if it is lost. Nothing of a secret is in the label.
 [[nodiscard]] RowLabel label_row(std::string_view key, std::string_view value = {});
 
-// The bucket's row, of an object row; else empty.
+// For an object row, the key of its bucket's row; else empty.
 [[nodiscard]] std::string bucket_row_of(std::string_view key);
-// The object row that has the current version, of the row of an older one; else empty.
+// For a noncurrent version's row, the key of the current version's row; else empty.
 [[nodiscard]] std::string current_row_of(std::string_view key);
 
-// "some buckets", "all events", ...: what lies between two keys. An empty one is no bound.
+// Describes the rows between two keys: "some buckets", "all events". An empty key is unbounded.
 [[nodiscard]] std::vector<std::string> kinds_between(std::string_view from, std::string_view to);
 
 }  // namespace strata::salvage

@@ -18,13 +18,13 @@ namespace {
 
 constexpr std::string_view kTracesFolder = "salvage.tmp";
 
-// Keeps servers away from the old drive while it lives.
+// Locks servers out of the old drive for this object's lifetime.
 struct OldLock {
   std::unique_ptr<io::File> file;
   std::unique_ptr<io::FileLock> lock;
 };
 
-// FileSystem::lock would make the file, and needs to be allowed to write it.
+// Avoids FileSystem::lock, which would create the file and needs write permission.
 Result<OldLock> lock_old_drive(io::FileSystem& files, const std::string& drive) {
   const std::string path = io::join_path(drive, "lock");
   Error in_use(Code::kConflict,
@@ -123,7 +123,7 @@ std::string_view kind_name(Loss::Kind kind) {
 }
 
 Result<Salvaged> salvage_drive(const SalvageRequest& request) {
-  // Pinned, or its files would pass for lost if its disk were unmounted meanwhile.
+  // Pin the folder, or its files would look lost if the disk were unmounted meanwhile.
   const Result<io::PinnedFolder> old_folder = request.old_files.pin(request.old_path);
   if (!old_folder.ok()) {
     return is_damage(old_folder.error()) ? not_a_drive(request.old_path) : old_folder.error();

@@ -21,7 +21,7 @@ namespace strata::salvage {
 
 struct Loss {
   enum class Kind {
-    kDamaged,   // the row is there, and bytes of it are lost: to read them is an error
+    kDamaged,   // the row exists, but some of its data is lost and fails to read
     kOutdated,  // the row is there, and was or may have been changed or removed later
     kMissing,   // the row is not there, and its last change, perhaps a removal, is lost
     kRange,     // rows from `row` to `last_row` may be missing; their names are lost
@@ -30,25 +30,25 @@ struct Loss {
   };
   Kind kind = Kind::kDamaged;
   std::string row{};
-  std::string last_row{};  // empty: there is no last one
-  // For people, of the first three kinds: "object", "BUCKET/KEY", and which version or part.
+  std::string last_row{};  // empty: unbounded
+  // Display text for the first three kinds: "object", "BUCKET/KEY", and the version or part.
   std::string what{};
   std::string name{};
   std::string detail{};
-  std::string text{};  // a sentence that says all of it
+  std::string text{};  // the full description, as a sentence
 };
 [[nodiscard]] std::string_view kind_name(Loss::Kind kind);
 
 struct Salvaged {
   drive::Identity identity;
   uint64_t rows = 0;
-  uint64_t blobs = 0;  // that are whole
+  uint64_t blobs = 0;  // intact ones
   uint64_t blob_bytes = 0;
   uint64_t losses = 0;
-  bool filling = false;  // it is not authoritative until others have filled it
+  bool filling = false;  // not authoritative until refilled from other drives
   // The manifest is damaged or old, and nothing else proves that no table file is gone.
   bool unproven = false;
-  std::vector<std::string> damage{};  // to files of the index, whether or not it cost anything
+  std::vector<std::string> damage{};  // damage to index files, whether or not data was lost
   uint64_t damage_not_listed = 0;
 };
 
@@ -61,8 +61,8 @@ struct SalvageRequest {
   std::function<void(const Loss&)> lost;
 };
 
-// kConflict: a server has the old drive open. kInvalidArgument: the paths will not do. After any
-// other error the new folder may have files, and is no drive.
+// kConflict: a server has the old drive open. kInvalidArgument: the paths are unsuitable. After any
+// other error the new folder may have files, but is not a drive.
 [[nodiscard]] Result<Salvaged> salvage_drive(const SalvageRequest& request);
 
 }  // namespace strata::salvage

@@ -30,7 +30,7 @@ void weigh_manifest(Survey& survey) {
 // Decides which gaps the tables make up for, and which holes the history does.
 void weigh_sources(Survey& survey) {
   uint64_t held = survey.tables_from;
-  // The point may lag. But all tables are written out together, so they have what `log` has.
+  // The replay point may lag, but all tables are flushed together and so reach as far as `log`.
   if (!survey.has_exact_point || !survey.holes_of(drive::Table::kMeta).empty()) {
     held = std::max(held, survey.last_known_change);
   }

@@ -17,14 +17,14 @@
 
 namespace strata::salvage {
 
-// Keys of which a table file has lost its puts and removals.
+// A key range whose puts and deletes are lost from a table file.
 struct Hole {
   struct Bound {
     std::string key;
     bool included = false;
   };
-  std::string file;             // empty: one that is gone, and that the manifest does not name
-  std::optional<Bound> from{};  // absent: from the first key, to the last
+  std::string file;             // empty: a missing file that the manifest does not list
+  std::optional<Bound> from{};  // absent: unbounded
   std::optional<Bound> to{};
   uint64_t level = kUnknownLevel;
   uint64_t first_write = 0;  // as in ListedTable
@@ -37,7 +37,7 @@ struct Gap {
   uint64_t from = 0;  // positions
   uint64_t to = 0;
   std::string what;
-  bool in_tables = false;  // they are known to have all of them
+  bool in_tables = false;  // the tables are known to hold all these records
 };
 
 struct Survey {
@@ -49,28 +49,28 @@ struct Survey {
 
   // Tables.
   Manifest manifest;
-  // Set if tables were taken that it does not list: its own have the records up to this position.
+  // Set if tables outside the manifest were used. The listed ones hold records up to this position.
   std::optional<uint64_t> listed_to;
   bool unproven = false;  // a table file may be gone without leaving a hole
   std::array<bool, drive::kFamilies> has_table{};
   std::array<std::vector<Hole>, drive::kFamilies> holes;
-  uint64_t tables_from = 0;     // they have every record in front of this position
+  uint64_t tables_from = 0;     // the tables hold every record before this position
   uint64_t tables_through = 0;  // and some up to this one
   bool has_exact_point = false;
-  uint64_t tables_sequence = 0;  // of their last log entry
+  uint64_t tables_sequence = 0;  // of the tables' last log entry
 
   // History.
   std::vector<Gap> gaps;
   uint64_t first_sequence = 0;  // of the first change in the segments
-  // The end of the last record, and the beginning of the first one after it, with a change that is
-  // among the tables' log entries, and one that is not.
+  // The end of the last record whose change is in the tables' log, and the start of the first later
+  // record whose change is not.
   uint64_t last_known_change = 0;
   uint64_t first_new_change = kEnd;
   bool has_write_ahead_log = false;
-  // The history has no gap from here to where the tables end: its last word on a key counts.
+  // The history has no gap from here to the tables' end, so its last record of a key wins.
   uint64_t unbroken_from = 0;
 
-  std::vector<std::string> damage;  // for people; bounded by note()
+  std::vector<std::string> damage;  // human-readable; bounded in number
   uint64_t damage_not_listed = 0;
 
   void note(std::string text);
@@ -80,7 +80,7 @@ struct Survey {
   [[nodiscard]] bool has_lost_changes() const;
 };
 
-// The old index, and where a survey of it goes.
+// The input (the old index) and the outputs of a survey.
 struct SurveyJob {
   io::FileSystem& files;
   std::string folder;
@@ -105,7 +105,7 @@ inline constexpr std::string_view kValueFileSuffix = ".blob";
 [[nodiscard]] uint64_t first_marker();
 
 [[nodiscard]] Status run_survey(SurveyJob& job);
-// Its steps, in this order.
+// The survey's steps, in this order.
 [[nodiscard]] Status survey_tables(SurveyJob& job);
 [[nodiscard]] Status survey_format1(SurveyJob& job);
 [[nodiscard]] Status survey_segments(SurveyJob& job);

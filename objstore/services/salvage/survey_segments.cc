@@ -15,7 +15,7 @@ using drive::Operation;
 using drive::RecordHeader;
 using drive::SegmentPoint;
 
-// Further ones are joined with the last.
+// Gaps beyond this limit are merged into the last one.
 constexpr size_t kGapsOfSegmentMax = 256;
 constexpr uint64_t kScannedBytes = 256 * kKiB;
 constexpr uint64_t kOperationBytesMax = 256 * kMiB;
@@ -48,13 +48,13 @@ class SegmentSurvey {
         size_(std::min(file_.size(), drive::kSegmentBytesLimit)) {}
 
   struct End {
-    uint64_t position = 0;    // behind the last good record
+    uint64_t position = 0;    // the end of the last good record
     bool complete = false;    // that record ends the segment
     bool sealed = false;      // it is empty, and only zeros follow
     bool unreadable = false;  // a read error hides what follows
   };
-  // flushed: a position up to which records are known to have been durable; it is raised by what
-  // they say themselves. A bad record behind it is the torn end that a crash leaves.
+  // flushed: the position up to which records are known to have been durable; record headers can
+  // raise it. A bad record after it is the torn tail of a crash.
   Result<End> run(uint64_t& flushed) {
     if (flushed < position(size_)) flushed = std::max(flushed, flushed_by_headers());
     End end{.position = position(0)};
@@ -239,7 +239,7 @@ Status survey_segments(SurveyJob& job) {
     const std::optional<uint32_t> number = drive::segment_number(name);
     if (!number) continue;
     numbers.push_back(*number);
-    // A segment is made before the one in front of it ends, and written after that.
+    // A segment is created before its predecessor ends, but written only afterwards.
     const auto info = job.files.info(io::join_path(job.folder, name));
     if (!info.ok() || info->size_bytes > 0) {
       flushed = std::max(flushed, Survey::position_of({*number, 0}));
@@ -264,7 +264,7 @@ Status survey_segments(SurveyJob& job) {
   if (end.complete || end.position < flushed) {
     const bool ends_there = head && head->closed && Survey::position_of(head->flushed) == flushed &&
                             end.position < flushed;
-    // Segments in front of the one where a replay begins may have been removed by the cleaner.
+    // Segments before the replay point may have been removed by the cleaner.
     const uint64_t needed = std::max(end.position, survey.tables_from >> 32 << 32);
     const std::string what = "the records are missing in " + end_of_segments(needed);
     survey.note(what);

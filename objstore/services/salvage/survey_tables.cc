@@ -19,12 +19,12 @@ using drive::Table;
 
 constexpr std::string_view kTableSuffix = ".sst";
 constexpr uint64_t kCurrentBytesMax = 64;
-// Further ones are joined with the last.
+// Holes beyond this limit are merged into the last one.
 constexpr size_t kHolesOfFileMax = 256;
 // RocksDB's db/blob/blob_index.h: this, then the file, offset and length of the value.
 constexpr uint8_t kInValueFile = 1;
 
-// The one that CURRENT names, or else the newest.
+// Returns the manifest that CURRENT names, or else the newest.
 Result<std::string> choose_manifest(SurveyJob& job) {
   TRY_ASSIGN(DamagedFile current, job.open(drive::kCurrentName));
   const std::string_view named = current.read(0, kCurrentBytesMax);
@@ -96,8 +96,8 @@ class TableSurvey {
     return {};
   }
 
-  // After run(): whether this file can have been made by a merge of that one. A flush has only
-  // later writes.
+  // After run(): whether this file can be the output of a compaction of `gone`. A file from a flush
+  // has only later writes.
   [[nodiscard]] bool may_replace(uint64_t number, const ListedTable& gone) const {
     const bool removal_may_be_lost = gone.damages_before < job_.survey.manifest.damages;
     return number_ > number && family_ == gone.family && first_write_ <= gone.last_write &&
@@ -130,8 +130,8 @@ class TableSurvey {
     skipping_ = false;
   }
 
-  // Of a file without its end and without a manifest. `blobs` and `dropped` have the same records,
-  // so neither can be taken.
+  // Guesses the column family of a file with no footer and no manifest entry. `blobs` and `dropped`
+  // have identical records, so neither can be recognized.
   void guess_family(const TableEntry& entry) {
     const std::optional<drive::Id128> blob = drive::Id128::from_key(entry.key);
     const Result<uint64_t> sequence = drive::decode_log_key(entry.key);
@@ -240,9 +240,9 @@ class TableSurvey {
   std::vector<Hole> holes_;
 };
 
-// A file that a whole manifest does not list was merged away or never finished. But the manifest
-// may have been cut between two records: then it lacks the newest files, or lists some that are
-// gone.
+// A file that an intact manifest does not list was compacted away or never finished. But the
+// manifest may be truncated between two records: then it lacks the newest files, or lists deleted
+// ones.
 Result<bool> is_taken_unlisted(const SurveyJob& job, uint64_t number, bool some_missing) {
   const Manifest& manifest = job.survey.manifest;
   if (!manifest.whole) return true;
@@ -293,8 +293,8 @@ Status survey_tables(SurveyJob& job) {
     TRY_ASSIGN(DamagedFile file, job.open(name));
     job.survey.manifest = read_manifest(file);
     TRY(file.status());
-    // Segments are made only after it names the locations. Without those it was cut, perhaps in
-    // front of the tables that an upgrade made of format 1's log.
+    // Segments are created only after the manifest lists the locations family. Without it the
+    // manifest is truncated, perhaps before the tables that an upgrade built from format 1's log.
     const bool has_locations =
         job.survey.manifest.log_numbers.contains(static_cast<uint64_t>(Table::kLocations));
     if (!has_locations && std::ranges::any_of(job.names, is_segment)) {

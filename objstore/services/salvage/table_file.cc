@@ -94,7 +94,7 @@ std::optional<BlockExtent> find_block(DamagedFile& file, uint64_t at, uint64_t e
   if (!extent) return std::nullopt;
   const uint64_t restarts = (extent->entries + kRestartInterval - 1) / kRestartInterval;
   const std::string_view tail = file.read(at + extent->entry_bytes, kBlockTailBytesMax);
-  // The hash index has a length that cannot be computed. Its last two bytes say it.
+  // The length of the hash index cannot be computed; it is stored in its last two bytes.
   const uint64_t index_at = restarts * sizeof(uint32_t);
   std::vector<uint64_t> lengths;
   for (uint64_t i = index_at; i + sizeof(uint32_t) + kTrailerBytes <= tail.size(); ++i) {
@@ -112,7 +112,7 @@ std::optional<BlockExtent> find_block(DamagedFile& file, uint64_t at, uint64_t e
   return std::nullopt;
 }
 
-// Good blocks that follow each other without a byte between them, in the order of keys.
+// Contiguous good blocks in key order.
 struct BlockRun {
   uint64_t from = 0;
   uint64_t to = 0;
@@ -120,7 +120,7 @@ struct BlockRun {
   std::string last_key{};
 };
 
-// Without the end of the data, other blocks of the file are met too: removals of ranges, and
+// If the end of the data blocks is unknown, the scan also meets other blocks: range deletions, and
 // perhaps parts of the index.
 std::optional<BlockRun> run_of_block(DamagedFile& file, uint64_t at, uint64_t end) {
   const std::optional<BlockExtent> block = find_block(file, at, end);
@@ -137,7 +137,7 @@ std::optional<BlockRun> run_of_block(DamagedFile& file, uint64_t at, uint64_t en
   return run;
 }
 
-// It replaces the runs that have later keys, if it is longer than they are together.
+// `run` replaces the kept runs with later keys if it is longer than all of them together.
 void keep_in_order(std::vector<BlockRun>& kept, BlockRun run) {
   size_t staying = kept.size();
   for (uint64_t bytes = 0; staying > 0 && kept[staying - 1].last_key > run.first_key; --staying) {
@@ -183,7 +183,7 @@ Status visit_block(DamagedFile& file, uint64_t at, const BlockExtent& block,
   return {};
 }
 
-// The value of a key in a block of names, whose offset and length `handle` has.
+// Looks up `name` in the metadata block whose offset and length are in `handle`.
 std::string look_up_name(DamagedFile& file, std::string_view handle, std::string_view name) {
   FieldReader location(handle);
   const uint64_t at = location.number();

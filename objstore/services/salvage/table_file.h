@@ -1,6 +1,6 @@
 // Reads a table file of RocksDB (format 5, no compression) block by block. RocksDB's own iterators
-// cannot go on behind a bad block, and need the file's footer and index. This needs neither: a
-// block is found by its own structure and proven by its checksum.
+// cannot continue past a bad block, and need the file's footer and index. This needs neither: a
+// block is found by its own structure and verified by its checksum.
 #pragma once
 
 #include <functional>
@@ -11,7 +11,7 @@
 
 namespace strata::salvage {
 
-// RocksDB's ValueType (db/dbformat.h), as far as an index has them.
+// The values of RocksDB's ValueType (db/dbformat.h) that occur in an index.
 enum class EntryType : uint8_t {
   kRemove = 0x00,
   kPut = 0x01,
@@ -25,7 +25,7 @@ struct TableEntry {
   EntryType type = EntryType::kPut;
   std::string_view value{};
 };
-// From a key with RocksDB's eight bytes behind it.
+// Splits a RocksDB internal key: the user key followed by an 8-byte trailer.
 [[nodiscard]] std::optional<TableEntry> split_internal_key(std::string_view key);
 
 struct TableProperties {
@@ -37,13 +37,13 @@ struct TableProperties {
 [[nodiscard]] Result<std::optional<TableProperties>> read_table_properties(DamagedFile& file);
 
 struct TableVisitor {
-  // In the order of keys; no removals of ranges.
+  // Called in key order. Range deletions are omitted.
   std::function<Status(const TableEntry&)> entry;
-  // The bytes [from, to) in front of the next entry are no good block.
+  // The bytes [from, to) before the next entry hold no valid block.
   std::function<void(uint64_t from, uint64_t to)> skipped;
 };
-// Walks the first `data_bytes` of the file. Returns where the last good block ends. Of good blocks
-// that are out of order with each other, the lesser part counts as being misplaced.
+// Walks the first `data_bytes` of the file. Returns where the last good block ends. If good blocks
+// are out of key order, the smaller group counts as misplaced.
 [[nodiscard]] Result<uint64_t> read_table(DamagedFile& file, uint64_t data_bytes,
                                           const TableVisitor& visitor);
 

@@ -67,7 +67,7 @@ WithText<Fields> with_text(std::string_view value) {
   return {fields_of<Fields>(value), std::string(value.substr(sizeof(Fields)))};
 }
 
-// Leaves the cursor behind the key's traces.
+// Leaves the cursor after the key's traces.
 Result<KeyTraces> take_traces(drive::Cursor& cursor, std::string key) {
   const std::string prefix = trace_prefix(key);
   KeyTraces traces;

@@ -24,7 +24,7 @@ struct InTable {
   uint64_t level = kUnknownLevel;
   bool removed = false;
 };
-// One in a segment or a write-ahead log.
+// A put or a removal in a segment or a write-ahead log.
 struct InHistory {
   uint64_t position = 0;  // Survey::position_of
   uint64_t sequence = 0;  // of its change; 0: not known
@@ -51,7 +51,7 @@ struct Reference {
   uint64_t placement = 0;
   bool in_index = false;
 };
-// What is wrong with a row. Of several, the last in this order counts.
+// What is wrong with a row. If several apply, the last in this order wins.
 enum class Flaw : uint8_t { kMissing, kHidesVersions, kMaybeOutdated, kOutdated, kDamaged };
 
 // A trace, with the record or the row's key that belongs to it.
@@ -76,7 +76,7 @@ class Traces {
 
   [[nodiscard]] Status add(drive::Table table, std::string_view key, const InTable& trace,
                            std::string_view record);
-  // In the order in which they were written.
+  // Add these in the order in which they were written.
   [[nodiscard]] Status add(drive::Table table, std::string_view key, const InHistory& trace,
                            std::string_view record);
   // Under kRows.
@@ -88,10 +88,10 @@ class Traces {
   [[nodiscard]] Status add(std::string_view row, Flaw flaw);
   static constexpr drive::Table kFlaws = drive::Table::kDropped;
 
-  // In the order of keys, what was added before the call.
+  // Visits, in key order, the traces added before the call.
   [[nodiscard]] Status for_each(drive::Table table,
                                 const std::function<Status(const KeyTraces&)>& each);
-  // Of what was added before the last for_each began.
+  // Sees only the traces added before the last for_each began.
   [[nodiscard]] Result<KeyTraces> find(drive::Table table, std::string_view key);
 
  private:

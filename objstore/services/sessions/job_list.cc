@@ -61,7 +61,7 @@ Result<std::vector<Job>> JobList::list() {
   return loops_.run(read());
 }
 
-// Also removes those that are no longer kept.
+// Also deletes the jobs that are no longer kept.
 async::Task<Result<std::vector<Job>>> JobList::read() {
   const std::string names(kJobNames);
   const std::optional<std::string> nothing;

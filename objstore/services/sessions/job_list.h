@@ -20,7 +20,7 @@ namespace strata::sessions {
 enum class JobState : char {
   kRunning = 'r',
   kEnded = 'e',
-  kLost = 'l',  // it was running when its server was last heard of
+  kLost = 'l',  // its server stopped reporting while it ran
 };
 
 struct Job {

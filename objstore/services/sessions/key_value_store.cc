@@ -14,7 +14,7 @@ namespace {
 constexpr char kRecordRowKind = 'w';
 constexpr const char* kRecordPlacement = "strata:console";
 constexpr uint8_t kRecordFormat = 1;
-// What is left over goes with the next trim.
+// Limit per trim; the next one removes the rest.
 constexpr size_t kTrimmedAtOnce = 32;
 
 class MemoryKeyValueStore final : public KeyValueStore {
@@ -153,7 +153,7 @@ async::Task<Status> KeyValueStore::trim(std::string prefix, Timestamp age, size_
   for (size_t removed = 0; removed < kTrimmedAtOnce && !records.empty(); ++removed) {
     const std::optional<Record> oldest = records.back();
     if (records.size() <= count && now() - oldest->written <= age) break;
-    // One that was written meanwhile stays.
+    // A record that was rewritten meanwhile is kept.
     CO_TRY(co_await swap(oldest->name, oldest, nothing));
     records.pop_back();
   }

@@ -13,10 +13,10 @@ namespace {
 
 constexpr size_t kTokenBytes = 32;
 constexpr const char* kSessionNames = "session/";
-// Each key seals one message.
+// Each key encrypts only one message, so a fixed nonce is safe.
 constexpr crypto::Nonce kOnlyNonce{};
 
-// In the order of the record.
+// The session's fields in their stored order.
 std::array<std::string*, 6> texts_of(SignedIn& who) {
   sigv4::Keys& keys = who.keys;
   return {&keys.access_key, &keys.secret, &keys.session_token, &who.arn, &who.account, &who.user};
@@ -31,7 +31,7 @@ std::string seal_session(SignedIn who, const std::string& key) {
   return to_string(sealed);
 }
 
-// Null if it is not what was sealed with this key.
+// Null if the record does not decrypt with this key.
 std::shared_ptr<const SignedIn> unseal_session(std::string_view sealed, const std::string& key) {
   if (sealed.size() < crypto::kTagBytes) return nullptr;
   ByteVector plain(sealed.size() - crypto::kTagBytes);
@@ -61,7 +61,7 @@ async::Task<Result<std::string>> Sessions::open(SignedIn who) {
   const std::string name = name_of(token);
   const std::optional<std::string> sealed = seal_session(std::move(who), derive(token, "key"));
   CO_TRY(co_await kv_store_.set(name, sealed));
-  // Afterwards, so that of sign-ins at the same time the last one counts them all.
+  // Trim after writing, so that the last of several concurrent sign-ins sees them all.
   const std::string names = kSessionNames;
   CO_TRY(co_await kv_store_.trim(names, kIdleMax, kSessionsMax));
   co_return std::move(token);

@@ -33,7 +33,7 @@ class Sessions {
   Sessions(KeyValueStore& kv_store, RandomSource& random, std::string secret)
       : kv_store_(kv_store), random_(random), secret_(std::move(secret)) {}
 
-  // The token that the browser keeps in its cookie.
+  // Opens a session and returns the token for the browser's cookie.
   [[nodiscard]] async::Task<Result<std::string>> open(SignedIn who);
   // Null for a token that is unknown or was unused for too long. in_use: false for a page's
   // background polling, which does not extend the session.

@@ -13,7 +13,7 @@ namespace {
 
 using GuardJson = nlohmann::json;
 
-// Null where it is not there.
+// Returns JSON null for a missing member.
 const GuardJson& guard_member(const GuardJson& object, const char* name) {
   static const GuardJson kNothing;
   const auto found = object.find(name);
@@ -45,7 +45,7 @@ std::shared_ptr<const BucketRestrictions> restrictions_of(const object::BucketSe
   const GuardJson& filter = guard_member(own, kIpFilterMember);
   if (guard_member(filter, "mode") == "Enabled") {
     add_networks(guard_member(filter, "publicNetworkSource"), restrictions.networks.emplace());
-    // A request does not tell from which VPC network it comes: its address decides.
+    // A request does not identify its VPC network, so only its address is matched.
     for (const GuardJson& source : guard_member(filter, "vpcNetworkSources")) {
       add_networks(source, *restrictions.networks);
     }

@@ -15,14 +15,14 @@
 
 namespace strata::bucket_config {
 
-// Members of the setting kGoogle, which has them as the JSON API shows them.
+// JSON members of the kGoogle setting, which stores them as the JSON API shows them.
 inline constexpr const char* kIpFilterMember = "ipFilter";
 inline constexpr const char* kServerKeysMember = "googleManagedEncryptionEnforcementConfig";
 inline constexpr const char* kKmsKeysMember = "customerManagedEncryptionEnforcementConfig";
 inline constexpr const char* kCustomerKeysMember = "customerSuppliedEncryptionEnforcementConfig";
 
 struct BucketRestrictions {
-  std::optional<std::vector<Network>> networks;  // from which requests may come; absent: all
+  std::optional<std::vector<Network>> networks;  // allowed client networks; absent: all
   bool no_server_keys = false;                   // and no objects in the clear
   bool no_kms_keys = false;
   bool no_customer_keys = false;

@@ -32,7 +32,7 @@ struct BucketRules {
 
 class BucketRulesCache {
  public:
-  // first_owner: the account of buckets that name none.
+  // first_owner: the account that owns buckets with no recorded owner.
   explicit BucketRulesCache(std::string first_owner) : first_owner_(std::move(first_owner)) {}
 
   // kCorrupt for settings that cannot be parsed: then all access is denied.
@@ -40,14 +40,14 @@ class BucketRulesCache {
 
  private:
   struct Entry {
-    std::shared_ptr<const object::BucketSettings> settings;  // what `access` was made of
+    std::shared_ptr<const object::BucketSettings> settings;  // the source of `access`
     std::shared_ptr<const access::BucketAccess> access;
     std::shared_ptr<const BucketRestrictions> restrictions;
     std::shared_ptr<const object::Tags> tags;
   };
   const std::string first_owner_;
   SharedMutex mutex_;
-  // Of buckets that have such settings; entries of deleted buckets are evicted when it is full.
+  // Only buckets with access settings; entries of deleted buckets are evicted when it is full.
   std::unordered_map<std::string, Entry> entries_ GUARDED_BY(mutex_);
 };
 

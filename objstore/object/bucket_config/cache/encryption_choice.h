@@ -17,12 +17,12 @@ namespace strata::bucket_config {
 // Options for compatibility with other S3 servers.
 struct KeyOptions {
   bool encrypt_always = false;  // a bucket without a default has AES256, as on AWS
-  bool make_any_key = false;    // ids and ARNs make their key at first use, too
+  bool make_any_key = false;    // also create keys named by id or ARN on first use
 };
 
 // The master keys, and the region and account for their ARNs. The views outlive this.
 struct KeyContext {
-  encryption::KeyRing* keys = nullptr;  // null: only customers' keys encrypt
+  encryption::KeyRing* keys = nullptr;  // null: only SSE-C is available
   std::string_view region;
   std::string_view account;
   KeyOptions options{};
@@ -31,9 +31,8 @@ struct KeyContext {
 // "arn:aws:kms:REGION:ACCOUNT:key/NAME"
 [[nodiscard]] std::string key_arn(const KeyContext& context, std::string_view name);
 
-// A key by its id, alias or ARN; empty: the default key. One that is named by a plain word, which
-// no key on AWS is, is made when it is first used. Whether the key exists is found out then, not
-// here.
+// Selects a KMS key by id, alias or ARN; empty means the default key. A key with a plain name,
+// which AWS keys never have, is created on first use. Existence is checked on use, not here.
 [[nodiscard]] Result<encryption::Choice> kms_choice(const KeyContext& context, std::string_view id);
 
 // For volumes: resolves such an id to the name of a master key, which exists on return.
@@ -46,8 +45,8 @@ inline constexpr std::string_view kEncryptionRestricted = "encryption_restricted
     const ParsedSettings& settings, std::optional<encryption::Choice> choice);
 
 // The encryption for a request that specifies none; nullopt: it is stored in the clear.
-// kUnsupported for a default that cannot be read: writing in the clear would break a promise. The
-// errors of permitted_choice.
+// kUnsupported for a default that cannot be read: writing in the clear would break a promise. Also
+// fails like permitted_choice.
 [[nodiscard]] Result<std::optional<encryption::Choice>> default_choice(
     const KeyContext& context, const ParsedSettings& settings);
 

@@ -19,8 +19,9 @@ namespace strata::bucket_config {
 
 struct BucketRestrictions;
 
-// Immutable. A document that does not parse (a newer program wrote it) counts as absent but for the
-// default encryption, where writing in the clear would break a promise: see unreadable_encryption.
+// Immutable. A document that does not parse (a newer release wrote it) counts as absent. The
+// exception is default encryption, which must not fall back to plaintext: see
+// unreadable_encryption.
 struct ParsedSettings {
   std::optional<bucket_config::CorsConfiguration> cors;
   std::optional<bucket_config::LifecycleConfiguration> lifecycle;
@@ -41,7 +42,7 @@ class SettingsCache {
     std::weak_ptr<const object::BucketSettings> source;
     std::shared_ptr<const ParsedSettings> parsed;
   };
-  static constexpr size_t kEntriesMax = 1000;  // beyond, one is dropped for each that comes
+  static constexpr size_t kEntriesMax = 1000;  // when full, each insert evicts one entry
 
   const std::shared_ptr<const ParsedSettings> nothing_ = std::make_shared<ParsedSettings>();
   Mutex mutex_;
