@@ -51,7 +51,7 @@ class AzureHandler final : public api::ObjectHandler {
     const std::string_view version = head_.headers.get("x-ms-version");
     if (!version.empty() && !is_version(version)) co_return bad_header("x-ms-version");
     if (head_.method == "OPTIONS") co_return is_public("Preflight Blob Request");
-    // Each of its calls has its own signature.
+    // Each subrequest of a batch has its own signature.
     if (ascii_iequals(query_.get("comp"), "batch")) co_return is_public("Blob Batch");
     CO_TRY_ASSIGN(row_, route(head_, query_, target_));
     request_.summary.operation = row_->name;
@@ -145,7 +145,7 @@ class AzureHandler final : public api::ObjectHandler {
     const Call call = this_call();
     Result<Response> done = co_await row_->handler(call);
     if (!done.ok() && row_->reads()) co_return hide_missing(call, std::move(done).error());
-    // Clients compare it with what they sent.
+    // Echo the key's hash, which clients compare with the one they sent.
     const std::string* const key_hash = head_.headers.find("x-ms-encryption-key-sha256");
     if (done.ok() && key_hash != nullptr && head_.headers.find("x-ms-encryption-key") != nullptr) {
       done->head.headers.add("x-ms-encryption-key-sha256", *key_hash);

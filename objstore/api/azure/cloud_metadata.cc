@@ -11,7 +11,7 @@ namespace strata::azure {
 
 namespace {
 
-// What needs no escapes in the document.
+// Accepts only host names that need no JSON escaping.
 bool is_host(std::string_view text) {
   return !text.empty() && std::ranges::all_of(text, [](unsigned char c) {
     return std::isalnum(c) != 0 || c == '.' || c == ':' || c == '-' || c == '[' || c == ']';

@@ -29,7 +29,7 @@ constexpr OperationInfo kOperations[] = {
     {"Path Update", kBlob, "PATCH", "", "", "?action", update_path, "s3:PutObject", "wa"},
     {"Path Delete", kBlob, "DELETE", "", "", "?recursive", delete_path, "s3:DeleteObject", "d"},
     {"Path Lease", kBlob, "POST", "", "", "x-ms-lease-action", lease_blob, "s3:PutObject", "wd"},
-    // Of the account.
+    // Account operations.
     {"Get Account Information", kService, "GET", "account", "properties", "", get_account_information, "s3:ListBucket", "rwdlacup", kAnyLevel},
     {"Get Account Information", kService, "HEAD", "account", "properties", "", get_account_information, "s3:ListBucket", "rwdlacup", kAnyLevel},
     {"List Containers", kService, "GET", "", "list", "", list_containers, "s3:ListAllMyBuckets", "l"},
@@ -38,7 +38,7 @@ constexpr OperationInfo kOperations[] = {
     {"Get Blob Service Stats", kService, "GET", "service", "stats", "", get_service_stats, "s3:ListAllMyBuckets", "r"},
     {"Get User Delegation Key", kService, "POST", "service", "userdelegationkey", "", get_user_delegation_key, "s3:ListAllMyBuckets", ""},
     {"Find Blobs by Tags", kService, "GET", "", "blobs", "", find_blobs_by_tags, "s3:ListAllMyBuckets", "f"},
-    // Of a container.
+    // Container operations.
     {"Create Container", kContainer, "PUT", "container", "", "", create_container, "s3:CreateBucket", "cw", kCreatesContainer},
     {"Get Container Properties", kContainer, "GET", "container", "", "", get_container_properties, "s3:ListBucket", "r"},
     {"Get Container Properties", kContainer, "HEAD", "container", "", "", get_container_properties, "s3:ListBucket", "r"},
@@ -54,7 +54,7 @@ constexpr OperationInfo kOperations[] = {
     {"Rename Container", kContainer, "PUT", "container", "rename", "", nullptr, "s3:CreateBucket", "w"},
     {"List Blobs", kContainer, "GET", "container", "list", "", list_blobs, "s3:ListBucket", "l", kAuthorizesItself},
     {"Find Blobs by Tags", kContainer, "GET", "container", "blobs", "", find_blobs_by_tags, "s3:ListBucket", "f"},
-    // Of a blob.
+    // Blob operations.
     {"Get Blob", kBlob, "GET", "", "", "", get_blob, "s3:GetObject", "r", kOfVersion},
     {"Get Blob Properties", kBlob, "HEAD", "", "", "", get_blob_properties, "s3:GetObject", "r", kOfVersion},
     {"Get Blob Metadata", kBlob, "GET", "", "metadata", "", get_blob_metadata, "s3:GetObject", "r", kOfVersion},
@@ -118,11 +118,11 @@ constexpr api::GuardedHeader kGuarded[] = {
 };
 // Blob preconditions, for operations that have no blob to evaluate them on.
 constexpr api::GuardedHeader kOfBlobs[] = {{"if-match"}, {"if-unmodified-since", kByDates}, {"x-ms-if-tags"}};
-// With a read these only save a transfer, and browsers send them unasked.
+// Guarded on writes only: on a read they just save a transfer, and browsers add them on their own.
 constexpr api::GuardedHeader kOfBlobChanges[] = {{"if-none-match", "|Create Container|Filesystem Create|"}, {"if-modified-since", kByDates}};
 // clang-format on
 
-// These write bytes that no key of a customer encrypts.
+// These operations cannot encrypt their data with a customer-provided key.
 bool drops_customer_key(const OperationInfo& row) {
   return row.comp == "block" || row.name == "Path Update" || row.comp == "appendblock" ||
          row.comp == "page" || (row.comp == "blocklist" && !row.reads());

@@ -16,7 +16,7 @@ Level level_of(const Target& target) noexcept {
   return target.blob.empty() ? Level::kContainer : Level::kBlob;
 }
 
-// "a+b": both headers.
+// The selector "a+b" requires both headers.
 bool is_selected(std::string_view selector, const http::Headers& headers,
                  const gateway::Parameters& query) {
   if (selector.starts_with('?')) {

@@ -37,7 +37,7 @@ bool is_exempt(std::string_view field) {
   return std::ranges::find(kExempt, field) != std::end(kExempt) || field.starts_with("x-ignore-");
 }
 
-// S3 lets a policy escape its variables' dollar sign, which JSON does not know.
+// S3 lets a policy escape a dollar sign, which is not valid JSON.
 std::string without_dollar_escapes(std::string_view json) {
   std::string out;
   out.reserve(json.size());
@@ -158,7 +158,7 @@ Result<FormPolicy> FormPolicy::parse(std::string_view base64) {
 
 bool FormPolicy::holds(const Condition& condition, std::string_view value) {
   if (condition.match == Match::kEquals) return value == condition.value;
-  // A list of content types begins with the prefix in each of its members.
+  // In a list of content types, every member must start with the prefix.
   if (condition.field != "content-type") return value.starts_with(condition.value);
   for (;;) {
     const size_t comma = value.find(',');

@@ -29,7 +29,7 @@ class FormPolicy {
   [[nodiscard]] Status check(const FormFields& fields, std::string_view bucket,
                              std::string_view key, io::WallTime now) const;
 
-  // Bounds of the file's size, both included, if a content-length-range is there.
+  // Inclusive bounds on the file size, if the policy has a content-length-range.
   struct SizeRange {
     uint64_t bytes_min = 0;
     uint64_t bytes_max = 0;
@@ -43,7 +43,7 @@ class FormPolicy {
     Match match = Match::kEquals;
     std::string field;  // lower case, without '$'
     std::string value;
-    std::string text;  // as the document has it, for the message
+    std::string text;  // the condition as written, for error messages
   };
   [[nodiscard]] static bool holds(const Condition& condition, std::string_view value);
   [[nodiscard]] bool mentions(std::string_view field) const;

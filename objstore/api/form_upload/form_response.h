@@ -21,7 +21,7 @@ struct FormResponse {
 };
 [[nodiscard]] FormResponse form_response(const FormFields& fields, const Uploaded& uploaded);
 
-// Whether a header may have the text as its value.
+// Whether the text is a valid HTTP header value.
 [[nodiscard]] bool is_header_value(std::string_view text) noexcept;
 
 }  // namespace strata::form_upload

@@ -29,7 +29,7 @@ Error as_form_error(const Error& error) {
   return of_framing && error.reason.empty() ? malformed() : error;
 }
 
-// The parameters of a part's Content-Disposition, of which it has one, with a name.
+// Parses a part's Content-Disposition. There must be exactly one, and it must have a name.
 Result<http::Headers> disposition_of(const http::Headers& part) {
   std::optional<http::Headers> said =
       http::parse_header_parameters(part.get("content-disposition"));
@@ -120,7 +120,7 @@ async::Task<Result<Bytes>> FormUpload::read_file() {
             "Your proposed upload is smaller than the minimum allowed size: {} bytes, {} at least",
             file_bytes_, bytes_min_));
   }
-  // The form itself must be whole; a body cut off right behind the file is no upload.
+  // Read to the end of the form: a body truncated after the file must fail the upload.
   while (event.type != EventType::kEnd) {
     CO_TRY_ASSIGN(event, co_await parts_.next());
   }

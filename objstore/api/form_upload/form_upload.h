@@ -23,7 +23,7 @@ inline constexpr size_t kFieldsBytesMax = 20 * kKiB;  // names and values, befor
 // The fields before the file. Names in lower case, each once, values as sent.
 class FormFields {
  public:
-  // kInvalid for a second field of the name.
+  // kInvalid for a duplicate name.
   [[nodiscard]] Status add(std::string name, std::string value);
   [[nodiscard]] const std::string* find(std::string_view lower_name) const noexcept;
   [[nodiscard]] std::string_view get(std::string_view lower_name) const noexcept;
@@ -49,8 +49,8 @@ class FormUpload final : public async::ByteSource {
   // The last component of the file's name, as the browser gave it; may be empty.
   [[nodiscard]] const std::string& file_name() const noexcept { return file_name_; }
 
-  // Bounds of the file's size, both included; before the first piece. kFileTooLarge and
-  // kFileTooSmall end the stream.
+  // Sets inclusive bounds on the file size; call it before next(). Outside them the stream fails
+  // with kFileTooLarge or kFileTooSmall.
   void limit_file(uint64_t bytes_min, uint64_t bytes_max) noexcept {
     bytes_min_ = bytes_min;
     bytes_max_ = bytes_max;

@@ -28,7 +28,7 @@ namespace strata::gcs {
 
 namespace {
 
-// Whether a parameter may not come twice.
+// Whether repeating the parameter is an error.
 bool is_single_valued(std::string_view name) {
   return gateway::is_among(
       name,
@@ -80,7 +80,7 @@ std::shared_ptr<const bucket_config::CorsConfiguration> cors_of_json_api() {
       bucket_config::CorsConfiguration{{std::move(rule)}});
 }
 
-// Libraries that cannot send every method name the one they mean.
+// Applies x-http-method-override, for libraries that cannot send every method.
 std::string method_of(const http::RequestHead& head) {
   const std::string* const meant = head.headers.find("x-http-method-override");
   return head.method == "POST" && meant != nullptr ? *meant : head.method;
@@ -177,7 +177,7 @@ class GcsProtocol::Handler final : public api::ObjectHandler {
   }
 
   [[nodiscard]] Response render(const ApiError& error,
-                                const http::Headers& /*told*/) const override {
+                                const http::Headers& /*headers*/) const override {
     if (error.status == 304) return empty_response(304);
     Response response = surface_ == Surface::kXml ? xml_response(xml_error(error))
                                                   : json_response(json_error(error));
@@ -226,7 +226,7 @@ class GcsProtocol::Handler final : public api::ObjectHandler {
             this};
   }
 
-  // BUCKET.localhost, if there is such a bucket: other names below localhost are the server's.
+  // Treats the host as BUCKET.localhost only if that bucket exists. Otherwise it names the server.
   async::Task<void> take_bucket_of_host(Result<Target>& target) {
     const std::string name = bucket_of_host(request_.head.headers.get("host"));
     if (name.empty()) co_return;
@@ -245,7 +245,7 @@ class GcsProtocol::Handler final : public api::ObjectHandler {
     return invalid("A customer-supplied encryption key must be sent over HTTPS.");
   }
 
-  // A form has its object's name, its headers and its signature inside, before its file.
+  // Reads the fields before the form's file: the object name, headers and signature.
   async::Task<Status> read_form() {
     const Result<std::string> boundary =
         http::boundary_of(request_.head.headers.get("content-type"), "multipart/form-data");
@@ -262,7 +262,7 @@ class GcsProtocol::Handler final : public api::ObjectHandler {
     co_return Status();
   }
 
-  // What the policy says of the file's size binds the form from here on.
+  // Verifies the form's policy and applies its file size limits.
   Status authenticate_form() {
     const form_upload::FormFields& form_fields = form_->form_fields();
     if (identity_.body_sha256) return not_implemented("A signed digest of a form's body");
@@ -308,7 +308,7 @@ class GcsProtocol::Handler final : public api::ObjectHandler {
         ascii_iequals(request_.head.headers.get("content-encoding"), "gzip")) {
       body = &unpacked.emplace(*body);
       if (!own_head_) own_head_ = request_.head;
-      own_head_->content_length.reset();  // nobody knows how long it is unpacked
+      own_head_->content_length.reset();  // the decompressed length is unknown
       own_head_->chunked = true;
     }
     const Call call = this_call(*body);
@@ -345,7 +345,7 @@ class GcsProtocol::Handler final : public api::ObjectHandler {
   std::array<std::string, 4> names_;    // see Route
   std::unique_ptr<form_upload::FormUpload> form_;
   std::unique_ptr<UploadPreview> preview_;
-  std::optional<http::RequestHead> own_head_;  // where the operation sees another than was sent
+  std::optional<http::RequestHead> own_head_;  // set if the head was rewritten for the operation
   Identity identity_;
   mutable MemoryLease document_memory_;
 };

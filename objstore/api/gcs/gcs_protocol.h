@@ -15,7 +15,7 @@ namespace strata::gcs {
 
 struct Config {
   AuthenticatorOptions clients{};   // the identity of clients without credentials
-  std::string session_secret;       // the same after a restart: URLs of uploads stay good
+  std::string session_secret;       // stable across restarts, so that upload URLs stay valid
   RandomSource* secrets = nullptr;  // for new access keys; outlives the protocol; null: none
 };
 

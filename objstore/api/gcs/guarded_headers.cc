@@ -26,7 +26,7 @@ constexpr std::string_view kOnMetageneration =
 constexpr std::string_view kNewObjects =
     "|objects.insert|objects.compose|objects.copy|objects.rewrite|objects.move|PUT Object"
     "|POST Object|Complete a multipart upload|";
-// Libraries repeat with each step of an upload what they said at its beginning.
+// Libraries repeat an upload's encryption settings in each of its requests.
 constexpr std::string_view kEncrypting =
     "|objects.insert|objects.compose|objects.copy|objects.rewrite|objects.move|PUT Object"
     "|POST Object|Initiate a multipart upload|Upload a part|Complete a multipart upload"
@@ -64,7 +64,7 @@ constexpr api::GuardedHeader kGuardedHeaders[] = {
     {"x-amz-tagging"},
 };
 
-// A read that ignores one of these changes nothing.
+// Guarded on writes only: it is harmless for a read to ignore these.
 constexpr api::GuardedHeader kGuardedOfWrites[] = {
     {"if-match", kOnMetageneration},
     {"if-none-match", kNewObjects},
@@ -126,7 +126,7 @@ Status check_applied(const OperationInfo& operation, const http::Headers& header
   if (dropped.empty() && operation.method != "GET" && operation.method != "HEAD") {
     dropped = api::ignored_header(kGuardedOfWrites, headers, name);
   }
-  // Clients of S3 say "private" with every object.
+  // S3 clients send "private" with every object.
   const std::string_view acl = headers.get("x-amz-acl");
   if (!acl.empty() && acl != "private") dropped = "x-amz-acl";
   http::Headers parameters;

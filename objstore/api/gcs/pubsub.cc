@@ -11,7 +11,7 @@
 namespace strata::gcs {
 namespace {
 
-constexpr size_t kPublishBytesMax = kMiB;  // a request ends with the message that passes it
+constexpr size_t kPublishBytesMax = kMiB;  // per request; the last message may exceed it
 
 // Source: Pub/Sub REST reference, projects.topics.publish.
 class PubsubTopic final : public events::Target {

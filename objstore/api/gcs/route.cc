@@ -36,7 +36,7 @@ std::array<std::string, 4> names_in(std::string_view pattern, std::vector<std::s
   return names;
 }
 
-// What a query of the XML API may say without naming something else than the path does.
+// XML API parameters that do not select a subresource.
 constexpr std::string_view kXmlModifiers[] = {
     "prefix",        "delimiter",      "marker",      "max-keys",
     "list-type",     "start-after",    "fetch-owner", "continuation-token",
@@ -44,7 +44,7 @@ constexpr std::string_view kXmlModifiers[] = {
     "userProject",   "GoogleAccessId", "Expires",     "response-content-disposition",
     "Signature",
 };
-// Parts of a bucket or an object that have documents of their own.
+// XML API parameters that select a subresource of a bucket or object.
 constexpr std::string_view kXmlSubresources[] = {
     "acl",        "billing",       "compose",          "cors",         "defaultObjectAcl",
     "encryption", "lifecycle",     "location",         "logging",      "object",
@@ -63,7 +63,7 @@ Status check_subresources(const OperationInfo& row, const gateway::Parameters& q
   for (const auto& [name, value] : query.all()) {
     const bool signature = name.starts_with("X-Goog-") || name.starts_with("X-Amz-");
     if (name == row.selector || signature || is_one_of(kXmlModifiers, name)) continue;
-    // Pages add a number or a hash to the URL of an object, to get past caches.
+    // Web pages append a number or hash to an object's URL as a cache buster.
     const bool reads_object = row.method == "GET" && row.pattern == "*/*";
     if ((value.empty() && !reads_object) || is_one_of(kXmlSubresources, name)) {
       return not_implemented("The subresource " + name);
@@ -79,7 +79,7 @@ Result<Route> route(std::string_view method, Target target, const gateway::Param
   for (const OperationInfo& row : operations()) {
     if (row.surface != target.surface || !has_form(row.pattern, target.segments)) continue;
     path_known = true;
-    // What GET would tell, HEAD asks for without a body.
+    // HEAD also matches GET rows.
     if (row.method != method && !(row.method == "GET" && method == "HEAD")) continue;
     if (!row.selector.empty() && !query.has(row.selector)) continue;
     if (row.surface == Surface::kXml) TRY(check_subresources(row, query));

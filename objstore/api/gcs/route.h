@@ -17,8 +17,7 @@ struct Route {
   std::array<std::string, 4> names{};
 };
 
-// notFound for a path that is none of the API's, methodNotAllowed where no operation has the
-// method.
+// notFound for an unknown path; methodNotAllowed if no operation on the path has that method.
 [[nodiscard]] Result<Route> route(std::string_view method, Target target,
                                   const gateway::Parameters& query);
 

@@ -17,8 +17,8 @@ class UploadPreview final : public async::ByteSource {
   // The body outlives this.
   explicit UploadPreview(async::ByteSource& body) noexcept : body_(body) {}
 
-  // Once, before anything else is read. Empty if it is not found: the operation says what is
-  // wrong. Both outlive the task.
+  // Call it once, before next(). Returns an empty name if none is found, and leaves the error to
+  // the operation. Both arguments outlive the task.
   [[nodiscard]] async::Task<std::string> find_name(const http::RequestHead& head,
                                                    const gateway::Parameters& query);
   [[nodiscard]] async::Task<Result<Bytes>> next() override;
@@ -31,7 +31,7 @@ class UploadPreview final : public async::ByteSource {
   bool looking_ = false;
   std::string seen_;
   bool seen_given_ = false;
-  std::optional<Result<Bytes>> end_;  // how the body ended, if it did while it was looked at
+  std::optional<Result<Bytes>> end_;  // end of stream or error, if find_name() reached it
 };
 
 }  // namespace strata::gcs

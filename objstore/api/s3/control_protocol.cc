@@ -33,7 +33,7 @@ Error control_not_served() {
           "for buckets."};
 }
 
-// Of "arn:PARTITION:s3:::BUCKET", still percent-encoded.
+// Extracts the bucket from a percent-encoded "arn:PARTITION:s3:::BUCKET".
 Result<std::string> bucket_of_arn(std::string_view encoded) {
   constexpr std::string_view kOfBuckets = ":s3:::";
   const std::string arn = codec::uri_decode(encoded).value_or("");
@@ -84,7 +84,7 @@ class ControlProtocol::Handler final : public api::ObjectHandler {
   async::Task<Status> authorize() override {
     if (request_.caller.is_anonymous()) co_return access_denied();
     CO_TRY(co_await find_bucket(verified_->bucket()));
-    // Programs that were told not to ask for their account send none.
+    // Clients configured to skip the account id lookup send no account.
     const std::string_view account = request_.head.headers.get(kAccountHeader);
     if (!account.empty() && account != bucket_.rules.owner) co_return access_denied();
     if (operation_->is(Trait::kAuthorizesItself)) co_return Status();
@@ -105,7 +105,7 @@ class ControlProtocol::Handler final : public api::ObjectHandler {
   }
 
   [[nodiscard]] Response render(const ApiError& error,
-                                const http::Headers& /*told*/) const override {
+                                const http::Headers& /*headers*/) const override {
     codec::XmlWriter xml("ErrorResponse", "");
     xml.open("Error").element("Code", error.code).element("Message", error.message).close();
     xml.element("RequestId", request_.id).element("HostId", protocol_.host_id_);

@@ -63,7 +63,7 @@ class IamProtocol::Handler final : public api::ObjectHandler {
   }
 
   [[nodiscard]] Response render(const gateway::ApiError& error,
-                                const http::Headers& /*told*/) const override {
+                                const http::Headers& /*headers*/) const override {
     return gateway::text_response(error.status, "text/xml",
                                   iam::render_error(iam::service_of(form_), error, request_.id));
   }

@@ -11,7 +11,7 @@
 namespace strata::s3 {
 namespace {
 
-// Empty if the head names none, or none that can be read: the authenticator says what is wrong.
+// Empty if the access key is missing or malformed. The authenticator reports that error.
 std::string access_key_of(const http::RequestHead& head) {
   const std::string_view header = head.headers.get("authorization");
   if (sigv4::is_v2_authorization(header)) {

@@ -39,7 +39,7 @@ Status check_preflight(const http::Headers& headers) {
                  "Insufficient information. Origin request header needed.");
   }
   const std::string* method = headers.find("access-control-request-method");
-  // Without a method it asks about OPTIONS, which no rule allows.
+  // A missing method defaults to OPTIONS, which no rule allows.
   if (method == nullptr || bucket_config::is_cors_method(*method)) return {};
   return Error(Code::kInvalidArgument, code::kBadRequest,
                "Invalid Access-Control-Request-Method: " + *method);

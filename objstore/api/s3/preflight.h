@@ -18,8 +18,8 @@ inline constexpr std::string_view kNoRuleFits =
     "method / Access-Control-Request-Method or Access-Control-Request-Headers are not "
     "whitelisted by the resource's CORS spec.";
 
-// One rule that lets pages of these origins do everything that they have a signature for; null for
-// no origin.
+// A CORS rule that allows these origins every request; authorization still applies. Null if there
+// are no origins.
 [[nodiscard]] std::shared_ptr<const bucket_config::CorsConfiguration> cors_for(
     const std::vector<std::string>& origins);
 

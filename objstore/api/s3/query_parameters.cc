@@ -39,8 +39,8 @@ constexpr std::string_view kModifiers[] = {
 
 struct Identifier {
   std::string_view name;
-  Level level;                 // of the resource that has such things in it
-  std::string_view selectors;  // of the operations that ask for one, a space around each
+  Level level;                 // of the resource that contains the item
+  std::string_view selectors;  // of the operations that accept it, with a space around each
   bool of_reads = false;       // GET and HEAD of the resource itself take it too
 };
 constexpr Identifier kIdentifiers[] = {
@@ -59,7 +59,7 @@ bool is_modifier(std::string_view query_name) noexcept {
 
 bool names_something_else(std::string_view query_name, const OperationInfo& operation) noexcept {
   if (operation.level == Level::kService) return false;
-  // Which operations on objects take a version is asked where versions are known (versions.h).
+  // For object operations, check_version_use() in versions.h decides.
   if (query_name == "versionId") return operation.level != Level::kObject;
   for (const Identifier& row : kIdentifiers) {
     if (row.name != query_name) continue;

@@ -96,7 +96,7 @@ Status check_parameters(const OperationInfo& row, const ParsedRequest& request) 
                    std::string(row.name) + " does not take the query parameter " + name + ".");
     }
     if (name == "suffix" && row.also == "events") continue;
-    // A part is one of its upload.
+    // For GetPart, uploadId names the part's upload and is not a second subresource.
     if (name == "uploadId" && row.selector == "part") continue;
     if (is_selector(name)) return refuse_selector(row, name);
     if (!value.empty() || name == "versionId" || name == "partNumber") continue;

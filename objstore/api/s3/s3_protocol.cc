@@ -64,7 +64,7 @@ class S3Protocol::Handler final : public api::ObjectHandler {
       CO_TRY_ASSIGN(operation_, route(*parsed_));
       request_.summary.operation = operation_->name;
     }
-    // A form has its key and its signature inside, before its file.
+    // A form's key and signature are in the fields before its file.
     if (operation_ != nullptr && operation_->is(Trait::kForm)) {
       CO_TRY_ASSIGN(const std::string boundary, boundary_of_post(request_.head.headers));
       form_ = std::make_unique<form_upload::FormUpload>(request_.body, boundary);
@@ -134,7 +134,7 @@ class S3Protocol::Handler final : public api::ObjectHandler {
       return json_error(error);
     }
     Response response = xml_response(error.status, render_error(error, context_of(error, told)));
-    // The shortage ends when other requests finish.
+    // The overload ends when other requests finish.
     if (error.code == "SlowDown") response.head.headers.add("retry-after", "1");
     return response;
   }
@@ -149,7 +149,7 @@ class S3Protocol::Handler final : public api::ObjectHandler {
   }
 
  private:
-  // Null if the request was not understood.
+  // Null if the request could not be parsed.
   [[nodiscard]] const ParsedRequest* names() const {
     if (verified_) return &verified_->parsed();
     return parsed_ ? &*parsed_ : nullptr;

@@ -13,7 +13,7 @@ struct LocalPrograms {
   std::string key{};  // the owner's access key; empty: they stay anonymous
   // Also trust remote clients. For containers, whose clients connect from outside.
   bool anywhere = false;
-  std::vector<std::string> domains{};  // of this server beside the usual local ones, in lower case
+  std::vector<std::string> domains{};  // additional host names of this server, in lower case
 };
 
 // Empty if the request counts as local; otherwise the reason, and the option that would allow it.

@@ -80,7 +80,7 @@ async::Task<void> ObjectHandler::finish(gateway::Response& response) {
   record_storage_use(request_, response);
   if (request_.head.method == "OPTIONS" || request_.head.headers.find("origin") == nullptr)
     co_return;
-  (void)co_await allow_origin(response.head.headers);  // where the rules cannot be had, none fits
+  (void)co_await allow_origin(response.head.headers);  // unreadable rules count as no match
 }
 
 }  // namespace strata::api

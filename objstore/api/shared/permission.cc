@@ -36,7 +36,7 @@ bool reads_object_tags(const std::vector<access::NamedPolicy>& policies) {
   });
 }
 
-// Whether the decision depends on the object that is there.
+// Whether the decision depends on the existing object.
 bool depends_on_object(const access::Caller& caller, const bucket_config::BucketRules& rules,
                        std::string_view action) {
   if (access::needs_object(*rules.access, action)) return true;
@@ -87,7 +87,7 @@ bool is_meant_by(const Requester& requester, const bucket_config::BucketRules& r
       ascii_lower(state->group(who.account, name) != nullptr ? name : local));
 }
 
-// The keys that begin with "s3:", beside those of every service.
+// Adds the "s3:" condition keys to the global ones.
 class ObjectContext final : public access::GlobalContext {
  public:
   ObjectContext(const Requester& requester, const access::RequestInfo& request_info,
@@ -123,7 +123,7 @@ class ObjectContext final : public access::GlobalContext {
   }
 
  private:
-  // The tags that the bucket has, and those that a request gives to it or takes from it.
+  // Condition values for the bucket's tags, and for those that the request adds or removes.
   [[nodiscard]] Values of_bucket_tags(std::string_view key) const {
     constexpr std::string_view kAskedTag = "aws:requesttag/";
     for (const std::string_view family : {"aws:resourcetag/", "s3:buckettag/"}) {

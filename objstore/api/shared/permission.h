@@ -21,7 +21,7 @@ struct ConditionValues {
   http::Headers values{};  // by the key in lower case and without "s3:", as "x-amz-acl" or "prefix"
   object::Tags tags{};     // the tags that the request sets
 
-  void add(std::string_view key, const std::string* value);  // null: nothing
+  void add(std::string_view key, const std::string* value);  // does nothing if value is null
   void add_protection(const std::optional<object::Retention>& retention,
                       std::optional<bool> legal_hold);
   // Adds a signed URL's age. Without a signing time, the URL counts as old.
@@ -43,8 +43,8 @@ struct Requester {
 };
 
 struct AccessQuery {
-  const bucket_config::BucketRules& rules;  // without a name: no bucket is concerned, or a new one
-  std::string_view action;                  // "s3:GetObject", also of a version
+  const bucket_config::BucketRules& rules;  // unnamed if there is no bucket, or a new one
+  std::string_view action;                  // "s3:GetObject", even for a version
   std::string_view key{};                   // empty: the bucket itself
   // Naming a version selects the versioned action, and that version's ACL and tags.
   std::optional<std::string> version{};
@@ -68,7 +68,7 @@ struct AccessQuery {
 // Like decide(), but a denial becomes the API's error. Only the log says which policy denied it.
 [[nodiscard]] Status require_of(const Requester& requester, const AccessQuery& question,
                                 const object::Extras* object);
-// look_up and require_of.
+// Calls look_up(), then require_of().
 [[nodiscard]] async::Task<Status> require(Requester requester, AccessQuery question);
 
 // If-Match reveals whether an ETag is correct, so a write that uses it also needs read permission.

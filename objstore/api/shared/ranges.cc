@@ -14,7 +14,7 @@ void apply_range(const std::string* range, const http::Headers& headers, object:
   if (range != nullptr) get.range = object::parse_range(*range);
   const std::string* const if_range = get.range ? headers.find("if-range") : nullptr;
   if (if_range == nullptr) return;
-  // An entity tag in quotes, or a date. A weak tag, and what is neither, never matches.
+  // If-Range is a quoted ETag or a date. A weak ETag or any other value never matches.
   object::IfRange& condition = get.if_range.emplace();
   if (if_range->starts_with('"')) {
     condition.etag = *if_range;

@@ -30,12 +30,12 @@ struct Bucket {
   [[nodiscard]] const bucket_config::ParsedSettings& settings() const noexcept;
 };
 
-// All that is referred to outlives every copy.
+// Everything that it refers to outlives all of its copies.
 struct Service {
   object::ObjectStore& store;
   iam::Directory& directory;  // accounts, users and keys
   const io::Clock& clock;
-  std::string region = "us-east-1";     // of new buckets, as S3 tells it
+  std::string region = "us-east-1";     // of new buckets, as S3 reports it
   encryption::KeyRing* keys = nullptr;  // null: only customers' keys encrypt
   MemoryAccount* memory = nullptr;      // for documents and listings; null: no limit
   bucket_config::KeyOptions key_options{};

@@ -7,7 +7,7 @@
 namespace strata::api {
 namespace {
 
-// An API's word, and the class as it is stored.
+// Maps each API's storage class names to the stored ones.
 constexpr std::pair<std::string_view, std::string_view> kClassWords[] = {
     {"STANDARD_IA", "STANDARD_IA"},
     {"NEARLINE", "STANDARD_IA"},

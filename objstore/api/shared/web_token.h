@@ -27,7 +27,7 @@ class WebToken {
   [[nodiscard]] std::string_view claim(std::string_view name) const;
 
  private:
-  std::string text_;  // that was signed
+  std::string text_;  // the signed part of the token
   std::string signature_;
   std::map<std::string, std::string, std::less<>> claims_;
   std::optional<io::WallTime> begins_;

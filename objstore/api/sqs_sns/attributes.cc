@@ -28,7 +28,7 @@ struct AttributeRule {
   std::string_view values{};  // of kOneOf and kOnly, with '|' around each
 };
 
-// kOnly: other values ask for what this server does not do.
+// kOnly: any other value requests an unsupported feature.
 constexpr AttributeRule kAttributeRules[] = {
     {ResourceKind::kQueue, "DelaySeconds", Takes::kNumber, "0", 0, kDelaySecondsMax},
     {ResourceKind::kQueue, "MaximumMessageSize", Takes::kNumber, "1048576", 1024,

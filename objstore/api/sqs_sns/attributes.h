@@ -19,7 +19,7 @@ void apply_attributes(Texts& attributes, const Texts& asked);
 [[nodiscard]] Texts default_attributes(ResourceKind holder);
 [[nodiscard]] bool is_queue_attribute(std::string_view name);
 
-// Of an attribute that is a number.
+// The value of a numeric attribute.
 [[nodiscard]] uint64_t number_at(const Resource& queue, const std::string& name);
 
 struct Redrive {
@@ -27,7 +27,7 @@ struct Redrive {
   uint64_t receives_max = 0;
 };
 [[nodiscard]] Redrive redrive_of(const Texts& attributes);
-// Whether the queue may be the dead-letter queue of that one.
+// Whether `queue` may be the dead-letter queue of `source_arn`.
 [[nodiscard]] bool allows_redrive(const Resource& queue, const std::string& source_arn);
 
 }  // namespace strata::queues

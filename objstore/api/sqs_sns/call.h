@@ -23,26 +23,26 @@ struct Call {
   access::RequestInfo info{};
   std::string region{};
   std::string address{};  // of the server, as the client knows it
-  // Waits for so long; false if the client has gone or the server stops. Empty: it cannot wait.
+  // Sleeps; false if the client has gone or the server is stopping. Unset if the call cannot wait.
   std::function<async::Task<bool>(Duration)> pause{};
   // Set by admit().
   Arn arn{};
-  Resource resource{};  // without an ARN: it is not there
+  Resource resource{};  // its ARN is empty if it does not exist
 
-  // Empty if it is not there.
+  // A member of the input; empty if absent.
   [[nodiscard]] std::string text(const char* name) const;
   [[nodiscard]] Texts texts(const char* name) const;
   // The ARN of the addressed resource, built from account, region and input.
   [[nodiscard]] Result<Arn> subject() const;
   // Looks up the addressed resource and authorizes the call.
   [[nodiscard]] async::Task<Status> admit();
-  // Changes the queue or topic, which has to be there.
+  // Changes the queue or topic, which must exist.
   [[nodiscard]] async::Task<Status> edit(std::function<Status(Resource&)> change) const;
-  // Of all queues or topics of the caller's account in the region.
+  // The ARN prefix shared by the queues or topics of the caller's account in the region.
   [[nodiscard]] std::string arn_prefix() const;
 };
 
-// The member, which lies in the range, or `otherwise` if there is none.
+// Reads a numeric member and checks its range. Returns `otherwise` if it is absent.
 [[nodiscard]] Result<uint64_t> number_of(const Json& input, const char* name, uint64_t least,
                                          uint64_t most, uint64_t otherwise);
 [[nodiscard]] Error missing_parameter(std::string_view name);
@@ -55,9 +55,9 @@ struct Call {
 
 struct Page {
   std::vector<Resource> resources;
-  std::string next_token;  // empty: it is the last
+  std::string next_token;  // empty on the last page
 };
-// From the call's NextToken on.
+// Lists one page of queues or topics, starting at the call's NextToken.
 [[nodiscard]] async::Task<Result<Page>> list_page(const Call& call, std::string name_prefix,
                                                   size_t count);
 

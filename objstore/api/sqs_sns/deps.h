@@ -28,7 +28,7 @@ struct Deps {
   [[nodiscard]] std::string now_seconds() const;
 };
 
-// Of a queue, a topic or a subscription.
+// The parsed ARN of a queue, topic or subscription.
 struct Arn {
   std::string service{};  // "sqs" or "sns"
   std::string region{};
@@ -38,7 +38,7 @@ struct Arn {
 
   // nullopt unless it is well-formed and of that service.
   [[nodiscard]] static std::optional<Arn> parse(std::string_view text, std::string_view service);
-  // Of the queue or topic: without the subscription.
+  // The ARN of the queue or topic, without the subscription id.
   [[nodiscard]] std::string text() const;
 };
 

@@ -13,7 +13,7 @@ namespace {
 constexpr std::chrono::seconds kRoundPause{10};
 constexpr std::chrono::milliseconds kFirstRetry{250};
 constexpr std::chrono::milliseconds kLastRetry{30'000};
-constexpr size_t kPostsAtOnce = 8;  // to an endpoint that has just taken one
+constexpr size_t kPostsAtOnce = 8;  // to an endpoint whose last post succeeded
 // Hides a message from peers while it is being posted.
 constexpr uint64_t kPostHiddenMs = 2000 * http_client::kPostTimeMax.count();
 
@@ -78,7 +78,7 @@ async::Task<Status> Dispatcher::make_round() {
       if (queue_id.starts_with("arn:aws:sns:")) {
         begin_work(queue_id);
       } else if (!tasks_.closed() && !at_work_.contains(queue_id)) {
-        // One queue after the other, so that a round takes little from requests.
+        // One queue at a time, so that the scan barely competes with requests.
         const Result<bool> more = co_await step(queue_id, 0);
         if (more.ok() && *more) begin_work(queue_id);
       }
@@ -146,7 +146,7 @@ async::Task<Result<bool>> Dispatcher::step(const std::string& queue_id, size_t p
   co_return !gone;
 }
 
-// A post that fails goes to the back, so that one which the endpoint always refuses stops no other.
+// A failed post moves to the back of the queue, so that one that always fails blocks no others.
 async::Task<Result<bool>> Dispatcher::post_some(Subscriber subscriber, size_t posts) {
   const ReceiveOptions how{posts, kPostHiddenMs};
   CO_TRY_ASSIGN(auto taken, co_await deps_.message_store.receive(subscriber.arn, how));

@@ -1,7 +1,7 @@
 // Dispatcher: the background worker of SQS and SNS, on its own loop. It posts pending messages to
 // HTTP subscribers, expires messages, and deletes stored queues that nothing refers to.
 //
-// Thread rule: schedule() from any thread; the rest by one thread that is no loop.
+// Thread rule: schedule() from any thread; the rest from one thread that is not an event loop.
 #pragma once
 
 #include <map>
@@ -32,7 +32,7 @@ class Dispatcher {
   void schedule(const std::string& queue_id);
 
  private:
-  // Also finds what was left by a crash or by another server.
+  // The periodic scan. It also finds work left by a crash or by a peer.
   [[nodiscard]] async::Task<void> make_rounds() REQUIRES(on_loop_);
   [[nodiscard]] async::Task<Status> make_round() REQUIRES(on_loop_);
   void begin_work(const std::string& queue_id) REQUIRES(on_loop_);
@@ -48,7 +48,7 @@ class Dispatcher {
   ThreadChecker on_loop_;
   async::TaskGroup tasks_ GUARDED_BY(on_loop_);
   std::set<async::Timer*> resting_ GUARDED_BY(on_loop_);
-  std::map<std::string, bool> at_work_ GUARDED_BY(on_loop_);  // true: asked for again meanwhile
+  std::map<std::string, bool> at_work_ GUARDED_BY(on_loop_);  // true: scheduled again meanwhile
   std::unique_ptr<async::LoopThread> thread_;
 };
 

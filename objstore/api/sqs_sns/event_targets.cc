@@ -37,7 +37,7 @@ class BuiltInTarget final : public events::Target {
     return {kS3Principal, "arn:aws:s3:::" + bucket, owner.empty() ? deps_.owner_account : owner};
   }
 
-  // As many from the front as the policy allows, in one commit for each queue.
+  // Delivers the longest prefix of `notices` that the policy allows, in one commit per queue.
   async::Task<Result<size_t>> take(std::span<const events::Notice> notices) {
     Resource destination;
     std::set<std::pair<std::string, std::string>> allowed;

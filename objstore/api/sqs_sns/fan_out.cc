@@ -18,7 +18,8 @@ namespace {
 
 constexpr const char* kSnsPrincipal = "sns.amazonaws.com";
 
-// With the members of a signature, which parsers insist on. No certificate of AWS could verify it.
+// Includes the signature members, which parsers require. They do not verify against any AWS
+// certificate.
 nlohmann::json envelope(const Deps& deps, const std::string& topic_arn,
                         const Subscriber& subscriber, const char* type, const std::string& id) {
   return {{"Type", type},

@@ -10,7 +10,7 @@ namespace strata::queues {
 struct Publication {
   Message message{};
   std::string subject{};
-  Texts bodies{};  // by protocol, in place of the message's
+  Texts bodies{};  // per-protocol overrides of the message body
 };
 
 // On success the messages are stored for every subscriber whose filter they pass. If one queue is

@@ -11,7 +11,7 @@ namespace strata::queues {
 // kInvalidArgument for anything that passes_filter() cannot apply. Only a body policy may nest.
 [[nodiscard]] Status check_filter_policy(std::string_view text, bool on_body);
 
-// The policy has been checked.
+// The policy must have passed check_filter_policy().
 [[nodiscard]] bool passes_filter(const nlohmann::json& policy, bool on_body,
                                  const Message& message);
 

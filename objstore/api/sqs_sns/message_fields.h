@@ -5,23 +5,23 @@
 
 namespace strata::queues {
 
-// Only characters that XML can hold.
+// Whether the text has only characters that are valid in XML.
 [[nodiscard]] bool is_message_text(std::string_view text) noexcept;
 
-// The entry's member of that name; none if it is not there.
+// Parses the attributes in the entry's member `name`; empty if it is absent.
 [[nodiscard]] Result<MessageAttributes> read_attributes(const Json& entry, const char* name);
 [[nodiscard]] Json attributes_as_json(const MessageAttributes& attributes);
 // In hex. Source: Amazon SQS developer guide, "Calculating the MD5 message digest for message
 // attributes".
 [[nodiscard]] std::string md5_of(const MessageAttributes& attributes);
 [[nodiscard]] std::string md5_of(std::string_view body);
-// What counts towards the limits of size.
+// The message's size as counted against the size limits.
 [[nodiscard]] uint64_t counted_bytes(const Message& message);
 
 // The entries of a batch call and their results. A non-batch call is treated as a single entry.
 class Entries {
  public:
-  // member: of the entries; null for a call that is no batch. The call outlives this.
+  // member: the input's list of entries; null for a non-batch call. The call outlives this.
   [[nodiscard]] static Result<Entries> of(const Call& call, const char* member);
 
   [[nodiscard]] const std::vector<const Json*>& all() const noexcept { return entries_; }

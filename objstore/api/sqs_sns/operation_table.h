@@ -17,7 +17,7 @@ using Reply = async::Task<Result<nlohmann::json>>;
 // How an operation names its resource.
 enum class Subject : uint8_t {
   kAccount,
-  kNewName,  // a queue or topic that need not be there
+  kNewName,  // a queue or topic that need not exist
   kQueueName,
   kQueueUrl,
   kTopic,
@@ -33,7 +33,7 @@ struct Operation {
 
 // service: "sqs" or "sns".
 [[nodiscard]] std::span<const Operation> operations(std::string_view service) noexcept;
-// AWS's error for an operation that is not there.
+// Fails with AWS's error for an unknown operation.
 [[nodiscard]] Result<const Operation*> find_operation(std::string_view service,
                                                       std::string_view name);
 

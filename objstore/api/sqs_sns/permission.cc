@@ -27,7 +27,7 @@ class SourceContext final : public access::GlobalContext {
   const Source& source_;
 };
 
-// Without a policy in it if the resource has none.
+// The result holds no policy if the resource has none.
 Result<access::NamedPolicy> policy_of(const Resource* resource) {
   const std::string text = resource == nullptr ? "" : text_at(resource->attributes, "Policy");
   if (text.empty()) return access::NamedPolicy();

@@ -6,7 +6,7 @@
 
 namespace strata::queues {
 
-// kPermissionDenied. resource: null if there is none of that ARN.
+// Authorizes an API call, or fails with kPermissionDenied. resource: null if it does not exist.
 [[nodiscard]] Status check_caller(const access::Principal& who, access::RequestInfo info,
                                   std::string_view action, const Arn& arn,
                                   const Resource* resource);

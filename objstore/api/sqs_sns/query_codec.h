@@ -13,10 +13,10 @@ namespace strata::queues {
 
 using Json = nlohmann::json;
 
-// Of a request, in either protocol. Ten messages with ten attributes each have less than 1,000.
+// Values per request, in either protocol. Ten messages with ten attributes each need under 1,000.
 inline constexpr size_t kCallValuesMax = 10'000;
 
-// A form, with "Attribute.1.Name" and "Tags.member.1.Key" as maps and lists.
+// Parses a form into JSON. "Attribute.1.Name" and "Tags.member.1.Key" become maps and lists.
 [[nodiscard]] Result<Json> read_form(std::string_view text);
 
 // Gives each member the one type that its name has in SQS and SNS, or refuses it. Afterwards
@@ -27,7 +27,7 @@ inline constexpr size_t kCallValuesMax = 10'000;
 [[nodiscard]] std::string render_xml(bool sqs, std::string_view operation, const Json& result,
                                      std::string_view request_id);
 
-// With the code of the query protocol.
+// The result carries the query protocol's error code.
 [[nodiscard]] gateway::ApiError to_api_error(bool sqs, const Error& error);
 [[nodiscard]] gateway::Response render_error(bool sqs, bool as_json, const gateway::ApiError& error,
                                              std::string_view request_id);

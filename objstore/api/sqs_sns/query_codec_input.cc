@@ -12,13 +12,13 @@ namespace strata::queues {
 namespace {
 
 constexpr size_t kFormFieldsMax = 2000;
-constexpr size_t kFormNameBytesMax = 160;  // and so the depth
+constexpr size_t kFormNameBytesMax = 160;  // also bounds the nesting depth
 
 bool is_among(std::string_view name, std::initializer_list<std::string_view> names) {
   return std::ranges::find(names, name) != names.end();
 }
 
-// values: how many the tree has.
+// values: the running count of values in the tree.
 Status put_field(Json& tree, size_t& values, std::string_view name, std::string value) {
   Json* at = &tree;
   for (std::string_view rest = name; !rest.empty() && !at->is_string();) {
@@ -35,7 +35,7 @@ Status put_field(Json& tree, size_t& values, std::string_view name, std::string 
   return {};
 }
 
-// {"1": a, "2": b} in order. Without numbers it is the only one.
+// Converts {"1": a, "2": b} to [a, b]. An unnumbered value becomes a one-element list.
 Json as_list(Json numbered) {
   std::map<uint64_t, Json> ordered;
   for (const auto& item : numbered.items()) {
@@ -48,7 +48,7 @@ Json as_list(Json numbered) {
   return list;
 }
 
-// A list of pairs as a map. What is none stays as it is, for normalize_types to refuse.
+// Converts a list of pairs to a map. Anything else is left for normalize_types() to reject.
 Json as_map(Json list) {
   Json map = Json::object();
   for (const Json& pair : list) {

@@ -86,7 +86,7 @@ class ResultWriter {
   const std::string_view operation_;
 };
 
-// Whether the reason is a code of AWS, as refusal() and the check of signatures give them.
+// Whether the reason is an AWS error code, as set by refusal() and signature verification.
 bool is_aws_code(std::string_view reason) {
   return !reason.empty() && reason.front() >= 'A' && reason.front() <= 'Z';
 }

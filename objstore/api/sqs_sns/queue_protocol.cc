@@ -15,7 +15,7 @@ constexpr codec::JsonLimits kCallJson{
     .bytes_max = kCallBytesMax, .depth_max = codec::kJsonDepthMax, .values_max = kCallValuesMax};
 constexpr gateway::DocumentLimits kSqsCall{
     .bytes_max = kCallBytesMax, .tree_bytes_max = kCallValuesMax * codec::kJsonValueBytes};
-// A topic's filters read a message of 256 KiB as JSON, and a value has two bytes at least.
+// Topic filters parse a message of up to 256 KiB as JSON, with at least two bytes per value.
 constexpr gateway::DocumentLimits kSnsCall{
     .bytes_max = kCallBytesMax,
     .tree_bytes_max = (kCallValuesMax + 128 * kKiB) * codec::kJsonValueBytes};
@@ -79,7 +79,7 @@ class QueueProtocol::Handler final : public gateway::Handler {
   }
 
   [[nodiscard]] gateway::Response render(const gateway::ApiError& error,
-                                         const http::Headers& /*told*/) const override {
+                                         const http::Headers& /*headers*/) const override {
     return render_error(sqs_, json_, error, request_.id);
   }
 
@@ -96,7 +96,7 @@ class QueueProtocol::Handler final : public gateway::Handler {
     } else {
       TRY_ASSIGN(call_.input, read_form(text.empty() ? std::string_view(head.query) : text));
     }
-    // A long poll holds it for a while.
+    // Shrink the memory reservation, which a long poll holds for a while.
     if (sqs_) body_.parsed_into(codec::count_values(call_.input) * codec::kJsonValueBytes);
     TRY(normalize_types(call_.input));
     const std::string name =

@@ -1,6 +1,7 @@
 // Service: the built-in SQS and SNS, with their storage, APIs and background worker.
 //
-// Thread rule: opened, stopped and destroyed by one thread that is no loop; the rest from any.
+// Thread rule: open, stop and destroy it from one thread that is not an event loop; the rest from
+// any thread.
 #pragma once
 
 #include <functional>
@@ -21,7 +22,7 @@ namespace strata::queues {
 
 class Service {
  public:
-  // All that is referred to outlives the service.
+  // The dependencies, all of which outlive the service.
   struct Parts {
     store::Store& store;
     const io::Clock& clock;
@@ -32,7 +33,7 @@ class Service {
     std::string region;
     gateway::Authenticate authenticate_sqs;
     gateway::Authenticate authenticate_sns;
-    std::function<std::string()> address;  // of the S3 port, for links where no request tells it
+    std::function<std::string()> address;  // the S3 port's URL, for links built without a request
   };
 
   [[nodiscard]] static Result<std::unique_ptr<Service>> open(Parts parts);
@@ -40,7 +41,7 @@ class Service {
   Service(const Service&) = delete;
   Service& operator=(const Service&) = delete;
 
-  // Null if the request is for neither. signed_for: the service that its signature names.
+  // The SQS or SNS protocol; null for other requests. signed_for: the service in the signature.
   [[nodiscard]] gateway::Protocol* protocol_for(const http::RequestHead& head,
                                                 std::string_view signed_for);
 
@@ -54,7 +55,7 @@ class Service {
   [[nodiscard]] async::Task<Status> wipe();
   // Starts the background work. Call it once, after the server has started.
   void begin();
-  // Ends it.
+  // Stops the background work.
   void stop();
 
  private:

@@ -11,7 +11,7 @@ namespace {
 
 constexpr uint64_t kTopicMessageBytesMax = 256 * kKiB;
 
-// What SNS shows of a topic that was given none.
+// The policy that SNS reports for a topic without one.
 std::string default_policy(const Arn& arn) {
   Json statement{{"Sid", "__default_statement_ID"}, {"Effect", "Allow"}, {"Resource", arn.text()}};
   statement["Principal"]["AWS"] = "*";
@@ -29,7 +29,7 @@ std::string default_policy(const Arn& arn) {
                            {"Statement", Json::array({statement})}});
 }
 
-// A message that is a JSON object with a text for each protocol.
+// Splits a JSON message into one body per protocol.
 Status split_by_protocol(Publication& one) {
   const Result<Json> texts = codec::parse_json(one.message.body, kTopicMessageBytesMax);
   if (!texts.ok() || !texts->contains("default") || !(*texts)["default"].is_string()) {

@@ -38,7 +38,7 @@ async::Task<Result<Texts>> asked_of_queue(const Call& call) {
   co_return std::move(asked);
 }
 
-// source_of: only queues whose dead letters go there; empty: all.
+// source_of: list only the queues that have this dead-letter queue; empty: all.
 Reply list_urls(const Call& call, const char* member, std::string source_of) {
   CO_TRY_ASSIGN(const uint64_t count,
                 number_of(call.input, "MaxResults", 1, kQueuesListedMax, kQueuesListedMax));

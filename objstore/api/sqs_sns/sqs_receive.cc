@@ -9,8 +9,8 @@
 namespace strata::queues {
 namespace {
 
-// A long poll notices a message that this process sent within the first, and one that became due
-// or came through another server within the second.
+// How often a long poll checks for messages sent by this process, and how often for those that
+// became visible or were sent through a peer.
 constexpr std::chrono::milliseconds kLocalPollInterval{20};
 constexpr std::chrono::milliseconds kPollLook{250};
 
@@ -64,7 +64,7 @@ Json received_as_json(const Call& call, Received one) {
   return out;
 }
 
-// First there, then gone here: a failure in between leaves the message in both.
+// Writes to the dead-letter queue before deleting, so a failure leaves the message in both queues.
 async::Task<Status> move_dead(MessageStore& message_store, const Resource& from, const Resource& to,
                               std::vector<Received>& taken) {
   std::vector<Message> letters;
@@ -102,7 +102,7 @@ async::Task<Result<std::vector<Received>>> receive_now(const Deps& deps, const R
   }
 }
 
-// Whether to look again.
+// Waits for a possible new message. Returns whether to try receiving again.
 async::Task<bool> await_arrival(const Call& call, const std::atomic<uint64_t>& arrivals,
                                 uint64_t seen, Deadline end) {
   if (!call.pause || end.passed(std::chrono::steady_clock::now())) co_return false;

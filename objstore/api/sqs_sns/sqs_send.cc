@@ -7,7 +7,7 @@
 namespace strata::queues {
 namespace {
 
-// result: what the sender is told of it.
+// Parses one message. result: receives its entry in the response.
 Result<Message> read_message(const Call& call, const Json& entry, Json& result) {
   Message message{call.deps.new_uuid(), entry.value("MessageBody", "")};
   if (message.body.empty()) return missing_parameter("MessageBody");

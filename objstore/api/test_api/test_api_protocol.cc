@@ -13,8 +13,8 @@ namespace strata::test_api {
 namespace {
 
 enum class Reach : uint8_t {
-  kOwn,    // with all that is below it; also without --testing
-  kBelow,  // with all that is below it
+  kOwn,    // the path and its subpaths, even without --testing
+  kBelow,  // the path and its subpaths
   kExact,
   kPost,  // a POST without a query, which means nothing to S3: a bucket can have that name
   kRoot,  // a GET that does not ask for the list of buckets as Google's clients do
@@ -87,7 +87,7 @@ bool is_from_page(const http::RequestHead& head) {
   const std::string_view site = head.headers.get("sec-fetch-site");
   if (has_header(head, "origin") || has_header(head, "referer")) return true;
   if (!site.empty() && site != "none") return true;
-  // Old browsers send a form with none of these. Its content type does not tell: `curl -d` has it.
+  // Old browsers post forms without these headers. The content type is no clue: `curl -d` uses it.
   return head.method == "POST" && head.headers.get("user-agent").starts_with("Mozilla/") &&
          head.headers.get("accept").find("text/html") != std::string_view::npos;
 }
@@ -143,7 +143,7 @@ class EndpointHandler final : public gateway::Handler {
   }
 
   [[nodiscard]] gateway::Response render(const gateway::ApiError& error,
-                                         const http::Headers& /*told*/) const override {
+                                         const http::Headers& /*headers*/) const override {
     return gateway::text_response(error.status, "application/json",
                                   gateway::control_error_body(error.code, error.message));
   }
@@ -170,7 +170,7 @@ class EndpointHandler final : public gateway::Handler {
 }  // namespace
 
 async::Task<gateway::Protocol*> TestApiProtocol::choose(const http::RequestHead& head) {
-  // No coroutine of its own: nearly every request is the API's.
+  // Not a coroutine, because nearly every request goes straight to the port's API.
   return find_endpoint(port_, config_, head) == nullptr ? api_.choose(head)
                                                         : Protocol::choose(head);
 }

@@ -16,7 +16,7 @@ namespace strata::test_api {
 enum class Port : uint8_t { kS3, kGcs };
 
 struct Config {
-  bool testing = false;        // other emulators' paths exist, and local programs need no key
+  bool testing = false;        // serve other emulators' paths; local programs need no key
   api::LocalPrograms local{};  // its key is not used
   gateway::Authenticate authenticate{};
   std::string owner{};  // the account whose own keys may call

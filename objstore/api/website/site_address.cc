@@ -16,7 +16,7 @@ bool is_address(std::string_view host) {
                      [](char c) { return (c >= '0' && c <= '9') || c == '.'; });
 }
 
-// Takes ".s3-website..." off what stands before a domain.
+// Strips the ".s3-website..." suffix from the part of the host before the domain.
 std::string_view without_marker(std::string_view prefix, std::string_view region) {
   const std::string forms[] = {".s3-website-" + std::string(region),
                                ".s3-website." + std::string(region), ".s3-website"};
@@ -26,7 +26,7 @@ std::string_view without_marker(std::string_view prefix, std::string_view region
   return prefix;
 }
 
-// The bucket that the host names; empty: the path does.
+// The bucket named by the host; empty for a path-style address.
 std::string bucket_of(std::string_view host, std::span<const std::string> domains,
                       std::string_view region) {
   if (host.empty() || is_address(host)) return {};

@@ -120,7 +120,7 @@ class WebsiteProtocol::Handler final : public api::ObjectHandler {
   }
 
   [[nodiscard]] Response render(const gateway::ApiError& error,
-                                const http::Headers& /*told*/) const override {
+                                const http::Headers& /*headers*/) const override {
     const Failure* const also = document_failure_ ? &*document_failure_ : nullptr;
     Response response = gateway::text_response(
         error.status, kHtml,
@@ -234,7 +234,7 @@ class WebsiteProtocol::Handler final : public api::ObjectHandler {
     co_return std::move(failed);
   }
 
-  // The site's rules and its error document come before the page of an error.
+  // Tries the routing rules, then the site's error document, then the built-in error page.
   ResponseTask fail(const Error& error) {
     const gateway::ApiError told = map_error(error);
     if (std::optional<Response> routed = route(told.status)) co_return std::move(*routed);

@@ -115,7 +115,7 @@ ResponseTask put_block_list(const Call& call) {
   object::CommitBlocksRequest commit;
   commit.cause = call.cause;
   CO_TRY_ASSIGN(commit.blocks, parse_block_list(list.text));
-  list.parsed_into(0);  // the tree is gone
+  list.parsed_into(0);  // releases the parse tree's memory reservation
   commit.bucket = call.bucket.name;
   commit.key = call.target.blob;
   commit.attributes = blob.attributes;

@@ -77,7 +77,7 @@ Status apply_sequence(const http::Headers& headers, BlobState& state) {
   return {};
 }
 
-// The new length of a page blob.
+// Resizes a page blob.
 async::Task<Status> resize(const Call& call, BlobConditions conditions, uint64_t bytes) {
   constexpr uint64_t kPageBytesOfBlob = 512;
   if (bytes % kPageBytesOfBlob != 0) co_return bad_header("x-ms-blob-content-length");
@@ -108,7 +108,7 @@ ResponseTask set_blob_properties(const Call& call) {
   object::Attributes requested;
   BlobState requested_state;
   CO_TRY(apply_content_headers(call.headers(), true, requested, requested_state));
-  // A request that is about length or sequence alone leaves the description alone.
+  // A request that sets only the length or sequence number keeps the content headers.
   const bool describes =
       std::any_of(call.headers().all().begin(), call.headers().all().end(), [](const auto& field) {
         return field.first.starts_with("x-ms-blob-content-")
@@ -257,7 +257,7 @@ ResponseTask set_legal_hold(const Call& call) {
 ResponseTask lease_blob(const Call& call) {
   CO_TRY_ASSIGN(const LeaseRequest request, parse_lease_request(call.headers()));
   CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
-  conditions.lease_id.clear();  // it is what the request is about
+  conditions.lease_id.clear();  // here the id is an argument, not a precondition
   const std::string new_id = make_uuid(call.service.random);
   LeaseOutcome outcome;
   Lease lease;

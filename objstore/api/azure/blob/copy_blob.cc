@@ -69,7 +69,7 @@ async::Task<Result<object::OpenObject>> open_range(const Call& call, const Sourc
   bytes.first = range.first;
   bytes.last = range.first + range.length - 1;
   object::GetRequest get = source.read(bytes);
-  get.from_archive = true;  // likewise
+  get.from_archive = true;  // the copy waits for its rehydration
   Result<object::OpenObject> open = co_await call.service.store.get(std::move(get));
   co_return std::move(open);
 }

@@ -85,7 +85,7 @@ ResponseTask undelete_blob(const Call& call) {
   const Result<object::ObjectInfo> there = co_await call.service.store.describe(std::move(name));
   if (!there.ok() && there.error().code != Code::kNotFound) co_return there.error();
   const bool exists = there.ok() && !there->delete_marker;
-  // One that was not deleted is left as it is.
+  // Undeleting a live blob does nothing.
   if (exists) co_return empty_response(200);
   if (page.versions.empty() || page.versions.front().key != call.target.blob) {
     co_return refuse(code::kBlobNotFound);

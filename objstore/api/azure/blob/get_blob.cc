@@ -19,7 +19,7 @@ namespace strata::azure {
 
 namespace {
 
-// Of a range whose checksum is asked for: it is computed before the first byte is sent.
+// The largest range whose checksum may be requested. It is computed before the first byte is sent.
 constexpr uint64_t kCheckedRangeMax = 4 * kMiB;
 
 const std::string* range_header(const http::Headers& headers) {
@@ -38,7 +38,7 @@ Status check_readable(const Call& call, const object::ObjectInfo& info, const Bl
   return check_read(conditions, info, state, call.now());
 }
 
-// Conditions count before the range.
+// A failed precondition takes precedence over an invalid range.
 ResponseTask range_error(const Call& call, object::VersionName name, Error error) {
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.store.describe(std::move(name)));
@@ -47,7 +47,7 @@ ResponseTask range_error(const Call& call, object::VersionName name, Error error
   co_return api::no_such_range(info, std::move(error));
 }
 
-// Checksums of a part, where the client asks for them.
+// Adds the range's checksum, if the client requests one.
 async::Task<Status> add_checksum(const Call& call, const object::OpenObject& open, bool structured,
                                  Response& response) {
   const bool md5 = ascii_iequals(call.headers().get("x-ms-range-get-content-md5"), "true");
@@ -114,7 +114,7 @@ ResponseTask get_blob(const Call& call) {
   if (state.tier == "Archive") co_return refuse(code::kBlobArchived);
   api::redact_for(requester_of(call), call.rules, api::Seen::kRead, open.info);
   Response response = api::ranged_response(open);
-  // Content-MD5 would be of the body as it is sent.
+  // Content-MD5 must match the body as sent, so a structured body is treated like a range.
   add_blob_headers(open.info, state, call.now(), open.partial || structured, response.head.headers);
   apply_overrides(call, response.head.headers);
   CO_TRY(co_await add_checksum(call, open, structured, response));

@@ -9,7 +9,7 @@ namespace strata::azure {
 
 namespace {
 
-// A URL may allow to make blobs, but not to replace them.
+// A SAS may allow creating blobs but not overwriting them.
 bool may_only_create(const Identity& identity) {
   return identity.sas && identity.sas->permissions.find('w') == std::string::npos;
 }

@@ -23,7 +23,7 @@ constexpr uint64_t kPage = 512;
 constexpr uint64_t kPagesAtOnceBytes = 4 * kMiB;
 constexpr size_t kRangesMax = 10'000;
 
-// Whole pages, from the first byte to the last.
+// Parses the range of a write, which must be page-aligned at both ends.
 Result<object::Extent> page_range(const http::Headers& headers) {
   const std::string* text = headers.find("x-ms-range");
   if (text == nullptr) text = headers.find("range");
@@ -36,7 +36,8 @@ Result<object::Extent> page_range(const http::Headers& headers) {
   return object::Extent{*range->first, *range->last + 1 - *range->first};
 }
 
-// Of a list: the pages that any range touches, also one without an end; nullopt: all.
+// Parses the range of Get Page Ranges and widens it to whole pages. It may be open-ended. nullopt:
+// the whole blob.
 Result<std::optional<object::ByteRange>> pages_touched(const http::Headers& headers) {
   const std::string* text = headers.find("x-ms-range");
   if (text == nullptr) text = headers.find("range");
@@ -103,7 +104,7 @@ void write_range(codec::XmlWriter& xml, std::string_view name, const object::Ext
   xml.open(name).element("Start", run.first).element("End", run.first + run.length - 1).close();
 }
 
-// Ranges as they are listed: by where they begin, so that a page can go on there.
+// Builds one response of Get Page Ranges. The continuation marker is the next range's offset.
 class PageList {
  public:
   PageList(uint64_t from, size_t most) : from_(from), most_(most) {}

@@ -38,7 +38,7 @@ async::Task<Result<object::ObjectInfo>> store_bytes(const Call& call, const NewB
   put.size_bytes = bytes;
   CO_TRY_ASSIGN(put.encryption, encryption_of_new(call));
   CO_TRY_ASSIGN(object::ObjectInfo info, co_await call.service.store.put(std::move(put), body));
-  // What was uploaded in blocks before is not part of this blob.
+  // Put Blob discards the blob's uncommitted blocks.
   CO_TRY(co_await call.service.composed.discard_blocks(call.bucket.name, call.target.blob));
   co_return std::move(info);
 }
@@ -69,7 +69,7 @@ ResponseTask put_block_blob(const Call& call, NewBlob blob) {
   co_return std::move(response);
 }
 
-// Without bytes, but of the size that the client names.
+// Creates an empty append blob, or a sparse page blob of the requested size.
 ResponseTask put_sparse(const Call& call, NewBlob blob) {
   const http::Headers& headers = call.headers();
   if (call.head.content_length.value_or(0) != 0) co_return bad_header("content-length");

@@ -50,7 +50,7 @@ constexpr Tier kTiers[] = {{"Hot", ""},
                            {"Archive", "DEEP_ARCHIVE"},
                            {"Premium", ""}};
 
-// Azure asks for names that C# could use.
+// Azure requires metadata names to be C# identifiers.
 bool is_identifier(std::string_view name) noexcept {
   if (name.empty() || (name.front() >= '0' && name.front() <= '9')) return false;
   return std::all_of(name.begin(), name.end(), [](char c) {
@@ -194,7 +194,7 @@ Status apply_tier(std::string_view tier, io::WallTime now, object::Attributes& a
 }
 
 std::string_view tier_of(const object::ObjectInfo& info, const BlobState& state) noexcept {
-  // A lifecycle rule may have moved it since its tier was named.
+  // A lifecycle rule may have archived the blob since its tier was set.
   if (object::is_archive_class(info.attributes.storage_class)) return "Archive";
   if (!state.tier.empty()) return state.tier;
   const std::string_view stored = info.attributes.storage_class;

@@ -29,9 +29,9 @@ struct BlobState {
   std::optional<io::WallTime> changed;  // set if the properties changed after the data
   uint64_t sequence = 0;                // of a page blob
   uint64_t appended = 0;                // blocks of an append blob
-  bool sealed = false;                  // an append blob takes no more
+  bool sealed = false;                  // a sealed append blob accepts no more blocks
   std::optional<std::string> md5;       // raw, as set by a client; empty: explicitly none
-  std::string tier;                     // as named last: "Archive", "P10"; empty: by storage class
+  std::string tier;                     // last set, e.g. "P10"; empty: from the storage class
   io::WallTime tier_changed{};
   Lease lease;
   std::optional<CopyInfo> copy;
@@ -51,7 +51,7 @@ struct BlobState {
 // Properties as responses report them.
 [[nodiscard]] std::string etag_of(const object::ObjectInfo& info);  // without quotes
 [[nodiscard]] io::WallTime modified_of(const object::ObjectInfo& info, const BlobState& state);
-// Empty: it has none.
+// Empty if the blob has no content type.
 [[nodiscard]] std::string_view content_type_of(const object::ObjectInfo& info,
                                                const BlobState& state) noexcept;
 [[nodiscard]] std::string md5_of(const object::ObjectInfo& info, const BlobState& state);  // raw

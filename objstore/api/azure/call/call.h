@@ -46,7 +46,7 @@ struct Call {
   const bucket_config::BucketRules& rules;
   const bucket_config::ParsedSettings& settings;
   gateway::FaultPlan* fault_plan = nullptr;    // injected faults; null: none
-  const object::CauseSource* cause = nullptr;  // of the events that it makes
+  const object::CauseSource* cause = nullptr;  // origin of the events that the request raises
 
   [[nodiscard]] io::WallTime now() const { return service.clock.wall_now(); }
   [[nodiscard]] const http::Headers& headers() const noexcept { return head.headers; }

@@ -58,7 +58,7 @@ Failure find_failure(const BlobConditions& conditions, const object::ObjectInfo*
   return Failure::kNone;
 }
 
-// What a new version takes over of the blob before it.
+// The state that a new version inherits from the blob it replaces.
 BlobState successor_of(const BlobState& before) {
   BlobState state;
   state.lease = before.lease;
@@ -113,9 +113,9 @@ object::Conditions conditions_of_change(BlobConditions conditions, io::WallTime 
       TRY_ASSIGN(before, state_of(*info));
     }
     TRY(check_write(conditions, info, before, now));
-    // A lease that is over is forgotten with the next change.
+    // A write clears a lease that has ended.
     if (!is_locked(state_of(before.lease, now))) before.lease = Lease();
-    // The record's time moves with appends and pages.
+    // Save the creation time, because appends and page writes advance `modified`.
     if (info != nullptr && !before.created) before.created = info->modified;
     BlobState state = change == Change::kNewVersion ? successor_of(before) : before;
     if (edit) TRY(edit(info, state));

@@ -23,7 +23,7 @@ struct BlobConditions {
   std::optional<io::WallTime> if_modified_since;
   std::optional<io::WallTime> if_unmodified_since;
   std::optional<TagQuery> tags;
-  std::string lease_id;  // empty: none came
+  std::string lease_id;  // empty if not sent
 };
 
 // prefix: "" for the blob itself, "x-ms-source-" for a copy source. Fails with InvalidHeaderValue.

@@ -15,12 +15,12 @@ namespace strata::azure {
 
 namespace {
 
-// A line for each thing: a letter, then its words, encoded as in a URL. Letters on disk: never
-// reused.
+// One line per attribute: a letter, then its URL-encoded fields. The letters are stored, so never
+// reuse one.
 constexpr char kMetadataLine = 'm';
 constexpr char kPublicLine = 'a';
 constexpr char kPolicyLine = 'p';
-constexpr char kLeaseLine = 'l';  // id, seconds, end, broken from
+constexpr char kLeaseLine = 'l';  // id, duration, expiry time, break time
 constexpr char kChangedLine = 'c';
 
 constexpr size_t kWordsMax = 4;

@@ -20,7 +20,7 @@ inline constexpr size_t kStoredPoliciesMax = 5;
 // A stored access policy. Removing it revokes the shared access signatures that refer to it.
 struct StoredPolicy {
   std::string id;
-  std::string start;  // as the client wrote it; empty: the signature says it
+  std::string start;  // as the client wrote it; empty: taken from the SAS
   std::string expiry;
   std::string permissions;
 };
@@ -41,7 +41,7 @@ struct ContainerState {
 [[nodiscard]] io::WallTime modified_of(const object::BucketInfo& bucket,
                                        const ContainerState& state);
 
-// The dates of If-Modified-Since and If-Unmodified-Since. ConditionNotMet.
+// Evaluates If-Modified-Since and If-Unmodified-Since. Fails with ConditionNotMet.
 [[nodiscard]] Status check_dates(const http::Headers& headers, const object::BucketInfo& bucket,
                                  const ContainerState& state);
 

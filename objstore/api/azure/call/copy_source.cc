@@ -26,7 +26,7 @@ constexpr OperationInfo kReadSource = {.name = "Get Blob",
 constexpr size_t kUrlBytesMax = 2048;
 
 struct SourceUrl {
-  std::string plain;  // of its query only what names a snapshot or version
+  std::string plain;  // the URL with only its snapshot or version parameter
   Target target;
   gateway::Parameters query;
 };
@@ -99,8 +99,8 @@ Result<SourceUrl> parse_source(const Call& call) {
   return source;
 }
 
-// A signature in the URL counts; without one the caller itself, if it signed with the key of the
-// same account.
+// The identity that reads the source: the SAS in its URL, else the caller if it used no SAS and the
+// account is the same, else anonymous.
 Result<Identity> reader_of(const Call& call, const SourceUrl& source) {
   if (has_sas(source.query)) {
     return call.service.authenticator.identify_url(call.head, source.target, source.query);
@@ -112,8 +112,7 @@ Result<Identity> reader_of(const Call& call, const SourceUrl& source) {
   return reader;
 }
 
-// Where the copy may not read, the source cannot be verified: Azure says so with the status of the
-// read.
+// Azure reports an unreadable source as CannotVerifyCopySource, with the failed read's status.
 Error as_source_error(Error error) {
   if (error.code == Code::kNotModified || error.reason == code::kConditionNotMet) {
     return refuse(code::kSourceConditionNotMet);
@@ -185,7 +184,7 @@ object::GetRequest Source::read(std::optional<object::ByteRange> range) const {
   get.bucket = bucket;
   get.key = info.key;
   get.version_id = info.version_id;
-  // The bytes are those of the version that was found, whatever happens to the name.
+  // Never read data of another version, even if the blob is overwritten meanwhile.
   get.conditions.if_generation = info.generation;
   get.conditions.if_metageneration = info.metageneration;
   get.range = range;

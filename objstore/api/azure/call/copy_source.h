@@ -24,7 +24,7 @@ struct Source {
   [[nodiscard]] object::GetRequest read(std::optional<object::ByteRange> range = {}) const;
 };
 
-// "BUCKET/KEY" of x-ms-copy-source, as policies have it; empty if it names none.
+// x-ms-copy-source as "BUCKET/KEY", the form that policies use; empty if it names no blob.
 [[nodiscard]] std::string name_of_source(const Call& call);
 
 // The blob of x-ms-copy-source, if the caller may read it and the conditions on it hold.
@@ -33,7 +33,7 @@ enum class Archived : uint8_t { kRefused, kFound };
 [[nodiscard]] async::Task<Result<Source>> find_source(const Call& call,
                                                       Archived archived = Archived::kRefused);
 
-// The blob of x-ms-copy-source, opened where x-ms-source-range says.
+// The source blob, opened for the range in x-ms-source-range.
 struct SourceBytes {
   object::OpenObject open;
   ExpectedBody stated;  // from the request; TransferBody verifies it

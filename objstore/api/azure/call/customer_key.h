@@ -8,7 +8,7 @@
 
 namespace strata::azure {
 
-// The key that came with the request; nullopt: none. InvalidHeaderValue.
+// The request's key, or nullopt. Fails with InvalidHeaderValue.
 [[nodiscard]] Result<std::optional<encryption::CustomerKey>> customer_key_of(const Call& call);
 
 // The base64 SHA-256 of the version's customer key; empty if the writer supplied no hash; nullopt

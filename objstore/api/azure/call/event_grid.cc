@@ -31,7 +31,7 @@ constexpr auto kGridTypes = std::to_array<GridType>({
      {EventKind::kDelete, EventKind::kDeleteMarker, EventKind::kExpire, EventKind::kExpireMarker}},
 });
 
-// The same for a repetition of the event.
+// The event's id, which stays the same on redelivery.
 std::string grid_id(const object::Event& event, const object::Subscription& subscription) {
   const std::string named =
       fmt::format("{}/{}/{}/{}/{}", event.bucket, event.sequencer, static_cast<int>(event.kind),
@@ -41,7 +41,7 @@ std::string grid_id(const object::Event& event, const object::Subscription& subs
                      hex.substr(16, 4), hex.substr(20, 12));
 }
 
-// The operation of Azure's that makes such a change, whichever API made this one.
+// The Azure operation equivalent to the change, whichever API made it.
 std::string_view grid_api(const object::Event& event) {
   if (event.kind == EventKind::kComplete) return "PutBlockList";
   if (event.kind == EventKind::kCopy) return "CopyBlob";

@@ -11,8 +11,8 @@
 
 namespace strata::azure {
 
-// types: "BlobCreated", also after "Microsoft.Storage."; none: BlobCreated and BlobDeleted.
-// kInvalidArgument names the types that exist.
+// Parses type names such as "BlobCreated", with or without the prefix "Microsoft.Storage.". An
+// empty list means BlobCreated and BlobDeleted. The kInvalidArgument error lists the valid types.
 [[nodiscard]] Result<object::EventKinds> event_grid_kinds(std::span<const std::string> types);
 
 // An event of the kind kTest becomes the SubscriptionValidationEvent.

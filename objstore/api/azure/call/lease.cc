@@ -16,7 +16,7 @@ using std::chrono::seconds;
 constexpr int32_t kSecondsMin = 15;
 constexpr int32_t kSecondsMax = 60;
 
-// Whether the text has the shape, in which '#' is a hex digit; those are then in `digits`.
+// Matches `text` against `shape`, in which '#' is a hex digit, and collects the digits.
 bool has_shape(std::string_view text, std::string_view shape, std::string& digits) {
   digits.clear();
   if (text.size() != shape.size()) return false;
@@ -33,8 +33,7 @@ bool has_shape(std::string_view text, std::string_view shape, std::string& digit
   return true;
 }
 
-// A GUID in any of .NET's forms, as Azure writes it: 8-4-4-4-12 digits in lower case. Empty for
-// what is none.
+// Normalizes a GUID in any .NET format to Azure's lower-case 8-4-4-4-12. Empty if it is invalid.
 std::string guid_of(std::string_view id) {
   constexpr std::string_view kShapes[] = {
       "########-####-####-####-############", "################################",
@@ -96,7 +95,7 @@ Result<LeaseOutcome> break_lease(const LeaseRequest& request, io::WallTime now, 
     if (request.break_seconds) end = std::min(end, now + seconds(*request.break_seconds));
   }
   lease.breaks = end;
-  // Clients ask until they are told 0, and then expect the lease to end in a moment.
+  // Clients poll until this is 0, and then expect the lease to end promptly.
   const auto left = std::chrono::round<seconds>(end - now).count();
   return LeaseOutcome{202, left};
 }

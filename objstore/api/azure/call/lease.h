@@ -14,7 +14,7 @@
 namespace strata::azure {
 
 struct Lease {
-  std::string id;                        // empty: there is none
+  std::string id;                        // empty: no lease
   int32_t duration_seconds = -1;         // -1: until it is released
   io::WallTime expires{};                // only for a finite lease
   std::optional<io::WallTime> breaks{};  // when a break takes effect
@@ -23,7 +23,7 @@ struct Lease {
 enum class LeaseState : uint8_t { kAvailable, kLeased, kExpired, kBreaking, kBroken };
 [[nodiscard]] LeaseState state_of(const Lease& lease, io::WallTime now) noexcept;
 [[nodiscard]] std::string_view lease_state_name(LeaseState state) noexcept;
-// Whether changes need its id.
+// Whether writes must present the lease id in this state.
 [[nodiscard]] bool is_locked(LeaseState state) noexcept;
 
 // The parameters of an x-ms-lease-action.

@@ -23,7 +23,7 @@ enum class Level : uint8_t { kService, kContainer, kBlob };
 enum class Trait : uint8_t {
   kNone = 0,
   kCreatesContainer = 1,  // its container does not exist yet
-  kAuthorizesItself = 2,  // like kOfVersion, but authorized by the contents of its body or query
+  kAuthorizesItself = 2,  // like kOfVersion, but the handler authorizes by body or query
   kAnyLevel = 3,          // the same for an account, a container and a blob
   kOfVersion = 4,         // acts on the version or snapshot in the query, which others ignore
 };

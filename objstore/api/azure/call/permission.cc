@@ -28,8 +28,8 @@ char type_of(Level level) noexcept {
   return 'o';
 }
 
-// Of operations on a container, its own signature allows only these: listing, finding by tags, and
-// looking at the root directory.
+// The only container operations that a container SAS allows: listing, finding by tags, and reading
+// the root directory's properties.
 bool is_about_contents(const OperationInfo& operation) noexcept {
   return operation.sas_permissions == "l" || operation.sas_permissions == "f" ||
          operation.selector == "?action";
@@ -66,7 +66,7 @@ Status check_resource(const Call& call, const SasToken& sas) {
   return {};
 }
 
-// Only what the operation goes by: a parameter that it ignores must not satisfy a policy.
+// Adds only parameters that the operation applies: an ignored one must not satisfy a policy.
 void add_listing_terms(const Call& call, api::ConditionValues& terms) {
   const gateway::Parameters& query = call.query;
   if (call.operation.name == "List Blobs") {
@@ -86,7 +86,7 @@ void add_blob_terms(const Call& call, api::ConditionValues& terms) {
   const http::Headers& headers = call.headers();
   const OperationInfo& row = call.operation;
   if (!headers.get("if-match").empty()) terms.add("if-match", headers.find("if-match"));
-  // S3 takes no other value with a write, and no other keeps a blob from being replaced.
+  // On a write, "*" is the only value that S3 accepts and the only one that prevents an overwrite.
   const std::string_view none_match = headers.get("if-none-match");
   if (row.reads() || none_match == "*") terms.add("if-none-match", headers.find("if-none-match"));
   if (Result<object::Tags> tags = parse_tags_header(headers); tags.ok())
@@ -116,7 +116,7 @@ void add_blob_terms(const Call& call, api::ConditionValues& terms) {
   }
 }
 
-// A SAS does not say when it was made: its start is often set back.
+// A SAS has no signing time, and its start time is often backdated.
 io::WallTime time_of_sas(const Call& call) {
   return io::signer_now(call.service.clock, {}, call.query.get("sig"));
 }
@@ -136,7 +136,7 @@ api::ConditionValues terms_of(const Call& call) {
 Error denied(const access::Caller& caller, const bucket_config::BucketRules& rules,
              std::string_view /*action*/) {
   if (!caller.is_anonymous()) return refuse(code::kAuthorizationFailure);
-  // As on Azure, callers who may not know that it exists are told that it does not.
+  // As on Azure, the error does not reveal whether the resource exists.
   return refuse(rules.access->is_plain() ? code::kNoAuthentication : "ResourceNotFound");
 }
 

@@ -20,7 +20,7 @@ namespace strata::azure {
 [[nodiscard]] Result<std::optional<object::Restore>> restore_of_copy(
     const Call& call, std::string_view bucket, const object::ObjectInfo& source);
 
-// While a block blob is rehydrated: its tier, archive status and priority.
+// Adds the tier, archive status and priority of a block blob that is being rehydrated.
 void add_rehydration_headers(const object::ObjectInfo& info, const BlobState& state,
                              io::WallTime now, http::Headers& headers);
 // Writes a listing's AccessTier, followed by archive status and priority.

@@ -26,7 +26,7 @@ class Packer final : public async::ByteSource {
   async::Task<Result<Bytes>> next() override {
     if (ended_) co_return Bytes();
     if (left_of_segment_ == 0) {
-      // The last checksums go out only if the content ended well.
+      // Send the final checksums only if the content stream ended without an error.
       if (segment_ == segments_ && piece_.empty()) {
         CO_TRY_ASSIGN(piece_, co_await content_->next());
       }
@@ -66,7 +66,7 @@ class Packer final : public async::ByteSource {
     frame_.append(raw.rbegin(), raw.rend());
   }
 
-  // What stands before, between or after the segments' contents.
+  // The framing bytes before, between or after the segments' data.
   Bytes next_frame() {
     frame_.clear();
     if (segment_ == 0) {

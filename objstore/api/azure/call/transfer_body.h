@@ -17,13 +17,13 @@
 namespace strata::azure {
 
 inline constexpr std::string_view kStructuredForm = "XSM/1.0; properties=crc64";
-// Whether x-ms-structured-body is there. InvalidHeaderValue for another form.
+// Whether the request has x-ms-structured-body. InvalidHeaderValue for an unknown format.
 [[nodiscard]] Result<bool> is_structured(const http::Headers& headers);
 
 // The checksums and length that a request declares for its body.
 struct ExpectedBody {
   std::string md5;    // raw; empty: not stated
-  std::string crc64;  // raw, as our hashers have it
+  std::string crc64;  // raw, in digest::Hasher's byte order
   bool structured = false;
   std::optional<uint64_t> bytes;  // of the content, if known
 };

@@ -42,7 +42,7 @@ Result<std::vector<StoredPolicy>> parse_policies(const std::string& text) {
   return policies;
 }
 
-// As Azure returns it, however it was written: in UTC, with seven digits of a fraction.
+// Normalizes a time as Azure returns it: UTC with seven fractional digits.
 std::string policy_time(std::string_view written) {
   constexpr size_t kDigits = 7;
   const std::string text = codec::format_iso8601(parse_sas_time(written).value_or(io::WallTime()));
@@ -52,7 +52,7 @@ std::string policy_time(std::string_view written) {
   return text.substr(0, text.find('.') + 1) + fraction + "Z";
 }
 
-// As with a bucket's policy on S3: no policy hands this to another account.
+// As with an S3 bucket policy, access to the ACL cannot be granted to another account.
 Status check_own_account(const Call& call) {
   if (call.identity.caller.account == call.rules.owner) return {};
   return refuse(code::kAuthorizationFailure);

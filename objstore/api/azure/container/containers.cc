@@ -38,7 +38,8 @@ Status check_lease_of(const Call& call, const ContainerState& state) {
                      LeaseOf::kContainer);
 }
 
-// Where there never were versions, deleting a blob deletes it for good.
+// Authorizes permanently deleting each version. If the bucket was never versioned, s3:DeleteObject
+// is enough.
 Status require_removal(const Call& call, const object::ListVersionsPage& page) {
   const api::Requester requester = requester_of(call);
   for (const object::ListedVersion& version : page.versions) {
@@ -50,7 +51,7 @@ Status require_removal(const Call& call, const object::ListVersionsPage& page) {
   return {};
 }
 
-// Before the first is deleted, so that a refusal leaves the container whole.
+// Authorizes all deletions up front, so that a denial leaves the container intact.
 async::Task<Status> require_removal_of_all(const Call& call) {
   if (api::owns(requester_of(call), call.rules)) co_return Status();
   object::ListVersionsRequest list;
@@ -65,7 +66,7 @@ async::Task<Status> require_removal_of_all(const Call& call) {
   }
 }
 
-// One version after the other: a container is deleted with all that is in it.
+// Deletes the versions one by one, because Delete Container also deletes the contents.
 async::Task<Status> delete_versions(const Call& call) {
   for (;;) {
     object::ListVersionsRequest list;
@@ -95,7 +96,7 @@ async::Task<Status> delete_versions(const Call& call) {
 
 using ContainerEdit = std::function<Status(ContainerState& state)>;
 
-// The container with the state as it is then.
+// Edits the container's state and returns the new state.
 async::Task<Result<ContainerState>> change_container(const Call& call, ContainerEdit change) {
   ContainerState changed;
   object::BucketEdit edit = [&](const object::BucketInfo&,
@@ -141,7 +142,7 @@ ResponseTask delete_container(const Call& call) {
     CO_TRY(co_await delete_versions(call));
     const Status deleted = co_await call.service.store.delete_bucket(call.bucket.name);
     if (deleted.ok()) co_return empty_response(202);
-    // Somebody wrote something meanwhile.
+    // Retry only if a concurrent write made the bucket non-empty again.
     if (deleted.error().reason != object::reason::kBucketNotEmpty) co_return deleted.error();
   }
 }

@@ -40,7 +40,7 @@ struct Search {
     xml.open("Blob");
     write_name(xml, listed.key);
     xml.element("ContainerName", container_of_bucket(rules.name)).open("Tags");
-    // Only the tags that the expression names are told.
+    // Return only the tags that the expression names.
     object::Tags named = record.extras.tags;
     std::erase_if(
         named, [this](const auto& tag) { return std::ranges::count(query.names, tag.first) == 0; });

@@ -116,7 +116,7 @@ async::Task<Status> Listing::add_deleted(const std::string& after, size_t most) 
   std::vector<Entry> found;
   for (object::ObjectInfo& info : page.versions) {
     if (found.empty() || found.back().name != info.key) found.push_back({info.key});
-    // Of a name that was deleted several times the last one is shown: it is what comes back.
+    // If a name was deleted several times, list only the latest: Undelete restores that one.
     if (found.back().deleted.empty()) found.back().deleted.push_back(std::move(info));
   }
   for (const std::string& common : page.common_prefixes) found.push_back({common, true});
@@ -158,11 +158,11 @@ void Listing::merge(std::vector<Entry> others, const std::string& others_next) {
     if (!other.versions.empty()) position->versions = std::move(other.versions);
     if (!other.deleted.empty()) position->deleted = std::move(other.deleted);
   }
-  // A page ends where the first of its lists does.
+  // The page ends at the earliest marker of the merged listings.
   if (!others_next.empty() && (next.empty() || others_next < next)) next = others_next;
 }
 
-// What lies after the end of the page belongs to the next one.
+// Drops the entries past the end of the page; the next page lists them.
 void cut(Listing& listing, size_t most) {
   if (!listing.next.empty()) {
     std::erase_if(listing.entries,

@@ -16,7 +16,7 @@ inline constexpr size_t kEntriesMax = 5000;
 // Parses "maxresults", capped at kEntriesMax. 0 fails with OutOfRangeQueryParameterValue.
 [[nodiscard]] Result<size_t> parse_max_results(const gateway::Parameters& query);
 
-// InvalidQueryParameterValue if "include" names something else than these.
+// InvalidQueryParameterValue if "include" has a value that is not in the given list.
 [[nodiscard]] Status check_includes(const gateway::Parameters& query,
                                     std::initializer_list<std::string_view> known);
 // Whether the "include" parameter lists `what`.
@@ -28,11 +28,11 @@ void write_metadata(codec::XmlWriter& xml, const Metadata& metadata);
 // The properties of a lease, as elements.
 void write_lease(codec::XmlWriter& xml, const Lease& lease, io::WallTime now);
 
-// One blob of a list. snapshot: its time, or empty.
+// One blob in a listing. snapshot: the snapshot's timestamp, or empty.
 struct ListedBlob {
   const object::ObjectInfo& info;
   std::string_view snapshot{};
-  std::optional<bool> current{};  // where versions are listed
+  std::optional<bool> current{};  // set only in version listings
   std::optional<object::SoftDeletion> deleted{};
 };
 [[nodiscard]] Status write_blob(const Call& call, const ListedBlob& blob, codec::XmlWriter& xml);

@@ -20,7 +20,7 @@ Json policy_in(const object::BucketSettings& settings) {
   Json policy = text == nullptr ? Json() : codec::json_or_null(*text, codec::kOwnJson);
   if (!policy.is_object()) policy = {{"Version", "2012-10-17"}};
   if (!policy.contains("Statement")) policy["Statement"] = Json::array();
-  // One statement may stand without its list.
+  // "Statement" may be a single object instead of an array.
   if (policy["Statement"].is_object()) policy["Statement"] = Json::array({policy["Statement"]});
   return policy;
 }

@@ -13,7 +13,7 @@ namespace strata::azure {
 
 struct PublicStatement {
   std::string_view sid;
-  std::string_view actions;  // parted by spaces
+  std::string_view actions;  // space-separated
 };
 
 // Replaces the policy's `known` statements with the `wanted` ones; other statements stay. Returns

@@ -15,7 +15,7 @@ namespace strata::azure {
 
 struct StaticWebsite {
   bool enabled = false;
-  std::string index;  // the document of a folder
+  std::string index;  // the page served for a folder
   std::string error;  // the page served for a missing blob
 };
 

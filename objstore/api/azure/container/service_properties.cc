@@ -1,4 +1,4 @@
-// Get and Set Blob Service Properties. What they say takes effect on every container.
+// Get and Set Blob Service Properties. The properties apply to every container.
 #include <utility>
 
 #include "objstore/api/azure/call/operations.h"
@@ -41,7 +41,7 @@ std::optional<std::string> website_document(const StaticWebsite& website) {
   return bucket_config::render_website(configuration);
 }
 
-// The container $web is a bucket with a website: the port for websites serves it.
+// Configures the bucket of the $web container as a website, which the website port serves.
 async::Task<Status> serve_website(const Call& call, const StaticWebsite& website) {
   const std::string name = bucket_of_container(kWebContainer);
   std::optional<std::string> document = website_document(website);
@@ -92,7 +92,7 @@ Status require_changes(const Call& call, const Buckets& all, const ServiceDocume
   return {};
 }
 
-// What the request leaves out stays as it is, also where another API has set it for one bucket.
+// Omitted properties are unchanged, including values that another API set on individual buckets.
 async::Task<Status> try_set_properties(const Call& call, const std::string& text) {
   const std::string name = kServiceRecord;
   CO_TRY_ASSIGN(std::optional<std::string> note, co_await call.service.store.metadata_record(name));

@@ -21,13 +21,13 @@ struct Path {
   BlobState state;
 };
 
-// PathNotFound.
+// Looks up a file or directory. Fails with PathNotFound.
 [[nodiscard]] async::Task<Result<Path>> find_path(const Call& call, std::string path);
 
 // Whether there is something below the directory.
 [[nodiscard]] async::Task<Result<bool>> has_children(const Call& call, std::string path);
 
-// The conditions of a change, before anything below a directory is touched.
+// Checks a write's preconditions on the path. Call it before changing a directory's contents.
 [[nodiscard]] Status check_path(BlobConditions conditions, const Path& path, io::WallTime now);
 // Authorizes a recursive operation. It needs permission to list; a SAS for one file is not enough.
 [[nodiscard]] Status require_below(const Call& call, const Identity& who, const std::string& path);

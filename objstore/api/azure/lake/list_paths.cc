@@ -1,4 +1,4 @@
-// Path List: what is in a directory, or in all below it.
+// Path List: lists a directory, optionally recursively.
 #include <algorithm>
 #include <utility>
 

@@ -12,14 +12,14 @@
 
 namespace strata::azure {
 
-// x-ms-permissions without the bits of x-ms-umask; nullopt: the usual ones. InvalidHeaderValue.
+// x-ms-permissions masked by x-ms-umask; nullopt for the default. Fails with InvalidHeaderValue.
 [[nodiscard]] Result<std::optional<uint16_t>> mode_of_new(const http::Headers& headers,
                                                           bool directory);
 
 // "rwxr-x---"
 [[nodiscard]] std::string mode_text(const BlobState& state, bool directory);
 
-// Owner, group, permissions and their ACL: everybody here is the account.
+// Adds the owner, group, permissions and ACL headers. Owner and group are always "$superuser".
 void add_access_headers(const BlobState& state, bool directory, http::Headers& headers);
 
 }  // namespace strata::azure

@@ -54,7 +54,7 @@ ResponseTask create_path(const Call& call) {
   BlobState requested;
   http::Headers content;
   for (const auto& [name, value] : call.headers().all()) {
-    // Here the headers of the content are called x-ms-content-type and so on.
+    // The Data Lake API names the content headers x-ms-content-type and so on.
     if (name.starts_with("x-ms-content-")) content.add("x-ms-blob-" + name.substr(5), value);
     if (name == "x-ms-cache-control") content.add("x-ms-blob-cache-control", value);
   }
@@ -65,7 +65,7 @@ ResponseTask create_path(const Call& call) {
   StateEdit edit = [directory, mode](const object::ObjectInfo* before, BlobState& state) -> Status {
     if (before != nullptr) {
       TRY_ASSIGN(const BlobState older, state_of(*before));
-      // A directory that is there is as good as a new one; nothing else takes its place.
+      // An existing directory may be created again, but a path cannot change its kind.
       if (older.directory != directory) return refuse(code::kPathExists);
     }
     state.directory = directory;

@@ -30,8 +30,8 @@ Result<std::string> source_path(const Call& call) {
   return clean_path(std::string_view(path).substr(slash));
 }
 
-// A signature for the new name says nothing of the old one. The source's own signature, or else the
-// request's, must allow to move or delete it.
+// A SAS for the destination does not cover the source. The source's own SAS, or else the request's,
+// must allow moving or deleting it.
 Result<Identity> mover_of(const Call& call, const std::string& from) {
   static constexpr OperationInfo kMoveAway = {
       .name = "Path Create", .method = "PUT", .action = "s3:DeleteObject", .sas_permissions = "md"};
@@ -49,7 +49,7 @@ Result<Identity> mover_of(const Call& call, const std::string& from) {
   return mover;
 }
 
-// seen: the version that the conditions on the source were asked of; null: whichever is there.
+// seen: the version on which the source conditions were evaluated; null: the current one.
 async::Task<Result<object::ObjectInfo>> move_blob(const Call& call, std::string from,
                                                   std::string to, object::Conditions conditions,
                                                   const object::ObjectInfo* seen = nullptr) {
@@ -74,7 +74,7 @@ async::Task<Result<object::ObjectInfo>> move_blob(const Call& call, std::string 
   copy.key = std::move(to);
   copy.conditions = std::move(conditions);
   copy.attributes = info.attributes;
-  copy.from_archive = true;  // and there it stays
+  copy.from_archive = true;  // an archived blob stays archived
   copy.extras.restore = info.extras.restore;
   const api::Requester requester = requester_of(call);
   copy.may_copy_tags = co_await api::may_copy_tags(requester, call.rules, copy, call.rules);
@@ -109,7 +109,7 @@ async::Task<Status> move_below(const Call& call, const std::string& from, const 
   }
 }
 
-// The x-ms-source- conditions, and the source's lease.
+// Finds the source and checks its lease and the x-ms-source-* conditions.
 async::Task<Result<Path>> find_moved(const Call& call, const std::string& from) {
   const object::VersionName name{call.bucket.name, from, {}};
   CO_TRY(co_await require(call, "s3:DeleteObject", name));

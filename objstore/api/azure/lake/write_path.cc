@@ -15,7 +15,7 @@ namespace strata::azure {
 
 namespace {
 
-// A piece is called by its position, so that names sort as pieces do.
+// A staged block is named by its file offset, so that names sort in file order.
 std::string piece_name(uint64_t position) {
   std::byte name[sizeof(uint64_t)];
   store_big(name, position);
@@ -47,7 +47,7 @@ ResponseTask append_piece(const Call& call) {
   co_return std::move(response);
 }
 
-// The pieces that make the file that long, if they leave no gap.
+// The staged blocks that extend the file to exactly `position`. Fails if they leave a gap.
 Result<std::vector<object::BlockChoice>> pieces_until(const object::BlockLists& lists,
                                                       uint64_t position) {
   uint64_t at = lists.object->size_bytes;

@@ -39,7 +39,8 @@ bool signed_request(const SharedKeyClaim& claim, const std::vector<std::string>&
     if (signed_by(keys, text, claim.signature)) return true;
   }
   if (target.account != kDevelopmentAccount) return false;
-  // Go's older libraries, Terraform's too, take its name for a part of the path and leave it out.
+  // Older Go libraries, including Terraform's, treat the development account's name as part of the
+  // path, and sign without an account.
   Target unnamed = target;
   unnamed.account.clear();
   return signed_by(keys, shared_key_string_to_sign(head, unnamed, query, claim.lite),
@@ -81,7 +82,7 @@ std::optional<Authenticator::Account> Authenticator::find_account(
       owner != nullptr && owner->session_token.empty()) {
     account.caller = owner->caller;
     account.keys.push_back(owner->secret);
-    // Some give the secret itself as the key.
+    // Some clients use the secret itself as the account key.
     if (auto raw = codec::from_base64(owner->secret)) account.keys.push_back(std::move(*raw));
     return account;
   }
@@ -134,7 +135,7 @@ Result<Identity> Authenticator::identify_url(const http::RequestHead& head, cons
     for (std::string& key : keys) key = delegation_key(key, query);
   }
   std::string signature(query.get("sig"));
-  std::replace(signature.begin(), signature.end(), ' ', '+');  // not escaped, as some send it
+  std::replace(signature.begin(), signature.end(), ' ', '+');  // some clients do not escape '+'
   const std::optional<std::string> raw = codec::from_base64(signature);
   if (!raw || !signed_by(keys, sas_string_to_sign(sas, target, query), *raw)) {
     return refuse(code::kAuthenticationFailed, "Signature did not match.");

@@ -1,9 +1,9 @@
 // Authenticates Azure requests by account key, shared access signature (SAS) or bearer token. A
 // request with none of them is anonymous.
 //
-// An account of Azure is an access key of this server: its name is the access key, its key the
-// secret in base64. The account that every SDK knows, with the key that is printed in Azure's
-// documentation, stands for the owner where clients of this machine are trusted.
+// An Azure account maps to an access key of this server: the account name is the access key, and
+// the account key is the secret in base64. If local clients are trusted, the development account
+// (whose key is published in Azure's documentation and SDKs) acts as the owner.
 //
 // Thread rule: any thread.
 #pragma once
@@ -55,7 +55,7 @@ class Authenticator {
   // Authenticates by the SAS in `query` alone, which may come from the URL of a source.
   [[nodiscard]] Result<Identity> identify_url(const http::RequestHead& head, const Target& target,
                                               const gateway::Parameters& query) const;
-  // Why the development account does not count for this client; empty for other accounts.
+  // Why this client may not use the development account; empty for other accounts.
   [[nodiscard]] std::string why_unknown(const std::string& name,
                                         const http::RequestHead& head) const;
 
@@ -64,7 +64,7 @@ class Authenticator {
     access::Caller caller;
     std::vector<std::string> keys;  // raw
   };
-  // nullopt: there is none of that name for that client.
+  // nullopt if the account does not exist or this client may not use it.
   [[nodiscard]] std::optional<Account> find_account(const std::string& name,
                                                     const http::RequestHead& head) const;
 

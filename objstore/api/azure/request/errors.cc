@@ -226,7 +226,7 @@ Code code_of_status(int status) {
   }
 }
 
-// A source that cannot be verified has the status of its read.
+// CannotVerifyCopySource takes the status of the failed source read.
 int status_of(const CodeOfAzure& row, const Error& error) {
   if (row.name != code::kCannotVerifySource) return row.status;
   for (const CodeRow& other : kOthers) {
@@ -235,7 +235,7 @@ int status_of(const CodeOfAzure& row, const Error& error) {
   return row.status;
 }
 
-// An Error carries such an element as a last line "ELEMENT:text" of its message.
+// Detail elements. An Error carries one as the last line of its message: "ELEMENT:text".
 constexpr std::string_view kElements[] = {"HeaderName", "QueryParameterName",
                                           "AuthenticationErrorDetail"};
 
@@ -248,7 +248,7 @@ std::string whole_message(std::string_view message, std::string_view request_id,
 }  // namespace
 
 ApiError to_api_error(const Error& error) {
-  // "Not modified" is one status, whatever the rule was.
+  // kNotModified is always a 304, whatever its reason.
   if (error.code == Code::kNotModified) {
     return {304, code::kConditionNotMet, std::string(kCondition)};
   }

@@ -97,11 +97,11 @@ using gateway::ApiError;
 [[nodiscard]] std::string json_error(const ApiError& error, std::string_view request_id,
                                      std::string_view time);
 
-// An error with Azure's code and the sentence that Azure has for it.
+// An error with this Azure code and Azure's standard message.
 [[nodiscard]] Error refuse(std::string_view azure_code);
 [[nodiscard]] Error refuse(std::string_view azure_code, std::string message);
-// The same with an element beside the message, as Azure has them: "HeaderName",
-// "QueryParameterName", "AuthenticationErrorDetail".
+// The same with one of Azure's detail elements: "HeaderName", "QueryParameterName" or
+// "AuthenticationErrorDetail".
 [[nodiscard]] Error refuse_with(std::string_view azure_code, std::string_view element,
                                 std::string_view text);
 [[nodiscard]] Error bad_header(std::string_view name);

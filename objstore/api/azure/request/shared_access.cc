@@ -48,7 +48,7 @@ class Lines {
     for (const std::string_view name : names) text(query_.get(name));
     return *this;
   }
-  // Without the line feed after the last.
+  // Returns the lines without the final line feed.
   [[nodiscard]] std::string finish() && {
     out_.pop_back();
     return std::move(out_);
@@ -60,7 +60,7 @@ class Lines {
   std::string out_;
 };
 
-// What the grant is about: of a directory the path up to its depth.
+// The canonicalized resource that the SAS covers. For a directory SAS, the path up to its depth.
 std::string canonical_name(const SasToken& sas, const Target& target,
                            const gateway::Parameters& query) {
   std::string name = "/blob/" + target.account + "/" + target.container;
@@ -104,7 +104,7 @@ bool has_sas(const gateway::Parameters& query) noexcept {
 }
 
 std::optional<io::WallTime> parse_sas_time(std::string_view text) {
-  // A day, an hour or a minute is filled up to a second; without a zone it is UTC.
+  // Pad a truncated timestamp to whole seconds. Without a zone it is UTC.
   constexpr std::string_view kFilling = "0000-00-00T00:00:00";
   constexpr size_t kDay = 10;
   if (text.size() < kDay) return std::nullopt;
@@ -140,7 +140,7 @@ Result<SasToken> parse_sas(const gateway::Parameters& query) {
     if (!sas.expiry) return malformed("se");
   }
   if (sas.identifier.empty() && !sas.expiry) return malformed("se");
-  // Only a service's signature covers the name of a stored policy.
+  // Only a service SAS signs the stored policy's identifier.
   if (!sas.identifier.empty() && sas.kind != SasToken::Kind::kService) return malformed("si");
   if (sas.kind == SasToken::Kind::kDelegation) TRY(limit_to_key(query, sas));
   for (const std::string name : {"ses", "suoid", "sduoid", "skdutid", "srh", "srq"}) {

@@ -20,7 +20,7 @@ namespace strata::azure {
 struct SasToken {
   enum class Kind : uint8_t { kAccount, kService, kDelegation };
   Kind kind = Kind::kAccount;
-  std::string permissions;  // sas_permissions: r w d l a c t x ...
+  std::string permissions;  // letters: r w d l a c t x ...
   std::string types;        // account SAS: s (service), c (container), o (object)
   std::string resource;     // other kinds: b, bs, bv, c, d
   std::string identifier;   // names a stored access policy, which supplies the rest
@@ -32,7 +32,7 @@ struct SasToken {
   std::vector<std::pair<std::string, std::string>> headers;
 };
 
-// Whether the URL has one.
+// Whether the query carries a SAS.
 [[nodiscard]] bool has_sas(const gateway::Parameters& query) noexcept;
 // Does not verify the signature. AuthenticationFailed if the SAS is malformed, FeatureNotSupported
 // for a restriction that this server cannot enforce.

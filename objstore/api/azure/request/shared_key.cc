@@ -20,8 +20,7 @@ void join(std::map<std::string, std::string>& into, std::string name, std::strin
   if (!is_new) entry->second.append(",").append(value);
 }
 
-// Azure sorts names as .NET does: signs before digits before letters, and hyphens count only where
-// all else is equal.
+// Azure sorts names as .NET does: punctuation, then digits, then letters. Hyphens only break ties.
 std::pair<std::string, std::string> azure_sort_key(std::string_view name) {
   constexpr std::string_view kSignOrder = "!#$%&*.^_`|~+";
   std::pair<std::string, std::string> sort_key;

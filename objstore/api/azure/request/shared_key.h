@@ -13,19 +13,19 @@
 
 namespace strata::azure {
 
-// An Authorization header of these schemes, taken apart.
+// A parsed SharedKey or SharedKeyLite Authorization header.
 struct SharedKeyClaim {
   bool lite = false;
   std::string account;
   std::string signature;  // raw
 };
-// nullopt for another scheme, and for one of these that is malformed.
+// nullopt if the header is malformed or uses another scheme.
 [[nodiscard]] std::optional<SharedKeyClaim> parse_shared_key(std::string_view authorization);
 
 // The order of the x-ms- headers. Current SDKs sort them as Azure does, other clients bytewise.
 enum class HeaderOrder : uint8_t { kBytewise, kAzureCollation };
 
-// Without the account where the target names none.
+// Omits the account if target.account is empty.
 [[nodiscard]] std::string shared_key_string_to_sign(const http::RequestHead& head,
                                                     const Target& target,
                                                     const gateway::Parameters& query, bool lite,

@@ -14,7 +14,7 @@ namespace {
 using Kind = TagExpression::Kind;
 
 constexpr size_t kComparisonsMax = 1024;
-constexpr size_t kParenthesesMax = 32;  // within each other
+constexpr size_t kParenthesesMax = 32;  // nesting depth
 constexpr size_t kSearchedTagsMax = 10;
 constexpr size_t kTagNameMax = 128;
 constexpr size_t kTagValueMax = 256;
@@ -46,7 +46,7 @@ class TagParser {
   }
 
  private:
-  // The ends of a tag's range that a search has named.
+  // Which bounds a search has already set on a tag.
   struct Ends {
     bool lower = false;
     bool upper = false;
@@ -182,7 +182,7 @@ class TagParser {
   const bool search_;
   size_t comparisons_ = 0;
   TagQuery query_;
-  Ends ends_[kSearchedTagsMax];  // as query_.names
+  Ends ends_[kSearchedTagsMax];  // parallel to query_.names
 };
 
 bool expression_holds(const TagExpression& expression, const object::Tags& tags) {

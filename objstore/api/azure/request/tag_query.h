@@ -31,18 +31,18 @@ struct TagExpression {
 };
 
 struct TagQuery {
-  std::string container;           // of a search: only there; empty: everywhere
-  std::vector<std::string> names;  // of a search: the tags that it compares, each once
+  std::string container;           // the container to search; empty: all
+  std::vector<std::string> names;  // the distinct tag names that a search compares
   TagExpression expression;
 
   // As in SQL, every comparison with a missing tag is false.
   [[nodiscard]] bool holds(const object::Tags& tags) const;
 };
 
-// Of x-ms-if-tags or its twin for a source. InvalidHeaderValue.
+// Parses x-ms-if-tags or its copy source variant. Fails with InvalidHeaderValue.
 [[nodiscard]] Result<TagQuery> parse_tag_condition(std::string_view text, std::string_view header);
-// Of Find Blobs by Tags, which has @container and the limits of tags, but neither OR nor <>.
-// InvalidQueryParameterValue.
+// Parses a Find Blobs by Tags expression, which allows @container, is subject to the tag limits,
+// and allows neither OR nor <>. Fails with InvalidQueryParameterValue.
 [[nodiscard]] Result<TagQuery> parse_tag_search(std::string_view text);
 
 // InvalidTag for a character that Azure's tags cannot have. The store checks count and lengths.

@@ -46,7 +46,7 @@ void take_account(std::string name, Target& target) {
   target.account = std::move(name);
 }
 
-// Whether a parameter may not come twice.
+// Whether repeating the parameter is an error.
 bool is_single_valued(std::string_view name) {
   return gateway::is_among(
       name,

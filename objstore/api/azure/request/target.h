@@ -14,27 +14,27 @@ namespace strata::azure {
 
 struct Target {
   std::string account;
-  bool in_host = false;    // the account; else it is in the path
-  bool secondary = false;  // the account's copy in another region, to read from
+  bool in_host = false;    // the account is in the host name, not in the path
+  bool secondary = false;  // addresses the account's read-only secondary region
   bool data_lake = false;  // the host is that of the Data Lake API
   std::string container;   // empty: the account itself
   std::string blob;        // empty: the container itself; its slashes are part of the name
 };
 
-// InvalidUri for a bad escape or a name that is no UTF-8.
+// InvalidUri for a bad escape or a name that is not UTF-8.
 [[nodiscard]] Result<Target> parse_target(std::string_view host, std::string_view raw_path);
 
 // Converts parameter names to lower case, because Azure ignores their case.
 [[nodiscard]] Result<gateway::Parameters> parse_query(std::string_view raw_query);
 
-// A path of the Data Lake API: without slashes at its ends; empty: the root.
+// Strips leading and trailing slashes from a Data Lake path. The root is empty.
 [[nodiscard]] std::string clean_path(std::string_view path);
 
-// The bucket of a container, and back: some of Azure's own containers have names that S3 cannot
-// have.
+// Converts between container and bucket names. Some of Azure's system containers have names that
+// are not valid in S3.
 [[nodiscard]] std::string bucket_of_container(std::string_view container);
 [[nodiscard]] std::string container_of_bucket(std::string_view bucket);
-// Whether a new container may be called so. InvalidResourceName.
+// Validates the name of a new container. Fails with InvalidResourceName.
 [[nodiscard]] Status check_container_name(std::string_view name);
 
 inline constexpr std::string_view kRootContainer = "$root";

@@ -22,7 +22,7 @@ ResponseTask list_of_bucket(const Call& call, bool of_objects) {
   CO_TRY(require_of_bucket(call, call.operation.action));
   CO_TRY(check_acls_enabled(call));
   CO_TRY_ASSIGN(const Json document, co_await read_document(call));
-  // The path names an entity where others name an object.
+  // On these routes, object_name holds the entity.
   const AclCall what = parse_acl_call(call, call.object_name, document);
   const std::string owner = call.service.directory.canonical_id(call.rules.owner);
   CO_TRY_ASSIGN(access::Acl acl, list_in(*call.bucket.settings, of_objects, owner));

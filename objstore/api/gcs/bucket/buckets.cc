@@ -43,7 +43,7 @@ bool names_lists(const gateway::Parameters& query) {
   return query.has("predefinedAcl") || query.has("predefinedDefaultObjectAcl");
 }
 
-// new_bucket: the name of one that is to be made.
+// Authorizes the members that the document sets. new_bucket: the name of a bucket being created.
 Status require_members(const Call& call, const Json& document, BucketUpdateMode update_mode,
                        std::string_view new_bucket = {}) {
   const std::string_view predefined = call.query.get("predefinedAcl");
@@ -68,7 +68,7 @@ std::string shown_bucket(const Call& call, const object::BucketInfo& bucket,
   });
 }
 
-// `full`: with its access control lists where nothing else is asked for.
+// `full`: include the ACLs unless the "projection" parameter says otherwise.
 Response bucket_response(const Call& call, const object::BucketInfo& bucket, bool full) {
   const std::string_view projection = call.query.get("projection");
   full = projection == "full" || (projection.empty() && full);
@@ -145,7 +145,7 @@ ResponseTask insert_bucket(const Call& call) {
   if (create.name.empty()) {
     co_return Error(Code::kInvalidArgument, code::kRequired, "Required parameter: name");
   }
-  // As on Google nothing is public, and nothing keeps the owner from making it so.
+  // As on Google, a new bucket is private, but its owner is not blocked from making it public.
   create.settings.set(object::BucketSetting::kPublicAccessBlock, std::string(access::kDeleted));
   create.settings.set(object::BucketSetting::kOwnership, std::string(access::kDeleted));
   CO_TRY(require_members(call, document, BucketUpdateMode::kNew, create.name));

@@ -1,7 +1,7 @@
 // storage.projects.hmacKeys: the access keys of users, whom Google calls service accounts.
 //
-// The user of "NAME@PROJECT.iam.gserviceaccount.com" is the one of that whole name, or else NAME;
-// one that is not there is made with its first key, and may do what is granted to it.
+// "NAME@PROJECT.iam.gserviceaccount.com" maps to the user with that full name, or else to NAME. A
+// missing user is created with its first key, and has only the permissions granted to it.
 #include <algorithm>
 #include <utility>
 
@@ -27,7 +27,7 @@ Error no_such_key_id(const std::string& id) {
   return {Code::kNotFound, code::kNotFound, "There is no HMAC key " + id + "."};
 }
 
-// Users may have no address: then one is made of the name, as Google's service accounts have it.
+// A user name that is not an email address is turned into a service account address.
 std::string email_of(const std::string& user, const std::string& project) {
   if (user.find('@') != std::string::npos) return user;
   return user + "@" + project + ".iam.gserviceaccount.com";
@@ -45,7 +45,7 @@ void write_key(JsonWriter& out, const iam::AccessKey& key, const std::string& us
   out.text("etag", codec::to_base64(std::string(state))).close();
 }
 
-// The keys of conditions about a user, as IAM has them.
+// IAM's condition keys for a user.
 class UserContext final : public access::GlobalContext {
  public:
   // user: null if there is none yet.

@@ -165,7 +165,7 @@ std::vector<std::string> resources_of(const std::optional<NameTest>& test,
   if (test->holds(name)) resources.push_back(arn);
   if (test->kind == NameTest::Kind::kEnds) {
     resources.push_back(arn + "/*" + literal_in_policy(test->text));
-    // The end may reach into what stands before an object's name, as "/objects/a" does.
+    // The suffix may extend into the resource name before the object's name, as "/objects/a" does.
     for (size_t at = 1; at < test->text.size(); ++at) {
       if (!head.ends_with(std::string_view(test->text).substr(0, at))) continue;
       resources.push_back(arn + "/" + literal_in_policy(test->text.substr(at)));

@@ -20,7 +20,8 @@ struct ConditionCase {
   Json condition;  // null: none
 };
 
-// No case: it never holds. notImplemented for any other expression.
+// An empty result means that the condition is never true. notImplemented for an unsupported
+// expression.
 [[nodiscard]] Result<std::vector<ConditionCase>> cases_of_condition(std::string_view expression,
                                                                     const std::string& bucket);
 

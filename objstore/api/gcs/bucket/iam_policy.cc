@@ -1,11 +1,10 @@
 // storage.buckets.getIamPolicy, setIamPolicy and testIamPermissions.
 //
-// What a binding grants to everybody, to whoever signed in and to users is a statement each of the
-// bucket's policy, which S3 reads too; its Sid names the role. The policy's other statements are
-// S3's to show and to change. A member is the user of this server who is called so; how the client
-// wrote it is kept, so that it reads back what it set. So are bindings with a condition, which
-// become a statement for each way in which it holds, and Google's own service agents, who never
-// ask.
+// Bindings are stored in the bucket policy, which S3 reads too: one statement each for allUsers,
+// allAuthenticatedUsers and named users, with the role in its Sid. Other statements can be read and
+// changed only through S3. A member maps to this server's user of that name. Its spelling is also
+// stored, so that a client reads back what it set. Conditional bindings (one statement per
+// alternative) and Google's service agents (which never send requests) are stored as written too.
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -45,7 +44,7 @@ constexpr size_t kMemberBytesMax = 320;
 struct Role {
   std::string_view google;
   std::string_view sid;
-  std::string_view actions;  // parted by spaces
+  std::string_view actions;  // space-separated
 };
 constexpr Role kRoles[] = {
     {"roles/storage.objectViewer", "GoogleObjectViewer", "s3:GetObject s3:ListBucket"},
@@ -78,7 +77,7 @@ constexpr PermissionAction kPermissions[] = {
     {"storage.objects.delete", "s3:DeleteObject"},
 };
 
-// The role that a statement of ours grants; null for one of S3's.
+// The role encoded in a statement's Sid; null for a statement that was set through S3.
 const Role* role_of_sid(std::string_view sid) {
   const Role* const end = std::end(kRoles);
   const Role* const found = std::find_if(std::begin(kRoles), end, [sid](const Role& role) {
@@ -95,7 +94,7 @@ Json policy_in(const object::BucketSettings& settings) {
   Json policy = text == nullptr ? Json() : codec::json_or_null(*text, codec::kOwnJson);
   if (!policy.is_object()) policy = {{"Version", "2012-10-17"}};
   if (!policy.contains("Statement")) policy["Statement"] = Json::array();
-  // One statement may stand without its list.
+  // "Statement" may be a single object instead of an array.
   if (policy["Statement"].is_object()) policy["Statement"] = Json::array({policy["Statement"]});
   return policy;
 }
@@ -108,7 +107,7 @@ std::string etag_of_policy(const object::BucketSettings& settings) {
   return codec::to_base64(std::to_string(text.empty() ? 0 : digest::xxh3(as_bytes(text))));
 }
 
-// Those whose statements an S3 client has not removed since.
+// The bindings stored as written, except those whose statements an S3 client has since removed.
 Json bindings_as_written(const object::BucketSettings& settings) {
   const Json policy = policy_in(settings);
   Json bindings = Json::array();
@@ -182,7 +181,7 @@ std::string iam_json(const object::BucketInfo& bucket) {
   return std::move(out).take();
 }
 
-// Whom one binding gives its role to.
+// A role and the members that it is granted to.
 struct Binding {
   const Role* role = nullptr;
   bool everybody = false;
@@ -272,7 +271,7 @@ Status add_members(const Call& call, const Json& members, Binding& binding, Json
   return {};
 }
 
-// A policy refuses an action that applies to none of its statement's resources.
+// Keeps the actions that apply to one of the resources. Any other would make the policy invalid.
 Json actions_on(const Json& actions, const std::vector<std::string>& resources) {
   Json kept = Json::array();
   for (const Json& action : actions) {
@@ -376,7 +375,7 @@ Status apply_bindings(const Bindings& bindings, const object::BucketInfo& bucket
   std::optional<std::string> text;
   if (!kept.empty()) {
     policy["Statement"] = std::move(kept);
-    if (!bindings.conditional.empty()) policy["Version"] = "2012-10-17";  // which has ${*}
+    if (!bindings.conditional.empty()) policy["Version"] = "2012-10-17";  // needed for ${*}
     text = policy.dump();
     // The policy's size limit also bounds the members.
     TRY(access::parse_bucket_policy(*text, bucket.name));

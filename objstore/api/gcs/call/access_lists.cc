@@ -43,7 +43,7 @@ bool fits_in_entity(std::string_view name) {
   });
 }
 
-// Null where the list names none.
+// Null if the ACL names no uploader.
 const access::Grant* uploader_in(const access::Acl& acl) {
   const auto found = std::ranges::find_if(acl.grants, [](const access::Grant& grant) {
     return grant.grantee.canonical_id.starts_with(access::kUploaderPrefix);
@@ -111,7 +111,7 @@ std::string uploader_of(const access::Acl& acl) {
 
 void set_uploader(access::Acl& acl, const std::string& name) {
   if (!fits_in_entity(name)) return;
-  // Clients send back the list that they read.
+  // Avoid a duplicate entry: clients send back the ACL that they read.
   (void)revoke_roles(acl, std::string(kUser) + name);
   if (acl.grants.size() == access::kGrantsMax) return;
   acl.grants.push_back(
@@ -152,7 +152,7 @@ bool revoke_roles(access::Acl& acl, std::string_view entity) {
 }
 
 Result<access::Acl> acl_of_json(const Json& list, AclOf of, const std::string& owner_id) {
-  // The owner never loses its own.
+  // The owner always keeps its grant.
   access::Acl acl = access::private_acl(owner_id);
   if (list.is_null()) return acl;
   if (!list.is_array()) return invalid("Invalid value for acl: it is a list.");

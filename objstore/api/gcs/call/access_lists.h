@@ -34,13 +34,13 @@ void set_uploader(access::Acl& acl, const std::string& name);
 // Gives the entity exactly that role. `invalid` for an unknown entity or role.
 [[nodiscard]] Status grant_role(access::Acl& acl, access::AclOf of, std::string_view entity,
                                 std::string_view role);
-// False where it has none.
+// Removes the entity's roles. False if it had none.
 [[nodiscard]] bool revoke_roles(access::Acl& acl, std::string_view entity);
 
-// The member "acl" of a document: the whole list.
+// Parses the "acl" member of a resource as a complete ACL.
 [[nodiscard]] Result<access::Acl> acl_of_json(const Json& list, access::AclOf of,
                                               const std::string& owner_id);
-// A list by its name in either API: "publicRead", "public-read".
+// Builds a predefined ACL from its name in either API: "publicRead", "public-read".
 [[nodiscard]] Result<access::Acl> predefined_acl(std::string_view name, access::AclOf of,
                                                  const std::string& owner_id,
                                                  const std::string& bucket_owner_id);
@@ -52,7 +52,7 @@ void set_uploader(access::Acl& acl, const std::string& name);
 struct AclContext {
   std::string_view address;
   std::string_view bucket;
-  std::string_view object{};  // empty: the bucket's own, or that of its new objects
+  std::string_view object{};  // empty: the bucket's ACL or its default object ACL
   uint64_t generation = 0;
   bool of_objects = false;
 };

@@ -14,9 +14,9 @@ namespace strata::gcs {
 
 struct AclCall {
   std::string entity;  // empty: the whole list
-  std::string role;    // of a change
+  std::string role;    // the role to grant
 };
-// entity: as the path names it. An inserted one is in the document.
+// entity: from the URL path. An insert takes it from the document instead.
 [[nodiscard]] AclCall parse_acl_call(const Call& call, const std::string& entity,
                                      const Json& document);
 
@@ -26,7 +26,7 @@ struct AclCall {
 [[nodiscard]] inline bool changes_acl(const Call& call) noexcept {
   return call.operation.method != "GET";
 }
-// Does what the call says; notFound for an entity without a role.
+// Applies the operation to the ACL. notFound if the entity has no role.
 [[nodiscard]] Status apply_acl_call(const Call& call, const AclCall& what, access::AclOf of,
                                     access::Acl& acl);
 [[nodiscard]] Result<Response> acl_response(const Call& call, const AclCall& what,

@@ -79,7 +79,7 @@ Status apply_rpo(const Json& document, bool whole, Json& own) {
   return {};
 }
 
-// Clients tell changes apart by their times, so two within a millisecond get two.
+// Clients distinguish changes by timestamp, so two within a millisecond get different times.
 void stamp_change(Json& autoclass, const char* name, object::WallTime now) {
   const auto before = codec::parse_iso8601(text_in(autoclass, name));
   if (before) now = std::max(now, *before + std::chrono::milliseconds(1));

@@ -162,13 +162,13 @@ Status apply_website(const Json& document, bool whole, BucketSettings& settings)
 Status apply_encryption(const Json& document, bool whole, BucketSettings& settings) {
   const Json* const encryption = member(document, "encryption");
   if (encryption == nullptr && !whole) return {};
-  // A patch of its other members leaves the key.
+  // A patch that sets only other members of "encryption" keeps the default key.
   if (!whole && !encryption->empty() && !encryption->contains("defaultKmsKeyName")) return {};
   const std::string key =
       encryption == nullptr ? std::string() : text_in(*encryption, "defaultKmsKeyName");
   std::optional<std::string> text;
   if (!key.empty()) text = bucket_config::render_default_encryption({true, key, false});
-  // A default without a key of its own is S3's to set and to remove.
+  // Default encryption without KMS can be set and removed only through S3.
   const std::string* const before = settings.find(BucketSetting::kEncryption);
   if (!text && before != nullptr) {
     TRY_ASSIGN(const auto parsed, bucket_config::parse_default_encryption(*before));
@@ -193,7 +193,7 @@ Status apply_cors_and_lifecycle(const Json& document, bool whole, BucketSettings
   return {};
 }
 
-// Absent members stay as they are even in an update: they have defaults, not an absence.
+// Omitted members are kept even in a full update, because these settings always have a value.
 Status apply_access(const Json& document, BucketSettings& settings) {
   const Json* const iam = member(document, "iamConfiguration");
   if (iam == nullptr || !iam->is_object()) return {};
@@ -233,7 +233,7 @@ Status apply_own(const Json& document, BucketUpdateMode update_mode, object::Wal
   return {};
 }
 
-// The documents that S3 shares; one that cannot be read is left out.
+// Adds the settings shared with S3, omitting any that cannot be parsed.
 void add_documents(const BucketSettings& settings, Json& out) {
   if (const std::string* tagging = settings.find(BucketSetting::kTagging)) {
     const auto tags = bucket_config::parse_tags(*tagging);

@@ -32,7 +32,7 @@ using http::address_of_request;
 
 // The dependencies of the operations.
 struct Service : api::Service {
-  RandomSource* secrets = nullptr;  // fit for access keys; null: none are made
+  RandomSource* secrets = nullptr;  // secure source for access keys; null: none are created
   UploadSessions sessions;
   std::shared_ptr<CrcCache> crcs = std::make_shared<CrcCache>();
 };
@@ -43,7 +43,7 @@ struct Call {
   const http::RequestHead& head;
   const gateway::Parameters& query;
   const Identity& identity;
-  const access::Caller& caller;  // the identity's
+  const access::Caller& caller;  // from `identity`
   async::ByteSource& body;
   MemoryLease& document_memory;  // see read_document
   // The names in the path, decoded; empty where it has none.
@@ -57,10 +57,11 @@ struct Call {
   const bucket_config::ParsedSettings& settings;
   const form_upload::FormFields* form = nullptr;  // of an upload by form, whose file is the body
   gateway::FaultPlan* fault_plan = nullptr;       // injected faults; null: none
-  std::string* resource = nullptr;  // of its record, for an upload that has its name in the body
-  const object::CauseSource* cause = nullptr;  // of the events that it makes
+  std::string* resource = nullptr;  // in the request record; set by uploads named in the body
+  const object::CauseSource* cause = nullptr;  // origin of the events that the request raises
 
-  // The same request about another object, as the other end of a copy. Both outlive the result.
+  // A copy of this call that addresses another object, such as a copy's destination. Both arguments
+  // outlive the result.
   [[nodiscard]] Call at(const api::Bucket& other, const std::string& key) const;
 };
 

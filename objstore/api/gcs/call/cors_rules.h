@@ -8,7 +8,7 @@
 
 namespace strata::gcs {
 
-// The list "cors"; without rules for an empty list.
+// Parses the "cors" member. An empty list gives a configuration without rules.
 [[nodiscard]] Result<bucket_config::CorsConfiguration> cors_of_json(const Json& list);
 [[nodiscard]] Json json_of_cors(const bucket_config::CorsConfiguration& configuration);
 

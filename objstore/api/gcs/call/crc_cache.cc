@@ -22,7 +22,7 @@ size_t slot_number(const CrcCache::Id& id) noexcept {
 }  // namespace
 
 CrcCache::Id CrcCache::id_of(std::string_view bucket, const object::ObjectInfo& info) {
-  // Azure's clients change bytes within a generation.
+  // The generation is not enough: Azure clients can change the data without changing it.
   const std::string text =
       fmt::format("{} {} {} {} {}/{}", info.generation, info.size_bytes,
                   info.modified.time_since_epoch().count(), info.etag, bucket, info.key);

@@ -20,12 +20,12 @@ class CrcCache {
   using Id = std::array<char, 16>;
   [[nodiscard]] static Id id_of(std::string_view bucket, const object::ObjectInfo& info);
 
-  // Raw; empty: not known.
+  // The raw checksum; empty on a cache miss.
   [[nodiscard]] std::string find(const Id& id);
   // May evict another entry.
   void add(const Id& id, std::string_view crc32c);
 
-  // Held while a large object is read, so that readers who come together read it once.
+  // Held while a large object is checksummed, so that concurrent requests read it only once.
   async::KeyMutex reading;
 
  private:

@@ -34,7 +34,7 @@ Result<Json> ranges_in(const Json& source, size_t& count) {
   return Json(ranges);
 }
 
-// Its known members.
+// Validates an ipFilter and returns only its known members.
 Result<Json> checked_filter(const Json& stated) {
   Json filter = {{"mode", text_in(stated, "mode")}};
   if (filter["mode"] != "Enabled" && filter["mode"] != "Disabled") {

@@ -11,8 +11,8 @@
 
 namespace strata::gcs {
 
-// What is absent stays, even in an update: a library that does not know these members must not
-// remove a protection. `null` removes.
+// Omitted members are kept even in a full update, so that a client that does not know them cannot
+// remove a protection by accident. `null` removes a member.
 [[nodiscard]] Status apply_guards(const Json& document, object::WallTime now, Json& own);
 void add_guards(const Json& own, Json& out);
 

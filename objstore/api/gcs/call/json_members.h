@@ -11,18 +11,18 @@
 
 namespace strata::gcs {
 
-inline constexpr size_t kTextsMax = 1000;  // of one list, as Google has it for prefixes
+inline constexpr size_t kTextsMax = 1000;  // strings per list; Google's limit for prefixes
 
 // Empty if absent or null. `invalid` unless it is a list of at most kTextsMax strings.
 [[nodiscard]] Result<std::vector<std::string>> texts_in(const Json& object, const char* name);
-// A number that fits 32 bits; some libraries send it as a text.
+// Reads a 32-bit number, which some libraries send as a string.
 [[nodiscard]] Result<std::optional<int64_t>> number_in(const Json& object, const char* name);
-// Absent and null: none. It may come as a text too.
+// Reads a boolean, which may be sent as a string. nullopt if absent or null.
 [[nodiscard]] Result<std::optional<bool>> flag_in(const Json& object, const char* name);
-// Null where it is absent. invalid for what is neither an object nor null.
+// Null if absent. `invalid` unless the member is an object or null.
 [[nodiscard]] Result<Json> object_in(const Json& object, const char* name);
 
-// Of ASCII letters: Google reads locations, storage classes and times in either case.
+// ASCII only. Google ignores case in locations, storage classes and timestamps.
 [[nodiscard]] std::string upper_case(std::string text);
 
 }  // namespace strata::gcs

@@ -12,7 +12,7 @@ namespace strata::gcs {
 
 namespace {
 
-// To read a smaller object again costs less than a commit.
+// Checksums are persisted from this size up. Rereading a smaller object is cheaper than a commit.
 constexpr uint64_t kKeptFromBytes = kMiB;
 constexpr uint64_t kReadOfPageBytes = 256 * kMiB;
 
@@ -23,12 +23,12 @@ async::Task<Result<std::string>> read_crc32c(const Call& call, const object::Obj
   get.key = info.key;
   get.version_id = info.version_id;
   get.customer_key = key;
-  get.from_archive = true;  // a checksum is told without a restore
+  get.from_archive = true;  // reporting a checksum needs no restore
   CO_TRY_ASSIGN(const object::OpenObject open, co_await call.service.store.get(std::move(get)));
   if (CrcCache::id_of(call.bucket_name, open.info) != CrcCache::id_of(call.bucket_name, info)) {
     co_return Error(Code::kPreconditionFailed, "the object changed");
   }
-  // Another server may have been faster.
+  // A peer may have stored the checksum meanwhile.
   if (!open.info.later_crc32c.empty()) co_return open.info.later_crc32c;
   const std::unique_ptr<digest::Hasher> hasher =
       digest::make_hasher(digest::ChecksumAlgorithm::kCrc32c);
@@ -68,7 +68,7 @@ async::Task<bool> ensure_crc32c(const Call& call, object::ObjectInfo& info,
   if (large) {
     const Status kept =
         co_await call.service.store.keep_crc32c(call.bucket_name, info, info.later_crc32c);
-    (void)kept;  // on a full disk it is known until the server stops
+    (void)kept;  // if the disk is full, the checksum is only cached
   }
   co_return true;
 }
@@ -76,7 +76,7 @@ async::Task<bool> ensure_crc32c(const Call& call, object::ObjectInfo& info,
 bool wants_crc32c(const Call& call) {
   const std::string_view fields = call.query.get("fields");
   if (fields.empty() || fields.find("crc32c") != std::string_view::npos) return true;
-  // Or whole objects are selected.
+  // Selecting whole objects also includes the CRC32C.
   return fields.find('*') != std::string_view::npos || fields.ends_with("items") ||
          fields.find("items,") != std::string_view::npos;
 }
@@ -84,7 +84,7 @@ bool wants_crc32c(const Call& call) {
 async::Task<void> CrcBudget::learn(object::ObjectInfo& info) {
   if (!wanted_ || lookup_crc32c(call_, info) || customer_hash_of(info.extras.encryption)) co_return;
   read_bytes_ += info.size_bytes;
-  (void)co_await ensure_crc32c(call_, info);  // what cannot be read is listed without
+  (void)co_await ensure_crc32c(call_, info);  // an unreadable object is listed without it
 }
 
 bool CrcBudget::is_spent() const noexcept {

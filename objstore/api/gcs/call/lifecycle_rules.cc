@@ -21,8 +21,8 @@ using bucket_config::LifecycleRule;
 using object::BucketSetting;
 
 constexpr std::string_view kIdHead = "gcs-";
-// Google's age counts for older versions too, S3's does not: the rule for these has this mark, and
-// is told as one with the other.
+// Google's "age" also applies to noncurrent versions, unlike S3's expiration. A second rule covers
+// those. Its id ends in this character, and clients see the pair as one rule.
 constexpr char kSecondHalf = '+';
 
 struct NumberName {
@@ -95,7 +95,7 @@ bool is_anything_but(const ConditionRule& rule, std::optional<int64_t> Condition
   return number || date || rule.live || !rule.suffixes.empty() || !rule.storage_classes.empty();
 }
 
-// The rule as one of S3's, where that means the same.
+// The equivalent S3 rule, if there is one.
 std::optional<LifecycleRule> as_s3_rule(std::string_view type, const ConditionRule& conditions) {
   LifecycleRule rule;
   rule.enabled = true;
@@ -155,7 +155,7 @@ Status add_rule(const Json& item, size_t number, KeptRules& kept) {
     older.prefixes = conditions.prefixes;
     kept.conditions.rules.push_back(std::move(older));
   }
-  // One of Google's is one of S3's for each prefix.
+  // A Google rule becomes one S3 rule per prefix.
   if (conditions.prefixes.empty()) conditions.prefixes.emplace_back();
   for (size_t i = 0; i < conditions.prefixes.size(); ++i) {
     if (kept.plain.rules.size() == bucket_config::kLifecycleRulesMax) {
@@ -168,7 +168,7 @@ Status add_rule(const Json& item, size_t number, KeptRules& kept) {
   return {};
 }
 
-// Where a rule stood in its list; S3's own come first.
+// A rule's position in the client's original list. Rules set through S3 come first.
 size_t position_of_rule(std::string_view id) {
   if (!id.starts_with(kIdHead)) return 0;
   id.remove_prefix(kIdHead.size());
@@ -181,12 +181,12 @@ Json class_action(const std::string& storage_class) {
 
 Json noncurrent_json(int64_t days, const std::optional<int64_t>& newer_versions) {
   Json condition = {{"daysSinceNoncurrentTime", days}};
-  // Google counts the live one too.
+  // Google's count includes the live version.
   if (newer_versions) condition["numNewerVersions"] = *newer_versions + 1;
   return condition;
 }
 
-// All that one of S3's rules does, each as a rule of its own.
+// Converts an S3 rule into one Google rule per action.
 std::vector<Json> rules_of_s3_rule(const LifecycleRule& rule) {
   std::vector<Json> out;
   const auto add = [&out](Json action, Json condition) {
@@ -240,7 +240,7 @@ using PlacedRules = std::vector<std::pair<size_t, Json>>;
 
 void add_s3_rules(const bucket_config::LifecycleConfiguration& configuration, PlacedRules& out) {
   for (const LifecycleRule& rule : configuration.rules) {
-    // What filters by tags or size would say too much without them.
+    // Google has no tag or size filters, and without them the rule would appear too broad.
     const bool filtered =
         !rule.filter.tags.empty() || rule.filter.size_above_bytes || rule.filter.size_below_bytes;
     if (!rule.enabled || filtered) continue;

@@ -11,7 +11,7 @@
 
 namespace strata::gcs {
 
-// The member "lifecycle"; null and an empty object end all rules.
+// Applies the "lifecycle" member. Null or an empty object removes all rules.
 [[nodiscard]] Status apply_lifecycle(const Json& lifecycle, object::BucketSettings& settings);
 
 // The rules of both kinds, in their original order; null if there are none. Omits S3 rules that

@@ -15,12 +15,12 @@ struct ManagedFolder {
   std::string created;  // in RFC 3339
 };
 
-// In the order of their names.
+// Sorted by name.
 [[nodiscard]] std::vector<ManagedFolder> managed_folders_of(const object::BucketSettings& settings);
-// kAlreadyExists; invalid where the bucket has as many as it may have.
+// kAlreadyExists for a duplicate; `invalid` if the bucket has reached its folder limit.
 [[nodiscard]] Status add_managed_folder(object::BucketSettings& settings,
                                         const ManagedFolder& folder);
-// False where it is not there.
+// False if the folder does not exist.
 [[nodiscard]] bool remove_managed_folder(object::BucketSettings& settings, const std::string& name);
 
 }  // namespace strata::gcs

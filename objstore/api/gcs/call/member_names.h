@@ -7,7 +7,7 @@
 
 namespace strata::gcs {
 
-// The user called by the whole address, or else by what stands before the @; null: there is none.
+// Finds the user named by the full address, or else by the part before the @. Null if none.
 [[nodiscard]] const iam::User* find_member(const iam::State& state, const std::string& account,
                                            const std::string& email);
 

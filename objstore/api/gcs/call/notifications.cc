@@ -31,7 +31,7 @@ constexpr size_t kAttributeValueBytesMax = 1024;
 // The names in Subscription::extras.
 constexpr const char* kTopicExtra = "topic";    // "projects/P/topics/T"
 constexpr const char* kFormatExtra = "format";  // the payload_format
-constexpr const char* kEveryExtra = "every";    // there if no event_types were given
+constexpr const char* kEveryExtra = "every";    // present if no event_types were given
 constexpr std::string_view kAttributeExtra = "attribute:";
 
 struct EventType {
@@ -230,7 +230,7 @@ void write_message(JsonWriter& out, const events::Payload& message) {
 events::Payload notification_payload(const object::Event& event, const Subscription& subscription) {
   events::Payload message = message_of(event, subscription);
   if (subscription.target.starts_with(kPubsubScheme)) return message;
-  // The same for a repetition. Pub/Sub writes these two members in both spellings.
+  // The id is stable on redelivery. Pub/Sub writes the id and the time in two spellings each.
   const std::string id = fmt::format("{}{:02}{:0>3}", event.sequencer,
                                      static_cast<unsigned>(event.kind), subscription.id);
   const std::string time = codec::format_iso8601(event.time);

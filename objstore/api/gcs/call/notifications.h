@@ -14,14 +14,14 @@ namespace strata::gcs {
 
 inline constexpr std::string_view kPubsubScheme = "pubsub";  // "pubsub:projects/P/topics/T"
 
-// Without an id. Its target is the webhook that has the topic's name, or else Pub/Sub. invalid,
-// also when the server has neither.
+// Parses a notification configuration, without assigning an id. The target is the webhook named
+// like the topic, or else Pub/Sub. `invalid` if it is malformed or the server has neither target.
 [[nodiscard]] Result<object::Subscription> notification_of(const Json& document,
                                                            const events::Targets& targets);
-// Those of Google's among a bucket's subscriptions.
+// The bucket's subscriptions that are GCS notifications.
 [[nodiscard]] Result<std::vector<object::Subscription>> notifications_in(
     const object::BucketSettings& settings);
-// Gives it the next id. invalid past Google's limits.
+// Adds the subscription under the next id. `invalid` if that exceeds Google's limits.
 [[nodiscard]] Status add_notification(std::vector<object::Subscription>& present,
                                       object::Subscription added);
 [[nodiscard]] std::string notification_json(const object::Subscription& subscription,

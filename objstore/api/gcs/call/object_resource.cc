@@ -58,7 +58,7 @@ const object::StoredChecksum* whole_checksum(const object::ObjectInfo& info,
   return nullptr;
 }
 
-// The member's text; nullopt: it says nothing. `null` is an empty text.
+// A string member; nullopt if absent, empty if `null`.
 Result<std::optional<std::string>> text_member(const Json& document, std::string_view name) {
   const auto found = document.find(name);
   if (found == document.end()) return std::optional<std::string>();
@@ -129,7 +129,7 @@ Status check_unsupported(const Json& document) {
   return {};
 }
 
-// A hold that was never set has no end to remember.
+// Applies eventBasedHold. Releasing a hold that was never set records nothing.
 Status apply_event_hold(const Json& document, object::Extras& extras) {
   TRY_ASSIGN(const std::optional<bool> stated, flag_in(document, "eventBasedHold"));
   if (!stated) return {};
@@ -148,7 +148,7 @@ uint16_t micros_in(std::string_view time) {
   return static_cast<uint16_t>(parse_u64("1" + digits).value_or(0) % 1000);
 }
 
-// With no, three or six digits of a fraction, as many as it needs.
+// Formats customTime with zero, three or six fractional digits, as needed.
 std::string custom_time_text(const object::Extras& extras) {
   std::string text = codec::format_iso8601(*extras.custom_time);
   if (extras.custom_micros > 0) {
@@ -159,7 +159,7 @@ std::string custom_time_text(const object::Extras& extras) {
   return text;
 }
 
-// It is set once, and later only to a later time.
+// Once set, customTime can only move forward.
 Status apply_custom_time(const Json& document, object::Extras& extras) {
   const auto found = document.find("customTime");
   if (found == document.end()) return {};
@@ -190,7 +190,7 @@ void write_encryption(JsonWriter& out, const object::Extras& extras) {
     return;
   }
   std::string key = kms_key_in(extras);
-  // Google names the version too. Here rotation keeps a key's name.
+  // Google appends the key version. Here rotation keeps a key's name, so it is always 1.
   if (key.starts_with("projects/") && unversioned_key(key) == key) key += "/cryptoKeyVersions/1";
   out.text_if_any("kmsKeyName", key);
 }
@@ -299,7 +299,7 @@ Status apply_object_json(const Json& document, UpdateMode update_mode,
   }
   TRY(apply_metadata(document, update_mode, attributes));
   TRY_ASSIGN(const std::optional<bool> hold, flag_in(document, "temporaryHold"));
-  // Where none was ever set, "off" is nothing to remember.
+  // Do not store "off" for a hold that was never set.
   if (hold && (*hold || extras.legal_hold)) extras.legal_hold = hold;
   TRY(apply_event_hold(document, extras));
   TRY(apply_custom_time(document, extras));

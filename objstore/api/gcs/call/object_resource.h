@@ -47,7 +47,7 @@ enum class UpdateMode { kPatch, kWhole };
 // The raw checksum in the document; empty if absent, `invalid` if malformed.
 [[nodiscard]] Result<std::string> expected_crc32c(const Json& document);
 [[nodiscard]] Result<std::string> expected_md5(const Json& document);
-// From base64; `bytes` long. invalid otherwise.
+// Decodes a base64 checksum. `invalid` unless it is `bytes` long.
 [[nodiscard]] Result<std::string> checksum_from_text(std::string_view text, size_t bytes,
                                                      std::string_view what);
 

@@ -38,7 +38,7 @@ api::ConditionValues terms_of(const Call& call) {
     const bool xml = call.operation.surface == Surface::kXml;
     terms.add("prefix", call.query.find("prefix"));
     terms.add("delimiter", call.query.find("delimiter"));
-    // To the JSON API 0 is as many as there may be.
+    // In the JSON API, 0 means the maximum.
     const Result<std::optional<uint64_t>> most = call.query.number(xml ? "max-keys" : "maxResults");
     if (most.ok() && *most && (xml || **most > 0))
       terms.values.set("max-keys", std::to_string(**most));

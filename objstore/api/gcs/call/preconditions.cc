@@ -56,7 +56,7 @@ Result<object::Conditions> number_conditions(const Call& call, std::string_view 
   return conditions;
 }
 
-// head: what the names have before "if-".
+// head: the header names' prefix before "if-".
 Status add_http_conditions(const http::Headers& headers, std::string_view head,
                            object::Conditions& conditions) {
   constexpr size_t kTagsBytesMax = 4096;

@@ -14,25 +14,26 @@ namespace strata::gcs {
 // The four ifGenerationMatch-style parameters and the x-goog-if-* headers. Both APIs accept both
 // forms; `invalid` if they disagree.
 [[nodiscard]] Result<object::Conditions> generation_conditions(const Call& call);
-// Those, and the If-* of a write of the JSON API, whose entity tag stands for the two numbers.
+// generation_conditions() plus the If-* headers of a JSON API write, whose ETag encodes generation
+// and metageneration.
 [[nodiscard]] Result<object::Conditions> write_conditions(const Call& call);
-// Those, and If-* with the entity tags that the XML API tells.
+// generation_conditions() plus the If-* headers, with the XML API's ETags.
 [[nodiscard]] Result<object::Conditions> xml_conditions(const Call& call);
 // For a copy source: the ifSourceGenerationMatch-style parameters and x-goog-copy-source-if-*.
 [[nodiscard]] Result<object::Conditions> source_conditions(const Call& call);
-// If-Modified-Since and If-Unmodified-Since, unless an entity tag comes in their place.
+// Adds If-Modified-Since and If-Unmodified-Since, unless an ETag condition takes precedence.
 void add_date_conditions(const http::Headers& headers, object::Conditions& conditions);
 
 // Whether "generation" names a version: some clients send 0 for the current one.
 [[nodiscard]] bool names_generation(const gateway::Parameters& query) noexcept;
-// Which version is meant; absent: the current one.
+// The requested generation; nullopt for the current one.
 [[nodiscard]] Result<std::optional<uint64_t>> generation_of(const gateway::Parameters& query,
                                                             std::string_view name = "generation");
 
-// An object's entity tag, without quotes: new whenever its data or its metadata is.
+// An object's ETag, without quotes. It changes whenever the data or the metadata does.
 [[nodiscard]] std::string etag_of(const object::ObjectInfo& info);
 
-// If-Match and If-None-Match against what was read: kPreconditionFailed, kNotModified.
+// Evaluates If-Match and If-None-Match against `etag`: kPreconditionFailed or kNotModified.
 [[nodiscard]] Status check_etags(const http::Headers& headers, const std::string& etag);
 
 }  // namespace strata::gcs

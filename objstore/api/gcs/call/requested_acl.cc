@@ -42,7 +42,7 @@ bool acls_count(const BucketSettings& settings) {
   return ownership.ok() && *ownership != access::Ownership::kBucketOwnerEnforced;
 }
 
-// The list that is stated of one thing, if any.
+// The ACL requested by `predefined` or by the document's `member`, if any.
 Result<std::optional<access::Acl>> stated(std::string_view predefined, const Json& document,
                                           const char* member, AclOf of, const std::string& owner_id,
                                           const std::string& bucket_owner_id) {
@@ -55,7 +55,7 @@ Result<std::optional<access::Acl>> stated(std::string_view predefined, const Jso
   return std::optional<access::Acl>(std::move(acl));
 }
 
-// A document that cannot be applied is refused when that is tried.
+// The condition key values of a write. An invalid document is rejected later, when it is applied.
 api::ConditionValues terms_of_write(const Call& call, std::string_view predefined,
                                     const Json& document, std::string_view source) {
   api::ConditionValues terms;

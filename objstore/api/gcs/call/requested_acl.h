@@ -29,19 +29,19 @@ namespace strata::gcs {
 [[nodiscard]] Status apply_new_acl(const Call& call, std::string_view predefined,
                                    const Json& document, object::Extras& extras);
 
-// The parameters predefinedAcl and predefinedDefaultObjectAcl, and the document, of a bucket of
-// that owner (an account).
+// Applies predefinedAcl, predefinedDefaultObjectAcl and the document's ACLs to a bucket. owner: the
+// bucket's account.
 [[nodiscard]] Status apply_bucket_acls(const Call& call, const std::string& owner,
                                        const Json& document, object::BucketSettings& settings);
 
-// The lists as they are; private where none was set.
+// These return the stored ACL, or a private one if none was set.
 [[nodiscard]] Result<access::Acl> acl_of_bucket(const object::BucketSettings& settings,
                                                 const std::string& owner_id);
 [[nodiscard]] Result<access::Acl> default_object_acl(const object::BucketSettings& settings,
                                                      const std::string& owner_id);
 void set_default_object_acl(object::BucketSettings& settings, const access::Acl& acl);
 
-// 412 for a public list where public access is prevented.
+// 412 for a public ACL if public access prevention is on.
 [[nodiscard]] Status check_public(const object::BucketSettings& settings, const access::Acl& acl);
 
 }  // namespace strata::gcs

@@ -37,7 +37,7 @@ class SessionBody final : public async::ByteSource {
   async::ByteSource& raw_;
   uint64_t position_;
   uint64_t skip_ = 0;
-  Bytes piece_;  // of the raw body, not given out yet
+  Bytes piece_;  // read from raw_ but not yet returned
   bool ended_ = false;
   std::optional<Error> broken_;
   uint64_t part_left_ = 0;

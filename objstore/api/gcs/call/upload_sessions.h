@@ -36,11 +36,11 @@ struct UploadSession {
 
 class UploadSessions {
  public:
-  // secret: the same after a restart and on every server of a store, so that URLs stay good.
+  // secret: must be the same across restarts and peers, so that session URLs stay valid.
   explicit UploadSessions(std::string secret) : secret_(std::move(secret)) {}
 
   [[nodiscard]] std::string token_of(const UploadSession& session) const;
-  // kNotFound for a token that was not given out for that object.
+  // kNotFound if the token was not issued for that object.
   [[nodiscard]] Result<UploadSession> open(std::string_view token, std::string bucket,
                                            std::string object) const;
 

@@ -22,14 +22,14 @@ namespace strata::gcs {
 [[nodiscard]] std::string_view kms_key_of(const Call& call, std::string_view stated);
 void add_kms_terms(std::string_view key, api::ConditionValues& terms);
 
-// By the key that came with the request or is named in it, else by the bucket's default; nullopt:
-// in the clear.
+// The encryption for a new object: the key that the request supplies or names, else the bucket's
+// default. nullopt: unencrypted.
 [[nodiscard]] Result<std::optional<encryption::Choice>> encryption_of_new(
     const Call& call, std::string_view stated_key);
 
-// The request's document, with memory for its tree until the operation ends.
+// Reads and parses the JSON body. Memory for the parse tree is reserved until the operation ends.
 [[nodiscard]] async::Task<Result<Json>> read_document(const Call& call);
-// The same for one that has been read as a part of the body. The text outlives the task.
+// The same for JSON that was already read from the body. The text outlives the task.
 [[nodiscard]] async::Task<Result<Json>> document_of(const Call& call, std::string_view text);
 
 // The checksums and size that a client declares for an upload. Raw; empty if not declared.

@@ -47,7 +47,7 @@ ResponseTask change_object(const Call& call, UpdateMode update_mode) {
   };
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.store.update(std::move(update)));
-  // Who may change an object need not be allowed to read it.
+  // Permission to change an object does not imply permission to read it.
   co_return co_await found_object_response(
       call, info, document.contains("acl") || !predefined.empty(),
       generation ? api::Seen::kListedVersion : api::Seen::kListed);
@@ -86,7 +86,7 @@ ResponseTask remove_named(const Call& call, object::Conditions conditions) {
     if (!remove.conditions.if_generation) remove.conditions.if_generation = named.generation;
   }
   CO_TRY(co_await call.service.store.remove(std::move(remove)));
-  // Without a body: some of Google's tools stumble over any.
+  // No body: some of Google's tools fail on one.
   co_return empty_response(204);
 }
 

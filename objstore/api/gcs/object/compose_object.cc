@@ -1,4 +1,4 @@
-// storage.objects.compose: up to 32 objects, one after the other, become one.
+// storage.objects.compose: concatenates up to 32 objects.
 #include <algorithm>
 #include <utility>
 
@@ -60,7 +60,7 @@ Result<std::vector<ComposeSource>> parse_sources(const Json& document) {
   return sources;
 }
 
-// The bytes of one source go to the end of the upload.
+// Appends one source's data to the upload.
 async::Task<Status> append_source(const Call& call, const std::string& upload_id,
                                   ComposeSource source, std::vector<object::CompletePart>& parts) {
   CO_TRY(co_await require(call, "s3:GetObject", source.name, source.generation));
@@ -142,7 +142,7 @@ ResponseTask compose_object(const Call& call) {
   if (!done.ok()) {
     const Status aborted = co_await call.service.store.abort_upload(
         call.bucket_name, call.object_name, upload.upload_id);
-    (void)aborted;  // else it expires
+    (void)aborted;  // if the abort fails, the upload expires later
     co_return done.error();
   }
   co_return object_response(call, *done);

@@ -1,7 +1,7 @@
 // storage.objects.copy, rewrite and move.
 //
-// What fits is copied at once. What is larger, or more than the client wants copied in one call,
-// becomes an unfinished upload that grows with each call: its session is the rewrite token.
+// An object within the store's and the client's per-call limits is copied in one call. A larger one
+// becomes a multipart upload that grows with each call; its session is the rewrite token.
 #include <algorithm>
 #include <utility>
 
@@ -30,7 +30,7 @@ struct CopyPlan {
   bool by_generation = false;
 };
 
-// The bytes are those of the version that was found, whatever happens to the name.
+// Ties the copy to the version that was found, in case the source is overwritten meanwhile.
 Result<object::Conditions> conditions_on(const Call& call, const object::ObjectInfo& source) {
   TRY_ASSIGN(object::Conditions conditions, source_conditions(call));
   if (conditions.if_generation.value_or(source.generation) != source.generation) {
@@ -40,7 +40,7 @@ Result<object::Conditions> conditions_on(const Call& call, const object::ObjectI
   return conditions;
 }
 
-// The source's description, unless the client gives another.
+// The target takes the source's metadata, unless the request supplies its own.
 Status describe_target(const Json& document, const object::ObjectInfo& source, NewObject& target) {
   if (!describes_object(document)) {
     target.attributes = source.attributes;
@@ -108,7 +108,7 @@ async::Task<Result<object::ObjectInfo>> copy_at_once(const Call& call, const Cal
 
 struct RewriteProgress {
   uint64_t rewritten = 0;
-  std::string token;  // while it is not done
+  std::string token;  // the rewrite token, until done
   std::optional<object::ObjectInfo> done;
 };
 
@@ -116,7 +116,7 @@ Error source_changed() {
   return {Code::kPreconditionFailed, "the source changed since the rewrite began"};
 }
 
-// The session of a rewrite that goes on, or of one that begins.
+// Resumes the session in rewriteToken, or starts a new one.
 async::Task<Result<UploadSession>> rewrite_session(const Call& to, CopyPlan& copying) {
   const std::string_view token = to.query.get("rewriteToken");
   if (!token.empty()) {
@@ -150,7 +150,7 @@ async::Task<Status> copy_piece(const Call& call, const CopyPlan& copying,
   CO_TRY_ASSIGN(part.source_customer_key, customer_key(call.head.headers, KeyOf::kCopySource));
   const Status copied = co_await upload.append_copy(std::move(part));
   if (copied.ok() || copied.error().reason != object::kReasonOvertaken) co_return copied;
-  // Another call with this token has done it.
+  // Another call with the same token has already copied this part.
   co_return co_await upload.refresh();
 }
 
@@ -202,7 +202,7 @@ std::string rewrite_json(const RewriteProgress& rewriting, uint64_t size, const 
   return std::move(out).take();
 }
 
-// In as few steps as the store can do it, without the client.
+// One rewrite step: copies the whole object if it has at most `most` bytes, else the next portion.
 async::Task<Result<RewriteProgress>> rewrite(const Call& call, const Call& to, CopyPlan copying,
                                              uint64_t most) {
   const uint64_t size = copying.source.size_bytes;

@@ -141,7 +141,7 @@ ResponseTask download(const Call& call, object::Conditions conditions) {
     get.version_id = info.version_id;
   }
   api::apply_range(headers.find("range"), headers, get);
-  // This API sends its entity tags without quotes, and gets them back so.
+  // The JSON API's ETags are unquoted, and clients send them back that way.
   if (!xml && get.if_range && !get.if_range->etag && !get.if_range->modified) {
     get.if_range->etag = std::string(headers.get("if-range"));
   }
@@ -153,7 +153,7 @@ ResponseTask download(const Call& call, object::Conditions conditions) {
   }
   if (!open.ok()) co_return missing_error(call, call.object_name, std::move(open).error());
   const object::ObjectInfo& info = open->info;
-  // A version without an id of its own may have been replaced since it was looked for.
+  // An unversioned object may have been overwritten since the lookup.
   if (generation && info.generation != *generation) {
     co_return Error(Code::kNotFound, object::reason::kNoSuchKey, "No such object");
   }

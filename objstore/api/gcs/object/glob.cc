@@ -28,7 +28,7 @@ std::string class_of(std::string_view set) {
   return out + "]";
 }
 
-// A bracket or a brace that never ends stands for itself.
+// An unclosed bracket or brace is a literal.
 std::string expression_of(std::string_view pattern) {
   std::string out;
   size_t braces = 0;

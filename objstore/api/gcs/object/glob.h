@@ -21,7 +21,7 @@ namespace strata::gcs {
 
 class Glob {
  public:
-  static constexpr size_t kMemoryBytesMax = 256 * kKiB;  // of one pattern, while it matches too
+  static constexpr size_t kMemoryBytesMax = 256 * kKiB;  // per pattern, including matching
 
   // An empty pattern matches every name. invalid for one that is too long or malformed.
   [[nodiscard]] static Result<Glob> parse(std::string_view pattern);

@@ -19,7 +19,8 @@ namespace strata::gcs {
 
 namespace {
 
-// From the parameters and the document, if the caller may write it so. Both outlive the task.
+// Builds the new object from query and document, and authorizes the write. Both arguments outlive
+// the task.
 async::Task<Result<NewObject>> new_object(const Call& call, const Json& document) {
   NewObject object;
   object.name =
@@ -89,7 +90,7 @@ ResponseTask insert_resumable(const Call& call) {
 async::Task<Result<object::Conditions>> session_conditions(const Call& call,
                                                            const NewObject& object) {
   object::Conditions conditions = object.conditions;
-  // What holds of the generation that is there now holds for as long as that is there.
+  // Evaluate ETag and date conditions now, and require the same generation at completion.
   if (!conditions.if_generation &&
       (conditions.if_match || conditions.if_none_match || conditions.if_unmodified_since)) {
     object::VersionName name{call.bucket_name, object.name, {}};

@@ -17,7 +17,7 @@ namespace strata::gcs {
 
 namespace {
 
-constexpr uint64_t kEntryBytes = 2 * kKiB;  // of a page in memory, as a document
+constexpr uint64_t kEntryBytes = 2 * kKiB;  // memory reserved per entry of a page
 constexpr int kPagesPassedMax = 20;         // pages filtered out by a glob, per response
 
 // Builds one page of the response.
@@ -52,7 +52,7 @@ class ObjectsPage {
     co_return Status();
   }
 
-  // Managed folders as prefixes, those that belong between this page's beginning and its end.
+  // Adds the managed folders in this page's range as prefixes.
   void add_folders(const std::string& after) {
     for (const ManagedFolder& folder : managed_folders_of(*call_.bucket.settings)) {
       const size_t slash = folder.name.find('/', options_.prefix.size());
@@ -119,7 +119,7 @@ class ObjectsPage {
     return true;
   }
 
-  // A common prefix counts if one of its names does.
+  // A common prefix is listed only if one of its objects lies before the end offset.
   async::Task<Result<bool>> begins_past_end(const std::string& prefix) {
     if (is_past_end(prefix)) co_return true;
     if (options_.end.empty() || !options_.end.starts_with(prefix)) co_return false;

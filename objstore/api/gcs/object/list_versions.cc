@@ -9,7 +9,7 @@
 
 namespace strata::gcs {
 
-// Of each key the newest first. What was deleted has no delete marker here, only a time.
+// Lists each key's versions, newest first. GCS shows a deletion time instead of delete markers.
 ResponseTask list_all_versions(const Call& call, const ListOptions& options, PageStart start) {
   object::ListVersionsRequest request;
   request.bucket = call.bucket_name;
@@ -42,7 +42,7 @@ ResponseTask list_all_versions(const Call& call, const ListOptions& options, Pag
   for (const object::ListedVersion& version : page.versions) {
     const object::ObjectInfo& info = version.info;
     context.deleted.reset();
-    // The first of a page may have been replaced by one of the page before.
+    // If the version's successor is on the previous page, fall back to its own time.
     if (!version.latest) {
       context.deleted =
           newer != nullptr && newer->key == info.key ? newer->modified : info.modified;

@@ -12,15 +12,15 @@ namespace strata::gcs {
 // Only callers who may list learn that it is missing. All arguments outlive the task.
 [[nodiscard]] async::Task<Result<object::ObjectInfo>> find_object(
     const Call& call, const std::string& key, std::optional<uint64_t> generation);
-// The same of the call's object and its parameter "generation".
+// find_object() for the call's object and its "generation" parameter.
 [[nodiscard]] async::Task<Result<object::ObjectInfo>> named_object(const Call& call);
 
-// The bytes of that object, for either API.
+// Responds with the data of that version, in either API.
 [[nodiscard]] ResponseTask download(const Call& call, object::Conditions conditions);
-// Removes it.
+// Deletes that version.
 [[nodiscard]] ResponseTask remove_named(const Call& call, object::Conditions conditions);
 
-// Copies a version that was found, as `to` says. `from` and `to` are calls at the two objects.
+// Copies `source` to `target`. `from` and `to` address the two objects: see Call::at().
 [[nodiscard]] async::Task<Result<object::ObjectInfo>> copy_found(const Call& from, const Call& to,
                                                                  const object::ObjectInfo& source,
                                                                  bool by_generation,

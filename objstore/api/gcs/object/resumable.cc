@@ -1,7 +1,7 @@
 // Resumable uploads after the first request: data, status queries, completion and cancellation.
 //
-// The bytes become parts of an unfinished upload of the object store as they arrive, so a response
-// that says they are here is true after a power cut too, and at every server of the store.
+// Data is stored as parts of a multipart upload as it arrives, so acknowledged bytes survive a
+// power cut and are visible to all peers.
 #include <algorithm>
 #include <utility>
 
@@ -23,7 +23,7 @@ namespace {
 constexpr uint64_t kFirstPartsBytes = 64 * kMiB;
 constexpr uint32_t kPartsOfOneSize = 1000;
 
-// Parts grow with their number, so that the largest object fits in as many as there may be.
+// Part sizes grow with the part count, so that the largest object fits within the part limit.
 uint64_t part_limit(uint32_t parts) noexcept {
   return std::min(kFirstPartsBytes << (parts / kPartsOfOneSize), object::kPartBytesMax);
 }
@@ -96,7 +96,7 @@ class Writer {
     }
   }
 
-  // Success: the store has all bytes that the body has given out.
+  // On success, every byte read from `body` is stored.
   async::Task<Status> store_part(SessionBody& body) {
     body.begin_part(part_limit(upload_.parts()));
     object::ChecksumsAtEnd at_end = [this, &body]() -> Result<std::vector<object::StoredChecksum>> {
@@ -105,14 +105,14 @@ class Writer {
     };
     const Status stored = co_await upload_.append(body, std::move(at_end), is_one_part());
     if (!is_overtaken(stored)) co_return stored;
-    // Bytes that were sent twice count once, also where both came at the same time.
+    // Bytes sent twice are stored once, even if the two requests are concurrent.
     CO_TRY(co_await upload_.refresh());
     co_return upload_.bytes() >= body.position() ? Status() : stored;
   }
 
   [[nodiscard]] bool is_complete() const {
     if (range_.total) return upload_.bytes() == *range_.total;
-    return !range_.is_status_query() && !range_.last;  // what was sent to its end
+    return !range_.is_status_query() && !range_.last;  // an open-ended range ends the upload
   }
 
   ResponseTask finish() {
@@ -129,7 +129,7 @@ class Writer {
     co_return finished_response(call_, session_, *done);
   }
 
-  // What is known of the whole, and what the client says of it.
+  // Adds the computed MD5 and the checksums that the client declared for the whole object.
   Status add_checksums(const std::string& md5, object::CompleteRequest& complete) const {
     if (!md5.empty()) complete.known.push_back({digest::ChecksumAlgorithm::kMd5, md5, false, 0});
     ExpectedHashes stated{session_.crc32c, session_.md5, session_.size_range};
@@ -148,12 +148,12 @@ class Writer {
     return {};
   }
 
-  // Also aborts the upload if its data is wrong or another object is in the way.
+  // Fails the request. A checksum mismatch or a failed precondition also aborts the upload.
   ResponseTask refuse(Error error) {
     if (error.reason == object::reason::kBadDigest || error.code == Code::kPreconditionFailed) {
       const Status aborted = co_await call_.service.store.abort_upload(
           session_.bucket, session_.object, session_.upload_id);
-      (void)aborted;  // else it expires
+      (void)aborted;  // if the abort fails, the upload expires later
     }
     co_return std::move(error);
   }

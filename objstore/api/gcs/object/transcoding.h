@@ -8,8 +8,8 @@
 
 namespace strata::gcs {
 
-// Whether the object is kept as gzip, and the client did not say that it takes that. An object
-// whose Cache-Control is no-transform is given out as it is.
+// Whether the object is stored as gzip and the client does not accept gzip. An object with
+// Cache-Control: no-transform is always served as stored.
 [[nodiscard]] bool must_decompress(const http::Headers& request, const object::ObjectInfo& info);
 
 // Opens the object. If it must be decompressed the range is ignored, because the stored bytes have

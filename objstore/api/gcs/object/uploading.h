@@ -17,7 +17,7 @@ struct NewObject {
   object::Extras extras;
   object::Conditions conditions;
   ExpectedHashes stated;
-  std::string kms_key;  // that its document names
+  std::string kms_key;  // from the JSON body
 };
 
 // Reduces the conditions to conditions on generations, which a session can store. Also checks them
@@ -29,17 +29,17 @@ struct NewObject {
 [[nodiscard]] ResponseTask begin_upload(const Call& call, NewObject object, std::string_view path,
                                         bool xml);
 
-// The beginning of an upload in parts, encrypted as the call says.
+// Starts a multipart upload in the store, with the encryption that the call requests.
 [[nodiscard]] async::Task<Result<object::UploadInfo>> begin_parts(const Call& call,
                                                                   NewObject object);
 
-// Bytes that come with the request. `raw` outlives the task.
+// Stores an object whose data is all in this request. `raw` outlives the task.
 [[nodiscard]] async::Task<Result<object::ObjectInfo>> store_object(const Call& call,
                                                                    NewObject object,
                                                                    async::ByteSource& raw,
                                                                    std::optional<uint64_t> size);
 
-// The session's upload in the store; nothing is read yet.
+// A handle for the session's upload in the store. Does no I/O.
 [[nodiscard]] object::ResumableUpload upload_of(const Call& call, const UploadSession& session);
 
 // Handles an error in a session. A missing upload may have been completed by another request, or by

@@ -32,7 +32,7 @@ Error not_believed(const std::string& hint = {}) {
           (hint.empty() ? hint : " " + hint)};
 }
 
-// stated: what the signature says of the body.
+// stated: the signed payload hash.
 Status expect_body(std::string_view stated, Identity& identity) {
   TRY_ASSIGN(const sigv4::Payload payload, sigv4::parse_content_sha256(stated));
   if (payload.is_aws_chunked()) return not_implemented("A body in signed chunks");
@@ -40,7 +40,7 @@ Status expect_body(std::string_view stated, Identity& identity) {
   return {};
 }
 
-// Unchecked; empty where the token is of another kind.
+// The token's unverified issuer; empty if it is not a JWT.
 std::string issuer_of(std::string_view authorization) {
   const auto token = api::WebToken::parse(authorization.substr(authorization.rfind(' ') + 1));
   const std::string_view issuer = token ? token->claim("iss") : std::string_view();
@@ -75,8 +75,8 @@ Result<std::optional<access::Caller>> Authenticator::bearer(std::string_view aut
   if (!token) return std::optional<access::Caller>();
   const auto account = options_.service_accounts.find(token->claim("iss"));
   if (account == options_.service_accounts.end()) return std::optional<access::Caller>();
-  // It names the service that it is for, or what it may be used for. One for Google's exchange of
-  // tokens proves nothing here.
+  // The token must name this service as its audience, or have a scope. An assertion meant for
+  // Google's token exchange is not accepted.
   const std::string_view audience = token->claim("aud");
   const bool for_service = audience.empty() ? !token->claim("scope").empty()
                                             : audience.find("oauth2") == std::string_view::npos;
@@ -152,7 +152,7 @@ Result<Identity> Authenticator::identify(const http::RequestHead& head) const {
     }
   }
   const std::string_view sent = trim(head.headers.get("authorization"));
-  // An empty token is what libraries make of "no credentials".
+  // Libraries without credentials send an empty token.
   if (signed_url || (!sent.empty() && !ascii_iequals(sent, "bearer")))
     return not_believed(identity.hint);
   identity.caller = access::Caller::anonymous();

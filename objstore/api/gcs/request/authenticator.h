@@ -33,11 +33,11 @@ struct AuthenticatorOptions {
 
 struct Identity {
   access::Caller caller;
-  std::optional<std::string> body_sha256;  // raw: what was signed of the body
+  std::optional<std::string> body_sha256;  // the raw body hash that the signature covers
   std::string hint;             // why an anonymous caller was not taken for a local program
   std::string service_account;  // from the token or URL; unverified for a local program
   bool local = false;           // taken for a program on this machine
-  // How it was proved, for conditions of policies.
+  // Where the credentials were sent, for policy conditions.
   enum class Proof { kHeader, kUrl, kForm } proof = Proof::kHeader;
   bool version_2 = false;
   std::optional<io::WallTime> signed_at;  // of a URL
@@ -60,7 +60,7 @@ class Authenticator {
  private:
   // Returns the signer; nullopt if its key is unknown, kPermissionDenied if the signature is wrong.
   [[nodiscard]] Result<std::optional<access::Caller>> caller_of(const UrlClaim& url) const;
-  // The same of a token.
+  // The same for a bearer token.
   [[nodiscard]] Result<std::optional<access::Caller>> bearer(std::string_view authorization) const;
 
   const access::CredentialSource& credentials_;

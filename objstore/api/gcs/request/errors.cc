@@ -120,7 +120,7 @@ constexpr CodeRow kCodes[] = {
 ApiError to_api_error(const Error& error) {
   for (const ReasonRow& row : kReasons) {
     if (row.reason != error.reason) continue;
-    // The same word stands for "no credentials" and for "no such parameter".
+    // "required" covers both missing credentials and a missing parameter.
     const bool anonymous = error.code == Code::kUnauthenticated;
     return {anonymous ? 401 : row.status, row.google,
             row.message.empty() ? error.message : std::string(row.message), row.xml};
@@ -138,7 +138,7 @@ std::string json_error(const ApiError& error) {
   out.open().open("error").number("code", static_cast<uint64_t>(error.status));
   out.text("message", error.message).open_list("errors").open();
   out.text("message", error.message).text("domain", "global").text("reason", error.code);
-  // Clients that know of no credentials look here for what was missing.
+  // Shows clients without credentials which header was missing.
   if (error.status == 401) {
     out.text("locationType", "header").text("location", "Authorization");
   }

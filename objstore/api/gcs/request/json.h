@@ -24,7 +24,7 @@ inline constexpr size_t kJsonValuesMax = 120'000;  // 100 lifecycle rules of 1,0
 // The value of a string member; empty if it is absent or not a string.
 [[nodiscard]] std::string text_in(const Json& object, std::string_view name);
 
-// Builds a document. Text that is no UTF-8 is taken for ISO 8859-1.
+// Builds a document. Text that is not valid UTF-8 is treated as ISO 8859-1.
 class JsonWriter {
  public:
   JsonWriter& open();                       // an object: the document, or an item of a list
@@ -36,7 +36,7 @@ class JsonWriter {
   JsonWriter& text(std::string_view name, std::string_view value);
   JsonWriter& text_if_any(std::string_view name, std::string_view value);
   JsonWriter& number(std::string_view name, uint64_t value);
-  JsonWriter& long_number(std::string_view name, uint64_t value);  // as text, as Google has 64 bits
+  JsonWriter& long_number(std::string_view name, uint64_t value);  // quoted, as Google's int64 is
   JsonWriter& boolean(std::string_view name, bool value);
   JsonWriter& item(std::string_view value);     // a text in a list
   JsonWriter& raw_item(std::string_view json);  // a document in a list

@@ -20,15 +20,15 @@ class RelatedBody final : public async::ByteSource {
   RelatedBody(async::ByteSource& raw, std::string_view boundary)
       : parts_(raw, boundary, http::MultipartScanner::Lines::kAsTheyBegin) {}
 
-  // Reads up to the first of the bytes. Called once, before next().
+  // Reads up to the start of the object data. Call it once, before next().
   [[nodiscard]] async::Task<Status> read_head();
   [[nodiscard]] const std::string& json() const noexcept { return json_; }
-  // Of the bytes; empty if none is stated.
+  // The data part's Content-Type; empty if it has none.
   [[nodiscard]] std::string_view content_type() const noexcept {
     return parts_.headers().get("content-type");
   }
 
-  // invalid instead of the end where the last boundary is missing or a third part follows.
+  // Fails with `invalid` at the end if the closing boundary is missing or a third part follows.
   [[nodiscard]] async::Task<Result<Bytes>> next() override;
 
  private:

@@ -94,7 +94,7 @@ Result<SignatureClaim> claim_in_header(const http::RequestHead& head, const Sign
   return claim;
 }
 
-// The HMAC chain of sigv4::derive_signing_key, whose words are Google's.
+// Like sigv4::derive_signing_key, but with the scheme's own constants.
 sigv4::SigningKey signing_key(const SignatureScheme& scheme, std::string_view secret,
                               const sigv4::Scope& scope) {
   std::string key = std::string(scheme.secret_prefix) + std::string(secret);

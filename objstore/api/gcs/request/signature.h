@@ -41,7 +41,7 @@ struct SignatureClaim {
 [[nodiscard]] Result<std::optional<SignatureClaim>> find_signature(const http::RequestHead& head,
                                                                    const io::Clock& clock);
 
-// Whether the secret made it. kPermissionDenied otherwise.
+// Verifies the signature with the secret. kPermissionDenied on a mismatch.
 [[nodiscard]] Status check_signature(const http::RequestHead& head, const SignatureClaim& claim,
                                      std::string_view secret);
 
@@ -50,7 +50,7 @@ struct SignatureClaim {
 [[nodiscard]] Status check_signed_headers(const http::Headers& headers,
                                           const std::vector<std::string>& signed_names);
 
-// The same for a form, whose fields name the signer of its policy.
+// The unverified signature of a form's policy, parsed from the form's fields.
 struct FormClaim {
   const SignatureScheme* scheme = nullptr;
   sigv4::Credential credential;

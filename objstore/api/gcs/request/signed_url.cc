@@ -24,7 +24,7 @@ namespace {
 
 constexpr std::string_view kRsaAlgorithm = "GOOG4-RSA-SHA256";
 
-// What may stand in a URL of Version 2 without being signed.
+// The query parameters that a Version 2 signature does not cover.
 constexpr std::string_view kUnsigned[] = {"GoogleAccessId",
                                           "Expires",
                                           "Signature",
@@ -97,7 +97,7 @@ std::string extension_headers(const http::Headers& headers) {
   return out;
 }
 
-// The path, and what else the URL names of the object.
+// The canonical resource: the path and the signed query parameters, sorted.
 std::string signed_resource(const http::RequestHead& head, const gateway::Parameters& query) {
   std::map<std::string, std::string> more;
   for (const auto& [name, value] : query.all()) {

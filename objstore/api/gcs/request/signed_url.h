@@ -21,14 +21,14 @@ struct UrlClaim {
   std::string text;       // what was signed
   std::string signature;  // raw
   bool version_2 = false;
-  std::optional<io::WallTime> signed_at;  // Version 2 does not tell
+  std::optional<io::WallTime> signed_at;  // absent in Version 2
 };
 
 [[nodiscard]] bool is_signed_url(std::string_view raw_query) noexcept;
 // `invalid` if the URL is malformed or has expired.
 [[nodiscard]] Result<UrlClaim> parse_signed_url(const http::RequestHead& head,
                                                 const io::Clock& clock);
-// The same of a form: what is signed is its policy, as sent.
+// The same for a form. The signed text is its policy, as sent.
 [[nodiscard]] Result<UrlClaim> parse_signed_form(const form_upload::FormFields& form_fields);
 
 }  // namespace strata::gcs

@@ -21,7 +21,7 @@ constexpr Prefix kPrefixes[] = {
     {"/batch/storage/v1", Surface::kBatch},   {"/batch", Surface::kBatch},
 };
 
-// Whether the path is `prefix` or goes on below it; then what is below, without the slash.
+// The rest of the path after `prefix` and its slash; nullopt unless the path is at or below it.
 std::optional<std::string_view> below(std::string_view path, std::string_view prefix) {
   if (!path.starts_with(prefix)) return std::nullopt;
   path.remove_prefix(prefix.size());
@@ -58,11 +58,11 @@ Result<Target> parse_target(std::string_view raw_path) {
   while (raw_path.starts_with("//")) raw_path.remove_prefix(1);
   for (const Prefix& prefix : kPrefixes) {
     const std::optional<std::string_view> rest = below(raw_path, prefix.path);
-    // What goes on below "/batch" is an object of a bucket of that name.
+    // A path below "/batch" is an object in a bucket named "batch".
     if (rest && prefix.path == "/batch" && !rest->empty()) break;
     if (rest) return split(prefix.surface, *rest);
   }
-  // No bucket has a name of one letter.
+  // "/b" is unambiguous, because bucket names are longer than one letter.
   if (below(raw_path, "/b")) return split(Surface::kJson, raw_path.substr(1));
   return parse_xml_target(raw_path);
 }

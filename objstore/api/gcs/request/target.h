@@ -10,7 +10,7 @@
 namespace strata::gcs {
 
 enum class Surface {
-  kJson,      // /storage/v1/..., and without that prefix as the Node library asks
+  kJson,      // /storage/v1/...; the Node library omits the prefix
   kDownload,  // /download/storage/v1/...
   kUpload,    // /upload/storage/v1/..., /resumable/upload/storage/v1/...
   kBatch,     // /batch/storage/v1
@@ -26,9 +26,9 @@ struct Target {
 
 inline constexpr size_t kSegmentsMax = 12;
 
-// invalid for a bad escape, a name that is no UTF-8 and too many segments.
+// `invalid` for a bad escape, a name that is not UTF-8, or too many segments.
 [[nodiscard]] Result<Target> parse_target(std::string_view raw_path);
-// As a path of the XML API, whatever it begins with.
+// Parses the path for the XML API, even if it starts with another endpoint's prefix.
 [[nodiscard]] Result<Target> parse_xml_target(std::string_view raw_path);
 
 // NAME of "NAME.localhost:PORT"; else empty.

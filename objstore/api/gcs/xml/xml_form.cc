@@ -17,7 +17,7 @@ namespace {
 constexpr std::string_view kHeaderFields[] = {
     "cache-control", "content-disposition", "content-encoding", "content-language",
     "content-type",  "content-md5",         "expires"};
-// Headers of the POST itself that say something of its sender.
+// Headers kept from the POST itself, because they describe its sender.
 constexpr std::string_view kKeptHeaders[] = {"host", "origin", "referer", "user-agent",
                                              "x-forwarded-proto"};
 

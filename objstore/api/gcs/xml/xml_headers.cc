@@ -13,7 +13,7 @@
 namespace strata::gcs {
 
 namespace {
-// What the JSON API would say in a document.
+// Converts the headers to the equivalent JSON object resource.
 Json document_of_headers(const http::Headers& headers) {
   Json document = Json::object();
   for (const auto& [name, value] : headers.all()) {

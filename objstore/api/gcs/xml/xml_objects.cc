@@ -76,7 +76,7 @@ ResponseTask copy_here(const Call& call, std::string_view source_header) {
                 co_await find_object(from, name.object, generation));
   CO_TRY(target.stated.size.check(source.size_bytes, true));
   if (headers.get("x-goog-metadata-directive") != "REPLACE") {
-    // The storage class is the request's even where the rest is the source's.
+    // The storage class comes from the request even if the other metadata is copied.
     std::string storage_class = std::move(target.attributes.storage_class);
     target.attributes = source.attributes;
     target.attributes.storage_class = std::move(storage_class);

@@ -106,7 +106,7 @@ ResponseTask put_bucket_lifecycle(const Call& call) {
   CO_TRY_ASSIGN(
       const std::string xml,
       co_await read_document(call, bucket_config::kLifecycleXmlBytesMax, Integrity::kRequired));
-  // The time is seed enough for names that only have to differ within one document.
+  // The time is a good enough seed: generated rule ids need only be unique within the document.
   const auto seed = static_cast<uint64_t>(call.service.clock.wall_now().time_since_epoch().count());
   CO_TRY_ASSIGN(bucket_config::LifecycleConfiguration lifecycle,
                 bucket_config::parse_lifecycle(xml, seed));

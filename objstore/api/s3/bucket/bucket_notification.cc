@@ -26,8 +26,8 @@ Error bad_destination(const Subscription& rule, std::string_view why) {
               std::string(why)};
 }
 
-// A webhook that the owner did not name is refused even where validation is skipped: it cannot
-// appear while the server runs.
+// An unconfigured webhook is rejected even if validation is skipped, because webhooks cannot be
+// added while the server runs.
 async::Task<Status> check_destination(const Call& call, const Subscription& rule, bool skip) {
   if (call.service.events == nullptr) co_return not_implemented("event notifications");
   const bool of_aws = rule.format == PayloadFormat::kAws;
@@ -58,7 +58,7 @@ std::vector<Subscription> destinations_of(const std::vector<Subscription>& rules
   return first;
 }
 
-// Test events go before the rules count, so that they are the first that a destination gets.
+// Sends test events before the rules take effect, so that each destination receives them first.
 async::Task<Status> validate_destinations(const Call& call,
                                           const std::vector<Subscription>& rules) {
   const bool skip =

@@ -20,7 +20,7 @@ struct BucketsPage {
   std::string next;  // the last name of the page, when there are more
 };
 
-// The owner's buckets of one page: in the order of their names, after the token, with the prefix.
+// One page of the owner's buckets that have the prefix, sorted by name, starting after the token.
 BucketsPage page_of(const Service& service, std::vector<object::BucketInfo> all,
                     std::string_view owner, std::string_view prefix, std::string_view region,
                     std::string_view after, size_t buckets_max) {
@@ -39,7 +39,7 @@ BucketsPage page_of(const Service& service, std::vector<object::BucketInfo> all,
   return page;
 }
 
-// A region of AWS, or one that is in use here.
+// The region must be an AWS region or in use on this server.
 Status check_region_asked(const Service& service, const std::vector<object::BucketInfo>& buckets,
                           std::string_view region) {
   const auto is_there = [region](const auto& bucket) { return bucket.region == region; };

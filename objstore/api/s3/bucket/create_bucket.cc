@@ -57,7 +57,7 @@ Result<std::string> region_of_new(const Call& call, const std::string& location)
     return service.region;
   }
   const std::string& signed_for = call.request.signed_region();
-  // On AWS only us-east-1 makes buckets elsewhere, and only there the constraint may be left out.
+  // On AWS, only us-east-1 creates buckets in other regions or accepts a missing constraint.
   if (service.checks == Checks::kStrict && is_aws_region(signed_for) &&
       signed_for != kClassicRegion && signed_for != service.region) {
     if (location.empty()) return illegal_location("unspecified", signed_for);
@@ -69,7 +69,7 @@ Result<std::string> region_of_new(const Call& call, const std::string& location)
   return check_location(location, service.region).error();
 }
 
-// x-amz-bucket-object-lock-enabled: object lock comes with versioning, for good.
+// Applies x-amz-bucket-object-lock-enabled, which also enables versioning permanently.
 Status enable_object_lock(const Call& call, object::BucketSettings& settings) {
   const std::string* asked = call.request.headers().find("x-amz-bucket-object-lock-enabled");
   if (asked == nullptr || ascii_iequals(*asked, "false")) return {};
@@ -102,8 +102,7 @@ Status set_ownership(const Call& call, object::BucketSettings& settings) {
   return {};
 }
 
-// The bucket's access control list. Where the new bucket's public access is blocked, a public list
-// contradicts it.
+// Sets the new bucket's ACL. A public ACL is rejected if public access is blocked.
 Status set_acl(const Call& call, object::BucketSettings& settings) {
   const http::Headers& headers = call.request.headers();
   if (!has_acl_headers(headers) || headers.get("x-amz-acl") == "private") return {};
@@ -130,7 +129,7 @@ Status set_acl(const Call& call, object::BucketSettings& settings) {
   return {};
 }
 
-// Tags of the document.
+// Applies the tags from CreateBucketConfiguration.
 Status set_tags(const Call& call, const object::Tags& tags, object::BucketSettings& settings) {
   if (tags.empty()) return {};
   TRY(object::check_tags(tags, object::kBucketTagsMax));
@@ -171,7 +170,7 @@ async::Task<Status> create_again(const Call& call, const object::BucketSettings&
   co_return std::move(done);
 }
 
-// What the request's document asks for; there may be none.
+// Reads the optional CreateBucketConfiguration.
 async::Task<Result<NewBucket>> read_new_bucket(const Call& call) {
   if (!has_body(call.request.head())) co_return NewBucket();
   CO_TRY_ASSIGN(const std::unique_ptr<UploadBody> upload,

@@ -21,7 +21,7 @@ constexpr size_t kAbacElementsMax = 8;
 
 enum class Retag : bool { kAdd, kRemove };
 
-// On the tags as they are when the change is made: others may change other keys meanwhile.
+// Edits the tags as they are at commit time, so that concurrent changes to other keys survive.
 ResponseTask retag(const Call& call, Result<object::Tags> named, Retag how) {
   api::ConditionValues stated;
   if (named.ok()) stated.tags = *named;

@@ -61,7 +61,7 @@ Result<std::vector<access::Grantee>> grantees_of(std::string_view name, std::str
   Result<std::vector<access::Grantee>> grantees = access::parse_grant_header(header);
   if (grantees.ok()) return grantees;
   if (grantees.error().code == Code::kUnsupported) return unresolvable();
-  // The first of them that is wrong.
+  // Find the first invalid grantee.
   while (header.find(',') != std::string_view::npos &&
          access::parse_grant_header(header.substr(0, header.find(','))).ok()) {
     header.remove_prefix(header.find(',') + 1);

@@ -31,7 +31,7 @@ struct AclTarget {
                                                                 const AclTarget& target,
                                                                 const iam::Directory& directory);
 
-// An AccessControlPolicy. MalformedACLError for what the schema does not have.
+// Parses an AccessControlPolicy. MalformedACLError if it violates the schema.
 [[nodiscard]] Result<access::Acl> parse_acl(std::string_view xml);
 // InvalidArgument for an unknown id; AccessDenied if the owner is not `owner_id`.
 [[nodiscard]] Status check_acl(const access::Acl& acl, std::string_view owner_id,

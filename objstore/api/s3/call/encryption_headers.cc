@@ -72,7 +72,7 @@ Result<std::optional<bool>> parse_bucket_key(const http::Headers& headers) {
   return invalid_sse_header("The value of " + std::string(kBucketKey) + " is invalid.");
 }
 
-// What the request's own headers ask for; nullopt: they say nothing.
+// The encryption that the headers request; nullopt if they request none.
 Result<std::optional<Choice>> stated_choice(Service& service, const http::Headers& headers) {
   const std::string* const method = headers.find(kEncryptionPrefix);
   const std::string* const key_id = headers.find(kKeyId);

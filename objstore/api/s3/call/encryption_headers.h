@@ -17,7 +17,7 @@ namespace strata::s3 {
 // The encryption for a new object: from the headers, else the bucket's default; nullopt for none.
 [[nodiscard]] Result<std::optional<encryption::Choice>> write_encryption(const Call& call);
 
-// The key of SSE-C, if one came: of the object, or of the source of a copy.
+// Selects which SSE-C key to parse: the object's or the copy source's.
 enum class KeyOf { kObject, kCopySource };
 [[nodiscard]] Result<std::optional<encryption::CustomerKey>> customer_key(
     const http::Headers& headers, KeyOf which = KeyOf::kObject);

@@ -7,7 +7,7 @@ namespace strata::s3 {
 
 // Adds x-amz-expiration, if a rule of the request's bucket expires the object.
 void add_expiration_header(const Call& call, const object::ObjectInfo& info, Response& response);
-// The same of an upload that a rule will abort: x-amz-abort-date and x-amz-abort-rule-id.
+// Adds x-amz-abort-date and x-amz-abort-rule-id, if a rule will abort the upload.
 void add_abort_headers(const Call& call, const object::UploadInfo& upload, Response& response);
 
 }  // namespace strata::s3

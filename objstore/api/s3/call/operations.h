@@ -72,7 +72,7 @@ struct Call {
   const BucketRules& rules;
   const ParsedSettings& settings;
   gateway::FaultPlan* fault_plan = nullptr;    // null: no fault injection
-  const object::CauseSource* cause = nullptr;  // of the events that it makes
+  const object::CauseSource* cause = nullptr;  // origin of the events that the request raises
 };
 
 // buckets.cc
@@ -138,7 +138,7 @@ struct Call {
 [[nodiscard]] ResponseTask put_bucket_default_storage_class(const Call& call);
 [[nodiscard]] ResponseTask delete_bucket_replication(const Call& call);
 
-// inert_configurations.cc; the operation's selector says of which kind.
+// inert_configurations.cc; the operation's selector determines the kind of configuration.
 [[nodiscard]] ResponseTask get_inert(const Call& call);
 [[nodiscard]] ResponseTask put_inert(const Call& call);
 [[nodiscard]] ResponseTask delete_inert(const Call& call);

@@ -15,8 +15,8 @@ class OwnerIds {
   // The call outlives this.
   explicit OwnerIds(const Call& call) : call_(call) {}
 
-  // Writes the element with ID and DisplayName. account: as the record has it; empty: the bucket's
-  // owner. AWS left the name out in November 2025; programs from before read it.
+  // Writes the element with ID and DisplayName. account: in its stored form, empty for the bucket's
+  // owner. AWS dropped DisplayName in November 2025, but older programs read it.
   void write(codec::XmlWriter& xml, std::string_view element, std::string_view account) {
     const std::string_view owner = account.empty() ? call_.rules.owner : account;
     if (id_.empty() || owner != account_) {

@@ -13,7 +13,7 @@
 namespace strata::s3 {
 namespace {
 
-// Keys of S3 that are a header of the same name, after "s3:".
+// The "s3:" condition keys whose value is the header of the same name.
 constexpr std::string_view kHeaderKeys[] = {
     "x-amz-acl",
     "x-amz-content-sha256",
@@ -65,7 +65,7 @@ api::ConditionValues terms_of(const Call& call) {
   if (const Result<Query> tags = Query::parse(headers.get("x-amz-tagging")); tags.ok()) {
     terms.tags = tags->all();
   }
-  // Whether an object comes of the request, or only a part of one or the beginning of an upload.
+  // Whether the request creates an object, as opposed to starting an upload or adding a part.
   const std::string_view making = query.has("uploadId") ? "POST" : "PUT";
   const bool creates = call.request.form() != nullptr || call.request.head().method == making;
   terms.values.set("objectcreationoperation", creates ? "true" : "false");

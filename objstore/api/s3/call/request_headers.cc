@@ -254,7 +254,7 @@ Result<object::Attributes> parse_attributes(const http::Headers& headers) {
   }
   std::stable_sort(metadata.begin(), metadata.end(),
                    [](const auto& a, const auto& b) { return a.first < b.first; });
-  // A name that came twice has one value, as RFC 9110 section 5.3 joins headers.
+  // Join the values of repeated names, as in RFC 9110 section 5.3.
   for (size_t i = 1; i < metadata.size();) {
     if (metadata[i].first != metadata[i - 1].first) {
       ++i;

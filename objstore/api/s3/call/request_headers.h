@@ -27,15 +27,15 @@ namespace strata::s3 {
 // An If-Modified-Since that lies in the future counts as absent, as on S3.
 void ignore_future_date(object::Conditions& conditions, const io::Clock& clock);
 
-// Of a removal: If-Match, x-amz-if-match-last-modified-time, x-amz-if-match-size.
+// The conditions of a delete: If-Match, x-amz-if-match-last-modified-time, x-amz-if-match-size.
 [[nodiscard]] Result<object::Conditions> removal_conditions(const http::Headers& headers);
-// Of a write: If-Match with an ETag and If-None-Match with "*", as S3 has them; others are
+// The conditions of a write: as on S3, If-Match with an ETag and If-None-Match with "*". Others are
 // NotImplemented.
 [[nodiscard]] Result<object::Conditions> write_conditions(const http::Headers& headers);
-// NotImplemented for the conditions of changes that work here and not on AWS.
+// NotImplemented for write and delete conditions that this server supports but AWS does not.
 [[nodiscard]] Status check_conditions_of_aws(const http::Headers& headers, std::string_view method);
 
-// A time as a condition states it, in a header or in XML.
+// Parses the timestamp of a condition, from a header or from XML.
 [[nodiscard]] Result<object::WallTime> parse_condition_time(std::string_view text);
 // x-amz-copy-source-if-*.
 [[nodiscard]] Result<object::Conditions> copy_source_conditions(const http::Headers& headers);

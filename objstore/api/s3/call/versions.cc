@@ -13,7 +13,7 @@ namespace strata::s3 {
 
 namespace {
 
-// Subresources under which a new version is made, or none is meant.
+// Subresources that create a new version or address none.
 bool has_no_version(std::string_view selector) {
   return selector == "uploads" || selector == "uploadId" || selector == "renameObject";
 }
@@ -55,7 +55,7 @@ bool keeps_versions(const object::BucketInfo& bucket) {
 
 Status check_version_kept(const object::BucketInfo& bucket, const std::string* id) {
   if (id == nullptr || id->empty() || *id == object::kNullVersion) return {};
-  // Azure's snapshots are made in any bucket.
+  // Azure snapshots can exist in unversioned buckets too.
   if (bucket.name.empty() || keeps_versions(bucket) || object::tick_of_snapshot(*id)) return {};
   return Error(Code::kInvalidArgument, object::reason::kInvalidVersionId,
                "Invalid version id specified");
@@ -112,7 +112,7 @@ ResponseTask explain_missing(const Call& call, object::VersionName name, Error e
   const bool by_id = error.reason == object::reason::kIsDeleteMarker;
   if (!by_id && error.reason != object::reason::kDeleted) co_return std::move(error);
   const Result<object::ObjectInfo> marker = co_await call.service.store.describe(std::move(name));
-  // It may have gone meanwhile: then there is nothing to tell of it.
+  // The delete marker may have been removed meanwhile.
   if (!marker.ok() || !marker->delete_marker) co_return std::move(error);
   Response response = empty_response(0);
   response.head.headers.add("x-amz-delete-marker", "true");

@@ -15,22 +15,21 @@ namespace strata::s3 {
 [[nodiscard]] Result<std::optional<std::string>> version_parameter(const Query& query);
 // The version that the request's path and query name.
 [[nodiscard]] Result<object::VersionName> named_version(const VerifiedRequest& request);
-// kInvalidArgument where a version is named and the operation makes its own, or has none.
+// kInvalidArgument if versionId is sent to an operation that creates a version or takes none.
 [[nodiscard]] Status check_version_use(const OperationInfo& operation,
                                        const VerifiedRequest& request);
 
 // Whether the bucket keeps versions or once did.
 [[nodiscard]] bool keeps_versions(const object::BucketInfo& bucket);
 
-// kInvalidArgument for the id of a version in a bucket that never kept any. id: null if none is
-// named.
+// kInvalidArgument for a version id in a bucket that was never versioned. id: null if not sent.
 [[nodiscard]] Status check_version_kept(const object::BucketInfo& bucket, const std::string* id);
 
 // Adds the version id header if versioning is or was enabled. Otherwise S3 omits the "null"
 // version.
 void add_version_header(const object::BucketInfo& bucket, const std::string& version_id,
                         const char* header, Response& response);
-// The same for a version that was just written: a suspended bucket's writes tell no version.
+// The same for a version that was just written. The header is omitted if versioning is suspended.
 void add_new_version_header(const std::string& version_id, Response& response);
 
 // Reads a version's metadata. A delete marker gives objstore/object's error for it. The name
@@ -45,7 +44,7 @@ void add_new_version_header(const std::string& version_id, Response& response);
 // kInvalidArgument for x-amz-bypass-governance-retention in a bucket without object lock.
 [[nodiscard]] Status check_bypass_applies(const Call& call);
 
-// Whether x-amz-bypass-governance-retention asks for it: AccessDenied if the caller may not.
+// Whether x-amz-bypass-governance-retention is set. AccessDenied if the caller may not bypass.
 [[nodiscard]] Result<bool> bypasses_governance(const Call& call, std::string_view key);
 
 // The response to a failed read, with S3's delete marker headers if a marker caused the failure.

@@ -15,7 +15,7 @@ struct NewBucket {
   std::string location;  // empty when it names none
   object::Tags tags;     // not validated
 };
-// MalformedXML, or NotImplemented for what else it can hold (directory buckets).
+// Fails with MalformedXML, or with NotImplemented for the elements of directory buckets.
 [[nodiscard]] Result<NewBucket> parse_create_bucket(std::string_view xml);
 
 // kEnabled or kSuspended. IllegalVersioningConfigurationException without a status; NotImplemented
@@ -29,7 +29,7 @@ struct NewBucket {
 [[nodiscard]] Result<object::Tags> parse_tag_resource(std::string_view xml);  // of S3 Control
 
 [[nodiscard]] Result<object::LockConfiguration> parse_object_lock(std::string_view xml);
-// Absent: an empty document, which removes the retention.
+// nullopt for an empty document, which removes the retention.
 [[nodiscard]] Result<std::optional<object::Retention>> parse_retention(std::string_view xml);
 // Whether the hold is on.
 [[nodiscard]] Result<bool> parse_legal_hold(std::string_view xml);

@@ -14,13 +14,13 @@ namespace strata::s3 {
 // kInvalidArgument/MalformedXML.
 [[nodiscard]] Error malformed_xml();
 
-// The document's root, which must have this name. MalformedXML, a passed limit included.
+// Parses a document whose root must be named `root`. MalformedXML, also if a limit is exceeded.
 [[nodiscard]] Result<codec::XmlElement> parse_root(std::string_view xml, std::string_view root,
                                                    size_t bytes_max, size_t elements_max);
-// The text of an element that may come once: MalformedXML for the second, and for children.
+// Stores the element's text in `into`. MalformedXML if the element is repeated or has children.
 [[nodiscard]] Status take_once(const codec::XmlElement& element, std::optional<std::string>& into);
 
-// The whole body of a request that must have one, verified. MissingRequestBodyError for none.
+// Reads and verifies the whole request body. MissingRequestBodyError if there is none.
 [[nodiscard]] async::Task<Result<std::string>> read_document(const Call& call, size_t bytes_max);
 
 }  // namespace strata::s3

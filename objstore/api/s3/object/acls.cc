@@ -25,8 +25,7 @@ AclTarget target_of(const Call& call, access::AclOf of, const std::string& owner
   return target;
 }
 
-// The list that the request states, in its headers or in its body: one of them. `target` outlives
-// the task.
+// The ACL from either the request's headers or its body, but not both. `target` outlives the task.
 async::Task<Result<access::Acl>> stated_acl(const Call& call, const AclTarget& target) {
   CO_TRY_ASSIGN(std::optional<access::Acl> from_headers,
                 acl_of_headers(call.request.headers(), target, call.service.directory));
@@ -81,7 +80,7 @@ ResponseTask put_bucket_acl(const Call& call) {
   if (!call.rules.access->acls_count() && states_private(call.request.headers())) {
     co_return acls_not_supported();
   }
-  // The settings may have changed since they were looked at; the check sees them as they are.
+  // Check against the settings at commit time, which may have changed since the lookup.
   object::BucketCheck check = [&](const object::BucketInfo& bucket) -> Status {
     TRY_ASSIGN(const BucketRules now, call.service.rules->rules_of(bucket));
     return check_allowed(*now.access, acl, target.bucket_owner_id);
@@ -120,7 +119,7 @@ ResponseTask put_object_acl(const Call& call) {
   }
   CO_TRY(check_allowed(*call.rules.access, acl, target.bucket_owner_id));
   if (call.rules.access->acls_count()) {
-    // An unversioned object may be replaced meanwhile: then the list is the new one's.
+    // If an unversioned object is overwritten meanwhile, the ACL is set on the new object.
     std::string document = access::encode_acl(acl);
     CO_TRY(co_await call.service.store.set_acl(std::move(name), std::move(document), call.cause));
   }

@@ -25,7 +25,7 @@ Result<bool> replaces_metadata(const http::Headers& headers) {
   return Error(Code::kInvalidArgument, code::kInvalidArgument, "Unknown metadata directive.");
 }
 
-// Storage class and redirect belong to the request even where the rest is the source's.
+// Storage class and redirect come from the request even if the other metadata is copied.
 bool states_placement(const http::Headers& headers) {
   return headers.find("x-amz-storage-class") != nullptr ||
          headers.find("x-amz-website-redirect-location") != nullptr;

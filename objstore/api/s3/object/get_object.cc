@@ -104,7 +104,7 @@ Result<Response> response_for(const Call& call, object::OpenObject& open) {
   object::ObjectInfo& info = open.info;
   Response response = api::ranged_response(open);
   http::Headers& headers = response.head.headers;
-  // Of a current version, by all its tags: an older one has no date of its own.
+  // Only the current version has an expiration date. Compute it before tags are redacted.
   if (!request.query().has("versionId")) add_expiration_header(call, info, response);
   api::redact_for(requester_of(call), call.rules, api::Seen::kRead, info);
   add_validators(headers, info);
@@ -163,7 +163,7 @@ ResponseTask error_response(const Call& call, Error error) {
 
 using OpenTask = async::Task<Result<object::OpenObject>>;
 
-// how: with or without its bytes.
+// how: the store method to call, which determines whether the data is read.
 ResponseTask read_object(const Call& call,
                          OpenTask (object::ObjectStore::*how)(object::GetRequest)) {
   object::GetRequest get;

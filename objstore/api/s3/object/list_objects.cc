@@ -74,7 +74,7 @@ class EntryWriter {
   std::string time_text_;              // of that second
 };
 
-// What both versions say of the request.
+// Writes the request parameters that both ListObjects versions echo.
 void write_request(codec::XmlWriter& xml, const VerifiedRequest& request,
                    const NameEncoding& encode, uint64_t keys_max, bool truncated) {
   const Query& query = request.query();

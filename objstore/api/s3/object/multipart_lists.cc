@@ -81,7 +81,7 @@ ResponseTask list_multipart_uploads(const Call& call) {
   xml.element("Bucket", call.request.bucket());
   xml.element("KeyMarker", encode(query.get("key-marker")));
   xml.element("UploadIdMarker", query.get("upload-id-marker"));
-  // On the last page too, where they name its last upload.
+  // The next markers are also sent on the last page, where they name its last upload.
   const bool last = !page.truncated && !page.uploads.empty();
   xml.element("NextKeyMarker", encode(last ? page.uploads.back().key : page.next_key_marker));
   xml.element("NextUploadIdMarker",

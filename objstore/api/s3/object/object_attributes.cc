@@ -76,7 +76,7 @@ Result<uint64_t> number_header(const http::Headers& headers, std::string_view na
   return std::min(*number, highest);
 }
 
-// Parts are told one by one where the object's checksum is made of theirs, as S3 does.
+// As on S3, individual parts are listed only if the object has a composite checksum.
 void write_parts(codec::XmlWriter& xml, const object::ObjectPartsPage& page,
                  const object::ObjectPartsRequest& asked) {
   if (page.info.parts == 0) return;
@@ -104,7 +104,7 @@ std::string document_of(const object::ObjectPartsPage& page, const Wanted& wante
   if (wanted.etag) xml.element("ETag", info.etag);
   if (wanted.checksum && !info.checksums.empty()) {
     xml.open("Checksum");
-    // Here alone S3 leaves out the number of parts.
+    // Only in this response does S3 omit the checksum's part count suffix.
     std::vector<object::StoredChecksum> plain = info.checksums;
     for (object::StoredChecksum& checksum : plain) checksum.composite = false;
     write_checksums(xml, plain, false);

@@ -19,10 +19,10 @@ namespace {
 constexpr std::string_view kHeaderFields[] = {
     "cache-control", "content-disposition", "content-encoding", "content-language",
     "content-type",  "content-md5",         "expires"};
-// Headers of the POST itself that say something of its sender.
+// Headers kept from the POST itself, because they describe its sender.
 constexpr std::string_view kKeptHeaders[] = {"host", "origin", "referer", "user-agent",
                                              "x-amz-expected-bucket-owner"};
-// What signs the form is not part of what it uploads.
+// Signature fields, which do not become headers of the upload.
 constexpr std::string_view kSigningFields[] = {"x-amz-algorithm", "x-amz-credential", "x-amz-date",
                                                "x-amz-security-token", "x-amz-signature"};
 
@@ -74,7 +74,7 @@ std::string location_of(const VerifiedRequest& request) {
   return url;
 }
 
-// What PutObject's response becomes for a form.
+// Converts PutObject's response into the form's response.
 Response post_response(const VerifiedRequest& request, Response stored) {
   const std::string etag(stored.head.headers.get("etag"));
   const std::string location = location_of(request);

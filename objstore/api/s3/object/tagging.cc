@@ -15,14 +15,14 @@ namespace strata::s3 {
 
 namespace {
 
-// The response of a change, with the version that it changed.
+// Sets an object's tags and responds with the id of the changed version.
 ResponseTask changed(const Call& call, object::VersionName name, object::Tags tags, int status) {
   const object::VersionName named = name;
   Result<object::ObjectInfo> done =
       co_await call.service.store.set_tags(std::move(name), std::move(tags), call.cause);
   if (!done.ok()) {
     Error error = std::move(done).error();
-    // The store does not say whether a delete marker is why there is no object.
+    // The store's error does not distinguish a delete marker from a missing key.
     if (error.reason == object::reason::kNoSuchKey) {
       const Result<object::ObjectInfo> current = co_await read_version_info(call, named);
       if (!current.ok()) error = as_error_of_marker(current.error());

@@ -13,7 +13,7 @@ namespace strata::s3 {
 
 namespace {
 
-// Only this one form; anything else is an error, not ignored as in a read.
+// Accepts only "bytes=FIRST-LAST". Unlike in a read, an invalid range is an error.
 Result<object::ByteRange> parse_copy_range(std::string_view header) {
   const std::optional<object::ByteRange> range = parse_range(header);
   if (header.starts_with("bytes=") && range && range->first && range->last) return *range;

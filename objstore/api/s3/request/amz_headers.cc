@@ -23,7 +23,7 @@ constexpr std::string_view kTakesAcl =
     " PutObject PostObject CopyObject CreateMultipartUpload CreateBucket PutBucketAcl "
     "PutObjectAcl ";
 
-// Sorted by name: every header of every request is looked for.
+// Sorted by name, because every header of every request is looked up.
 constexpr AmzHeader kHeaders[] = {
     {"x-amz-acl", kServed, kTakesAcl},
     {"x-amz-bucket-namespace", kRefused},

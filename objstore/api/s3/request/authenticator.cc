@@ -26,7 +26,7 @@ struct Authenticator::Claim {
 
 namespace {
 
-// Signature version 2 in a URL: known, refused, and not to be taken for an anonymous request.
+// Detects a Version 2 presigned URL, which must not be mistaken for an anonymous request.
 bool is_presigned_v2(const Query& query) {
   return query.has("AWSAccessKeyId") || query.has("Signature");
 }
@@ -64,7 +64,7 @@ Status Authenticator::header_claim(const ParsedRequest& request, Claim& claim,
   }
   const Result<sigv4::Time> signed_at = sigv4::parse_amz_date(
       claim.amz_date, claim.authorization.credential.scope, sigv4::kReasonHeaderMalformed);
-  // Either it is no date, or not that of the credential.
+  // The date is either malformed or differs from the credential scope's.
   if (!signed_at.ok() && !codec::parse_iso8601_basic(claim.amz_date)) return no_date();
   if (!signed_at.ok()) return signed_at.error();
   if (checks_clocks()) TRY(sigv4::check_clock_skew(*signed_at, io::real_now(clock_)));
@@ -96,7 +96,7 @@ Status Authenticator::presigned_claim(const ParsedRequest& request, Claim& claim
   }
   claim.authorization = std::move(presigned.authorization);
   claim.payload_hash = sigv4::kUnsignedPayload;
-  // Clients may promise a payload in a header or, as with other headers, in the query.
+  // The payload hash may be in a header or, like other headers, in the query.
   const std::string* in_header = request.head().headers.find("x-amz-content-sha256");
   const std::string* in_query = request.query().find("X-Amz-Content-Sha256");
   if (in_query == nullptr) in_query = request.query().find("x-amz-content-sha256");
@@ -111,7 +111,7 @@ Status Authenticator::presigned_claim(const ParsedRequest& request, Claim& claim
 
 Result<Mechanism> Authenticator::mechanism_of(const ParsedRequest& request) const {
   const std::string* header = request.head().headers.find("authorization");
-  // An empty one says nothing.
+  // An empty header counts as absent.
   if (header != nullptr && header->empty()) header = nullptr;
   const bool in_query = sigv4::is_presigned(request.head().query);
   const bool in_query_v2 = is_presigned_v2(request.query());
@@ -151,7 +151,7 @@ Result<std::shared_ptr<const access::Credential>> Authenticator::known(
   }
   std::shared_ptr<const access::Credential> found = credentials_.find(access_key);
   const bool temporary = found != nullptr && !found->session_token.empty();
-  // A temporary key without its token is as unknown as any other.
+  // A temporary key without its session token is treated as unknown.
   if (found == nullptr || (temporary && token == nullptr)) {
     return Error(Code::kPermissionDenied, code::kInvalidAccessKeyId,
                  "The AWS Access Key Id you provided does not exist in our records.");
@@ -268,11 +268,11 @@ Result<access::Caller> Authenticator::verify_query_call(const ParsedRequest& req
   if (mechanism != Mechanism::kHeader && !in_url) return one_mechanism_only();
   Claim claim;
   TRY(in_url ? presigned_claim(request, claim) : header_claim(request, claim, body_sha256));
-  // A URL of these services signs the body, even one that it does not have.
+  // Presigned IAM and STS URLs sign the body's hash, even if the body is empty.
   if (in_url) claim.payload_hash = body_sha256;
   const sigv4::Credential& credential = claim.authorization.credential;
   const sigv4::Scope& scope = credential.scope;
-  // IAM has one endpoint for the world, whose region is this one wherever its clients are.
+  // IAM has one global endpoint, so clients everywhere sign for this region.
   constexpr std::string_view kGlobalRegion = "us-east-1";
   constexpr std::string_view kWhere = "Credential should be scoped to a valid region and service";
   if (scope.service == "s3") {

@@ -38,7 +38,7 @@ inline constexpr std::string_view kNoSuchService = "InvalidAction";
 enum class Mechanism { kAnonymous, kHeader, kQuery, kHeaderV2, kQueryV2, kForm };
 
 // A request whose sender is known: a signature was checked, or there was none and the caller is
-// anonymous. Its body is not checked yet (see request_body.h).
+// anonymous. Its body is not checked yet (see upload_body.h).
 class VerifiedRequest {
  public:
   [[nodiscard]] const ParsedRequest& parsed() const noexcept { return parsed_; }
@@ -54,7 +54,7 @@ class VerifiedRequest {
   // Present when the payload's chunks are signed.
   [[nodiscard]] const std::optional<ChunkSeed>& chunk_seed() const noexcept { return chunk_seed_; }
   [[nodiscard]] Mechanism mechanism() const noexcept { return mechanism_; }
-  // Of a PostObject: its form, whose file is the body. Outlives the request; null otherwise.
+  // The form of a PostObject, whose file is the body; otherwise null. It outlives the request.
   [[nodiscard]] form_upload::FormUpload* form() const noexcept { return form_; }
 
  private:
@@ -94,7 +94,7 @@ class Authenticator {
   [[nodiscard]] Result<VerifiedRequest> verify(ParsedRequest request);
 
   // The same for a form: the signature is over its policy, and the policy must allow its fields.
-  // `request`: what the form makes of the POST (see post_object.h). The form outlives the result.
+  // `request`: from request_of_form() in post_object.h. The form outlives the result.
   [[nodiscard]] Result<VerifiedRequest> verify_form(ParsedRequest request,
                                                     form_upload::FormUpload& form);
 
@@ -147,7 +147,7 @@ class Authenticator {
   [[nodiscard]] bool accepts_version2(bool in_header) const noexcept {
     return options_.version2 || (!in_header && options_.version2_in_urls);
   }
-  // The key's owner. token: the session token of the request, null if it has none.
+  // Looks up the key's credential. token: the request's session token, or null.
   [[nodiscard]] Result<std::shared_ptr<const access::Credential>> known(
       std::string_view access_key, const std::string* token) const;
   [[nodiscard]] Result<VerifiedRequest> verify_anonymous(ParsedRequest request) const;

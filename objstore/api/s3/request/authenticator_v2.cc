@@ -32,7 +32,7 @@ Result<V2Claim> v2_header_claim(const http::Headers& headers, sigv4::Time now, b
   if (headers.count("authorization") != 1) return one_mechanism_only();
   V2Claim claim;
   TRY_ASSIGN(claim.authorization, sigv4::parse_v2_authorization(headers.get("authorization")));
-  // The newer header replaces the older one, in time and in the signature.
+  // x-amz-date overrides Date, both as the request time and in the string to sign.
   const std::string* amz_date = headers.find("x-amz-date");
   if (amz_date == nullptr) claim.date = headers.get("date");
   const auto signed_at = any_date(amz_date != nullptr ? *amz_date : claim.date);
@@ -51,7 +51,7 @@ Result<V2Claim> v2_query_claim(const Query& query, sigv4::Time now) {
         "parameters");
   }
   const auto seconds = parse_u64(*expires);
-  // A time beyond what the clock can count has not come either, but is no date.
+  // Reject expiry times too large to be a date.
   constexpr uint64_t kSecondsMax = 253'402'300'799;  // the year 9999
   if (!seconds || *seconds > kSecondsMax) {
     return bad_query("Invalid date (should be seconds since epoch): " + *expires);
@@ -62,7 +62,7 @@ Result<V2Claim> v2_query_claim(const Query& query, sigv4::Time now) {
   return V2Claim{{*access_key, *signature}, *expires};
 }
 
-// The headers, with what the query says instead of headers.
+// The request's headers, plus those sent as query parameters.
 std::vector<std::pair<std::string, std::string>> headers_of(const ParsedRequest& request) {
   static constexpr std::string_view kAmzPrefix = "x-amz-";
   std::vector<std::pair<std::string, std::string>> headers = request.head().headers.all();
@@ -70,7 +70,7 @@ std::vector<std::pair<std::string, std::string>> headers_of(const ParsedRequest&
     if (!ascii_iequals(std::string_view(given).substr(0, kAmzPrefix.size()), kAmzPrefix)) continue;
     std::string name = ascii_lower(given);
     const std::string* const there = request.head().headers.find(name);
-    if (there != nullptr && *there == value) continue;  // said twice, signed once
+    if (there != nullptr && *there == value) continue;  // sent twice, signed once
     headers.emplace_back(std::move(name), value);
   }
   return headers;
@@ -88,7 +88,7 @@ Status check_subresources(const Query& query) {
   return {};
 }
 
-// What clients sign for this request, S3's own way first.
+// The strings that different clients would sign for this request, S3's standard one first.
 std::vector<std::string> strings_to_sign(const ParsedRequest& request, const V2Claim& claim,
                                          bool in_query) {
   const http::RequestHead& head = request.head();
@@ -112,7 +112,7 @@ std::vector<std::string> strings_to_sign(const ParsedRequest& request, const V2C
   if (request.virtual_host()) canonical.bucket = request.bucket();
   canonical.query = query;
   std::vector<std::string> paths = {head.path};
-  // Of a bucket clients sign "/bucket/" and send "/bucket"; both mean the same.
+  // For a bucket, clients may sign "/bucket/" but send "/bucket".
   const bool bare_bucket = request.level() == Level::kBucket && !head.path.ends_with('/');
   if (bare_bucket) paths.push_back(head.path + "/");
   std::vector<std::string> texts;

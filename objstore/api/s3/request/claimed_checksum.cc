@@ -19,7 +19,7 @@ Error invalid_value(std::string_view what) {
           "Value for " + std::string(what) + " header is invalid."};
 }
 
-// Headers of the prefix that speak of checksums without being one.
+// The x-amz-checksum-* headers that carry no checksum value.
 bool is_about_checksums(std::string_view suffix) {
   return suffix == "mode" || suffix == "type" || suffix == "algorithm";
 }

@@ -23,8 +23,8 @@ struct ClaimedChecksum {
 // "x-amz-checksum-crc32".
 [[nodiscard]] std::string checksum_header(digest::ChecksumAlgorithm algorithm);
 
-// The one checksum that the headers claim of the body, if any. kInvalidArgument for a bad value or
-// more than one; kUnsupported for an algorithm that S3 does not have.
+// The body checksum that the headers declare, if any. kInvalidArgument for a bad value or more than
+// one checksum; kUnsupported for an algorithm that S3 does not have.
 [[nodiscard]] Result<std::optional<ClaimedChecksum>> parse_claimed_checksum(
     const http::Headers& headers);
 

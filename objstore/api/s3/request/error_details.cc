@@ -19,7 +19,7 @@ namespace {
 struct MessageRule {
   std::string_view ours;  // how the message begins; {} stands for any text
   std::string_view elements;
-  std::string_view sentence{};  // AWS's, where it is another
+  std::string_view sentence{};  // AWS's message, if it differs
 };
 
 constexpr std::string_view kOfEncryption = "ArgumentName=x-amz-server-side-encryption";
@@ -179,7 +179,7 @@ constexpr std::string_view kCodesOfBuckets[] = {
 
 using Gaps = std::vector<std::string_view>;
 
-// What stands in the message at the pattern's {}; nullopt if it does not begin like the pattern.
+// The text matched by each {} in the pattern; nullopt if the message's start does not match.
 std::optional<Gaps> gaps_of(std::string_view message, std::string_view pattern) {
   constexpr std::string_view kGap = "{}";
   Gaps gaps;
@@ -238,7 +238,7 @@ void add_expiry(const Query& query, io::WallTime now, ErrorDetails& details) {
   const auto seconds = parse_u64(query.get(signed_at ? "X-Amz-Expires" : "Expires"));
   if (!seconds) return;  // a form
   if (signed_at) details.emplace_back("X-Amz-Expires", std::to_string(*seconds));
-  // It has passed, so it is no later than now.
+  // Cannot overflow: the expiry time is in the past.
   const io::WallTime end = signed_at.value_or(io::WallTime()) + std::chrono::seconds(*seconds);
   details.emplace_back("Expires", whole_seconds_text(end));
   details.emplace_back("ServerTime", whole_seconds_text(now));

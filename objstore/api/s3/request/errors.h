@@ -76,7 +76,7 @@ struct ErrorContext {
   std::string_view key;
   std::string_view region;         // the right one, when the request named another
   std::string_view method;         // of a preflight: the method that was asked for
-  std::string_view resource_type;  // and of what: BUCKET or OBJECT
+  std::string_view resource_type;  // of a preflight: BUCKET or OBJECT
   std::string_view range;          // the unsatisfiable range
   std::string_view object_size;    // the object's actual size
   std::string_view request_id;

@@ -12,10 +12,10 @@
 namespace strata::s3 {
 
 inline constexpr size_t kHostBytesMax = 255;
-inline constexpr size_t kOperationNameBytesMax = 64;   // of a name that is repeated to the client
-inline constexpr size_t kCopySourceBytesMax = 4096;    // percent-encoded
-inline constexpr size_t kConditionBytesMax = 4096;     // If-Match and If-None-Match
-inline constexpr size_t kMetadataBytesMax = 2 * kKiB;  // names and values; others take more
+inline constexpr size_t kOperationNameBytesMax = 64;            // when echoed to the client
+inline constexpr size_t kCopySourceBytesMax = 4096;             // percent-encoded
+inline constexpr size_t kConditionBytesMax = 4096;              // If-Match and If-None-Match
+inline constexpr size_t kMetadataBytesMax = 2 * kKiB;           // names and values; S3 only
 inline constexpr size_t kTaggingHeaderBytesMax = 16 * kKiB;     // x-amz-tagging, 10 tags escaped
 inline constexpr size_t kConfigurationXmlBytesMax = 64 * kKiB;  // one configuration document
 inline constexpr size_t kDeleteXmlBytesMax = 2 * kMiB;          // 1,000 keys, escaped
@@ -24,7 +24,7 @@ inline constexpr size_t kDeletesAtOnce = 32;         // keys of one DeleteObject
 inline constexpr uint64_t kListPageMax = 1000;       // keys, parts or uploads a page
 inline constexpr uint64_t kBucketsPageMax = 10'000;  // max-buckets
 
-// The region where a bucket has no location constraint and may be made again, as S3 has it.
+// As on S3, buckets in this region have no location constraint, and their owner may recreate them.
 inline constexpr std::string_view kClassicRegion = "us-east-1";
 
 }  // namespace strata::s3

@@ -9,7 +9,7 @@
 namespace strata::s3 {
 
 namespace {
-// The first byte of a token before encoding: another form of token gets another number.
+// The format version: the first byte of a token before encoding.
 constexpr char kTokenForm = '1';
 constexpr size_t kTokenBytesMax = 4 * object::kKeyBytesMax;
 }  // namespace

@@ -12,14 +12,14 @@ namespace strata::s3 {
 
 // A continuation token says where a page ends. It is text for a URL, opaque to clients.
 [[nodiscard]] std::string encode_token(std::string_view after);
-// kInvalidArgument for what encode_token did not make.
+// kInvalidArgument if the token did not come from encode_token().
 [[nodiscard]] Result<std::string> decode_token(std::string_view token);
 
 // How names are written into the document: as they are, or percent-encoded (encoding-type=url), so
 // that characters that XML cannot hold survive.
 class NameEncoding {
  public:
-  // kInvalidArgument for another encoding-type than "url".
+  // kInvalidArgument for an encoding-type other than "url".
   [[nodiscard]] static Result<NameEncoding> parse(const Query& query);
   [[nodiscard]] bool is_url() const noexcept { return url_; }
   [[nodiscard]] std::string operator()(std::string_view name) const;

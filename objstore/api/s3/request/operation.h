@@ -18,10 +18,10 @@ enum class Level : uint8_t { kService, kBucket, kObject };
 enum class Trait : uint8_t {
   kNone = 0,
   kForm = 1,              // its parameters and signature are in a form, before the file
-  kMakesBucket = 2,       // its bucket is not there yet
+  kMakesBucket = 2,       // its bucket does not exist yet
   kAuthorizesItself = 4,  // authorization depends on data that the operation reads
   kReadsToo = 8,          // also requires s3:GetObject
-  kStream = 16,           // its body is passed on as it comes, and never held as a whole
+  kStream = 16,           // its body is streamed, never buffered whole
   kPart = 32,             // it writes a part, not an object
   kList = 64,             // it returns pages of entries
 };
@@ -39,7 +39,7 @@ struct OperationInfo {
   std::string_view header;              // a header that must be present
   OperationFunction handler = nullptr;  // null: known and refused as not implemented
   std::string_view action;              // the IAM action to authorize
-  std::string_view unset;               // the error code where it was never configured
+  std::string_view unset;               // the error code if the configuration was never set
   Trait traits = Trait::kNone;
 
   [[nodiscard]] constexpr bool is(Trait trait) const noexcept {

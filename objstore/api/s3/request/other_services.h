@@ -14,7 +14,7 @@ namespace strata::s3 {
 // Whether the clients of that service read errors as JSON.
 [[nodiscard]] bool reads_json_errors(std::string_view service) noexcept;
 
-// error: with a message of ours, which needs no escapes.
+// The error's message must not need JSON escaping.
 [[nodiscard]] gateway::Response json_error(const gateway::ApiError& error);
 
 }  // namespace strata::s3

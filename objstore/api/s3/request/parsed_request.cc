@@ -63,8 +63,8 @@ bool is_checksum_of_no_body(std::string_view lower_name) {
          lower_name == "x-amz-sdk-checksum-algorithm";
 }
 
-// "photos.s3.eu-west-1.example.com" below the domain "s3.example.com": endpoints have a region's
-// name there or none. Empty for anything else.
+// Extracts the bucket from a host that adds a region to the domain, such as
+// "photos.s3.eu-west-1.example.com" for "s3.example.com". Empty for any other host.
 std::string_view bucket_before_region(std::string_view host, std::string_view domain) {
   constexpr std::string_view kService = "s3.";
   if (!domain.starts_with(kService)) return {};
@@ -164,7 +164,7 @@ Status ParsedRequest::hoist_query() {
                    "The query parameter of a header holds a control character.");
     }
     const std::string* const there = headers().find(name);
-    // The JavaScript SDK's URLs repeat what the request has to say as a header, too.
+    // The JavaScript SDK sends some values both in the query and as a header.
     if (there != nullptr && *there == value) continue;
     if (there != nullptr) {
       return Error(Code::kInvalidArgument, code::kInvalidArgument,

@@ -27,13 +27,13 @@ class ParsedRequest {
 
   [[nodiscard]] const http::RequestHead& head() const noexcept { return *head_; }
   [[nodiscard]] const Query& query() const noexcept { return query_; }
-  // Empty at the level of the service, and key empty at the level of a bucket.
+  // bucket() is empty for service-level requests; key() also for bucket-level ones.
   [[nodiscard]] const std::string& bucket() const noexcept { return bucket_; }
   [[nodiscard]] const std::string& key() const noexcept { return key_; }
   [[nodiscard]] Level level() const noexcept;
   // Whether the bucket is named by the host, so that the path holds the key alone.
   [[nodiscard]] bool virtual_host() const noexcept { return virtual_host_; }
-  // What a link to the request's path begins with.
+  // The base URL for links to the request's path.
   [[nodiscard]] std::string address() const {
     return http::address_of_request(
         *head_, virtual_host_ ? http::HostNames::kResource : http::HostNames::kServer);

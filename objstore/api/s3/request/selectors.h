@@ -58,7 +58,7 @@ inline constexpr auto kSelectors = std::to_array<std::string_view>({
 });
 
 [[nodiscard]] constexpr bool is_selector(std::string_view query_name) noexcept {
-  // Those of a signed URL begin with a capital.
+  // Fast path: the parameters of a presigned URL start with a capital letter.
   if (query_name.empty() || query_name.front() < 'a') return false;
   return std::binary_search(kSelectors.begin(), kSelectors.end(), query_name);
 }

@@ -7,9 +7,8 @@
 
 namespace strata::s3 {
 
-// What to add to an error of a request whose bucket was taken from the path: " The host ..." if the
-// host is a name that could have been BUCKET.DOMAIN; empty where it is an address, a name without a
-// dot, or one of the domains.
+// A hint (" The host ...") to append to the error of a path-style request whose host looks like
+// BUCKET.DOMAIN. Empty for an IP address, a name without a dot, or a configured domain.
 [[nodiscard]] std::string unknown_host_hint(std::string_view host,
                                             std::span<const std::string> domains);
 

@@ -16,13 +16,13 @@
 
 namespace strata::s3 {
 
-// Whether x-amz-checksum-* speaks of the body. It does, except in CompleteMultipartUpload.
+// Whether x-amz-checksum-* covers the body or, in CompleteMultipartUpload, the whole object.
 enum class ChecksumMeaning { kOfBody, kOfObject };
 
 class UploadBody final : public async::ByteSource {
  public:
-  // request and raw outlive the body. bytes_max: a longer one is EntityTooLarge, before a byte is
-  // read. MissingContentLength when the length is not known beforehand, except of a form's file.
+  // request and raw outlive the body. EntityTooLarge, before any read, if the length exceeds
+  // bytes_max. MissingContentLength if the length is unknown, except for a form's file.
   [[nodiscard]] static Result<std::unique_ptr<UploadBody>> open(
       const VerifiedRequest& request, async::ByteSource& raw, uint64_t bytes_max,
       ChecksumMeaning meaning = ChecksumMeaning::kOfBody);
@@ -39,7 +39,7 @@ class UploadBody final : public async::ByteSource {
   [[nodiscard]] bool has_integrity_check() const noexcept { return md5_ || checksum_; }
   // The verified checksum, to be stored; valid after the end. This outlives the function.
   [[nodiscard]] object::ChecksumsAtEnd checksums_at_end();
-  // Computes S3's default checksum if the request claims none; before the first piece.
+  // Computes S3's default checksum if the request declares none. Call it before next().
   void add_default_checksum();
 
  private:
