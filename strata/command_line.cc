@@ -45,7 +45,7 @@ void rewrite_help(std::vector<std::string>& arguments) {
   arguments.emplace_back("--help");
 }
 
-// Commands of containers that were written for another server's image.
+// Accepts container command lines that were written for another server's image.
 void rewrite_other_programs(std::vector<std::string>& arguments) {
   if (arguments.empty()) return;
   if (arguments.front() == "minio") {

@@ -88,8 +88,8 @@ struct VolumeHealth {
   Health health;
 };
 
-// For an unusable volume these are the last known values. If there are none, the size is 0 and the
-// id is a placeholder.
+// A volume's description. For an unusable volume these are the last known values; if there are
+// none, the size is 0 and the id is a placeholder.
 struct VolumeInfo {
   std::string name;
   std::string id;  // 128 random bits, hex
@@ -100,7 +100,7 @@ struct VolumeInfo {
   std::string writer;                    // who may write now; empty: nobody
   std::vector<std::string> attachments;  // short_token() of each that holds a lease
   std::string folder;
-  std::string image_path;  // the device's, of a volume on one; ClusterVolumes::address
+  std::string image_path;  // or the device's path, or ClusterVolumes::address
   std::optional<DeviceReference> device;
   bool in_cluster = false;
   std::string user_elsewhere;                 // a peer that has it open; empty: none
@@ -134,7 +134,7 @@ struct DeviceSpec {
 
 // Optional settings of a new volume.
 struct CreateOptions {
-  std::string id = {};               // 32 hexadecimal digits that nobody else has; empty: random
+  std::string id = {};               // 32 hexadecimal digits, unique; empty: random
   std::vector<SeedFile> seeds = {};  // must not use the catalogue's own file names
   Provision provision = {};
   std::optional<DeviceSpec> device = {};  // the size is then 0, and comes from the device
@@ -240,12 +240,12 @@ class Catalog final : public device::ExportTable {
   // Durable, and applies at once, also to connected clients.
   [[nodiscard]] Result<VolumeInfo> set(std::string_view name, const ProvisionChange& change);
 
-  // With `repair` like a removal: kConflict while anybody uses the volume.
+  // Checks the volume's files. With `repair`: kConflict while the volume is in use.
   [[nodiscard]] Result<FsckReport> fsck(std::string_view name, FsckOptions options);
 
   [[nodiscard]] std::vector<device::ExportInfo> exports() const override;
   [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> lease(std::string_view name) override;
-  // kConflict, saying who holds it, for an attachment that wants to write and cannot.
+  // kConflict, naming the current writer, if an attachment cannot get write access.
   [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> lease_for(
       std::string_view name, std::string_view client) override;
   [[nodiscard]] bool may_wait(std::string_view name) const override;
@@ -258,7 +258,7 @@ class Catalog final : public device::ExportTable {
 
   // Holds back new requests of this server's clients to the volume for `time`; zero resumes them.
   void pause(std::string_view name, Duration time);
-  // No request waits for a limit or a delay any more: the server is about to stop.
+  // For shutdown: stops delaying requests for rate limits and added latency.
   void release_layers();
 
   // For migration. While set, changes fail with kBusy and writes fail, also for connected clients.

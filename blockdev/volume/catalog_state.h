@@ -45,7 +45,7 @@ struct Entry {
   uint32_t clients GUARDED_BY(&Tables::mutex) = 0;
   uint32_t holds GUARDED_BY(&Tables::mutex) = 0;
   uint32_t writers GUARDED_BY(&Tables::mutex) = 0;  // leases that may write, all of `writer`
-  // Kept after the last lease, and counts only while there is one.
+  // Meaningful only while a lease exists; it is not cleared after the last one.
   std::string writer GUARDED_BY(&Tables::mutex);
   std::multiset<std::string> attachments GUARDED_BY(&Tables::mutex);  // one short token per lease
   // No new leases: it is being removed or renamed.
@@ -54,7 +54,7 @@ struct Entry {
   std::optional<Error> fault GUARDED_BY(&Tables::mutex);
   // Why the last attempt to open it failed; empty: it did not.
   std::string open_problem GUARDED_BY(&Tables::mutex);
-  // Since the start or the last repair.
+  // A flush has failed since the start or the last repair.
   bool flush_failed GUARDED_BY(&Tables::mutex) = false;
   [[nodiscard]] Health health() const REQUIRES(&Tables::mutex);
   // Held while its files are examined, and while they are changed without `changing`.
@@ -121,7 +121,7 @@ struct Catalog::Impl : Tables {
   [[nodiscard]] Status open_disk(const Metadata& metadata, OpenDevice& open);
   [[nodiscard]] Result<std::unique_ptr<device::FileDevice>> open_image(const Metadata& metadata);
   void release(Entry& entry, Use use, const std::string& attachment);
-  // kAlreadyExists.
+  // kAlreadyExists if the name is taken.
   [[nodiscard]] Status check_name_free(std::string_view name) const;
   // Creates and registers the volume. Generates an id if the options have none.
   [[nodiscard]] Result<VolumeInfo> add(Metadata metadata, const CreateOptions& options,
@@ -153,9 +153,9 @@ struct Catalog::Impl : Tables {
     kAll,     // also the key and the files of the hooks, if the volume is closed
     kReload,  // the same, after taking the metadata from disk
   };
-  // Enters the volumes that are on disk or were known, whatever their state.
+  // Loads the volumes that are on disk or in KnownVolumes, whatever their health.
   [[nodiscard]] Status load();
-  // Sets or clears the volume's fault. One that had a fault is reloaded.
+  // Sets or clears the volume's fault. A volume that had a fault is reloaded.
   void examine(Entry& entry, Depth depth);
   [[nodiscard]] Status find_fault(Entry& entry, Depth depth) REQUIRES(entry.files_mutex);
   // Also locks an image file of the user. open: the volume has clients.

@@ -121,7 +121,7 @@ Result<VolumeInfo> Catalog::Impl::add_on_image(Metadata metadata, const CreateOp
   const DeviceReference image{wanted.device->path, "", wanted.device->kind};
   TRY(check_image_path(image.path));
   TRY(check_name_free(metadata.name));
-  // Our own files have no lock.
+  // Refuse the catalogue's own images by path: they have no ImageLock.
   std::error_code unknown;
   const std::string own = std::filesystem::weakly_canonical(folder.root(), unknown).string();
   if (std::filesystem::weakly_canonical(image.path, unknown).string().starts_with(own + "/")) {
@@ -213,7 +213,7 @@ Status Catalog::remove(std::string_view name, const std::function<Status()>& may
   }
   if (impl_->hooks != nullptr) impl_->hooks->removed(metadata.id);
   {
-    // At once: whoever is listing the volumes may hold the entry for a while.
+    // Unlock the image now: a concurrent listing may keep the entry alive for a while.
     const MutexLock alone(entry->files_mutex);
     entry->image_lock.reset();
   }

@@ -208,7 +208,7 @@ Status Catalog::roll_back(std::string_view name, const std::string& snapshot) {
   TRY(in_cluster(name));
   const auto go_back = [&](const ClusterVolume& volume) -> Status {
     TRY(impl_->cluster->roll_back(volume, snapshot));
-    // A migration's snapshots would not show what this has changed: it compares everything again.
+    // A migration's snapshots would miss the rollback. Without them it compares everything again.
     return impl_->end_move_snapshots(volume, {});
   };
   TRY(impl_->with_unused(name, go_back));

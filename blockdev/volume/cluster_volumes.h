@@ -23,7 +23,7 @@ struct ClusterVolume {
   std::string image = {};        // the image's id in the cluster; unchanged by a rename
   std::string writer = {};       // the peer that writes to it, if one does
   uint64_t allocated_bytes = 0;  // as far as it is known
-  bool image_missing = false;    // at the last look
+  bool image_missing = false;    // at the last check
   std::string user = {};         // a peer that has it open, if one does
   uint64_t evictions = 0;        // counts ClusterVolumes::evict
   std::string use_stamp = {};    // changes whenever it is opened, closed or claimed
@@ -92,8 +92,8 @@ class ClusterVolumes {
   // The volume becomes visible to all servers once it is filled. kAlreadyExists if the name is
   // taken.
   [[nodiscard]] virtual Status create(const Metadata& metadata, const Fill& fill) = 0;
-  // These are kConflict if a peer has changed the volume just now, and the first two while it is
-  // used there.
+  // These fail with kConflict if a peer has just changed the volume; the first two also while a
+  // peer uses it.
   [[nodiscard]] virtual Status remove(const ClusterVolume& volume) = 0;
   [[nodiscard]] virtual Status rename(const ClusterVolume& volume, const std::string& name) = 0;
   [[nodiscard]] virtual Status resize(const ClusterVolume& volume, uint64_t size_bytes) = 0;

@@ -17,7 +17,7 @@ bool Catalog::Impl::has_earlier_writer(Entry& entry) const {
   const Metadata metadata = metadata_of(entry);
   const auto& disk = metadata.device;
   if (disk && (!disk->is_image() || disk->read_only())) return false;
-  // The mutex keeps the volume closed: an open one has the lock itself.
+  // The mutex keeps the volume closed: once open, this server holds the writer lock itself.
   const MutexLock closed(entry.device_mutex);
   if (entry.device == nullptr &&
       device::has_writer_lock(disk ? disk->path : folder.image_path(metadata.name))) {
@@ -28,7 +28,7 @@ bool Catalog::Impl::has_earlier_writer(Entry& entry) const {
 }
 
 Status Catalog::Impl::wait_for_earlier_writer(Entry& entry) const {
-  // A volume with a fault is refused for that, at once.
+  // Do not wait for a volume with a fault: it is refused anyway.
   while (check_usable(entry).ok() && has_earlier_writer(entry)) {
     UniqueLock lock(entry.device_mutex);
     auto& deadline = entry.earlier_writer_deadline;

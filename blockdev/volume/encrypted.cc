@@ -19,7 +19,7 @@ bool holds_data(Bytes bytes) {
   return std::ranges::any_of(bytes, [](std::byte one) { return one != std::byte{0}; });
 }
 
-// In place: the plain bytes are written over, too.
+// Encrypts in place, which also overwrites the plaintext.
 Status encrypt_file(io::File& file, const crypto::Secret& key) {
   TRY_ASSIGN(const uint64_t length, file.size());
   const uint64_t size = round_up(length, cipher::kUnitBytes);
@@ -67,7 +67,7 @@ Status Catalog::Impl::prepare_encrypted(const Metadata& metadata, const CreateOp
                  "encrypted with that volume's key. Make a volume of it without encryption, and an "
                  "encrypted one of a snapshot of that");
   }
-  // Nothing is written with a key that could not be opened again.
+  // Never write data with a key that cannot be unsealed.
   TRY_ASSIGN(const crypto::Secret key, open_data_key(metadata));
   if (wanted.image.empty()) return {};
   TRY_ASSIGN(const auto image,

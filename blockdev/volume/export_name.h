@@ -5,7 +5,7 @@
 //   db:attach-TOKEN[:ro]      the volume, for the attachment of that token: refused, not read-only,
 //                             while somebody else writes to it
 //
-// The ending of device/exclusive_name.h may follow, and means nothing here.
+// The suffix of exclusive_name.h may follow; it is ignored here.
 #pragma once
 
 #include <optional>
@@ -25,7 +25,7 @@ struct ExportName {
 // Nullopt if the suffix after the volume name is invalid.
 [[nodiscard]] std::optional<ExportName> parse_export_name(std::string_view text) noexcept;
 
-// The beginning of an attachment's token: enough to tell one from another, and shown to people.
+// A prefix of an attachment's token, for display; long enough to tell attachments apart.
 [[nodiscard]] std::string_view short_token(std::string_view token) noexcept;
 
 // "db:attach-TOKEN" or "db:attach-TOKEN:ro".

@@ -22,8 +22,8 @@ struct Region {
   uint64_t end = 0;
 };
 
-// The next bytes in [from, to) that the filesystem has data for: others are zeroes, and on no disk.
-// Empty if there are none; all where it cannot tell.
+// The next allocated region in [from, to); empty if only holes remain. The whole range if the
+// filesystem cannot report extents.
 Region next_data(const io::File& image, uint64_t from, uint64_t to) {
   if (image.descriptor() < 0) return {from, to};
   std::array<device::Extent, 16> extents;
@@ -198,7 +198,7 @@ class Check {
     }
     report_.checked.emplace_back("that all its data can be read");
     TRY_ASSIGN(uint64_t size, (*image)->size());
-    if (on_device) size = metadata->size_bytes;  // its file has none
+    if (on_device) size = metadata->size_bytes;  // a device node has no file size
     ByteVector memory(kPieceBytes + 4096);
     // Direct reads want an aligned buffer.
     const auto address = reinterpret_cast<uintptr_t>(memory.data());

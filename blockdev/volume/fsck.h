@@ -26,7 +26,7 @@ struct FsckReport {
   std::vector<FsckFinding> findings;
   std::vector<std::string> checked;  // what was looked at, for people
   uint64_t bytes_read = 0;
-  // Nothing is wrong any more.
+  // True if no problem remains.
   [[nodiscard]] bool clean() const noexcept;
 };
 

@@ -14,7 +14,7 @@ namespace {
 constexpr std::string_view kFlushFailed =
     "a flush failed or the image was damaged while in use, so writes may be lost";
 
-// For a volume of which only the name is known. The id is the same at every start.
+// Placeholder metadata for a volume of which only the name is known. The id is stable.
 Metadata stand_in(const std::string& name) {
   return {.name = name, .id = checksum_text(name) + checksum_text(name)};
 }
@@ -92,7 +92,7 @@ Status Catalog::Impl::check_disk(Entry& entry, const Metadata& metadata, bool op
   TRY_ASSIGN(const FoundDevice found, probe_disk(devices, disk));
   TRY(check_same_device(disk, metadata.size_bytes, found));
   if (!disk.is_image() || (entry.image_lock && entry.image_lock->holds(disk.path))) return {};
-  // Clients of the file that was there before would write beside those of the new one.
+  // Otherwise some clients would write to the old file and others to the new one.
   if (open) return Error(Code::kCorrupt, disk.path + " was replaced while in use");
   TRY_ASSIGN(entry.image_lock, ImageLock::take(disk));
   return {};
@@ -160,7 +160,7 @@ void Catalog::Impl::examine(Entry& entry, Depth depth) {
   entry.fault = found.ok() ? std::nullopt : std::optional(found.error());
   tables.unlock();
   if (!found.ok()) {
-    // The image that comes back may be another.
+    // The image may be a different file when it comes back.
     entry.tracker.stop_tracking();
     const MutexLock opened(entry.device_mutex);
     if (entry.cache != nullptr) entry.cache->write_back();

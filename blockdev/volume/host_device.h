@@ -42,15 +42,16 @@ struct ClaimedDevice {
   std::unique_ptr<io::File> file;  // closing it gives the claim back
 };
 
-// A seam, so that tests need no root. Any thread; calls block.
+// Access to the host's block devices; an interface so that tests need no root. Any thread; calls
+// block.
 class HostDevices {
  public:
   virtual ~HostDevices() = default;
   // kNotFound, kPermissionDenied; kInvalidArgument if the path is not a block device; kUnsupported
   // if the device has no stable identity.
   [[nodiscard]] virtual Result<FoundDevice> look(const std::string& path) = 0;
-  // The same, open for reading and writing, and claimed as mount does: kConflict if it, or a part
-  // of it, is mounted or claimed by anybody else.
+  // Probes the device, opens it read-write, and claims it exclusively as mount does. kConflict if
+  // it, or a part of it, is mounted or already claimed.
   [[nodiscard]] virtual Result<ClaimedDevice> claim(const std::string& path, bool direct) = 0;
 };
 
@@ -73,12 +74,13 @@ class SystemDevices final : public HostDevices {
 // partition of it.
 [[nodiscard]] bool devices_overlap(std::string_view one, std::string_view other) noexcept;
 
-// kInvalidArgument with the rule.
+// For an invalid path: kInvalidArgument, stating the rule.
 [[nodiscard]] Status check_device_path(std::string_view path);
 [[nodiscard]] bool is_device_text(std::string_view text, size_t bytes_max) noexcept;
 
-// kConflict, saying where, if there is data on the device: all of it is read up to 256 MiB, above
-// that 16 MiB at each end, where filesystems and partition tables have their marks, and samples.
+// kConflict, with the position, if the device holds data. Up to 256 MiB it is read whole. Of a
+// larger one this reads samples, and 16 MiB at each end, where filesystems and partition tables
+// have their signatures.
 [[nodiscard]] Status check_device_blank(io::File& device, uint64_t size_bytes,
                                         const std::string& path);
 

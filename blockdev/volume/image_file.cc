@@ -54,7 +54,7 @@ std::string first_line_of(const std::filesystem::path& path) {
   return line;
 }
 
-// A loop device takes no lock. Empty if none stands in the way.
+// A conflicting loop device over the image, or empty. Loop devices take no file lock.
 std::string loop_device_over(const ImageLock& image, bool writes) {
   std::error_code ignored;
   for (const auto& disk : std::filesystem::directory_iterator("/sys/block", ignored)) {

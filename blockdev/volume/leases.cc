@@ -30,7 +30,7 @@ class Catalog::Impl::Lease final : public device::ExportLease {
     std::unique_ptr<OpenDevice> last;
     {
       const MutexLock lock(entry_->device_mutex);
-      // Where others may write next, a later power cut must not put old bytes over theirs.
+      // A peer may write next, and a later power cut must not put old bytes over its data.
       if (writes_ && --entry_->device_writers == 0) {
         entry_->cache->write_back();
         entry_->device->cluster->end_writing();
@@ -112,7 +112,7 @@ class Catalog::Impl::Lease final : public device::ExportLease {
   Use use_;
   const std::string known_as_;    // a volume with leases is not renamed
   const std::string attachment_;  // its short token; empty: none
-  const bool must_write_;         // it is of no use read-only
+  const bool must_write_;         // no fallback to read-only
   bool opened_ = false;
   bool writes_ = false;  // counts in device_writers
 };
@@ -170,7 +170,7 @@ Result<std::unique_ptr<OpenDevice>> Catalog::Impl::open_device(Entry& entry) {
   open->disk = entry.tracker.over(std::move(open->disk), refuses);
   open->stored = open->disk.get();
   TRY(unlock(metadata, *open));
-  // The delays of a volume are the same in each run: the seed is its identity.
+  // Seed with the volume's id, so that its delays are the same in each run.
   uint64_t seed = 0;
   for (const char digit : metadata.id) seed = seed * 31 + static_cast<unsigned char>(digit);
   open->stack = std::make_unique<layers::LayerStack>(*open->disk, time, options.registry,

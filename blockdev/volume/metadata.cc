@@ -60,7 +60,7 @@ std::string encode_version(uint64_t version, const Metadata& metadata) {
   return text;
 }
 
-// Puts the value of the next line into `into`, which parse(value) makes of it.
+// Consumes the next line, which must have this key, and stores parse(value) in `into`.
 template <typename Into, typename Parse>
 bool take(std::string_view& rest, std::string_view key, Into& into, Parse parse) {
   const auto value = take_value(rest, key);
@@ -168,7 +168,7 @@ Result<Metadata> decode_metadata(Bytes file) {
                     "reads; use a newer Strata",
                     *version, kMetadataVersion));
   }
-  // The checksum first: what follows may then say what is wrong with a value.
+  // Verify the checksum first, so that later errors can blame a specific value.
   const size_t last = text.rfind(kChecksumKey);
   if (last == std::string_view::npos || last == 0 || text[last - 1] != '\n') {
     return corrupt("the line of the checksum is missing");

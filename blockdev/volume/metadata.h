@@ -25,7 +25,7 @@ struct Metadata {
   uint64_t size_bytes = 0;
   int64_t created_ms = 0;
   Provision provision = {};
-  std::optional<DeviceReference> device = {};      // the volume's bytes; nothing: its image
+  std::optional<DeviceReference> device = {};      // external storage; absent: its own image
   std::optional<crypto::SealedKey> data_key = {};  // of an encrypted volume
   // The change in progress, so that recovery can complete it after a crash. At most one is set. A
   // volume on a device grows in one step.

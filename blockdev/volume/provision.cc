@@ -22,7 +22,7 @@ constexpr uint64_t kGp2BurstIops = 3000;
 // model of what they call single-digit and sub-millisecond.
 struct Profile {
   std::string_view name;
-  uint64_t iops_min = 0;  // of a number that is given; 0: none may be given
+  uint64_t iops_min = 0;  // for explicit IOPS; 0: they cannot be set
   uint64_t iops_max = 0;
   bool iops_needed = false;
   uint64_t bytes_min = 0;
@@ -117,7 +117,7 @@ RateSettings hyperdisk_rate(const Provision& given, uint64_t size) {
   return out;
 }
 
-// Bytes a second for each TiB, and at most.
+// Throughput in bytes a second per TiB, and its cap.
 struct DiskSpeed {
   uint64_t baseline = 0;
   uint64_t baseline_max = 0;
@@ -126,7 +126,7 @@ struct DiskSpeed {
 };
 
 RateSettings disk_rate(const DiskSpeed& speed, uint64_t size) {
-  // EBS sells no less than 125 GiB; a smaller volume gets what that gets.
+  // EBS's minimum size is 125 GiB; a smaller volume gets the limits of that size.
   const uint64_t gib = std::max<uint64_t>(whole_gib(size), 125);
   const uint64_t baseline = std::min(speed.baseline * gib / 1024, speed.baseline_max);
   const uint64_t burst = std::min(speed.burst * gib / 1024, speed.burst_max);

@@ -29,7 +29,7 @@ struct Provision {
   bool operator==(const Provision&) const = default;
 };
 
-// A change: what is absent stays as it is.
+// A change to a Provision; absent members stay unchanged.
 struct ProvisionChange {
   std::optional<std::string> profile = {};  // also resets the numbers that are not given
   std::optional<uint64_t> iops = {};
@@ -44,7 +44,7 @@ struct ProvisionChange {
 // kInvalidArgument for an unknown profile, or numbers beyond its bounds.
 [[nodiscard]] Status check_provision(const Provision& provision);
 
-// The limits and layers that it means for a volume of this size.
+// The limits and layers that the provision gives a volume of this size.
 [[nodiscard]] layers::StackSettings stack_settings(const Provision& provision, uint64_t size_bytes);
 
 // "gp2, gp3, io1 ... local"

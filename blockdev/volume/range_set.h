@@ -25,7 +25,7 @@ class RangeSet {
   void join(uint64_t first, uint64_t end);
 
   uint64_t block_bytes_ = 4096;
-  std::map<uint64_t, uint64_t> ends_;  // by where they begin; none touches another
+  std::map<uint64_t, uint64_t> ends_;  // by start offset; no two are adjacent
 };
 
 }  // namespace strata::volume

@@ -9,14 +9,14 @@
 
 namespace strata::volume {
 
-// Takes the next line off the text and gives its value; nothing, and the text as it was, if the
-// line has another key or no end.
+// Consumes the next line and returns its value. If the line has another key or no newline, returns
+// nullopt and leaves the text unchanged.
 [[nodiscard]] std::optional<std::string_view> take_value(std::string_view& text,
                                                          std::string_view key);
 
 // The three lines of a data key, "cipher", "master" and "data-key".
 [[nodiscard]] std::string encode_data_key(const crypto::SealedKey& key);
-// Takes them off the text; nothing if they are not what encode_data_key gives.
+// Consumes those three lines; nullopt unless they are in encode_data_key's exact form.
 [[nodiscard]] std::optional<crypto::SealedKey> take_data_key(std::string_view& text);
 
 // XXH3 of the text, 64 bits as 16 hexadecimal digits.

@@ -16,7 +16,7 @@ constexpr std::string_view kImage = "image";
 constexpr std::string_view kMetadataFile = "metadata";
 constexpr std::string_view kCreating = ".creating-";
 constexpr std::string_view kRemoving = ".removing-";
-// Every filesystem holds files of this size, so that it need not be tried.
+// Every filesystem supports files of this size, so no probe is needed.
 constexpr uint64_t kSizeAnywhere = 2 * kGiB - 1;
 
 }  // namespace
@@ -149,7 +149,7 @@ Result<Metadata> VolumeFolder::grow(const Metadata& metadata, uint64_t size_byte
   changed.size_bytes = size_bytes;
   if (done.ok()) done = store(changed);
   if (done.ok()) return changed;
-  // Nobody has been told of the new part. What cannot be undone now is finished at the next open.
+  // No client has seen the new size, so roll back. If that fails, the next open finishes it.
   if (set_image_size(metadata.name, metadata.size_bytes).ok()) (void)store(metadata);
   return done.error();
 }
@@ -184,7 +184,7 @@ Status VolumeFolder::remove_tree(const std::string& folder) const {
 
 Result<std::vector<std::string>> VolumeFolder::open_all() const {
   TRY(io::create_directories(files_, root_));
-  // A rename that was seen and not yet flushed could still be undone; from here on it is certain.
+  // Make the visible renames durable before relying on them.
   TRY(files_.sync_directory(root_));
   TRY_ASSIGN(const auto names, files_.list(root_));
   std::vector<std::string> all;
@@ -200,7 +200,7 @@ Result<std::vector<std::string>> VolumeFolder::open_all() const {
       }
       continue;
     }
-    // What cannot be examined may be a volume, so it keeps its name.
+    // An entry that cannot be examined may be a volume, so its name stays reserved.
     const auto info = files_.info(path);
     if ((info.ok() && !info->is_directory) || !check_volume_name(name).ok()) {
       log::warning("volume.unknown_entry", {{"path", path}});

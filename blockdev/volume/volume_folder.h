@@ -41,7 +41,7 @@ class VolumeFolder {
   // The volume is gone for good when this returns; its space is given back before it returns,
   // or, if that fails, at the next open. An error means that it is still there.
   [[nodiscard]] Status remove(const Metadata& metadata) const;
-  // Replaces the metadata of the volume; old or new after a crash.
+  // Atomically replaces the volume's metadata.
   [[nodiscard]] Status store(const Metadata& metadata) const;
   // Both return the new metadata. They record their intent in the metadata first, so the next open
   // completes the change after a crash. After an error they roll back, if the disk allows it.
@@ -50,12 +50,12 @@ class VolumeFolder {
   // The metadata as it is on disk. kNotFound only if the volume's whole folder is gone; kCorrupt if
   // the file is missing or damaged; kUnsupported if it is of a newer format.
   [[nodiscard]] Result<Metadata> read(const std::string& name) const;
-  // The same, after ending a change that a crash cut short.
+  // Like read(), after recovering a change that a crash interrupted.
   [[nodiscard]] Result<Metadata> recover(const std::string& name) const;
   // Whether the image can be opened for writing and has the volume's size.
   [[nodiscard]] Status check_image(const Metadata& metadata) const;
-  // Removes what a crash left of creations and removals, and gives the names of the volumes.
-  // Folders and files that are none of ours are left alone.
+  // Removes the leftovers of interrupted creations and removals, and returns the volume names.
+  // Unknown folders and files are left alone.
   [[nodiscard]] Result<std::vector<std::string>> open_all() const;
 
  private:
@@ -64,7 +64,7 @@ class VolumeFolder {
   [[nodiscard]] Status make_image(const std::string& path, uint64_t size_bytes) const;
   [[nodiscard]] Status take_image(const std::string& incoming, const std::string& path,
                                   uint64_t size_bytes) const;
-  // kTooLarge, saying what the filesystem can hold, for a size that it cannot.
+  // kTooLarge, with the filesystem's limit, if it cannot hold a file of this size.
   [[nodiscard]] Status check_size_fits(uint64_t size_bytes) const;
   [[nodiscard]] Status remove_tree(const std::string& folder) const;
   // Completes the interrupted change recorded in the metadata of the folder `name`.

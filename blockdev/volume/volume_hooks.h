@@ -43,7 +43,7 @@ class VolumeHooks {
   virtual void removed(const std::string& /*volume_id*/) {}
 };
 
-// A file that a new volume has beside its image and metadata from the first moment.
+// An extra file that is created with a new volume, beside its image and metadata.
 struct SeedFile {
   std::string name;
   ByteVector bytes;

@@ -45,7 +45,7 @@ Status check_same(const host::Attachment& known, const AttachRequest& request) {
   return {};
 }
 
-// The filesystem and the mount that are asked for.
+// Creates the filesystem and mounts it, if the request says so.
 Status equip(AttachJob& job, Attached& attached, const AttachRequest& request,
              uint64_t allocated_bytes) {
   host::Attachment& attachment = attached.attachment;
@@ -100,7 +100,7 @@ Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given
     return out;
   }
   if (job.known()) {
-    // Left by a server or a program that was killed. What was mounted is mounted again.
+    // A killed server or program left a dead attachment. Redo it, with the same mount.
     if (request.mount.empty() && request.mkfs.empty()) request.mount = job.known()->mount;
     if (request.image.empty()) request.image = job.known()->image;
     TRY(job.undo(true));
@@ -126,7 +126,7 @@ Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given
   }
   if (done.ok()) done = equip(job, out, request, allocated);
   if (done.ok()) return out;
-  // Nothing stays behind of an attach that failed.
+  // Undo a failed attach completely.
   job.remember(out.attachment);
   (void)job.undo(true);
   return done.error();

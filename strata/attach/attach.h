@@ -57,7 +57,7 @@ struct VolumeInUse {
   std::string volume;
   std::string device;
   std::string use;     // "mounted on /srv/db"
-  std::string advice;  // what comes of it, and what to do
+  std::string advice;  // the consequence, and what to do
 };
 [[nodiscard]] std::vector<VolumeInUse> attached_in_use(io::FileSystem& files,
                                                        const std::string& data);

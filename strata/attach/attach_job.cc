@@ -52,8 +52,8 @@ Result<bool> AttachJob::alive(const nlohmann::json& shown) const {
   if (known_->method == "fuse") {
     const auto loops = host::loops_over(store_.disk_path(volume_));
     if (std::find(loops.begin(), loops.end(), known_->device) == loops.end()) return false;
-    // A read would wait for it, and no signal ends a wait for a block device. To kill the process
-    // would lose what the device's users have not flushed.
+    // A read would block uninterruptibly on a stopped FUSE process. Killing that process would lose
+    // the device's unflushed writes.
     if (const pid_t stopped = stopped_file_server(); stopped != 0) {
       return Error(Code::kBusy,
                    fmt::format("process {0}, which serves {1}, is stopped; the volume stays "

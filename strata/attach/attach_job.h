@@ -39,10 +39,10 @@ class AttachJob {
   // Creates the device and its partitions. Appends remarks for the user to `why`.
   [[nodiscard]] Status connect(host::Attachment& attachment, const UblkOptions& options,
                                std::string& why);
-  // On an empty folder, which is made if it is missing.
+  // Mounts the device on an empty folder, which is created if missing.
   [[nodiscard]] Status mount(host::Attachment& attachment, const std::string& folder,
                              std::string& why);
-  // Undoes everything. With `force` also what is in use: only for a device that is dead anyway.
+  // Undoes every step. `force` does so even if the device is in use: only for a dead device.
   [[nodiscard]] Status undo(bool force);
 
  private:
@@ -54,7 +54,7 @@ class AttachJob {
                                    const std::string& name, uint32_t sector_bytes);
   [[nodiscard]] Status unmount(const std::string& folder, bool force);
   [[nodiscard]] Status undo_ublk(bool force);
-  // Whether the known attachment has a lease of the volume, as the server shows that.
+  // Whether the recorded attachment holds a lease. `shown`: the server's JSON for the volume.
   [[nodiscard]] bool connected(const nlohmann::json& shown) const;
   [[nodiscard]] bool server_responds() const;
   [[nodiscard]] Status release_device(const std::string& device, bool force);

@@ -81,7 +81,7 @@ Status release_ublk(io::FileSystem& files, const std::string& data, const std::s
   TRY_ASSIGN(const auto record, listed(files, data, volume));
   if (!record) return {};
   TRY_ASSIGN(const auto driver, ublk::open_kernel_driver());
-  // The list keeps it: the next server sees that it is gone.
+  // The device stays in the stored list; the next server notices that it is gone.
   return ublk::Device::discard(*driver, record->number, record->identity);
 }
 

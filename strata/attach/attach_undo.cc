@@ -46,7 +46,7 @@ Status AttachJob::undo(bool force) {
     known_.reset();
     return {};
   }
-  // Each step below would wait for it, and a dead device has nothing to lose.
+  // Each step below would block on a stopped FUSE process, and a dead device has nothing to lose.
   if (const pid_t stopped = force ? stopped_file_server() : 0; stopped != 0) kill(stopped, SIGKILL);
   if (known_ && !known_->mount.empty()) TRY(unmount(known_->mount, force));
   const std::string disk = store_.disk_path(volume_);
@@ -111,7 +111,7 @@ Status AttachJob::undo_ublk(bool force) {
     gone = release_ublk(files_, data_, volume_, true);
   }
   TRY(std::move(gone));
-  // Only now: unmounting would have waited for it.
+  // Unmount last: while the dead device existed, umount would have blocked on it.
   for (const std::string& point : host::mounts_of(device))
     (void)host::run_command({"umount", "-l", point});
   return {};
@@ -155,8 +155,8 @@ pid_t AttachJob::stopped_file_server() const {
   return process == 0 || wait_until(runs, kStoppedTime) ? 0 : process;
 }
 
-// Without a server there are none. While a disk that hangs holds their requests, the server gives
-// the volume to no other writer, so that is no reason to keep an attachment without a device.
+// Errors are ignored. Without a server there are no connections. If a hung disk holds their
+// requests, the server admits no other writer, so the attachment need not be kept.
 void AttachJob::end_connections() const {
   (void)call_server(data_, "POST", fmt::format("{}/end", kAttachmentsPath),
                     codec::dump_json({{"volume", volume_}, {"token", known_->token}}));

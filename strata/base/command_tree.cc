@@ -13,7 +13,7 @@
 namespace strata::app {
 namespace {
 
-// What other programs call these actions.
+// Synonyms that other programs use for these actions.
 constexpr auto kOtherNames = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"add", "create"},  {"boot", "serve"},    {"del", "delete"},    {"destroy", "delete"},
     {"get", "show"},    {"info", "show"},     {"ls", "list"},       {"make", "create"},
@@ -33,7 +33,7 @@ std::optional<std::string> nearest(const Command& among, std::string_view word) 
   return nearest_name(word, names);
 }
 
-// Of the first word that looks like an option and is none of the command's.
+// Advice on the first argument that looks like an option but is unknown to the command.
 std::optional<std::string> advise_on_option(const Command& command, const std::string& path,
                                             const std::vector<std::string>& words) {
   std::vector<std::string> names;

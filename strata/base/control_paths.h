@@ -11,7 +11,7 @@ inline constexpr const char* kDrivesPath = "/v1/drives";
 inline constexpr const char* kExplainAccessPath = "/v1/explain-access";
 inline constexpr const char* kExportsPath = "/v1/exports";
 inline constexpr const char* kHealthPath = "/v1/health";
-// Makes volumes of files of the host, so the console does not pass it on.
+// Creates volumes from host files, so the console does not forward this route.
 inline constexpr const char* kImageFilesPath = "/v1/image-files";
 inline constexpr const char* kInstancesPath = "/v1/instances";
 inline constexpr const char* kKeysPath = "/v1/keys";

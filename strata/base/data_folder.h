@@ -1,21 +1,22 @@
 // The data folder's lock and layout.
 //
-//   server.lock     held by the running server; server.pid holds its process id
-//   control.sock    where the other commands reach it
-//   nbd.sock        volumes over a Unix socket, unless --nbd-socket names another path
-//   volumes/        the volume catalogue
-//   volumes.known/  a copy of each volume's metadata (blockdev/volume/known_volumes.h)
-//   keys            master keys of encrypted objects, unless --kms-key-file names another file
-//   snapshot-uploads/ of older releases; moved into the store (blockdev/volume/snapshot/uploads.h)
-//   vhost-user.json volumes that are virtual machines' disks (vhost_exports.h)
-//   instances.json  other machines that volumes are attached to
-//   (blockdev/export/registry/instances.h) image-tasks.json of older releases; moved into the store
-//   (blockdev/api/image_tasks/image_tasks.h) workers         the operator's worker settings
-//   (common/runtime/worker/settings.h) testing         only ever used with --testing
-//   (strata/serve/testing_mark.h) reset.begun     a reset has not ended; the next start finishes it
-//   clock           how far the clock was advanced (common/runtime/io/movable_clock.h)
-//   compare/        reports of comparisons that were started in the web console
-//   drive1/ ...     the drives, unless --drive names others
+//   server.lock        held by the running server; server.pid holds its process id
+//   control.sock       the control API, for the other commands
+//   nbd.sock           volumes over a Unix socket, unless --nbd-socket names another path
+//   volumes/           the volume catalogue
+//   volumes.known/     a copy of each volume's metadata (blockdev/volume/known_volumes.h)
+//   keys               master keys of encrypted objects, unless --kms-key-file names another file
+//   snapshot-uploads/  legacy; moved into the store (blockdev/volume/snapshot/uploads.h)
+//   vhost-user.json    volumes that are virtual machines' disks (vhost_exports.h)
+//   instances.json     other machines that volumes are attached to
+//                      (blockdev/export/registry/instances.h)
+//   image-tasks.json   legacy; moved into the store (blockdev/api/image_tasks/image_tasks.h)
+//   workers            the operator's worker settings (common/runtime/worker/settings.h)
+//   testing            marks a folder only ever used with --testing (strata/serve/testing_mark.h)
+//   reset.begun        a reset has not ended; the next start finishes it
+//   clock              how far the clock was advanced (common/runtime/io/movable_clock.h)
+//   compare/           reports of comparisons that were started in the web console
+//   drive1/ ...        the drives, unless --drive names others
 #pragma once
 
 #include <memory>

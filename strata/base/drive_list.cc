@@ -9,8 +9,7 @@
 namespace strata::app {
 namespace {
 
-// The second form has lines of drives that have left, which begin with a word; paths begin with
-// '/'.
+// Format 2 adds lines for removed drives. They begin with "left ", whereas paths begin with '/'.
 constexpr std::string_view kFirstLine = "strata added drives\n";
 constexpr std::string_view kFirstLineWithLeft = "strata drives 2\n";
 constexpr std::string_view kLeftWord = "left ";

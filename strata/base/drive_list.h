@@ -1,7 +1,6 @@
-// DriveList: the folders of the drives, those that `strata serve` was started with and those that
-// were added while it ran. The latter are remembered in DATA/drives, so that the next start finds
-// them again; and so are the data folder's own drives that have left, so that it does not look for
-// them.
+// DriveList: the drive folders, both configured and added at run time. DATA/drives records the
+// added drives, so that the next start opens them, and the removed default drives, so that it
+// skips them.
 //
 // Thread rule: any thread.
 #pragma once
@@ -27,7 +26,7 @@ class DriveList {
                                                                std::vector<std::string> configured,
                                                                bool by_default);
 
-  // All of them, each folder once.
+  // All drive folders, without duplicates.
   [[nodiscard]] std::vector<std::string> paths() const;
   // Adds a folder, and writes the list before returning. True if it is new.
   [[nodiscard]] Result<bool> remember(const std::string& path);
@@ -50,7 +49,7 @@ class DriveList {
   const bool by_default_;
   mutable Mutex mutex_;
   std::vector<std::string> remembered_ GUARDED_BY(mutex_);
-  std::vector<std::string> left_ GUARDED_BY(mutex_);  // the data folder's own that have left
+  std::vector<std::string> left_ GUARDED_BY(mutex_);  // default drives that were removed
 };
 
 // The absolute path without "." and "..". Symbolic links are not resolved.

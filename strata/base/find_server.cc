@@ -27,7 +27,7 @@ Result<std::string> data_folder_in(io::FileSystem& files, const std::string& con
   const std::vector<std::string>& given = values.given("data");
   std::string data = given.empty() ? kDefaultDataFolder : normalize_path(given.front());
   if (data.starts_with('/') || files.info(data).ok()) return data;
-  // A relative path was meant from where the server started, which is often beside the file.
+  // A relative path refers to the server's working directory, often the file's own folder.
   std::string beside = io::join_path(io::parent_path(normalize_path(config)), data);
   return files.info(beside).ok() ? beside : data;
 }

@@ -21,7 +21,7 @@
 namespace strata::app {
 namespace {
 
-// The socket's path; encoded it may hold what JSON cannot.
+// The socket's path. The percent-encoded form can carry bytes that JSON cannot.
 std::string socket_of(const nlohmann::json& status) {
   const std::string encoded = status.value("nbd_socket_encoded", "");
   if (const auto path = codec::uri_decode(encoded); path && !path->empty()) return *path;

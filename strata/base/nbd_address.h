@@ -16,8 +16,8 @@ namespace strata::app {
 // The address is valid only while this object lives.
 class NbdAddress {
  public:
-  // Of the server of the data folder: its Unix socket, else its TCP port. kNotFound if it serves no
-  // NBD, kUnsupported if only under TLS.
+  // The address of the data folder's server: its Unix socket, else its TCP port. kNotFound if it
+  // serves no NBD, kUnsupported if it requires TLS.
   [[nodiscard]] static Result<NbdAddress> find(const std::string& data);
 
   // A path that is too long for a socket address is replaced by a shorter alias.
@@ -27,7 +27,7 @@ class NbdAddress {
   [[nodiscard]] std::string uri(const std::string& export_name) const;
   // A blocking socket that is connected to it.
   [[nodiscard]] Result<UniqueFd> connect() const;
-  // As nbd-client takes it, before the device.
+  // The address as arguments of nbd-client, which precede the device.
   [[nodiscard]] std::vector<std::string> client_arguments() const;
 
  private:

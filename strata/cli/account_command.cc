@@ -47,7 +47,7 @@ constexpr const char* kUserFooter =
     "  strata user attach alice --policy readwrite\n"
     "  strata user delete alice";
 
-// Names go into a request's path.
+// Validated here because the name becomes part of a request path.
 std::string check_account_name(const std::string& name) {
   const bool good = !name.empty() && name.size() <= 64 && name != "-" &&
                     name.find_first_not_of(

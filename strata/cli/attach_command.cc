@@ -20,7 +20,7 @@
 namespace strata::app {
 namespace {
 
-// A volume that is made for a file goes again if it cannot be attached.
+// A volume that is created for an image file is deleted again if the attach fails.
 Result<Attached> attach_target(VolumeArguments arguments, const AttachTarget& target) {
   arguments.name = target.volume;
   const bool makes = !target.new_image.empty();
@@ -127,7 +127,7 @@ void add_attach_actions(CLI::App& command, const SharedVolumeArguments& argument
   CLI::App* off = add_action(command, "detach", "Undo an attach, its mount too (as root)",
                              arguments, chosen, detach);
   add_attach_target(*off, arguments);
-  // For attach itself, so help does not show it.
+  // An internal subcommand of attach, hidden from the help.
   CLI::App* file = add_action(command, host::kServeFileAction, "Show an export as a file",
                               arguments, chosen, serve_file);
   file->group("");

@@ -37,7 +37,7 @@ constexpr const char* kBucketFooter =
     "  strata bucket private photos\n"
     "  strata bucket delete photos --force    with all that is in it";
 
-// Names go into a request's path.
+// Validated here because the name becomes part of a request path.
 std::string check_bucket(const std::string& name) {
   const Status checked = object::check_bucket_name(name);
   return checked.ok() ? std::string() : checked.error().message;
@@ -74,7 +74,7 @@ ExitCode list_buckets(const BucketArguments& arguments) {
   return call_and_print(arguments.data, "GET", kBucketsPath, "", arguments.json, buckets_text);
 }
 
-// As many requests as it takes; each deletes some.
+// Repeats the request until the bucket is empty; each request deletes one batch.
 Result<uint64_t> empty_bucket(const BucketArguments& arguments) {
   const std::string data = arguments.data;
   uint64_t deleted = 0;

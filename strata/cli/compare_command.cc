@@ -15,7 +15,7 @@
 namespace strata::app {
 namespace {
 
-// Returns only if it cannot be done.
+// Execs the comparison; returns only on failure.
 ExitCode become_comparison(const std::vector<std::string>& arguments) {
   const Result<std::string> folder = comparison_package();
   const Result<std::string> python = comparison_python();
@@ -29,7 +29,7 @@ ExitCode become_comparison(const std::vector<std::string>& arguments) {
   pointers.reserve(words.size() + 1);
   for (std::string& word : words) pointers.push_back(word.data());
   pointers.push_back(nullptr);
-  // The second keeps Python from taking files of the working directory for its modules.
+  // PYTHONSAFEPATH keeps Python from importing modules from the working directory.
   if (setenv("PYTHONPATH", folder->c_str(), 1) == 0 && setenv("PYTHONSAFEPATH", "1", 1) == 0) {
     execv(python->c_str(), pointers.data());
   }

@@ -21,7 +21,8 @@ namespace {
 // Creating a volume on Ceph returns only when all of the snapshot's data is copied.
 constexpr std::chrono::hours kFillTimeout{24};
 
-// The command that `strata move --finish` prints for scripts, of a volume that has arrived.
+// Whether this is a command that `strata move --finish` printed for scripts, and its volume has
+// already been migrated.
 bool names_moved_volume(const VolumeArguments& arguments) {
   if (!arguments.from_snapshot.starts_with("move-")) return false;
   const auto there = call_server(arguments.data, "GET", volume_target(arguments.name), "");

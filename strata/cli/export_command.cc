@@ -15,7 +15,7 @@
 namespace strata::app {
 namespace {
 
-// The server has a working folder of its own.
+// Paths are sent absolute, because the server has another working directory.
 std::string absolute(const std::string& path) {
   return path.empty() ? path : std::filesystem::absolute(path).lexically_normal().string();
 }

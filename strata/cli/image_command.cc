@@ -31,7 +31,7 @@
 namespace strata::app {
 namespace {
 
-// The server only takes the finished image over, or encrypts it, or copies it to Ceph.
+// Timeouts for the server's part: adopting the image, or encrypting it or copying it to Ceph.
 constexpr std::chrono::minutes kTakeTime{10};
 constexpr std::chrono::hours kSendTime{24};
 
@@ -79,7 +79,7 @@ Status export_to_file(const VolumeArguments& arguments) {
   const std::string data = arguments.data;
   TRY_ASSIGN(const nlohmann::json shown,
              call_server(data, "GET", volume_target(arguments.name), ""));
-  // One that failed while clients have it open can still be read.
+  // A volume that failed while clients have it open can still be read.
   if (shown.value("clients", 0U) == 0) TRY(check_usable(shown));
   if (!arguments.in_use) {
     TRY_ASSIGN(const std::string writer, writer_of(data, arguments.name));
@@ -118,7 +118,7 @@ ExitCode export_volume(const VolumeArguments& arguments) {
 Status import_image(const VolumeArguments& arguments, const std::string& source,
                     nlohmann::json request) {
   const std::string data = arguments.data;
-  // What the server would refuse in the end is refused before the copy.
+  // Validate before the copy, so that the server does not refuse the volume afterwards.
   TRY_ASSIGN(const volume::ProvisionChange limits, limits_change(request));
   TRY(volume::apply_change({}, limits));
   TRY(check_name_free(data, arguments.name));
@@ -144,7 +144,7 @@ Status import_image(const VolumeArguments& arguments, const std::string& source,
       data, "POST", volume_target(arguments.name) + "/import", codec::dump_json(request),
       arguments.on == "ceph" || arguments.encrypted ? std::chrono::seconds(kSendTime) : kTakeTime);
   if (made.ok()) return {};
-  // The server has taken it away, or never will.
+  // The server has either moved the file already, or never will.
   (void)unlink(path.c_str());
   return made.error();
 }

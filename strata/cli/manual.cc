@@ -6,7 +6,7 @@
 namespace strata::app {
 namespace {
 
-// Text that troff prints as it is.
+// Escapes text for troff.
 std::string plain(std::string_view text) {
   std::string out;
   bool line_begins = true;

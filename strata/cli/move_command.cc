@@ -120,7 +120,7 @@ Status check_move_goes_on(const nlohmann::json& response, uint64_t failures_befo
                            error, state == "finishing" ? ", and takes no changes meanwhile" : ""));
 }
 
-// Shows how far it is until one of the states is reached.
+// Shows the migration's progress until it reaches one of the states in `ends`.
 ExitCode follow(const MoveArguments& arguments, uint64_t failures_before,
                 std::initializer_list<std::string_view> ends) {
   while (true) {

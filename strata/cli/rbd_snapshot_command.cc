@@ -35,7 +35,7 @@ ExitCode rbd_snapshot(const VolumeArguments& arguments) {
   }
   nlohmann::json request = {{"action", arguments.action}};
   if (!arguments.other.empty()) request["snapshot"] = arguments.other;
-  // A rollback writes all that is different.
+  // A rollback rewrites all changed data, which can take long.
   constexpr std::chrono::hours kLong{24};
   const Result<nlohmann::json> response =
       call_server(arguments.data, "POST", volume_target(arguments.name) + "/rbd-snapshot",

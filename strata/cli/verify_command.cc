@@ -18,7 +18,7 @@ namespace {
 
 // A single object may be read for long; a server that ends closes the connection.
 constexpr std::chrono::seconds kVerifyTimeout = std::chrono::hours(24);
-// Requests of one bucket: a hundred objects each, at least one.
+// The limit on requests for one bucket. Each verifies 1 to 100 objects.
 constexpr uint64_t kRequestsMax = 1'000'000'000;
 
 struct VerifyArguments {
@@ -83,7 +83,7 @@ std::string receipt_text(const nlohmann::json& receipt) {
   return out;
 }
 
-// The receipts as text, counted.
+// Formats the receipts, and counts them in `tally`.
 std::string receipts_text(const nlohmann::json& response, bool json, bool whole_bucket,
                           Tally& tally) {
   std::string out;

@@ -29,12 +29,12 @@ struct VolumeArguments {
   std::string from_snapshot;
   std::string location;  // of the snapshot; empty: the server's own
   std::string from_image;
-  std::string image;   // a raw file that the volume is to be
-  std::string device;  // of the host, that the volume is to be on
-  bool adopt = false;  // with what is on the device
+  std::string image;   // a raw image file to back the volume
+  std::string device;  // a host block device to back the volume
+  bool adopt = false;  // keep the device's data
   std::string on;      // where a new volume is to be: host or ceph; empty: host
   bool encrypted = false;
-  std::string key;     // the master key of an encrypted one; empty: the usual one
+  std::string key;     // the master key, if encrypted; empty: the default
   std::string action;  // on RBD's snapshots
   std::string method = "auto";
   std::string mkfs;

@@ -20,7 +20,7 @@ constexpr std::string_view kLogName = "log.txt";
 constexpr std::string_view kReportName = "report.html";
 constexpr std::string_view kQuickEnding = "-quick";
 
-// Names of runs and of their files: nothing that could lead out of the folder.
+// Validates the name of a run or file, to prevent path traversal.
 bool is_plain_name(std::string_view name) {
   constexpr std::string_view kPlain =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.";
@@ -92,7 +92,7 @@ std::vector<std::string> Comparison::last_lines() const {
   while (!left.empty()) {
     const size_t end = left.find('\n');
     std::string_view line = left.substr(0, end);
-    // What a terminal would have written over.
+    // Drop the text that a carriage return would overwrite on a terminal.
     line.remove_prefix(line.rfind('\r') + 1);
     lines.emplace_back(line);
     left = end == std::string_view::npos ? std::string_view() : left.substr(end + 1);

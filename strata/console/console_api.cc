@@ -26,7 +26,7 @@ bool is_below(std::string_view path, std::string_view folder) {
   return path.starts_with(folder) && (path.size() == folder.size() || path[folder.size()] == '/');
 }
 
-// The calls have no dot in the first part of their names; files of the page have.
+// Static files have a dot in their first path segment; API routes do not.
 bool is_page_file(std::string_view path) {
   constexpr std::string_view kFiles = "/console/";
   if (path == "/") return true;
@@ -97,7 +97,7 @@ class ConsoleApi::Handler final : public ControlApiHandler {
 
   Status authenticate() override {
     if (!who_) return Error(Code::kUnauthenticated, kSignedOutReason, "sign in first");
-    // Only a name for the record: what the session may do is decided by its key, call by call.
+    // This principal is only for the record: each call is authorized by the session's key.
     auto named = std::make_shared<access::Principal>();
     named->arn = who_->arn;
     request_.caller.principal = std::move(named);
@@ -187,7 +187,7 @@ class ConsoleApi::Handler final : public ControlApiHandler {
     if (!info_.s3_public_url.empty()) return info_.s3_public_url;
     HostPort address = *info_.s3;
     if (address.host.empty() || address.host == "0.0.0.0" || address.host == "::") {
-      // Every address: the one that the browser has found this port at is as good for S3's.
+      // S3 listens on a wildcard address, so use the host by which the browser reached this port.
       const Result<HostPort> found = parse_host_port(head_.headers.get("host"));
       address.host = found.ok() && !found->host.empty() ? found->host : "127.0.0.1";
     }

@@ -25,7 +25,7 @@ std::string last_message(std::string_view text) {
   return std::string(line);
 }
 
-// Names as the catalogue takes them; none can be taken for an option.
+// Accepts the catalogue's volume names, none of which can be mistaken for an option.
 Status check_image_volume(std::string_view name) {
   constexpr std::string_view kPlain =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.";

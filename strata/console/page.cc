@@ -37,7 +37,7 @@ gateway::Response Page::handle(std::string_view path) const {
   }
   out.head.headers.add("content-type", std::string(page_type(file->name)));
   out.head.headers.add("content-encoding", "gzip");
-  // The names of all others change with their content.
+  // All files but index.html have a content hash in their names, so they can be cached.
   out.head.headers.add("cache-control",
                        file->name == "index.html" ? "no-cache" : "max-age=31536000, immutable");
   out.body = file->gzip;

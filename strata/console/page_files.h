@@ -12,7 +12,7 @@ struct PageFile {
 };
 // Empty when the program was built without the page.
 [[nodiscard]] std::vector<PageFile> page_files();
-// What to install to have it; empty when the page is there.
+// The tools to install to build the page; empty if the page is built in.
 [[nodiscard]] std::string_view page_missing();
 
 }  // namespace strata::app

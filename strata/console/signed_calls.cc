@@ -43,7 +43,7 @@ gateway::ResponseTask SignedCalls::pass(gateway::Request& outer, const sigv4::Ke
   const InternalCall call{.method = from.method, .path = target->path, .query = target->query};
   CO_TRY_ASSIGN(http::RequestHead head,
                 signed_head(from, call, headers_for_s3(from.headers), keys));
-  // A user of one bucket must find it on the first screen.
+  // A user with access to only one bucket must still see it in the bucket list.
   if (call.path == "/") head.headers.add("x-strata-list-buckets", "usable");
   head.content_length = from.content_length;
   head.chunked = from.chunked;

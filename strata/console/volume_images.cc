@@ -54,7 +54,7 @@ std::string volume_in_path(std::string_view path) {
   return path.find('/') == std::string_view::npos ? std::string(path) : std::string();
 }
 
-// What the control API says of a volume. All outlive the task.
+// The control API's JSON for a volume. The arguments outlive the task.
 async::Task<Result<nlohmann::json>> describe_volume(const ImageDeps& deps,
                                                     const std::string& name) {
   async::MemorySource nothing{Bytes()};
@@ -127,7 +127,7 @@ gateway::ResponseTask import_body(const gateway::Request& request, const ImageDe
     spec.size_bytes = parse_u64(query.substr(0, query.find('&')).substr(kSize.size())).value_or(0);
   }
   spec.on_ceph = query.find("on=ceph") != std::string_view::npos;
-  // Only its name tells a fixed VHD that is cut short from a raw image.
+  // Only the file name distinguishes a truncated fixed VHD from a raw image.
   if (query.ends_with("format=vhd")) spec.format = "vhd";
   auto work = [&deps, &spec] { return deps.jobs.import_now(spec); };
   CO_TRY(co_await deps.pool.run(std::move(work)));

@@ -21,7 +21,7 @@ bool only_reads(const http::RequestHead& request) noexcept {
 
 // Whether the Origin is that of the address that the request went to.
 bool is_own_origin(const http::RequestHead& request, std::string_view origin) {
-  // A browser on this machine may come past the proxy.
+  // A browser on this machine may bypass the proxy.
   const std::string direct =
       (request.secure ? "https://" : "http://") + std::string(request.headers.get("host"));
   return ascii_iequals(origin, direct) || ascii_iequals(origin, http::address_of_request(request));
@@ -39,7 +39,7 @@ bool is_safe(const http::RequestHead& request) noexcept {
 }
 
 bool is_from_own_page(const http::RequestHead& request, SentBy sender) {
-  // Browsers send this over TLS and to their own machine; other programs don't.
+  // Browsers send Sec-Fetch-Site over TLS and to localhost; other clients do not send it.
   const std::string_view site = request.headers.get("sec-fetch-site");
   const std::string_view origin = request.headers.get("origin");
   if (!site.empty()) {

@@ -17,8 +17,8 @@ namespace {
 
 constexpr size_t kZipFormBytesMax = 8 * kMiB;
 constexpr size_t kListingBytesMax = 4 * kMiB;
-constexpr size_t kSendBytes = 64 * kKiB;        // smaller pieces wait for each other
-constexpr size_t kUnreadBytesMax = 256 * kKiB;  // of the text that names what could not be read
+constexpr size_t kSendBytes = 64 * kKiB;        // smaller pieces are batched
+constexpr size_t kUnreadBytesMax = 256 * kKiB;  // of the list of unreadable objects
 constexpr std::string_view kUnreadName = "NOT IN THIS ARCHIVE.txt";
 
 constexpr std::chrono::sys_seconds kNoTime{};
@@ -58,7 +58,7 @@ InternalCall list_call(const std::string& bucket, const std::string& prefix,
   return call;
 }
 
-// An archive that is made as it is pulled.
+// A ZIP archive that is generated as it is read.
 class ZipSource final : public async::ByteSource {
  public:
   ZipSource(const gateway::Request& request, const SignedCalls& calls, const sigv4::Keys& keys,

@@ -18,8 +18,8 @@ namespace strata::app {
 
 struct ZipSpec {
   std::string bucket;
-  std::string folder;                 // names in the archive begin after it
-  std::vector<std::string> prefixes;  // each means all keys that begin so
+  std::string folder;                 // prefix removed from the names in the archive
+  std::vector<std::string> prefixes;  // each selects all keys with that prefix
   std::vector<std::string> keys;
 };
 // A form with bucket, folder, and any number of prefix and key. Each value is percent-encoded once

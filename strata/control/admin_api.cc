@@ -48,7 +48,7 @@ class AdminApi::Handler final : public gateway::Handler {
     return {503, code_name(error.code), error.message};
   }
   [[nodiscard]] gateway::Response render(const gateway::ApiError& error,
-                                         const http::Headers& /*told*/) const override {
+                                         const http::Headers& /*headers*/) const override {
     return plain(error.status,
                  fmt::format("{} {} (request {})\n", error.status, error.message, request_.id));
   }

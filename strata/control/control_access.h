@@ -1,10 +1,10 @@
 // Control API routes for accounts, users and explanations of access decisions.
 //
-//   POST   /v1/explain-access   {"user": "alice", "action": "s3:GetObject", "resource":
-//   "bucket/key"}
+//   POST   /v1/explain-access   {"user": "alice", "action": "s3:GetObject",
+//                                "resource": "bucket/key"}
 //                               {"allowed": true, "decision": "allowed: ...", "trace": ["..."]}
-//                               also "context": {"aws:SourceIp": "10.0.0.1"}: what the request
-//                               would tell to conditions
+//                               also "context": {"aws:SourceIp": "10.0.0.1"}: the request's
+//                               condition keys
 //   GET    /v1/accounts         {"accounts": [account ...]}
 //   POST   /v1/accounts         {"name": "team", "access_key": "...", "secret": "..."}: 201, the
 //                               account with its keys

@@ -83,7 +83,7 @@ gateway::ApiError ControlApiHandler::map_error(const Error& error) const {
 }
 
 gateway::Response ControlApiHandler::render(const gateway::ApiError& error,
-                                            const http::Headers& /*told*/) const {
+                                            const http::Headers& /*headers*/) const {
   return gateway::text_response(error.status, "application/json",
                                 gateway::control_error_body(error.code, error.message));
 }

@@ -12,7 +12,7 @@
 namespace strata::app {
 namespace {
 
-// For the disk to finish the requests of closed connections.
+// How long the disk may take to finish the requests of closed connections.
 constexpr std::chrono::seconds kAttachmentEndTime{10};
 
 Status end_attachment(const volume::Catalog& volumes, const DisconnectExport& disconnect,
@@ -26,7 +26,7 @@ Status end_attachment(const volume::Catalog& volumes, const DisconnectExport& di
   }
   const auto has_ended = [&] {
     if (std::ranges::count(volumes.attachments(name), volume::short_token(token)) == 0) return true;
-    // Each time, for a connection may have been in its handshake.
+    // Disconnect on every poll, because a connection may have been in its handshake.
     for (const bool read_only : {false, true}) {
       disconnect(volume::attachment_export(name, token, read_only));
     }

@@ -93,7 +93,7 @@ Status change_access(const BucketDeps& deps, const std::string& bucket, const st
   return deps.loops.run(set_public_access(deps.objects, bucket, access));
 }
 
-// Snapshots are deleted by their own command.
+// Refuses the snapshot bucket: snapshots are deleted by their own command.
 Status require_users_own(const BucketDeps& deps, const std::string& bucket) {
   TRY_ASSIGN(const object::BucketInfo info, deps.loops.run(deps.objects.bucket(bucket)));
   if (info.owner != kSystemAccount) return {};

@@ -40,8 +40,8 @@ std::string name_in_store(const DriveRouteDeps& deps, const std::string& given) 
   return given;
 }
 
-// A folder that is to become a drive is remembered first: a crash in between leaves a name too
-// many, which the next start passes over.
+// Records the folder in the drive list before it becomes a drive. A crash in between leaves an
+// extra entry, which the next start skips.
 Status with_new_folder(const DriveRouteDeps& deps, const std::string& path, bool& remembered,
                        const std::function<Status(store::local::DriveFolderOption)>& begin) {
   TRY(check_one_drive(path));

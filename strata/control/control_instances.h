@@ -2,9 +2,8 @@
 //
 //   GET    /v1/instances        {"instances": [instance ...]}
 //   POST   /v1/instances        {"name": "node1", "address": "10.0.0.7"}: 201, the instance;
-//   without
-//                               an address that stays as it is
-//   DELETE /v1/instances/NAME   ends it, by its name or id: 200, {}
+//                               if "address" is omitted, it stays unchanged
+//   DELETE /v1/instances/NAME   deregisters it, by name or id: 200, {}
 //
 // An instance has "id", "name", "account", "address", "registered_ms" and "volumes": the names of
 // those that are attached to it.

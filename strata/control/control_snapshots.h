@@ -8,7 +8,7 @@
 //     {"action": "show", "name": "db-1"}                         the snapshot
 //     {"action": "delete", "name": "db-1"}                       {}
 //     {"action": "diff", "from": "db-1", "to": "db-2"}           {"ranges": [{"offset", "length"}
-//     ...]}
+//                                                                            ...]}
 //     {"action": "restore", "name": "db-1", "volume": "new"}     201, the volume; with "on": "ceph"
 //                                                                when all its data is there
 //     {"action": "verify", "name": "db-1"}                       202 {"job": 2}

@@ -57,7 +57,7 @@ nlohmann::json receipt_json(const store::Inspector& inspector,
   return out;
 }
 
-// An object whose receipt could not be written; the others of its bucket are not held up by it.
+// The receipt for an object that could not be verified; the rest of the bucket continues.
 nlohmann::json failed_receipt(const std::string& bucket, const std::string& key,
                               const Error& error) {
   return {{"bucket", bucket},
@@ -128,7 +128,7 @@ Result<nlohmann::json> verify(store::Inspector& inspector, const std::string& te
 }  // namespace
 
 ControlRoute verify_route(store::Inspector& inspector, const std::atomic<bool>& stopping) {
-  // It holds a thread of the pool and reads as fast as the drives give: one at a time.
+  // One verification at a time: each holds a pool thread and reads at full drive speed.
   const auto busy = std::make_shared<Mutex>();
   return [&inspector, &stopping, busy](const std::string& method, const std::string&,
                                        const std::string& body) -> ControlResponse {

@@ -142,7 +142,7 @@ Status plan_bucket(InitPlan& plan, const json& entry) {
                codec::aws_json_to_xml("VersioningConfiguration",
                                       {{"Status", versioned ? "Enabled" : "Suspended"}}));
     InitCall& call = calls.add("versioning", "PUT", "versioning=", std::move(xml));
-    // A bucket that never had versions stays so, which "Suspended" is not.
+    // Do not set "Suspended" on a bucket that was never versioned: the two states differ.
     if (!versioned) call.only_if = "Enabled";
   }
   if (const auto cors = entry.find("cors"); cors != entry.end()) {

@@ -24,8 +24,8 @@ struct InitCall {
   std::string body;
   std::string service = "s3";
   std::vector<std::pair<std::string, std::string>> headers;
-  std::string fine;  // the error code that means: it is there already
-  // The call is left out unless a GET of the same setting has this text; empty: never.
+  std::string fine;  // the "already exists" error code, which is tolerated
+  // The call is skipped unless a GET of the same setting contains this text; empty: never skipped.
   std::string only_if;
 };
 
@@ -73,7 +73,7 @@ struct InitNotifications {
   std::vector<InitNotification> list;
 };
 
-// In the order in which they are carried out.
+// The members are in execution order.
 struct InitPlan {
   std::vector<InitCall> buckets;
   std::vector<InitQueue> queues;

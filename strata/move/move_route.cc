@@ -84,7 +84,7 @@ ControlRoute move_route(MoveWorker& worker, const MoveDeps& deps, worker::Schedu
     if (method == "POST") {
       const Status told = apply_move_action(worker, body, warning);
       if (!told.ok()) return control_error(told.error());
-      // Somebody waits for it now.
+      // Wake the worker, since a user is waiting.
       const Status begun = scheduler.begin(worker.name());
       if (!begun.ok()) return control_error(begun.error());
     } else if (method != "GET") {

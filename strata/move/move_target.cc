@@ -104,10 +104,10 @@ Status Target::open_volumes() {
 
 Status Target::claim(const std::string& data_pool) {
   TRY(deps_.loops.run(migration::claim_target(*store_, source_name(deps_.options))));
-  // Opening records it, so only in a pool that is ours.
+  // Opening with a data pool records that setting, so do it only after claiming the target.
   if (!data_pool.empty()) TRY(open_cluster(data_pool));
   rows_.emplace(deps_.store, *store_);
-  // Objects alone do without librbd.
+  // Without volume copies, librbd is not needed.
   TRY_ASSIGN(const std::string copies, deps_.loops.run(migration::read_copied_volumes(*store_)));
   return copies.empty() ? Status() : open_volumes();
 }
@@ -157,7 +157,7 @@ Result<bool> Target::close_to_servers() {
              deps_.loops.run(migration::close_target(*store_, source_name(deps_.options))));
   if (!unused) return false;
   TRY(deps_.catalog.tie_to_store(false));
-  // In the pool that this server uses, a copy would replace a volume that is deleted.
+  // In the pool that this server uses, a leftover copy would bring back a deleted volume.
   if (volumes_staying(to_, deps_.options) == migration::SkippedVolumes::kInCluster) {
     TRY(open_volumes());
     TRY(volumes_->remove_copies());

@@ -51,7 +51,7 @@ Description named(std::string_view what, const std::string& path) {
 Description with_row(drive::RecordDescription record, std::string_view key) {
   if (!record.row_value) return std::move(record.description);
   Description out{.what = "account record"};
-  // Of accounts, users and policies the name only: some of these rows hold secrets.
+  // Show only the names of accounts, users and policies: some of these rows hold secrets.
   if (key.starts_with(iam::kRowKind)) {
     out.add("name", printable(key.substr(1)));
   } else if (key.starts_with('q')) {

@@ -40,7 +40,7 @@ constexpr const char* kLeftText =
     "This drive has left its cluster: it was drained or replaced. The new drive has the same\n"
     "identity, so a server refuses it too, and it cannot be put into service.\n";
 
-// Links are followed, so that no other name hides that NEW lies in OLD.
+// Resolves symbolic links, so that an alias cannot hide that NEW is inside OLD.
 std::string resolved_path(const std::string& path) {
   std::error_code failed;
   const std::filesystem::path real = std::filesystem::weakly_canonical(path, failed);
@@ -58,7 +58,7 @@ std::string shell_path(const std::string& path) {
   return word + "'";
 }
 
-// The server runs as the owner of the old drive. Empty if the new one has the same.
+// The old drive's owner, as whom the server runs. Empty if the new drive has the same owner.
 std::string owner_to_give(const SalvageArguments& arguments) {
   struct stat old_folder{};
   struct stat new_file{};
@@ -99,7 +99,7 @@ std::vector<std::string> steps_after_salvage(const SalvageArguments& arguments,
   return steps;
 }
 
-// Losses are printed as they are told: there may be millions.
+// Prints each loss as it is reported, since there may be millions.
 class SalvageReport {
  public:
   explicit SalvageReport(const SalvageArguments& arguments) : arguments_(arguments) {}

@@ -19,7 +19,7 @@ struct PairNames {
   const char* user;
   const char* password;
   std::string_view source;
-  bool halves_count;  // else one name without the other says nothing: clients have them too
+  bool halves_count;  // false: half a pair is ignored, as clients set these too
 };
 constexpr std::array<PairNames, 3> kForeignPairs = {{
     {"MINIO_ROOT_USER", "MINIO_ROOT_PASSWORD", "MINIO_ROOT_*", true},
@@ -35,7 +35,7 @@ Error half_pair(std::string_view there, std::string_view missing) {
                fmt::format("{} is set but {} is not: set both, or neither", there, missing));
 }
 
-// The same rules for every name a pair may come under.
+// Validates a key pair by the same rules, whichever variables it came from.
 Status check_pair(std::string_view user_name, const std::string& user,
                   std::string_view password_name, const std::string& password) {
   ServeOptions scratch;

@@ -15,7 +15,7 @@ Status check_one_drive(const std::string& text) {
     const size_t at = text.rfind(sign);
     if (at == std::string::npos) continue;
     struct stat info{};
-    // A folder that cannot be looked at may well exist.
+    // A folder that lstat cannot examine may still exist.
     const std::string folder = text.substr(0, text.find('/', at));
     if (lstat(folder.c_str(), &info) == 0 || errno != ENOENT) continue;
     return Error(Code::kInvalidArgument,

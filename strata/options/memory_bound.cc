@@ -20,7 +20,7 @@ namespace {
 constexpr uint64_t kGroupParts = 3;
 constexpr uint64_t kGroupWhole = 4;
 constexpr uint64_t kMachineWhole = 2;
-// Groups above one another that are looked at.
+// The limit on nested cgroups that are examined.
 constexpr int kLevelsMax = 64;
 
 std::vector<std::string_view> split(std::string_view text, char separator) {
@@ -38,7 +38,7 @@ bool has_item(std::string_view list, std::string_view item) {
   return std::ranges::find(items, item) != items.end();
 }
 
-// Where a hierarchy of groups is mounted, and which group is seen there as its root.
+// The mount point of a cgroup hierarchy, and the cgroup that is its root there.
 struct Hierarchy {
   std::string_view folder;
   std::string_view root;
@@ -72,7 +72,7 @@ std::optional<std::string_view> find_group(std::string_view groups, bool version
   return std::nullopt;
 }
 
-// The path below the hierarchy's folder. What lies outside of what is mounted cannot be seen.
+// The cgroup's path below the mount point. Cgroups outside the mounted subtree are invisible.
 std::string_view path_within(std::string_view group, std::string_view root) {
   if (root != "/" && group.starts_with(root)) group.remove_prefix(root.size());
   if (group == "/" || group.starts_with("/..")) return {};

@@ -17,8 +17,8 @@
 namespace strata::app {
 namespace {
 
-constexpr uint16_t kGcsPort = 4443;     // where Google's emulators are looked for
-constexpr uint16_t kAzurePort = 10000;  // and Azure's
+constexpr uint16_t kGcsPort = 4443;     // the usual port of GCS emulators
+constexpr uint16_t kAzurePort = 10000;  // and of Azure's
 constexpr uint16_t kGcePort = 4445;
 
 Error bad_options(std::string text) {
@@ -214,7 +214,7 @@ std::vector<std::string> split_list(std::string_view text) {
 void OptionValues::set(size_t option, Layer layer, std::vector<std::string> values) {
   Entry& entry = entries_.at(option);
   if (entry.given && entry.layer > layer) return;
-  // "a,b" is two items wherever it stands. A folder may have a comma: drives_named_by decides.
+  // Split lists at commas, except drives: a path may have a comma, so drives_named_by decides.
   if (option_table()[option].list && option_table()[option].name != "drive") {
     for (const std::string& value : std::exchange(values, {})) {
       for (std::string& item : split_list(value)) values.push_back(std::move(item));
@@ -279,7 +279,7 @@ Result<ServeOptions> OptionValues::resolve() const {
   ServeOptions options;
   options.threads = std::clamp<uint32_t>(std::thread::hardware_concurrency(), 1, 4);
   const Entry& like = entries_.at(*find_option_by_key("like"));
-  // A name that is none is refused below.
+  // An invalid name is refused below.
   if (!like.values.empty()) {
     options.like = parse_like(ascii_lower(trim_lines(like.values.front()))).value_or(options.like);
   }

@@ -35,7 +35,7 @@ inline constexpr size_t kThreadsMax = 64;
 inline constexpr size_t kListItemsMax = 1000;    // of any list but the drives
 inline constexpr size_t kOptionBytesMax = 4096;  // one value
 inline constexpr size_t kConfigBytesMax = kMiB;  // the TOML file
-// The least with which every part of the server works.
+// The least memory with which every part of the server works.
 inline constexpr uint64_t kMemoryBytesMin = 96 * kMiB;
 // Bounds of the read cache for the drives' indexes.
 inline constexpr uint64_t kIndexCacheBytesMin = 8 * kMiB;
@@ -70,7 +70,7 @@ struct ServeOptions {
   std::vector<std::string> drives;       // folders; never empty
   bool drives_given = false;             // else they are the data folder's own
   uint32_t replicas = 0;                 // 1 to the number of drives
-  bool replicas_given = false;           // else it is only for drives that are new
+  bool replicas_given = false;           // else `replicas` applies only to new drives
   std::vector<std::string> accept_loss;  // ids of drives that are gone for good
   bool relaxed = false;                  // writes may be acknowledged before they are flushed
   std::string store_pool;                // a Ceph pool that is used instead of drives; or empty
@@ -81,7 +81,7 @@ struct ServeOptions {
   std::optional<HostPort> website;
   std::optional<HostPort> gcs;        // Google Cloud Storage
   std::optional<HostPort> gcs_plain;  // the same without TLS, for `strata fake-gcs-server`
-  bool gcs_given = false;             // else its port may be taken: then it is not served
+  bool gcs_given = false;             // else GCS is skipped if its port is taken
   LocalClients gcs_clients = LocalClients::kAuto;
   std::string google_accounts;    // a folder; empty: the one in the data folder, if there is one
   std::optional<HostPort> azure;  // Azure Blob Storage
@@ -115,7 +115,7 @@ struct ServeOptions {
   bool rbd_pool_given = false;  // else it is that of the objects
   SignatureV2 sigv2 = SignatureV2::kOff;
   bool sigv2_given = false;
-  bool new_buckets_open = false;     // access control lists count in them, nothing is blocked
+  bool new_buckets_open = false;     // ACLs enabled, no public access block
   bool list_usable_buckets = false;  // to users who may not list all
   std::string s3_checks = "usual";   // or lenient, or strict
   log::Level log_level = log::Level::kInfo;
@@ -142,7 +142,7 @@ struct ServeOptions {
   std::string profile_file;                  // more profiles; empty: none
   std::string root_user;                     // empty: not given under this name
   std::string root_password;                 // secret: never printed
-  bool weak_credentials_anywhere = false;    // else only where nobody but this machine connects
+  bool weak_credentials_anywhere = false;    // else they are allowed only on loopback
   bool public_metrics = false;               // on the S3 port too, where MinIO has them
   notifications::Webhooks webhooks;          // secret: never printed
   std::string sqs_endpoint;                  // a URL; empty: the built-in queues get the events
@@ -229,7 +229,7 @@ class OptionValues {
 // The table of docs/reference/configuration.md, in Markdown.
 [[nodiscard]] std::string options_markdown();
 
-// The error of a listener that could not be opened, with which option names another address.
+// Adds to a listen error the option that sets another address.
 [[nodiscard]] Error listen_error(const Error& error, std::string_view option);
 
 // "a,b , c" -> a b c; empty items are dropped.

@@ -4,7 +4,7 @@
 
 namespace strata::app {
 
-// Keeps it from hoarding what threads free. Called before the first thread starts.
+// Limits the freed memory that the allocator caches. Call before the first thread starts.
 void bound_allocator_memory() noexcept;
 // Returns cached free memory to the system.
 void release_free_memory() noexcept;

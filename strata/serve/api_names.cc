@@ -14,7 +14,7 @@
 namespace strata::app {
 namespace {
 
-// names: of requests that are in no table.
+// names: additional operations that are not in the table.
 template <typename Table>
 std::vector<std::string_view> names_in(const Table& table,
                                        std::vector<std::string_view> names = {}) {

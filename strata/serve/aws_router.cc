@@ -67,7 +67,7 @@ std::string localstack_response(std::string_view path) {
 }
 
 async::Task<gateway::Protocol*> AwsRouter::choose(const http::RequestHead& head) {
-  // No coroutine of its own: nearly every request is S3's.
+  // Not a coroutine, to keep the common S3 path cheap.
   if (head.path.starts_with("/minio/") || head.path.starts_with(kLocalStackPaths)) {
     return choose_by_path(head);
   }

@@ -180,7 +180,7 @@ std::string paste_lines(const BannerInfo& info) {
   const std::string volume = info.volumes.empty() ? "demo" : info.volumes.front();
   const std::string create =
       info.volumes.empty() ? fmt::format("{} volume create demo 1G{} && ", program, data) : "";
-  // With TLS required the client needs more than an address: what it has to trust or to show.
+  // With TLS required an address is not enough: the client also needs certificates or keys.
   if (info.nbd && info.nbd_tls != nbd::TlsMode::kRequired) {
     out += fmt::format("  {}nbdinfo nbd://{}/{}\n", create, reachable(*info.nbd), volume);
   } else if (info.nbd_socket) {

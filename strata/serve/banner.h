@@ -27,7 +27,7 @@ struct BannerInfo {
   bool google_open = true;
   bool azure_open = true;
   std::optional<HostPort> admin;
-  bool console = false;  // there too
+  bool console = false;  // on the admin port
   std::optional<HostPort> nbd;
   nbd::TlsMode nbd_tls = nbd::TlsMode::kOff;  // of NBD over TCP
   std::optional<std::string> nbd_socket;

@@ -68,7 +68,7 @@ class BlockServer {
   // After listen(): serves volumes on all of them, and to virtual machines.
   [[nodiscard]] Status start(const ServeOptions& options);
   void stop(Deadline deadline);
-  // For a reset: removes all volumes; makes those of the options.
+  // For a reset: wipe() removes all volumes, and make_volumes() recreates the configured ones.
   [[nodiscard]] Status wipe();
   [[nodiscard]] Status make_volumes(const ServeOptions& options);
 

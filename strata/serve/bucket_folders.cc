@@ -17,7 +17,7 @@ constexpr auto kOwnFolders = std::to_array<std::string_view>(
     {"attached", "compare", "drive", "drive1", "drive2", "drive3", "google-accounts", "snapshot-gc",
      "snapshot-uploads", "strata-snapshots", "volumes", "volumes.known"});
 
-// What cannot be read counts as a file.
+// Whether the folder contains a file. An unreadable entry counts as one.
 bool holds_files(const fs::path& folder) {
   std::error_code error;
   size_t seen = 0;

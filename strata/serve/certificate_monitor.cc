@@ -54,7 +54,7 @@ Result<std::shared_ptr<const tls::Context>> load(io::FileSystem& files, const Tl
   return made.error().with_context(names_of(paths));
 }
 
-// Changes whenever a file is written, replaced or renamed over.
+// A fingerprint that changes whenever the file is written, replaced or renamed over.
 std::string look_of(io::FileSystem& files, const std::string& path) {
   const Result<io::FileInfo> info = files.info(path);
   if (!info.ok()) return "missing";
@@ -79,7 +79,7 @@ CertificateMonitor::CertificateMonitor(io::FileSystem& files, TlsFiles paths,
 Result<std::unique_ptr<CertificateMonitor>> CertificateMonitor::start(
     io::FileSystem& files, TlsFiles paths, std::vector<std::string> alpn,
     std::chrono::milliseconds period) {
-  // Looked at before they are read, so that a change in between is noticed.
+  // Fingerprint the files before reading them, so that a change in between is noticed.
   std::string seen = look_of_all(files, paths);
   TRY_ASSIGN(auto first, load(files, paths, alpn));
   std::unique_ptr<CertificateMonitor> self(
@@ -116,7 +116,7 @@ bool CertificateMonitor::poll() {
   seen_ = std::move(now);
   auto renewed = load(files_, paths_, alpn_);
   if (!renewed.ok()) {
-    // One file may be there before the other; the next change is looked at again.
+    // The files may be replaced one by one; the next change triggers another attempt.
     log::warning("tls.certificate_not_renewed", {{"error", renewed.error().to_string()}});
     return false;
   }

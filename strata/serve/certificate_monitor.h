@@ -44,7 +44,7 @@ class CertificateMonitor {
   const TlsFiles paths_;
   const std::vector<std::string> alpn_;
   tls::CurrentContext current_;
-  std::string seen_;  // what the files looked like when they were last read
+  std::string seen_;  // the files' fingerprint when they were last read
   Mutex mutex_;
   std::condition_variable stopped_;
   bool stopping_ GUARDED_BY(mutex_) = false;

@@ -25,7 +25,7 @@ Status sum_stored_data(Runtime& runtime, Services& services, cost::Usage& usage)
   }
   for (const volume::VolumeInfo& one : services.blocks->catalog().list()) {
     const volume::Provision& given = one.provision;
-    // Google bills the speeds that such a disk gets by default too.
+    // Google also bills a Hyperdisk's default IOPS and throughput.
     const bool all = given.profile.starts_with("hyperdisk");
     usage.add_volume({one.name, given.profile, one.size_bytes,
                       all ? one.limits.rate.iops.per_second : given.iops,

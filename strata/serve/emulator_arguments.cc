@@ -20,8 +20,8 @@ namespace {
 struct Flag {
   std::string_view name;
   bool has_value = true;
-  // kNone: it is translated. kHolds: it asks for what is so anyway. kLogged: it changes nothing,
-  // and the log says so. kRefused: to go on without it would drop a protection or lose events.
+  // kNone: the flag is translated. kHolds: it requests the existing behaviour. kLogged: it is
+  // ignored and logged. kRefused: ignoring it would drop a protection or lose events.
   enum class Otherwise : uint8_t { kNone, kHolds, kLogged, kRefused } otherwise = Otherwise::kNone;
   std::string_view letter = {};
 };
@@ -142,7 +142,7 @@ class Translation {
   void pass(std::string_view flag, std::string_view key) {
     if (has(flag)) set(key, value(flag));
   }
-  // What the flags leave open is as in `own_variable`, which the container images set.
+  // The listen address. Defaults come from `own_variable`, which the container images set.
   [[nodiscard]] std::string address(const char* own_variable, std::string_view host_flag,
                                     std::string_view port_flag, uint16_t usual_port) const {
     const char* const text = variable_(own_variable);
@@ -182,7 +182,7 @@ Result<nlohmann::json> azurite_users(const std::string& accounts, ServeArguments
   return users;
 }
 
-// Each folder in it is a bucket with its files. Empty if there is none.
+// An --init document that makes each subfolder of `seed` a bucket; empty if there is none.
 std::string seed_document(const std::string& seed) {
   namespace fs = std::filesystem;
   nlohmann::json document;
@@ -220,7 +220,7 @@ Result<EmulatorCommand> translate_azurite(const std::vector<std::string>& words,
   Translation to(std::move(flags), variable);
   TRY(to.begin(kAzuriteFlags, "azure"));
   to.set("azure", to.address("STRATA_AZURE", "blobHost", "blobPort", 10000));
-  // Beside what Azurite itself may have left there.
+  // Use a subfolder, since Azurite may have left its own files there.
   if (to.has("location")) to.set("data", io::join_path(to.value("location"), "strata-data"));
   to.pass("cert", "tls_cert");
   to.pass("key", "tls_key");

@@ -14,12 +14,11 @@ constexpr std::string_view kTokenKeyFile = "azure-token-key.pem";
 Result<azure::Config> azure_config(const ServeOptions& options, const Credentials& credentials,
                                    io::FileSystem& files) {
   azure::Config config;
-  // Everybody knows the key of the development account, as everybody knows the built-in
-  // credentials.
+  // The development account's key is public, like the built-in credentials.
   if (credentials.trusts(options.azure_clients)) config.clients.local.key = credentials.user;
   config.clients.local.anywhere = options.weak_credentials_anywhere;
   config.clients.local.domains = options.domains;
-  // The key that signs tokens; there need not be one, unless it is named.
+  // The token signing key is optional, unless the option names a file.
   const bool named = !options.azure_token_key.empty();
   const std::string path =
       named ? options.azure_token_key : io::join_path(options.data, kTokenKeyFile);

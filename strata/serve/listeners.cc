@@ -8,7 +8,7 @@
 namespace strata::app {
 namespace {
 
-// For the requests in flight on a port that is given up.
+// The drain time for a port that is yielded to another server.
 constexpr std::chrono::seconds kGiveUpTime{3};
 
 void log_off(const std::string& api, std::string_view why) {

@@ -38,7 +38,7 @@ class Listeners {
   void stop_apis(Deadline deadline);
   void stop_admin(Deadline deadline);
 
-  // With the port that it got; absent: it does not listen.
+  // The API's bound address, with the actual port; absent if it does not listen.
   [[nodiscard]] std::optional<HostPort> address(std::string_view api) const;
   [[nodiscard]] int64_t connections() const noexcept;
 

@@ -14,10 +14,10 @@ namespace strata::app {
 namespace {
 
 constexpr std::chrono::milliseconds kLookEvery{500};
-// From this part of the limit on, free memory goes back to the system.
+// Above this fraction of the limit, free memory is returned to the system.
 constexpr uint64_t kNearParts = 3;
 constexpr uint64_t kNearWhole = 4;
-// So it does after this many samples in which the server used less than a tenth of a core.
+// It is also returned after this many samples in which the server used under a tenth of a core.
 constexpr int kIdleLooks = 8;
 constexpr std::clock_t kIdleCpu = CLOCKS_PER_SEC * kIdleLooks * kLookEvery.count() / 1000 / 10;
 

@@ -21,8 +21,8 @@ struct MinioCommand {
 [[nodiscard]] Result<std::vector<std::string>> expand_folders(
     const std::vector<std::string>& patterns);
 
-// One folder holds everything; of several each is a drive, and the first holds the rest too. What
-// `into` has already stays.
+// A single folder holds everything. With several, each is a drive and the first also holds the
+// other data. Values already in `into` are kept.
 [[nodiscard]] Status translate(const MinioCommand& command, ServeArguments& into);
 
 }  // namespace strata::app

@@ -22,7 +22,7 @@ struct SameOption {
   std::string_view variable;
   std::string_view key;
 };
-// The first of a key that is set counts.
+// For each option, the first variable that is set wins.
 constexpr std::array<SameOption, 5> kSameOptions = {{
     {"MINIO_SITE_REGION", "region"},
     {"MINIO_REGION", "region"},
@@ -68,7 +68,7 @@ void read_lines(std::string_view text, MinioVariables::Environment& into) {
   }
 }
 
-// "name:policy,name" of the images that make buckets at start, as --buckets takes it.
+// Converts the "name:policy,name" list of some container images to the syntax of --buckets.
 std::vector<std::string> default_buckets(std::string_view text) {
   std::vector<std::string> buckets = split_list(text);
   for (std::string& bucket : buckets) {

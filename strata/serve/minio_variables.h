@@ -33,8 +33,8 @@ class MinioVariables {
   [[nodiscard]] notifications::MinioWebhooks webhooks() const {
     return notifications::minio_webhooks(variables_);
   }
-  // Set to something that is not "off", and without effect. as_server: for `strata server`, which
-  // uses some more.
+  // The variables that are set, not "off", and without effect. as_server: for `strata server`,
+  // which uses some more.
   [[nodiscard]] std::vector<std::string> unused(bool as_server) const;
 
  private:

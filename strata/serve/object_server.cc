@@ -43,7 +43,7 @@ async::Task<Status> ensure_buckets(object::ObjectStore& objects, const ServeOpti
     }
     Status made = co_await objects.create_bucket(std::move(create));
     if (made.ok() || made.error().reason == object::reason::kBucketExists) continue;
-    // It may well be there, on a drive that is not; the others are served meanwhile.
+    // The bucket may exist on a missing drive; the other buckets are served meanwhile.
     if (made.error().reason == object::reason::kTooFewDrives) {
       log::warning("bucket", {{"name", name}, {"error", made.error().to_string()}});
       continue;
@@ -138,7 +138,7 @@ s3::Config s3_config(const ServeOptions& options, const Credentials& credentials
 object::ArchiveRules archive_rules(const ServeOptions& options, const ObjectServer::Deps& deps) {
   const bool localstack = options.like == Like::kLocalStack;
   const bool all = localstack || options.like == Like::kAws;
-  // LocalStack restores at once, and without a clock to move its users' tests could not wait.
+  // LocalStack restores at once, and its users' tests cannot wait without a movable clock.
   return {.need_restore = [all, slow = deps.has_profile](
                               std::string_view bucket) { return all || slow(bucket); },
           .at_once = localstack && options.object_profiles.empty() && !options.testing};
@@ -146,7 +146,7 @@ object::ArchiveRules archive_rules(const ServeOptions& options, const ObjectServ
 
 }  // namespace
 
-// In the order in which they are made; destroyed the other way round.
+// Members are in construction order, and are destroyed in reverse.
 struct ObjectServer::Impl {
   explicit Impl(const io::Clock& real) : clock(real) {}
   io::MovableClock clock;
@@ -265,7 +265,7 @@ Result<std::unique_ptr<ObjectServer>> ObjectServer::open(const ServeOptions& opt
   }
   auto impl = std::make_unique<Impl>(deps.clock);
   Status opened = impl->open(options, credentials, deps);
-  // A drive on which the start has met damage is marked now, and opening it repairs what it can.
+  // Retry after damage: the drive is marked now, and opening it again repairs what it can.
   if (!opened.ok() && impl->replicas && impl->replicas->status().corrupt_found > 0) {
     impl.reset();
     impl = std::make_unique<Impl>(deps.clock);
@@ -281,7 +281,7 @@ Status ObjectServer::wipe(async::LoopThreads& loops, bool with_keys) {
     if (name.kind == Name::Kind::kMetadataRecord) {
       return name.bucket == kTestingMark || name.bucket == object::kHasKeysRecord;
     }
-    // A collector that is at work must go on keeping new snapshots away.
+    // Keep a running collector's claim, which must go on blocking new snapshots.
     return name.bucket == kSnapshotBucket &&
            (name.kind == Name::Kind::kBucket || name.key.starts_with(repository::kCollectClaims));
   };

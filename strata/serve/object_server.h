@@ -66,13 +66,13 @@ class ObjectServer {
   [[nodiscard]] static Result<std::unique_ptr<ObjectServer>> open(const ServeOptions& options,
                                                                   const Credentials& credentials,
                                                                   Deps deps);
-  // The S3 server is stopped before.
+  // The S3 server must be stopped first.
   ~ObjectServer();
   ObjectServer(const ObjectServer&) = delete;
   ObjectServer& operator=(const ObjectServer&) = delete;
 
-  // For a reset, on drives: removes what requests made, with_keys the master keys too; makes the
-  // buckets of the options.
+  // For a reset, on drives: one step removes all client data (with_keys: the master keys too), the
+  // other recreates the configured buckets.
   [[nodiscard]] Status wipe(async::LoopThreads& loops, bool with_keys);
   [[nodiscard]] Status make_buckets(const ServeOptions& options, async::LoopThreads& loops);
 

@@ -16,7 +16,7 @@ Status check_ports(const ServeOptions& options) {
       {options.website, "website"},
       {options.admin, "admin"},
       {options.nbd, "nbd"},
-      // Where nobody named a port for it, one that is taken is no reason to stop.
+      // These APIs' default ports are not checked: a conflict there does not stop the start.
       {options.gcs_given ? options.gcs : std::nullopt, "gcs"},
       {options.azure_given ? options.azure : std::nullopt, "azure"},
       {options.gce_given ? options.gce : std::nullopt, "gce"},

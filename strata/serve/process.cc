@@ -40,8 +40,8 @@ Pages read_pages() {
   return pages;
 }
 
-// Called by operator new, which then tries again. When nobody gives anything back for so long, the
-// process has to end.
+// The new-handler waits, and operator new then retries. If no memory is freed within this time, the
+// process ends.
 constexpr std::chrono::seconds kMemoryWaitMax{30};
 constexpr std::chrono::milliseconds kMemoryRetry{20};
 void wait_for_memory() {
@@ -106,8 +106,8 @@ Result<uint64_t> prepare_process() {
 }
 
 Status check_descriptors(uint64_t limit, uint32_t loops, size_t drives) {
-  // Standard streams, locks and listeners; the loops of HTTP and NBD; the locks, logs and tables of
-  // an index; and some clients. All of that is to fit into what connections may take.
+  // Descriptor estimates: standard streams, locks and listeners; the HTTP and NBD loops; an index's
+  // locks, logs and tables; and some clients. The sum must fit into the connections' share.
   constexpr uint64_t kForServer = 16;
   constexpr uint64_t kForLoop = 4;
   constexpr uint64_t kForDrive = 14;
@@ -159,7 +159,7 @@ void StopSignals::exit_hard_after(std::chrono::seconds bound) {
     _exit(1);
   });
   if (!watchdog.ok()) {
-    // The kernel does it, without a word in the log: by the alarm, or by a second signal.
+    // Let the kernel end the process, unlogged: by the alarm, or by a second signal.
     alarm(static_cast<unsigned>(bound.count()));
     const sigset_t set = stop_signals();
     pthread_sigmask(SIG_UNBLOCK, &set, nullptr);

@@ -26,8 +26,8 @@ void record_program_start(const char* called_as) noexcept;
 // limit to the hard limit, which it returns.
 [[nodiscard]] Result<uint64_t> prepare_process();
 
-// Whether a server with so many event loops and drives can do with this limit of descriptors; the
-// error names one that is enough.
+// Checks that the descriptor limit suffices for this many event loops and drives. The error names a
+// sufficient limit.
 [[nodiscard]] Status check_descriptors(uint64_t limit, uint32_t loops, size_t drives);
 
 // From now on a failed allocation waits up to half a minute for memory to be freed.

@@ -48,7 +48,7 @@ struct Runtime {
   std::unique_ptr<DriveList> drive_list;
   gateway::PauseBarrier barrier;      // holds the clouds' requests back during a reset
   std::atomic<bool> draining{false};  // the server is stopping
-  // Calls on `pool` wait for the store. With one pool they could take every thread that it needs.
+  // The store's own pool. Calls on `pool` wait for the store, so sharing one could starve it.
   std::unique_ptr<async::BlockingPool> store_pool;
   std::unique_ptr<async::BlockingPool> pool;
   std::unique_ptr<async::LoopThreads> loops;

@@ -22,8 +22,8 @@ struct ServeArguments {
   std::array<std::vector<std::string>, kOptionCount> values;  // by index in the option table
   bool of_minio = false;                                      // `strata server`
   bool quiet = false;                                         // no start-up lines
-  // Addresses that name no host, as in ":9000": every one of this machine where the credentials are
-  // the user's own, else loopback.
+  // An address without a host, such as ":9000", means all interfaces if the user has set
+  // credentials, and otherwise loopback.
   bool s3_names_no_host = false;
   bool admin_names_no_host = false;
   // The rest is for the command lines of other emulators.

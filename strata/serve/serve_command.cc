@@ -35,7 +35,7 @@
 namespace strata::app {
 namespace {
 
-// Requests in flight when a stop is asked for get this long; then they are broken off.
+// On shutdown, requests in flight get this long before they are aborted.
 constexpr std::chrono::seconds kDrainTime{25};
 // After this time the process exits, even with work unfinished.
 constexpr std::chrono::seconds kStopBound{30};
@@ -117,7 +117,7 @@ void warn_about_settings(const ServeArguments& arguments, const MinioVariables& 
   warn("emulator.flags", arguments.without_effect);
 }
 
-// Once for a data folder, so that clients that trust it go on doing so.
+// Creates the certificate only once per data folder, so that clients can keep trusting it.
 Status use_self_signed(io::FileSystem& files, ServeOptions& options) {
   TlsFiles& paths = options.tls_files;
   if (!paths.certificate.empty()) return {};
@@ -133,8 +133,8 @@ Status use_self_signed(io::FileSystem& files, ServeOptions& options) {
   return io::write_file_atomic(files, paths.certificate, as_bytes(made.certificate_pem));
 }
 
-// Where the credentials are not fit for other machines, an address that names no host means this
-// one alone. False: nothing changed.
+// For credentials too weak for remote use: restricts addresses without a host to loopback. Returns
+// whether anything changed.
 bool stay_on_loopback(const ServeArguments& arguments, ServeOptions& options) {
   constexpr const char* kLoopback = "127.0.0.1";
   bool changed = false;

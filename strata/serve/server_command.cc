@@ -34,7 +34,7 @@ ExitCode wrong_usage(const Error& error) {
   return ExitCode::kUsage;
 }
 
-// What the variables say where the command line says nothing.
+// Fills in settings that the command line omits from the MINIO_* variables.
 void read_variables(const MinioVariables& variables, bool address_given, MinioCommand& command) {
   if (command.folders.empty() && variables.find("MINIO_VOLUMES") != nullptr) {
     std::istringstream words(variables.find("MINIO_VOLUMES"));
@@ -46,7 +46,7 @@ void read_variables(const MinioVariables& variables, bool address_given, MinioCo
   if (command.console_address.empty() && console != nullptr) command.console_address = console;
 }
 
-// MinIO's own format is not read: whoever starts this program on an old folder should know.
+// Warns if a folder holds data in MinIO's format, which Strata does not read.
 void warn_about_data(io::FileSystem& files, const std::vector<std::string>& folders) {
   constexpr size_t kFormatBytesMax = 64 * kKiB;
   for (const std::string& folder : folders) {
@@ -94,7 +94,7 @@ void add_server_command(CLI::App& program, CommandAction& chosen) {
       ->add_option("-S,--certs-dir", command.certificates,
                    "Folder of public.crt and private.key, for TLS")
       ->type_name("DIR");
-  // Both promise what holds anyway: no secret is ever logged, and S3 is followed strictly.
+  // Both flags are no-ops: no secret is ever logged, and S3 is followed strictly.
   subcommand->add_flag("--anonymous")->description("No secrets in the log, as always");
   subcommand->add_flag("--compat")->description("S3 to the letter, as always");
   subcommand->add_flag("--quiet", arguments->options->quiet, "No start-up lines");

@@ -13,7 +13,7 @@
 namespace strata::app {
 namespace {
 
-// In the data folder from the first change of a reset to its last: a start finishes that reset.
+// This file exists in the data folder during a reset. A start that finds it finishes the reset.
 constexpr std::string_view kResetBegunFile = "reset.begun";
 
 }  // namespace
@@ -35,7 +35,7 @@ Status ServerReset::reset() {
   const MutexLock one_at_a_time(resetting_);
   if (runtime_.draining.load(std::memory_order_acquire))
     return Error(Code::kClosed, "the server stops");
-  // First, since it alone may refuse: what this host has in use is not taken from it.
+  // First, since only this step may refuse: a volume in use on this host is not detached.
   TRY(services_.disk_apis->detach_from_host());
   runtime_.emulator.reset();  // first, so that stalled requests end
   TRY(runtime_.barrier.close());

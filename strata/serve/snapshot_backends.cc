@@ -18,8 +18,8 @@ constexpr std::string_view kBucketScheme = "s3://";
 
 using BackendPtr = std::unique_ptr<repository::RepositoryBackend>;
 
-// Tells when the drives last reported new damage. They count it, and do not know which objects it
-// is in. The scrub's count survives a restart.
+// Tracks when the drives last reported new damage. They only count it, and do not know the affected
+// objects. The scrub's count survives a restart.
 class DamageWatch {
  public:
   DamageWatch(ObjectServer& objects, const io::Clock& clock) : objects_(objects), clock_(clock) {}

@@ -7,8 +7,9 @@
 
 namespace strata::app {
 
-// "own", "s3://BUCKET[/PREFIX]": a bucket of this server; with "?endpoint=URL" one elsewhere, with
-// the keys that s3_backend.h finds. kInvalidArgument for another name. All outlive what it makes.
+// Locations: "own" or "s3://BUCKET[/PREFIX]" is a bucket of this server; with "?endpoint=URL" it is
+// remote, and uses the keys from find_s3_keys(). kInvalidArgument for any other. The arguments
+// outlive the backends.
 [[nodiscard]] snapshot::SnapshotService::MakeBackend snapshot_backends(ObjectServer& objects,
                                                                        async::LoopThreads& loops,
                                                                        const io::Clock& clock,

@@ -13,8 +13,8 @@
 namespace strata::app {
 namespace {
 
-// The mark is one random word kept twice: in a file of the data folder, and in a record of the
-// store. So neither a marked folder with other drives has it, nor marked drives in another folder.
+// The mark is a random value stored twice: in a file of the data folder, and in a record of the
+// store. So it is valid only for this combination of folder and drives.
 constexpr size_t kTestingMarkBytes = 16;
 
 }  // namespace
@@ -46,7 +46,7 @@ Status TestingMark::settle(object::ObjectStore& objects, bool all_new) {
   const bool noted = note.ok() && !note->value_or("").empty();
   is_set_ = wanted && file.ok() && noted && as_text(*file) == **note;
   if (is_set_) return {};
-  // From now on real data may come, so the mark goes for good.
+  // Real data may be stored from now on, so remove the mark permanently.
   if (file.ok()) {
     TRY(runtime_.files.remove_file(path));
     TRY(runtime_.files.sync_directory(options_.data));

@@ -106,7 +106,7 @@ class ObjectStoreBackend final : public repository::RepositoryBackend {
 
   int64_t damage_seen_ms() override { return damage_seen_ms_ ? damage_seen_ms_() : 0; }
   Status put(const std::string& key, Bytes bytes, bool if_absent) override {
-    // A reset may have removed it since the snapshot before.
+    // A reset may have removed the bucket since the previous snapshot.
     if (!bucket_is_there_.load() ||
         (owner_.empty() && key.starts_with(repository::kCreateClaims))) {
       TRY(loops_.run(make_bucket(
@@ -181,7 +181,7 @@ class ObjectStoreBackend final : public repository::RepositoryBackend {
   }
 
  private:
-  // False: another writer came between.
+  // Returns false after a concurrent write.
   Result<bool> try_update(const std::string& key, uint64_t bytes_max, const Edit& edit) {
     const auto outcome = [](const Status& status, Code raced) -> Result<bool> {
       if (!status.ok() && status.error().code != raced) return status.error();

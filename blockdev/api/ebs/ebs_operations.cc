@@ -20,7 +20,7 @@ constexpr EbsOperation kEbsOperations[] = {
     {"PutSnapshotBlock", "PUT", "/snapshots/{}/blocks/{#}", put_snapshot_block},
 };
 
-// The first part of a path, which is taken off it.
+// Removes the first segment from the path, and returns it.
 std::string_view take_part(std::string_view& path) {
   path.remove_prefix(std::min<size_t>(path.size(), 1));
   const std::string_view part = path.substr(0, path.find('/'));

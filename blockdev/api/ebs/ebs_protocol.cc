@@ -17,7 +17,7 @@ class EbsProtocol::Handler final : public AwsApiHandler {
               protocol.snapshots_, protocol.blocks_} {}
 
   async::Task<Status> identify() override {
-    // A block, and once more on its way to or from the drives.
+    // Reserve two blocks: the body, and its copy on the way to or from the drives.
     CO_TRY(co_await read_body(repository::kChunkBytes, 2 * repository::kChunkBytes));
     operation_ = find_ebs_operation(call_);
     if (operation_ != nullptr) {
@@ -32,7 +32,7 @@ class EbsProtocol::Handler final : public AwsApiHandler {
   }
 
   [[nodiscard]] gateway::Response render(const gateway::ApiError& error,
-                                         const http::Headers& /*told*/) const override {
+                                         const http::Headers& /*headers*/) const override {
     nlohmann::json body = {{"Message", error.message}};
     if (!error.detail.empty()) body["Reason"] = error.detail;
     gateway::Response out = ebs_response(error.status, codec::dump_json(body));

@@ -14,7 +14,8 @@ class EbsProtocol final : public gateway::Protocol {
  public:
   static constexpr std::string_view kService = "ebs";  // in the scope of signatures
 
-  // The snapshots outlive this. The authenticator must accept unsigned bodies: blocks are sent so.
+  // `snapshots` outlives this. The authenticator must accept unsigned bodies, because clients send
+  // blocks unsigned.
   EbsProtocol(CloudSnapshots& snapshots, ApiDeps deps)
       : snapshots_(snapshots), deps_(std::move(deps)) {}
 

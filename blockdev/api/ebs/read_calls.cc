@@ -55,7 +55,7 @@ class BlockSource final : public async::ByteSource {
   Bytes left_;
 };
 
-// What both listings end with. next: where the next page begins, if there is one.
+// The closing JSON members of both listings. next: the first block of the next page, if any.
 std::string listing_end(const OpenSnapshot& open, int64_t expires, std::string_view listing,
                         std::optional<uint32_t> next) {
   std::string out = fmt::format("],\"ExpiryTime\":{},\"VolumeSize\":{},\"BlockSize\":{}", expires,
@@ -64,7 +64,7 @@ std::string listing_end(const OpenSnapshot& open, int64_t expires, std::string_v
   return out + "}";
 }
 
-// Chunks in which the two differ, from `begin` on, ascending; at most so many.
+// The indexes of up to `most` chunks in which the manifests differ, ascending from `begin`.
 std::vector<uint32_t> changed_blocks(const repository::Manifest& first,
                                      const repository::Manifest& second, uint32_t begin,
                                      size_t most) {

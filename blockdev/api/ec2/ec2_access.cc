@@ -17,7 +17,7 @@ struct Ec2Resource {
   bool encrypted = false;
   // Condition keys of this resource, which override the call's.
   decltype(ConditionKeys::values) values = {};
-  std::optional<CloudTags> new_tags = {};  // absent: all that the call gives
+  std::optional<CloudTags> new_tags = {};  // absent: all tags of the call
 };
 
 Ec2Resource volume_resource(const Ec2Call& call, const std::string& id) {
@@ -175,7 +175,7 @@ Status check_ec2_access(const Ec2Call& call, const Ec2Operation& operation) {
   if (caller.is_anonymous()) {
     return Error(Code::kPermissionDenied, cloud::kDenied, "The call has no signature.");
   }
-  // An account may do everything with what is its own.
+  // The account's owner needs no policy check.
   if (access::is_owner(*caller.principal, caller.account)) return {};
   const CloudTags tags = requested_tags(call);
   ConditionKeys conditions;

@@ -12,11 +12,11 @@
 namespace strata::cloud {
 namespace {
 
-// "Filter.1.Value.2" has four.
+// Dot-separated parts of a parameter name: "Filter.1.Value.2" has four.
 constexpr size_t kNamePartsMax = 8;
 
-// Calls `visit` with each part of a parameter's name: what is before it, itself, and its number if
-// it is one. The last of too many has the rest.
+// Calls visit(prefix, part, number) for each dot-separated part of a parameter name. `number` is
+// set for a numeric part. Part number kNamePartsMax holds all the rest of the name.
 template <typename Visit>
 void each_part(std::string_view name, Visit visit) {
   for (size_t at = 0, parts = 1; at <= name.size(); ++parts) {

@@ -54,9 +54,9 @@ struct Ec2Call {
   [[nodiscard]] Result<std::vector<CloudInstance>> instances_in_region() const;
 
   [[nodiscard]] const std::string* find(std::string_view name) const;
-  // Empty if it is absent.
+  // A parameter's value; empty if it is absent.
   [[nodiscard]] std::string text(std::string_view name) const;
-  // MissingParameter if it is absent.
+  // A required parameter's value; MissingParameter if it is absent.
   [[nodiscard]] Result<std::string> need(std::string_view name) const;
   [[nodiscard]] Result<std::optional<uint64_t>> number(std::string_view name) const;
   [[nodiscard]] Result<bool> flag(std::string_view name) const;

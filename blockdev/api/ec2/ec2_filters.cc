@@ -16,7 +16,7 @@ constexpr uint64_t kPageMin = 5;
 constexpr size_t kPageMax = 1000;
 constexpr std::string_view kTagFilter = "tag:";
 
-// Goes back to the last star only, so the time is the product of the lengths at most.
+// Wildcard matching. It backtracks only to the last star, so it takes O(pattern * value) time.
 bool pattern_fits(std::string_view pattern, std::string_view value) {
   size_t at = 0;
   size_t after_star = std::string_view::npos;
@@ -45,7 +45,7 @@ bool any_matches(const std::vector<std::string>& wanted, std::string_view value)
                              [&](const std::string& one) { return pattern_fits(one, value); });
 }
 
-// Python writes "True".
+// Matches booleans in any letter case, because Python clients send "True".
 bool any_is_flag(const std::vector<std::string>& wanted, std::string_view value) {
   return (value == "true" || value == "false") &&
          std::ranges::any_of(wanted,
@@ -62,7 +62,7 @@ void FilterAttributes::add_time(std::string_view name, int64_t time_ms) {
 
 Result<Ec2Filters> Ec2Filters::parse(const Ec2Call& call, std::string_view known) {
   Ec2Filters out;
-  // One call names them otherwise.
+  // One EC2 action names the list "Filters" instead of "Filter".
   const std::string list = call.find("Filters.1.Name") != nullptr ? "Filters." : "Filter.";
   for (size_t i = 1; i <= kFilterValuesMax; ++i) {
     const std::string item = list + std::to_string(i);

@@ -46,7 +46,7 @@ constexpr Ec2Operation kEc2Operations[] = {
      deregister_image,
      "DeleteAssociatedSnapshots ImageId",
      {Ec2Target::kImage, Ec2Target::kNone}},
-    // Strata's own, as RegisterInstance.
+    // A Strata extension, like RegisterInstance.
     {"DeregisterInstance",
      deregister_instance_call,
      "InstanceId",
@@ -152,7 +152,7 @@ constexpr Ec2Operation kEc2Operations[] = {
      run_instances,
      "BlockDeviceMapping ClientToken DisableApiStop DisableApiTermination ImageId InstanceType "
      "KeyName MaxCount MinCount Placement PrivateIpAddress SubnetId TagSpecification "
-     // These concern only a machine, and none runs.
+     // Accepted and ignored: no virtual machine runs.
      "CpuOptions CreditSpecification EbsOptimized IamInstanceProfile "
      "InstanceInitiatedShutdownBehavior MetadataOptions Monitoring NetworkInterface SecurityGroup "
      "SecurityGroupId UserData",

@@ -115,7 +115,7 @@ class Ec2Protocol::Handler final : public AwsApiHandler {
   }
 
   [[nodiscard]] gateway::Response render(const gateway::ApiError& error,
-                                         const http::Headers& /*told*/) const override {
+                                         const http::Headers& /*headers*/) const override {
     codec::XmlWriter xml("Response", "");
     xml.open("Errors").open("Error");
     xml.element("Code", error.code).element("Message", error.message);

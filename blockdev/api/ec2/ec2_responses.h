@@ -17,16 +17,16 @@ namespace strata::cloud {
 [[nodiscard]] std::string_view ec2_snapshot_state(const CloudSnapshot& snapshot);
 [[nodiscard]] std::string_view ec2_tier(const Ec2Call& call, const CloudSnapshot& snapshot);
 
-// Nothing if there are none.
+// Writes nothing if there are no tags.
 void write_tags(codec::XmlWriter& xml, const CloudTags& tags);
-// The name and the id. zone: as Ec2Call::zone_of takes it.
+// Writes the zone's name and id. zone: as for Ec2Call::zone_of.
 void write_zone(const Ec2Call& call, const std::string& zone);
 // The body of a CreateVolume response, or of an item of DescribeVolumes.
 void write_volume(const Ec2Call& call, const CloudVolume& volume);
 // In the form of AttachVolume's response. state: empty for the attachment's current state.
 void write_attachment(const Ec2Call& call, const CloudAttachment& attachment,
                       const std::string& volume, std::string_view state = {});
-// state: what the element is called; CreateSnapshots has its own name for it.
+// state: the name of the state element, which differs in CreateSnapshots.
 void write_snapshot(const Ec2Call& call, const CloudSnapshot& snapshot,
                     std::string_view state = "status");
 void write_next_token(codec::XmlWriter& xml, std::string_view token);

@@ -17,7 +17,7 @@ namespace strata::cloud {
 [[nodiscard]] Result<std::string> find_zone(const Ec2Call& call, const std::string& name,
                                             const std::string& id, std::string_view reason);
 
-// A volume, snapshot or instance that the call names and that is in another region is not found.
+// A not-found error if the call names a volume, snapshot or instance of another region.
 [[nodiscard]] Status check_region(const Ec2Call& call);
 
 }  // namespace strata::cloud

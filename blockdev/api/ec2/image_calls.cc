@@ -233,7 +233,7 @@ Status deregister_image(Ec2Call& call) {
   if (!snapshots_too) return {};
   call.xml.open("deleteSnapshotResultSet");
   for (const ImageDevice& one : image.info().devices) {
-    // One that another image needs stays.
+    // A snapshot that another image uses is not deleted.
     const Status removed = call.images.remove_snapshot(call.account(), one.snapshot);
     const bool gone = removed.ok();
     const bool needed = !gone && removed.error().reason == cloud::kSnapshotInUse;

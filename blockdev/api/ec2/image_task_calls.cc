@@ -17,7 +17,7 @@ std::string_view task_state(const ImageTask& task) {
     case TaskState::kCompleted:
       return "completed";
     case TaskState::kFailed:
-      // What the waiters of AWS's SDKs look for; exports have no such state.
+      // The waiters of AWS's SDKs expect this state; exports do not have it.
       if (task.is_import()) return "error";
       break;
     case TaskState::kCancelled:
@@ -86,7 +86,7 @@ void write_export(const Ec2Call& call, const ImageTask& task) {
   write_tags(xml, task.tags);
 }
 
-// Those that the call names, or all.
+// Describes the tasks that the call names, or all tasks if it names none.
 Status describe_tasks(Ec2Call& call, bool import, const char* ids_parameter, const char* set) {
   TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, kTaskFilters));
   TRY_ASSIGN(std::vector<ImageTask> all, call.tasks.list(call.account(), import));

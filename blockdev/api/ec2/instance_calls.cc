@@ -65,7 +65,7 @@ ShownState shown_state(const Ec2Call& call, const CloudInstance& instance) {
 // An instance and what is attached to it.
 struct ShownInstance {
   CloudInstance instance;
-  std::string name = {};  // that it is known by in the network
+  std::string name = {};  // its network host name
   std::string reservation = {};
   std::string type = {};
   std::string architecture = {};  // empty: not known
@@ -73,7 +73,7 @@ struct ShownInstance {
   std::vector<CloudVolume> volumes = {};
 };
 
-// Those with these ids, or without any all of the region.
+// The instances with these ids, or all instances in the region if `ids` is empty.
 Result<std::vector<ShownInstance>> shown_instances(const Ec2Call& call,
                                                    const std::vector<std::string>& ids) {
   TRY_ASSIGN(const auto all, call.instances_in_region());
@@ -100,7 +100,7 @@ Result<std::vector<ShownInstance>> shown_instances(const Ec2Call& call,
       if (volume.attachment && volume.attachment->instance == instance.id)
         one.volumes.push_back(volume);
     }
-    // Programs take the first for the root volume.
+    // Root volume first: clients assume that order.
     std::ranges::sort(one.volumes, {}, [&](const CloudVolume& volume) {
       return std::pair(!instance.starts_from(volume.device()), volume.device());
     });
@@ -164,7 +164,7 @@ struct InstancePage {
   std::string next;
 };
 
-// Those that the call asks for; an error if it names one that is not there.
+// The instances that the call selects; an error if it names one that does not exist.
 Result<InstancePage> wanted_instances(const Ec2Call& call, std::string_view known_filters,
                                       bool running_only) {
   TRY_ASSIGN(auto found, shown_instances(call, call.list("InstanceId")));

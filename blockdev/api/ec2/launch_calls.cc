@@ -64,7 +64,7 @@ Status change_mappings(const Ec2Call& call, const CloudInstance& instance) {
   return {};
 }
 
-// The parameter that has the attribute's new value, in either form of the call; empty: none has.
+// The name of the parameter with the attribute's new value, in either call syntax; empty if none.
 std::string value_parameter(const Ec2Call& call, const std::string& name,
                             std::string_view attribute) {
   if (call.find(name + ".Value") != nullptr) return name + ".Value";

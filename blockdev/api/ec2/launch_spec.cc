@@ -27,7 +27,7 @@ Status add_image_disks(const Ec2Call& call, LaunchSpec& spec) {
   const auto image = call.images.find(call.account(), launch.image);
   if (!image.ok()) {
     if (image.error().reason != cloud::kNoImage) return image.error();
-    // It stands for one of AWS's public images, whose data is not here.
+    // Treat the id as one of AWS's public images, whose data is not available here.
     launch.architecture = "x86_64";
     launch.root_device = "/dev/sda1";
     spec.disks.push_back({.device = launch.root_device});

@@ -23,7 +23,7 @@ void write_sharing(Ec2Call& call) {
   }
 }
 
-// Where fast restore of the snapshot is on.
+// The zones in which fast restore is enabled for the snapshot.
 std::vector<std::string> fast_zones_of(const Ec2Call& call, const CloudMetadata& metadata) {
   if (metadata.fast_ms == 0) return {};
   return metadata.fast_zones.empty() ? std::vector{call.zone_of("")} : metadata.fast_zones;
@@ -38,7 +38,7 @@ void write_fast(const Ec2Call& call, const CloudSnapshot& snapshot, const std::s
   xml.element(state == "enabled" ? "enabledTime" : "disabledTime", ec2_time(since_ms)).close();
 }
 
-// Those that the call names; without any, the first.
+// The zones that the call names; by default the region's first zone.
 Result<std::set<std::string>> wanted_zones(const Ec2Call& call) {
   std::set<std::string> out;
   for (const std::string& name : call.list("AvailabilityZone")) {

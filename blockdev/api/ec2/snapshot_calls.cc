@@ -68,7 +68,7 @@ bool asked_for(const Ec2Call& call, const CloudSnapshot& snapshot) {
          });
 }
 
-// What the accounts and groups of a call are, in either of its two forms.
+// The accounts and groups that the call names for `operation`, in either call syntax.
 std::vector<std::string> named_accounts(const Ec2Call& call, const std::string& operation) {
   std::vector<std::string> out;
   for (size_t i = 1; i <= kEc2ListMax; ++i) {

@@ -1,5 +1,5 @@
-// EC2 calls for the snapshot archive tier. The data stays where it is, and nobody gets it until it
-// is restored.
+// EC2 calls for the snapshot archive tier. Archiving moves no data; it only denies access until the
+// snapshot is restored.
 #include <algorithm>
 
 #include "blockdev/api/ec2/ec2_filters.h"
@@ -13,7 +13,7 @@ namespace {
 constexpr uint64_t kRestoreDaysMax = 180;
 constexpr uint64_t kTieringDone = 100;
 
-// Empty if there was none.
+// The status of the last archive or restore operation; empty if there was none.
 std::string_view last_tiering(const SnapshotTiering& tiering) {
   if (tiering.archived_ms == 0) return "";
   if (tiering.restored_ms == 0) return "archival-completed";

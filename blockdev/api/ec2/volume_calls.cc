@@ -40,7 +40,7 @@ FilterAttributes volume_attributes(const Ec2Call& call, const CloudVolume& volum
   return out;
 }
 
-// What CreateVolume and CopyVolumes have in common.
+// Parses the parameters that CreateVolume and CopyVolumes share.
 Result<CloudVolumeSpec> volume_spec(const Ec2Call& call) {
   TRY_ASSIGN(const bool shared, call.flag("MultiAttachEnabled"));
   if (shared) {
@@ -64,7 +64,7 @@ Result<CloudVolumeSpec> volume_spec(const Ec2Call& call) {
   return spec;
 }
 
-// The root volume stays while its instance runs.
+// The root volume of a running instance cannot be detached.
 Status check_not_root(const Ec2Call& call, const CloudVolume& volume) {
   if (!volume.attachment) return {};
   const auto user = find_instance(call.deps(), call.account(), volume.attachment->instance);
@@ -169,7 +169,7 @@ Status detach_volume_call(Ec2Call& call) {
   if (!instance.empty()) TRY(find_instance(call.deps(), call.account(), instance));
   TRY_ASSIGN(const bool force, call.flag("Force"));
   TRY_ASSIGN(const CloudVolume before, call.volumes.find(call.account(), id));
-  // An instance and a device together name an attachment, also of a volume that has none.
+  // Whether the call names a wrong attachment. For a detached volume that takes both parameters.
   const bool other = before.attachment
                          ? (!device.empty() && before.attachment->device != device) ||
                                (!instance.empty() && before.attachment->instance != instance)

@@ -44,7 +44,7 @@ void write_modification(const Ec2Call& call, const CloudVolume& volume) {
   if (over) xml.element("endTime", ec2_time(change.when_ms + took_ms));
 }
 
-// Those that are named, all if none is; InvalidVolume.NotFound.
+// The volumes that the call names, or all if it names none. InvalidVolume.NotFound for a wrong id.
 Result<std::vector<CloudVolume>> named_volumes(const Ec2Call& call) {
   TRY_ASSIGN(auto all, call.volumes_in_region());
   const std::vector<std::string> wanted = call.list("VolumeId");

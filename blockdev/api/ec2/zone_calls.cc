@@ -35,7 +35,7 @@ std::string short_region(std::string_view region) {
   return out.append(region.substr(last + 1));
 }
 
-// What the call gives for any of these parameters, single or as lists.
+// All values of these parameters, whether given singly or as lists.
 std::set<std::string> named_by(const Ec2Call& call, std::initializer_list<const char*> names) {
   std::set<std::string> out;
   for (const char* const name : names) {
@@ -134,7 +134,7 @@ Status describe_availability_zones(Ec2Call& call) {
   return {};
 }
 
-// The caller's first, then those in which the account has something.
+// Lists the caller's region first, then the regions in which the account has resources.
 Status describe_regions(Ec2Call& call) {
   TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, kRegionFilters));
   TRY_ASSIGN(const auto volumes, call.volumes.list(call.account()));

@@ -15,7 +15,7 @@ namespace {
 
 using nlohmann::json;
 
-// The size, the type and its speeds.
+// Parses the disk's size, type and provisioned performance.
 Result<VolumeTypeSpec> disk_spec(const GceCall& call) {
   VolumeTypeSpec spec{.type = std::string(kDefaultDiskType)};
   TRY_ASSIGN(const std::string type, call.text("type"));

@@ -12,7 +12,7 @@ nlohmann::json changed_disk(const GceCall& call, const GoogleDisk& disk) {
   return call.changed(call.path(disk.zone, "disks", disk.name), google_number(disk.volume.id));
 }
 
-// The type's own rules hold for what the disk is to have.
+// The disk's limits after the change, validated by the rules of its type.
 Result<volume::Provision> provision_after(const GceCall& call, const GoogleDisk& disk,
                                           uint64_t gib) {
   const GoogleSpeeds now = google_speeds(disk.volume.info);

@@ -38,7 +38,7 @@ Status check_between(const char* field, uint64_t value, uint64_t from, uint64_t 
                      fmt::format("A disk of this size can have from {} to {}.", from, to));
 }
 
-// IOPS by size, and throughput by IOPS.
+// The size bounds the IOPS, and the IOPS bound the throughput.
 Result<volume::Provision> provision_hyperdisk(const VolumeTypeSpec& spec) {
   volume::Provision out{.profile = spec.type};
   const layers::RateSettings usual = volume::stack_settings(out, spec.gib * kGiB).rate;

@@ -101,7 +101,7 @@ std::string GceCall::link(std::string_view path) const {
 
 Status GceCall::may(std::string_view kind, std::string_view id, const CloudTags* tags,
                     const CloudTags* new_tags) const {
-  // An account may do everything with what is its own.
+  // The account's owner needs no policy check.
   if (access::is_owner(*caller.principal, caller.account)) return {};
   ConditionKeys info;
   info.tags = tags;

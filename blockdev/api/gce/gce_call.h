@@ -50,10 +50,10 @@ struct GceCall {
   [[nodiscard]] const std::string& account() const noexcept { return caller.account; }
   [[nodiscard]] const CloudDeps& disks() const noexcept { return deps.snapshots.deps(); }
 
-  // Members of the body. Empty if absent; invalid if it is something else.
+  // A string member of the body. Empty if absent; the error "invalid" if it has another type.
   [[nodiscard]] Result<std::string> text(const char* member) const;
   [[nodiscard]] Result<std::string> need(const char* member) const;
-  // Google has 64-bit numbers as text.
+  // A numeric member. Google encodes 64-bit numbers as strings.
   [[nodiscard]] Result<std::optional<uint64_t>> number(const char* member) const;
   [[nodiscard]] Result<CloudTags> labels() const;
   // A digest of the request without its requestId, to recognize a repeated request.
@@ -62,7 +62,7 @@ struct GceCall {
   // "projects/P/zones/Z/disks/D"; without a zone "projects/P/global/KIND/D".
   [[nodiscard]] std::string path(std::string_view zone, std::string_view kind,
                                  std::string_view name) const;
-  // The whole URL of what a path names.
+  // The full URL of a resource path.
   [[nodiscard]] std::string link(std::string_view path) const;
 
   // Authorizes the method on a resource. kind and id: as in ARNs, "*" for all. tags: its current
@@ -75,7 +75,7 @@ struct GceCall {
   // clone whose completion ends the operation.
   [[nodiscard]] nlohmann::json changed(const std::string& target, uint64_t number,
                                        const std::string& snapshot = {}) const;
-  // In a zone, or global without one.
+  // Like changed(), for an operation in `zone`, or a global one if that is empty.
   [[nodiscard]] nlohmann::json changed_in(const std::string& zone, const std::string& target,
                                           uint64_t number, const std::string& snapshot = {}) const;
 };

@@ -11,7 +11,7 @@
 namespace strata::cloud {
 namespace {
 
-constexpr size_t kShownMax = 200;  // of what a client sent
+constexpr size_t kShownMax = 200;  // client input echoed in an error
 
 struct GceReason {
   std::string_view reason;  // from a lower layer, or this API's own

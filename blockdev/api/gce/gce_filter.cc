@@ -57,7 +57,7 @@ class FilterParser {
       text_.remove_prefix(1);
     }
   }
-  // A word that stands alone.
+  // Consumes `word` if it comes next as a whole word.
   bool skip_word(std::string_view word) {
     skip_space();
     if (!text_.starts_with(word)) return false;

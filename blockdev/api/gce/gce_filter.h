@@ -43,7 +43,7 @@ class GceFilter {
  private:
   [[nodiscard]] bool holds(const Node& node, const nlohmann::json& resource) const;
   std::vector<Term> terms_;
-  std::vector<Node> nodes_;  // the last one is the whole; empty: everything
+  std::vector<Node> nodes_;  // the last is the root; empty: matches everything
 };
 
 }  // namespace strata::cloud

@@ -15,7 +15,7 @@ using nlohmann::json;
 constexpr uint64_t kGcePageMax = 500;
 
 struct Listed {
-  std::string key;  // by which they are in order, and pages go on
+  std::string key;  // for sorting and page tokens
   json resource;
 };
 

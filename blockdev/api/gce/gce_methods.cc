@@ -116,7 +116,7 @@ constexpr GceMethod kGceMethods[] = {
     {"snapshots.testIamPermissions", "POST", "global/snapshots/*/testIamPermissions"},
 };
 
-// Every method has them.
+// Parameters and body members that every method accepts.
 constexpr std::string_view kCommonParameters =
     "$alt $.xgafv alt fields key prettyPrint quotaUser requestId userIp";
 constexpr std::string_view kCommonMembers = "kind";
@@ -155,7 +155,7 @@ bool has_word(std::string_view words, std::string_view word) {
   return false;
 }
 
-// Libraries send members that say nothing.
+// Client libraries send members with empty values, which count as absent.
 bool says_nothing(const json& value) {
   if (value.is_string()) {
     const auto& text = value.get_ref<const std::string&>();

@@ -72,7 +72,7 @@ std::string google_region(std::string_view region) {
 }
 
 uint64_t google_number(std::string_view cloud_id) noexcept {
-  constexpr size_t kNumberDigits = 15;  // what is signed elsewhere stays positive
+  constexpr size_t kNumberDigits = 15;  // stays positive as a signed integer
   const std::string_view digits =
       cloud_id.substr(cloud_id.find('-') + 1).substr(0, kNumberDigits);  // npos + 1 is 0
   uint64_t out = 0;
@@ -126,7 +126,7 @@ Result<GoogleReference> parse_reference(std::string_view field, std::string_view
   if (parts.empty()) return wrong;
   out.name = parts.back();
   if (parts.size() == 1) return out;
-  // Without the address and version of the API.
+  // Skip the API's address and version.
   const auto project = std::ranges::find(parts, "projects");
   if (project != parts.end()) {
     if (parts.end() - project < 4) return wrong;

@@ -28,19 +28,19 @@ namespace strata::cloud {
 // The same for a resource that has only a name.
 [[nodiscard]] uint64_t number_of_name(std::string_view name);
 
-// Changes with the labels.
+// The labelFingerprint: it changes whenever the labels do.
 [[nodiscard]] std::string label_fingerprint(const CloudTags& labels);
 // Validates labels. Existing ones are exempt, since another API may have set them by other rules.
 [[nodiscard]] Status check_labels(const CloudTags& labels, const CloudTags& there);
 
 // A parsed reference: a full URL, a path from "projects/" on, or a path within the project.
 struct GoogleReference {
-  std::string project;  // empty: not said
+  std::string project;  // empty: not given
   std::string zone;     // empty: none
   std::string kind;     // "disks"; empty: a name alone
   std::string name;
 };
-// invalid, naming the field, for anything else.
+// A malformed reference gives the error "invalid", which names `field`.
 [[nodiscard]] Result<GoogleReference> parse_reference(std::string_view field,
                                                       std::string_view text);
 

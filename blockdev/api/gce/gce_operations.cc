@@ -33,7 +33,7 @@ std::string operation_digits(const std::string& name) {
   return name.substr(name.size() - std::min(name.size(), kOperationDigits));
 }
 
-// So that the operation of a request is found without a search.
+// Derives the storage key from the requestId, so that the operation is found without a search.
 std::string request_digits(const std::string& account, const std::string& request) {
   return codec::to_hex(digest::sha256(as_bytes(account + " " + request)))
       .substr(0, kOperationDigits);

@@ -30,13 +30,13 @@ struct GceOperation {
   std::string zone = {};    // empty: global
   std::string target = {};  // "projects/p/zones/z/disks/d"
   uint64_t target_id = 0;
-  std::string snapshot = {};  // goes on until this one is complete; empty: it is done
+  std::string snapshot = {};  // its completion ends the operation; empty: done
   std::string request = {};   // requestId; empty: none
-  std::string digest = {};    // of what was asked with it
+  std::string digest = {};    // of the request's parameters
   int64_t begun_ms = 0;
   int64_t ended_ms = 0;  // 0: not yet
   unsigned percent = 100;
-  std::string problem = {};  // empty: it went well
+  std::string problem = {};  // empty: no failure
 };
 
 class GceOperations {
@@ -44,15 +44,15 @@ class GceOperations {
   // `deps` outlives this.
   explicit GceOperations(const CloudDeps& deps);
 
-  // Never fails, since its change has happened: one that cannot be stored, as on a full disk, is
-  // known to this server only.
+  // Never fails, since the mutation has already happened. An operation that cannot be stored, as on
+  // a full disk, is known to this server only.
   GceOperation add(GceOperation operation);
-  // Of the account in the project; the newest last.
+  // The account's operations in the project, newest last.
   [[nodiscard]] Result<std::vector<GceOperation>> list(const std::string& account,
                                                        const std::string& project);
   [[nodiscard]] Result<std::optional<GceOperation>> find_name(const std::string& account,
                                                               const std::string& name);
-  // The one that came with this requestId.
+  // The operation that was created with this requestId.
   [[nodiscard]] Result<std::optional<GceOperation>> find_request(const std::string& account,
                                                                  const std::string& request);
   // Records the operation's outcome unless another call did so first. Returns the recorded outcome.
@@ -67,7 +67,7 @@ class GceOperations {
  private:
   [[nodiscard]] Result<std::optional<GceOperation>> find(const std::string& account,
                                                          const std::string& digits);
-  // Removes the oldest.
+  // Removes the oldest operations.
   [[nodiscard]] Status trim();
 
   const CloudDeps& deps_;

@@ -44,7 +44,7 @@ bool is_uuid(std::string_view text) {
          text.find_first_not_of("0-") != std::string_view::npos;
 }
 
-// A request that comes again with the same id, to whichever server, gets the first one's operation.
+// A repeated requestId, on any server, returns the operation of the first request.
 Result<json> run_once(const GceCall& call) {
   const std::string id(call.query.get("requestId"));
   if (id.empty() || call.method.http_method == "GET") return call.method.run(call);
@@ -66,7 +66,7 @@ class GceProtocol::Handler final : public CloudApiHandler {
       : CloudApiHandler(request, "gce", protocol.deps_), gce_(protocol.gce_) {}
 
   async::Task<Status> identify() override {
-    // A batch needs no caller: each of its calls does.
+    // A batch is not authenticated as a whole: each of its calls is.
     request_.is_public = !is_single_call(request_.head);
     request_.summary.operation = request_.is_public ? "batch" : "unknown";
     if (request_.is_public) co_return Status();
@@ -94,7 +94,7 @@ class GceProtocol::Handler final : public CloudApiHandler {
   }
 
   [[nodiscard]] gateway::Response render(const gateway::ApiError& error,
-                                         const http::Headers& /*told*/) const override {
+                                         const http::Headers& /*headers*/) const override {
     gateway::Response out = gateway::text_response(error.status, kGceJson, gce_error_json(error));
     if (error.status == 401) {
       out.head.headers.add("www-authenticate", "Bearer realm=\"https://accounts.google.com/\"");

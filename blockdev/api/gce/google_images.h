@@ -12,7 +12,7 @@ namespace strata::cloud {
 
 [[nodiscard]] Result<std::vector<CloudImage>> images_in(const GceCall& call,
                                                         const std::string& project);
-// name: or "family/NAME", for its newest. notFound if there is none.
+// name: an image, or "family/NAME" for the family's newest image. notFound if there is none.
 [[nodiscard]] Result<CloudImage> find_google_image(const GceCall& call, const std::string& project,
                                                    const std::string& name);
 

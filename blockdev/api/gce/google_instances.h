@@ -13,7 +13,7 @@ namespace strata::cloud {
 [[nodiscard]] Result<std::vector<CloudInstance>> google_instances(const GceCall& call);
 // A host's name is adapted to Google's rules; other instances keep their registered name.
 [[nodiscard]] std::string google_instance_name(const CloudInstance& instance);
-// The name of the one with that id.
+// The name of the instance with that id.
 [[nodiscard]] std::string instance_name_of(const GceCall& call, const std::string& id);
 // notFound if the account has none of that name.
 [[nodiscard]] Result<CloudInstance> find_google_instance(const GceCall& call,

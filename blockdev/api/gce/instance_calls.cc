@@ -58,7 +58,7 @@ bool fits_device_name(const std::string& name) {
          });
 }
 
-// "persistent-disk-1" and so on, as Google calls those that nobody gave a name.
+// Google's default device names: "persistent-disk-1" and so on.
 std::string next_device_name(const std::vector<GoogleDisk>& disks) {
   for (size_t i = 1;; ++i) {
     std::string name = "persistent-disk-" + std::to_string(i);

@@ -39,7 +39,7 @@ bool snapshot_ended(const GceCall& call, GceOperation& operation) {
   } else if (snapshot->state == SnapshotState::kFailed) {
     operation.problem = snapshot->problem;
   } else {
-    // It still holds the disk for a moment, which the client may delete next.
+    // The snapshot job briefly still holds the disk, which the client may delete next.
     call.deps.snapshots.settle({operation.snapshot});
   }
   return true;

@@ -10,7 +10,7 @@ namespace {
 
 using nlohmann::json;
 
-// Google makes a name up, too.
+// The requested name, or a generated one, as on Google.
 Result<std::string> snapshot_name(const GceCall& call) {
   TRY_ASSIGN(std::string name, call.text("name"));
   if (name.empty()) return "snapshot-" + call.disks().random_id().substr(0, 16);
@@ -44,7 +44,7 @@ GceResult snapshot_disk(const GceCall& call, const GoogleDisk& disk) {
   };
   TRY_ASSIGN(const CloudSnapshot made,
              call.deps.snapshots.create(call.account(), disk.volume.info, spec));
-  // Of a change to the disk, or of a new snapshot.
+  // The operation's target is the disk for a zonal method, and otherwise the new snapshot.
   const bool of_disk = call.method.path.starts_with("zones/");
   return call.changed(of_disk ? spec.source_name : call.path("", "snapshots", spec.name),
                       google_number(of_disk ? disk.volume.id : made.id), made.id);
@@ -58,7 +58,7 @@ json changed_snapshot(const GceCall& call, const GoogleSnapshot& one) {
 
 GceResult create_disk_snapshot(const GceCall& call) {
   TRY_ASSIGN(const GoogleDisk disk, disk_to_change(call));
-  // Terraform names the disk and its zone a second time, the zone as something global.
+  // Terraform repeats the disk and its zone in the body, the zone as a global resource.
   for (const auto& [member, name] : {std::pair("sourceDisk", disk.name), {"zone", disk.zone}}) {
     TRY_ASSIGN(const std::string said, call.text(member));
     if (said.empty() || said.substr(said.rfind('/') + 1) == name) continue;

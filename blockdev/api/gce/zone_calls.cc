@@ -35,7 +35,7 @@ void add_usual_zones(std::set<std::string>& zones, std::string_view region) {
   }
 }
 
-// Of the server's own region, and of those that have disks.
+// The zones of the server's own region and of the regions that have disks.
 Result<std::set<std::string>> zones_of_call(const GceCall& call) {
   TRY_ASSIGN(const auto disks, disks_in(call, call.project));
   const std::set<std::string> used = known_zones(call, disks);

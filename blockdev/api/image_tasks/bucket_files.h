@@ -31,8 +31,8 @@ class BucketFiles {
   // Opens the object's current content; reads fail once it is replaced.
   [[nodiscard]] virtual Result<std::unique_ptr<image::ImageFile>> open(
       const BucketFile& file) const = 0;
-  // The whole image becomes the account's object; encrypted as the bucket says. Ends with kClosed
-  // soon after `cancelled`. written: bytes so far.
+  // Stores the image as an object of the account, with the bucket's encryption. Fails with kClosed
+  // soon after `cancelled` is set. written: bytes so far.
   [[nodiscard]] virtual Status write(const std::string& account, const BucketFile& file,
                                      image::ImageWriter& image, const std::atomic<bool>& cancelled,
                                      std::atomic<uint64_t>& written) const = 0;

@@ -16,7 +16,7 @@ constexpr std::string_view kTasksPrefix = "image-tasks/";
 constexpr std::string_view kTasksFile = "image-tasks.json";
 constexpr size_t kTasksBytesMax = 4 * kMiB;
 constexpr unsigned kAll = 100;
-// For tasks whose server has died.
+// The interval between scans for tasks whose server has died.
 constexpr std::chrono::seconds kTaskLookEvery{5};
 // The retry queue's item that scans for abandoned tasks.
 constexpr const char* kScanItem = "look";
@@ -257,7 +257,7 @@ Result<ImageTask> ImageTasks::cancel(const std::string& account, const std::stri
   if (!marked.ok())
     return marked.error().code == Code::kNotFound ? unknown_task(id) : marked.error();
   cancel_local(id);
-  // Its server may be dead.
+  // Remove the import's snapshot here, since the task's server may be dead.
   if (before.is_import() && !before.snapshot.empty()) {
     (void)snapshots_.remove(account, before.snapshot);
   }

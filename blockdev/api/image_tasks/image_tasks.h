@@ -37,16 +37,16 @@ struct ImageTask {
   std::string request;  // digest of the request parameters
   image::Format format = image::Format::kRaw;
   BucketFile file;
-  std::string prefix = {};            // of an export: what the client asked the key to begin with
+  std::string prefix = {};            // of an export: the requested key prefix
   std::string image = {};             // of an export: "ami-..."
-  std::string snapshot = {};          // that is made, or read
+  std::string snapshot = {};          // an import's result, or an export's source
   std::string disk_description = {};  // of an import
   std::string master = {};  // master key of the snapshot that is made; empty: in the clear
   int64_t made_ms = 0;
   TaskState state = TaskState::kActive;
   std::string problem = {};  // why it failed
   uint64_t file_bytes = 0;   // once it is known
-  unsigned percent = 0;      // of one that is under way
+  unsigned percent = 0;      // progress of a running task
 
   [[nodiscard]] bool is_import() const { return id.starts_with(kImportPrefix); }
 };
@@ -94,7 +94,7 @@ class ImageTasks {
   [[nodiscard]] bool report(const std::string& id);
   [[nodiscard]] Status resume();
   [[nodiscard]] Status run(const std::string& id, std::shared_ptr<worker::PeerLock> mine);
-  // Nothing: this server does not work on it.
+  // The task's progress; nullopt if it does not run on this server.
   [[nodiscard]] std::optional<unsigned> local_percent(const std::string& id) const;
   void cancel_local(const std::string& id);
 
@@ -112,7 +112,7 @@ class ImageTasks {
   RecordStore<ImageTask> stored_;
   mutable Mutex mutex_;
   Tasks unstored_ GUARDED_BY(mutex_);
-  bool has_file_ GUARDED_BY(mutex_) = false;                 // of an older release
+  bool has_file_ GUARDED_BY(mutex_) = false;                 // an older release's task list
   std::map<std::string, uint64_t> jobs_ GUARDED_BY(mutex_);  // of those in flight, by task
   std::atomic<bool> stopping_{false};
   SteadyTime next_scan_{};  // used only by the retry queue's thread

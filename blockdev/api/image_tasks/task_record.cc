@@ -34,7 +34,7 @@ Result<ImageTask> task_from(const nlohmann::json& in) {
   for (const auto& [name, member] : kTexts) {
     TRY_ASSIGN(out.*member, codec::json_string(in, name));
   }
-  // Lists of older versions have none.
+  // Tasks of older versions have no master key.
   if (in.contains("master")) {
     TRY_ASSIGN(out.master, codec::json_string(in, "master"));
   }

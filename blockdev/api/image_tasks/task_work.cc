@@ -12,7 +12,7 @@
 namespace strata::cloud {
 namespace {
 
-// How long a snapshot waits for its next piece: its writer is this server.
+// The idle timeout of the snapshot upload, which this server itself writes.
 constexpr std::chrono::minutes kPiecePatience{60};
 
 // A snapshot as the disk of an image.
@@ -42,13 +42,13 @@ static_assert(image::kPieceBytes == repository::kChunkBytes);
 
 Result<std::string> ImageTasks::work(const std::string& id, const worker::PeerLock& mine,
                                      snapshot::JobProgress& progress) {
-  // Read under the lock: its last server may have ended it a moment ago.
+  // Read the task under its lock: its previous server may just have finished it.
   TRY_ASSIGN(const Tasks tasks, all());
   const auto found = tasks.find(id);
   if (found == tasks.end() || found->second.state != TaskState::kActive) return id + " has ended";
   ImageTask task = found->second;
   const Status done = task.is_import() ? import_disk(task, progress) : export_disk(task, progress);
-  // In these cases it begins again, here or elsewhere.
+  // After a lost lock or a shutdown the task stays active, and restarts here or on a peer.
   TRY(worker::check_held(&mine));
   if (!done.ok() && stopping_.load()) return done.error();
   task.state = done.ok() ? TaskState::kCompleted : TaskState::kFailed;
@@ -70,7 +70,7 @@ Result<std::string> ImageTasks::work(const std::string& id, const worker::PeerLo
 }
 
 Status ImageTasks::import_disk(ImageTask& task, snapshot::JobProgress& progress) {
-  // Left by an earlier attempt.
+  // An earlier attempt may have left a snapshot.
   if (!task.snapshot.empty()) {
     const auto before = snapshots_.find_own(task.account, task.snapshot);
     if (!before.ok() && before.error().code != Code::kNotFound) return before.error();
@@ -80,7 +80,7 @@ Status ImageTasks::import_disk(ImageTask& task, snapshot::JobProgress& progress)
   TRY_ASSIGN(const auto file, files_.open(task.file));
   TRY_ASSIGN(const auto disk, image::open_image(task.format, *file));
   const uint64_t size = gib_of(disk->disk_bytes()) * kGiB;
-  // Where none was chosen, the account may have set one since.
+  // If the task has no master key, the account may have enabled default encryption since.
   const EncryptionSpec encryption{.encrypted = !task.master.empty(), .key = task.master};
   TRY_ASSIGN(const auto data_key, snapshots_.encryption().decide(task.account, encryption, ""));
   // The token finds the snapshot of a server that died before the task named it.

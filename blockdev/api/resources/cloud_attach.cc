@@ -232,10 +232,10 @@ Status CloudVolumes::reserve(const CloudVolume& volume, const AttachOptions& spe
 
 Status CloudVolumes::keep_for(const CloudVolume& volume, const AttachOptions& spec) {
   TRY(reserve(volume, spec));
-  // Checked after reserving: a new client is that machine, or is admitted as it has no address.
+  // Checked after reserving: only that machine can connect now (anyone, if it has no address).
   Status alone = wait_for_clients(volume);
   if (!alone.ok() && deps_.instances.handovers().was_forced(volume.info.id)) {
-    // The machine that it was taken from has come back, and the new address will keep it out.
+    // The force-detached machine has reconnected. The new reservation's address will keep it out.
     const auto now = deps_.catalog.show(volume.info.name);
     if (now.ok() && !deps_.instances.admits(volume.info.id, now->writer)) {
       alone = end_clients(volume);
@@ -330,7 +330,7 @@ Status CloudVolumes::list_attachments() {
     if (!shared.ok() || shared->metadata.id != one.volume_id) continue;
     TRY_ASSIGN(const auto metadata, metadata_.find(cloud_id(kVolumePrefix, one.volume_id)));
     const bool named = metadata && !metadata->device.empty();
-    // It may be refused, as when another host reads it too.
+    // The reservation may be refused, as when another host also reads the volume.
     (void)instances.reserve(
         {.volume = one.volume_id,
          .instance = deps_.host_instance(),

@@ -81,7 +81,7 @@ void CloudVolumes::forget_gone(const CloudMetadataStore::All& all_metadata) {
   const std::vector<volume::VolumeInfo> volumes = deps_.catalog.list();
   if (!std::ranges::all_of(volumes, &volume::Health::usable, &volume::VolumeInfo::health)) return;
   if (deps_.peers().shared()) {
-    // Or to one in the cluster that a local volume of its name hides.
+    // A record may also belong to a cluster volume hidden by a local volume of the same name.
     if (deps_.catalog.cluster() == nullptr) return;
     const auto shared = deps_.catalog.cluster()->list();
     if (!shared.ok()) return;
@@ -215,7 +215,7 @@ Result<CloudVolume> CloudVolumes::create(const std::string& account, const Cloud
     TRY(create_in_pool(metadata, from));
     return find(account, metadata.id);
   }
-  // First, so that a client that asks again after a crash gets the same volume.
+  // Store the record first, so that a retry after a crash gets the same volume.
   TRY(metadata_.put(metadata.id, metadata));
   const auto made = make(metadata, type.gib, provision, from, data_key);
   if (!made.ok()) {

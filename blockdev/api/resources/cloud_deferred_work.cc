@@ -16,7 +16,7 @@ namespace {
 
 // The retry queue's item that scans for other work.
 constexpr const char* kSurvey = "survey";
-constexpr std::chrono::seconds kSurveyEvery{10};  // for what other servers have left
+constexpr std::chrono::seconds kSurveyEvery{10};  // for work that peers abandoned
 constexpr std::chrono::seconds kTurnWait{20};
 
 volume::Provision planned_provision(const PendingCopy& copy) {
@@ -108,12 +108,12 @@ Result<bool> CloudVolumes::finish_removal(const CloudMetadata& metadata) {
   if (const std::string name = local_name(metadata); !name.empty()) {
     TRY(deps_.volumes.remove(name));
   } else if (!metadata.pool.empty() && metadata.pool == pool()) {
-    // A local volume may hide it: then it is another server's to remove.
+    // If a local volume of the same name hides the cluster volume, a peer must remove it.
     TRY_ASSIGN(const auto shared, deps_.catalog.cluster()->list());
     const auto has_id = [&](const auto& one) { return one.metadata.id == metadata.whole_id; };
     if (std::ranges::any_of(shared, has_id)) return true;
   } else if (!metadata.copy && !deps_.catalog.unhealthy().empty()) {
-    // It may be one that cannot be read now, and must not come back without its metadata record.
+    // The volume may only be unreadable now, and must not come back without its metadata record.
     return true;
   }
   TRY(metadata_.remove(metadata.id));

@@ -14,7 +14,7 @@
 
 namespace strata::cloud {
 
-// The master key of volumes for which none is named.
+// The master key used when none is specified.
 inline constexpr std::string_view kDefaultMasterKey = "aws/ebs";
 
 // The encryption parameters of a request.

@@ -22,7 +22,7 @@ constexpr const char* kLookAround = "hosts";
 constexpr size_t kHostThreads = 4;
 // Longer than a killed server seems alive, and less than the minute that clients wait.
 constexpr std::chrono::seconds kOrderPatience{50};
-// After that nobody waits for an order any more.
+// Past this age no server is waiting for an order.
 constexpr std::chrono::milliseconds kOrderLife = std::chrono::minutes(5);
 
 std::string host_lock(const std::string& server) {
@@ -64,7 +64,7 @@ CloudHosts::CloudHosts(const CloudDeps& deps, Callbacks callbacks)
 
 void CloudHosts::start() {
   if (!deps_.instances.is_shared()) return;
-  // At once, so that the others know this host when its server is ready.
+  // Register now, so that peers know this host by the time this server is ready.
   if (const Status entered = register_host(); !entered.ok()) {
     log::info("disks.host_waits", {{"error", entered.error().to_string()}});
   }
@@ -120,7 +120,7 @@ Status CloudHosts::poll_hosts() {
 Status CloudHosts::drop_if_gone(const Host& host) {
   TRY_ASSIGN(const bool alive, deps_.peers().is_locked(host_lock(host.server)));
   if (alive) return {};
-  // A server that comes back just now enters its host and its attachments again.
+  // If that server is just coming back, it registers its host and attachments again.
   TRY(deps_.instances.update([&](InstanceList& list) {
     std::erase_if(list.hosts, [&](const Host& one) { return one.server == host.server; });
     std::erase_if(list.reservations,

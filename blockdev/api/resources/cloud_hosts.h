@@ -50,7 +50,7 @@ class CloudHosts {
   const CloudDeps& deps_;
   const Callbacks callbacks_;
   std::unique_ptr<worker::PeerLock> alive_;  // used only by the thread in register_host()
-  RetryQueue retries_;                       // last, for its threads use the others
+  RetryQueue retries_;                       // last, because its threads use the other members
 };
 
 }  // namespace strata::cloud

@@ -103,7 +103,7 @@ Result<CloudImage> CloudImages::create(const std::string& account, CloudImageSpe
   }
   TRY_ASSIGN(const auto name,
              deps_.peers().lock("image-name/" + account + "/" + spec.scope + "/" + spec.info.name));
-  // In the same order on every server.
+  // Lock the snapshots in the same order on every server.
   std::map<std::string, std::unique_ptr<worker::PeerLock>> used;
   for (const ImageDevice& device : spec.info.devices) used.try_emplace(device.snapshot);
   for (auto& [snapshot, lock] : used) {

@@ -44,12 +44,12 @@ class CloudImages {
   // Sorted by id.
   [[nodiscard]] Result<std::vector<CloudImage>> list(const std::string& account);
   [[nodiscard]] Result<CloudImage> find(const std::string& account, const std::string& id);
-  // The same, and kDenied for one that is only shared with the account.
+  // Like find(), but kDenied for an image that is only shared with the account.
   [[nodiscard]] Result<CloudImage> find_own(const std::string& account, const std::string& id);
 
   // The name must be unique in the account, and each device's snapshot visible to the account.
   [[nodiscard]] Result<CloudImage> create(const std::string& account, CloudImageSpec spec);
-  // The snapshots stay.
+  // Does not delete the image's snapshots.
   [[nodiscard]] Status remove(const std::string& account, const std::string& id);
   [[nodiscard]] Status edit(const std::string& account, const std::string& id,
                             const std::function<Status(CloudMetadata& metadata)>& change);

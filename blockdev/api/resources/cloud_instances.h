@@ -24,7 +24,7 @@ struct CloudInstance {
   std::string architecture = {};    // of a host
   bool has_duplicate_name = false;  // an earlier host has the same name
 
-  // Empty: it is in every region, and there in the first zone.
+  // Empty: the instance appears in the first zone of every region.
   [[nodiscard]] std::string zone() const { return launch ? launch->zone : std::string(); }
   [[nodiscard]] bool is_in(std::string_view region) const {
     return !launch || std::string_view(launch->zone).substr(0, launch->zone.size() - 1) == region;

@@ -147,7 +147,7 @@ void CloudLaunches::finish_abandoned() {
 }
 
 Status CloudLaunches::terminate(const std::string& account, const std::string& id) {
-  // From here on nothing is attached to it; after a failure the next call goes on.
+  // This state blocks new attachments. After a failure the next call resumes the termination.
   TRY(set_state(id, InstanceState::kShuttingDown));
   TRY_ASSIGN(const auto all, volumes_.list(account));
   for (const CloudVolume& one : all) {

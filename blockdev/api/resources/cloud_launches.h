@@ -39,7 +39,8 @@ class CloudLaunches {
   // Whether the instance may be brought to that state: running, stopped or terminated.
   [[nodiscard]] static Status check_change(const CloudInstance& instance,
                                            exports::InstanceState wanted);
-  // Terminating detaches all volumes, closes their connections, and deletes those that end with it.
+  // Terminating detaches all volumes, closes their connections, and deletes those marked for
+  // deletion on termination.
   [[nodiscard]] Status change_state(const std::string& account, const std::string& id,
                                     exports::InstanceState wanted);
   // Terminates the instances that a server left half launched or half terminated when it died.

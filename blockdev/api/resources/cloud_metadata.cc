@@ -17,7 +17,7 @@ constexpr size_t kDigits = 17;
 constexpr size_t kTagKeyMax = 128;
 constexpr size_t kTagValueMax = 256;
 
-// Left out where they are empty.
+// String members that are omitted from the JSON when empty.
 constexpr std::pair<const char*, std::string CloudMetadata::*> kRareTexts[] = {
     {"link", &CloudMetadata::link},
     {"source_name", &CloudMetadata::source_name},

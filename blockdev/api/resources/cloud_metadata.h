@@ -70,7 +70,7 @@ struct PendingCopy {
 struct SnapshotTiering {
   int64_t archived_ms = 0;
   int64_t restored_ms = 0;
-  int64_t until_ms = 0;  // when it is in the archive again
+  int64_t until_ms = 0;  // when a temporary restore expires
 
   [[nodiscard]] bool is_archived(int64_t now_ms) const noexcept {
     return archived_ms != 0 && (restored_ms == 0 || (until_ms != 0 && now_ms >= until_ms));
@@ -79,7 +79,7 @@ struct SnapshotTiering {
 
 struct CloudMetadata {
   std::string id;        // "vol-...", "snap-..."; empty: there is no record
-  std::string whole_id;  // 32 hexadecimal digits; `id` has the first of them
+  std::string whole_id;  // 32 hexadecimal digits; `id` has a prefix of them
   std::string host;      // the server that made it
   std::string owner;     // account; empty: that of the server's own keys
   // For APIs with client-chosen names: the name, and its scope ("projects/p/zones/z").
@@ -94,7 +94,7 @@ struct CloudMetadata {
   std::string source_name;  // the client's name for the source; empty: its id
   std::string kind;         // of a snapshot: the type that its client named; empty: none
   uint64_t size_bytes = 0;  // of a snapshot or copy that is not complete yet
-  std::string key;          // the master key of such a one, if it is encrypted
+  std::string key;          // its master key, if it is encrypted
   std::vector<std::string> shared_with;  // accounts, or "all"
   std::string device;                    // the name that an attachment asked for
   std::string link;  // what the device is called in /dev/disk/by-id; empty: as EC2 calls it
@@ -105,7 +105,7 @@ struct CloudMetadata {
   // they are available. For a volume: non-zero if it was restored that way. 0: off.
   int64_t fast_ms = 0;
   std::vector<std::string> fast_zones;  // where fast restore is enabled; empty: everywhere
-  // Where EC2's API made it; empty: it is in every region, and there in the first zone.
+  // Set by EC2's API. Empty: the resource appears in the first zone of every region.
   std::string region;
   std::string zone;
   std::string source_volume;  // of a volume that is a copy: "vol-..."

@@ -10,7 +10,7 @@ namespace strata::cloud {
 
 class CloudMetadataStore : public RecordStore<CloudMetadata> {
  public:
-  // prefix: of their keys.
+  // prefix: the key prefix of the records.
   CloudMetadataStore(FindRepository repository, std::string prefix)
       : RecordStore(std::move(repository), std::move(prefix), {encode_metadata, decode_metadata}) {}
 

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::chrono::seconds kInstantWait{50};  // clients wait for a minute
 constexpr std::chrono::seconds kCancelWait{20};
-// For another server to notice that its snapshot was deleted; it may be dead.
+// How long to wait for a peer, which may be dead, to notice that its snapshot was deleted.
 constexpr std::chrono::seconds kCancelElsewhereWait{5};
 constexpr std::chrono::seconds kSettleTime{2};
 // 100 percent is reported only once the manifest is stored.
@@ -75,7 +75,7 @@ Status CloudSnapshots::begin_locked(const std::string& name, const SharedLock& a
     --jobs_running_;
     return job.error();
   }
-  // Only the last ones can be looked at anyway.
+  // Drop the jobs whose status is no longer kept.
   if (jobs_.size() > 4 * snapshot::kEndedJobsKept) {
     std::erase_if(jobs_,
                   [&](const auto& one) { return !deps_.snapshots.jobs().show(one.second).ok(); });
@@ -192,12 +192,12 @@ Result<bool> CloudSnapshots::is_in_progress(CloudSnapshot& snapshot) {
 Result<std::optional<CloudSnapshot>> CloudSnapshots::unfinished(const std::string& name,
                                                                 const CloudMetadata& metadata) {
   using Found = std::optional<CloudSnapshot>;
-  // Only a snapshot that was complete gets its metadata record later.
+  // A record without made_ms was added to a complete snapshot, so that snapshot is now deleted.
   if (metadata.made_ms == 0) return Found();
   CloudSnapshot out = pending(name, metadata);
   TRY_ASSIGN(const bool going, is_in_progress(out));
   if (going) return Found(std::move(out));
-  // It may have ended well, or been deleted, since the caller looked.
+  // The snapshot may have been completed or deleted since the caller checked.
   const auto info = deps_.snapshots.show(name, local_repository_name());
   if (info.ok()) return Found(completed(*info, &metadata));
   if (info.error().code != Code::kNotFound) {
@@ -257,7 +257,7 @@ Status CloudSnapshots::roll_back(const CloudSnapshot& made) {
   if (job) (void)deps_.snapshots.jobs().cancel(job->id);
   auto alone = deps_.peers().lock(job_lock(made.name), job ? kCancelWait : Duration());
   if (!alone.ok()) {
-    // It is gone for clients. The job removes it, or else whoever finds its lock free.
+    // Hide the snapshot from clients. Its job removes it, or any server that finds its lock free.
     Status marked = metadata_.update(made.name, [this](CloudMetadata& metadata) {
       metadata.deleted_by = deps_.host;
       return Status();
@@ -275,7 +275,7 @@ void CloudSnapshots::settle(const std::vector<std::string>& ids) {
   const auto in_progress = [&](const std::string& id) {
     if (const auto job = job_of(id)) return !job->ended;
     if (!own.ok() || !deps_.peers().shared()) return false;
-    // Asking for a lock costs more than this.
+    // Check the manifest first: that is cheaper than querying the lock.
     const Result<bool> made = (*own)->store().has_manifest(id);
     if (!made.ok() || *made) return false;
     const Result<bool> locked = deps_.peers().is_locked(job_lock(id));

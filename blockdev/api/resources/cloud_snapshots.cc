@@ -67,8 +67,8 @@ bool CloudSnapshots::visible(const std::string& account, const CloudMetadata& me
 
 Result<std::vector<CloudSnapshot>> CloudSnapshots::list(const std::string& account) {
   TRY_ASSIGN(const auto complete, deps_.snapshots.list(local_repository_name()));
-  // In this order: a metadata record is written before its manifest, so none is taken for
-  // another's.
+  // List the records second: each is written before its manifest, so no snapshot is seen without
+  // its record and attributed to the wrong account.
   TRY_ASSIGN(CloudMetadataStore::All all_metadata, metadata_.all());
   std::vector<CloudSnapshot> out;
   Sharings sharings;
@@ -100,7 +100,7 @@ Result<std::vector<CloudSnapshot>> CloudSnapshots::list(const std::string& accou
 
 Result<CloudSnapshot> CloudSnapshots::find(const std::string& account, const std::string& id) {
   if (!is_cloud_id(kSnapshotPrefix, id)) return cloud::no_snapshot(id.substr(0, 64));
-  // Those that were made by an API are called by their id.
+  // A snapshot created through a cloud API has its id as its name.
   TRY_ASSIGN(const auto metadata, metadata_.find(id));
   if (metadata && visible(account, *metadata)) {
     const auto info = deps_.snapshots.show(id, local_repository_name());

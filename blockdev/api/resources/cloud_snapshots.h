@@ -40,7 +40,7 @@ struct CloudSnapshot {
   SnapshotState state = SnapshotState::kCompleted;
   bool complete = false;   // also while it is shown as pending; see CloudDeps::state_delay
   bool uploading = false;  // a client is writing it
-  std::string problem;     // of one that failed
+  std::string problem;     // why it failed
   unsigned percent = 100;  // done
   uint64_t size_bytes = 0;
   uint64_t data_bytes = 0;
@@ -64,7 +64,7 @@ struct SnapshotSpec {
   std::string name = {};  // name and scope: as in CloudMetadata
   std::string scope = {};
   std::string source_name = {};          // the client's name for the volume
-  std::string kind = {};                 // the type of snapshot that it names
+  std::string kind = {};                 // the snapshot type that the client named
   CreatePrecondition precondition = {};  // optional
   // How long to wait while another snapshot of the volume is being taken.
   std::chrono::seconds patience{0};
@@ -90,7 +90,7 @@ class CloudSnapshots {
   // Sorted by id.
   [[nodiscard]] Result<std::vector<CloudSnapshot>> list(const std::string& account);
   [[nodiscard]] Result<CloudSnapshot> find(const std::string& account, const std::string& id);
-  // The same, and kDenied for one that is only shared with the account.
+  // Like find(), but kDenied for a snapshot that is only shared with the account.
   [[nodiscard]] Result<CloudSnapshot> find_own(const std::string& account, const std::string& id);
 
   // Waits briefly for nearly complete snapshots, because a client that sees "pending" polls again

@@ -113,7 +113,7 @@ Result<CloudMetadata> CloudSnapshots::revalidate(const OpenSnapshot& before) {
   TRY_ASSIGN(const auto metadata, metadata_.find(known.name));
   bool there = false;
   if (known.name == known.id) {
-    // No other snapshot ever has that name.
+    // A name that is an id is never reused.
     TRY_ASSIGN(snapshot::Repository * own, deps_.snapshots.repository(local_repository_name()));
     TRY_ASSIGN(there, own->store().has_manifest(known.name));
   } else {
@@ -220,7 +220,7 @@ Status CloudSnapshots::complete_upload(const CloudSnapshot& snapshot,
   Status done = deps_.uploads.complete(snapshot.name, claim);
   close(snapshot.id);
   if (done.ok() || done.error().code != Code::kNotFound) return done;
-  // The same request may have come to another server, too.
+  // A peer may have completed the upload for a repeat of this request.
   return deps_.snapshots.show(snapshot.name, local_repository_name()).ok() ? Status() : done;
 }
 
@@ -228,7 +228,7 @@ Result<bool> CloudSnapshots::related(const repository::Manifest& a, const reposi
   TRY_ASSIGN(const auto all, deps_.snapshots.list(local_repository_name()));
   std::map<std::string_view, const snapshot::SnapshotInfo*> by_id;
   for (const snapshot::SnapshotInfo& one : all) by_id.emplace(one.id, &one);
-  // The snapshot, those that it was made from, and their volumes.
+  // The lineage: the snapshot, its ancestors, and their volumes.
   const auto line_of = [&](const std::string& id) {
     std::set<std::string_view> out;
     for (auto at = by_id.find(id); at != by_id.end(); at = by_id.find(at->second->parent_id)) {

@@ -12,7 +12,7 @@ namespace strata::cloud {
 namespace {
 
 constexpr std::string_view kVolumeMetadataPrefix = "volume-notes/";
-// So that a volume that takes long to fill holds back no other.
+// Several threads, so that a slow volume fill does not delay the others.
 constexpr size_t kRetryThreads = 4;
 
 Error change_error(const Error& error) {
@@ -64,7 +64,7 @@ void CloudVolumes::add_attachment(CloudVolume& volume,
   auto kept = deps_.instances.reservation(info.id);
   if (kept && deps_.instances.is_for_this_host(*kept)) kept.reset();
   const auto here = std::ranges::find(attachments, info.name, &host::Attachment::volume);
-  // All servers say the same of a volume that they share.
+  // For a shared volume the reservation wins, so that all servers report the same attachment.
   const bool overruled = kept && info.in_cluster && deps_.instances.is_shared();
   if (here != attachments.end() && here->volume_id == info.id && !overruled) {
     volume.attached = *here;

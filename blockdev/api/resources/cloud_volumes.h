@@ -77,7 +77,7 @@ struct CloudVolumeSpec {
 struct AttachOptions {
   std::string device;         // the client's name for the device
   std::string link;           // what it is called in /dev/disk/by-id; empty: as EC2 calls it
-  std::string instance = {};  // empty: this host, which the others are about
+  std::string instance = {};  // empty: this host, to which the fields above apply
   bool read_only = false;
   bool ends_with_instance = false;
   bool at_launch = false;  // allows attaching while the state is "creating"
@@ -112,8 +112,8 @@ class CloudVolumes {
 
   // On Ceph, a volume from a large snapshot is `creating` until all its data is copied.
   [[nodiscard]] Result<CloudVolume> create(const std::string& account, const CloudVolumeSpec& spec);
-  // A new volume with what the source holds now. It is `creating` until the data is stored, for
-  // which this waits up to `patience`. Without a size: the source's.
+  // Clones the source's current content. The clone is `creating` until the data is stored, for
+  // which this waits up to `timeout`. The size defaults to the source's.
   [[nodiscard]] Result<CloudVolume> copy(const std::string& account, const std::string& source_id,
                                          const CloudVolumeSpec& spec,
                                          std::chrono::seconds patience);
@@ -142,7 +142,7 @@ class CloudVolumes {
                                            bool force = false);
   [[nodiscard]] Status edit(const std::string& account, const std::string& id,
                             const std::function<Status(CloudMetadata& metadata)>& change);
-  // Every volume that is a block device of this host, whoever attached it. Fails as detach() does.
+  // Detaches every volume attached to this host, by any means. Fails as detach() does.
   [[nodiscard]] Status detach_all_local() EXCLUDES(attaching_);
 
  private:
@@ -152,7 +152,7 @@ class CloudVolumes {
     Lock token;
     Lock name;
     std::optional<CloudVolume> made;
-    std::optional<CloudMetadata> left;  // by an attempt with the same token that made none
+    std::optional<CloudMetadata> left;  // the record of an earlier attempt that made no volume
   };
 
   [[nodiscard]] Result<Lock> lock_use(const std::string& id) const;
@@ -232,9 +232,9 @@ class CloudVolumes {
   const CloudDeps deps_;
   CloudSnapshots& snapshots_;
   CloudMetadataStore metadata_;
-  Mutex attaching_;       // to this host; after the volume's use
+  Mutex attaching_;       // for this host; taken after the volume's use lock
   SteadyTime next_scan_;  // used only by the thread in scan_for_work()
-  CloudHosts hosts_;      // the last two, for their threads use the others
+  CloudHosts hosts_;      // these two last: their threads use the other members
   RetryQueue retries_;    // by volume id
 };
 

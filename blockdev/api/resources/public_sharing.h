@@ -22,7 +22,7 @@ class PublicSharingStore {
   using FindRepository = std::function<Result<snapshot::Repository*>()>;
   explicit PublicSharingStore(FindRepository repository) : repository_(std::move(repository)) {}
 
-  // kBlocked while it cannot be read.
+  // Returns kBlocked if the setting cannot be read.
   [[nodiscard]] PublicSharing of(const std::string& account) const;
   // Durable when it returns.
   [[nodiscard]] Status set(const std::string& account, PublicSharing sharing);

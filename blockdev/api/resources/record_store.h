@@ -28,7 +28,7 @@ class RecordStore {
     Result<Record> (*decode)(Bytes text);
   };
 
-  // prefix: of their keys.
+  // prefix: the key prefix of the records.
   RecordStore(FindRepository repository, std::string prefix, Format format)
       : repository_(std::move(repository)), prefix_(std::move(prefix)), format_(format) {}
 
@@ -63,7 +63,7 @@ class RecordStore {
       const bool same = found != known->end() && found->second.first == object;
       const Result<One> one = same ? found->second.second : find(object.key);
       if (!one.ok()) {
-        // A damaged record harms only itself. One that cannot be reached now is not absent.
+        // Skip a damaged record, but never report an unreachable one as absent.
         const Code why = one.error().code;
         if (why == Code::kIo || why == Code::kBusy || why == Code::kClosed ||
             why == Code::kTimeout) {

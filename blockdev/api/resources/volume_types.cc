@@ -15,7 +15,7 @@ struct VolumeType {
   std::string_view name;
   uint64_t gib_min = 1;
   uint64_t gib_max = 0;
-  uint64_t iops_min = 0;  // 0: they cannot be asked for
+  uint64_t iops_min = 0;  // 0: IOPS cannot be provisioned
   uint64_t iops_max = 0;
   uint64_t iops_per_gib = 0;
   bool iops_needed = false;

@@ -25,7 +25,7 @@ struct VolumeTypeSpec {
 
 // The limits that a volume of that type gets. Errors have EC2's codes.
 [[nodiscard]] Result<volume::Provision> provision_of(const VolumeTypeSpec& spec);
-// Other clouds have other types.
+// A cloud's own version of provision_of().
 using TypeRules = Result<volume::Provision> (*)(const VolumeTypeSpec& spec);
 
 // Fills in the IOPS and throughput that a change of type omits. A gp2 that becomes a gp3 keeps its

@@ -20,12 +20,12 @@ constexpr uint64_t kPieceBytes = 256 * kKiB;
 // The pieces of a batch are in flight together.
 constexpr size_t kBatchPieces = 32;
 constexpr uint64_t kBatchBytes = 4 * kMiB;
-// A call opens and flushes both disks once.
+// Batches per copy_some(), which opens and flushes both disks once.
 constexpr int kBatchesOfACall = 16;
 constexpr uint64_t kSurveyBytes = 64 * kGiB;
 constexpr size_t kExtentsAtOnce = 256;
 
-// Adds what holds data from `offset` on, and says how far it has looked: more than 0 bytes.
+// Adds the allocated ranges from `offset` on to `into`. Returns the bytes scanned, never 0.
 uint64_t add_data(BlockingIo& disk, uint64_t offset, uint64_t length, volume::RangeSet& into) {
   std::array<device::Extent, kExtentsAtOnce> buffer;
   const std::span<const device::Extent> extents = disk.extents(offset, length, buffer);
@@ -63,7 +63,7 @@ class RangeCopy {
     uint64_t used = 0;
     while (!ranges.empty() && wanted.size() < kBatchPieces && used + kPieceBytes <= kBatchBytes) {
       const volume::ByteRange range = ranges.take(kPieceBytes);
-      // The volume has grown since the pass began: the next one looks at the new part.
+      // The volume has grown since the pass began: the next pass covers the new part.
       if (range.offset >= size_bytes_) {
         ranges = {};
         break;

@@ -24,8 +24,8 @@ struct Copied {
   uint64_t written_bytes = 0;  // and flushed
 };
 
-// A bounded piece of the work, within the first size_bytes of both. After a failure `left` is as it
-// was. Blocks.
+// Copies a bounded part of `left`, within the first size_bytes of both disks. After a failure
+// `left` is unchanged. Blocks.
 [[nodiscard]] Result<Copied> copy_some(device::BlockDevice& from, device::BlockDevice& to,
                                        uint64_t size_bytes, Differences& left);
 

@@ -27,7 +27,7 @@ class ClusterDestination final : public VolumeDestination {
     return out;
   }
   [[nodiscard]] Status create(const Metadata& copy) override {
-    // An image that a crash leaves without its record is known as ours by such a name.
+    // The interim name identifies the image as ours if a crash leaves it without a record.
     Metadata interim = copy;
     interim.name = interim_name(copy);
     TRY(cluster_->create(interim, {}));

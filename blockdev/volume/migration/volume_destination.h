@@ -25,7 +25,7 @@ class VolumeDestination {
   virtual ~VolumeDestination() = default;
   // All volumes, including those that are not copies.
   [[nodiscard]] virtual Result<std::vector<volume::Metadata>> list() = 0;
-  // Full of zeroes. kAlreadyExists if the name is taken.
+  // Creates a zero-filled volume. kAlreadyExists if the name is taken.
   [[nodiscard]] virtual Status create(const volume::Metadata& copy) = 0;
   // The remaining methods take the copy's current metadata.
   [[nodiscard]] virtual Status remove(const volume::Metadata& copy) = 0;

@@ -19,7 +19,7 @@ bool stays(const volume::VolumeInfo& volume, SkippedVolumes skipped) {
          skipped == (volume.in_cluster ? SkippedVolumes::kInCluster : SkippedVolumes::kOnHost);
 }
 
-// The copy of a volume on a device or an image of the user is an ordinary one.
+// A volume on a host device or a user's image file is copied to an ordinary volume.
 Result<volume::Metadata> metadata_of_copy(const volume::VolumeInfo& volume) {
   const auto refusal = [&](std::string_view why) {
     return Error(Code::kConflict,

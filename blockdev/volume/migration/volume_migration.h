@@ -41,8 +41,8 @@ class VolumeMigration {
   };
   explicit VolumeMigration(Deps deps) : deps_(std::move(deps)) {}
 
-  // A bounded piece of the pass. True at its end; the next call begins another one, as it does
-  // after a failure.
+  // Does a bounded part of the pass, and returns true at its end. After that, or after a failure,
+  // the next call begins a new pass.
   [[nodiscard]] Result<bool> step();
   void begin_again() noexcept { begins_ = true; }
   // Since the last pass began: volumes that were made, changed or removed.
@@ -61,7 +61,7 @@ class VolumeMigration {
   using Volumes = std::map<std::string, volume::Metadata>;  // by id
 
   [[nodiscard]] Status plan();
-  // Removes the copies that are not wanted, and gives the others.
+  // Removes the copies that are not in `wanted`, and returns the rest.
   [[nodiscard]] Result<Volumes> prune(const Volumes& wanted);
   [[nodiscard]] Status sync_metadata(const volume::Metadata& wanted, const Volumes& there);
   [[nodiscard]] Status work_on(Copy& copy);

@@ -17,11 +17,11 @@ namespace {
 // Ceph's EBLOCKLISTED, returned to a fenced client.
 constexpr int kFencedError = -ESHUTDOWN;
 
-// A request changes threads as seldom as librbd allows.
+// Ceph settings that minimize the thread switches per request.
 constexpr auto kLinkPreferences = std::to_array<ceph::Preference>({
-    // The ring's thread sends it, not one of librbd's.
+    // Send requests on the ring's thread, not on one of librbd's.
     {"rbd_non_blocking_aio", "true", "false"},
-    // So nothing may make that thread wait. The protocols' buffers bound what is in flight.
+    // That thread must never be throttled. The protocols' buffers bound what is in flight.
     {"objecter_inflight_ops", "1024", "0"},
     {"objecter_inflight_op_bytes", "104857600", "0"},
     // Responses are handled in order anyway: two threads only wake each other.

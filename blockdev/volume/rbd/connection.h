@@ -20,7 +20,7 @@ namespace strata::rbd {
 
 class Connection {
  public:
-  // cluster: a connection that others use too, or null: one of its own.
+  // cluster: a shared cluster handle, or null to open a private one.
   [[nodiscard]] static Result<std::shared_ptr<Connection>> open(
       const std::string& pool, std::shared_ptr<ceph::Cluster> cluster);
 
@@ -39,7 +39,7 @@ class Connection {
   }
   // Adopts the result of a check on another connection.
   void set_drives_full(bool full) noexcept { drives_full_ = full; }
-  // Where the bytes of a new image go; empty: as ceph.conf says, by default into the pool itself.
+  // The data pool for new images; empty: as in ceph.conf, by default the pool itself.
   [[nodiscard]] Result<std::string> pool_for_data();
 
   // Converts a negative result of a Ceph call to an Error.
@@ -60,7 +60,7 @@ class Connection {
 // own, up to a limit. A server that loses one volume then keeps the others.
 class DiskConnections {
  public:
-  // Each costs a dozen threads.
+  // Each connection costs a dozen threads.
   static constexpr size_t kConnectionsMax = 16;
 
   explicit DiskConnections(std::string pool) : pool_(std::move(pool)) {}

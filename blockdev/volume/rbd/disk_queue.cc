@@ -134,7 +134,7 @@ void DiskQueue::served(IoRequest& request, int32_t error) noexcept {
   // From here on the request may be gone.
   if (before == nullptr) {
     const uint64_t one = 1;
-    // It cannot fail: the count is far from its end.
+    // The write cannot fail: the eventfd's counter is far from overflow.
     (void)!::write(queue.event_fd_.get(), &one, sizeof one);
   }
   queue.notifying_.fetch_sub(1, std::memory_order_release);

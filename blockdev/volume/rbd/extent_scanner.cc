@@ -77,8 +77,8 @@ void ExtentScanner::run() noexcept {
 
 int32_t ExtentScanner::scan(device::IoRequest& request) noexcept {
   const uint64_t length = std::min(request.length, kResponseBytesMax);
-  // For this librbd takes the lock of an image that is open for writing, by force from a silent
-  // owner.
+  // To scan a writable image librbd takes its lock, by force if the owner is unresponsive. So
+  // without the lock, scan a read-only handle.
   std::unique_ptr<Image> to_read;
   if (disk_.lock() != nullptr && !disk_.lock()->held()) {
     auto opened = disk_.image().open_again_to_read();

@@ -1,7 +1,7 @@
 // ExtentScanner: serves block-status requests for an RBD image on its own thread, because librbd
 // has no asynchronous call for them.
 //
-// Thread rule: ask() from any thread. The response goes to the request's queue (disk_queue.h).
+// Thread rule: submit() from any thread. The response goes to the request's queue (disk_queue.h).
 #pragma once
 
 #include <condition_variable>
@@ -34,7 +34,7 @@ class ExtentScanner {
   RbdDisk& disk_;
   Mutex mutex_;
   std::condition_variable changed_;
-  // Linked by state.next_queued; the last one asked first.
+  // Linked by state.next_queued, newest first.
   device::IoRequest* first_ GUARDED_BY(mutex_) = nullptr;
   bool stopping_ GUARDED_BY(mutex_) = false;
   std::thread thread_ GUARDED_BY(mutex_);  // begun by the first request

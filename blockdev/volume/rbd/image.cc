@@ -13,7 +13,7 @@ namespace strata::rbd {
 namespace {
 
 constexpr size_t kImageTextBytes = 256;  // of ids, names and metadata values
-constexpr size_t kListTriesMax = 8;      // of a list that grows while it is asked for
+constexpr size_t kListTriesMax = 8;      // for a list that grows while it is read
 
 // Retries with a larger buffer until the list fits. ask(items, &count) returns -ERANGE and sets the
 // required count if it does not.

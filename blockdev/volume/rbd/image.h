@@ -15,8 +15,8 @@ namespace strata::rbd {
 
 class Image {
  public:
-  // By its id, which renaming leaves as it is. One that is open for writing counts as used on all
-  // servers, and is not removed.
+  // Opens an image by its id, which survives a rename. While it is open for writing, all servers
+  // see it as in use and do not remove it.
   [[nodiscard]] static Result<std::unique_ptr<Image>> open(std::shared_ptr<Connection> connection,
                                                            const std::string& id);
   [[nodiscard]] static Result<std::unique_ptr<Image>> open_by_name(
@@ -51,7 +51,7 @@ class Image {
 
   // Address of the client that holds the exclusive lock; empty: nobody.
   [[nodiscard]] Result<std::string> lock_owner();
-  // kConflict if the owner lives and keeps it.
+  // kConflict if the owner is alive and keeps the lock.
   [[nodiscard]] Status acquire_lock();
   void release_lock() noexcept;
   // Blocklists the owner, then breaks its lock. Also succeeds if the owner has gone or changed

@@ -22,11 +22,11 @@ class ObjectLengths {
   explicit ObjectLengths(uint64_t image_bytes);
 
   [[nodiscard]] bool cover(uint64_t offset, uint64_t length) const noexcept;
-  // The cluster has these bytes.
+  // Records that the cluster has stored this range.
   void written(uint64_t offset, uint64_t length) noexcept;
-  // Before these bytes are trimmed: objects may end where they begin.
+  // Call before trimming this range, which may truncate its objects.
   void cut(uint64_t offset, uint64_t length) noexcept;
-  // Another writer may trim anything.
+  // Drops all entries, since another writer may trim anything.
   void forget() noexcept;
 
  private:

@@ -16,7 +16,7 @@ constexpr std::string_view kQuestion = "alive";
 // A peer that misses a notification polls the list anyway.
 constexpr uint64_t kTellMs = 1000;
 
-// Takes a number off the front, as Ceph writes it: the lowest byte first.
+// Consumes a little-endian number, as Ceph encodes it.
 template <typename Number>
 bool take_number(Bytes& rest, Number& into) {
   if (rest.size() < sizeof(Number)) return false;
@@ -59,7 +59,7 @@ Result<std::unique_ptr<PeerNotifier>> PeerNotifier::open(std::shared_ptr<Connect
 PeerNotifier::~PeerNotifier() {
   const ceph::RadosFunctions& api = connection_->pool().api();
   if (watch_ != 0) (void)api.unwatch2(connection_->handle(), watch_);
-  // No call of ours is in flight after this.
+  // Waits until none of our watch callbacks is running.
   (void)api.watch_flush(connection_->pool().cluster().handle());
 }
 

@@ -302,7 +302,7 @@ void Records::record_exit(const std::string& volume_id, const WriterRecord& writ
   WriterRecord ended = writer;
   ended.liveness_token = ceph::LivenessToken::kEnded;
   const std::string row = kWriterRow + volume_id;
-  // If it fails they wait a little longer.
+  // If this fails, peers only wait a little longer to take over.
   (void)write({{row, encode_writer(writer)}}, {{row, encode_writer(ended)}}, {});
 }
 

@@ -49,7 +49,7 @@ class Records {
     std::map<std::string, WriterRecord> writers;  // by the volume's id
     std::map<std::string, Users> users;           // the same
   };
-  // What cannot be read is logged and left out.
+  // Unreadable rows are logged and skipped.
   [[nodiscard]] Result<List> list();
   [[nodiscard]] Result<bool> has(const std::string& volume_id);
   // kAlreadyExists if the name or the id is taken.
@@ -58,7 +58,7 @@ class Records {
   [[nodiscard]] Status change(const volume::ClusterVolume& volume, const volume::Metadata& now);
   // Like change(), and also kConflict if the volume's users have changed.
   [[nodiscard]] Status remove(const volume::ClusterVolume& volume);
-  // kNotFound if the volume is gone. `edit` runs again if a peer came between.
+  // kNotFound if the volume is gone. `edit` runs again after a peer's concurrent write.
   [[nodiscard]] Status change_users(const std::string& volume_id,
                                     const std::function<void(Users& users)>& edit);
 

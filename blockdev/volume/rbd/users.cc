@@ -46,7 +46,7 @@ Status RbdVolumes::enter_as_user(const Session& at, const std::string& volume_id
     }
     users.servers.push_back({own, host_name()});
   });
-  // A full pool is still read; its image tells whoever would remove the volume that it is open.
+  // A full pool must stay readable. A removal still sees from the image that it is open.
   if (!entered.ok()) return entered.error().code == Code::kNoSpace ? Status() : entered;
   image.after_close([records = at.records, connection = at.connection, volume_id, own] {
     if (connection->lost()) return;

@@ -25,7 +25,7 @@ struct Users {
 };
 
 [[nodiscard]] std::string encode_users(const Users& users);
-// As far as it can be read. The empty text is a volume that was never used.
+// Decodes as much of the row as is valid. An empty row means that the volume was never used.
 [[nodiscard]] Users decode_users(const std::string& row);
 
 }  // namespace strata::rbd

@@ -22,7 +22,7 @@ using volume::Metadata;
 
 // The RBD metadata key that holds an image's volume id.
 constexpr const char* kVolumeIdKey = "strata.volume";
-// So many digits of an id are not in a name by chance.
+// An id prefix of this length does not occur in a name by chance.
 constexpr size_t kTellingDigits = 16;
 
 class ImageWriter final : public volume::ClusterWriter {
@@ -132,8 +132,8 @@ Result<std::vector<ClusterVolume>> RbdVolumes::list() {
   return std::move(found.volumes);
 }
 
-// The name of a new volume's image is taken: by a volume, by an image of somebody else's, or by
-// what a crash left of a volume in the making.
+// Handles a name clash of a new volume's image. The name may belong to a volume, to a foreign
+// image, or to the leftover of a creation that crashed.
 Status RbdVolumes::reclaim_name(const Session& at, const Metadata& wanted) {
   const std::string& name = wanted.name;
   std::string volume_id;
@@ -141,7 +141,7 @@ Status RbdVolumes::reclaim_name(const Session& at, const Metadata& wanted) {
   {
     TRY_ASSIGN(const auto image, Image::open_by_name(at.connection, name));
     TRY_ASSIGN(volume_id, image->get_metadata(kVolumeIdKey));
-    // Before the record is looked for: whoever makes the volume closes the image after adding that.
+    // Count users before reading the record: a creator adds the record, then closes the image.
     TRY_ASSIGN(users, image->users());
   }
   // Nobody else names an image after the volume's random id: an earlier attempt left it.
@@ -205,7 +205,7 @@ Status RbdVolumes::fill_image(const Session& at, ClusterVolume& made, const Fill
     const int flushed = at.connection->api().flush(image->handle());
     if (flushed < 0) return at.connection->error(flushed, "flushing the image of a new volume");
   }
-  // If this server stood still for long, another one has removed the image.
+  // If this server stalled for long, a peer may have removed the image.
   TRY(Image::open_to_read(at.connection, made.image));
   return at.records->add(made);
 }
@@ -216,7 +216,7 @@ Status RbdVolumes::create(const Metadata& metadata, const Fill& fill) {
   ClusterVolume made{.metadata = metadata};
   Status filled = fill_image(at, made, fill);
   if (!filled.ok()) {
-    // Then the name may be another image's by now.
+    // If our image is gone, its name may belong to another image by now.
     if (!made.image.empty() && !Image::open_to_read(at.connection, made.image).ok()) return filled;
     const int result = at.connection->api().remove(at.connection->handle(), metadata.name.c_str());
     if (result < 0) {
@@ -295,7 +295,7 @@ Status RbdVolumes::resize(const ClusterVolume& volume, uint64_t size_bytes) {
   const Session at = session();
   TRY_ASSIGN(const auto image, open_to_change(volume, true));
   TRY_ASSIGN(const uint64_t size, image->size());
-  // In a full pool the image would grow, and lose its map of objects for good.
+  // In a full pool the image would grow, but lose its object map permanently.
   if (size < size_bytes) TRY(at.connection->check_space());
   if (size < size_bytes) TRY(image->grow(size_bytes));
   Metadata grown = volume.metadata;
@@ -360,8 +360,8 @@ Status RbdVolumes::roll_back(const ClusterVolume& volume, const std::string& nam
   if (std::ranges::find(kept, name, &volume::ClusterSnapshot::name) == kept.end()) {
     return Error(Code::kNotFound, fmt::format("the image has no snapshot '{}'", name));
   }
-  // RBD's map of what has changed goes back too, and would hide the rollback from the next
-  // incremental snapshot. Without a base that one reads everything.
+  // RBD's change map is rolled back too, and would hide the rollback from the next incremental
+  // snapshot. Remove the base, so that the next snapshot reads everything.
   for (const volume::ClusterSnapshot& one : kept) {
     if (one.name != name && one.name.starts_with(volume::kOwnClusterSnapshot))
       TRY(image->remove_snapshot(one.name));
@@ -385,7 +385,7 @@ Result<std::vector<volume::ByteRange>> RbdVolumes::changes(const ClusterVolume& 
                                                            const std::string& to) {
   TRY_ASSIGN(const auto image, Image::open_to_read(session().connection, volume.image, to));
   TRY_ASSIGN(const uint64_t size, image->size());
-  // The map of objects says at once which have changed; only those are asked for details.
+  // The object map quickly gives the changed objects; only those are queried for exact ranges.
   TRY_ASSIGN(const auto objects, image->changes(from, 0, size, false));
   std::vector<volume::ByteRange> out;
   for (const volume::ByteRange& range : objects) {

@@ -30,7 +30,7 @@ namespace strata::rbd {
 
 class RbdVolumes final : public volume::ClusterVolumes {
  public:
-  // cluster: a connection that others use too, or null: one of its own.
+  // cluster: a shared cluster handle, or null to open a private one.
   [[nodiscard]] static Result<std::unique_ptr<RbdVolumes>> open(
       const std::string& pool, std::shared_ptr<ceph::Cluster> cluster = nullptr);
   // All opened disks must have been destroyed.
@@ -110,7 +110,7 @@ class RbdVolumes final : public volume::ClusterVolumes {
   const std::string pool_;
   DiskConnections disk_connections_;
   ceph::FailureDetector failure_detector_;
-  std::atomic<bool> stopping_{false};  // whoever fills a volume gives up
+  std::atomic<bool> stopping_{false};  // aborts volume fills
   mutable Mutex mutex_;
   std::condition_variable wanted_;
   Session session_ GUARDED_BY(mutex_);

@@ -16,12 +16,12 @@ constexpr std::chrono::seconds kLookInDoubt{1};
 constexpr std::chrono::seconds kMeasure{30};
 constexpr size_t kMeasuredAtOnce = 16;
 
-// Whether it is gone.
+// Returns whether the image is gone.
 bool remove_image(const std::shared_ptr<Connection>& connection, const std::string& id,
                   std::string name, const std::string& volume_id) {
   const RbdFunctions& api = connection->api();
   const std::string hidden = std::string(kRemovedImage) + volume_id;
-  // One that is half removed has no name to open it by, and no snapshots.
+  // A half-removed image cannot be opened by name, and has no snapshots.
   if (const auto image = Image::open_by_name(connection, name); image.ok()) {
     const auto found = (*image)->id();
     if (!found.ok() || *found != id) return false;
@@ -29,8 +29,8 @@ bool remove_image(const std::shared_ptr<Connection>& connection, const std::stri
     for (const auto& one : kept.ok() ? *kept : std::vector<volume::ClusterSnapshot>()) {
       (void)(*image)->remove_snapshot(one.name);
     }
-    // librbd removes by name, so it gets one that no new volume takes. A pool that is too full for
-    // that refuses new volumes too.
+    // librbd removes by name, so first rename the image to a name that no new volume takes. A pool
+    // that is too full for the rename refuses new volumes too.
     const int renamed =
         name == hidden ? 0 : api.rename(connection->handle(), name.c_str(), hidden.c_str());
     if (renamed < 0 && renamed != -ENOSPC && renamed != -EDQUOT) return false;

@@ -13,7 +13,7 @@
 namespace strata::rbd {
 namespace {
 
-// Others may take the lock between two looks at it.
+// Attempts to acquire the lock: a peer may take it between two checks.
 constexpr int kEnterTries = 5;
 // Pause between probes: a probe returns at once if there is no watcher to wait for.
 constexpr std::chrono::milliseconds kAskEvery{250};
@@ -100,8 +100,8 @@ Status WriterLock::begin_as_owner() {
        .client = peers_.own,
        .host = host_name(),
        .liveness_token = image_.connection().pool().cluster().liveness_token().text()}));
-  // Until it has seen a flush librbd waits for each write, for the sake of guests that know none.
-  // Clients of ours are told that flushes count.
+  // librbd's cache is write-through until the first flush, to protect guests that never flush. Our
+  // clients are told to flush, so enable it now.
   const int flushed = image_.api().flush(image_.handle());
   if (flushed < 0) return image_.connection().error(flushed, "flushing the image of a volume");
   held_ = true;
@@ -115,7 +115,7 @@ Status WriterLock::enter() {
 }
 
 Status WriterLock::enter_or_defer() {
-  // A first write is waiting for the owner: this client's writes share its fate.
+  // If a first write is already waiting for the owner, its outcome applies to this client too.
   if (!mutex_.try_lock()) return {};
   const MutexLock lock(mutex_, std::adopt_lock);
   if (held_) return {};

@@ -27,8 +27,8 @@ namespace strata::rbd {
 
 enum class Liveness : uint8_t {
   kAlive,
-  kSilent,   // but not for long
-  kOverdue,  // for so long that it may be fenced
+  kSilent,   // unresponsive, but not yet for long
+  kOverdue,  // unresponsive for so long that it may be fenced
 };
 
 // This server's view of the other servers of the pool.
@@ -50,7 +50,7 @@ class WriterLock {
   WriterLock(const WriterLock&) = delete;
   WriterLock& operator=(const WriterLock&) = delete;
 
-  // kConflict, naming the server that writes.
+  // Acquires the lock. kConflict names the server that holds it.
   [[nodiscard]] Status enter();
   // The same, but if the owner is silent, locking is deferred until the first write.
   [[nodiscard]] Status enter_or_defer();
@@ -89,7 +89,7 @@ class WriterLock {
   SteadyTime deferred_at_ GUARDED_BY(mutex_){};
 };
 
-// What a server is called in messages to others: this host's name.
+// This host's name, which identifies the server in messages to peers.
 [[nodiscard]] std::string host_name();
 
 }  // namespace strata::rbd

@@ -85,7 +85,7 @@ void Bitmap::add(const Bitmap& other, uint64_t bits) noexcept {
 }
 
 void Bitmap::clear_all() noexcept {
-  // Gives the pages back: what is touched again is zero.
+  // Release the pages; they read as zeroes afterwards.
   end_.store(0, std::memory_order_release);
   (void)madvise(words_, kBytes, MADV_DONTNEED);
 }

@@ -46,7 +46,7 @@ class Bitmap {
   // The first bit in the range that equals `is_set`.
   [[nodiscard]] std::optional<uint64_t> find(ChunkRange range, bool is_set) const noexcept;
   [[nodiscard]] uint64_t count(ChunkRange range) const noexcept;
-  // Sets what is set in the other one.
+  // ORs the other bitmap into this one.
   void add(const Bitmap& other, uint64_t bits) noexcept;
   void clear_all() noexcept;
 

@@ -29,8 +29,8 @@ uint64_t page_offset(BitmapKind kind, uint64_t page, uint32_t copy) {
   return kBitmapPageBytes * (1 + page * copies_of(kind) + copy);
 }
 
-// The first 64 bytes of a page, and of the file with another magic number: the checksum of all that
-// follows it, and what the page is.
+// Writes the 64-byte head of a page or of the file header: the checksum of all that follows it, and
+// the page's identity.
 void put_head(MutableBytes page, const BitmapIdentity& identity, uint64_t index) {
   const std::string id = codec::from_hex(identity.volume_id).value_or("");
   CHECK(id.size() == kIdBytes, "not the id of a volume");
@@ -47,8 +47,8 @@ void seal(MutableBytes page) {
 
 // The file header is a page with this reserved index, and the magic number after its head.
 constexpr uint64_t kFileHeadIndex = UINT64_MAX;
-// It also says how long the file is at least. That shares a sector with the checksum, so the two
-// change together.
+// The file header also holds the file's minimum length, in the same sector as the checksum, so the
+// two change atomically.
 constexpr size_t kFileLengthAt = 48;
 
 ByteVector file_head(const BitmapIdentity& identity, uint64_t length = 0) {
@@ -106,7 +106,7 @@ Result<std::unique_ptr<BitmapFile>> BitmapFile::create(io::FileSystem& files,
 Result<std::unique_ptr<BitmapFile>> BitmapFile::open(io::FileSystem& files, const std::string& path,
                                                      const BitmapIdentity& identity) {
   TRY_ASSIGN(auto bits, Bitmap::create());
-  // A missing file of changes is made without its head, so that every open counts it as damaged.
+  // A missing change bitmap is created without a header, so every open treats it as damaged.
   const bool changes = identity.kind == BitmapKind::kChanges;
   TRY_ASSIGN(auto file, files.open(path, {.write = true, .create = changes}));
   std::unique_ptr<BitmapFile> self(new BitmapFile(std::move(file), identity, std::move(bits)));
@@ -202,7 +202,7 @@ Status BitmapFile::save() {
   return {};
 }
 
-// After the pages are durable, so that no crash leaves a file that seems cut.
+// Call after the pages are durable, so that no crash leaves a file that seems truncated.
 Status BitmapFile::record_length(uint64_t length) {
   if (length <= length_) return {};
   TRY(file_->write_at(0, file_head(identity_, length)));

@@ -34,17 +34,18 @@ inline constexpr size_t kBitmapPageHeadBytes = 64;
 inline constexpr uint64_t kBitsPerPage = (kBitmapPageBytes - kBitmapPageHeadBytes) * 8;
 inline constexpr uint64_t kBitmapPagesMax = (Bitmap::kBits + kBitsPerPage - 1) / kBitsPerPage;
 
-// A file without a bit set, for a volume that is about to be made.
+// The content of an all-clear bitmap file, for a volume that is about to be created.
 [[nodiscard]] ByteVector empty_bitmap_file(const BitmapIdentity& identity);
 
 class BitmapFile {
  public:
-  // Makes it, without a bit set; what a crash left at the path is overwritten. Durable with its
-  // entry in the folder.
+  // Creates an all-clear file, overwriting any crash leftover. The file and its directory entry are
+  // durable on return.
   [[nodiscard]] static Result<std::unique_ptr<BitmapFile>> create(io::FileSystem& files,
                                                                   const std::string& path,
                                                                   const BitmapIdentity& identity);
-  // Reads it. A file of changes that is missing, cut or not this identity's has all bits set.
+  // Loads the file. A change bitmap that is missing, truncated or of another identity has all bits
+  // set.
   [[nodiscard]] static Result<std::unique_ptr<BitmapFile>> open(io::FileSystem& files,
                                                                 const std::string& path,
                                                                 const BitmapIdentity& identity);
@@ -67,7 +68,7 @@ class BitmapFile {
   std::unique_ptr<io::File> file_;
   const BitmapIdentity identity_;
   std::unique_ptr<Bitmap> bits_;
-  uint64_t length_ = 0;         // as its head has it
+  uint64_t length_ = 0;         // as recorded in the file header
   std::set<uint64_t> unsaved_;  // pages
   uint32_t next_copy_ = 0;      // to be written first: a failed write may have torn it
   bool broken_ = false;

@@ -37,16 +37,16 @@ class BlockingIo {
   BlockingIo(const BlockingIo&) = delete;
   BlockingIo& operator=(const BlockingIo&) = delete;
 
-  // The bytes of a chunk of a device of that size, with zeroes past its end.
+  // Reads one chunk of a device of size_bytes, zero-padded past the device's end.
   [[nodiscard]] Status read_chunk(uint64_t chunk, uint64_t size_bytes, MutableBytes into);
-  // Bytes from the offset on.
+  // A device offset and its buffer.
   struct Piece {
     uint64_t offset = 0;
     MutableBytes into;
   };
   // Reads all pieces concurrently.
   [[nodiscard]] Status read(std::span<const Piece> pieces);
-  // The same; a piece of zeroes may become a hole.
+  // Writes all pieces concurrently; an all-zero piece may become a hole.
   [[nodiscard]] Status write(std::span<const Piece> pieces);
   // The extents of the range from its start, as many as fit in `into`; empty if the device cannot
   // report them.

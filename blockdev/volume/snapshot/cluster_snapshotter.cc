@@ -25,7 +25,7 @@ Error cancelled() {
   return Error(Code::kConflict, "the snapshot was cancelled");
 }
 
-// "strata-ID-NAME", of the manifest
+// The name of the cluster snapshot for a manifest: "strata-ID-NAME".
 std::string instant_name(const std::string& id, const std::string& name) {
   return std::string(volume::kOwnClusterSnapshot) + id + "-" + name;
 }
@@ -70,7 +70,7 @@ Result<Manifest> ClusterSnapshotter::run(const Snapshotter::Request& request) {
 Result<std::optional<ClusterSnapshotter::Base>> ClusterSnapshotter::find_base(
     const std::string& instant) {
   TRY_ASSIGN(auto all, cluster_.snapshots(volume_));
-  // Later ones may have been completed before this one was resumed.
+  // Ignore later snapshots, which may have been completed before this one was resumed.
   all.erase(std::ranges::find(all, instant, &volume::ClusterSnapshot::name), all.end());
   const size_t prefix = volume::kOwnClusterSnapshot.size();
   for (auto one = all.rbegin(); one != all.rend(); ++one) {
@@ -79,7 +79,7 @@ Result<std::optional<ClusterSnapshotter::Base>> ClusterSnapshotter::find_base(
     if (!own) continue;
     auto manifest =
         repository_.store().manifest(one->name.substr(prefix + repository::kIdDigits + 1));
-    // Deleted, in another repository, or another one of the same name.
+    // Skip it if its manifest was deleted, is in another repository, or only shares the name.
     if (!manifest.ok() || one->name != instant_name(manifest->id, manifest->name)) continue;
     if (manifest->data_key != volume_.metadata.data_key) continue;
     return std::optional<Base>(Base{one->name, std::move(manifest).value()});
@@ -224,7 +224,7 @@ Status ClusterSnapshotter::pause_for_rate() {
   }
 }
 
-// The cluster keeps what was overwritten since each of its snapshots: one is enough.
+// Each cluster snapshot retains overwritten data, and only one is needed as the base.
 void ClusterSnapshotter::remove_old(const std::string& instant, const std::optional<Base>& base) {
   const auto all = cluster_.snapshots(volume_);
   if (!all.ok()) return;

@@ -57,7 +57,7 @@ void CollectQueue::save() {
   });
   std::string lines;
   for (const auto& [location, entry] : entries_) {
-    // The own repository is collected at every start anyway.
+    // The server's own repository is collected at every start anyway.
     if (location == kOwnLocation && entry.pass.released.empty()) continue;
     lines += fmt::format("place {}\n", location);
     for (const std::string& id : entry.pass.released) lines += fmt::format("release {}\n", id);

@@ -34,7 +34,7 @@ class CollectQueue {
   // release.
   void begin_use(const std::string& location, const std::string& id);
   void end_use(const std::string& location, const std::string& id);
-  // The volume needs its claim no longer. Does nothing if it uses no repository.
+  // Schedules the removal of the volume's claim. Does nothing if it uses no repository.
   void release(const std::string& volume_id);
   // A pass over the repository is due now.
   void request(const std::string& location);

@@ -43,7 +43,7 @@ class CopierThrottle {
   size_t copiers_ GUARDED_BY(mutex_) = 0;
   size_t waiting_ GUARDED_BY(mutex_) = 0;    // not 0: arriving copiers block
   uint64_t pauses_ GUARDED_BY(mutex_) = 0;   // that have ended
-  bool pausing_ GUARDED_BY(mutex_) = false;  // one of those who wait times the pause
+  bool pausing_ GUARDED_BY(mutex_) = false;  // one of the waiting copiers times the pause
 };
 
 }  // namespace strata::snapshot

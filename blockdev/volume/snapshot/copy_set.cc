@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::string_view kTooShort = "the scratch file of a snapshot is too short";
 constexpr size_t kExtentsAtOnce = 512;
-// Chunks that are taken out at a time: writers wait for the mutex meanwhile.
+// Chunks skipped per hold of the mutex, which blocks writers.
 constexpr uint64_t kLeftOutAtOnce = kMiB;
 
 }  // namespace
@@ -30,7 +30,7 @@ Status CopySet::begin(const Bitmap* frozen, uint64_t size_bytes) {
     pending_->set_range(all);
   } else {
     pending_->add(*frozen, all.end);
-    // Bits past the end belong to nobody: a damaged page has them set.
+    // Clear the bits past the volume's end, which a damaged bitmap page has set.
     for (uint64_t bit = all.end; bit < (all.end + 63) / 64 * 64; ++bit) pending_->clear(bit);
   }
   total_ = pending_->count(all);
@@ -123,7 +123,7 @@ Status CopySet::read_scratch(uint64_t offset, MutableBytes into) {
   return {};
 }
 
-// The kept blocks over the chunk's bytes as they were read from the image.
+// Copies the kept blocks over the chunk's bytes as read from the image.
 Status CopySet::overlay(const KeptChunk& kept, uint64_t chunk, MutableBytes bytes) {
   ByteVector from_scratch;
   for (const KeptRun& run : kept.runs) {
@@ -144,8 +144,8 @@ Status CopySet::overlay(const KeptChunk& kept, uint64_t chunk, MutableBytes byte
   return {};
 }
 
-// Chunks of which blocks are kept come first: each write to them takes longer until they are
-// copied. Those that nobody writes to come last, after those in the scratch file.
+// Picks the next chunk to copy. Chunks with kept blocks come first, since writes to them are slower
+// until they are copied. Unwritten chunks come last, after those in the scratch file.
 std::optional<uint64_t> CopySet::choose() {
   while (!partly_kept_order_.empty()) {
     const uint64_t chunk = partly_kept_order_.front();
@@ -193,11 +193,11 @@ Result<std::optional<uint64_t>> CopySet::next(BlockingIo& image, MutableBytes in
   const Status done = image.read_chunk(*chunk, size, into);
   lock.lock();
   std::erase(being_read_, *chunk);
-  // From here on nobody keeps blocks of it, so what is kept is all that was overwritten.
+  // No more blocks of this chunk are kept from here on, so `kept` covers every overwrite.
   const KeptChunk kept = take_kept(*chunk);
   ++taken_;
   changed_.notify_all();
-  // With an error what is kept has been thrown away.
+  // After an error the kept data has been discarded.
   if (error_) return *error_;
   lock.unlock();
   if (!done.ok()) return done.error();

@@ -101,12 +101,11 @@ class CopySet {
   // to continue; nullopt at the end, or if the image cannot report extents. Call before the first
   // next().
   [[nodiscard]] std::optional<uint64_t> skip_zeroes(uint64_t from, BlockingIo& image);
-  // Keeps all of the chunks that are written to again and again, before a write has to wait for it;
-  // returns after end_keeping_ahead. The scratch file grows by it only while an eighth of its
-  // filesystem is free.
+  // Preserves frequently written chunks whole, before a write has to wait for that. Runs until
+  // end_keeping_ahead(). It grows the scratch file only while an eighth of its filesystem is free.
   void keep_ahead(BlockingIo& image);
   void end_keeping_ahead();
-  // For a write to these bytes.
+  // Decides which old data a write to this range must keep first.
   [[nodiscard]] Plan plan(uint64_t offset, uint64_t length) const;
   // Memory for the run's data; nullptr if exhausted, and the slow-path thread has to keep the run.
   [[nodiscard]] SlabPool::Piece buffer_for(const BlockRun& run);
@@ -116,7 +115,7 @@ class CopySet {
   void kept(const BlockRun& run, SlabPool::Piece piece, const Status& read);
   // Reads the runs and keeps them, in memory or in the scratch file.
   void keep_blocks(const std::vector<BlockRun>& runs, BlockingIo& image);
-  // When it returns nothing in the range needs copying any more.
+  // Preserves the range's pending chunks whole, so that they may be overwritten.
   void preserve(ChunkRange range, BlockingIo& image);
   // The next chunk and its bytes; nullopt when all are copied. Chunks that writers wait for come
   // before those in the scratch file: each one that is taken from the image need not be kept.
@@ -186,7 +185,7 @@ class CopySet {
   std::deque<Preserved> in_memory_ GUARDED_BY(mutex_);
   std::deque<InScratch> in_scratch_ GUARDED_BY(mutex_);
   std::shared_ptr<SlabPool> pool_ GUARDED_BY(mutex_);
-  // Of chunks that are needed.
+  // The kept blocks of the chunks that are still needed.
   std::unordered_map<uint64_t, KeptChunk> partly_kept_ GUARDED_BY(mutex_);
   // The oldest first; some are copied already.
   std::deque<uint64_t> partly_kept_order_ GUARDED_BY(mutex_);
@@ -197,7 +196,7 @@ class CopySet {
   std::condition_variable ahead_;  // written_often_ grew, or ahead_ends_ was set
   bool ahead_ends_ GUARDED_BY(mutex_) = false;
   Mutex scratch_mutex_ ACQUIRED_AFTER(mutex_);
-  // Stays from its making to the end of the snapshot, so its I/O needs no mutex.
+  // Once created it stays until the snapshot ends, so its I/O needs no mutex.
   std::unique_ptr<io::File> scratch_ GUARDED_BY(scratch_mutex_);
   uint64_t scratch_end_ GUARDED_BY(scratch_mutex_) = 0;
   std::optional<Error> error_ GUARDED_BY(mutex_);

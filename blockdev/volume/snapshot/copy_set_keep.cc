@@ -77,7 +77,7 @@ void CopySet::kept(const BlockRun& run, SlabPool::Piece piece, const Status& rea
 }
 
 void CopySet::record_kept(const BlockRun& run, SlabPool::Piece piece, uint64_t offset) {
-  // One that was copied in the meantime needs them no more.
+  // A chunk that was copied meanwhile no longer needs its old blocks.
   if (pending_ == nullptr || error_ || !needed(run.chunk)) return;
   const auto [at, is_first] = partly_kept_.try_emplace(run.chunk);
   if (is_first) {
@@ -197,7 +197,7 @@ void CopySet::keep_ahead(BlockingIo& image) {
       lock.unlock();
       const bool has_space = has_space_ahead();
       lock.lock();
-      // Its writers go on block by block.
+      // Without space, the chunk's writers go on keeping single blocks.
       if (!has_space || !pending_->test(chunk)) continue;
     }
     preserve_pending(chunk, image, buffer);
@@ -219,7 +219,7 @@ bool CopySet::has_space_ahead() const {
 void CopySet::preserve_pending(uint64_t chunk, BlockingIo& image,
                                std::optional<ChunkBuffer>& buffer) {
   pending_->clear(chunk);
-  // Small writes to it go on, and keep their blocks.
+  // Small writes to the chunk continue meanwhile, and keep their own blocks.
   being_read_.push_back(chunk);
   ++preserving_;
   const uint64_t size = size_bytes_;
@@ -234,7 +234,7 @@ void CopySet::preserve_pending(uint64_t chunk, BlockingIo& image,
   changed_.notify_all();
 }
 
-// The buffer is made if there is none, and taken away if the chunk stays in memory.
+// Allocates `buffer` if it is empty, and takes it over if the chunk stays in memory.
 Status CopySet::preserve_one(uint64_t chunk, uint64_t size_bytes, BlockingIo& image,
                              std::optional<ChunkBuffer>& buffer) {
   if (!buffer) {

@@ -14,7 +14,7 @@ namespace {
 // Chunks per step. They are fetched concurrently, which helps with a remote backend.
 constexpr uint64_t kChunksAStep = 4;
 constexpr std::chrono::seconds kLetGo{5};
-// How long a volume whose step failed leaves the worker to the others.
+// How long a volume is skipped after a failed step.
 constexpr std::chrono::seconds kAfterFailure{15};
 constexpr std::chrono::hours kNothingToDo{1};
 
@@ -68,7 +68,7 @@ worker::Progress Hydrator::progress() const {
   return out;
 }
 
-// The volumes take turns.
+// Picks the next volume, round-robin.
 std::optional<HydrationInfo> Hydrator::choose(Duration& wait) {
   const MutexLock lock(mutex_);
   if (entries_.empty()) return std::nullopt;
@@ -133,7 +133,7 @@ Result<uint64_t> Hydrator::fetch_some(const HydrationInfo& volume) {
   TrackedDevice* const device = held.ok() ? open_.find(volume.volume_id) : nullptr;
   if (device == nullptr) {
     if (!held.ok() && held.error().code != Code::kNotFound) return held.error();
-    // It was removed, or renamed: then it is found again by its new name.
+    // The volume was removed or renamed: search by id for a new name.
     for (const volume::VolumeInfo& one : catalog_.list()) {
       if (one.id != volume.volume_id) continue;
       // The volume is there, but one of its files is not.

@@ -77,7 +77,7 @@ class Hydrator final : public worker::Worker {
   std::unique_ptr<device::ExportLease> held_ GUARDED_BY(step_mutex_);
   mutable Mutex mutex_;
   std::map<std::string, Entry> entries_ GUARDED_BY(mutex_);  // by volume id
-  std::string last_ GUARDED_BY(mutex_);                      // the volume that had its turn
+  std::string last_ GUARDED_BY(mutex_);                      // the volume chosen last
 };
 
 }  // namespace strata::snapshot

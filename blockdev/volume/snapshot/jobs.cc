@@ -29,7 +29,7 @@ Result<uint64_t> Jobs::begin(std::string what, Work work) {
   Job* const self = job.get();
   self->what = std::move(what);
   jobs_.emplace(id, std::move(job));
-  // It takes the mutex at its end only, so it may run before this returns.
+  // The thread takes the mutex only at its end, so it may run before this returns.
   auto thread = start_thread(self->what, [this, self, work = std::move(work)] {
     Result<std::string> end = work(self->progress);
     if (!end.ok()) {

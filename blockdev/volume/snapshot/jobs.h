@@ -34,7 +34,7 @@ struct JobStatus {
 
 class Jobs {
  public:
-  // The message of the job's end, or what went wrong.
+  // Returns the job's final message, or its error.
   using Work = std::function<Result<std::string>(JobProgress&)>;
   Jobs() = default;
   ~Jobs();

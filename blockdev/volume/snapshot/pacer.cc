@@ -21,7 +21,7 @@ constexpr double kFollowHeldSeconds = 30;
 // quarter of their speed, but no more.
 constexpr double kRequestsPerHeld = 16;
 constexpr double kHeldShareMin = 0.25;
-// So many requests in a pause, at twice the known speed, are a new load and not chance.
+// This many requests in a pause, at twice the known speed, indicate a new load and not noise.
 constexpr double kRequestsToTell = 32;
 
 double seconds_between(const ClientActivity& from, const ClientActivity& to) {
@@ -79,7 +79,7 @@ void Pacer::end_pause(const ClientActivity& now) noexcept {
   const double down =
       held && seen >= kHeldShareMin * speed_ ? kFollowHeldSeconds : kFollowDownSeconds;
   const double weight = seconds / (seconds + (seen < speed_ ? down : kFollowUpSeconds));
-  // The load or the disk has changed: what was counted as lost since then was not.
+  // The load or the disk has changed, so the recent debt was overestimated.
   if (seen < speed_ / 2) owed_ -= owed_ * weight;
   speed_ += (seen - speed_) * weight;
 }

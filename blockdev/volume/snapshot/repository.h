@@ -22,7 +22,7 @@ namespace strata::snapshot {
 // Concurrent fetches per repository.
 inline constexpr size_t kFetchThreads = 6;
 
-// Fetches chunks of a store. The destructor ends what is queued with kClosed.
+// Fetches chunks from a ChunkStore. The destructor fails queued fetches with kClosed.
 class FetchPool final : public ChunkFetcher {
  public:
   explicit FetchPool(repository::ChunkStore& store) : store_(store) {}

@@ -73,7 +73,7 @@ Status SnapshotService::start() {
   for (const volume::VolumeInfo& volume : deps_.catalog.list()) {
     if (volume.in_cluster) continue;
     const auto tracking = VolumeState::read_tracking(deps_.files, volume.folder);
-    // A damaged file is told when the volume is opened; its claim stays.
+    // A damaged tracking file is reported when the volume is opened; its claim stays.
     if (!tracking.ok() || !tracking->origin) continue;
     queue_.begin_use(tracking->origin->location, volume.id);
     hydrator_.add({.volume_id = volume.id,
@@ -144,7 +144,7 @@ Result<std::unique_ptr<device::BlockDevice>> SnapshotService::wrap(
     parts.fetcher = &from->fetcher();
     TRY_ASSIGN(parts.reencryptor,
                Reencryptor::make(data_keys(), parts.state->origin()->data_key, volume.data_key));
-    // Its files may have been away at the start.
+    // The hydrator does not know the volume if its files were missing at the start.
     const std::vector<HydrationInfo> known = hydrator_.list();
     if (std::ranges::find(known, volume.id, &HydrationInfo::volume_id) == known.end()) {
       queue_.begin_use(origin->location, volume.id);
@@ -215,7 +215,7 @@ Result<uint64_t> SnapshotService::create(const std::string& volume, const std::s
                                request.id.substr(0, 4));
   }
   TRY(repository::check_snapshot_name(request.name));
-  // No other server has a volume of this host, so a restart need not wait for its lock to run out.
+  // A local volume needs only a local lock, so a restart need not wait for the lock to expire.
   auto taken = (info.in_cluster ? peers() : alone_).lock(making_lock(info.id), {});
   if (!taken.ok()) {
     if (taken.error().reason != worker::kLockTaken) return taken.error();
@@ -267,11 +267,11 @@ Result<volume::VolumeInfo> SnapshotService::restore(const std::string& name,
   TRY_ASSIGN(Repository * from, repository(location));
   RestoreOptions wanted = options;
   if (wanted.id.empty()) wanted.id = random_id();
-  // Its claim must not be replaced, or removed when this fails.
+  // An existing volume's claim must not be replaced, or removed if this restore fails.
   if (const auto there = find_volume(wanted.id)) {
     return Error(Code::kAlreadyExists, fmt::format("there is a volume '{}' already", there->name));
   }
-  // Until the volume's own claim is there this one keeps the collector away.
+  // This temporary claim blocks the collector until the volume's own claim is stored.
   const std::string use = wanted.id + "-" + random_id();
   const std::string claim = from->claims().create_key(use);
   queue_.begin_use(location, use);

@@ -42,7 +42,7 @@ struct SnapshotInfo {
   uint64_t size_bytes = 0;
   int64_t created_ms = 0;
   uint64_t data_bytes = 0;  // of its chunks that are not zero
-  uint64_t new_bytes = 0;   // that were stored for it
+  uint64_t new_bytes = 0;   // of chunks first stored for it
   DataKey data_key = {};    // of an encrypted one
 };
 
@@ -76,7 +76,7 @@ struct RestoreOptions {
   volume::Provision provision = {};
   bool in_cluster = false;  // then all data is copied before the volume appears
   std::string id = {};      // as CreateOptions::id
-  DataKey data_key = {};    // a new one, whatever the snapshot has; absent: as the snapshot
+  DataKey data_key = {};    // a new key; absent: encrypted like the snapshot
 };
 
 class SnapshotService final : public volume::VolumeHooks {
@@ -104,7 +104,7 @@ class SnapshotService final : public volume::VolumeHooks {
   [[nodiscard]] Status start();
   // The first step of a shutdown: stops waiting for unresponsive backends.
   void stop_retries();
-  // Cancels the jobs and lets go of every volume; nothing is begun afterwards.
+  // Cancels the jobs and releases every volume; no work starts afterwards.
   void stop();
 
   // Returns the job id. name: empty for VOLUME-TIME. kConflict while another snapshot of the volume
@@ -148,7 +148,7 @@ class SnapshotService final : public volume::VolumeHooks {
   [[nodiscard]] Result<std::vector<repository::ChangedRange>> diff(const std::string& from,
                                                                    const std::string& to,
                                                                    const std::string& location);
-  // A new volume that begins as the snapshot; it can be used at once.
+  // Creates a volume from the snapshot; it can be used at once.
   [[nodiscard]] Result<volume::VolumeInfo> restore(const std::string& name,
                                                    const std::string& location,
                                                    const std::string& volume,
@@ -157,12 +157,12 @@ class SnapshotService final : public volume::VolumeHooks {
   // The background workers. They live as long as this.
   [[nodiscard]] std::vector<worker::Job> workers();
 
-  // A snapshot of the own repository as a disk. While the lease lives it is not deleted.
+  // Opens a snapshot in the server's own repository as a disk. The lease prevents its deletion.
   [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> lease(const std::string& name);
 
   [[nodiscard]] Result<Repository*> repository(const std::string& location);
   [[nodiscard]] worker::Peers& peers() noexcept { return deps_.peers ? *deps_.peers : alone_; }
-  // Those of the catalogue.
+  // The catalogue's keys.
   [[nodiscard]] crypto::DataKeys* data_keys() const noexcept { return deps_.catalog.data_keys(); }
 
   [[nodiscard]] Result<std::unique_ptr<device::BlockDevice>> wrap(
@@ -206,7 +206,8 @@ class SnapshotService final : public volume::VolumeHooks {
   // Whether this server pauses volumes when the others ask for that.
   void handle_peer_requests(bool on);
   void hydrated(const HydrationInfo& volume);
-  // The snapshot or volume of that id has left its claim. garbage: chunks may be left over.
+  // Call when the snapshot or volume of that id has released its claim. garbage: it may have left
+  // unreferenced chunks.
   void end_use(Repository& repository, const std::string& id, bool garbage);
   [[nodiscard]] std::vector<Repository*> open_repositories();
   [[nodiscard]] Result<Repository*> prepare_pass(const CollectQueue::Pass& pass);
@@ -227,7 +228,7 @@ class SnapshotService final : public volume::VolumeHooks {
   SystemRandom random_ GUARDED_BY(mutex_);
   std::map<std::string, std::unique_ptr<Repository>> repositories_ GUARDED_BY(mutex_);
   std::map<std::string, uint32_t> exported_ GUARDED_BY(mutex_);  // leases by snapshot
-  // Of the exported snapshots.
+  // The read locks of the exported snapshots.
   std::map<std::string, std::weak_ptr<worker::PeerLock>> read_locks_ GUARDED_BY(mutex_);
   std::map<std::string, SnapshotInfo> known_ GUARDED_BY(mutex_);  // by location and name
   Hydrator hydrator_;

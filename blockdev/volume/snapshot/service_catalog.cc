@@ -7,7 +7,7 @@
 namespace strata::snapshot {
 namespace {
 
-// A lock has one holder, so each server that exports a snapshot takes another of these.
+// Read locks per snapshot. Locks are exclusive, so each exporting server takes a different one.
 constexpr int kReadingServersMax = 4;
 
 std::string reading_lock(const std::string& name, int number) {
@@ -36,7 +36,7 @@ Result<std::vector<SnapshotInfo>> SnapshotService::list(const std::string& locat
   TRY_ASSIGN(const auto stored, from->store().list_manifests());
   std::vector<SnapshotInfo> out;
   for (const repository::StoredManifest& one : stored) {
-    // A manifest is never changed: one of the same name, time, size and ETag is the same.
+    // Manifests are immutable, so name, time, size and ETag make a safe cache key.
     const std::string key = fmt::format("{} {} {} {} {}", location, one.name, one.modified_ms,
                                         one.size_bytes, one.etag);
     {

@@ -9,7 +9,7 @@
 namespace strata::snapshot {
 namespace {
 
-// Its text is '+' or '-', and the name of a volume.
+// A message on this topic is '+' or '-', followed by a volume name.
 constexpr const char* kPauseTopic = "pause-volume";
 
 void pause_here(volume::Catalog& catalog, std::string_view text) {

@@ -23,7 +23,7 @@ Result<uint64_t> SnapshotService::copy_encrypted(const std::string& name,
   TRY_ASSIGN(Repository * from, repository(location));
   TRY_ASSIGN(const bool there, from->store().has_manifest(name));
   if (!there) return Error(Code::kNotFound, fmt::format("there is no snapshot '{}'", name));
-  // Nothing is begun that cannot be read, or could not be opened later.
+  // Check before the job starts that the new key can be unsealed.
   TRY(open_data_key(data_keys(), options.data_key));
   auto work = [this, name, wanted = options, from](JobProgress& progress) mutable {
     const std::string claim = from->claims().create_key(wanted.id);

@@ -43,7 +43,7 @@ Status SlowPath::start() {
     for (const repository::ManifestEntry& entry : origin->chunks) {
       if (state_->hydrated(entry.index)) continue;
       device_.present_->clear(entry.index);
-      // A damaged page of the changes counts as all changed, which must not open what is absent.
+      // A damaged bitmap page marks all its chunks as changed, but absent ones must stay closed.
       device_.open_->clear(entry.index);
       absent_.fetch_add(1);
     }
@@ -107,7 +107,7 @@ void SlowPath::grant(const Demand& demand, const Status& status) noexcept {
     request.state.attempts = demand.write && status.error().code == Code::kNoSpace ? ENOSPC : EIO;
   }
   request.state.next_queued = std::exchange(queue_state.granted, &request);
-  // Whoever put the first one in the list has signalled, and the list is taken after the signal.
+  // Only the first request in the list signals: the queue takes the list after the signal.
   if (request.state.next_queued != nullptr) return;
   const uint64_t one = 1;
   // The counter stays far below its maximum: the owner reads it back to zero.
@@ -190,7 +190,7 @@ ChunkRange SlowPath::widen_to_region(ChunkRange range) const {
   const uint64_t first = range.first / kRegionChunks * kRegionChunks;
   const ChunkRange all{
       first, std::min(first + kRegionChunks, repository::chunks_of(device_.geometry().size_bytes))};
-  // What is not in the image yet must not count as changed.
+  // Chunks that are not fetched yet must not be marked as changed.
   if (device_.hydrating() || range.end > all.end) return range;
   return device_.marked_->count(all) < kRegionMarkedMin ? range : all;
 }

@@ -47,7 +47,7 @@ class SlowPath {
   // Reads the state: which chunks are open and present. Before anything else.
   [[nodiscard]] Status start();
 
-  // For the queues.
+  // Called by a queue to hand over a held request.
   void demand(device::IoRequest& request, uint64_t length, bool write) noexcept;
   [[nodiscard]] device::IoRequest* take_granted(QueueState& queue_state) noexcept;
   void writes_ended() noexcept;
@@ -69,7 +69,7 @@ class SlowPath {
   // Chunks that count as changed and are not in the image: after mark_changed, or damage to the
   // bitmap of changes.
   [[nodiscard]] std::vector<uint64_t> absent_and_marked();
-  // Fetches what is absent of the range. The error of the first fetch that failed.
+  // Fetches the range's absent chunks. Returns the error of the first failed fetch.
   [[nodiscard]] Status ensure_present(ChunkRange range);
   // The first chunk at or after `from` that is absent; nullopt if there is none.
   [[nodiscard]] std::optional<uint64_t> next_absent(uint64_t from) const noexcept;

@@ -53,8 +53,8 @@ std::optional<Manifest> Snapshotter::find_base(const DataKey& data_key) {
     return std::nullopt;
   }
   auto manifest = repository_.store().manifest(tracking.base->name);
-  // Deleted, or another one of the same name: then everything is read, and what is there already
-  // is not stored again.
+  // If the base was deleted, or replaced under the same name, everything is read. Chunks that are
+  // already in the repository are not stored again.
   if (!manifest.ok() || manifest->id != tracking.base->id) return std::nullopt;
   if (manifest->data_key != data_key) return std::nullopt;
   return std::move(manifest).value();
@@ -117,7 +117,7 @@ Result<Manifest> Snapshotter::run_claimed(const Request& request, const std::str
   return manifest;
 }
 
-// Chunks that are to be copied must be in the image. Nothing that is absent becomes changed later.
+// Fetches the chunks to be copied into the image. No absent chunk is marked as changed later.
 Status Snapshotter::make_present(bool whole) {
   SlowPath& volume = device_.slow_path();
   if (!device_.hydrating()) return {};
@@ -158,7 +158,7 @@ Status Snapshotter::copy(const Manifest* base, const Request& request, const std
     std::shared_ptr<CopierThrottle::Copier> copier;
     if (throttle != nullptr) {
       copier = std::make_shared<CopierThrottle::Copier>(*throttle);
-      // On Linux a thread has a priority of its own. Refused, it copies at the usual one.
+      // On Linux niceness is per thread. If this fails, the copier runs at normal priority.
       (void)setpriority(PRIO_PROCESS, static_cast<id_t>(gettid()), kCopierNice);
     }
     TRY_ASSIGN(const std::shared_ptr<BlockingIo> image, BlockingIo::open(device_.image()));
@@ -166,8 +166,8 @@ Status Snapshotter::copy(const Manifest* base, const Request& request, const std
       return copy_chunk(base, *image, copier.get(), buffer);
     });
   };
-  // Without it every write keeps what it overwrites by itself. Copiers that never pause take the
-  // chunks that are written to about as soon as it would.
+  // The keep-ahead thread is optional: without it each write keeps its own old data. Unthrottled
+  // copiers do not need it, since they reach the written chunks about as soon.
   Result<std::thread> keeper = std::thread();
   if (throttle != nullptr)
     keeper = start_thread("keeping for a snapshot", [this] { keep_ahead(); });

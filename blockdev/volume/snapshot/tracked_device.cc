@@ -12,8 +12,8 @@ Result<std::unique_ptr<TrackedDevice>> TrackedDevice::open(Parts parts) {
   TRY_ASSIGN(self->open_, Bitmap::create());
   TRY_ASSIGN(self->marked_, Bitmap::create());
   TRY_ASSIGN(self->present_, Bitmap::create());
-  // What is marked already and in the image is open. A chunk of the origin that was never hydrated
-  // cannot have been marked, since it is recorded as hydrated before it is opened.
+  // Chunks that are marked and present start out open. An unhydrated chunk cannot have been marked,
+  // since a chunk is recorded as hydrated before it is opened.
   if (parts.state->tracks()) self->open_->add(parts.state->marks(), Bitmap::kBits);
   self->slow_path_ = std::make_unique<SlowPath>(*self, parts);
   TRY(self->slow_path_->start());

@@ -201,7 +201,7 @@ void TrackedQueue::arm_wakeup() noexcept {
 
 void TrackedQueue::run_granted() noexcept {
   uint64_t count = 0;
-  // Nothing to read means a signal for requests that were taken before: fine.
+  // Nothing to read is harmless: the signal was for requests that were already taken.
   (void)!::read(queue_state_.signal.get(), &count, sizeof count);
   IoRequest* request = device_.slow_path_->take_granted(queue_state_);
   while (request != nullptr) {

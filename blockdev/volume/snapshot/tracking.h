@@ -31,7 +31,7 @@ struct SnapshotReference {
 
 struct Tracking {
   std::string volume_id;
-  // The volume is this snapshot, but for the changes.
+  // The volume equals this snapshot, except for the chunks in `changes`.
   std::optional<SnapshotReference> base;
   // Generations of bitmaps, ascending: together the chunks that may have changed since the base.
   std::vector<uint64_t> changes;

@@ -21,7 +21,7 @@ namespace {
 constexpr std::string_view kJournalKey = "strata-upload";
 constexpr std::string_view kUploadsPrefix = "uploads/";
 constexpr size_t kHeadBytesMax = 2 * kKiB;
-// Blocks that a client writes side by side go to different pages, and do not race for one.
+// Adjacent blocks go to different pages, so that concurrent writes do not contend for one.
 constexpr uint32_t kPageStripes = 16;
 constexpr uint32_t kPageBlocks = 32;
 constexpr size_t kPageBytesMax = 4 * kKiB;
@@ -87,7 +87,7 @@ Result<UploadHead> decode_head(Bytes text) {
   return head;
 }
 
-// Index, SHA-256, and of an encrypted upload the hidden one of the plain bytes.
+// A record holds the index, the SHA-256 and, if encrypted, the masked SHA-256 of the plaintext.
 size_t record_bytes(const UploadSpec& spec) {
   return sizeof(uint32_t) + repository::kHashBytes * (spec.data_key ? 2 : 1);
 }

@@ -28,7 +28,7 @@ struct UploadSpec {
   std::string name;
   std::string id;  // 32 hexadecimal digits
   uint64_t size_bytes = 0;
-  std::string parent_id = {};         // of the snapshot that it begins as; empty: zeroes
+  std::string parent_id = {};         // of the snapshot with its initial content; empty: zeroes
   std::chrono::minutes patience{60};  // idle timeout
   int64_t created_ms = 0;
   std::optional<crypto::SealedKey> data_key = {};  // its chunks are encrypted with it
@@ -43,7 +43,7 @@ struct UploadHead {
   UploadSpec spec;
   int64_t used_ms = 0;    // about when the last block came
   uint64_t percent = 0;   // the highest progress that the client has reported
-  bool closing = false;   // somebody has begun to complete it: a block may come too late
+  bool closing = false;   // completion has begun: a new block may be missed
   bool imported = false;  // from a legacy file: it had no claim, and may have lost chunks
 };
 
@@ -89,7 +89,7 @@ class UploadJournal {
 
   // The names and ids of the uploads that have blocks or a parent here, with a head or without.
   [[nodiscard]] Result<std::vector<UploadSpec>> owners();
-  // Removes some hundred of those objects. Whether there are more.
+  // Removes a few hundred of the upload's journal objects. Returns whether more remain.
   [[nodiscard]] Result<bool> remove_some(const UploadSpec& spec);
 
  private:

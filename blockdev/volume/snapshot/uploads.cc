@@ -106,7 +106,7 @@ Result<std::optional<unsigned>> SnapshotUploads::percent_of(const std::string& n
   TRY_ASSIGN(Repository * own, repository());
   const auto head = UploadJournal(own->store().backend()).head(name);
   if (head.ok()) return std::optional(static_cast<unsigned>(head->percent));
-  // A damaged one is there until it is abandoned.
+  // A damaged upload exists until it is abandoned.
   if (head.error().code == Code::kCorrupt) return std::optional(0U);
   if (head.error().code == Code::kNotFound) return std::optional<unsigned>();
   return head.error();
@@ -143,7 +143,7 @@ Status SnapshotUploads::begin(UploadSpec spec, const std::string& parent) {
   TRY(own->claims().enter(UploadJournal::head_key(spec.name), as_bytes(head),
                           Deadline::after(kUploadCollectWait)));
   if (parent.empty()) return {};
-  // Only a parent that has outlived the wait for the collector is sure to have its chunks.
+  // Check the parent again: it may have been deleted and collected during the wait.
   const auto quiesced = deps_.snapshots.show(parent, own->name());
   if (quiesced.ok() && quiesced->id == spec.parent_id) return {};
   TRY(forget(*own, spec));
@@ -195,7 +195,7 @@ Status SnapshotUploads::confirm(Repository& own, const UploadSpec& spec, unsigne
   return {};
 }
 
-// There is no volume to store a chunk again from: only the client can.
+// Only the client can replace a lost chunk, since an upload has no source volume.
 Status SnapshotUploads::check_chunks(Repository& own, const UploadHead& head,
                                      const UploadedBlocks& written,
                                      const repository::Manifest& parent,
@@ -263,7 +263,7 @@ Result<UploadHead> SnapshotUploads::unfinished(Repository& own, const std::strin
 
 Status SnapshotUploads::forget(Repository& own, const UploadSpec& spec) {
   TRY(own.claims().leave(UploadJournal::head_key(spec.name)));
-  // Also if it is complete: a block may have been written twice.
+  // Even a completed upload may leave garbage: a block may have been written twice.
   own.flag_garbage();
   // The worker removes the rest.
   (void)UploadJournal(own.store().backend()).remove_some(spec);

@@ -25,7 +25,7 @@
 namespace strata::snapshot {
 
 inline constexpr size_t kUploadsMax = 64;
-// The volume that the manifest of such a snapshot names.
+// The volume name in the manifest of an uploaded snapshot.
 inline constexpr std::string_view kNoVolumeName = "upload";
 inline constexpr std::string_view kNoVolumeId = "00000000000000000000000000000000";
 // Error reason: the client's UploadSummary does not match the blocks that it wrote.
@@ -51,11 +51,11 @@ class SnapshotUploads final : public worker::Worker {
   // Moves the uploads of the folder into the journal. The collector must not run yet.
   [[nodiscard]] Status start();
 
-  // parent: the name of the snapshot that it begins as, and is encrypted as; empty: zeroes.
-  // kNotFound if there is none, kBusy past kUploadsMax.
+  // parent: the snapshot that supplies the initial content and the encryption; empty: zeroes.
+  // kNotFound if it does not exist, kBusy past kUploadsMax.
   [[nodiscard]] Status begin(UploadSpec spec, const std::string& parent);
-  // bytes: a chunk in the clear, of that id. percent: how far the client says it is. kNotFound if
-  // there is no such upload (any more), kOutOfRange for a block past its end.
+  // bytes: a plaintext chunk whose hash is `id`. percent: the progress that the client reports.
+  // kNotFound if the upload does not exist, kOutOfRange for a block past its end.
   [[nodiscard]] Status put(const std::string& name, uint64_t index, const repository::ChunkId& id,
                            Bytes bytes, unsigned percent = 0);
   // After kInvalidArgument with kUploadMismatch the upload stays open.
@@ -82,7 +82,7 @@ class SnapshotUploads final : public worker::Worker {
   [[nodiscard]] int64_t now_ms() const;
   // Nullopt for an unencrypted upload.
   [[nodiscard]] Result<std::optional<crypto::Secret>> key_of(const UploadSpec& spec) const;
-  // After a block: kNotFound unless it will be in the snapshot.
+  // Call after journaling a block: kNotFound unless the block will be in the snapshot.
   [[nodiscard]] Status confirm(Repository& own, const UploadSpec& spec, unsigned percent);
   // Reads the chunks that may be missing or damaged; kCorrupt if one is.
   [[nodiscard]] Status check_chunks(Repository& own, const UploadHead& head,

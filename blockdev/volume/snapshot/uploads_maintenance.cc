@@ -66,7 +66,7 @@ Status SnapshotUploads::import_file(Repository& own, const std::string& name) {
 }
 
 Status SnapshotUploads::expire_if_idle(Repository& own, const std::string& name) {
-  // While no server ran, no client could write.
+  // Idle time counts from this server's start at the earliest: no client could write before.
   const auto forgotten = [this](const UploadHead& head) {
     return now_ms() - std::max(head.used_ms + head.spec.use_step_ms(), started_ms_) >
            std::chrono::milliseconds(head.spec.patience).count();

@@ -94,7 +94,7 @@ Status VolumeState::load() {
     const Status merged = abandon_snapshot();
     if (!merged.ok() && merged.error().code != Code::kNoSpace) return merged.error();
   }
-  // What a crash left behind between two states.
+  // Remove the files that a crash left between two states.
   TRY_ASSIGN(const auto names, files_.list(folder_));
   for (const std::string& name : names) {
     const bool mine = std::ranges::count(tracking_.changes, name, changes_name) != 0;

@@ -37,7 +37,7 @@ class VolumeState {
   [[nodiscard]] static Result<std::unique_ptr<VolumeState>> open(io::FileSystem& files,
                                                                  std::string folder,
                                                                  const std::string& volume_id);
-  // Only the tracking file. Without a volume id if the volume has none.
+  // Reads only the tracking file. If the volume has none, the result has no volume id.
   [[nodiscard]] static Result<Tracking> read_tracking(io::FileSystem& files,
                                                       const std::string& folder);
   // The seed files of a volume restored from the snapshot, with nothing fetched yet. reencrypted:
@@ -51,10 +51,10 @@ class VolumeState {
   // Whether writes must be marked before they are made.
   [[nodiscard]] bool tracks() const noexcept { return current_ != nullptr; }
   [[nodiscard]] const Bitmap& marks() const noexcept { return current_->bits(); }
-  // The chunks may change; durable when it returns. Only while tracks().
+  // Durably marks the chunks as changed. Call only while tracks().
   [[nodiscard]] Status mark(std::span<const ChunkRange> ranges) { return current_->set(ranges); }
 
-  // See the picture above.
+  // The state transitions shown at the top of this file.
   [[nodiscard]] Status prepare_snapshot();
   void switch_generation() noexcept;
   // The chunks that may have changed between the base and the switch; nullptr: all of them.
@@ -69,7 +69,7 @@ class VolumeState {
   [[nodiscard]] bool hydrated(uint64_t chunk) const noexcept {
     return hydration_ == nullptr || hydration_->bits().test(chunk);
   }
-  // The chunks' bytes are on stable media in the image. Durable when it returns.
+  // Durably marks the chunks as hydrated. Their data must already be flushed to the image.
   [[nodiscard]] Status mark_hydrated(std::span<const ChunkRange> ranges) {
     return hydration_->set(ranges);
   }

@@ -20,7 +20,7 @@ struct BackendObject {
   std::string key;
   uint64_t size_bytes = 0;
   int64_t modified_ms = 0;  // wall time, by the clock of the backend
-  std::string etag = {};    // differs for other bytes; empty: the backend does not say
+  std::string etag = {};    // changes with the content; empty: not reported
 
   // Whether it is still the object that an earlier listing showed.
   friend bool operator==(const BackendObject&, const BackendObject&) = default;
@@ -32,9 +32,8 @@ inline constexpr size_t kListedKeysMax = 1000;
 class RepositoryBackend {
  public:
   virtual ~RepositoryBackend() = default;
-  // Whole, durable and visible when it returns. if_absent: kAlreadyExists, and nothing is changed,
-  // if there is an object of that key; decided atomically. It may succeed if that has the same
-  // bytes.
+  // Stores an object atomically; it is durable and visible on return. if_absent: atomically fails
+  // with kAlreadyExists if the key exists, but may succeed if the content is identical.
   [[nodiscard]] virtual Status put(const std::string& key, Bytes bytes, bool if_absent) = 0;
   // kNotFound only if the backend itself says that there is no such object; kTooLarge past
   // bytes_max.
@@ -50,11 +49,11 @@ class RepositoryBackend {
   // Empty at the end.
   [[nodiscard]] virtual Result<std::vector<BackendObject>> list(const std::string& prefix,
                                                                 const std::string& after) = 0;
-  // Removing what is not there succeeds.
+  // Succeeds if the object does not exist.
   [[nodiscard]] virtual Status remove(const std::string& key) = 0;
-  // Replaces a small object with what `edit` makes of it (null: there is none), by
-  // compare-and-swap: `edit` runs again if another writer came between. Its error changes nothing.
-  // Only the server's own backend can do this.
+  // Replaces a small object with the result of `edit` (before: null if absent), by
+  // compare-and-swap. `edit` runs again after a concurrent write; if it fails, nothing changes.
+  // Only the server's own backend supports this.
   using Edit = std::function<Result<std::string>(const ByteVector* before)>;
   [[nodiscard]] virtual Status update(const std::string& /*key*/, uint64_t /*bytes_max*/,
                                       const Edit& /*edit*/) {

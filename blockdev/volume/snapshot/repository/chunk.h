@@ -25,7 +25,7 @@ struct ChunkId {
   [[nodiscard]] std::string to_hex() const;
 };
 
-// bytes: kChunkBytes of them.
+// bytes: exactly kChunkBytes.
 [[nodiscard]] ChunkId chunk_id(Bytes bytes);
 // 64 lower-case hexadecimal digits; nullopt for anything else.
 [[nodiscard]] std::optional<ChunkId> parse_chunk_id(std::string_view text);

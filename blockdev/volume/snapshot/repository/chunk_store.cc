@@ -25,7 +25,7 @@ Result<bool> ChunkStore::put_chunk(const ChunkId& id, Bytes bytes) {
   const std::string key = chunk_key(id);
   const Result<ByteVector> there = backend_->get(key, kChunkBytes);
   const bool intact = there.ok() && as_text(*there) == as_text(bytes);
-  // Whoever else stores it at the same time stores the same bytes.
+  // A concurrent put of this key is harmless: it stores the same bytes.
   if (!intact) TRY(backend_->put(key, bytes, false));
   forget_damage(id);
   return !intact;
@@ -44,7 +44,7 @@ Status ChunkStore::read_chunk(const ChunkId& id, MutableBytes into) {
 Status ChunkStore::get_chunk(const ChunkId& id, MutableBytes into) {
   CHECK(into.size() == kChunkBytes);
   Status read = read_chunk(id, into);
-  // It may have been damaged on the way.
+  // Retry once: the chunk may have been damaged in transit.
   if (!read.ok() && read.error().code == Code::kCorrupt) read = read_chunk(id, into);
   if (read.ok()) {
     forget_damage(id);

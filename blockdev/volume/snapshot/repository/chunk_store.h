@@ -42,15 +42,15 @@ class ChunkStore {
  public:
   explicit ChunkStore(std::unique_ptr<RepositoryBackend> backend) : backend_(std::move(backend)) {}
 
-  // Stores the chunk unless the backend returns these very bytes for it: true if it was stored.
-  // bytes: kChunkBytes, of that id.
+  // Stores the chunk unless the backend already has it intact. Returns whether it was written.
+  // bytes: kChunkBytes, whose hash is `id`.
   [[nodiscard]] Result<bool> put_chunk(const ChunkId& id, Bytes bytes);
-  // kNotFound; kCorrupt if what is stored is another chunk, which is then recorded. into:
-  // kChunkBytes.
+  // Reads a chunk into a buffer of kChunkBytes. kNotFound if it is missing; kCorrupt on a hash
+  // mismatch, which is recorded as damage.
   [[nodiscard]] Status get_chunk(const ChunkId& id, MutableBytes into);
   [[nodiscard]] Status remove_chunk(const ChunkId& id);
-  // After `after`, ascending, a page of them; empty at the end. Other objects below the chunks'
-  // prefix are passed over. `after` becomes where the next page begins.
+  // One page of chunk ids after `after`, ascending; empty at the end. Skips foreign objects under
+  // the chunks' prefix, and advances `after` to the next page.
   [[nodiscard]] Result<std::vector<ChunkId>> list_chunks(std::string& after);
 
   // The indexes, ascending, of the chunks of a snapshot that a new one must not reuse unchecked:

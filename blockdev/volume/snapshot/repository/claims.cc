@@ -96,7 +96,7 @@ Result<Claims::Activity> Claims::activity(const std::string& own) {
       if (held.contains(claim.key) || !stale(claim)) out.creates = true;
     } else if (claim.key.starts_with(kCollectClaims) && !stale(claim)) {
       if (remove_if_dead(claim.key)) continue;
-      // Older releases write their id into the common key. If empty, it repeats another claim.
+      // Older releases write their id into kCollectClaims. If empty, it mirrors another claim.
       if (claim.key != kCollectClaims || claim.size_bytes > 0) out.collects = true;
     }
   }
@@ -106,7 +106,7 @@ Result<Claims::Activity> Claims::activity(const std::string& own) {
 Status Claims::take(const std::string& key, Bytes content) {
   Status put = renew(key, content);
   if (!put.ok()) {
-    // It may have been stored all the same.
+    // The claim may have been stored despite the error.
     held_->erase(key);
     leftovers_.insert(key);
   }
@@ -161,7 +161,7 @@ Status Claims::alone(const std::string& own) {
 
 Result<CollectClaim> Claims::enter_collect() {
   for (const std::string& key : leftovers_.keys()) TRY(leave(key));
-  // Nothing is written while others are at work.
+  // Check first, so that no claim is written during another create or collection.
   TRY(alone(""));
   CollectClaim claim{
       fmt::format("{}-{}-{:016x}", kCollectClaims, server_id_, SystemRandom().next_u64()),
@@ -173,7 +173,7 @@ Result<CollectClaim> Claims::enter_collect() {
     }
   }
   TRY(take(claim.key, {}));
-  // Only the one collector that goes on may write and remove the common key.
+  // Only the winning collector may write and remove the shared key, kCollectClaims.
   if (const Status first = alone(claim.key); !first.ok()) {
     (void)leave(claim.key);
     return first.error();

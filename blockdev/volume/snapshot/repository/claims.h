@@ -83,18 +83,18 @@ class Claims {
 
   // The key of a claim of this server's.
   [[nodiscard]] std::string create_key(const std::string& id) const;
-  // The same of another server.
+  // The key of another server's create claim.
   [[nodiscard]] static std::string create_key(const std::string& server_id, const std::string& id);
   [[nodiscard]] std::string volume_key(const std::string& volume_id) const;
 
-  // Puts the claim and waits for a collector to end, asking again after `pause`; kTimeout, and no
-  // claim, at the deadline; kConflict, and no claim, once give_up says so.
+  // Writes the claim, then polls every `pause` until no collector runs. Fails with kTimeout at the
+  // deadline and with kConflict once give_up() is true; both release the claim.
   [[nodiscard]] Status enter(const std::string& key, Bytes content, Deadline deadline,
                              Duration pause = std::chrono::milliseconds(200),
                              const std::function<bool()>& give_up = {});
   // Rewrites the claim so that it does not expire.
   [[nodiscard]] Status renew(const std::string& key, Bytes content);
-  // If it fails, the next collection removes the claim.
+  // Releases the claim. If that fails, the next collection removes it.
   [[nodiscard]] Status leave(const std::string& key);
   // Whether a released claim may still be stored. False if the backend never worked, as with a
   // wrong URL.
@@ -124,7 +124,7 @@ class Claims {
   };
   [[nodiscard]] Result<std::vector<BackendObject>> list();
   [[nodiscard]] bool stale(const BackendObject& claim) const;
-  // Removes the claim of a collector that has lost its lock. Whether it was one.
+  // Removes the claim if its collector has lost its lock. Returns whether the collector is dead.
   [[nodiscard]] bool remove_if_dead(const std::string& key);
   // The activity of other claim holders not known to be dead. own: the caller's claim, or empty.
   [[nodiscard]] Result<Activity> activity(const std::string& own);

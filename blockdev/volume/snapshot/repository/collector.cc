@@ -56,7 +56,7 @@ Status Collector::begin() {
   vanished_.clear();
   TRY_ASSIGN(claim_, claims_.enter_collect());
   phase_ = Phase::kMark;
-  // Snapshots that are made from here on wait; those that are deleted only free more.
+  // From here on new snapshots wait, and deletions only create more garbage.
   return list_unmarked();
 }
 
@@ -77,7 +77,7 @@ Status Collector::mark_next() {
   const auto bytes = store_.backend().get(key, kManifestBytesMax);
   if (!bytes.ok()) {
     if (bytes.error().code != Code::kNotFound) return bytes.error().with_context(key);
-    // It was deleted meanwhile, unless the next listing has it again.
+    // Assume that the manifest was deleted meanwhile, unless the next listing shows it again.
     if (vanished_.insert(key).second) return {};
     return Error(Code::kIo, fmt::format("{} lists {} but does not return it; nothing was removed",
                                         store_.backend().name(), key));

@@ -34,9 +34,8 @@ class Collector {
   Collector(const Collector&) = delete;
   Collector& operator=(const Collector&) = delete;
 
-  // One bounded piece of a pass: one manifest, or one page of chunks. False: the pass is over.
-  // kBusy: it is given up, since somebody else is at work. After an error the next step
-  // begins a new pass.
+  // Does one bounded step of a pass: one manifest, or one page of chunks. False: the pass is over.
+  // kBusy: it was aborted for another claim. After an error the next step begins a new pass.
   [[nodiscard]] Result<bool> step();
   // For the current pass, or else the last one.
   [[nodiscard]] const Totals& totals() const noexcept { return totals_; }
@@ -62,7 +61,7 @@ class Collector {
   std::set<std::string> vanished_;    // those that were listed and then not found
   std::vector<ChunkId> marks_;        // sorted
   std::string after_;
-  std::set<std::string> unlisted_;  // names that are still to be asked for
+  std::set<std::string> unlisted_;  // snapshot names still to be looked up
 };
 
 }  // namespace strata::repository

@@ -19,7 +19,7 @@ inline constexpr uint32_t kManifestVersion = 2;
 inline constexpr size_t kSnapshotNameBytesMax = 128;
 inline constexpr size_t kVolumeNameBytesMax = 64;
 inline constexpr size_t kIdDigits = 32;  // of a volume's and of a snapshot's id
-// Chunks that are not zero in one snapshot: 1 TiB of data.
+// The limit on non-zero chunks in one snapshot: 1 TiB of data.
 inline constexpr uint64_t kManifestChunksMax = 2 * kMiB;
 inline constexpr uint64_t kManifestEntryBytes = 4 + kHashBytes;
 inline constexpr uint64_t kManifestBytesMax = 4 * kKiB + kManifestChunksMax * kManifestEntryBytes;
@@ -37,10 +37,10 @@ struct Manifest {
   std::string volume_id;
   std::string parent_id;  // of the snapshot that this one was made from; empty: none
   uint64_t size_bytes = 0;
-  int64_t created_ms = 0;  // wall time of the instant
-  uint64_t new_bytes = 0;  // that were stored for this snapshot and no other before
+  int64_t created_ms = 0;                          // wall time of the instant
+  uint64_t new_bytes = 0;                          // of chunks first stored for this snapshot
   std::optional<crypto::SealedKey> data_key = {};  // the chunks are encrypted with it
-  std::vector<ManifestEntry> chunks;               // ascending; what is missing is zeroes
+  std::vector<ManifestEntry> chunks;               // ascending; all-zero chunks are omitted
   friend bool operator==(const Manifest&, const Manifest&) = default;
 
   // Nullptr for a chunk of zeroes.

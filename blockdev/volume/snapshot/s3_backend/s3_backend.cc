@@ -18,7 +18,7 @@ constexpr std::string_view kScheme = "s3://";
 constexpr std::string_view kHttp = "http://";
 constexpr std::string_view kHttps = "https://";
 constexpr size_t kListingBytesMax = 2 * kMiB;
-// Pages without a key in a row. S3 sends them where it passes over many delete markers.
+// The limit on consecutive empty pages. S3 sends them when it skips many delete markers.
 constexpr size_t kEmptyPagesMax = 1000;
 
 class S3Backend final : public repository::RepositoryBackend {
@@ -41,7 +41,7 @@ class S3Backend final : public repository::RepositoryBackend {
   S3Client client_;
 };
 
-// Not a proxy's 404, and not NoSuchBucket.
+// Whether the object is missing, as opposed to a proxy's 404 or NoSuchBucket.
 bool says_absent(const S3Client::Reply& response) {
   return response.status == 404 && response.code == "NoSuchKey";
 }
