@@ -62,7 +62,7 @@ class Inspector {
   [[nodiscard]] virtual Result<std::vector<std::string>> keys(const std::string& from,
                                                               const std::string& to,
                                                               size_t most) = 0;
-  // Reads all that a start needs of each drive in service. go_on: false ends it with kClosed.
+  // Verifies the files that each drive in service needs at startup. kClosed if go_on returns false.
   [[nodiscard]] virtual Result<std::vector<DriveDamage>> damaged_drives(
       const std::function<bool()>& go_on) = 0;
   // Whether commits may be acknowledged before they are flushed.

@@ -175,7 +175,7 @@ struct StoreStatus {
   uint64_t corrupt_found = 0;            // bad copies found since startup
   uint64_t corrupt_healed = 0;           // of those, replaced from a good copy
   uint64_t hedged_reads = 0;             // reads also sent to a second drive, since startup
-  std::optional<ClusterStatus> cluster;  // for Ceph, instead of `drives`
+  std::optional<ClusterStatus> cluster;  // only for Ceph, where `drives` lists the pools
   // Counts the member drives, including missing ones. Unused folders have no id and do not count.
   [[nodiscard]] uint32_t members() const noexcept {
     uint32_t count = 0;

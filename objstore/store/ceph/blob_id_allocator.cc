@@ -15,7 +15,7 @@ uint64_t count_of(const store::BlobId& blob) noexcept {
 
 }  // namespace
 
-// The newest sorts first: of the bodies of one key, that is the one that is read.
+// Newer ids sort first, because a read wants the newest of a key's blobs.
 store::BlobId make_blob_id(uint64_t peer, uint64_t count) noexcept {
   store::BlobId blob;
   store_big(blob.bytes.data(), ~count);

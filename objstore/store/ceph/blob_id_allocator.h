@@ -35,7 +35,7 @@ class BlobIdAllocator {
   // An id for a blob that is certain to be stored inline with its row, and so cannot be orphaned.
   [[nodiscard]] store::BlobId next_small() noexcept;
   [[nodiscard]] async::Task<Result<store::BlobId>> next();
-  // Objects of that body may exist without a row, from begin until end.
+  // Between begin() and end(), the blob's RADOS objects may exist without a row.
   void begin(const store::BlobId& blob);
   void end(const store::BlobId& blob);
 

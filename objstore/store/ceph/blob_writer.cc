@@ -45,7 +45,7 @@ struct BodyWriter::Body {
     if (removed.ok()) {
       core.names.end(blob);
     } else {
-      // It stays among those that a peer looks for when this one has left.
+      // The id stays registered, so a peer checks for the orphan after this server has left.
       log::warning("cluster.body", {{"error", removed.error().to_string()}});
     }
   }
@@ -83,7 +83,8 @@ void BodyWriter::keep(bool sure) {
   body_->owned = sure;
 }
 
-// As much as is expected, or a whole stripe once it looks like one.
+// Grows the buffer to the expected length, at most a stripe. If the length is unknown, a blob that
+// outgrows kSmallBytesMax gets a whole stripe.
 async::Task<Status> BodyWriter::reserve_buffer(size_t bytes) {
   const size_t needed = buffer_.size() + bytes;
   if (needed <= buffer_.capacity()) co_return Status();

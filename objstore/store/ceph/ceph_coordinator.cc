@@ -16,14 +16,14 @@
 namespace strata::ceph_store {
 namespace {
 
-// A process that lives but is not done yet says so before it counts as silent.
+// After this time a server with a slow handler replies kNotYet, so it does not count as silent.
 constexpr Duration kHandlerTimeout = std::chrono::seconds(4);
 static_assert(kHandlerTimeout < ceph::FailureDetector::kProbeTimeout);
-// How long a confirmation of the watch counts. A call that came just before it may still be lost
-// with its response.
+// How long a confirmation of the watch is valid. A call that arrived just before it may still be
+// lost, along with its response.
 constexpr Duration kConfirmedFor = std::chrono::seconds(10);
 static_assert(kHandlerTimeout + kConfirmedFor < ceph::kSilenceMax);
-// Ceph replaces a drive that is down in some 25 seconds.
+// Ceph fails over from an OSD that is down in about 25 seconds.
 constexpr Duration kAdmitMax = std::chrono::seconds(30);
 constexpr Duration kAdmitLook = std::chrono::milliseconds(20);
 constexpr timeval kLeaseTime{30, 0};
@@ -31,8 +31,8 @@ constexpr Duration kLeaseSure = std::chrono::seconds(20);
 constexpr std::chrono::seconds kKeepEvery{1};
 constexpr Duration kRenewEvery = std::chrono::seconds(5);
 constexpr const char* kLockName = "strata";
-constexpr int kMakesMax = 4;  // of the object of one lease
-// Not "may renew": a lease that has run out may have been another one's meanwhile.
+constexpr int kMakesMax = 4;  // attempts to create a lease's object
+// Not "may renew": a peer may have held an expired lease in the meantime.
 constexpr uint8_t kMustRenew = 2;
 
 }  // namespace
@@ -55,14 +55,14 @@ struct CephCoordinator::Held {
   void now_renewed() { renewed = std::chrono::steady_clock::now().time_since_epoch().count(); }
   int lock(uint8_t flags) {
     const MutexLock one_at_a_time(changing);
-    // A renewal that comes late would take it again.
+    // A late renewal would reacquire the released lock.
     if (given_back) return -EBUSY;
     timeval time = kLeaseTime;
     return connection->api.lock_exclusive(connection->handle, object.c_str(), kLockName,
                                           cookie.c_str(), "", &time, flags);
   }
-  // Removes the lease's object if the lock is still this one's: an unlock would leave an object
-  // behind for every name.
+  // Removes the lease's object if this server still holds the lock. A plain unlock would leave an
+  // object behind for every name.
   void give_back() {
     const MutexLock one_at_a_time(changing);
     given_back = true;
@@ -365,7 +365,7 @@ async::Task<Result<std::unique_ptr<store::Lease>>> CephCoordinator::lease(std::s
   const auto lock_it = [held] { return held->lock(0); };
   held->now_renewed();
   int rc = co_await deps_.blocking.run(lock_it);
-  // A lock makes no object in a full pool. Another holder may remove the one that is made here.
+  // In a full pool a lock cannot create its object. Create it here; a holder may remove it again.
   for (int made = 0; rc == -ENOSPC || rc == -EDQUOT; ++made) {
     if (made == kMakesMax) co_return Error(Code::kBusy, "others keep taking the lease " + name);
     CO_TRY(co_await make_object(held->connection, held->object));

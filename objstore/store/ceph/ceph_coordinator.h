@@ -42,7 +42,7 @@ struct Registration {
 [[nodiscard]] std::string render_registration(const Registration& registration);
 [[nodiscard]] Result<Registration> parse_registration(std::string_view text);
 [[nodiscard]] std::string registration_name(uint64_t peer);
-// 0 for what is no such name.
+// Returns the server number in a registration's name, or 0 if the name is malformed.
 [[nodiscard]] uint64_t peer_of(std::string_view registration_name) noexcept;
 
 class CephCoordinator final : public store::Coordinator {
@@ -57,7 +57,7 @@ class CephCoordinator final : public store::Coordinator {
     store::Background& background;
     // Another connection to the same pool.
     std::function<Result<std::unique_ptr<ceph::Pool>>()> connect;
-    // Tells the others the number and the address of this process.
+    // Writes this server's Registration, which gives peers its number and address.
     std::function<Status()> register_here;
   };
   explicit CephCoordinator(Deps deps);
@@ -92,7 +92,7 @@ class CephCoordinator final : public store::Coordinator {
  private:
   // The response of a live peer whose handler has not finished.
   static constexpr std::string_view kNotYet = "not yet";
-  // Stands for every topic, with an empty text. Nobody waits until that has been done.
+  // A call of this topic starts every topic's handler with an empty text, and does not wait.
   static constexpr std::string_view kEverything = "everything";
 
   struct Topic {
@@ -144,7 +144,7 @@ class CephCoordinator final : public store::Coordinator {
   std::atomic<bool> away_{false};
   std::atomic<SteadyTime> confirmed_until_{};
   std::atomic<SteadyTime> watch_returned_{};  // zero: it was never lost
-  // Something may have been changed that the others were not told of.
+  // A change may have been committed without being broadcast to the peers.
   std::atomic<bool> resync_owed_{false};
   std::atomic<bool> broadcasting_resync_{false};
   std::thread keeper_;

@@ -87,7 +87,7 @@ async::Task<Result<CephCoordinator::Responses>> CephCoordinator::ask(std::string
     if (!heard) failure_detector.probe_lost();
     if (const SteadyTime back = watch_returned_; back != SteadyTime())
       failure_detector.reconnected(back);
-    // Some may have left or ended meanwhile.
+    // Peers may have left or exited meanwhile.
     CO_TRY_ASSIGN(const Registered alive, co_await live_peers());
     for (auto one = awaited.begin(); one != awaited.end();) {
       const bool there = alive.contains(one->first);
@@ -106,7 +106,7 @@ async::Task<Status> CephCoordinator::fence_peer(uint64_t peer, const char* why) 
     const MutexLock lock(mutex_);
     if (fenced_.contains(peer)) co_return Status();
   }
-  // Read again: one that has just left in good order is not fenced.
+  // Reread the registration: a peer that has just shut down cleanly is not fenced.
   const std::string name = registration_name(peer);
   ReadOp read(pool_);
   read.read_named({name});
@@ -120,9 +120,9 @@ async::Task<Status> CephCoordinator::fence_peer(uint64_t peer, const char* why) 
   CO_TRY(co_await deps_.blocking.run(fence));
   if (entry.liveness_token != ceph::LivenessToken::kEnded) {
     log::warning("cluster.cut_off", {{"gateway", peer}, {"address", entry.address}, {"why", why}});
-    // It may have changed something and told nobody.
+    // The fenced peer may have committed a change without broadcasting it.
     resync_owed_ = true;
-    // So that nobody else waits for it.
+    // Mark the peer as exited, so that no other server waits for it.
     entry.liveness_token = ceph::LivenessToken::kEnded;
     WriteOp note(connection);
     note.require_entry(name, read.named.front().value);

@@ -78,7 +78,7 @@ class CommitOp {
         set(blob_name(kOwnedKind, body.ref().id), std::to_string(body.ref().size_bytes));
       }
     }
-    // How many bytes there are to remove; 0 for one beside its row.
+    // A tombstone's value is the number of bytes to remove; 0 for an inline blob.
     for (const store::BlobRef& blob : mutation.drops) {
       set(blob_name(kDroppedKind, blob.id), std::to_string(blob.in_index ? 0 : blob.size_bytes));
     }
@@ -230,7 +230,7 @@ Task<Result<std::unique_ptr<store::BlobWriter>>> ClusterStore::create_blob(
       !options_.own_placements.empty() && placement.starts_with(options_.own_placements);
   const bool forced = own && placement == options_.forced_placement;
   if (core_->full && !(small && own) && !forced) co_return no_space_error();
-  // Before the name, which is only good together with the connection that it was made for.
+  // Get the connection first: a blob id is valid only on the connection it was allocated for.
   std::shared_ptr<ceph::PoolConnection> connection = core_->pool->now();
   store::BlobId blob;
   if (small) {
@@ -282,7 +282,7 @@ Task<Result<store::Sequence>> ClusterStore::commit(store::Mutation mutation) {
       co_return store::Sequence(sequence);
     }
     if (rc != kErrNotFound && rc != kErrCompareFailed) {
-      // It may have happened all the same.
+      // The commit may have been applied despite the error.
       for (const std::shared_ptr<store::BlobWriter>& writer : mutation.adopts) {
         body_of(writer).keep(false);
       }

@@ -29,7 +29,7 @@ class StatusMonitor;
 
 struct ClusterStoreOptions {
   std::string pool;
-  // For large bodies, from now on and for all servers. Empty: as the pool has recorded it.
+  // The pool for new large blobs, on all servers. Empty: use the recorded data pool, if any.
   std::string data_pool{};
   std::string volume_pool{};        // is shown in the status too; or empty
   MemoryAccount* memory = nullptr;  // for what requests hold; null: without a limit

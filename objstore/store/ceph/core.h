@@ -26,8 +26,8 @@
 
 namespace strata::ceph_store {
 
-// Bodies up to this size lie beside their rows. Ceph warns of more than 200,000 entries or 1 GiB in
-// the omap of an object.
+// Blobs up to this size are stored inline, in their row's shard. Ceph warns of more than 200,000
+// entries or 1 GiB in the omap of an object.
 inline constexpr uint64_t kSmallBytesMax = 4 * kKiB;
 inline constexpr uint64_t kStripeBytes = 4 * kMiB;  // one object of a larger body
 inline constexpr uint64_t kBlockBytes = 64 * kKiB;  // has a checksum of its own
@@ -86,7 +86,7 @@ struct Core {
 
   // Runs the task in the background on the store's event loop. Only shutdown waits for it.
   void run_later(std::function<async::Task<void>()> task);
-  // Runs it there, and waits. Not on an event loop.
+  // Runs the task on the store's event loop and waits for it. Do not call it on an event loop.
   [[nodiscard]] Status run(async::Task<Status> task);
 
   const std::unique_ptr<ceph::Pool> pool;
@@ -107,11 +107,11 @@ struct Core {
   BlobIdAllocator names;
 };
 
-// Over a connection of its own, with the cluster's own files.
+// Opens the pool over a new connection, configured by the cluster's own files.
 [[nodiscard]] Result<std::unique_ptr<ceph::Pool>> open_pool(const std::string& name);
 
 [[nodiscard]] std::string stripe_object(const store::BlobId& blob, uint64_t number);
-// Removes objects of a large body, from `first` until before `last`; how many were there.
+// Removes the stripe objects [first, last) of a large blob. Returns how many existed.
 [[nodiscard]] async::Task<Result<uint64_t>> remove_stripes(Core& core, store::BlobId blob,
                                                            uint64_t first, uint64_t last);
 

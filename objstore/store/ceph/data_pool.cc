@@ -31,7 +31,7 @@ async::Task<Status> check_all_know_data_pools(Core& core) {
                   "first, and add --data-pool then");
 }
 
-// With this version of the list of shards no older server starts.
+// Publishes version 2 of the shard list, with which older servers refuse to start.
 async::Task<Status> exclude_older_peers(Core& core) {
   Status published;
   for (int tries = 0; tries < kMarkTriesMax; ++tries) {
@@ -55,7 +55,7 @@ async::Task<Status> record_data_pool(Core& core, std::string name) {
   }
   CO_TRY(co_await check_all_know_data_pools(core));
   CO_TRY(co_await exclude_older_peers(core));
-  // For one that started in between.
+  // Check again: an older server may have started in between.
   CO_TRY(co_await check_all_know_data_pools(core));
   WriteOp op(*core.pool);
   op.create(true);

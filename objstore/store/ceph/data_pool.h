@@ -17,8 +17,8 @@ namespace strata::ceph_store {
 
 // Call before joining. Makes this server tell its peers that it supports data pools.
 void announce_data_pool_support(CephCoordinator& coordinator);
-// After it has joined; outside event loops. wanted: empty, or recorded if no data pool is yet.
-// kConflict if another one is, or while a server of a version without data pools runs.
+// Records `wanted` as the data pool, unless it is empty. kConflict if a different one is recorded,
+// or while a server without data pool support runs. Call after joining, outside event loops.
 [[nodiscard]] Status configure_data_pool(Core& core, const std::string& wanted);
 // Returns the data pool's name, or empty; from then on new bodies go there. Outside event loops.
 [[nodiscard]] Result<std::string> find_data_pool(Core& core, ceph::PoolConnection& connection);

@@ -19,7 +19,7 @@ Result<worker::Step> LeasedWorker::step() {
     lease_ = std::move(*lease);
   }
   Result<worker::Step> done = worker_.step();
-  // The next pass is for whoever comes first.
+  // Release the lease, so that any server can run the next pass.
   if (!done.ok() || !done->more) lease_.reset();
   return done;
 }

@@ -38,7 +38,7 @@ MergedRows::MergedRows(Core& core, const ShardList& list, const store::ScanReque
   } else {
     for (const Shard& shard : list.shards) add(shard);
   }
-  // Keys are spread evenly: a little more than the average, and mostly no shard is asked twice.
+  // Keys are spread evenly, so a batch slightly above the average usually takes one read per shard.
   const size_t share = rows_max_ / cursors_.size();
   rows_at_once_ = std::clamp(share + share / 4 + kRowsAtOnceMin, kRowsAtOnceMin, kRowsAtOnceMax);
   rows_at_once_ = std::min(rows_at_once_, rows_max_ + 1);

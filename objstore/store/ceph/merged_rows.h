@@ -18,7 +18,7 @@ class MergedRows {
   [[nodiscard]] const Shard* gone() const noexcept { return gone_; }
 
  private:
-  // Of one shard: rows that have been read and not given out yet.
+  // One shard's rows that have been fetched but not yet returned.
   struct ShardCursor {
     const Shard* shard = nullptr;
     std::vector<Entry> entries;

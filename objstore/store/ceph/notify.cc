@@ -13,7 +13,7 @@ namespace {
 
 constexpr int kGaveUp = 1;  // not a librados return code
 
-// Outlives the task if that gives up: the library writes into it at the end.
+// The state of one notify. It outlives a task that times out, because librados still writes to it.
 struct Notice {
   std::shared_ptr<ceph::PoolConnection> connection;
   std::string object;
@@ -39,7 +39,7 @@ void noticed(rados_completion_t completion, void* argument) {
     return;
   }
   notice.connection->api.buffer_free(notice.raw);
-  // The library's own thread cannot end the connection.
+  // A librados thread must not close the connection, so leak the last reference.
   if (notice.connection.use_count() == 1) new auto(notice.connection);
 }
 

@@ -39,7 +39,7 @@ inline constexpr char kChangeKind = 'c';
 // Of any name that ends with a blob's id.
 [[nodiscard]] std::optional<store::BlobId> blob_of(std::string_view name);
 
-// A name after which `name` and all later ones come; few others do.
+// Returns an exclusive start key for a listing that includes `name`, and few names before it.
 [[nodiscard]] std::string name_before(std::string_view name);
 // The common prefix of all names in [from, to); `to` may be empty, for no end.
 [[nodiscard]] std::string common_start(std::string_view from, std::string_view to);

@@ -53,7 +53,7 @@ Error cluster_error(int rc, std::string_view what) {
   if (rc == -ETIMEDOUT) {
     return {Code::kBusy, "the Ceph cluster does not answer: see `ceph status`, and try again"};
   }
-  // Callers that expect an object to be absent have looked for that themselves.
+  // Callers that expect a missing object handle this code before they get here.
   if (rc == kErrNotFound) {
     return {Code::kIo,
             fmt::format("{}: the Ceph pool, or an object that Strata keeps in it, is gone", what)};

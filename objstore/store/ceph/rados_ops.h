@@ -41,13 +41,13 @@ class WriteOp {
   WriteOp(const WriteOp&) = delete;
   WriteOp& operator=(const WriteOp&) = delete;
 
-  // For what is no record, such as the objects of a body.
+  // Sets the kind of an object that is not a record, such as a blob's stripe.
   void kept(ceph::ObjectKind how) noexcept { kept_ = how; }
 
   // Comparisons, in the order in which they are made: the first that fails gives the return code.
   void require_object();
   void require_attribute(const char* name, std::string_view value);
-  // An empty value: that there is no such entry.
+  // An empty value requires that the entry does not exist.
   void require_entry(std::string_view name, std::string_view value);
 
   // Makes the object if it is not there; new_only: -EEXIST if it is.
@@ -80,7 +80,7 @@ class ReadOp {
   ReadOp& operator=(const ReadOp&) = delete;
 
   void kept(ceph::ObjectKind how) noexcept { kept_ = how; }
-  // Each once at most.
+  // Call each of these at most once per operation.
   void read_named(std::vector<std::string> names);
   void read_after(const std::string& name, const std::string& start, uint64_t entries_max);
   // Names without their values, instead of read_after.

@@ -4,11 +4,11 @@
 // A read begins before its row is known, and may need any body then. Once it has the row, it needs
 // the bodies named there and no others.
 //
-//   question := (" " server ":" moment)* [" /" blob*]   blob: 32 hex digits
+//   query    := (" " server ":" moment)* [" /" blob*]   blob: 32 hex digits
 //   response := "yes" | "no" | "but " blob+
 //
 // "yes": no read from before the server's moment needs any of the bodies; "but": any except these.
-// Older servers send no bodies, and pass over those that they are sent: their question is about all
+// Older servers send no bodies, and pass over those that they are sent: their query is about all
 // bodies, and so is their response.
 //
 // Thread rule: any thread.
@@ -43,7 +43,7 @@ class ReadTracker {
   // moments: what mark() gave, by server.
   [[nodiscard]] static std::string question(const std::map<uint64_t, std::string>& moments,
                                             const BlobSet& blobs);
-  // The bodies that are still needed; nothing if it may be any.
+  // Parses a response into the blobs still needed. nullopt: any blob may be needed.
   [[nodiscard]] static std::optional<BlobSet> needed(std::string_view response);
 
  private:

@@ -23,7 +23,7 @@ constexpr Duration kReclaimEvery = std::chrono::seconds(5);
 constexpr Duration kOtherReclaims = std::chrono::seconds(30);
 constexpr Duration kDeadEvery = std::chrono::seconds(60);
 constexpr uint64_t kNamesAtOnce = 128;
-// Objects of a body are begun in order, some at a time: behind this many gaps there are none.
+// Stripe writes start in order, a few at a time, so no stripe exists after this many missing ones.
 constexpr uint64_t kStripesProbed = 4;
 
 uint64_t stripes_of(uint64_t bytes) noexcept {
@@ -36,7 +36,7 @@ std::optional<uint64_t> shard_after(const ShardList& list, const Shard& shard) n
   return end == 0 ? std::nullopt : std::optional(end);
 }
 
-// The ids that a server may have made of these numbers.
+// The blob ids that a server may have built from the counter values [first, last).
 std::vector<store::BlobId> blobs_named(uint64_t peer, uint64_t first, uint64_t last,
                                        bool has_data_pool) {
   std::vector<store::BlobId> blobs;
@@ -47,7 +47,7 @@ std::vector<store::BlobId> blobs_named(uint64_t peer, uint64_t first, uint64_t l
   return blobs;
 }
 
-// How many objects there are is not known.
+// Removes an orphaned blob. Its length is unknown, so its stripes are probed.
 async::Task<Status> remove_unowned(Core& core, store::BlobId blob) {
   for (uint64_t first = 0;; first += kStripesProbed) {
     CO_TRY_ASSIGN(const uint64_t removed,
@@ -108,7 +108,7 @@ async::Task<Status> Reclaimer::work() {
       co_return Status();
     }
   }
-  // Also after a step that failed half-way, or in which this server did not hear its own question.
+  // Also true after a step that failed midway, or in which this server missed its own query.
   if (!moments_.contains(core_.coordinator.number())) {
     std::string topic = kMomentTopic;
     CO_TRY_ASSIGN(moments_, co_await core_.coordinator.ask(std::move(topic), std::string()));
@@ -163,7 +163,7 @@ async::Task<Result<bool>> Reclaimer::exclude_pinned() {
                 co_await core_.coordinator.ask(std::move(topic), std::move(text)));
   const uint64_t own = core_.coordinator.number();
   if (!moments_.contains(own) || !responses.contains(own)) co_return false;
-  // One that is gone reads nothing any more: it has left, or was fenced.
+  // A server without a response has left or was fenced, so it reads nothing.
   BlobSet read;
   for (const auto& [peer, response] : responses) {
     std::optional<BlobSet> needed = ReadTracker::needed(response);
@@ -222,7 +222,7 @@ async::Task<Status> Reclaimer::find_dead() {
   CO_TRY_ASSIGN(const auto alive, co_await core_.coordinator.ask(std::move(topic), std::string()));
   for (const Entry& entry : op.after) {
     const uint64_t peer = peer_of(entry.name);
-    // This one is silent too while its watch is lost, but it is not fenced and goes on writing.
+    // Skip this server: it is silent while its watch is lost, but is not fenced and still writes.
     if (peer == 0 || peer == core_.coordinator.number() || alive.contains(peer)) continue;
     CO_TRY_ASSIGN(Registration left, parse_registration(entry.value));
     CO_TRY(co_await clean_after(peer, std::move(left)));
@@ -231,7 +231,7 @@ async::Task<Status> Reclaimer::find_dead() {
 }
 
 async::Task<Status> Reclaimer::clean_after(uint64_t peer, Registration left) {
-  // The dead one may have known of a data pool before this one.
+  // The dead server may have used a data pool that this server does not know yet.
   const auto find = [this] { return find_data_pool(core_, *core_.pool->now()); };
   CO_TRY_ASSIGN(const std::string data_pool, co_await core_.blocking.run(find));
   for (uint64_t first = left.first_blob; first < left.last_blob; first += kNamesAtOnce) {
@@ -246,7 +246,7 @@ async::Task<Status> Reclaimer::clean_after(uint64_t peer, Registration left) {
       ReadOp op(*core_.pool);
       op.read_named(names);
       const int rc = co_await op.run(shard.object());
-      // It is being split: another time.
+      // The shard is being split: retry later.
       if (rc == kErrNotFound) co_return Status();
       if (rc < 0) co_return cluster_error(rc, "looking for a dead gateway's bodies");
       for (const Entry& entry : op.named) owned.insert(entry.name);

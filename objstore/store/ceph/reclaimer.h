@@ -39,7 +39,7 @@ class Reclaimer final : public worker::Worker {
   };
   [[nodiscard]] async::Task<Status> work();
   [[nodiscard]] async::Task<Status> find_dropped();
-  // Takes the bodies that are still read out of dropped_. False: it may be any of them.
+  // Removes the blobs still being read from dropped_. False if any of them may be in use.
   [[nodiscard]] async::Task<Result<bool>> exclude_pinned();
   [[nodiscard]] async::Task<Status> remove_dropped();
   [[nodiscard]] async::Task<Status> remove_one(const Dropped& dropped);
@@ -49,7 +49,7 @@ class Reclaimer final : public worker::Worker {
   Core& core_;
   std::unique_ptr<store::Lease> lease_;
   std::vector<Dropped> dropped_;
-  // Where the pass goes on: in the shard of this hash, after this name. Empty: a new one begins.
+  // Where the pass resumes: in the shard of this hash, after this name. nullopt: start a new pass.
   std::optional<uint64_t> next_hash_;
   std::string after_;
   std::map<uint64_t, std::string> moments_;

@@ -31,7 +31,7 @@ async::Task<Status> make_half(const ceph::Pool& pool, std::string object) {
   co_return Status();
 }
 
-// kConflict: it has another state, or is gone.
+// Compare-and-swap of a shard's state. kConflict if the state is not `from` or the shard is gone.
 async::Task<Status> set_state(const ceph::Pool& pool, std::string object, std::string from,
                               std::string to) {
   WriteOp op(pool);
@@ -46,7 +46,7 @@ async::Task<Status> set_state(const ceph::Pool& pool, std::string object, std::s
   co_return Status();
 }
 
-// Of a split that will never end.
+// Removes the two new shards of an abandoned split.
 async::Task<Status> remove_halves(const ceph::Pool& pool, std::string state) {
   for (size_t at = state.find(' '); at != std::string::npos; at = state.find(' ', at + 1)) {
     const uint64_t id =
@@ -80,7 +80,7 @@ class Halves {
         .set(std::move(entry.name), std::move(entry.value));
     return {};
   }
-  // Which of them had it is not known any more.
+  // Erases from both halves, since it is no longer known which one has the entry.
   void erase(const std::string& name) {
     lower_.erase(name);
     upper_.erase(name);
@@ -103,7 +103,7 @@ class Halves {
 
 }  // namespace
 
-// Well below the number of entries at which the cluster warns, which is 200,000 unless it is set.
+// Keeps the limit well below Ceph's warning threshold for omap entries, 200,000 by default.
 ShardSplitter::ShardSplitter(Core& core, uint64_t entries_max)
     : core_(core), entries_max_(entries_max) {
   constexpr uint64_t kEntriesLeast = 100;
@@ -126,7 +126,7 @@ worker::Progress ShardSplitter::progress() const {
   return progress;
 }
 
-// Only after as many new entries as would be too many in several servers together.
+// Recounts after this server has written an eighth of the limit, since peers add entries too.
 bool ShardSplitter::due(const Shard& shard) const {
   return shard.lower != 0 || shard.state != kOpen || *shard.written >= entries_max_ / 8;
 }
@@ -153,7 +153,7 @@ async::Task<Status> ShardSplitter::work() {
   more_ = true;
   uint64_t entries = 0;
   if (chosen->lower == 0 && chosen->state == kOpen) {
-    // A split takes the shard's space once more.
+    // A split temporarily doubles the shard's space.
     more_ = !core_.full;
     if (!more_) co_return Status();
     chosen->written->store(0);
@@ -165,7 +165,7 @@ async::Task<Status> ShardSplitter::work() {
       co_await core_.coordinator.lease(std::move(name));
   if (!lease.ok()) {
     more_ = false;
-    chosen->written->fetch_add(entries);  // to look again
+    chosen->written->fetch_add(entries);  // keeps the shard due
     if (lease.error().code != Code::kBusy) co_return lease.error();
     co_return Status();
   }
@@ -191,7 +191,7 @@ async::Task<Result<uint64_t>> ShardSplitter::count(const Shard& shard) {
 
 async::Task<Result<std::optional<ShardSplitter::Split>>> ShardSplitter::announce(uint64_t id) {
   std::optional<Split> split;
-  // The list is read first, and replaced last: then nobody has announced other halves in between.
+  // Read the list first and replace it last, so that a concurrent split is detected.
   CO_TRY(co_await core_.shards.open());
   ShardList next = *core_.shards.list();
   const auto shard = std::ranges::find(next.shards, id, &Shard::id);
@@ -233,7 +233,7 @@ async::Task<Status> ShardSplitter::split_shard(uint64_t id) {
     co_return copied;
   }
   const Status published = co_await core_.shards.publish(with_halves(*core_.shards.list(), id));
-  // Somebody who waited for it may have won the race.
+  // A server that waited for the split may have published the list first.
   if (!published.ok() && published.error().code != Code::kConflict) co_return published;
   ++splits_;
   log::info("cluster.shard", {{"divided", id}, {"shards", core_.shards.list()->shards.size()}});
@@ -306,7 +306,7 @@ async::Task<Result<size_t>> ShardSplitter::copy_changes(const Split& split, std:
       for (; next != changed.end() && names.size() < kEntriesAtOnce; ++next) names.push_back(*next);
       CO_TRY(co_await copy_named(split, std::move(names)));
     }
-    // What is changed again after it was read has a log entry of its own.
+    // An entry that changed again after it was read has a newer log entry.
     const int forgotten = co_await done.run(split.shard.object());
     if (forgotten == kErrCompareFailed) {
       co_return Error(Code::kConflict, "another gateway divides the shard");

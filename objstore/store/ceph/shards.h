@@ -25,9 +25,9 @@ namespace strata::ceph_store {
 inline constexpr size_t kShardsAtFirst = 16;
 inline constexpr size_t kShardsMax = 65536;
 
-// What a shard says in the attribute of that name: "open", or a word and the ids of the halves that
-// its entries go to. Each split has halves of its own, so one that was given up, and goes on later,
-// finds another state and changes nothing.
+// The attribute with a shard's state: "open", or a state prefix and the ids of the two new shards.
+// Each split uses new ids, so an abandoned split that resumes finds a different state and changes
+// nothing.
 inline constexpr const char* kStateAttribute = "state";
 inline constexpr std::string_view kOpen = "open";
 inline constexpr std::string_view kSplitting = "dividing ";  // commits also log what they change
@@ -53,7 +53,7 @@ struct ShardList {
   std::vector<Shard> shards;    // by first hash; the first begins at 0
   [[nodiscard]] const Shard& of(uint64_t hash) const noexcept;
 };
-// Behind the last hash of the shard; 0: it goes to the end.
+// The exclusive end of the shard's hash range; 0 for the last shard.
 [[nodiscard]] uint64_t end_of(const ShardList& list, const Shard& shard) noexcept;
 // Where its upper half begins.
 [[nodiscard]] uint64_t middle_of(const ShardList& list, const Shard& shard) noexcept;
@@ -77,7 +77,7 @@ class Shards {
   // changed.
   [[nodiscard]] async::Task<Result<bool>> refresh(std::shared_ptr<const ShardList> then,
                                                   const Shard& shard);
-  // Replaces the list, if it still is the edition before. kConflict if not.
+  // Replaces the stored list if it is still the previous edition; kConflict otherwise.
   [[nodiscard]] async::Task<Status> publish(ShardList next);
 
  private:

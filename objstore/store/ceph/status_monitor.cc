@@ -85,7 +85,7 @@ async::Task<Status> StatusMonitor::count_peers(uint64_t& servers) {
 }
 
 void StatusMonitor::look() {
-  // What cannot be learnt now stays as it was. Only this thread changes it.
+  // Values that cannot be fetched keep their last state. Only this thread changes them.
   Seen next;
   {
     const MutexLock lock(mutex_);
@@ -99,7 +99,7 @@ void StatusMonitor::look() {
   if (const Status asked = ask(*connection, next); !asked.ok()) {
     cluster.findings = asked.error().message;
   }
-  // Drives go on for a while without a monitor.
+  // OSDs keep serving for a while without a Ceph monitor.
   cluster.serves = connection->responsive;
   const MutexLock lock(mutex_);
   seen_ = std::move(next);
@@ -150,7 +150,7 @@ store::StoreStatus StatusMonitor::now() const {
   const MutexLock lock(mutex_);
   store::StoreStatus status = seen_.status;
   status.cluster->serves = status.cluster->serves && core_.coordinator.serves();
-  // A body was refused since the last look.
+  // A blob was refused since the last poll.
   if (core_.full && !status.drives.empty() && !status.drives.front().full) {
     mark_full(status.drives[seen_.body_pool]);
     status.cluster->available_bytes = 0;

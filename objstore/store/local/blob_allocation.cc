@@ -8,8 +8,8 @@ namespace strata::store::local {
 using async::Task;
 
 namespace {
-// What is allocated of a file ahead of its data: half as much as there is, within these bounds. So
-// extents are long, and an upload that stalls holds little that it does not use.
+// A file is preallocated by half its current length, within these bounds. This gives long extents,
+// and a stalled upload wastes little space.
 constexpr uint64_t kAheadBytesMin = 256 * kKiB;
 constexpr uint64_t kAheadBytesMax = 16 * kMiB;
 }  // namespace

@@ -26,7 +26,7 @@ class SmallSource final : public ByteSource {
   Task<Status> fill() {
     const bool tight = core_.memory_is_tight();
     const uint64_t left = (end_ - 1) / drive::kBlockBytes - position_ / drive::kBlockBytes + 1;
-    // As many as stay in the processor's cache from the copy through the check to the socket.
+    // Few enough blocks to stay in the CPU cache while they are copied, verified and sent.
     const uint64_t blocks = std::min(left, tight ? 1 : RunBuffers::kFewBytes / drive::kBlockBytes);
     read_ = std::make_shared<drive::SmallRead>(blob_, position_, blocks);
     if (read_->bytes() >= MemoryAccount::kCountedBytesMin) CO_TRY(co_await reserve_buffer());
@@ -58,7 +58,7 @@ class SmallSource final : public ByteSource {
   [[nodiscard]] bool ended() const noexcept override { return piece_.empty() && position_ == end_; }
 
  private:
-  // What is held is given back first: nobody waits for more while holding some.
+  // Releases its memory before taking more: waiting while holding some could deadlock.
   Task<Status> reserve_buffer() {
     const bool blocks = blob_.size_bytes > drive::kWholeBlobBytesMax;
     const uint64_t bytes = blocks ? RunBuffers::size_for(read_->bytes()) : read_->bytes();
@@ -70,7 +70,7 @@ class SmallSource final : public ByteSource {
     co_return Status();
   }
 
-  // False: it is left to the threads. A drive that keeps it waiting is then asked last.
+  // Reads by io_uring. False: fall back to pool threads, which try a slow drive last.
   Task<Result<bool>> read_on_ring(std::vector<size_t>& drives) {
     const drive::Index::Value::Rest rest = read_->lacking();
     if (!rest.file || rest.file->descriptor() < 0) co_return false;
@@ -90,7 +90,7 @@ class SmallSource final : public ByteSource {
     co_return false;
   }
 
-  // Each reads into memory of its own: one that is slow may outlive this.
+  // Each hedged read gets its own buffer, because a slow one may outlive this source.
   Task<Status> ask_drives(std::vector<size_t> drives, uint64_t blocks, std::vector<BadCopy>& bad) {
     using Read = std::shared_ptr<drive::SmallRead>;
     buffer_ = BufferPool::Buffer();

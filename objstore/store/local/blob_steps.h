@@ -85,7 +85,7 @@ struct ReplicaBlobWriter::Step {
     announce();
   }
 
-  // The streams that have not ended are not waited for any more; their drives go out of service.
+  // Stops waiting for the unfinished streams, and takes their drives out of service.
   void give_up(const Files& files) {
     const MutexLock lock(mutex);
     if (announced) return;

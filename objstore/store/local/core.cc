@@ -99,7 +99,7 @@ void Core::free_dropped(std::vector<DroppedBlobs> free) {
       }
     }
   };
-  // What lies in the index is left to the committers, which costs no thread. Files may block.
+  // Small blobs are only queued for the committers. Removing files may block, so it uses the pool.
   if (files) {
     background.run_always(std::move(work));
   } else {

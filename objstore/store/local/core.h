@@ -67,7 +67,7 @@ struct Core {
     MemoryAccount* memory;  // or null
   };
   Core(Members opened, const Recovered& recovered, Deps deps);
-  // Ends the committers first: what they still run refers to everything else here.
+  // Stops the committers first, because their pending work refers to the other members.
   ~Core();
   Core(const Core&) = delete;
   Core& operator=(const Core&) = delete;
@@ -105,8 +105,8 @@ struct Core {
   [[nodiscard]] drive::RecordSeed seed() const { return record_seed; }
   // Random bits.
   [[nodiscard]] drive::Id128 new_id();
-  // A stamp, then random bits: ids grow, so that the index takes small blobs one behind the other,
-  // without a search, and has nothing to merge.
+  // A stamp followed by random bits. Ids increase, so the index appends small blobs in key order,
+  // with no search and no merging.
   [[nodiscard]] drive::Id128 new_blob_id();
   // Whether a blob of that size fits on all of these drives: those on one filesystem share it.
   [[nodiscard]] Status check_fits(const std::vector<size_t>& instances, uint64_t bytes) const;
@@ -153,7 +153,7 @@ struct Core {
   // Drives on one filesystem share a disk, so nothing is won by reading from all of them. Read from
   // the same one always, and memory has to hold one index instead of one for each drive.
   void prefer_one_of_a_filesystem(std::vector<size_t>& instances) const;
-  // Frees what no reader holds any more. Any thread; does not block.
+  // Frees dropped blobs that are no longer pinned. Any thread; does not block.
   void free_dropped(std::vector<DroppedBlobs> free);
   std::array<std::unique_ptr<DriveInstance>, kInstancesMax> instances_;
   std::atomic<size_t> instance_count_{0};

@@ -12,9 +12,9 @@ namespace strata::store::local {
 
 class DriveMonitor final : private async::Timer {
  public:
-  // look: called on the loop, every `period`; it does not block.
+  // Calls the function on the loop every `period`. It must not block.
   DriveMonitor(async::EventLoop& loop, Duration period, std::function<void()> look);
-  // look is not called any more when this returns.
+  // The function is not called after this returns.
   ~DriveMonitor();
   DriveMonitor(const DriveMonitor&) = delete;
   DriveMonitor& operator=(const DriveMonitor&) = delete;

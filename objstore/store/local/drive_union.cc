@@ -39,7 +39,7 @@ class DriveUnion {
   }
 
  private:
-  // A change that the member's log names, of something that the member does not have.
+  // A presumed deletion: the member's log names a key that the member does not have.
   struct Removal {
     uint64_t sequence = 0;
     size_t member = 0;
@@ -63,7 +63,7 @@ class DriveUnion {
     return Copy{blob.sequence, blob.placement};
   }
 
-  // An index that cannot be read ends the start: the next one repairs it, or asks for a salvage.
+  // An unreadable index aborts startup. The next start repairs it, or asks for a salvage.
   [[nodiscard]] Error unreadable(size_t member, const Error& error) const {
     drive(member).mark_index_damaged(error);
     return error.with_context("drive " + members_.all[member].path);
@@ -100,9 +100,9 @@ class DriveUnion {
     return read.ok() || read.error().code == Code::kCorrupt ? Status() : read;
   }
 
-  // The drives whose copy counts, or whose lack of one.
+  // The drives that are authoritative for the key, whether they have it or not.
   Result<std::vector<size_t>> sources_of(Table table, const std::string& key, uint64_t placement) {
-    // Complete drives know what is true up to where they stand.
+    // Complete drives are authoritative up to their log position.
     const std::vector<size_t> authorities = targets_.begin()->second.authorities(placement);
     const uint64_t known = authorities.empty() ? 0 : log_state_[authorities.front()].position;
     uint64_t newest = 0;

@@ -15,12 +15,11 @@ using async::Task;
 
 namespace {
 
-// Read in this many blocks at a time while all is in memory: they stay in the processor's cache
-// from the copy through the check to the socket. Once a device had to be asked, in whole runs, on a
-// thread that may block.
+// Blocks per read from the page cache: few enough to stay in the CPU cache while they are copied,
+// verified and sent. After a cache miss, whole runs are read on a pool thread.
 constexpr uint64_t kCachedBlocks = 4;
 constexpr uint64_t kTableEntriesRead = 512;
-// A shorter rest is copied: mapping it would cost more.
+// A shorter remainder is copied, which is cheaper than mapping it.
 constexpr uint64_t kPassedBytesMin = 4 * drive::kBlockBytes;
 
 // The blob's file on one drive, being read: by one thread at a time.
@@ -33,8 +32,8 @@ struct DriveStream {
       return reader->file().read_cached(offset, out);
     });
   }
-  // Puts these bytes of the blocks into the pipe, which is empty; as checked. False: it would need
-  // disk I/O, or the system cannot do it. `end`: up to where the blob will be read.
+  // Puts the verified pages of this range into the empty pipe. False if that needs disk I/O or is
+  // unsupported. `end`: where the whole read of the blob will end.
   Result<bool> pass_cached(uint64_t first, uint64_t count, uint64_t skip, uint64_t bytes,
                            uint64_t end, async::PagePipe& pipe) {
     TRY_ASSIGN(const bool known, know_table(first, count, [this](uint64_t at, MutableBytes out) {
@@ -54,7 +53,7 @@ struct DriveStream {
                                   drive::uncached_block_checksum);
     });
   }
-  // The same from the device. May block.
+  // Reads and verifies the blocks from the device. May block.
   Result<Bytes> read_now(const drive::BlobName& blob, uint64_t first, uint64_t count) {
     TRY(core.drive(member).health().check());
     if (!reader) {
@@ -89,7 +88,7 @@ struct DriveStream {
     return Bytes(table).subspan((first - table_first) * 8, count * 8);
   }
 
-  // Has the entries of these blocks in the table. False: it would block.
+  // Loads these blocks' checksums into `table`. False if that would block.
   template <typename ReadAt>
   Result<bool> know_table(uint64_t first, uint64_t count, ReadAt read_at) {
     const drive::BlobLayout& layout = reader->layout();
@@ -199,7 +198,7 @@ class FileSource final : public ByteSource {
     }
     if (!bad.empty()) heal_blob(core_, bad, placement_, blob_);
     stream_ = std::move(hedged.value->stream);
-    // The one that had it is asked first for what follows.
+    // Try the drive that supplied this piece first for the next one.
     std::ranges::stable_partition(drives_,
                                   [&](size_t instance) { return instance == stream_->member; });
     take(first, hedged.value->data);
@@ -223,8 +222,8 @@ class FileSource final : public ByteSource {
   [[nodiscard]] bool ended() const noexcept override { return piece_.empty() && position_ == end_; }
 
  private:
-  // Puts the next bytes into the pipe: how many. 0: they are to be read into memory, which also
-  // finds out what is wrong with them.
+  // Puts the next bytes into the pipe and returns their number. 0: fall back to a buffered read,
+  // which also diagnoses any error.
   size_t pass() {
     if (!passes_ || !stream_ || end_ - position_ < kPassedBytesMin || core_.memory_is_tight() ||
         !core_.drive(stream_->member).in_service() ||
@@ -251,7 +250,7 @@ class FileSource final : public ByteSource {
   void give_pipe() {
     if (pipe_) core_.pipes.give(std::move(pipe_));
   }
-  // A client that reads slowly holds a piece for long: it is one block while others need memory.
+  // Shrinks reads to one block under memory pressure, since a slow client holds a buffer for long.
   void hold_little() {
     if (run_blocks_ == 1) return;
     run_blocks_ = 1;

@@ -28,8 +28,8 @@ class Claim {
   Claim(const Claim&) = delete;
   Claim& operator=(const Claim&) = delete;
 
-  // Takes disk space for a small blob, and memory for its bad and its good copy. False: it is
-  // repaired when it is met again. One repair at a time goes on when memory is short.
+  // Reserves disk space for a small blob, and memory for its bad and good copies. False: the repair
+  // is left until the damage is found again. When memory is short, one repair runs at a time.
   [[nodiscard]] bool hold_space(size_t member, uint64_t bytes) {
     Result<io::SpaceHold> space_hold = core_.drive(member).space().hold_for_repair(bytes);
     if (!space_hold.ok()) return false;
@@ -183,7 +183,7 @@ void heal_row(Core& core, const std::vector<BadCopy>& bad, uint64_t placement,
   report_bad(core, bad, "row", key);
   for (const BadCopy& copy : bad) {
     if (says_nothing(copy)) continue;
-    // A copy that is not the drive's own is removed in time, and must not be rebuilt.
+    // A stray copy will be swept, and must not be repaired.
     if (!core.view().current.holds(copy.member, placement)) continue;
     std::shared_ptr<Claim> mark = claim(core, copy.member, "row/" + key);
     if (!mark) continue;

@@ -18,7 +18,7 @@ namespace {
 struct Folder {
   const DriveFolderOption* option = nullptr;
   drive::DriveFolder found;
-  std::optional<Error> trouble;  // it cannot be used; whose it is may be known all the same
+  std::optional<Error> trouble;  // why it is unusable; its identity may still be known
   const ReplicaSetOptions* options = nullptr;
 };
 
@@ -28,8 +28,8 @@ drive::Id128 new_id(RandomSource& random) {
   return id;
 }
 
-// Whether a folder in this state is skipped, as a drive that is missing. What somebody else has
-// open, wrote with a newer program or filled with other things was named by mistake.
+// Whether a folder with this error is skipped like a missing drive. One that is locked, has a newer
+// format or holds foreign files was given by mistake, and is not skipped.
 bool is_passed_over(const Error& error) {
   return error.code != Code::kConflict && error.code != Code::kUnsupported &&
          error.reason != drive::kReasonForeignFolder;
@@ -54,7 +54,7 @@ Result<std::vector<Folder>> look_at_folders(const ReplicaSetOptions& options) {
   return folders;
 }
 
-// Two folders that may not stand side by side.
+// Rejects two folders whose identities conflict.
 Status check_pair(const Folder& one, const Folder& other) {
   const drive::Identity& a = *one.found.identity;
   const drive::Identity& b = *other.found.identity;
@@ -148,8 +148,8 @@ void open_member(Member& member, Folder& folder, const drive::Identity& identity
   record_open_error(member, *folder.option->files, opened.error());
 }
 
-// Whether no change was ever written: the cluster's first start did not get to its end. A drive
-// that is there and cannot be asked may have some.
+// Whether the store's first start never finished, so that no change was ever written. A drive that
+// is present but unreadable may hold changes.
 bool never_served(const Members& members) {
   if (members.layout != 1) return false;
   return std::ranges::all_of(members.all, [](const Member& member) {
@@ -257,7 +257,7 @@ Status assign_other_folders(Members& members, std::vector<Folder>& folders, bool
   return {};
 }
 
-// Marks the members that are to be waited for no longer.
+// Marks these members as lost.
 Status accept_losses(Members& members, const std::vector<std::string>& ids) {
   bool changed = false;
   for (const std::string& id : ids) {
@@ -325,7 +325,7 @@ drive::Identity Members::identity_of(const drive::Id128& drive) const {
 void record_open_error(Member& member, io::FileSystem& files, const Error& error) {
   const bool passes = drive::is_transient(error, files, member.path);
   member.away = passes ? Away::kWaiting : Away::kFailed;
-  // The path stands beside the state wherever that is shown.
+  // Strip the path, which is always displayed next to the state.
   const std::string called = fmt::format("drive {}: ", member.path);
   std::string_view why = error.message;
   if (why.starts_with(called)) why.remove_prefix(called.size());

@@ -10,7 +10,7 @@ namespace strata::store::local {
 
 namespace {
 
-// A page of a listing, and a little.
+// Slightly more than one page of a listing.
 constexpr size_t kRowsLikely = 1024;
 
 // One drive's position in the scan.
@@ -121,8 +121,8 @@ class Scan {
     return !placement_ || row.placement == *placement_;
   }
 
-  // Whether the drive holds the row for no better reason than that members have moved. It may lag
-  // behind there, or have been deleted elsewhere.
+  // Whether this copy is left over from a membership change. It may be stale, or the row may have
+  // been deleted on its proper drives.
   [[nodiscard]] bool is_stray(size_t member, const drive::RowRecord& row) const {
     return view_.strays && !view_.current.holds(member, row.placement);
   }
@@ -151,13 +151,13 @@ class Scan {
   std::vector<Walk*> at_key_;  // those that stand at the key that comes next
 };
 
-// Of these drives so many are enough.
+// The candidate drives for a scan, and how many of them it needs.
 struct Sources {
   std::vector<size_t> instances;
   size_t needed = 1;
 };
 
-// One drive holds all of a placement; of everything, any N - R + 1 do, or all that are not lost.
+// One drive covers a placement. Any N - R + 1 drives, or all that are not lost, cover all rows.
 Sources sources_of(const Core& core, const View& view, std::optional<uint64_t> placement) {
   if (placement) return {.instances = core.in_service(*placement)};
   Sources sources;

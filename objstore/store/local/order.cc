@@ -8,7 +8,7 @@ namespace strata::store::local {
 uint64_t Order::trim_point(uint64_t sequence, bool all_drives_in) const {
   const uint64_t keep = all_drives_in ? kLogKept : kLogSpanMax;
   const uint64_t from = all_drives_in ? durable_.load() : sequence;
-  // Never the marker of this epoch: it is where a drive's position stands when nothing follows.
+  // Never trim this epoch's marker: it defines the position of a drive with no later change.
   if (from < start_ + keep) return all_drives_in ? start_ - 1 : 0;
   return from - keep;
 }

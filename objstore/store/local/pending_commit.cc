@@ -26,7 +26,7 @@ void PendingCommit::choose_targets(const View& view) {
   }
 }
 
-// It serves nothing yet, and the drives that do are on other disks.
+// Whether the drive does not serve yet, and the serving drives are on other disks.
 bool PendingCommit::can_do_without(size_t instance) const {
   const io::SpaceShare& share = core_.drive(instance).space().share();
   return std::ranges::none_of(core_.serving(), [&](size_t other) {
@@ -65,7 +65,7 @@ Result<bool> PendingCommit::submit(const std::shared_ptr<PendingCommit>& commit,
   }
   Result<bool> has_capacity = commit->hold_space();
   if (!has_capacity.ok() || !*has_capacity) {
-    targets.clear();  // at once, so that others who ask in the same moment are let through
+    targets.clear();  // release the space now, so that concurrent commits can use it
     return has_capacity;
   }
   commit->left_ = static_cast<size_t>(

@@ -31,7 +31,7 @@ class PinTracker {
   // mark() names the present; released_since() tells whether all pins older than a mark are gone.
   [[nodiscard]] uint64_t mark();
   [[nodiscard]] bool released_since(uint64_t mark) const;
-  // Frees at once if no pin lives, else when the last one that lives now has gone.
+  // Frees the blobs once all pins that exist now are released; at once if there are none.
   void dropped(DroppedBlobs blobs);
 
  private:
@@ -43,8 +43,8 @@ class PinTracker {
   std::function<void(std::vector<DroppedBlobs>)> free_;
   mutable Mutex mutex_;
   uint64_t time_ GUARDED_BY(mutex_) = 0;  // counts drops
-  // Living pins by the time at which they came, ascending; few drops happen while one lives, so
-  // few times stand here.
+  // Live pins by creation time, ascending. The list is short, because few drops happen during a
+  // pin's lifetime.
   struct Pinned {
     uint64_t time;
     uint64_t pins;

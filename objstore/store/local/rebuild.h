@@ -9,10 +9,9 @@
 
 namespace strata::store::local {
 
-// For drives that bear the mark of Drive::mark_index_damaged. With too few good ones beside it, or
-// too few that are sound (table_check.h), a marked drive keeps its index: what can still be read of
-// it may be all there is. A drive that cannot be rebuilt is left missing, with the reason as its
-// state.
+// Handles the drives marked by Drive::mark_index_damaged. If too few other drives are good or
+// verify (table_check.h), a marked drive keeps its index, which may hold the only copies. A drive
+// that cannot be rebuilt is left missing, with the reason as its state.
 void rebuild_damaged(const ReplicaSetOptions& options, Members& members, drive::IndexCache& cache);
 
 }  // namespace strata::store::local

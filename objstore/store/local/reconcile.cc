@@ -71,8 +71,8 @@ Status Reconciler::row_from(const std::string& key, const std::vector<size_t>& s
   return write_if_large();
 }
 
-// Every authoritative copy is damaged. If the row has changed since the target's time, the target
-// gets the damage too: an error is right, its older version or its "absent" is not.
+// Every authoritative copy is damaged. If the row changed after the target's log position, copy the
+// damaged record: a read must fail rather than return an old version or no row.
 Status Reconciler::damaged_row(const std::string& key, size_t source) {
   bool changed = false;
   const Status read = drive(source).records().read_log(
@@ -96,7 +96,7 @@ Status Reconciler::blob_from(const drive::Id128& id, const std::vector<size_t>& 
   if (sources.empty()) return {};
   if (std::ranges::find(sources, target_) != sources.end()) return {};
   auto truth = drive(sources.front()).records().blob_record(id);
-  // It goes only if none of them has it.
+  // The blob is removed only if no source has it.
   for (size_t i = 1; i < sources.size() && !(truth.ok() && *truth); ++i) {
     auto found = drive(sources[i]).records().blob_record(id);
     if (found.ok() || !truth.ok()) truth = std::move(found);

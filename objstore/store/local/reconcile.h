@@ -53,8 +53,8 @@ class Reconciler {
   // The target's log gets the entry, or loses it.
   void put_log(const drive::LogRecord& entry);
   void remove_log(uint64_t sequence);
-  // After a comparison its log has gaps, and nobody may rely on it: all that it keeps is the marker
-  // of an epoch that no drive had reached.
+  // Discards the target's log, which has gaps after a full comparison. It keeps only the marker of
+  // an epoch that no drive had reached.
   void reset_log();
   [[nodiscard]] drive::Batch& batch() noexcept { return batch_; }
 

@@ -23,7 +23,7 @@ bool is_damaged_record(const Error& error) {
   return error.code == Code::kCorrupt && error.reason != drive::kReasonIndexDamaged;
 }
 
-// Nothing says that it failed, or is gone.
+// Whether the drive is only temporarily unusable, with no sign that it has failed or is gone.
 bool only_waits(const Member& member) {
   return member.drive ? member.drive->health().waits() : member.away == Away::kWaiting;
 }
@@ -77,7 +77,7 @@ class Recovery {
   std::vector<std::string> damage_;  // by member: why it cannot say where it stands; else empty
 };
 
-// A drive whose log cannot be read: by a single record, the others may know what it should hold.
+// If only a log record is damaged, the drive can be refilled from the other replicas.
 void Recovery::handle_unreadable_log(size_t number, const Error& error) {
   Member& member = members_.all[number];
   if (placement_.replicas() > 1 && is_damaged_record(error)) {
@@ -114,16 +114,16 @@ void Recovery::survey() {
     filled_before_[i] = *filling && position->sequence > 0 && !was_needed(i);
     furthest = std::max(furthest, position->sequence);
   }
-  // A drive without a marker took part in no start that came to its end. If the others have nothing
-  // but the very first marker, none did, and there is nothing that it could lack.
+  // A drive without an epoch marker took part in no completed start. If the others have only the
+  // very first marker, no start has completed, so the drive lacks nothing.
   for (LogState& log_state : log_state_) {
     const bool others = placement_.replicas() > 1 && furthest > epoch_start(1);
     if (others && log_state.position == 0) log_state.filling = true;
   }
 }
 
-// Whether it is marked because a start was cut short that compared it, and that needed it. Then it
-// may have what no other drive has, unless each holds everything and one of them stood further.
+// Whether the filling mark is from an interrupted recovery that needed this drive. It may then hold
+// the only copy of some data, unless every drive holds everything and one was further ahead.
 bool Recovery::was_needed(size_t member) const {
   if (placement_.replicas() >= members_.all.size()) return false;
   const auto by_start = members_.all[member].drive->records().is_filled_at_start();
@@ -157,16 +157,16 @@ bool Recovery::only_a_union_knows() const {
     const LogState& log_state = log_state_[i];
     if (!usable(i) || !damage_[i].empty() || log_state.position == 0) return false;
     if (!log_state.filling) complete = std::min(complete, log_state.position);
-    // A salvage that is in doubt lets nobody rely on any of the log.
+    // A salvage with an uncertain result marks the whole log as unreliable.
     if (log_state.filling && log_state.log_start >= log_state.position) {
       salvaged = std::max(salvaged, log_state.position);
     }
   }
-  // The complete ones may have been away while those served that were salvaged later.
+  // The complete drives may have been absent while the salvaged ones were still serving.
   return (!enough && !one_authority_for_all()) || salvaged > complete;
 }
 
-// What the drives hold is then all that there is.
+// Without enough authoritative drives, the union of the drives' contents is all that remains.
 Status Recovery::unite_if_needed() {
   if (!no_authority_left() && (placement_.replicas() == 1 || !only_a_union_knows())) return {};
   if (placement_.replicas() == 1 || std::ranges::count_if(members_.all, &Member::in_service) < 2) {
@@ -179,9 +179,9 @@ Status Recovery::unite_if_needed() {
   return {};
 }
 
-// All missing drives may belong to one placement, and of the drives that have a change any one may
-// be the last: a change that succeeded is on a quorum. With one copy of everything a drive knows
-// all of what is its own; the rest is refused until its drive is back.
+// A successful change is on a quorum, and in the worst case all missing drives belong to that
+// quorum. With one replica each drive is authoritative for its own data, and other data is
+// unavailable until its drive returns.
 bool Recovery::has_enough_authorities() const {
   size_t authoritative = 0;
   size_t away = 0;
@@ -193,9 +193,9 @@ bool Recovery::has_enough_authorities() const {
   return authoritative > 0 && (away < placement_.quorum() || placement_.replicas() == 1);
 }
 
-// A drive is filled only from drives that know everything, and until that has ended no change
-// counts on it. So when all drives are there, those that are not being filled know everything, few
-// as they may be. A drive without a marker took no part in an earlier start: it proves nothing.
+// A drive is filled only from drives that cover all data, and no commit relies on it until then. So
+// if all drives are present, those not being filled cover all data, however few they are. A drive
+// without an epoch marker took no part in an earlier start, and proves nothing.
 bool Recovery::one_authority_for_all() const {
   size_t authoritative = 0;
   for (size_t i = 0; i < members_.all.size(); ++i) {
@@ -265,7 +265,7 @@ bool Recovery::logs_reach(size_t target) const {
   return true;
 }
 
-// False when too much has changed for this way, or a log is damaged.
+// Catches the target up from the logs. False if too much has changed, or a log is damaged.
 Result<bool> Recovery::by_log(size_t target, OnNoSpace on_no_space) {
   const uint64_t after = log_state_[target].agreed;
   Reconciler reconciler(members_, placement_, log_state_, target, on_no_space);
@@ -300,7 +300,7 @@ Result<bool> Recovery::by_log(size_t target, OnNoSpace on_no_space) {
     TRY(read);
   }
   const Status own = drive(target).records().read_log(after, [&](const LogRecord& entry) -> Status {
-    // What it holds beyond its own placements is the business of the move that put it there.
+    // Data outside the target's placements is left to the move that put it there.
     if (too_many || entry.marker || !reconciler.belongs(entry.placement)) return {};
     const std::vector<size_t> authorities = reconciler.authorities(entry.placement);
     const bool is_authoritative = std::ranges::find(authorities, target) != authorities.end();
@@ -363,7 +363,7 @@ Status Recovery::by_comparison(size_t target) {
   return {};
 }
 
-// Logs first: a comparison ends the log of the drive that was compared.
+// Catch up from logs first, because a full comparison resets the compared drive's log.
 void Recovery::bring_up_all(uint64_t furthest) {
   if (placement_.replicas() == 1) return;  // each drive is authoritative
   std::vector<size_t> to_compare;

@@ -19,12 +19,12 @@ namespace {
 static_assert(drive::kSmallBlobBytesMax <= drive::kRunBytesMax);
 // Runs in flight at once while memory is tight.
 constexpr size_t kTightRunsMax = 2;
-// A client that sent nothing between two looks has paused.
+// A client that sent nothing between two polls has paused.
 constexpr Duration kPausePollInterval = std::chrono::milliseconds(250);
 // How often an upload that lacks space checks whether a refused upload has freed some.
 constexpr Duration kSpacePollInterval = std::chrono::milliseconds(2);
 
-// Says that something is in progress while it lives.
+// Sets a flag for the duration of a scope.
 class During {
  public:
   explicit During(bool& flag) noexcept : flag_(flag) { flag_ = true; }
@@ -98,7 +98,7 @@ Task<Status> ReplicaBlobWriter::append(Bytes bytes) {
   }
   size_bytes_ += bytes.size();
   if (stays_short()) {
-    // If a run is needed after all, nobody waits for more while holding some.
+    // Reserve enough for a run, so that the upload never waits for memory while holding some.
     if (size_bytes_ >= MemoryAccount::kCountedBytesMin && run_.memory.bytes() == 0) {
       CO_TRY(co_await take_run_memory(RunBuffers::kFewBytes));
     }
@@ -122,7 +122,7 @@ Task<Status> ReplicaBlobWriter::append(Bytes bytes) {
   co_return co_await gather(bytes);
 }
 
-// One that is known to fill a part of a run is received there from its first byte on.
+// A blob announced as a small blob of several blocks goes into a run buffer from its first byte.
 bool ReplicaBlobWriter::stays_short() const noexcept {
   const uint64_t expected = expected_bytes_.value_or(0);
   return size_bytes_ <= drive::kWholeBlobBytesMax &&
@@ -161,7 +161,7 @@ void ReplicaBlobWriter::sum_blocks(Bytes run) {
   checksums_.insert(checksums_.end(), sums.begin(), sums.end());
 }
 
-// No more than is still to come.
+// Reserves memory for a run, at most the expected rest of the blob.
 Task<Status> ReplicaBlobWriter::take_run_memory(uint64_t wanted) {
   const uint64_t begun = blocks_started_ * drive::kBlockBytes;
   if (expected_bytes_ && *expected_bytes_ > begun) {
@@ -194,14 +194,14 @@ void ReplicaBlobWriter::arm_pause_timer() {
 
 void ReplicaBlobWriter::expired() noexcept {
   looks_on_ = nullptr;
-  if (!run_.buffer || finished_) return;  // the next run looks again
+  if (!run_.buffer || finished_) return;  // the next run rearms the timer
   if (gathering_ || size_bytes_ != looked_at_ || steps_.size() >= kRunsInFlightMax) {
     return arm_pause_timer();
   }
   const uint64_t whole = round_down(run_bytes_, drive::kBlockBytes);
   if (whole > 0 && !files_) start_opening();
   if (opening_ && !steps_.front()->done.await_ready()) return arm_pause_timer();
-  // On a full disk the run stays in memory: the client is told when it goes on.
+  // On a full disk the run stays in memory, and the client gets the error when it resumes.
   if (whole > 0 && !claim_space(whole).ok()) return arm_pause_timer();
   const Bytes rest = Bytes(run_.buffer.bytes()).subspan(whole, run_bytes_ - whole);
   rest_.assign(rest.begin(), rest.end());
@@ -235,7 +235,7 @@ Status ReplicaBlobWriter::claim_space(uint64_t bytes) {
   const uint64_t there = blocks_started_ * drive::kBlockBytes + bytes;
   const uint64_t expected = expected_bytes_.value_or(0);
   const uint64_t end = drive::BlobLayout::block_offset(blocks_started_) + bytes;
-  // What is allocated ahead of the run is needed now, and not again later.
+  // Preallocated space is claimed now, and not again when it is written.
   const uint64_t until =
       std::max(end, expected_bytes_ ? allocated_after(end, expected, held_until_) : end);
   const uint64_t wanted = end + std::min(there, expected - std::min(expected, there));
@@ -257,7 +257,7 @@ Status ReplicaBlobWriter::claim_space(uint64_t bytes) {
       claims_[stream].release();
       continue;
     }
-    // At once, so that others who ask in the same moment are let through.
+    // Release the space now, so that concurrent uploads can use it.
     for (io::SpaceClaim& claim : claims_) claim.release();
     return fits.error();
   }
@@ -266,8 +266,8 @@ Status ReplicaBlobWriter::claim_space(uint64_t bytes) {
   return {};
 }
 
-// Uploads that run side by side find the disk full in the same moment. They give way one at a time,
-// or all would fail where some fit.
+// Concurrent uploads find the disk full at the same time. They fail one at a time, so that those
+// that fit can finish.
 Task<Status> ReplicaBlobWriter::claim_space_or_yield(uint64_t bytes) {
   const Deadline end = Deadline::after(io::kClaimAge);
   while (core_.upload_yields.exchange(true)) {
@@ -311,7 +311,7 @@ Task<Status> ReplicaBlobWriter::finish_in_memory() {
   const std::vector<size_t> members = core_.in_service(placement_);
   // The commit reserves the space. A blob of known length was checked when it was created.
   if (size_bytes_ > expected_bytes_.value_or(0)) CO_TRY(core_.check_fits(members, size_bytes_));
-  // Longer ones would push out of the page cache what is read often.
+  // Prefetching longer blobs would evict hot data from the page cache.
   if (!members.empty() && size_bytes_ <= drive::kWholeBlobBytesMax) read_from_ = members.front();
   if (observer_) {
     async::Completion<bool> seen;
@@ -445,7 +445,7 @@ Status ReplicaBlobWriter::check_files() {
   const std::vector<size_t> serving = core_.in_service(placement_);
   for (const File& file : files_->all) {
     if (std::ranges::find(serving, file.member) == serving.end()) continue;
-    // A drive that failed is out, and the others go on; one that is full or busy is not.
+    // A failed drive has left service and was skipped above. A full or busy one fails the upload.
     if (!file.status.ok()) return file.status.error();
     ++good;
   }

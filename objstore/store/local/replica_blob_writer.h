@@ -6,9 +6,8 @@
 // next one gathers. A drive that does not respond in time goes out of service, and the others go
 // on.
 //
-// Memory for a run is taken when there is something to put into it. When the client then pauses,
-// the blocks that are whole are written to files, and what is left of the last one is all that is
-// held.
+// A run's memory is allocated when its first bytes arrive. If the client then pauses, the complete
+// blocks are written out, and only the last partial block stays in memory.
 #pragma once
 
 #include <deque>
@@ -39,10 +38,10 @@ class ReplicaBlobWriter final : public BlobWriter, private async::Timer {
   // Ensures that each of these instances that is in service has the blob's file, by copying it to
   // drives that joined after the upload began. A joining drive that cannot take it leaves service.
   [[nodiscard]] async::Task<Status> ensure_copies(std::vector<size_t> instances);
-  // For the commit that owns it: the blob, with its bytes if they live in the index. From then on
-  // nothing is removed.
+  // Hands the blob to a commit, with its bytes if it is stored in the index. The writer then no
+  // longer removes it.
   [[nodiscard]] drive::Change::Adopt adopt();
-  // The commit was refused before anything happened: removed with the writer after all.
+  // Undoes adopt() after a commit was refused without any effect.
   void disown() noexcept;
   [[nodiscard]] bool finished() const noexcept { return finished_; }
   [[nodiscard]] uint64_t placement() const noexcept { return placement_; }
@@ -64,13 +63,13 @@ class ReplicaBlobWriter final : public BlobWriter, private async::Timer {
   // Whether the blob is short enough to be kept in small_.
   [[nodiscard]] bool stays_short() const noexcept;
   [[nodiscard]] async::Task<Status> finish_in_memory();
-  // Appends to the run that gathers; a full one is on its way when this returns.
+  // Appends to the current run, and starts writing the run when it is full.
   [[nodiscard]] async::Task<Status> gather(Bytes bytes);
   // Computes the checksums of those blocks of the run that have none yet. As soon as they are
   // whole, because they are in the processor's cache then.
   void sum_blocks(Bytes run);
-  // Before each start_run: kNoSpace when this many more bytes, or as much again as there is by
-  // then, do not fit.
+  // Call before each start_run. kNoSpace unless `bytes` more fit, and so does the expected rest,
+  // counted up to the size that the blob has by then.
   [[nodiscard]] Status claim_space(uint64_t bytes);
   // After a refusal: tries again with the space of an upload that was refused before.
   [[nodiscard]] async::Task<Status> claim_space_or_yield(uint64_t bytes);
@@ -80,7 +79,7 @@ class ReplicaBlobWriter final : public BlobWriter, private async::Timer {
   [[nodiscard]] async::Task<Status> write_run();
   // The same for the first `bytes` of the run: whole blocks, or the end of the blob.
   void start_run(Run run, uint64_t bytes);
-  // Looks whether the client has paused.
+  // Checks whether the client has paused.
   void expired() noexcept override;
   void arm_pause_timer();
   // Starts the step on every drive.
@@ -107,7 +106,7 @@ class ReplicaBlobWriter final : public BlobWriter, private async::Timer {
   MemoryLease rest_memory_;
   ByteVector rest_;                       // instead, during a pause: less than a block
   async::EventLoop* looks_on_ = nullptr;  // the loop whose timer is set
-  uint64_t looked_at_ = 0;                // size_bytes_ at the last look
+  uint64_t looked_at_ = 0;                // size_bytes_ at the last poll
   bool gathering_ = false;                // gather or finish is in progress
   std::vector<uint64_t> checksums_;       // of the blocks started, then of the run's that are whole
   std::shared_ptr<Files> files_;          // null while everything is in memory

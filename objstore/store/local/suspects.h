@@ -22,8 +22,8 @@ namespace strata::store::local {
 inline constexpr Duration kReadWaitMax = std::chrono::milliseconds(500);
 inline constexpr Duration kSuspectPeriod = std::chrono::seconds(30);
 inline constexpr uint32_t kProbesInTime = 3;
-// Reads that block one drive at once: beyond, others are asked first, so that a drive that hangs
-// does not hold all threads.
+// With more concurrent reads than this on a drive, others are tried first, so that a hung drive
+// cannot occupy all threads.
 inline constexpr uint32_t kReadsPerDriveMax = 6;
 inline constexpr size_t kSuspectInstancesMax = 1024;
 
@@ -34,7 +34,7 @@ class Suspects {
       : clock_(clock != nullptr ? *clock : own_clock_), read_wait_max_(read_wait_max) {}
 
   [[nodiscard]] Duration read_wait_max() const noexcept { return read_wait_max_; }
-  // The drive has not completed a read within read_wait_max. True if it becomes suspect by it.
+  // Records a read that exceeded read_wait_max. Returns true if the drive has just become suspect.
   bool kept_waiting(size_t instance);
   [[nodiscard]] bool is_suspect(size_t instance) const;
 
@@ -44,7 +44,7 @@ class Suspects {
   // Moves the drives that are better asked last to the end; the order is otherwise kept.
   void order(std::vector<size_t>& instances) const;
 
-  // The suspects that have no probe in flight; each must be told how its probe ended.
+  // Returns the suspects with no probe in flight. Call probe_ended() for each.
   [[nodiscard]] std::vector<size_t> begin_probes();
   // True if the drive is not suspect any more. in_time: it responded, and within read_wait_max.
   bool probe_ended(size_t instance, bool in_time);

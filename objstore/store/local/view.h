@@ -13,7 +13,7 @@ namespace strata::store::local {
 // What a drive may be used for.
 enum class Role : uint8_t {
   kJoining,  // is given changes; nobody waits for it or reads from it
-  kCounted,  // a success waits for it too; nobody reads from it yet
+  kCounted,  // commits wait for it too; nobody reads from it yet
   kServing,
 };
 
@@ -43,10 +43,10 @@ struct Plan {
 struct View {
   uint64_t layout = 1;  // the number in the identities
   Plan current;
-  // The members after the move in progress. Its drives are given every change from its begin on.
+  // The members after the current move. Their drives receive every change from the move's start.
   std::optional<Plan> next;
-  bool next_counted = false;  // a success waits for the drives of `next` too
-  // Some drive may hold rows that are not its own: a scan looks at whose each row is.
+  bool next_counted = false;  // commits wait for the drives of `next` too
+  // Some drive may hold misplaced rows, so scans must check each row's placement.
   bool strays = false;
 };
 

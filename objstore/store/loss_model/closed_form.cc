@@ -8,7 +8,7 @@
 namespace strata::loss_model {
 namespace {
 
-// n over k; 0 where k is more than n. Exact enough: n is at most 64, and only ratios are used.
+// The binomial coefficient; 0 if k > n. Exact enough: n is at most 64, and only ratios are used.
 double choose(uint32_t n, uint32_t k) {
   if (k > n) return 0;
   double out = 1;

@@ -10,7 +10,7 @@
 namespace strata::loss_model {
 namespace {
 
-// The last row of a square matrix product is not special: all of it is non-negative.
+// The product of two non-negative n-by-n matrices, in row-major order.
 std::vector<double> multiply(const std::vector<double>& a, const std::vector<double>& b, size_t n) {
   std::vector<double> out(n * n, 0.0);
   for (size_t i = 0; i < n; ++i) {

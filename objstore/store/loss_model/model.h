@@ -12,9 +12,9 @@ namespace strata::loss_model {
 
 inline constexpr uint32_t kModelDrivesMax = 64;
 inline constexpr uint32_t kModelReplicasMax = 8;
-inline constexpr double kRateMin = 1e-6;        // a year, for a drive or a machine
-inline constexpr double kRateMax = 10.0;        // a year
-inline constexpr double kLatentRateMax = 1e-6;  // a bit and year
+inline constexpr double kRateMin = 1e-6;        // per year, for a drive or a machine
+inline constexpr double kRateMax = 10.0;        // per year
+inline constexpr double kLatentRateMax = 1e-6;  // per bit-year
 inline constexpr double kCapacityBytesMax = 1e18;
 inline constexpr double kCapacityBytesMin = 1e6;
 inline constexpr double kObjectsMax = 1e15;
@@ -29,17 +29,17 @@ enum class Repair {
 struct Model {
   uint32_t drives = 3;
   uint32_t replicas = 3;
-  double afr = 0.015;                // failures a drive and year of service
+  double afr = 0.015;                // failures per drive-year
   double capacity_bytes = 4e12;      // of a drive; the drives are taken to be full
   double rebuild_bytes_per_s = 1e8;  // of one drive
   double detection_s = 3600;         // from the failure to the begin of the repair
   double scrub_s = 7 * 86'400.0;     // every block is read once in this time
-  double latent_per_bit = 1e-15;     // bits that become unreadable, a bit stored and year; may be 0
+  double latent_per_bit = 1e-15;     // latent errors per stored bit and year; may be 0
   double objects = 1e7;              // of equal size, together as large as the drives allow
   Repair repair = Repair::kReplace;
   double machine_afr = 0;  // events a year that take all drives at once; 0: not modelled
 
-  // kInvalidArgument says which number is out of which bounds. The rest needs a model that passed.
+  // kInvalidArgument names the parameter and its bounds. The other methods require a valid model.
   [[nodiscard]] Status check() const;
 
   [[nodiscard]] double object_bytes() const noexcept;

@@ -7,7 +7,7 @@
 
 namespace strata::loss_model {
 namespace {
-// What is still intact below this adds nothing that a double could hold.
+// A survival probability below this no longer affects the result.
 constexpr double kNothingLeft = 1e-12;
 }  // namespace
 
@@ -73,7 +73,7 @@ bool SystemTrial::step() {
     log_weight_ += (bias - 1) * lifetime_.hazard(now_ - drive.born, until - drive.born);
   }
   if (failure) log_weight_ -= std::log(bias);
-  // With the weight at the end of the time without an event: its mean is that of any moment within.
+  // Uses the weight at the end of the event-free interval; its mean is the same throughout it.
   lose(-std::expm1(-loss_rate_[down_] * (until - now_)));
   now_ = until;
   if (which == drives_.size()) return false;

@@ -33,7 +33,7 @@ class BlobFileCheck {
  private:
   BlobFileCheck(RecordSeed seed, const Id128& id, uint64_t size_bytes,
                 std::unique_ptr<io::File> file);
-  // A whole number of kBlobAlignment, at a multiple of it.
+  // `offset` and `bytes` must be multiples of kBlobAlignment.
   [[nodiscard]] Result<MutableBytes> read(uint64_t offset, uint64_t bytes);
 
   RecordSeed seed_;

@@ -35,7 +35,7 @@ BlobCopy::BlobCopy(BlobCopy&& other) noexcept
       checksums_(std::move(other.checksums_)) {}
 
 BlobCopy::~BlobCopy() {
-  // One that cannot be removed is swept when the drive is next opened.
+  // If the removal fails, the file is swept when the drive is next opened.
   if (health_ != nullptr && health_->in_service()) (void)files_.remove_file(fresh_);
 }
 

@@ -22,7 +22,7 @@ Status BlobDirectory::make_blob_folder(const Id128& id) {
   const std::string folder = io::parent_path(blob_path(id));
   const MutexLock lock(mutex_);
   if (folders_.contains(folder)) return {};
-  // This one only: where those above it are gone, the drive is gone.
+  // Do not create parent folders: if they are missing, the drive is gone.
   Status made = folder_.files().create_directory(folder);
   if (!made.ok() && made.error().code != Code::kAlreadyExists) return made;
   TRY(folder_.files().sync_directory(io::parent_path(folder)));

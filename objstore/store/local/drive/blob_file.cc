@@ -25,7 +25,7 @@ std::vector<uint64_t> checksums_of(RecordSeed seed, const Id128& id, uint64_t fi
 
 namespace {
 
-// A copy that may be written directly.
+// A copy of some bytes, aligned for direct I/O.
 class AlignedCopy {
  public:
   explicit AlignedCopy(Bytes from)

@@ -1,9 +1,8 @@
 // The writer and reader of a blob file. It is written once, sequentially, and read in ranges with
 // every block verified.
 //
-// It is written directly, bypassing the page cache: what was just stored is rarely what is read
-// next, and a flush then has nothing left to write. It is read through the page cache, where what
-// is asked for often stays.
+// Writes use direct I/O: new data is rarely read next, and a flush then has no dirty pages to
+// write. Reads go through the page cache, which keeps hot data.
 //
 // Thread rule: one thread at a time. Every call may block: call from a pool. Tasks that would
 // rather not block use file() and the layout.
@@ -26,8 +25,8 @@ namespace strata::drive {
 [[nodiscard]] std::vector<uint64_t> checksums_of(RecordSeed seed, const Id128& id,
                                                  uint64_t first_block, Bytes padded);
 
-// Opens a blob file. kBusy when the files of requests have had their share of the descriptors
-// (base/descriptors.h): the rest is for the indexes, which a refusal would cost more.
+// Opens a blob file. kBusy when requests have used up their share of file descriptors
+// (common/base/descriptors.h). The rest is reserved for the indexes, where running out costs more.
 [[nodiscard]] Result<std::unique_ptr<io::File>> open_blob_file(io::FileSystem& files,
                                                                const std::string& path,
                                                                io::OpenOptions how);
@@ -43,7 +42,7 @@ class BlobFileWriter {
   [[nodiscard]] Status write_blocks(uint64_t first_block, Bytes padded);
   // For writing blocks without blocking, at BlobLayout::block_offset.
   [[nodiscard]] io::File& file() const noexcept { return *file_; }
-  // Allocates space for bytes that are known to come. Beside writes to other ranges.
+  // Preallocates [from, to). May run concurrently with writes to other ranges.
   [[nodiscard]] Status allocate(uint64_t from, uint64_t to) {
     return file_->allocate(from, to - from);
   }
@@ -70,8 +69,8 @@ class BlobFileReader {
   // The data of the blocks [first_block, first_block + count), checked, in one piece. At most
   // kRunBlocksMax at a time.
   [[nodiscard]] Result<ByteVector> read_blocks(uint64_t first_block, uint64_t count);
-  // The same for blocks that a task has read itself from file(): data as it is in the file, padded,
-  // and their entries of the table.
+  // Verifies blocks that the caller has read from file(). `padded`: the data as stored; `table`:
+  // the blocks' entries of the checksum table.
   [[nodiscard]] Status check_blocks(uint64_t first_block, uint64_t count, Bytes padded, Bytes table,
                                     decltype(&block_checksum) checksum = block_checksum) const;
   [[nodiscard]] io::File& file() const noexcept { return *file_; }
@@ -91,7 +90,7 @@ class BlobFileReader {
   std::unique_ptr<io::File> file_;
 };
 
-// Blocks moved in one piece: what a reader or writer holds in memory is a small multiple of it.
+// The most blocks in one transfer (a run). A reader or writer buffers a small multiple of this.
 inline constexpr uint64_t kRunBlocksMax = 16;
 inline constexpr uint64_t kRunBytesMax = kRunBlocksMax * kBlockBytes;
 

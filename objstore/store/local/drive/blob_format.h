@@ -54,15 +54,15 @@ struct BlobLayout {
 // `padded`: the block's data with its padding.
 [[nodiscard]] uint64_t block_checksum(RecordSeed seed, const Id128& id, uint64_t block,
                                       Bytes padded);
-// The same value, sooner if the block is not in the processor's cache.
+// Same result as block_checksum, but faster for a block that is not in the CPU cache.
 [[nodiscard]] uint64_t uncached_block_checksum(RecordSeed seed, const Id128& id, uint64_t block,
                                                Bytes padded);
 
 [[nodiscard]] ByteVector encode_blob_header(RecordSeed seed, const Id128& id);
 [[nodiscard]] Status check_blob_header(RecordSeed seed, const Id128& id, Bytes header);
 
-// What a header or footer says of itself, unchecked: for people who look at a damaged file.
-// nullopt: it does not begin like one, or is too short.
+// The unverified fields of a header or footer, for inspecting a damaged file. The parsers return
+// nullopt if the input is too short or has the wrong magic.
 struct BlobClaim {
   Id128 id;
   uint64_t size_bytes = 0;  // of a footer

@@ -42,14 +42,14 @@ struct Change {
     // in_index only: its record (small_blob.h).
     std::string header{};
     Bytes bytes{};
-    std::shared_ptr<const void> keeper{};  // of the bytes
-    bool counted = false;                  // the memory account knows of them
+    std::shared_ptr<const void> keeper{};  // keeps `bytes` alive
+    bool counted = false;                  // already charged to the MemoryAccount
     size_t read_from = SIZE_MAX;           // the drive whose page cache is to have it
   };
   std::vector<Adopt> adopts;
   std::vector<BlobName> drops;
 
-  // What it takes in memory and, roughly, in a segment.
+  // The change's size in memory and, roughly, in a segment.
   [[nodiscard]] size_t weight() const noexcept {
     size_t bytes = 256;
     for (const Put& put : puts) bytes += 64 + put.key.size() + put.value.size();
@@ -57,7 +57,7 @@ struct Change {
     for (const Adopt& adopt : adopts) bytes += 128 + adopt.bytes.size();
     return bytes + drops.size() * 128;
   }
-  // The part of that which only the committers' queues bound.
+  // The weight not charged to the MemoryAccount, which only the committers' queue limit bounds.
   [[nodiscard]] size_t uncounted_weight() const noexcept {
     size_t bytes = weight();
     for (const Adopt& adopt : adopts) bytes -= adopt.counted ? adopt.bytes.size() : 0;
@@ -73,8 +73,8 @@ class PendingChange {
   // Called once by each committer it was given to, on its thread or loop: the change is flushed
   // on that drive (Durability::kRelaxed: written), or the drive has just gone out of service.
   virtual void ended(size_t drive_tag, const Status& status) noexcept = 0;
-  // Durability::kRelaxed only: once behind each ended(), when the change has been flushed on that
-  // drive too, or the drive has gone out of service.
+  // Durability::kRelaxed only: called once after each ended(), when that drive has flushed the
+  // change or has gone out of service.
   virtual void flushed(size_t /*drive_tag*/) noexcept {}
   // Called when the write has waited too long for disk space, so that the client can be told. The
   // change is still applied, and ended() follows.

@@ -11,7 +11,7 @@ namespace strata::drive {
 
 namespace {
 constexpr std::string_view kGoneEnd = "c";  // behind every key of kGone
-// How long blobs that are to be freed wait for a commit to go with.
+// How long blobs to be freed wait to be batched with a commit.
 constexpr Duration kFreeWait = std::chrono::milliseconds(100);
 }  // namespace
 
@@ -75,7 +75,7 @@ Status Committer::set_log_start(uint64_t sequence) {
 
 Status Committer::flush_ended(Deadline deadline) {
   if (deps_.durability == Durability::kStrict) return {};
-  // Shared: after a wait that was given up the task may still run.
+  // Shared, because the task may still run after the wait times out.
   const auto outcome = std::make_shared<std::promise<Status>>();
   std::future<Status> done = outcome->get_future();
   const bool queued = run([this, outcome](Index&) {
@@ -136,7 +136,7 @@ bool Committer::run(std::function<void(Index&)> task) {
   return true;
 }
 
-// Whoever takes the group out of in_write_ tells its changes that they have ended.
+// The caller that takes the group out of in_write_ is the one that completes its changes.
 void Committer::end_group(const Status& status, bool synced) {
   Group group;
   {

@@ -1,15 +1,15 @@
 // Committer: the single writer of a drive's index, which applies changes by group commit.
 //
-// It gathers what waits in its queue into one batch, writes it with one flush, and tells every
-// change of the batch that it has ended. Changes are applied in the order of submit. After a write
-// that failed every further change ends with that failure; nothing is tried again.
+// It collects the queued changes into one batch, writes it with one flush, and calls ended() on
+// each. Changes are applied in submission order. After a failed write, every later change fails
+// with the same error; nothing is retried.
 //
-// It has a thread for that. But to wake it and the thread of every other drive costs more than a
-// small commit does, so a group that needs nothing but one write is written from an event loop.
+// It has its own thread. But waking one thread per drive costs more than a small commit, so a group
+// that needs only one write is written from an event loop.
 //
-// With Durability::kRelaxed a batch is written without a flush, and its changes have ended; one of
-// the next writes, or an empty one when nothing comes, flushes them within kRelaxedFlushEvery, and
-// they are told that too. A marker (Change::marker) is flushed at once, with all before it.
+// With Durability::kRelaxed, changes complete once their batch is written. A later write, empty if
+// necessary, flushes them within kRelaxedFlushEvery and calls flushed(). A marker (Change::marker)
+// is flushed at once, along with everything before it.
 //
 // Thread rule: submit and run from any thread. Callers that need an order among changes submit
 // under a lock of their own. The destructor stops it.
@@ -38,8 +38,8 @@ inline constexpr size_t kQueuedBytesMax = 64 * kMiB;
 inline constexpr size_t kQueuedTasksMax = 1024;
 inline constexpr size_t kChangeBytesMax = kGiB;
 inline constexpr size_t kGroupChangesMax = 1024;
-// A group is one record, by which a segment outgrows its size. So it is less on a small disk, where
-// the cleaner must find space for a segment too.
+// A group is one record, so a segment can exceed its size by this much. The limit is lower on a
+// small disk, where the cleaner must also find space for a segment.
 inline constexpr size_t kGroupBytesMax = 8 * kMiB;
 // With this many blobs to free, the committer does not wait for a commit to batch them with.
 inline constexpr size_t kFreedPromptly = 1024;
@@ -62,13 +62,13 @@ class Committer {
     std::function<Status()> health;
     // A write failed: the drive goes out of service.
     std::function<void(const Error&)> failed;
-    // Small blobs of so many bytes have been removed.
+    // Called with the total size of the small blobs just removed.
     std::function<void(uint64_t)> freed;
     size_t group_bytes_max = kGroupBytesMax;
   };
   explicit Committer(Deps deps);
-  // Starts its thread, and takes the role of the index's writer from the calling one: before
-  // anything else is asked of it. kBusy when the system has no thread.
+  // Starts the thread, which takes over from the caller as the index's writer. Call it before any
+  // other method. kBusy if no thread can be created.
   [[nodiscard]] Status start();
   // The loop runs until the committer has stopped. The pool is for files that have no descriptor.
   void use_loop(async::EventLoop& loop, async::BlockingPool& pool);
@@ -88,16 +88,16 @@ class Committer {
 
   [[nodiscard]] bool is_own_thread() const noexcept;
 
-  // Only from a task on its thread. While it is on, every row deleted and every blob dropped leaves
-  // an entry in kGone, so that a copy which is made at the same time does not bring it back. Both
-  // ways the table is empty afterwards, with the next synced write.
+  // Call only from a run() task. While on, each deleted row and dropped blob leaves a tombstone in
+  // kGone, so that a concurrent backfill cannot resurrect it. Turning it on or off clears the table
+  // with the next synced write.
   [[nodiscard]] Status remember_gone(bool on);
-  // Only from a task on its thread: log entries up to this one may be missing. Flushed.
+  // Call only from a run() task. Durably records that log entries up to `sequence` may be missing.
   [[nodiscard]] Status set_log_start(uint64_t sequence);
-  // Returns when every change that has ended here is flushed. For threads that may block, not its
-  // own. kBusy or kTimeout: it may not be.
+  // Blocks until all completed changes are flushed; after kBusy or kTimeout they may not be. Do not
+  // call it on the committer's thread.
   [[nodiscard]] Status flush_ended(Deadline deadline);
-  // Whether so much is queued that whoever adds to it should wait for it.
+  // Whether the queue is so long that submitters should wait for this drive (backpressure).
   [[nodiscard]] bool lags() const;
 
   // Applies and runs what is queued, then ends the thread. No submit after it.
@@ -107,18 +107,17 @@ class Committer {
 
   // Whether one write or flush has been in progress for longer than this.
   [[nodiscard]] bool stuck(Duration timeout) const;
-  // Ends every change that waits for a write that does not come back, the ones in it too: with this
-  // error, on the calling thread. The drive is out of service by then. While it stays stuck, call
-  // it again for what has come since.
+  // Fails, on the calling thread, the changes in a hung write and those queued after it. The drive
+  // must be out of service. While it stays stuck, call this again to fail newer changes.
   void abandon(const Error& error);
-  // Tells every change that waits here that it is overdue.
+  // Calls overdue() on every waiting change.
   void notify_overdue();
-  // How much the changes weigh that wait here.
+  // The total Change::weight of the waiting changes.
   [[nodiscard]] size_t waiting_weight() const;
 
   [[nodiscard]] uint64_t groups() const noexcept { return groups_; }
-  // Of the last change that it has written; 0 before the first. Markers count: what a move copies
-  // here has no sequence of its own, but a marker follows it.
+  // The sequence of the last change written; 0 before the first. Markers count: data that a move
+  // copies here has no sequence of its own, but a marker follows it.
   [[nodiscard]] uint64_t last_sequence() const noexcept { return last_sequence_; }
   [[nodiscard]] uint64_t log_start() const noexcept { return log_start_; }
 
@@ -134,20 +133,20 @@ class Committer {
   // The thread writes a group and runs a task. False: it has stopped, and nothing is left.
   [[nodiscard]] bool take_turn() REQUIRES(mutex_);
   void finish_handed_group();
-  // Has the index note how far it is flushed, if that is due. False: it was not.
+  // Saves the flushed position in the file `head`, if that is due. Returns whether it was.
   [[nodiscard]] bool note_flushed() REQUIRES(mutex_);
   void wait_for_work(UniqueLock& lock) REQUIRES(mutex_);
-  // After a write.
+  // Schedules that update after a write.
   void note_flushed_soon() REQUIRES(mutex_);
-  // Makes batch_ of group_ and freeing_.
+  // Builds batch_ from group_ and freeing_.
   void fill_batch();
   [[nodiscard]] Status note_outcome(Status written, bool synced);
   void end_group(const Status& status, bool synced);
   // Relaxed: flushes what was written without a flush.
   void flush_unflushed();
-  // Relaxed: tells what waits for a flush that it waits no more.
+  // Relaxed: calls flushed() on the changes in unflushed_.
   void end_unflushed();
-  // Whether what waits for a flush has waited enough.
+  // Whether the unflushed changes must be flushed now.
   [[nodiscard]] bool flush_is_due() const REQUIRES(mutex_);
 
   Deps deps_;
@@ -158,7 +157,7 @@ class Committer {
   std::condition_variable available_;
   std::deque<std::shared_ptr<PendingChange>> changes_ GUARDED_BY(mutex_);
   Group in_write_ GUARDED_BY(mutex_);  // the group in progress, unless it was abandoned
-  // Relaxed: what has ended and waits for a flush, since when, and how much.
+  // Relaxed: the completed changes that await a flush, their age and their size.
   Group unflushed_ GUARDED_BY(mutex_);
   SteadyTime unflushed_since_ GUARDED_BY(mutex_){};
   size_t unflushed_bytes_ GUARDED_BY(mutex_) = 0;
@@ -170,7 +169,7 @@ class Committer {
   std::condition_variable thread_ended_;
   size_t uncounted_bytes_ GUARDED_BY(mutex_) = 0;  // of queued_bytes_
   std::deque<BlobName> to_free_ GUARDED_BY(mutex_);
-  SteadyTime free_at_ GUARDED_BY(mutex_){};       // when the thread looks at those; 0: never
+  SteadyTime free_at_ GUARDED_BY(mutex_){};       // when to_free_ is due; 0: never
   SteadyTime note_at_ GUARDED_BY(mutex_){};       // when note_flushed is due; 0: never
   SteadyTime noting_since_ GUARDED_BY(mutex_){};  // 0: it is not in progress
   // kHandedToThread: the loop has begun a group, and the thread is to finish it.

@@ -10,7 +10,7 @@ namespace {
 // All drives share the loop. More than this at once is work for a thread of the drive's own.
 constexpr size_t kLoopChangesMax = 64;
 constexpr size_t kLoopBytesMax = 512 * kKiB;
-// What the batch has for a blob that is freed, at most.
+// An upper bound on the batch bytes per freed blob.
 constexpr size_t kFreeingBytes = 64;
 }  // namespace
 
@@ -29,7 +29,7 @@ bool Committer::suits_loop() const {
          deps_.index.can_stage(bytes);
 }
 
-// While writer_ is kLoop the committer does not end; after that this must not touch it.
+// The committer cannot stop while writer_ is kLoop. Once that changes, `this` may be destroyed.
 async::detail::Detached Committer::work_on_loop() {
   deps_.index.take_writer();
   for (bool wrote = false;; wrote = true) {

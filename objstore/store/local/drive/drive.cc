@@ -63,7 +63,7 @@ Status Drive::open_space(const Setup& setup) {
 Status Drive::finish_open(const Setup& setup) {
   TRY(check_index_is_there(folder_.files(), path()));
   TRY(open_space(setup));
-  // Before the first segment is written, which an older program would pass over.
+  // Upgrade before writing the first segment, which an older release would ignore.
   identity_.format = kDriveFormat;
   TRY_ASSIGN(repaired_at_open_, check_identity());
   const std::string blobs = io::join_path(path(), kBlobsFolder);
@@ -283,7 +283,7 @@ Status Drive::free_leftovers() {
     }
     batch.remove(Table::kDropped, cursor.key());
   }
-  // The rest is only space, and no reason to keep the drive closed.
+  // Records after index damage only leak space, which is no reason to keep the drive closed.
   Status walked = cursor.status();
   if (!walked.ok() && walked.error().reason != kReasonIndexDamaged) return walked;
   if (!walked.ok()) mark_index_damaged(walked.error());

@@ -112,7 +112,7 @@ Result<size_t> repair_index(io::FileSystem& files, const std::string& path) {
   return bits.size();
 }
 
-// The mark goes last: a start that is cut begins again.
+// The damage marker is removed last, so an interrupted start repeats this.
 Status discard_index(io::FileSystem& files, const std::string& path) {
   const std::string index = io::join_path(path, kIndexFolder);
   TRY(io::create_directories(files, index));
@@ -129,7 +129,7 @@ bool OpenFolder::has_moved() const {
   if (!there.ok()) {
     return there.error().code == Code::kNotFound || there.error().code == Code::kInvalidArgument;
   }
-  // Some filesystems renumber a folder, so it is asked again. A dead disk cannot answer.
+  // Stat the locked folder again, as some filesystems renumber inodes. On a dead disk that fails.
   const auto now = files().info(path());
   if (!now.ok() && now.error().code == Code::kNotFound) return true;
   const io::FileInfo& own = now.ok() ? *now : lock_.when_locked;

@@ -41,9 +41,8 @@ inline constexpr std::string_view kReasonForeignFolder = "foreign_folder";
 [[nodiscard]] Status check_index_is_there(io::FileSystem& files, const std::string& path);
 // Whether the index is missing, or was found damaged (Drive::mark_index_damaged).
 [[nodiscard]] bool is_index_damaged(io::FileSystem& files, const std::string& path);
-// For a drive whose folder is locked: corrects single flipped bits in the index's files
-// (flipped_bits.h) and returns how many. If all of them are good then, the mark of
-// Drive::mark_index_damaged goes.
+// Corrects single flipped bits in the index's files (flipped_bits.h) and returns their number. If
+// all files then verify, clears Drive::mark_index_damaged's marker. The folder must be locked.
 [[nodiscard]] Result<size_t> repair_index(io::FileSystem& files, const std::string& path);
 // Moves the index away, so that the drive opens as one that holds nothing. For a drive whose folder
 // is locked, and that others can fill.

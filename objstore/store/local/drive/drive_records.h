@@ -15,10 +15,10 @@
 
 namespace strata::drive {
 
-// Marks. filling: the drive is being filled, what it holds is no state of its own. strays: there
-// may be rows and blobs whose placement is not this drive's.
+// Names of marks. filling: the drive is being backfilled, so its content is not consistent. strays:
+// it may hold rows and blobs of placements that belong to other drives.
 inline constexpr std::string_view kFillingName = "filling";
-inline constexpr std::string_view kFillingAtStart = "2";  // its value then; else "1"
+inline constexpr std::string_view kFillingAtStart = "2";  // the value that recovery sets; else "1"
 inline constexpr std::string_view kStraysName = "strays";
 
 // A view that is cheap to copy; the drive outlives it.

@@ -8,12 +8,12 @@
 
 namespace strata::drive {
 namespace {
-// What a small change allocates beside its own bytes: the block that the log goes on in.
+// The space that a small change needs beyond its own bytes, for the log's next block.
 constexpr uint64_t kChangeSlackBytes = 16 * kKiB;
 // So many eighths of the reserve file are for changes that remove something: one for their log, two
 // for tables that must be written out first. The cleaner leaves more than that.
 constexpr uint64_t kEighthsForDeletes = 3;
-// Memory is dearer than a disk: there a drive holds this part.
+// On an in-memory filesystem, where space costs more, the reserve file is smaller by this factor.
 constexpr uint64_t kHeldInMemoryDivisor = 4;
 // With less than this many reserves free, a drive is short of space.
 constexpr uint64_t kLowSpaceReserves = 2;
@@ -87,12 +87,12 @@ Result<io::SpaceHold> DriveSpace::hold_for_change(const Change& change) {
   const auto is_small = [](const Change::Adopt& adopt) { return adopt.blob.in_index; };
   if (std::ranges::any_of(change.adopts, is_small)) return hold(weight);
   if (reserve_->is_whole()) return share_->hold_always(weight);
-  // What waits is written first: into the free space, and where that ends, into the reserve file.
+  // Pending writes come first. They use the free space, then the reserve file.
   const uint64_t available = usage().available_bytes;
   const uint64_t pending = share_->pending_bytes();
   const uint64_t covered = std::min(available, pending);
   const uint64_t uncovered = std::min<uint64_t>(pending - covered, deps_.queued_weight());
-  // Of what is free, others may take a part meanwhile.
+  // Other writers may take some of the free space meanwhile.
   const uint64_t usable = reserve_->bytes_left() + (available - covered) / 2;
   const uint64_t needed = 2 * (weight + uncovered) + kChangeSlackBytes;
   if (usable < needed) {
@@ -113,7 +113,7 @@ Result<io::SpaceHold> DriveSpace::hold_for_repair(uint64_t bytes) {
   if (share_->pending_bytes() + bytes <= usable) {
     io::SpaceHold held = share_->hold_always(bytes);
     if (share_->pending_bytes() <= usable)
-      return held;  // else another one asked in the same moment
+      return held;  // otherwise a concurrent caller took the space
   }
   return refused(Error(Code::kNoSpace, "the disk is too full for a repair"));
 }

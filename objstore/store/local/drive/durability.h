@@ -9,14 +9,13 @@
 
 namespace strata::drive {
 
-// kStrict: flushed. kRelaxed: written to the drive's log, in the kernel's hands, and flushed soon:
-// a power cut may lose the last of them, each whole, and never an earlier one without the later
-// ones. Files of large blobs are flushed before the change that owns them, either way.
+// kStrict: flushed before it is acknowledged. kRelaxed: written to the drive's log and flushed soon
+// after, so a power cut may lose a suffix of the changes, each as a whole. In both modes a large
+// blob's file is flushed before the change that adopts it.
 enum class Durability : uint8_t { kStrict, kRelaxed };
 
-// Relaxed: a change waits at most this long for the flush to begin, while at most so many bytes, or
-// changes, wait with it. What a power cut may take is what was acknowledged within a second before
-// it, with a drive that flushes in half of that.
+// Relaxed: limits on the age, bytes and number of unflushed changes before a flush begins. If the
+// drive flushes in half a second, a power cut loses at most the last second of changes.
 inline constexpr Duration kRelaxedFlushEvery = std::chrono::milliseconds(500);
 inline constexpr size_t kRelaxedBytesMax = 16 * kMiB;
 inline constexpr size_t kRelaxedChangesMax = 8192;

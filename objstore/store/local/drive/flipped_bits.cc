@@ -42,7 +42,7 @@ std::optional<Bit> bit_by_crc(uint32_t difference, uint64_t bytes) {
   return std::nullopt;
 }
 
-// The one bit of `bytes` whose change makes is_good() true. It is changed then.
+// Finds the bit of `bytes` whose flip makes is_good() true, and leaves it corrected.
 template <typename IsGood>
 std::optional<Bit> bit_by_trial(MutableBytes bytes, IsGood is_good) {
   for (uint64_t number = 0; number < bytes.size() * CHAR_BIT; ++number) {
@@ -54,7 +54,7 @@ std::optional<Bit> bit_by_trial(MutableBytes bytes, IsGood is_good) {
   return std::nullopt;
 }
 
-// Of the fragment at the front, which is bad. The bit is changed.
+// Finds and corrects the flipped bit in the bad fragment at the start of `rest`.
 std::optional<Bit> bit_of_fragment(MutableBytes rest) {
   if (rest.size() < kFragmentHeaderBytes) return std::nullopt;
   const auto is_good = [&] { return valid_fragment(rest).has_value(); };
@@ -79,7 +79,7 @@ bool are_operations_with(Bit bit, Bytes damaged) {
   return true;
 }
 
-// Each step reads through the bits that are known by then.
+// Searches file by file. Each step reads with the corrections found so far applied.
 class BitSearch {
  public:
   BitSearch(io::FileSystem& files, const std::string& folder) : files_(files), folder_(folder) {}

@@ -20,10 +20,10 @@ struct FlippedBit {
   std::byte right{};  // the whole byte, so that a read that was wrong once changes nothing
 };
 
-// Writes nothing. Other damage and errors end the search where it would have gone on from there.
+// Read-only. Other damage, or an error, ends the part of the search that depends on that data.
 [[nodiscard]] std::vector<FlippedBit> find_flipped_bits(io::FileSystem& files,
                                                         const std::string& index_path);
-// Writes the right bytes, flushed. The index is closed.
+// Writes and flushes the corrected bytes. The index must be closed.
 [[nodiscard]] Status correct_bits(io::FileSystem& files, const std::vector<FlippedBit>& bits);
 
 }  // namespace strata::drive

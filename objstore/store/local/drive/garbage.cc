@@ -11,7 +11,7 @@ namespace strata::drive {
 namespace {
 
 constexpr auto kDataTable = static_cast<size_t>(Table::kData);
-// About what is merged when a table is written out, at most.
+// A rough upper bound on the data merged as a result of one memtable flush.
 constexpr uint64_t kUpperLevelsBytes = 64 * kMiB;
 
 // The part of `bytes` that the table's deletions remove, if they hit records of the mean size.
@@ -108,8 +108,8 @@ Result<bool> GarbageCollector::merge_tables(Tolerance tolerated) {
   return merged;
 }
 
-// Overwritten rows hold garbage that no deletion counts. They are rewritten as far as what
-// was freed pays for it: writing out every table leads to merges of its upper levels.
+// Overwritten rows are garbage that the deletion counts miss. Collect it only if the space freed so
+// far justifies the cost: flushing every memtable causes merges of the upper levels.
 Result<bool> GarbageCollector::finish(Tolerance tolerated) {
   if (freed_bytes_ == 0) return false;
   TRY_ASSIGN(const auto tables, survey());

@@ -1,10 +1,10 @@
 // GarbageCollector: frees space in an index by rewriting the tables and segments that hold enough
 // garbage.
 //
-// What was deleted takes space in two places: in a table, until a merge brings the deletion and the
-// record together; and in a segment, until its other values have moved (segment_cleaner.h). Each is
-// rewritten only when a fixed share of it is garbage, so the work is in proportion to the garbage.
-// The garbage is read from the index, so what a crash or an older program left is found too.
+// Deleted data takes space in a table until a merge (a RocksDB compaction) combines the tombstone
+// with the record, and in a segment until its live values have moved (segment_cleaner.h). Each is
+// rewritten only when a fixed share of it is garbage, so the work is proportional to the garbage.
+// The amount is measured from the index, so garbage from a crash or an older release is found too.
 //
 // Thread rule: one thread at a time, except dropped(). Every other call may block.
 #pragma once
@@ -21,7 +21,7 @@ class GarbageCollector {
   using Deps = CleanerDeps;
   explicit GarbageCollector(Deps deps) : deps_(std::move(deps)) {}
 
-  // Small blobs of so many bytes were removed. Without this they count as of the mean size.
+  // Reports the total size of removed small blobs. Unreported ones are assumed to be of mean size.
   void dropped(uint64_t bytes) noexcept {
     dropped_bytes_ += bytes;
     cleaner_.dropped(bytes);
@@ -30,7 +30,7 @@ class GarbageCollector {
   [[nodiscard]] Result<bool> step(Urgency urgency);
   // Index::merge, if there is space for it; else kNoSpace.
   [[nodiscard]] Status merge_rows(std::string_view from, std::string_view to);
-  // For an index that lives on its reserve: writes out and merges every table that has space.
+  // For an index that is using up its reserve file: flushes and merges each table, space allowing.
   [[nodiscard]] Status squeeze();
 
  private:

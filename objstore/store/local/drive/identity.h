@@ -2,12 +2,11 @@
 // are.
 //
 // A member is a slot, which placements are hashed to, and the drive that fills it. A replacement
-// takes over the slot under a drive id of its own, so that the drive it replaced is known for what
-// it is when it turns up again. The list of members has a number that grows with every change; the
-// highest one among the drives of a cluster is true.
+// takes over the slot under a new drive id, so the old drive is recognised if it reappears. The
+// member list has a version number; the highest one on any of the drives is authoritative.
 //
-// The file is there twice: damage to one is repaired from the other. Of two that are whole and
-// differ the one called `identity` counts; the other was about to be written when the power went.
+// There are two copies of the file, and a damaged one is repaired from the other. If both are valid
+// but differ, `identity` wins: a power cut came before the other was written.
 //
 // It is text, so that a person with a drive in hand can tell what it is
 // (docs/internals/drive-format.md).
@@ -52,7 +51,7 @@ struct Identity {
   Id128 drive;
   uint32_t format = kDriveFormat;
   uint32_t replicas = 0;
-  uint64_t layout = 1;                // the number of the lists below
+  uint64_t layout = 1;                // the version of the lists below
   std::vector<MemberRecord> members;  // in an order that only additions and removals change
   std::vector<MemberRecord> next;     // the members when the move in progress ends; else empty
   // Whether this drive is a member now, or will be. One that is not has left the cluster.
@@ -73,8 +72,8 @@ struct Identity {
 // Both files, one after the other, flushed.
 [[nodiscard]] Status write_identity(io::FileSystem& files, const std::string& path,
                                     const Identity& identity);
-// Compares both files with what they should be and rewrites those that differ: how many of them
-// were damaged, or gone.
+// Rewrites each identity file that differs from `identity`. Returns how many were damaged or
+// missing.
 [[nodiscard]] Result<uint32_t> repair_identity(io::FileSystem& files, const std::string& path,
                                                const Identity& identity);
 

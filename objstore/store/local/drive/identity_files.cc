@@ -28,8 +28,8 @@ Result<Identity> read_identity(io::FileSystem& files, const std::string& path) {
   const auto text = read_text(files, path, kIdentityName);
   Result<Identity> first = text.ok() ? parse_identity(*text) : Result<Identity>(text.error());
   if (first.ok()) return first;
-  // Of a newer format, and as it was written: not ours to touch. Else a bit of the number may have
-  // changed.
+  // A newer format with a valid checksum must be left alone. With a bad checksum, the format number
+  // itself may be damaged.
   if (first.error().code == Code::kUnsupported && identity_checksum_holds(*text)) return first;
   const auto copy_text = read_text(files, path, kIdentityCopyName);
   if (!copy_text.ok()) {

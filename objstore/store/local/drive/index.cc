@@ -85,7 +85,7 @@ Result<Index::Found> Index::Impl::look_up(Table which, std::string_view key, Tie
 Result<Index::Found> Index::Impl::look_up_cached(Table which, std::string_view key,
                                                  Tier tier) const {
   if (!records || tier == Tier::kDisk) return look_up(which, key, tier);
-  if (!has_cached) has_cached = true;  // before RocksDB is asked: from now on writes tell the cache
+  if (!has_cached) has_cached = true;  // set before the lookup, so writes update the cache
   const RecordCache::Key name = cache_key(which, key);
   Found found{.state = Found::State::kFound, .value = {}};
   const std::optional<RecordCache::Miss> miss = records->find(name, found.value);
@@ -95,8 +95,8 @@ Result<Index::Found> Index::Impl::look_up_cached(Table which, std::string_view k
   return found;
 }
 
-// A value may be moved at any time: out of RocksDB once, and out of a segment that is then removed.
-// So what is not where it was is looked up again.
+// A value can move at any time: once out of RocksDB, and out of a segment that is then removed. So
+// if it is missing at its location, the lookup is repeated.
 Result<std::optional<Index::Value>> Index::Impl::find(std::string_view key, Tier tier,
                                                       bool& blocked) const {
   Value value;

@@ -29,8 +29,8 @@ namespace strata::drive {
 // deleted while the drive is being filled.
 enum class Table { kMeta, kRows, kData, kBlobs, kDropped, kLog, kGone, kLocations };
 inline constexpr size_t kTables = 7;
-// RocksDB's tables. kLocations, the locations of kData's values, is for usage() and merge() only.
-// To these two kData is what format 1 wrote: values that RocksDB holds.
+// The number of RocksDB column families. kLocations, which locates kData's values, is valid only
+// for usage() and merge(). For those two, kData means the values that format 1 stored in RocksDB.
 inline constexpr size_t kFamilies = 8;
 
 // The table's name in the index, and in docs/internals/drive-format.md.
@@ -42,8 +42,7 @@ enum class Tier { kMemory, kDisk };
 // Memory for records and index blocks that several drives share.
 class IndexCache {
  public:
-  // write_bytes: what the index of each drive may hold of changes that are in its segments and not
-  // yet in its tables; 0: as much as is good for speed.
+  // write_bytes: the memtable budget of each drive's index; 0: sized for speed.
   explicit IndexCache(size_t bytes, size_t write_bytes = 0);
   ~IndexCache();
   IndexCache(const IndexCache&) = delete;
@@ -63,8 +62,8 @@ class Batch {
   Batch& operator=(Batch&&) noexcept;
   // The value is first followed by second.
   void put(Table table, std::string_view key, std::string_view first, std::string_view second = {});
-  // The same for kData without a copy: both stay as they are until the batch has been written.
-  // prefetch: it will be read from this drive, so the page cache is to have it.
+  // A zero-copy put() into kData: both buffers must stay unchanged until the batch is written.
+  // prefetch: load the value into the page cache, because reads will use this drive.
   void lend_value(std::string_view key, Bytes first, Bytes second, bool prefetch);
   void remove(Table table, std::string_view key);
   // Every key in [from, to), of kLog or kGone.
@@ -80,25 +79,25 @@ class Batch {
   std::unique_ptr<Impl> impl_;
 };
 
-// A walk over a table as it was when the cursor was made.
+// An iterator over a snapshot of one table.
 class Cursor {
  public:
   ~Cursor();
   Cursor(Cursor&&) noexcept;
   void seek(std::string_view from);
-  // Not in kData.
+  // Not supported for kData.
   void seek_last();
   void next();
   // False at the end and after an error: ask status() which.
   [[nodiscard]] bool valid() const;
-  // Views that the next move ends.
+  // The views are valid until the cursor moves.
   [[nodiscard]] std::string_view key() const;
   // Empty for a value of kData that cannot be read; read_value() says why.
   [[nodiscard]] std::string_view value() const;
   [[nodiscard]] Result<std::string_view> read_value() const;
   [[nodiscard]] Status status() const;
-  // Deleted keys that it has walked over: each costs about as much as one that is there, until it
-  // is merged away.
+  // The number of deleted keys skipped. Each costs about as much as a live key until it is merged
+  // away.
   [[nodiscard]] uint64_t deleted_passed() const noexcept;
 
  private:
@@ -124,7 +123,7 @@ struct IndexFile {
   std::string checksum;  // CRC32C, as RocksDB keeps it
 };
 
-// What a table holds in its files and in memory, without value files. Deletions are records too.
+// A table's size in files and memtables, excluding value files. Tombstones count as records.
 struct TableUsage {
   uint64_t bytes = 0;
   uint64_t records = 0;
@@ -136,7 +135,7 @@ struct SegmentUsage {
   uint32_t number = 0;
   bool complete = true;  // nothing more is written to it
   uint64_t bytes = 0;
-  bool lost_values = false;  // it is missing, or ends in front of some of them
+  bool lost_values = false;  // it is missing, or truncated before some live values
   uint64_t values = 0;
   uint64_t value_bytes = 0;
   std::string first_key{};
@@ -153,23 +152,22 @@ struct ValueFile {
 
 class Index {
  public:
-  // kCorrupt with kReasonIndexDamaged when its files are damaged, its segments too: nothing that
-  // had been flushed is skipped. failed: called from any thread, more than once maybe, when a write
-  // in the background failed; nothing more can be written then, whatever the code. reserve: space
-  // for when the disk is full; null: the index fails then. All that is handed in outlives the
-  // index.
+  // Opens the index for writing. kCorrupt with kReasonIndexDamaged if its files or segments are
+  // damaged: flushed data is never skipped. failed: called from any thread, possibly repeatedly,
+  // when a background write fails; no more writes are possible then, whatever the error code.
+  // reserve: space for a full disk; if null, a full disk fails the index. All arguments outlive it.
   [[nodiscard]] static Result<std::unique_ptr<Index>> open(io::FileSystem& files,
                                                            const std::string& path,
                                                            IndexCache& cache,
                                                            std::function<void(const Error&)> failed,
                                                            ReserveFile* reserve = nullptr);
-  // For reading only, without a lock and beside a process that has it open for writing: what it
-  // held at this moment. Nothing may be written. A table that it does not have yet is empty. kIo or
-  // kCorrupt may also mean that the other process has just removed a file: try again.
+  // Opens a read-only snapshot without locking, even while another process is writing. A table that
+  // does not exist yet reads as empty. kIo or kCorrupt may also mean that the writer has just
+  // removed a file: try again.
   [[nodiscard]] static Result<std::unique_ptr<Index>> open_to_read(io::FileSystem& files,
                                                                    const std::string& path,
                                                                    IndexCache& cache);
-  // What the manifest and the tables say without any segment, and as far as they can be read.
+  // The state recorded in the manifest and the tables, as far as readable. It needs no segment.
   struct Outline {
     std::vector<IndexFile> files;
     std::optional<SegmentPoint> replay_from;  // absent if the table that has it is damaged
@@ -179,8 +177,8 @@ class Index {
   Index(const Index&) = delete;
   Index& operator=(const Index&) = delete;
 
-  // Damage that did not keep it from opening. With kReasonIndexDamaged: the newest segment has
-  // lost records that the tables have, and values with them. Else it has been repaired.
+  // The non-fatal damage found by open(). kReasonIndexDamaged: the newest segment has lost records
+  // that the tables include, and their values. Any other damage has been repaired.
   [[nodiscard]] const std::vector<Error>& damage_at_open() const noexcept;
 
   // The writer gives up its role, or a thread takes it up while nobody has it.
@@ -198,11 +196,10 @@ class Index {
   class Value;
   // Absent with Tier::kMemory: it would need disk I/O. kCorrupt: there is no such value.
   [[nodiscard]] Result<std::optional<Value>> find_value(std::string_view key, Tier tier) const;
-  // kNoCache: a walk over everything, which must not push out what readers want. It reads the
-  // values of kData from the medium, and confirms its end by a second search.
+  // kNoCache is for full scans, which must not evict hot data. Such a cursor reads kData's values
+  // from the medium, and confirms the end of the table with a second seek.
   enum class Keep { kCache, kNoCache };
-  // end: where the walk ends, exclusive, so that it does not look at what lies behind; empty: the
-  // end of the table.
+  // end: an exclusive upper bound, beyond which no key is read; empty: the end of the table.
   [[nodiscard]] Cursor cursor(Table table, Keep keep = Keep::kCache,
                               std::string_view end = {}) const;
   [[nodiscard]] Batch batch() const;
@@ -211,10 +208,10 @@ class Index {
   // synced: durable when it returns. After a failure nothing more may be written.
   [[nodiscard]] Status write(Batch& batch, bool synced);
 
-  // A synced write in steps, for a writer that must not block; only write() may. Whether a
-  // batch of at most so many bytes can be written in this way now.
+  // Staging splits a synced write into non-blocking steps; only write() may block. can_stage()
+  // returns whether a batch of up to `bytes` can be staged now.
   [[nodiscard]] bool can_stage(size_t bytes) const;
-  // What the caller is to write, as by File::write_stable_at; absent: write() does it all.
+  // The I/O that the caller must do, as by File::write_stable_at. If absent, call write() instead.
   struct Staged {
     io::File* file = nullptr;
     uint64_t offset = 0;
@@ -224,21 +221,20 @@ class Index {
   // True: the batch is durable and visible. False: write() has to do the rest.
   [[nodiscard]] Result<bool> staged_was_written(Batch& batch, const Status& outcome);
 
-  // Notes in the file `head` how far the segments are flushed (log_head.h). By one thread at a
-  // time, which need not be the writer.
+  // Saves the segments' flushed position in the file `head` (log_head.h). One thread at a time,
+  // which need not be the writer.
   [[nodiscard]] Status note_flushed() const;
-  // The last write before it is closed in order. Writes the tables out if there is space for them,
-  // so that the next start has nothing to replay.
+  // The last write before a clean shutdown. Flushes the memtables if there is space, so that the
+  // next start has nothing to replay.
   void seal();
-  // Read from the medium what a start needs beside the tables: CURRENT and the manifest, and the
-  // records that it would replay. kCorrupt with kReasonIndexDamaged. The second returns their
-  // bytes.
+  // Verify, on the medium, CURRENT and the manifest, and the records that a start would replay.
+  // Damage is kCorrupt with kReasonIndexDamaged. verify_replay() returns the records' size.
   [[nodiscard]] Status verify_manifest() const;
   [[nodiscard]] Result<uint64_t> verify_replay() const;
   // Reads every byte of every table file and compares its checksum; long. kCorrupt with
   // kReasonIndexDamaged.
   [[nodiscard]] Status verify() const;
-  // The files that verify() reads, by number: for reading them by and by (index_check.h).
+  // The files that verify() reads, ordered by number, for incremental checks (index_check.h).
   [[nodiscard]] Result<std::vector<IndexFile>> files() const;
 
   // Counted since it was opened. Does not block.
@@ -253,7 +249,7 @@ class Index {
   [[nodiscard]] Result<TableUsage> usage(Table table) const;
   [[nodiscard]] std::vector<ValueFile> value_files() const;
 
-  // By number, missing ones with live values too; walks over the locations of all values.
+  // The segments by number, including missing ones with live values. Scans all value locations.
   [[nodiscard]] Result<std::vector<SegmentUsage>> segments() const;
 
   // Has the writer run a function.
@@ -269,8 +265,8 @@ class Index {
   // Moves the file's live values to the newest segment. A file with a bad one stays: kCorrupt.
   [[nodiscard]] Status empty_value_file(const std::string& name, const AsWriter& as_writer,
                                         const ValueCheck& check = {}) const;
-  // The same for a complete segment. It is removed if a second source agrees with `segment` on
-  // what was live in it.
+  // Moves a complete segment's live values likewise. Removes it only if an independent check agrees
+  // with `segment` on which values were live.
   [[nodiscard]] Status remove_segment(const SegmentUsage& segment, const AsWriter& as_writer,
                                       const ValueCheck& check = {}) const;
   // Completes the newest segment.
@@ -280,11 +276,11 @@ class Index {
   [[nodiscard]] Status suspend_failing_merges() const;
   // Waits for the merges that RocksDB has begun or means to begin. For tests.
   void wait_for_merges() const;
-  // Writes out what is in memory: a start replays from the last record on. From any thread.
+  // Flushes the memtables, so that a start replays only from the last record. Any thread.
   [[nodiscard]] Status checkpoint() const;
   // The same after an empty record, so that no earlier one is replayed.
   [[nodiscard]] Status checkpoint(const AsWriter& as_writer) const;
-  // From any thread, and for good: merges end early, with kClosed.
+  // Permanently cancels merges, which end early with kClosed. Any thread.
   void stop_reclaiming() const;
 
   // From any thread: closes the files, so that the index can be reopened; from then on every call
@@ -309,8 +305,8 @@ class Index::Value {
   [[nodiscard]] uint64_t size() const noexcept { return file_ ? location_.bytes : bytes_.size(); }
   // The range lies inside the value. False with Tier::kMemory: it would need disk I/O.
   [[nodiscard]] Result<bool> read(uint64_t offset, MutableBytes out, Tier tier) const;
-  // For a reader that asks the device by itself: copies the end of the range if that is in memory,
-  // and says where the rest is.
+  // For callers that do their own disk I/O: read_from_memory() copies the tail of the range that is
+  // still buffered, and returns the file range left to read.
   struct Rest {
     std::shared_ptr<io::File> file;
     uint64_t offset = 0;

@@ -12,7 +12,7 @@ namespace strata::drive {
 Result<std::vector<SegmentUsage>> Index::segments() const {
   const Use use(*impl_);
   TRY(use.status());
-  // Before the walk begins: the locations of all values in earlier segments are there by then.
+  // Read this before the scan, which then sees the locations of all values in earlier segments.
   const SegmentPoint newest = impl_->writer->newest();
   TRY_ASSIGN(const std::vector<uint32_t> numbers, impl_->segments.numbers());
   std::map<uint32_t, SegmentUsage> found;

@@ -10,7 +10,7 @@ namespace strata::drive {
 
 namespace {
 
-// Adds up what RocksDB counts on this thread while it lives.
+// Adds up the deleted keys that RocksDB skips on this thread during this object's lifetime.
 class DeletedCount {
  public:
   explicit DeletedCount(uint64_t& total) : total_(total), before_(now()) {
@@ -22,7 +22,7 @@ class DeletedCount {
 
  private:
   static uint64_t now() {
-    // RocksDB's own way to it takes longer than a step of a cursor should.
+    // Cached, because get_perf_context() is too slow to call at every cursor step.
     thread_local const rocksdb::PerfContext& context = *rocksdb::get_perf_context();
     return context.internal_delete_skipped_count;
   }
@@ -55,7 +55,7 @@ struct Cursor::Impl {
            (end.empty() || current->key().compare(end_at) < 0);
   }
 
-  // When a walk over everything has ended, a new search must find nothing behind its last key.
+  // At the end of a full scan, a fresh seek must find nothing after the last key.
   void prove_end() {
     if (!is_full_walk) return;
     if (valid()) {
@@ -75,7 +75,7 @@ struct Cursor::Impl {
     const auto bytes = medium->read(location.at, location.bytes);
     if (!bytes.ok() && bytes.error().code != Code::kNotFound) return bytes.error();
     if (bytes.ok() && bytes->size() == location.bytes) return as_text(*bytes);
-    return looked_up();  // it has been moved since the walk began, or this says what is wrong
+    return looked_up();  // finds a value that has moved since, or reports the error
   }
   Result<std::string_view> looked_up() {
     TRY_ASSIGN(Index::Found found, owner->get_value(locations->key().ToStringView(), Tier::kDisk));

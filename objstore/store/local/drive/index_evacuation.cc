@@ -28,7 +28,7 @@ class Index::Evacuation {
     if (live.size() > segment_.values) return sources_disagree();
     TRY(renew_bad_copies());
     TRY(move(live));
-    // As many as the first walk saw, or the others have been removed since.
+    // Done if the count matches the first scan. Otherwise confirm that the rest were deleted since.
     if (whole && live.size() == segment_.values) return {};
     TRY_ASSIGN(live, whole ? live_by_walk() : live_by_owners());
     return live.empty() ? Status() : sources_disagree();
@@ -62,7 +62,7 @@ class Index::Evacuation {
     return found.state == Found::State::kFound ? add_if_here(key, found.value, live) : Status();
   }
 
-  // Of a value in one of the segment's records.
+  // Looks up whether a value in one of the segment's records is live, or was copied elsewhere.
   Status find_location(const Live& one, std::vector<Live>& live) {
     if (impl_.reclaim_ends) return index_is_closing();
     TRY_ASSIGN(const Found found, impl_.look_up(Table::kLocations, one.key, Tier::kDisk));
@@ -124,7 +124,7 @@ class Index::Evacuation {
     return {};
   }
 
-  // A bad value keeps no other from being moved.
+  // A bad value does not stop the others from being moved.
   Status move(const std::vector<Live>& live) {
     Status all_good;
     for (const Live& one : live) {
@@ -180,14 +180,14 @@ Status Index::remove_segment(const SegmentUsage& segment, const AsWriter& as_wri
   };
   TRY_ASSIGN(bool replayed, is_replayed(rocksdb::kPersistedTier));
   if (replayed) {
-    // Without the writer where that is enough: it may be waiting for the space that this makes.
+    // Avoid the writer if possible: it may be waiting for the space that this call frees.
     TRY_ASSIGN(const bool needs_record, is_replayed(rocksdb::kReadAllTier));
     TRY(needs_record ? checkpoint(as_writer) : checkpoint());
     TRY_ASSIGN(replayed, is_replayed(rocksdb::kPersistedTier));
   }
   if (replayed) return Error(Code::kBusy, "a start would still replay the segment");
   TRY(Evacuation(*this, segment, as_writer, check).run());
-  // What removed its other values may not be flushed yet, and a power cut would bring them back.
+  // The deletions of its dead values may be unflushed, and a power cut would resurrect them.
   TRY(impl_->reported(impl_->writer->flush()));
   TRY(impl_->segments.remove(segment.number));
   if (impl_->reserve != nullptr) impl_->reserve->refill();

@@ -58,9 +58,9 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
       : path(std::move(folder)), read_only_files(files), segments(files, path, open_max) {}
 
   const std::string path;
-  io::ReadOnlyFileSystem read_only_files;  // RocksDB's, where nothing is written
+  io::ReadOnlyFileSystem read_only_files;  // used by RocksDB if the index is read-only
   mutable SegmentFiles segments;
-  std::optional<SegmentWriter> writer;  // absent where nothing is written
+  std::optional<SegmentWriter> writer;  // absent if the index is read-only
   LogHeadFile head;
   std::vector<Error> damage_at_open;
   std::unique_ptr<rocksdb::Env> env;
@@ -83,9 +83,9 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
   std::array<rocksdb::ColumnFamilyHandle*, kFamilies> tables{};
   // The highest key of the values that format 1 wrote; absent if there are none.
   std::optional<std::string> last_old_key;
-  // Where nothing is written: the records that RocksDB's files lack.
+  // For a read-only index: the replayed records that RocksDB's files lack.
   std::unique_ptr<rocksdb::WriteBatchWithIndex> overlay;
-  // Rows and locations that requests have read, or are likely to; null where nothing is written.
+  // Caches rows and locations that requests have read or are likely to; null if read-only.
   std::shared_ptr<RecordCache> records;
   const uint64_t cache_space = new_cache_space();
   mutable std::atomic<bool> has_cached{false};
@@ -119,7 +119,7 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
     }
     database.reset();
     env.reset();
-    // The folder may be somebody else's from here on.
+    // From here on another owner may use the folder.
     if (writer) writer->close();
     head.close();
     segments.close_all();
@@ -127,7 +127,7 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
   [[nodiscard]] rocksdb::ColumnFamilyHandle* table(Table which) const {
     return tables[static_cast<size_t>(which)];
   }
-  // For the outcome of a write that no commit waits for.
+  // Reports the failure of a write that no commit waits for, and returns the outcome.
   Status reported(Status outcome) const {
     if (!outcome.ok() && outcome.error().code != Code::kClosed) failed(outcome.error());
     return outcome;
@@ -136,14 +136,14 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
     return last_old_key && key <= *last_old_key;
   }
 
-  // index_open.cc. lenient: tables that cannot be read are no error until they are.
+  // index_open.cc. lenient: an unreadable table causes an error only when it is accessed.
   [[nodiscard]] Status open_tables_to_read(const std::shared_ptr<rocksdb::Cache>& cache,
                                            const std::optional<LogHead>& found, bool keep_open,
                                            bool lenient);
   // index.cc. What RocksDB holds under the key.
   [[nodiscard]] Result<Found> look_up(Table which, std::string_view key, Tier tier) const;
-  // The same through the cache, of kRows and kLocations. Tier::kDisk, by which records are also
-  // compared and repaired, always asks RocksDB.
+  // look_up() through the record cache, for kRows and kLocations. Tier::kDisk bypasses the cache,
+  // because comparisons and repairs use it.
   [[nodiscard]] Result<Found> look_up_cached(Table which, std::string_view key, Tier tier) const;
   [[nodiscard]] RecordCache::Key cache_key(Table which, std::string_view key) const {
     return {cache_space + static_cast<uint64_t>(which), key};
@@ -170,10 +170,10 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
                                                rocksdb::WriteBatchBase& into);
   // Adds the point to `writes`, and gives them to RocksDB.
   [[nodiscard]] rocksdb::Status write_tables(const ReplayPoint& point, bool may_block);
-  // keep: what was put is likely to be read from this drive.
+  // keep: cache the new records, because they are likely to be read from this drive.
   void update_cache(bool keep);
   [[nodiscard]] Status append(Batch::Impl& batch);
-  // Makes a batch visible that is in the segment. False, unless may_block: not now.
+  // Makes an appended batch visible. Returns false if that would block and may_block is false.
   [[nodiscard]] Result<bool> apply(Batch::Impl& batch, bool may_block);
   [[nodiscard]] Status write(Batch::Impl& batch, bool synced);
   [[nodiscard]] rocksdb::Status flush_tables(bool wait) const;

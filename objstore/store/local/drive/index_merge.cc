@@ -12,7 +12,7 @@ namespace {
 
 using Property = rocksdb::DB::Properties;
 
-// The first may have been a read that went wrong once.
+// The first failure may be a transient read error.
 constexpr uint32_t kMergeFailuresMax = 2;
 
 Status merge_outcome(const rocksdb::Status& done) {
@@ -38,7 +38,7 @@ Result<TableUsage> Index::usage(Table table) const {
   const Use use(*impl_);
   TRY(use.status());
   rocksdb::ColumnFamilyHandle* const family = impl_->table(table);
-  // Memory first: what is written out meanwhile counts twice, and is not missed.
+  // Count memtables first, so that data flushed meanwhile is counted twice rather than missed.
   TableUsage usage;
   usage.records = impl_->number(family, Property::kNumEntriesActiveMemTable);
   usage.records += impl_->number(family, Property::kNumEntriesImmMemTables);
@@ -82,7 +82,7 @@ Status Index::merge(Table table, std::string_view from, std::string_view to) con
   compact.canceled = &impl_->reclaim_ends;
   // Else it first waits for other merges, which on a full disk may never end.
   compact.allow_write_stall = true;
-  // What was deleted goes only where nothing older can lie below: from the last files.
+  // Tombstones are dropped only at the bottom level, where no older version can be below them.
   compact.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
   const rocksdb::Slice begin = from;
   const rocksdb::Slice end = to;

@@ -11,9 +11,9 @@
 namespace strata::drive {
 
 namespace {
-// What one write moves: commits wait for it.
+// The size limit of one relocating write, which delays commits.
 constexpr uint64_t kMovedAtOnceBytes = 512 * kKiB;
-// Writes of a value whose copies read back wrong.
+// How often a value is written if its copies fail the read-back.
 constexpr int kCopiesMax = 4;
 }  // namespace
 

@@ -35,7 +35,7 @@ class Index::Mover {
 
  private:
   using Values = std::vector<Moved>;
-  // Leaves those that it has written, with their new locations.
+  // Afterwards `values` holds only the values written, with their new locations.
   [[nodiscard]] static Status write(Impl& index, Values& values);
   [[nodiscard]] static Result<bool> is_still_there(const Impl& index, const Moved& one);
 

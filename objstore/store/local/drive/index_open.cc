@@ -39,7 +39,7 @@ std::optional<std::string> last_key_of(rocksdb::Iterator& values) {
   return std::string(kLogKeyBytesMax, '\xff');
 }
 
-// A damaged head is done without, and noted in `damage`.
+// A damaged `head` file is ignored, and reported in `damage`.
 Result<std::optional<LogHead>> head_if_good(io::FileSystem& files, const std::string& path,
                                             std::vector<Error>& damage) {
   auto head = read_log_head(files, path);
@@ -97,8 +97,8 @@ Status Index::Impl::open_tables_to_read(const std::shared_ptr<rocksdb::Cache>& c
   database = take_database(made);
   CHECK(handles.size() == numbers.size());
   for (size_t i = 0; i < numbers.size(); ++i) tables[numbers[i]] = handles[i];
-  // What the log of format 1 held is in no segment, so no replay would miss it. The manifest names
-  // its tables before the locations, and the locations before there is a segment or a head.
+  // Replay cannot detect the loss of format 1 log data, which is in no segment. But the manifest
+  // lists that data's tables before kLocations, and kLocations before any segment or head exists.
   if ((found || !segments_before.empty()) && !lenient && table(Table::kLocations) == nullptr) {
     return Error(Code::kCorrupt, kReasonIndexDamaged,
                  "the manifest in " + path + " has lost its end: it is older than the segments");

@@ -30,15 +30,15 @@ static_assert(ROCKSDB_MAJOR * 100 + ROCKSDB_MINOR < 709 ||
 
 namespace {
 
-// What a table gathers in memory before it is written out, on a drive of kFullSizeBytes or more.
-// When one is full, all are written out.
+// Each table's memtable size, on a drive of kFullSizeBytes or more. When one is full, all are
+// flushed.
 constexpr std::array<size_t, kFamilies> kWriteBufferBytes = {
     2 * kMiB, 12 * kMiB, 1 * kMiB, 4 * kMiB, 4 * kMiB, 6 * kMiB, 1 * kMiB, 4 * kMiB};
-// The least for one.
+// The minimum memtable size.
 constexpr size_t kWriteBufferBytesMin = 64 * kKiB;
 constexpr size_t kArenaBlockBytes = 128 * kKiB;
-// Most rows and small blobs that requests look up are not among the newest changes. A filter of
-// this share of their memory tells so, instead of a search through all of them.
+// The share of each memtable used for its Bloom filter. Most lookups are for older rows and blobs,
+// and the filter saves them a memtable search.
 constexpr double kNewestFilterShare = 0.02;
 // Files that stay open: beyond, a lookup may have to open one, which reads its ends. A segment
 // holds some thousands of small objects, so this is about ten million of them. A drive takes this
@@ -60,7 +60,7 @@ constexpr size_t kTableBlockBytes = 8 * kKiB;
 // A lookup of a value wants one key of a block.
 constexpr size_t kValueTableBlockBytes = 4 * kKiB;
 constexpr size_t kMetadataBlockBytes = 4 * kKiB;
-// The tables' own files: what one merge of them may take meanwhile is a small multiple.
+// The size of a table file. A merge temporarily needs a small multiple of it.
 constexpr size_t kTableFileBytes = 16 * kMiB;
 // A part of a merge takes this share of the disk, a quarter of what is kept free, within bounds.
 constexpr uint64_t kMergeDivisor = 64;
@@ -81,7 +81,7 @@ class ForwardingLogger final : public rocksdb::Logger {
   void Logv(const char* format, va_list arguments) override {
     std::array<char, 512> line{};
     std::vsnprintf(line.data(), line.size(), format, arguments);
-    // Merging that waits for space says so every second.
+    // A merge that waits for space logs this every second.
     if (std::strstr(line.data(), kNoSpaceText) != nullptr) return;
     log::warning("drive.index", {{"path", path_}, {"text", std::string_view(line.data())}});
   }
@@ -130,7 +130,7 @@ class FailureListener final : public rocksdb::EventListener {
   std::atomic<bool> told_{false};
 };
 
-// A second one fills while the first is written out, so a drive's tables hold up to twice this.
+// A second memtable fills while the first is flushed, so a table uses up to twice this.
 size_t write_buffer_bytes(size_t table, Scale scale) {
   const size_t full = scale(kWriteBufferBytes[table]);
   constexpr size_t kAll =
@@ -206,7 +206,7 @@ rocksdb::ColumnFamilyOptions table_options(size_t table, Scale scale,
   blocks.metadata_block_size = kMetadataBlockBytes;
   blocks.pin_top_level_index_and_filter = true;
   options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(blocks));
-  // A blob is asked for by an id that is there: only the levels above the last are worth a filter.
+  // Blob lookups are for ids that exist, so the last level needs no filter.
   options.optimize_filters_for_hits = values;
   return options;
 }

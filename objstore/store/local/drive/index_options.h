@@ -23,7 +23,7 @@ inline constexpr std::array<const char*, kFamilies> kTableNames = {
 // A full segment, on a drive of kFullSizeBytes or more. Half of a drive's reserve (reserve_file.h)
 // holds its values, so any one can be emptied on a full disk.
 inline constexpr size_t kSegmentBytes = 16 * kMiB;
-// The tables are written out at least once in so many segments, which bounds what a start replays.
+// Memtables are flushed at least once per this many segments, which bounds the replay at startup.
 inline constexpr uint32_t kSegmentsPerCheckpoint = 8;
 // So many segments stay open for reading.
 [[nodiscard]] size_t open_segments_max();
@@ -34,7 +34,7 @@ inline constexpr uint64_t kFullSizeBytes = 4 * kGiB;
 inline constexpr uint64_t kSmallestShare = 64;
 struct Scale {
   uint64_t capacity_bytes;
-  size_t write_bytes = 0;  // for what all tables gather in memory; 0: as much as is good for speed
+  size_t write_bytes = 0;  // the budget of all memtables; 0: sized for speed
   [[nodiscard]] size_t operator()(size_t full) const {
     const uint64_t share = std::max(kFullSizeBytes / kSmallestShare, capacity_bytes);
     if (share >= kFullSizeBytes) return full;
@@ -48,7 +48,7 @@ struct Scale {
 [[nodiscard]] rocksdb::ColumnFamilyOptions table_options(
     size_t table, Scale scale, const std::shared_ptr<rocksdb::Cache>& cache);
 
-// What the index and RocksDB's threads tell each other about merges.
+// Merge state shared between the index and RocksDB's background threads.
 struct MergeState {
   // From the call of CompactRange until its merge begins. In that time RocksDB before 8.1 may write
   // out some families without the others.

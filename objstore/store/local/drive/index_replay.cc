@@ -19,14 +19,14 @@ ReplayRange range_of(const std::optional<ReplayPoint>& point, const std::optiona
   return range;
 }
 
-// Both sources say that no record was written behind those that the tables have.
+// Whether the replay point and the `head` file agree that the tables include every record.
 bool has_nothing_to_replay(const std::optional<ReplayPoint>& point,
                            const std::optional<LogHead>& head) {
   return point && head && head->closed && head->flushed == point->from;
 }
 
-// Then damage to the end of the newest segment costs the values there and nothing else, and is
-// noted in `damage`. True in that case.
+// With nothing to replay, a damaged end of the newest segment loses only the values stored there.
+// Returns true in that case, and adds the error to `damage`.
 Result<bool> has_lost_values_only(const SegmentFiles& segments,
                                   const std::optional<ReplayPoint>& point,
                                   const std::optional<LogHead>& head, std::vector<Error>& damage) {
@@ -129,13 +129,13 @@ Status Index::Impl::replay(const std::optional<LogHead>& found) {
   TRY(writer->start(end));
   checkpointed = end.segment;
   rocksdb::Status written = write_tables({.from = end, .through = end}, true);
-  // Then the next start need not replay this again, and an index that has lost its segments is not
-  // taken for a new one. On a full disk that waits.
+  // Flush, so that the next start need not replay this again, and an index that has lost its
+  // segments is not mistaken for a new one. On a full disk the flush is deferred.
   TRY_ASSIGN(const bool fits, has_space_for_tables(2 * replayed_bytes));
   const bool scarce = reserve != nullptr && reserve->is_scarce();
   if (written.ok() && (cut || (fits && !scarce))) written = flush_tables(true);
   if (!written.ok()) return to_error(written, "writing the index");
-  // One that could not be read cannot be written in place either.
+  // An unreadable `head` file cannot be updated in place either.
   if (!found) (void)segments.files().remove_file(io::join_path(path, kLogHeadName));
   return head.open(segments.files(), path, reserve, {.flushed = end});
 }

@@ -9,7 +9,7 @@ namespace strata::drive {
 
 namespace {
 
-// The index goes on meanwhile and may remove a file that is being read. Damage stays.
+// A live index may remove a file while it is verified, so retry: real damage persists.
 constexpr int kVerifyTries = 3;
 
 template <typename Check>

@@ -185,8 +185,8 @@ Result<bool> Index::Impl::apply(Batch::Impl& batch, bool may_block) {
   TRY_ASSIGN(const SegmentPoint end, translate(batch.operations, values, writes));
   const uint32_t written_records = writes.Count();
   const bool next_segment = batch.appended_at->offset == 0;
-  // A partial flush has every family that was changed before it was asked for. That may be right
-  // now, so the point stays in front of this record's changes, and then where it is.
+  // A partial flush covers the families changed before it was requested, which may be right now. So
+  // the replay point stays before this record, and does not advance during such a flush.
   SegmentPoint from = written_records == 0 ? end : *batch.appended_at;
   if (merges.flush_may_be_partial) from = replay_from;
   const rocksdb::Status written = write_tables({.from = from, .through = end}, may_block);
@@ -255,7 +255,7 @@ Status Index::note_flushed() const {
   return impl_->head.note({.flushed = impl_->writer->flushed()});
 }
 
-// Its record says that all before it were flushed.
+// Writes an empty record, which attests that all earlier records were flushed.
 void Index::seal() {
   Batch nothing = batch();
   if (!impl_->writer->flush().ok() || !write(nothing, true).ok()) return;

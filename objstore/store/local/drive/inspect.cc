@@ -122,7 +122,7 @@ Description describe_identity(std::string_view text) {
   Description out{.what = "identity of a drive"};
   const auto identity = parse_identity(text.substr(0, kIdentityBytesMax + 1));
   if (!identity.ok()) {
-    // Which byte it is, no checksum tells.
+    // The checksum cannot locate the bad byte.
     out.add_damage(0, text.size(), identity.error().message);
   }
   // The lines as they are: a person sees the damage, and newer lines are shown as well.

@@ -86,7 +86,7 @@ class BlobInspection {
     }
   }
 
-  // The blob's size: the index's word, else the footer's if it fits the file, else what fits.
+  // The blob's size: from the index, else from a plausible footer, else from the file's length.
   uint64_t choose_size(const std::optional<BlobClaim>& end,
                        const std::optional<BlobName>& expected) {
     const auto fits = [&](uint64_t size) {

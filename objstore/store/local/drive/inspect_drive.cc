@@ -28,7 +28,7 @@ std::string blobs_path(const std::string& path) {
   return io::join_path(path, "blobs");
 }
 
-// A log or manifest that RocksDB would open without what has been damaged is not opened.
+// Refuses an index whose log or manifest has damage that RocksDB would silently skip.
 Result<std::unique_ptr<Index>> try_index(io::FileSystem& files, const std::string& path,
                                          IndexCache& cache) {
   TRY(check_logs(files, path));
@@ -98,7 +98,7 @@ void DriveInspection::report(Description description, Totals& totals) const {
   (*totals.bad)(description);
 }
 
-// A server may have removed the value's segment since the index was opened. Absent: the value too.
+// Rereads a value whose segment a running server may have removed. nullopt: it is gone too.
 std::optional<std::string> DriveInspection::value_now(std::string_view key,
                                                       std::unique_ptr<Index>& later) {
   for (bool fresh = false;; fresh = true) {
@@ -115,7 +115,7 @@ std::optional<std::string> DriveInspection::value_now(std::string_view key,
 
 Status DriveInspection::count_table(Table table, bool verify, Totals& totals) {
   Totals::Count& count = totals.tables[table];
-  // Counted from their records; to read them all would be to read half of the drive.
+  // Small blobs are counted from their blob records: reading them could mean half of the drive.
   if (table == Table::kData && !verify) return {};
   std::unique_ptr<Index> later;
   const Status read = for_each(table, [&](std::string_view key, std::string_view record) {
@@ -237,7 +237,8 @@ void DriveInspection::verify_index(Totals& totals) {
   report(std::move(broken), totals);
 }
 
-// What the index wants and is not there. A server may have removed both since: asked again.
+// Finds blob files that the index names but that are missing. Rechecks the index, because a running
+// server may have removed both.
 Status DriveInspection::find_missing(Totals& totals) {
   if (totals.files_wanted.empty()) return {};
   TRY_ASSIGN(const std::unique_ptr<Index> now, open_index(files_, path_, cache_));

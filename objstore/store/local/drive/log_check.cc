@@ -21,7 +21,7 @@ class LogWalk {
  public:
   explicit LogWalk(std::optional<uint64_t> bad_at) : bad_at_(bad_at) {}
 
-  // True: what is bad had been flushed.
+  // Returns true if the damage is in flushed data.
   bool block(Bytes block, uint64_t offset) {
     size_t at = 0;
     while (at + kFragmentHeaderBytes <= block.size()) {
@@ -37,7 +37,7 @@ class LogWalk {
         if (!zeros_at_) zeros_at_ = offset + at;
         break;
       }
-      // Where the next one begins is not known any more: any offset may be it.
+      // The framing is lost: the next fragment may begin at any offset.
       if (!bad_at_) bad_at_ = offset + at;
       in_record_ = false;
       ++at;

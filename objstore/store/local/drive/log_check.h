@@ -1,13 +1,12 @@
 // Detects damage to flushed records in the RocksDB write-ahead log of a format 1 drive.
 //
-// A crash leaves a log whose end is torn; RocksDB reads up to the first bad record and takes what
-// follows for never written. That is right for a tear, and silent loss when a flushed record has
-// been damaged. The two are told apart here: every record says whether all before it had been
-// flushed when it was written, so a bad record in front of such a one is no tear.
+// A crash leaves a torn tail, so RocksDB stops at the first bad record and treats the rest as never
+// written. If a flushed record was damaged instead, that loses data silently. To tell the two
+// apart, every record states whether all earlier ones had been flushed: a bad record before such a
+// record is damage.
 //
-// What follows a tear must not come back: RocksDB passes over a part that is all zeros (a write
-// that was lost) and goes on behind it, which would leave out a change in the middle. So the newest
-// log is cut off where the tear begins.
+// Records after a tear must not be replayed. RocksDB skips a zeroed range (a lost write) and
+// continues, which would omit a change in the middle. So the newest log is truncated at the tear.
 #pragma once
 
 #include <optional>
@@ -37,8 +36,8 @@ struct TornEnd {
 [[nodiscard]] Result<std::optional<TornEnd>> check_logs(io::FileSystem& files,
                                                         const std::string& index_path);
 
-// Cuts the log off there; flushed when it returns. Before records are written that say that all
-// before them had been flushed.
+// Truncates the log at the tear and flushes it. Call it before writing records that claim that all
+// earlier ones were flushed.
 [[nodiscard]] Status cut_off(io::FileSystem& files, const TornEnd& end);
 
 }  // namespace strata::drive

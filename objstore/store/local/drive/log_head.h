@@ -1,7 +1,7 @@
 // The file `head` of an index: how far its segments have been flushed.
 //
-// Segments cannot tell that their own end is gone. This file is the second source for that. It is
-// written after the flush that it names, so it may lag but is never ahead.
+// A truncated segment cannot be detected from its own content, so this file is the independent
+// check. It is written after the flush that it records, so it may lag but is never ahead.
 //
 // Thread rule: one thread at a time. Every call may block.
 #pragma once
@@ -33,8 +33,8 @@ struct LogHead {
 
 class LogHeadFile {
  public:
-  // Makes the file say this, flushed. On a disk without space for it there is no file afterwards,
-  // and note() does nothing. reserve: may be null.
+  // Writes and flushes `head`. If the disk has no space for it, there is no file afterwards and
+  // updates do nothing. reserve: may be null.
   [[nodiscard]] Status open(io::FileSystem& files, const std::string& index_path,
                             ReserveFile* reserve, const LogHead& head);
   // Flushed only if the head is closed. A full disk is no error: the file then lags.

@@ -52,7 +52,7 @@ Result<bool> has_record_behind(BlockReader& blocks, uint64_t bad_at) {
   }
 }
 
-// Of the sectors from there to the end of that block, one was not written.
+// Whether a sector between `from` and the end of its block was never written.
 Result<bool> has_unwritten_sector(BlockReader& blocks, uint64_t from) {
   constexpr size_t kSmallestSectorBytes = 512;
   TRY_ASSIGN(const Bytes block, blocks.read(round_down(from, kLogBlockBytes)));

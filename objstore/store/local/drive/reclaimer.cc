@@ -13,16 +13,16 @@
 namespace strata::drive {
 namespace {
 
-// A merge writes whole files again, however few rows were deleted: it rests so many times as long
-// as it took.
+// A merge rewrites whole files, however few rows were deleted. So the reclaimer then pauses for
+// this multiple of the merge's duration.
 constexpr int kRestsPerMerge = 9;
 // The same for garbage on a busy drive, up to a limit.
 constexpr int kRestsPerStep = 3;
 constexpr Duration kRestMax = std::chrono::seconds(3);
 constexpr Duration kGarbagePollInterval = std::chrono::milliseconds(500);
-// After each failure in a row the wait is one look longer, up to so many.
+// Each consecutive failure adds one poll interval to the wait, up to this many.
 constexpr int kLooksSkippedMax = 20;
-// A drive that wrote no more records between two looks counts as idle: a few requests.
+// A drive that wrote at most this many records between two polls counts as idle.
 constexpr uint64_t kIdleRecordsMax = 32;
 
 }  // namespace
@@ -104,7 +104,7 @@ Duration Reclaimer::look() {
   const Duration took = std::chrono::steady_clock::now() - began;
   if (urgency == Urgency::kBusy)
     return std::clamp(kRestsPerStep * took, kGarbagePollInterval, kRestMax);
-  // While deletes go on, what would be copied now may be garbage in a moment.
+  // Pause while deletes continue: data copied now may soon be garbage.
   const bool deleting = deps_.collector.index.activity().removals != now.removals;
   return deleting ? kGarbagePollInterval : Duration();
 }

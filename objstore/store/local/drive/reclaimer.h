@@ -43,12 +43,12 @@ class Reclaimer {
   Reclaimer(const Reclaimer&) = delete;
   Reclaimer& operator=(const Reclaimer&) = delete;
 
-  // Starts its thread, which does nothing before begin(). kBusy when the system has none.
+  // Starts the thread, which idles until begin(). kBusy if no thread can be created.
   [[nodiscard]] Status start();
   void begin();
   // Small blobs of so many bytes were removed from the index.
   void dropped(uint64_t bytes) noexcept { collector_.dropped(bytes); }
-  // GarbageCollector::squeeze, soon; asked again while that is in progress, once more.
+  // Schedules GarbageCollector::squeeze. A request during a squeeze schedules another.
   void ask();
   // A scan of the rows in [from, to) (empty: to the last) walked over so many deleted ones.
   void walked_over(uint64_t deleted, std::string_view from, std::string_view to);
@@ -61,15 +61,15 @@ class Reclaimer {
     std::string to;
   };
   void work();
-  // Returns how long to wait until the next look.
+  // Returns the delay until the next poll.
   [[nodiscard]] Duration look() REQUIRES(own_thread_);
   void report(const Status& done) const;
 
   Deps deps_;
   GarbageCollector collector_;
   ThreadChecker own_thread_;
-  // The index's records at the last look, and its removals and the urgency when last there was
-  // nothing to do.
+  // The index's record count at the last poll; its removal count and the urgency at the last poll
+  // that found no work.
   uint64_t records_seen_ GUARDED_BY(own_thread_) = 0;
   std::optional<std::pair<uint64_t, Urgency>> settled_ GUARDED_BY(own_thread_);
   int failures_ GUARDED_BY(own_thread_) = 0;  // in a row

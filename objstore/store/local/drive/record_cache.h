@@ -39,7 +39,7 @@ class RecordCache {
     std::string_view text_;
     uint64_t hash_;
   };
-  // What a miss gives to fill().
+  // The token that a missed find() returns, to be passed to fill().
   struct Miss {
     uint64_t changes = 0;
   };

@@ -53,7 +53,7 @@ struct BlobRecord {
 [[nodiscard]] Result<BlobRecord> decode_blob(RecordSeed seed, const Id128& id,
                                              std::string_view record);
 
-// What a change touched: enough to find out, from any drive that has it, what another one lacks.
+// A change's log entry: the keys it touched, from which recovery finds what another drive lacks.
 struct LogRecord {
   uint64_t sequence = 0;
   uint64_t agreed = 0;

@@ -15,14 +15,14 @@ namespace strata::drive {
 
 namespace {
 
-// Pieces in which space is given up and allocated again: at least this much, and this part of all.
+// Space is released and reallocated in pieces: their minimum size, and their fraction of the file.
 constexpr uint64_t kPieceBytesMin = 64 * kKiB;
 constexpr uint64_t kPieceDivisor = 32;
-// What is allocated at a time: a write that needs space waits no longer than for that.
+// The limit of one allocation, which bounds how long it delays a write that needs space.
 constexpr uint64_t kAllocatedBytesMax = 8 * kMiB;
 constexpr uint64_t kDiskBlockBytes = 4 * kKiB;
 constexpr Duration kWaitForSpace = std::chrono::milliseconds(20);
-// A write that waits says so at least this often.
+// A waiting write updates waited_at_ at least this often.
 constexpr Duration kStillWaiting = std::chrono::seconds(1);
 constexpr Duration kAllocateEvery = std::chrono::milliseconds(100);
 constexpr Duration kBetweenPieces = std::chrono::milliseconds(1);
@@ -35,7 +35,7 @@ constexpr Duration kAskEvery = std::chrono::seconds(1);
 
 ReserveFile::ReserveFile(Deps deps) : deps_(std::move(deps)) {
   const auto there = deps_.files.info(deps_.path);
-  // One that was copied without its blocks holds nothing.
+  // A sparse copy of the file reserves no space.
   if (there.ok()) set_left(std::min(there->size_bytes, there->allocated_bytes));
   if (!there.ok()) set_left(0);
 }
@@ -47,7 +47,7 @@ ReserveFile::~ReserveFile() {
 void ReserveFile::begin() {
   const MutexLock lock(mutex_);
   waits_ = true;
-  // An opening that had to save space has left all in the logs that it found there.
+  // A start that was short of space left its data in the old logs: have `lacking` called.
   if (scarce_.exchange(false)) logged_ = deps_.bytes;
 }
 
@@ -91,7 +91,7 @@ bool ReserveFile::may_allocate_ahead(uint64_t bytes) const {
 
 bool ReserveFile::make_space(Use use, uint64_t bytes) {
   UniqueLock lock(mutex_);
-  // While the drive is opened nobody else needs what is kept.
+  // While the drive opens, no other writer needs the share that is held back.
   const uint64_t kept = waits_ || use == Use::kMerge ? kept_from(use) : 0;
   const uint64_t piece =
       std::max({round_up(bytes, kPieceBytesMin), kPieceBytesMin, deps_.bytes / kPieceDivisor});
@@ -154,12 +154,12 @@ Status ReserveFile::check_folder() const {
   return {};
 }
 
-// Half of what is free at most: what frees space needs some too. And only its part, because a
-// delete needs space on every drive of the filesystem.
+// Takes at most half of the free space, since garbage collection needs some too. It also takes only
+// this drive's share, because a delete needs space on every drive of the filesystem.
 bool ReserveFile::allocate_some() {
   const auto free = deps_.files.space(io::parent_path(deps_.path));
   if (!free.ok() || !check_folder().ok()) return false;
-  // One piece for deletes goes first: tables would take what is left free.
+  // The first piece, for deletes, ignores kLeftFreeBytes: table files would use up that space.
   const bool first = left_ < kPieceBytesMin;
   const uint64_t usable =
       free->available_bytes - std::min(free->available_bytes, first ? 0 : kLeftFreeBytes);
@@ -178,7 +178,7 @@ bool ReserveFile::allocate_some() {
 Status ReserveFile::allocate(io::File& file, uint64_t bytes) {
   Status done = file.allocate(left_, bytes);
   if (done.ok() || done.error().code == Code::kNoSpace) return done;
-  // A filesystem that only allocates what is written.
+  // The filesystem cannot preallocate, so write zeros.
   const ByteVector zeros(kPieceBytesMin);
   for (uint64_t at = 0; at < bytes; at += zeros.size()) {
     const auto now = static_cast<size_t>(std::min<uint64_t>(zeros.size(), bytes - at));
@@ -211,7 +211,7 @@ void ReserveFile::work() {
       deps_.lacking();
       lock.lock();
     }
-    // Whoever needs space goes first.
+    // Yield to writes that need space.
     changed_.wait_for(lock, got_some ? kBetweenPieces : kAllocateEvery,
                       [this]() REQUIRES(mutex_) { return stopping_ || should_ask(); });
   }

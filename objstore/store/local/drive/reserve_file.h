@@ -1,15 +1,14 @@
 // ReserveFile: a preallocated file whose space is released to the drive's index when the disk is
 // full.
 //
-// Free space can be taken by anybody: another program, a volume. An index that finds no space in
-// the middle of a write has failed, and its drive with it. So a drive keeps some space allocated. A
-// write of the index that finds the disk full gets a piece of it and is done again. When all of it
-// is used, the write waits until there is space: it never fails for lack of space, except while the
-// store starts or the drive is closed: nobody can delete anything then.
+// Another program or a volume can use up the free space, and running out in the middle of a write
+// would fail the index and its drive. So each drive keeps some space allocated. An index write that
+// finds the disk full gets a piece of it and is retried. Once the reserve is used up, the write
+// waits for space. It fails only during startup or shutdown, when nothing can be deleted.
 //
-// What was used is allocated again, in the background, as soon as there is space; it goes before
-// new data (io::SpaceShare::set_shortfall). Until then the index is asked to make space itself:
-// what it writes out of memory lets old logs go, and merging clears away what was deleted.
+// The file regrows in the background as soon as there is space, with priority over new data
+// (io::SpaceShare::set_shortfall). Until then the index is asked to free space: flushing memtables
+// releases old logs, and merging removes deleted data.
 //
 // Thread rule: any thread.
 #pragma once
@@ -30,10 +29,10 @@
 namespace strata::drive {
 
 inline constexpr std::string_view kReserveFileName = "reserve";
-// On a drive of kFullSizeBytes (index_options.h) or more. It holds what the index gathers in memory
-// and must be able to write out: then its old logs can go.
+// The size on a drive of kFullSizeBytes (index_options.h) or more: enough to flush the memtables,
+// after which old logs can be removed.
 inline constexpr size_t kReserveFileBytes = 48 * kMiB;
-// On the smallest: an index's log and what it writes out do not get smaller without end.
+// The size on the smallest drives: an index's log and table files cannot shrink indefinitely.
 inline constexpr size_t kReserveFileBytesMin = 2 * kMiB;
 
 class ReserveFile {
@@ -61,19 +60,18 @@ class ReserveFile {
 
   // The drive serves: from now on writes wait when there is no space.
   void begin();
-  // Creates the file, which may block, and allocates what is lacking in the background. Not before
-  // the store has started: that takes space, too.
+  // Creates the file, which may block, and grows it in the background. Call it only after the store
+  // has started, because startup needs space too.
   void hold();
-  // The drive is being closed: writes wait no more, those that do fail, and nothing is allocated
-  // again. What is left of the space can still be used.
+  // Call when the drive closes: writes fail instead of waiting, and the file no longer regrows. Its
+  // remaining space can still be used.
   void end();
 
-  // Some space was freed: takes what is lacking before others do. May block.
+  // Call after freeing space: regrows the file before other writers take the space. May block.
   void refill();
 
-  // Calls write() until it ends with something other than kNoSpace, or there is no space to be had.
-  // It is called again after a failure, so it must do the same thing again. bytes: about what it
-  // allocates.
+  // Retries write() while it returns kNoSpace and more space can be had, so it must be idempotent.
+  // bytes: roughly how much it allocates.
   template <typename Write>
   [[nodiscard]] Status with_space(Use use, uint64_t bytes, Write write) {
     Status done = write();
@@ -83,18 +81,17 @@ class ReserveFile {
     return done;
   }
 
-  // What is left of it.
+  // The space still reserved.
   [[nodiscard]] uint64_t bytes_left() const noexcept { return left_.load(); }
   [[nodiscard]] bool is_whole() const noexcept { return left_.load() >= deps_.bytes; }
-  // The most that it has had since the drive was opened. On a disk that was full by then, that is
-  // all there is to divide.
+  // The file's peak size since the drive was opened. If the disk was already full then, only this
+  // much can be shared out.
   [[nodiscard]] uint64_t bytes_at_most() const noexcept { return most_.load(); }
-  // Whether so many bytes may be allocated ahead of any need; if so, they count as written.
+  // Whether `bytes` may be preallocated; if so, they count as written.
   [[nodiscard]] bool may_allocate_ahead(uint64_t bytes) const;
   // Whether a write waits for space.
   [[nodiscard]] bool is_waited_for() const noexcept;
-  // Whether space was so short at the opening that nothing should be written that can be done
-  // without.
+  // Whether space was so short at startup that optional writes should be skipped.
   [[nodiscard]] bool is_scarce() const noexcept { return scarce_.load(); }
   void set_scarce() noexcept { scarce_.store(true); }
 
@@ -115,14 +112,14 @@ class ReserveFile {
   };
 
  private:
-  // Gives up a piece, or waits a moment. False: there is no use in another try.
+  // Releases a piece of the file, or waits briefly. False if a retry is pointless.
   [[nodiscard]] bool make_space(Use use, uint64_t bytes);
   [[nodiscard]] uint64_t kept_from(Use use) const noexcept;
   [[nodiscard]] bool give_up(uint64_t bytes) REQUIRES(mutex_);
   [[nodiscard]] Result<std::unique_ptr<io::File>> open_or_create() const;
   // Fails if the folder has no identity file.
   [[nodiscard]] Status check_folder() const;
-  // Whether it got some.
+  // Returns whether the file grew.
   bool allocate_some() REQUIRES(mutex_);
   [[nodiscard]] bool should_ask() const noexcept REQUIRES(mutex_);
   [[nodiscard]] Status allocate(io::File& file, uint64_t bytes) REQUIRES(mutex_);
@@ -138,10 +135,10 @@ class ReserveFile {
   Mutex mutex_;
   std::condition_variable changed_;
   bool waits_ GUARDED_BY(mutex_) = false;
-  bool told_ GUARDED_BY(mutex_) = false;      // that a write waits
+  bool told_ GUARDED_BY(mutex_) = false;      // a waiting write was logged
   uint64_t logged_ GUARDED_BY(mutex_) = 0;    // given up for the log since `lacking` was called
-  SteadyTime asked_at_ GUARDED_BY(mutex_){};  // when it was
-  bool holds_ GUARDED_BY(mutex_) = false;     // what is lacking is allocated
+  SteadyTime asked_at_ GUARDED_BY(mutex_){};  // the last call of `lacking`
+  bool holds_ GUARDED_BY(mutex_) = false;     // hold() has enabled regrowth
   bool stopping_ GUARDED_BY(mutex_) = false;
   bool working_ GUARDED_BY(mutex_) = false;  // thread_ has work, and goes on until there is none
   std::thread thread_ GUARDED_BY(mutex_);

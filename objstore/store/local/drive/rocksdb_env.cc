@@ -86,7 +86,7 @@ class RandomFile final : public rocksdb::FSRandomAccessFile {
     *result = Slice(scratch, *got);
     return IOStatus::OK();
   }
-  // With a larger one, a short read during a walk fails an assertion of Debian's RocksDB.
+  // With a larger alignment, a short read during a scan fails an assertion of Debian's RocksDB.
   [[nodiscard]] size_t GetRequiredBufferAlignment() const override { return 1; }
 
  private:
@@ -143,8 +143,8 @@ class WritableFile final : public rocksdb::FSWritableFile {
   uint64_t GetFileSize(const IOOptions&, IODebugContext*) override { return size_; }
 
  private:
-  // RocksDB gives what it merges a lower priority than what it must write out, but while writes
-  // stall it gives both that of a user.
+  // RocksDB gives merges a lower I/O priority than flushes, but during a write stall both get user
+  // priority.
   [[nodiscard]] ReserveFile::Use reserve_use() {
     const rocksdb::Env::IOPriority priority = GetIOPriority();
     const bool must = priority == rocksdb::Env::IO_HIGH || priority == rocksdb::Env::IO_TOTAL ||
@@ -334,7 +334,7 @@ class FileSystemAdapter final : public rocksdb::FileSystem {
   IOStatus GetTestDirectory(const IOOptions&, std::string*, IODebugContext*) override {
     return IOStatus::NotSupported("there is no test directory");
   }
-  // Its own log goes to ours: see index_options.cc.
+  // RocksDB's info log is forwarded to Strata's log: see index_options.cc.
   IOStatus NewLogger(const std::string&, const IOOptions&, std::shared_ptr<rocksdb::Logger>* result,
                      IODebugContext*) override {
     result->reset();
@@ -361,8 +361,8 @@ class FileSystemAdapter final : public rocksdb::FileSystem {
   }
 
  private:
-  // Waits for a descriptor where the thread may block: RocksDB takes no second try, and a file that
-  // it cannot write in the background is the end of the index.
+  // Waits for a free descriptor if the thread may block: RocksDB does not retry, and a failed
+  // background write is fatal to the index.
   Result<std::unique_ptr<io::File>> open_patiently(const std::string& path,
                                                    io::OpenOptions options) {
     const auto open = [&] { return files_.open(path, options); };
@@ -416,13 +416,13 @@ class FileSystemAdapter final : public rocksdb::FileSystem {
 
 Result<rocksdb::Status> with_threads(std::unique_ptr<rocksdb::Env>& env,
                                      const std::function<rocksdb::Status()>& open) {
-  // What an exception leaves half open is never closed. So one is asked for first, and then those
-  // that all indexes share.
+  // An exception would leak a half-open database. So first test that a thread can be created, then
+  // start the background threads that all indexes share.
   TRY_ASSIGN(std::thread trial, start_thread("an index", [] {}));
   trial.join();
   try {
-    // One of each for every index, which runs no more at a time: a drive whose disk hangs or is
-    // full keeps its own waiting, and no other's.
+    // One flush thread and one merge thread per index, the most that it uses at once. A hung or
+    // full disk then blocks only its own drive's jobs.
     env->IncBackgroundThreadsIfNeeded(open_indexes, rocksdb::Env::Priority::LOW);
     env->IncBackgroundThreadsIfNeeded(open_indexes, rocksdb::Env::Priority::HIGH);
     return open();

@@ -22,8 +22,8 @@ namespace strata::drive {
 
 class ReserveFile;
 
-// What RocksDB sees of a manifest whose last record a power cut tore. Only with the head can an
-// opening tell such a record from a flushed one that was lost (Index::open).
+// Whether RocksDB sees a manifest's torn last record. Only with the `head` file can Index::open
+// tell such a record from a flushed one that was lost.
 enum class TornRecord { kShown, kHidden };
 
 // An Env for an index whose files live on `files`, which outlives it; threads and time are
@@ -53,13 +53,12 @@ template <typename Open>
 [[nodiscard]] rocksdb::IOStatus to_io_status(const Status& status);
 [[nodiscard]] Error to_error(const rocksdb::Status& status, std::string_view what);
 
-// Calls what opens an index. RocksDB starts threads there, and throws when the system refuses one:
-// kBusy then.
+// Calls open(), in which RocksDB starts threads. Turns a failure to create one into kBusy.
 [[nodiscard]] Result<rocksdb::Status> with_threads(std::unique_ptr<rocksdb::Env>& env,
                                                    const std::function<rocksdb::Status()>& open);
 
-// While one lives, reads on this thread of files made by make_rocksdb_env end with Busy
-// instead of asking a device: what is in the page cache is found.
+// Within its scope, this thread's reads through make_rocksdb_env use only the page cache, and
+// return Busy on a miss.
 class CachedReadsOnly {
  public:
   CachedReadsOnly() noexcept;
@@ -75,7 +74,7 @@ class CachedReadsOnly {
 // Whether the job that this thread of RocksDB began last is a flush, not a merge. On a full disk a
 // flush waits for space, and a merge fails. The index's listener sets it.
 inline thread_local bool thread_flushes = false;
-// Whether that job has ended all writing to its index.
+// Whether that job failed fatally, so that its index accepts no more writes.
 inline thread_local bool thread_failed_for_good = false;
 
 }  // namespace strata::drive

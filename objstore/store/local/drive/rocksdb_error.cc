@@ -10,11 +10,11 @@
 namespace strata::drive {
 namespace {
 
-// RocksDB hands on the subcode of an I/O error, whatever it is: this one stands for kBusy, for
-// which it has no word.
+// RocksDB preserves any subcode of an I/O error. This one carries kBusy, for which it has no
+// equivalent.
 constexpr rocksdb::Status::SubCode kBusySubcode = rocksdb::Status::kMemoryLimit;
 
-// What RocksDB says of a record of the manifest whose checksum holds and that it does not know.
+// Matches RocksDB's messages for an unknown manifest record with a valid checksum.
 bool is_of_newer_format(std::string_view text) {
   constexpr std::array<std::string_view, 4> kSigns = {
       "VersionEdit: unknown tag", "custom field not supported", "Forward incompatible",
@@ -52,7 +52,7 @@ Error to_error(const rocksdb::Status& status, std::string_view what) {
   if (status.getState() != nullptr && is_of_newer_format(status.getState())) {
     return newer_index(fmt::format("{}: its manifest has unknown records", what));
   }
-  // Of an I/O error our own words, without the name that RocksDB has for the subcode.
+  // For an I/O error keep Strata's own message, without RocksDB's name for the subcode.
   const bool own = status.IsIOError() && status.getState() != nullptr;
   std::string message = fmt::format("{}: {}", what, own ? status.getState() : status.ToString());
   if (status.IsCorruption() || status.IsPathNotFound()) {

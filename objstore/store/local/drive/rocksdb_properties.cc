@@ -24,7 +24,7 @@ struct BlockHandle {
   uint64_t bytes = 0;
 };
 
-// Two numbers of seven bits a byte. Absent unless the block lies within the file.
+// Parses two varints. nullopt unless the block lies within the file.
 std::optional<BlockHandle> handle_at(std::string_view text, uint64_t file_bytes) {
   constexpr unsigned kDigitBits = 7;
   constexpr unsigned kDigitMask = 0x7f;

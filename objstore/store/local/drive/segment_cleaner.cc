@@ -7,17 +7,17 @@ namespace strata::drive {
 
 namespace {
 
-// What one step copies.
+// The most bytes that one step copies.
 constexpr uint64_t kMovedBytesMax = 64 * kMiB;
 // A file that is still there after so many attempts is damaged. A segment is tried again when one
 // of its values has been repaired or removed.
 constexpr int kEmptyAttemptsMax = 3;
 
-// For less, the segment that is being written is not ended.
+// The newest segment is closed for cleaning only if it has this much garbage.
 constexpr uint64_t kNewestGarbageBytesMin = 64 * kKiB;
 
-// What may lie beside each live value without counting as garbage: about the rest of its commit, or
-// every small object would be written a second time. When space is short, what a move needs.
+// The overhead per live value that does not count as garbage: about the rest of its commit, or else
+// every small object would be rewritten. When space is short, only the overhead of a moved value.
 uint64_t overhead_allowed(Urgency urgency) {
   return urgency == Urgency::kShortOfSpace ? 64 : kKiB;
 }
@@ -73,7 +73,7 @@ Status SegmentCleaner::survey() {
   return {};
 }
 
-// Those that free most for what they cost come first.
+// Sorted by space freed per cost, the best first.
 std::vector<SegmentCleaner::Candidate> SegmentCleaner::candidates(Tolerance tolerated) const {
   std::vector<Candidate> files;
   const auto consider = [&](uint64_t live, uint64_t garbage, uint64_t bytes, const auto& name,
@@ -116,7 +116,7 @@ Status SegmentCleaner::empty(const Candidate& file) {
   if (!done.ok() && done.error().code != Code::kCorrupt && done.error().code != Code::kIo) {
     return done;
   }
-  // A file that cannot be read keeps nobody from the others.
+  // An unreadable file must not block the cleaning of the others.
   ++attempts_[file.name];
   if (!done.ok()) deps_.damaged(done.error());
   return deps_.usable();

@@ -1,8 +1,8 @@
 // SegmentCleaner: frees space by moving the live small blobs out of files with enough garbage.
 //
-// What a segment holds beside its live values is garbage. How much that is, is found by a walk over
-// the locations of all values, so nothing has to be counted across a crash. The walk is made when
-// as much may have died since the last one as pays for it.
+// Everything in a segment except its live values is garbage. A scan of all value locations (a
+// survey) measures it, so no counter has to survive a crash. The scan runs once enough data may
+// have been deleted to justify its cost.
 //
 // Thread rule: one thread at a time, except dropped(). Every other call may block.
 #pragma once
@@ -24,8 +24,8 @@ enum class Urgency : uint8_t { kBusy, kIdle, kShortOfSpace };
 
 struct Tolerance {
   Urgency urgency;
-  uint64_t divisor;    // something is rewritten when one part in so many is garbage
-  uint64_t bytes_min;  // and when all garbage of its kind is this much
+  uint64_t divisor;    // rewrite when at least 1/divisor is garbage
+  uint64_t bytes_min;  // and the total garbage of that kind reaches this
 };
 
 struct CleanerDeps {
@@ -35,7 +35,7 @@ struct CleanerDeps {
   std::function<Status()> usable;          // asked before anything is written
   Index::AsWriter as_writer;
   Index::ValueCheck check_value{};
-  // Is told of damage that does not end a step.
+  // Called for damage that does not abort a step.
   std::function<void(const Error&)> damaged = [](const Error&) {};
 };
 
@@ -44,10 +44,10 @@ class SegmentCleaner {
   // deps: outlives this.
   explicit SegmentCleaner(const CleanerDeps& deps) : deps_(deps) {}
 
-  // Small blobs of so many bytes were removed. Without this they count as of the mean size.
+  // Reports the total size of removed small blobs. Unreported ones are assumed to be of mean size.
   void dropped(uint64_t bytes) noexcept { dropped_bytes_ += bytes; }
-  // The garbage that it has freed: 0 when nothing was worth doing. kNoSpace when something was, and
-  // there is no space for it.
+  // Returns the bytes of garbage freed; 0 if nothing was worth cleaning. kNoSpace if cleaning is
+  // worthwhile but there is no space for it.
   [[nodiscard]] Result<uint64_t> step(Tolerance tolerated);
 
  private:

@@ -10,7 +10,7 @@ namespace strata::drive {
 namespace {
 // The kernel cuts a longer request down to the size that is set for the device.
 constexpr uint64_t kPrefetchPieceBytes = 128 * kKiB;
-// What is read at least: where a walk goes on, and where it has jumped.
+// The minimum read size: for sequential access, and after a seek.
 constexpr uint64_t kWindowBytes = 256 * kKiB;
 constexpr uint64_t kFirstWindowBytes = 16 * kKiB;
 
@@ -50,7 +50,7 @@ Result<std::shared_ptr<io::File>> SegmentFiles::open(uint32_t number) {
   const bool growing = number >= newest_;
   lock.unlock();
   TRY_ASSIGN(std::shared_ptr<io::File> file, files_.open(path(number), {}));
-  // Reading ahead would put blocks into the page cache that are still to be written past it.
+  // Read-ahead would cache blocks that direct I/O has yet to write.
   if (growing) advise(*file, 0, 0, POSIX_FADV_RANDOM);
   std::shared_ptr<io::File> closed;  // after the lock is released
   lock.lock();

@@ -62,7 +62,7 @@ class MediumReader {
   explicit MediumReader(const SegmentFiles& segments) : segments_(segments) {}
   // Valid until the next call; shorter than asked only at the end of the file.
   [[nodiscard]] Result<Bytes> read(SegmentPoint at, uint64_t bytes);
-  // The next read asks the medium, whatever the window holds.
+  // Discards the buffered window, so that the next read goes to the medium.
   void forget() noexcept { window_ = {}; }
 
  private:

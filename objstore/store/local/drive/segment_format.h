@@ -42,7 +42,7 @@ using EncodedLocation = std::array<std::byte, 12>;
 [[nodiscard]] EncodedLocation encode_location(const ValueLocation& location);
 [[nodiscard]] Result<ValueLocation> decode_location(std::string_view encoded);
 
-// What the tables say of the records that they were made from.
+// How much of the segment log the tables include.
 struct ReplayPoint {
   SegmentPoint from;     // every table has all records in front of this
   SegmentPoint through;  // no table has a record behind this

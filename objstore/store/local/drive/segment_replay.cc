@@ -79,7 +79,7 @@ class SegmentWalk {
     }
   }
 
-  // After false: hands over the last records, as far as they are not torn.
+  // After read_records() returned false: delivers the last records that are not torn.
   Status find_end() {
     TRY(check_rest());
     if (at_ < flushed_) return lost_end(segments_, at_, flushed_);
@@ -157,7 +157,7 @@ class SegmentWalk {
       flushed = std::max(flushed, latest_flushed(piece, point));
     }
     if (flushed <= at_.offset) return hand_over(flushed);
-    // Another process may have written both since the first look.
+    // Another process may have appended this record and the later one since the first read.
     reader_.forget();
     TRY_ASSIGN(const std::optional<Found> now, read_record());
     if (now) return hand_over(at_.offset);

@@ -1,10 +1,10 @@
 // Reads the records that an index's tables may lack, and tells a torn end from damage.
 //
-// A crash tears what had not been flushed. Every record says how far its segment had been flushed
-// when it was made, and the tables and the file `head` say how far they know of. So a bad record in
-// front of such a point is damage, and any other is the end. No record counts as bad after one
-// read. Values are verified only in records that may be torn: a bad value in another record is a
-// bad copy of one blob, which a read or the scrub repairs.
+// A crash can tear only unflushed records. Each record stores its segment's flushed offset at the
+// time, and the tables and the file `head` store such positions too. A bad record before one of
+// these positions is damage; any other is the end of the log. A record is reread before it counts
+// as bad. Values are verified only in records that may be torn: elsewhere a bad value is a bad copy
+// of one blob, which a read or the scrub repairs.
 //
 // Nothing here writes, and another thread or process may be appending. Every call may block.
 #pragma once

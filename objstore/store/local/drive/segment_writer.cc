@@ -15,12 +15,12 @@ namespace strata::drive {
 namespace {
 
 constexpr uint64_t kSegmentBufferBytes = kMiB;
-// What is prepared at a time: as much as has been written, from this up to a quarter of a segment
-// or the size of the buffer. So a store that is hardly used stays small.
+// The minimum preallocation. It grows with the amount written, up to a quarter of a segment or the
+// buffer's size, so a lightly used store stays small.
 constexpr uint64_t kPreparedBytesMin = 64 * kKiB;
 // Records that are smaller than this on average are written over zeros.
 constexpr uint64_t kZeroedRecordBytesMax = 24 * kKiB;
-// What is allocated beyond a write that found the disk full, for those that follow.
+// Extra space allocated for later writes, when a write finds the disk full.
 constexpr uint64_t kAheadOnFullDiskBytes = 128 * kKiB;
 
 // Never written, so it takes no memory.
@@ -199,7 +199,7 @@ void SegmentWriter::make_buffer_space() {
   base_ = kept_from;
 }
 
-// None of this is needed, so a full disk does without it.
+// Preallocates or zero-fills space ahead. This is only an optimisation, skipped on a full disk.
 Status SegmentWriter::prepare(uint64_t bytes) {
   const bool small = recent_bytes_ < recent_records_ * kZeroedRecordBytesMax;
   recent_bytes_ = recent_records_ = 0;
@@ -261,8 +261,8 @@ Result<bool> SegmentWriter::wrote(const Status& outcome) {
 Status SegmentWriter::write_out(bool stable) {
   check_thread();
   if (own_written() == own_end()) return stable ? flush() : checked({});
-  // A write that is stable by itself says nothing of those before it, which a cache of the device
-  // may still hold.
+  // A stable write makes only its own data durable: earlier writes may still be in the device's
+  // cache.
   bool alone = false;
   {
     const MutexLock lock(mutex_);
@@ -304,7 +304,7 @@ Status SegmentWriter::flush() {
   return {};
 }
 
-// The next file comes first: a last record without one shows that a segment is missing.
+// Creates the next file first, so that a final record without a next file proves a lost segment.
 Status SegmentWriter::end_segment() {
   check_thread();
   TRY(write_out(true));

@@ -31,13 +31,13 @@ class SegmentWriter {
   // a write fails then. All outlives this.
   SegmentWriter(SegmentFiles& segments, uint64_t segment_bytes, ReserveFile* reserve);
 
-  // At first the thread that made it holds it. Another may take it once that has released it.
+  // Transfer the writer role, which begins with the constructing thread. Release it before a take.
   void take();
   void release();
   [[nodiscard]] bool is_held_here() const noexcept;
 
-  // Goes on at the end of the last whole record, and cuts off what lies behind it. Makes the
-  // segment if it is missing.
+  // Resumes at `end`, after the last complete record, and truncates the rest. Creates the segment
+  // if it is missing.
   [[nodiscard]] Status start(SegmentPoint end);
   void close();
 
@@ -46,11 +46,11 @@ class SegmentWriter {
     std::span<const std::string_view> values{};
     bool prefetch = false;  // the values are to be in the page cache
   };
-  // Where the record begins. write_out follows.
+  // Returns where the record begins. Call write_out() next.
   [[nodiscard]] Result<SegmentPoint> append(const Record& record);
-  // What was appended is the kernel's when it returns; stable: it is on stable media.
+  // Writes the appended records to the file. stable: also makes them durable.
   [[nodiscard]] Status write_out(bool stable);
-  // Completes the segment and begins the next. If no file can be made now, this one goes on.
+  // Completes the segment and begins the next. If no file can be created, keeps using this one.
   [[nodiscard]] Status end_segment();
 
   // For a writer that must not block. Whether a record of this length can be appended without a
@@ -66,14 +66,13 @@ class SegmentWriter {
   // False: there was no space, and write_out has to do it.
   [[nodiscard]] Result<bool> wrote(const Status& outcome);
 
-  // What has been written out is on stable media when it returns.
+  // Makes everything that was written out durable.
   [[nodiscard]] Status flush();
   // The end of the last record that is on stable media.
   [[nodiscard]] SegmentPoint flushed() const;
   // The end of the last record.
   [[nodiscard]] SegmentPoint newest() const;
-  // Copies the part of these bytes that is in memory, which is their end. Returns how many in front
-  // of it are not.
+  // Copies the tail of the range that is still buffered. Returns the length of the part before it.
   [[nodiscard]] size_t read_end(SegmentPoint at, MutableBytes out) const;
 
  private:
@@ -123,7 +122,7 @@ class SegmentWriter {
   const AlignedMemory buffer_;  // the segment's bytes from base_ to end_
   Holder holder_;
 
-  // Held during a flush, so that only one of them is told of a failure.
+  // Serialises flushes, because a failure is reported to only one of them.
   Mutex flush_mutex_ ACQUIRED_BEFORE(mutex_);
   mutable Mutex mutex_;
   std::shared_ptr<io::File> file_ GUARDED_BY(mutex_);
@@ -139,10 +138,10 @@ class SegmentWriter {
   bool busy_ GUARDED_BY(holder_) = false;        // the segment before this one got full
   bool prefetch_ GUARDED_BY(holder_) = false;    // for what is in the buffer
   uint64_t started_at_ GUARDED_BY(holder_) = 0;  // where this run began to write in the segment
-  // The kernel has what lies in front of this: maybe a part of a record.
+  // The offset written to the kernel so far; it may be inside a record.
   uint64_t handed_ GUARDED_BY(holder_) = 0;
   uint64_t allocated_ GUARDED_BY(holder_) = 0;
-  // Up to here nothing is to be done before a record is written.
+  // Records up to this offset need no further preallocation or zero-filling.
   uint64_t prepared_ GUARDED_BY(holder_) = 0;
   uint64_t recent_bytes_ GUARDED_BY(holder_) = 0;  // of the records since the last preparation
   uint64_t recent_records_ GUARDED_BY(holder_) = 0;

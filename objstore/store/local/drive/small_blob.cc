@@ -13,7 +13,7 @@ namespace {
 
 constexpr uint64_t kSumBytes = 8;
 
-// What one checksum covers.
+// The number of bytes that one checksum covers.
 uint64_t unit_of(uint64_t size_bytes) {
   return size_bytes <= kWholeBlobBytesMax ? kWholeBlobBytesMax : kBlockBytes;
 }
@@ -125,7 +125,7 @@ Result<bool> SmallRead::run(const Index& index, RecordSeed seed, Tier tier, Muta
   const MutableBytes out = together ? own : data_;
   TRY_ASSIGN(const bool read, value->read(at, out, tier));
   if (!read) {
-    // A caller that gives up on the device could not take its buffer back.
+    // Not with a lent buffer: a caller whose read timed out could not reclaim it.
     if (!lent) lacking_ = value->read_from_memory(at, out);
     return false;
   }

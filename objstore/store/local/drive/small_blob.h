@@ -30,17 +30,17 @@ inline constexpr uint64_t kWholeBlobBytesMax = 128 * kKiB;
 // One read of a small blob: all of it, or some of its blocks. By one thread at a time.
 class SmallRead {
  public:
-  // The read that has the byte at `offset`, and at most `blocks` blocks.
+  // A read of at most `blocks` blocks that includes the byte at `offset`.
   SmallRead(const BlobName& blob, uint64_t offset, uint64_t blocks);
   // Where its bytes begin in the blob, and how many they are.
   [[nodiscard]] uint64_t offset() const noexcept { return offset_; }
   [[nodiscard]] uint64_t bytes() const noexcept { return bytes_; }
 
-  // Reads into `buffer`, which outlives this; empty, or a blob without blocks: into memory of its
-  // own. False with Tier::kMemory: it would need disk I/O. kCorrupt: the copy is bad.
+  // Reads into `buffer`, which outlives this. Uses its own memory if `buffer` is empty or the blob
+  // has a single checksum. False with Tier::kMemory: it needs disk I/O. kCorrupt: the copy is bad.
   [[nodiscard]] Result<bool> run(const Index& index, RecordSeed seed, Tier tier,
                                  MutableBytes buffer = {});
-  // After false: the one read of the device that is lacking, if it is known. check() follows it.
+  // After run() returned false: the disk read still needed, if known. Do it, then call check().
   [[nodiscard]] const Index::Value::Rest& lacking() const noexcept { return lacking_; }
   [[nodiscard]] Status check(RecordSeed seed) const;
   // After a success.

@@ -12,7 +12,7 @@ namespace strata::drive {
 
 namespace {
 
-// What an opening may write beside what its logs hold.
+// The space that opening an index may need beyond the content of its logs.
 constexpr uint64_t kOpeningBytes = 4 * kMiB;
 // For a manifest, a head and a few small tables.
 constexpr uint64_t kOpeningReserveBytes = 80 * kKiB;
@@ -42,8 +42,8 @@ Result<Logs> look_at_logs(io::FileSystem& files, const std::string& path,
   return logs;
 }
 
-// Every record ends with a letter (log_check.h), so zeros behind the last byte that is none belong
-// to no record.
+// Truncates trailing zeros. Every record ends with a letter (log_check.h), so they are not part of
+// a record.
 Status cut_zeros(io::FileSystem& files, const std::string& log) {
   TRY_ASSIGN(const auto file, files.open(log, {.write = true}));
   TRY_ASSIGN(const uint64_t size, file->size());
@@ -68,7 +68,7 @@ Status cut_zeros(io::FileSystem& files, const std::string& log) {
   return file->sync();
 }
 
-// From a reserve that is large enough to go on with the rest.
+// Shrinks the reserve file until kLeftFreeBytes are free, unless it is below its minimum size.
 void leave_some_free(io::FileSystem& files, const std::string& path, ReserveFile& reserve) {
   const uint64_t before = reserve.bytes_left();
   if (before < kReserveFileBytesMin) return;
@@ -109,7 +109,7 @@ Result<bool> free_space_to_open(io::FileSystem& files, const std::string& index_
 Status reserve_space_to_open(io::FileSystem& files, const std::string& index_path) {
   const std::string path = io::join_path(index_path, kReserveFileName);
   const auto there = files.info(path);
-  // One that was copied without its blocks holds nothing.
+  // A sparse copy of the file reserves no space.
   const bool whole = there.ok() && there->size_bytes == kOpeningReserveBytes &&
                      there->allocated_bytes >= kOpeningReserveBytes;
   if (whole) return {};

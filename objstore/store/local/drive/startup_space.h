@@ -1,7 +1,7 @@
 // Frees enough space to open an index on a full disk.
 //
-// An opening writes a new manifest and begins a log. Where there is next to no space left, the
-// index has some itself: files that only save time, and the zeros at the end of a log of format 1.
+// Opening writes a new manifest and begins a log. The space for that comes from the index itself:
+// from files that are only optimisations, and the trailing zeros of a format 1 log.
 #pragma once
 
 #include <string>
@@ -13,13 +13,13 @@ namespace strata::drive {
 
 class ReserveFile;
 
-// What reserves leave free, for the small files and sockets that a start makes outside of the
-// drives. XFS makes none with less than about 200 KiB.
+// The space that reserve files leave free, for the small files and sockets that startup creates
+// outside the drives. XFS cannot create any with less than about 200 KiB.
 inline constexpr uint64_t kLeftFreeBytes = 512 * kKiB;
 
-// Whether space is so short that the opening should write nothing that it can do without; then what
-// the index's folder can spare has been given up, and the reserve knows (ReserveFile::is_scarce).
-// After check_logs and cut_off (log_check.h), before anything else opens the index.
+// Returns whether space is so short that opening should skip optional writes. If so, it has removed
+// the index's dispensable files and set ReserveFile::is_scarce. Call it after check_logs and
+// cut_off (log_check.h), before anything else opens the index.
 [[nodiscard]] Result<bool> free_space_to_open(io::FileSystem& files, const std::string& index_path,
                                               ReserveFile& reserve);
 

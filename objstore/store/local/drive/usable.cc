@@ -13,7 +13,7 @@ namespace strata::drive {
 
 namespace {
 
-// Begins like the identity: a folder with what a crash left of it still counts as empty.
+// Shares the identity file's prefix, so a folder with a leftover test file still counts as empty.
 constexpr std::string_view kTrialName = "identity.trial";
 constexpr std::string_view kTrialText = "strata looks whether this drive can be used\n";
 

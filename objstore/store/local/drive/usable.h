@@ -13,8 +13,8 @@
 
 namespace strata::drive {
 
-// Writes a small file in the folder of a drive, flushes it, reads it and removes it. The folder is
-// one that holds a drive: nothing is written to what its path means otherwise.
+// Writes, flushes, reads and removes a small file in a drive's folder. The folder must hold a
+// drive: nothing is written to anything else at that path.
 [[nodiscard]] Status check_usable(io::FileSystem& files, const std::string& path);
 
 // Whether an error from opening this drive can clear without an operator's decision. A device error

@@ -11,7 +11,7 @@
 
 namespace strata::store::local {
 
-// How long one drive may take for what it is asked here.
+// The timeout for each drive in the calls below.
 inline constexpr Duration kDriveWait = std::chrono::seconds(30);
 
 // Puts the view in force and, as the next change, a marker that goes to all its drives. Returns

@@ -10,7 +10,7 @@ namespace {
 
 class Gathered {
  public:
-  // False when it is too much, or the log is damaged.
+  // False if there are too many keys, or the log is damaged.
   [[nodiscard]] Result<bool> read(drive::Drive& drive, uint64_t agreed) {
     const Status read =
         drive.records().read_log(agreed, [this](const drive::LogRecord& entry) -> Status {
@@ -25,7 +25,7 @@ class Gathered {
       return false;
     }
     TRY(read);
-    // What was trimmed before or while it was read is missing above; this is written with it.
+    // Read the log's start afterwards, to detect entries trimmed before or during the scan.
     TRY_ASSIGN(const uint64_t log_start, drive.records().stored_log_start());
     return !is_too_much() && log_start <= agreed;
   }
@@ -46,7 +46,7 @@ Result<std::optional<ChangedKeys>> changed_keys(Core& core, size_t instance,
                                                 uint64_t agreed) {
   Gathered gathered;
   std::vector<size_t> instances = sources;
-  instances.push_back(instance);  // what only it has must go
+  instances.push_back(instance);  // keys that only this drive has must be removed
   for (const size_t one : instances) {
     TRY_ASSIGN(const bool whole, gathered.read(core.drive(one), agreed));
     if (!whole) return std::optional<ChangedKeys>();

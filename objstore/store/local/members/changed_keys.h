@@ -21,9 +21,9 @@ struct ChangedKeys {
   std::vector<std::string> rows;
 };
 
-// The keys changed after `agreed`, up to which the drive at this instance agrees with the others.
-// `sources` serve, and know together all that was stored. nullopt when a log does not reach back so
-// far, or too much has changed.
+// The keys changed after `agreed`, the last sequence at which this instance matched the others.
+// `sources` are serving drives that together hold all data. nullopt if a log does not reach back
+// that far, or too much has changed.
 [[nodiscard]] Result<std::optional<ChangedKeys>> changed_keys(Core& core, size_t instance,
                                                               const std::vector<size_t>& sources,
                                                               uint64_t agreed);

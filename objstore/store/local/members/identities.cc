@@ -69,7 +69,7 @@ Status mark_strays(Core& core, const View& view) {
     const Status marked = run_on_drive(core, assignment.instance, [&drive](drive::Index&) {
       return drive.set_mark(drive::kStraysName, true);
     });
-    // One that went out meanwhile is marked when it comes back: it does not know of this move.
+    // A drive that left service meanwhile is marked on its return, as its member list is old.
     if (!marked.ok() && drive.in_service()) return marked;
   }
   return {};

@@ -11,12 +11,11 @@ namespace strata::store::local {
 [[nodiscard]] drive::Identity identity_of(const Core& core, const View& view,
                                           const drive::Id128& drive);
 
-// Writes the view's members on every drive in service of it and of the view before. A drive that
-// fails is out. kIo unless so many drives have it that no start without any of them is possible.
+// Writes the member list to every drive in service of both views. A drive that fails is taken out.
+// kIo unless enough drives have the list that every possible start sees it.
 [[nodiscard]] Status write_identities(const Core& core, const View& view, const View& before);
 
-// Marks that rows may lie on drives that do not own them, on every drive in service of the view,
-// before that can be so.
+// Sets the strays mark on the view's drives in service. Call it before rows can become misplaced.
 [[nodiscard]] Status mark_strays(Core& core, const View& view);
 
 }  // namespace strata::store::local

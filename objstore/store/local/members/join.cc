@@ -14,7 +14,7 @@ namespace strata::store::local {
 using drive::Table;
 
 namespace {
-// What is shown until all is done: how many keys there are is an estimate.
+// Progress is capped at this until the end, because the number of keys is an estimate.
 constexpr uint64_t kAlmostPercent = 99;
 // How long a step waits for the changes that were in flight when the join began.
 constexpr Duration kAgreeWait = std::chrono::seconds(5);
@@ -40,11 +40,11 @@ bool Join::wants(uint64_t placement) const {
   return view.next && view.next->holds(instance_, placement);
 }
 
-// Every other copy is damaged. Without one of these the drive would return an older version, or no
-// row. A move waits instead (move_check.h).
+// Whether to copy a row whose source copies are all damaged, so that the drive does not return an
+// older version or no row. A move waits instead (move_check.h).
 bool Join::needs_damaged_row(const Seen& seen) const {
   if (!seen.here) {
-    // Its placement is not known: only a drive that holds everything is sure to be meant.
+    // The row's placement is unknown, so it surely belongs only on a drive that holds everything.
     return core_.view().current.assignments.size() == core_.replicas &&
            seen.there.size() == core_.serving().size();
   }
@@ -202,10 +202,10 @@ Result<Join::StepResult> Join::step() {
   bytes_ = 0;
   TRY(core_.drive(instance_).health().check());
   if (copying_) return step_of_copy();
-  // Flushed too: what is copied here will not be looked at again, and must not outlive what it was
-  // copied from.
+  // Wait for the flush too: a copy is never rechecked, so it must not survive a power cut that its
+  // source does not.
   if (!core_.order.wait_until_durable(begun_at_, Deadline::after(kAgreeWait))) {
-    return StepResult{};  // asked again
+    return StepResult{};  // retried in the next step
   }
   return step_of_keys();
 }
@@ -256,7 +256,7 @@ Result<Join::StepResult> Join::step_of_keys() {
   return StepResult{.complete = table_done_, .bytes = bytes_};
 }
 
-// By the keys of all, of which each source has a share.
+// Estimates progress from the total number of keys, of which each source holds a share.
 void Join::note_progress(const std::vector<size_t>& sources) {
   if (changes_) {
     const uint64_t all = std::max<size_t>(1, changes_->blobs.size() + changes_->rows.size());

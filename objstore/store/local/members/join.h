@@ -36,9 +36,9 @@ inline constexpr size_t kJoinItemsMax = 512;
 
 class Join {
  public:
-  // for_next: for what the drive is to hold after the move in progress, else for what it holds now.
-  // The view gives it the changes already. The drive remembers what is deleted from now on. agreed:
-  // up to which change the drive has a state of its own that agrees with the others'.
+  // for_next: backfill the drive's share after the current move, instead of its present share. The
+  // view must already send it changes; from now on it keeps tombstones. agreed: the last sequence
+  // at which the drive was consistent with the others.
   [[nodiscard]] static Result<std::unique_ptr<Join>> begin(
       Core& core, size_t instance, bool for_next, std::optional<uint64_t> agreed = std::nullopt);
 
@@ -57,7 +57,7 @@ class Join {
   [[nodiscard]] uint64_t compared() const noexcept { return keys_seen_; }
 
  private:
-  // What is to become of one key.
+  // The copy or removal planned for one key.
   struct Item {
     std::string key;
     std::string record;  // as on the drives that serve; empty: nobody has it
@@ -74,7 +74,7 @@ class Join {
     std::vector<std::pair<size_t, std::string>> there;  // by instance, among the drives that serve
   };
   struct Apply;
-  // A blob's file on its way.
+  // A blob file being copied.
   struct Copying {
     struct Source {
       size_t instance;
@@ -90,7 +90,7 @@ class Join {
 
   Join(Core& core, size_t instance, bool for_next, uint64_t begun_at,
        std::optional<uint64_t> agreed);
-  // The drives that serve, without those that could not be read and can be done without.
+  // The serving drives, except unreadable ones that are not needed.
   [[nodiscard]] Result<std::vector<size_t>> sources() const;
   // Returns the outcome of a read of this drive's index, and remembers a failure.
   [[nodiscard]] Status blame(size_t instance, Status read);

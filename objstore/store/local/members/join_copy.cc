@@ -108,7 +108,7 @@ Result<Join::StepResult> Join::step_of_copy() {
     keys_seen_ = copying_->number;
   }
   copying_.reset();
-  table_done_ = false;  // whether it is shows in the next step
+  table_done_ = false;  // the next step decides that
   if (!done.ok()) return done.error();
   return StepResult{.complete = false, .bytes = bytes_};
 }

@@ -16,7 +16,7 @@ Result<std::vector<size_t>> Join::sources() const {
     return core_.too_few_drives_for_all(
         "too few drives are in service to know everything that was stored");
   }
-  // The one that failed last first: the damage of the others may lie elsewhere.
+  // Drop the most recently failed source first: the others' damage may be at other keys.
   for (const size_t failed : failed_) {
     if (plan.knows_all(instances.size() - 1)) std::erase(instances, failed);
   }

@@ -59,7 +59,8 @@ void MoveCheck::begin() {
   unreadable_.clear();
 }
 
-// Accepting both at once could silently give up blobs that a salvage would recover.
+// Accepts damaged tables or unreadable data, whichever blocks the move. Accepting both at once
+// could silently give up blobs that a salvage would recover.
 bool MoveCheck::accept_loss(size_t instance) {
   if (!blamed_.contains(instance)) return false;
   (held_by_tables_ ? bad_tables_accepted_ : loss_accepted_) = true;
@@ -237,7 +238,7 @@ Status MoveCheck::compare(const Key& key, uint64_t& bytes) {
   }
   bytes += truth.record.size();
   if (truth.record.empty()) {
-    // Deleted, if those that can be read know everything.
+    // The key was deleted, provided that the readable drives cover all data.
     if (!bad.empty() && !view.current.knows_all(sources_.size() - bad.size())) {
       note_unreadable(key, bad, damage.error());
     }
@@ -326,7 +327,7 @@ void MoveCheck::note_unreadable(Key key, const std::vector<size_t>& instances, c
   if (!std::exchange(key.reported, true)) {
     report_bad(core_, {BadCopy{instances.front(), error}}, kind, shown);
   }
-  // What held the move before may have been repaired.
+  // The damage that blocked the move may have been repaired.
   if (unreadable_.empty()) blamed_.clear();
   blamed_.insert(instances.begin(), instances.end());
   unreadable_.push_back(std::move(key));

@@ -23,7 +23,7 @@
 
 namespace strata::store::local {
 
-// With so many things that cannot be read, the check waits for them before it looks for more.
+// At this many unreadable items, the check pauses until they are resolved.
 inline constexpr size_t kUnreadableMax = 1000;
 
 class MoveCheck {

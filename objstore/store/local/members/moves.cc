@@ -79,7 +79,7 @@ Result<drive::DriveFolder> Moves::lock_new_folder(const DriveFolderOption& folde
   if (!core_.can_add_instance()) {
     return Error(Code::kBusy, "drives came and went too often; restart strata");
   }
-  // The folder of one that is gone may well have been emptied, or another disk be mounted there.
+  // The path of an absent drive may be reused: it may have been emptied, or hold another disk.
   const Result<Assignment> known = find(folder.path);
   if (known.ok() && core_.instance(known->instance).in_service()) {
     return Error(Code::kAlreadyExists,
@@ -206,7 +206,7 @@ Status Moves::check_space_without(const Assignment& leaving) const {
     const auto blob = drive::decode_blob(core_.seed(), *id, cursor.value());
     if (blob.ok()) stored += blob->size_bytes;
   }
-  // What lies behind damage is not counted, if other drives can supply it.
+  // Blobs after index damage are not counted, provided that other drives can supply them.
   if (!core_.view().current.knows_all(core_.serving().size() - 1)) TRY(cursor.status());
   uint64_t free = 0;
   std::vector<drive::Drive*> counted;  // one of each filesystem
@@ -257,7 +257,7 @@ Status Moves::drain(const std::string& which) {
   return {};
 }
 
-// Back to the members of now. What was moved already is swept; a drive on its way in leaves.
+// Cancels the move. Data already copied is swept, and a drive that was being added leaves.
 Status Moves::give_up_move() {
   const View& before = core_.view();
   auto after = std::make_unique<View>(before);

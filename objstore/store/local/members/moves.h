@@ -37,7 +37,7 @@ class Moves {
   // Finds a member or an incoming drive by id, id prefix or path.
   [[nodiscard]] Result<Assignment> find(const std::string& which) const;
   [[nodiscard]] Status check_no_move() const REQUIRES(resync_.members_mutex());
-  // kIo when what is only on this drive, which is not in service, could be missed without it.
+  // kIo if this out-of-service drive may hold data that the serving drives lack.
   [[nodiscard]] Status check_known_without(const Assignment& leaving) const;
   // An empty folder, locked.
   [[nodiscard]] Result<drive::DriveFolder> lock_new_folder(const DriveFolderOption& folder)
@@ -60,7 +60,7 @@ class Moves {
   // The same for the drive that was at this path, and for the one whose identity is there now.
   [[nodiscard]] Status close_drives_at(const DriveFolderOption& folder)
       REQUIRES(resync_.members_mutex());
-  // Whether the folder of a drive that comes back may be used, and for whom.
+  // Validates a returning drive's folder, and finds the member that it belongs to.
   [[nodiscard]] Result<Assignment> assignment_of_returned(const DriveFolderOption& folder,
                                                           const drive::DriveFolder& found) const;
   // The drive that was just opened stands in for the one at the old instance.

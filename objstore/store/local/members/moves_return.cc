@@ -27,7 +27,7 @@ Error empty_folder_error(const std::string& path) {
                            path));
 }
 
-// Call it before look_at_folder, which would create the folder and a lock file in it.
+// Call it before lock_folder, which would create the folder and a lock file in it.
 Status check_not_empty(const DriveFolderOption& folder) {
   const auto names = folder.files->list(folder.path);
   const bool empty = names.ok() ? names->empty() : names.error().code == Code::kNotFound;
@@ -70,7 +70,7 @@ Result<Assignment> Moves::assignment_of_returned(const DriveFolderOption& folder
   return assignment;
 }
 
-// Nobody who saw it in service gives it a change once the view is another one.
+// Replaces the view first, so that a commit that saw the drive in service cannot submit to it.
 Status Moves::close_drive(const Assignment& assignment) {
   if (!core_.instance(assignment.instance).drive) return {};
   core_.order.locked([&] { core_.set_view(std::make_unique<View>(core_.view())); });

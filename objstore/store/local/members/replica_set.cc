@@ -104,7 +104,7 @@ Task<HedgedResult<FoundRow>> row_anywhere(Core& core, std::vector<size_t> drives
   co_return rest;
 }
 
-// Gives the commit to the drives of one view: when drives come or go in between, once more.
+// Submits the commit to the drives of one view, and retries if the view changes meanwhile.
 Task<Status> submit(Core& core, Mutation& mutation, std::shared_ptr<PendingCommit> commit) {
   for (size_t attempt = 0; attempt < kViewChangesMax; ++attempt) {
     const View& view = core.view();
@@ -179,7 +179,7 @@ Result<std::unique_ptr<ReplicaSet>> ReplicaSet::open(ReplicaSetOptions options,
 }
 
 std::string ReplicaSet::group_of(const std::string& placement) const {
-  // While data moves, placements that are together now may part.
+  // During a move, placements that share their drives now may end up on different ones.
   if (core_->is_moving()) return "placement " + placement;
   std::vector<size_t> slots = core_->view().current.placement.targets(Placement::hash(placement));
   std::ranges::sort(slots);

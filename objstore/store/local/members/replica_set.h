@@ -48,8 +48,8 @@ class ReplicaSet final : public Store {
   [[nodiscard]] std::unique_ptr<ReadPin> pin() override;
   [[nodiscard]] StoreStatus status() const override;
 
-  // The same text for placements that the same drives hold. A commit that only deletes rows and
-  // drops blobs may name one of these placements for all.
+  // Returns a key that is equal for placements on the same drives. A commit that only deletes rows
+  // and drops blobs may use one such placement for all of them.
   [[nodiscard]] std::string group_of(const std::string& placement) const;
 
   // The background workers, for the caller to schedule. They live as long as the store.

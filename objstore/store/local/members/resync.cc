@@ -13,7 +13,7 @@ namespace strata::store::local {
 
 namespace {
 
-// How often it looks for something to do; commands come rarely.
+// The poll interval while idle; commands are rare.
 constexpr Duration kIdleWait = std::chrono::milliseconds(500);
 constexpr Duration kCloseWait = std::chrono::seconds(5);
 
@@ -89,7 +89,7 @@ void Resync::forget_move() {
   }
   for (const size_t instance : instances) {
     drive::Drive& drive = core_.drive(instance);
-    // A drive that cannot is out, or forgets at its next join.
+    // If this fails, the drive is out of service, or clears its tombstones at its next join.
     (void)run_on_drive(core_, instance,
                        [&drive](drive::Index&) { return drive.committer().remember_gone(false); });
   }
@@ -161,7 +161,7 @@ Result<bool> Resync::advance(size_t instance, bool for_next, uint64_t& bytes) {
   return true;
 }
 
-// What a drive that has been filled writes down, before anybody relies on it.
+// Persists the end of a drive's backfill, before anything relies on the drive.
 Status Resync::complete(size_t instance, bool was_filling) {
   drive::Drive& drive = core_.drive(instance);
   const uint64_t begun_at = joins().at(instance).join->begun_at();
@@ -313,8 +313,8 @@ void Resync::close_left() {
   });
 }
 
-// A drive that was not waited for may have such a change in its queue: it would become a stray
-// behind the sweep.
+// A drive that commits did not wait for may still have a change from the old membership queued. It
+// would become a stray after the sweep has passed.
 Status Resync::settle_members() {
   const View& view = core_.view();
   if (settled_layout_ == view.layout) return {};

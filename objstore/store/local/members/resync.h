@@ -1,11 +1,11 @@
 // Resync: the worker that fills drives and moves data between them while the store serves.
 //
-// A drive that came back or is new to its slot joins (join.h) and is then *promoted*: from a
-// barrier on every success waits for it, and once it has reached that point it serves. When members
-// change, the drives that gain something by it join for what they will hold; when all have, and a
-// check agrees (move_check.h), the view *switches* to the new members as a whole, the identities
-// first. What drives hold beyond their own is swept afterwards. Everything that a restart must know
-// is in the identities and in the drives' marks.
+// A returned or new drive is backfilled (join.h) and then *promoted*: after a barrier every commit
+// waits for it, and it serves once it has reached the barrier. In a membership change, each drive
+// that gains data is backfilled with its future share. When all are done and verified
+// (move_check.h), the identities and then the view *switch* to the new members at once. Stray
+// copies are swept afterwards. All state that a restart needs is in the identities and the drives'
+// marks.
 #pragma once
 
 #include <map>
@@ -38,7 +38,7 @@ class Resync final : public worker::Worker {
 
   // How far the drive's joining is, in percent; nullopt: it has not begun. From any thread.
   [[nodiscard]] std::optional<uint32_t> percent(size_t instance) const;
-  // Of the move in progress as a whole.
+  // The progress of the whole current move.
   [[nodiscard]] uint32_t move_percent() const;
   // The damage that the move in progress waits for, and what to do; empty: none. From any thread.
   [[nodiscard]] std::string blocked_reason() const;
@@ -47,11 +47,11 @@ class Resync final : public worker::Worker {
   [[nodiscard]] Mutex& members_mutex() noexcept RETURN_CAPABILITY(members_mutex_) {
     return members_mutex_;
   }
-  // A move begins: what has been swept may be strays once more.
+  // Resets the sweep when a move begins, since swept drives may get new strays.
   void forget_sweep() REQUIRES(members_mutex_);
-  // The joins of a move that has been given up.
+  // Discards the joins of a cancelled move.
   void forget_move() REQUIRES(members_mutex_);
-  // A drive came back to this instance that agrees with the others up to a change.
+  // Records that a returned drive matches the others up to the sequence `agreed`.
   void came_back(size_t instance, uint64_t agreed) REQUIRES(members_mutex_) {
     agreed_[instance] = agreed;
   }
@@ -76,7 +76,7 @@ class Resync final : public worker::Worker {
   [[nodiscard]] Result<worker::Step> join_members(bool& idle) REQUIRES(members_mutex_);
   [[nodiscard]] Result<worker::Step> join_next(bool& idle) REQUIRES(members_mutex_);
   [[nodiscard]] Result<worker::Step> sweep(bool& idle) REQUIRES(members_mutex_);
-  // No change that was numbered before the members became what they are is still to be written.
+  // Waits until all changes from before the current membership have been written.
   [[nodiscard]] Status settle_members() REQUIRES(members_mutex_);
   // One step of the instance's join, which is begun if it is not in progress; true when it is
   // complete.

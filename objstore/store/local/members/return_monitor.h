@@ -41,7 +41,7 @@ class ReturnMonitor final : public worker::Worker {
     return "returns missing drives to service when their folders are back";
   }
   [[nodiscard]] Result<worker::Step> step() override;
-  void begin() override {}  // it looks whenever it is asked
+  void begin() override {}  // every step polls
   [[nodiscard]] worker::Progress progress() const override;
 
  private:
@@ -58,7 +58,7 @@ class ReturnMonitor final : public worker::Worker {
   Core& core_;
   Moves& moves_;
   const std::vector<DriveFolderOption> folders_;
-  std::map<std::string, std::string> seen_;  // of each folder, what its index was like
+  std::map<std::string, std::string> seen_;  // the last index fingerprint, by folder
   // A folder that was refused as an older copy is not opened again until its index looks different.
   struct Refusal {
     std::string looks;

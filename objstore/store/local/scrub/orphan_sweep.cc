@@ -85,7 +85,7 @@ Result<worker::Step> OrphanSweep::step() {
   return worker::Step{.bytes = files * kOrphanLookBytes, .more = true, .wait = {}};
 }
 
-// A record that cannot be read may well own it.
+// An unreadable record counts as a possible owner of the blob.
 bool OrphanSweep::may_own(const drive::Drive& drive, const drive::Id128& id) const {
   return !raw_record(drive, drive::Table::kBlobs, id.key()).empty() ||
          !raw_record(drive, drive::Table::kDropped, id.key()).empty();

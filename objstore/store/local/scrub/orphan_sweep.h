@@ -18,7 +18,7 @@
 namespace strata::store::local {
 
 inline constexpr uint64_t kOrphanSweepRate = 4 * kMiB;
-// What looking at one file counts for: a look-up in the index.
+// The I/O charged for checking one file: one index lookup.
 inline constexpr uint64_t kOrphanLookBytes = 4 * kKiB;
 
 class OrphanSweep final : public worker::Worker {
@@ -47,7 +47,7 @@ class OrphanSweep final : public worker::Worker {
   Core& core_;
   const io::Clock& clock_;
   const Duration age_;
-  // By the worker's thread.
+  // Used only by the worker's thread.
   bool in_pass_ = false;
   size_t member_ = 0;
   int folder_ = -1;  // the one whose entries are looked at

@@ -81,7 +81,7 @@ Result<uint64_t> last_mention(const drive::Drive& drive, Table table, std::strin
 
 Result<Repaired> repair_record(Core& core, RecordRepair repair) {
   drive::Drive& drive = core.drive(repair.member);
-  // Shared: after a wait that was given up the task may still run.
+  // Shared, because the task may still run after the wait times out.
   const auto outcome = std::make_shared<std::promise<Result<Repaired>>>();
   std::future<Result<Repaired>> done = outcome->get_future();
   auto task = [&drive, outcome, repair = std::move(repair)](drive::Index& index) {

@@ -21,7 +21,7 @@ inline constexpr size_t kRepairLogEntriesMax = 50'000;
 // A record as it stands: its bytes, "" for none, or the text of the error that reading it gives.
 [[nodiscard]] std::string raw_record(const drive::Drive& drive, drive::Table table,
                                      std::string_view key);
-// Whether that text says that too many files were open, and so nothing of the record.
+// Whether a raw_record() result is a "too many open files" error, which does not imply damage.
 [[nodiscard]] bool was_not_read(std::string_view raw);
 
 // Confirms a negative lookup before a blob's data is removed: a scan of this drive finds no record

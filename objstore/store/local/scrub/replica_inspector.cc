@@ -22,7 +22,7 @@ Error stopped() {
 }
 
 void bad(CopyReport& report, const Error& error) {
-  // Too many open files say nothing of the copy.
+  // Running out of file descriptors does not mean that the copy is bad.
   const bool unread = error.code == Code::kBusy;
   report.state = unread ? CopyReport::State::kUnavailable : CopyReport::State::kBad;
   report.error = error.to_string();
@@ -104,7 +104,7 @@ Result<std::vector<CopyReport>> ReplicaInspector::row(const std::string& placeme
   return reports;
 }
 
-// An error only when it has to end; what is wrong with the copy goes into the report.
+// Fails only if the inspection must stop. Faults of the copy go into the report.
 Status ReplicaInspector::look_at_blob(Target& target, const drive::BlobName& blob,
                                       const std::function<bool(Bytes)>& data) const {
   const drive::Drive& drive = core_.drive(target.member);

@@ -20,7 +20,7 @@ using drive::Table;
 // Bounds of one step.
 constexpr size_t kStepKeys = 500;
 constexpr uint64_t kStepBytes = kMiB;
-// How often the position is kept: what a crash makes the next start read again.
+// How often the position is saved, which bounds the work repeated after a crash.
 constexpr uint64_t kSaveBytes = 64 * kMiB;
 constexpr Duration kSaveTime = std::chrono::seconds(10);
 // Ranges into which a period is cut, so that a key's range says within about an hour when it was
@@ -62,7 +62,7 @@ std::vector<size_t> Scrub::members() const {
   return core_.serving();
 }
 
-// Where the last pass stood: the drive that knows most of it. One that was away knows less.
+// Loads the most advanced saved position: a drive that was absent has an older one.
 void Scrub::load() {
   loaded_ = true;
   // Verify the saved records before they are used and overwritten, or damage would go unreported.
@@ -87,7 +87,7 @@ Result<worker::Step> Scrub::step() {
   const std::vector<size_t> drives = members();
   if (drives.empty()) return worker::Step{.bytes = 0, .more = false, .wait = kNoDriveScrubWait};
   if (core_.is_moving()) {
-    // Which copies there should be is about to change, or has; the resync looks at all of them.
+    // Pause during a move: the expected replicas are changing, and the resync checks them all.
     return worker::Step{.bytes = 0, .more = false, .wait = kMoveWait};
   }
   {
@@ -132,7 +132,7 @@ Result<worker::Step> Scrub::step() {
       .bytes = bytes, .more = more, .wait = std::min(kBetweenRoundsMax, until_next_pass())};
 }
 
-// A pass that is in progress may be past them, so a new one begins.
+// Restarts the pass if a drive has lost values, since the current pass may be past their keys.
 void Scrub::look_for_lost_values(const std::vector<size_t>& drives) {
   if (core_.replicas == 1 || blobs_.file_in_progress() || index_.file_in_progress()) return;
   for (const size_t member : drives) {
@@ -170,7 +170,7 @@ void Scrub::end_pass() {
   at_.part = ScrubPart::kNone;
   at_.on_demand = false;
   pass_requested_.store(false);
-  bytes_unsaved_ = kSaveBytes;  // the end is kept at once
+  bytes_unsaved_ = kSaveBytes;  // forces a save of the finished pass
   log::info("scrub.end", {{"bytes", at_.bytes}, {"findings", at_.findings}});
 }
 
@@ -182,7 +182,7 @@ Duration Scrub::until_next_pass() const {
   return since >= period_ ? Duration::zero() : period_ - since;
 }
 
-// The last pass tells; before the first one, what the drives' filesystems hold is an upper bound.
+// The size of the last pass. Before the first, the filesystems' used space is an upper bound.
 uint64_t Scrub::expected_bytes() const {
   uint64_t expected = at_.finished_bytes;
   if (expected == 0) {
@@ -194,7 +194,7 @@ uint64_t Scrub::expected_bytes() const {
   return std::max({expected, at_.bytes, kMiB});
 }
 
-// How long the pass has to wait to be where it should be by now.
+// How far the pass is ahead of its schedule.
 Duration Scrub::ahead_by() const {
   if (period_ == Duration::zero()) return Duration::zero();
   const double pass = std::chrono::duration<double>(period_).count() * kPaceShare;
@@ -297,7 +297,7 @@ void Scrub::note_stops(const UnionWalk& walk) {
   }
 }
 
-// A drive's range begins where the pass stands when the drive is first there for it.
+// A drive's verified range begins at the pass's position when the drive first takes part.
 void Scrub::open_ranges(const std::vector<size_t>& drives) {
   std::erase_if(ranges_, [&](const auto& entry) {
     return entry.second.part != at_.part || std::ranges::find(drives, entry.first) == drives.end();
@@ -336,7 +336,7 @@ void Scrub::save(const std::vector<size_t>& drives, bool part_ends) {
       if (part_ends || now - open->second.started_ms >= cut.count()) ranges_.erase(open);
     }
     drive::Drive& drive = core_.drive(member);
-    // A queue that is full is no harm: the next time comes soon.
+    // A full queue is harmless: the next save comes soon.
     (void)drive.committer().run([&drive, range, position = at_](drive::Index& index) {
       if (!drive.in_service()) return;
       drive::Batch batch = index.batch();

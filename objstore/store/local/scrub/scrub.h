@@ -90,11 +90,11 @@ class Scrub final : public worker::Worker {
   IndexVerifier index_;
 
   std::atomic<bool> pass_requested_{false};
-  // The rest: by the worker's thread.
+  // The remaining members are used only by the worker's thread.
   bool loaded_ = false;
   bool part_done_ = false;
   ScrubPosition at_;
-  uint64_t findings_before_ = 0;  // counts_->findings() when at_.findings was last brought up
+  uint64_t findings_before_ = 0;  // counts_->findings() when at_.findings was last updated
   std::map<size_t, OpenRange> ranges_;
   std::set<size_t> looked_at_;  // by look_for_lost_values, once after each opening of a drive
   uint64_t bytes_unsaved_ = 0;

@@ -74,7 +74,7 @@ void BlobVerifier::small(const drive::BlobName& blob, uint64_t placement,
       if (!bytes.ok()) error = bytes.error();
       walk.cursor.next();
     } else {
-      // Not there when the walk began, or the walk stopped at damage: asked for by name.
+      // The blob is newer than the cursor, or the cursor stopped at damage: look it up by key.
       const auto found = core_.drive(walk.member).records().small_record(blob);
       if (!found.ok()) error = found.error();
       bytes_ += blob.size_bytes;
@@ -93,7 +93,7 @@ void BlobVerifier::small(const drive::BlobName& blob, uint64_t placement,
   conclude(blob, placement, bad, good);
 }
 
-// Data under keys that no blob has.
+// Advances the cursor over data whose key has no blob record.
 void BlobVerifier::pass_over(DataWalk& walk, std::string_view until) {
   while (walk.cursor.valid() && (until.empty() || walk.cursor.key() < until)) {
     bytes_ += walk.cursor.key().size();

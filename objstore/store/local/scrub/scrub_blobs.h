@@ -27,7 +27,7 @@ class BlobVerifier {
   // No blob follows: data beyond the last one has no owner.
   void end_of_table();
 
-  // Lets go of the indexes: the next step may be an hour away, and a drive must be free to close.
+  // Releases the cursors: the next step may be an hour away, and a drive must be able to close.
   void end_run() { walks_.clear(); }
 
   [[nodiscard]] bool file_in_progress() const noexcept { return work_ != nullptr; }

@@ -64,7 +64,7 @@ void IndexVerifier::begin(size_t member, const drive::IndexFile& file) {
     work_.emplace(Work{.member = member, .file = file, .check = std::move(*check)});
     return;
   }
-  if (check.error().code == Code::kBusy) return;  // too many open files say nothing of this one
+  if (check.error().code == Code::kBusy) return;  // out of descriptors, not damage
   damaged(member, check.error(), file.name);
 }
 
@@ -81,7 +81,7 @@ void IndexVerifier::step_file() {
 void IndexVerifier::damaged(size_t member, const Error& error, const std::string& what) {
   drive::Drive& drive = core_.drive(member);
   if (!drive.in_service()) return;
-  // Merged into others since: whatever is wrong with it, nobody needs it.
+  // Damage does not matter if the file has been merged away since.
   const auto files = drive.index().files();
   const auto is_it = [&](const drive::IndexFile& file) { return file.name == what; };
   if (!files.ok() || std::ranges::none_of(*files, is_it)) return;

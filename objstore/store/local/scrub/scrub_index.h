@@ -24,12 +24,12 @@ class IndexVerifier {
   IndexVerifier(Core& core, std::shared_ptr<ScrubCounts> counts)
       : core_(core), counts_(std::move(counts)) {}
 
-  // The first thing on any of the drives whose name is not before `from`, or a piece of it. Gives
-  // the name of what comes next: `from` again while a file is in progress; nullopt at the end.
+  // Verifies the first item named `from` or later on any drive, or a piece of it. Returns the next
+  // name: `from` again while a file is in progress; nullopt at the end.
   [[nodiscard]] std::optional<std::string> step(const std::vector<size_t>& drives,
                                                 const std::string& from);
   [[nodiscard]] bool file_in_progress() const noexcept { return work_.has_value(); }
-  // Read since it was last asked.
+  // The bytes read since the last call.
   [[nodiscard]] uint64_t take_bytes() { return std::exchange(bytes_, 0); }
 
  private:

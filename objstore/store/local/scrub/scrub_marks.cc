@@ -7,8 +7,8 @@ namespace {
 
 using drive::Table;
 
-// Ranges of one part sort by their ends; what follows the part's letter in the alphabet is the end
-// of all.
+// A part's ranges sort by their end keys. The next letter of the alphabet names the range that
+// extends to the last key.
 char letter(ScrubPart part) {
   return part == ScrubPart::kRows ? 'r' : 'b';
 }

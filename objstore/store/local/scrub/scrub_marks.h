@@ -40,7 +40,7 @@ struct ScrubPosition {
 [[nodiscard]] std::string encode_position(drive::RecordSeed seed, const ScrubPosition& position);
 [[nodiscard]] Result<ScrubPosition> decode_position(drive::RecordSeed seed,
                                                     std::string_view record);
-// The drive's, or nothing when it has none that is good.
+// The drive's saved position; nullopt if it is missing or damaged.
 [[nodiscard]] std::optional<ScrubPosition> read_position(const drive::Drive& drive);
 
 // Keys [from, end) of a part were verified on this drive.

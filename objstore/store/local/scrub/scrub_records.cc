@@ -22,7 +22,7 @@ std::string_view kind_of(Table table) {
   return table == Table::kRows ? "row" : "blob";
 }
 
-// Keys of rows are for people; the others are bytes.
+// Row keys are printed as text, other keys in hex.
 std::string shown(Table table, const std::string& key) {
   return table == Table::kRows ? key : codec::to_hex(key);
 }
@@ -214,7 +214,7 @@ void RecordVerifier::settle_missing(Table table, const std::string& key,
                                     uint64_t observed_at) {
   std::vector<const ObservedCopy*> missing;
   uint64_t deleted_at = 0;
-  bool seen = false;  // by a log of a drive that lacks it: the change that wrote it
+  bool seen = false;  // a drive that lacks the record has logged the change that wrote it
   for (const ObservedCopy& one : all) {
     if (one.info || one.error) continue;
     missing.push_back(&one);
@@ -366,7 +366,7 @@ void RecordVerifier::dropped(const std::string& key, const std::vector<HeldCopy>
   if (!bad.empty()) repair_from(Table::kDropped, key, bad, good, "dropped");
 }
 
-// Each drive has its own; what it should be is known here, or is rebuilt by its owner.
+// Metadata records are per drive. A bad one is rewritten from known state, or rebuilt by its owner.
 void RecordVerifier::meta_record(const std::string& name, const std::vector<HeldCopy>& copies) {
   const bool is_log_start = name == drive::kLogStartName;
   const bool is_scrub =

@@ -1,9 +1,9 @@
 // RecordVerifier: the part of the scrub that compares the replicas of one record, and repairs bad,
 // stale and missing ones.
 //
-// A drive that lacks a record that another has may be right: the record was deleted. Its log says
-// so if it reaches back far enough. Without a log that says anything a record that at least half of
-// its drives have is copied to the others; fewer are reported and left as they are.
+// A drive may lack a record because it was deleted, which its log shows if it reaches back far
+// enough. If no log decides, a record that at least half of its drives have is copied to the
+// others. One with fewer copies is reported and left alone.
 //
 // Thread rule: one thread, which may block.
 #pragma once
