@@ -7,9 +7,9 @@
 // A task that finishes without waiting costs its awaiter no suspension and no stack: loops over
 // tasks that are ready at once run in constant stack at every optimisation level.
 //
-// Rules for GCC 12 (the compiler has bugs here; ARCHITECTURE.md lists them): no capturing lambda in
-// a full expression with co_await, name non-trivial temporaries before awaiting, no co_await in a
-// catch block, parameters of spawned tasks by value.
+// Rules for GCC 12 (the compiler has bugs here; docs/internals/decisions.md lists them): no
+// capturing lambda in a full expression with co_await, name non-trivial temporaries before
+// awaiting, no co_await in a catch block, parameters of spawned tasks by value.
 #pragma once
 
 #include <coroutine>

@@ -32,7 +32,7 @@ namespace strata::ceph_store {
 
 // A server's membership record, stored under its number in the watched object:
 //
-//   FIRST-BLOB " " LAST-BLOB " " ADDRESS [" " LIFE-SIGN]
+//   FIRST-BLOB " " LAST-BLOB " " ADDRESS [" " LIVENESS-TOKEN]
 struct Registration {
   std::string address;  // for fencing it
   uint64_t first_blob = 0;
