@@ -22,15 +22,15 @@
 namespace strata::crash_test {
 namespace {
 
-constexpr int kCommandLookMs = 5;
+constexpr int kCommandPollMs = 5;
 constexpr std::streamoff kOutputTailBytes = 4096;
 
-std::atomic<bool> asked_to_end = false;
+std::atomic<bool> stop_requested = false;
 std::atomic<pid_t> worker_process = 0;  // 0 in the worker itself
 
 void on_end_signal(int /*signal*/) {
   const int saved = errno;
-  asked_to_end = true;
+  stop_requested = true;
   if (worker_process > 0) kill(worker_process, SIGTERM);
   errno = saved;
 }
@@ -68,7 +68,7 @@ void end_descendants() {
     if (ended < 0) return;
     if (ended > 0) continue;
     kill_own_children();
-    poll(nullptr, 0, kCommandLookMs);
+    poll(nullptr, 0, kCommandPollMs);
   }
 }
 
@@ -87,7 +87,7 @@ Result<std::string> await_command(pid_t shell, const UserCommand& command) {
       return fmt::format("exited with status {}", WEXITSTATUS(status));
     }
     pollfd wake{command.wake, POLLIN, 0};
-    if (ended <= 0) poll(&wake, 1, kCommandLookMs);
+    if (ended <= 0) poll(&wake, 1, kCommandPollMs);
   }
   return fmt::format("did not end within {} (--timeout)",
                      format_duration(std::chrono::duration<double>(command.timeout).count()));
@@ -120,11 +120,11 @@ Result<int> run_in_worker(const std::function<int()>& work) {
     setsid();  // out of reach of a SIGKILL for the whole process group
     prctl(PR_SET_CHILD_SUBREAPER, 1);
     prctl(PR_SET_PDEATHSIG, SIGTERM);
-    if (getppid() != parent) asked_to_end = true;
+    if (getppid() != parent) stop_requested = true;
     _exit(work());
   }
   worker_process = worker;
-  if (asked_to_end) kill(worker, SIGTERM);
+  if (stop_requested) kill(worker, SIGTERM);
   int status = 0;
   const pid_t ended = waitpid(worker, &status, 0);
   worker_process = 0;
@@ -135,7 +135,7 @@ Result<int> run_in_worker(const std::function<int()>& work) {
 }
 
 Status check_interrupt() {
-  if (asked_to_end) return Error(Code::kClosed, "interrupted");
+  if (stop_requested) return Error(Code::kClosed, "interrupted");
   return {};
 }
 

@@ -10,7 +10,7 @@ namespace strata::volume {
 namespace {
 
 // How long a change waits for a migration that is reading the volume.
-constexpr std::chrono::seconds kCopyPatience{10};
+constexpr std::chrono::seconds kMigrationReadTimeout{10};
 
 std::string hexadecimal(Bytes bytes) {
   std::string text;
@@ -183,7 +183,7 @@ Status Catalog::Impl::begin_exclusive(Entry& entry, std::string_view name) {
                              "it; wait until that is done",
                              name));
   };
-  if (!entry.copying.try_lock_for(kCopyPatience)) return unless_held();
+  if (!entry.copying.try_lock_for(kMigrationReadTimeout)) return unless_held();
   const MutexLock not_copied(entry.copying, std::adopt_lock);
   return unless_held();
 }

@@ -28,12 +28,12 @@ Region next_data(const io::File& image, uint64_t from, uint64_t to) {
   if (image.descriptor() < 0) return {from, to};
   std::array<device::Extent, 16> extents;
   while (from < to) {
-    device::IoRequest question;
-    question.offset = from;
-    question.length = to - from;
-    question.extents = extents;
-    if (device::ExtentScanner::scan(image.descriptor(), question) != 0) return {from, to};
-    for (const device::Extent& extent : question.extents.first(question.extent_count)) {
+    device::IoRequest request;
+    request.offset = from;
+    request.length = to - from;
+    request.extents = extents;
+    if (device::ExtentScanner::scan(image.descriptor(), request) != 0) return {from, to};
+    for (const device::Extent& extent : request.extents.first(request.extent_count)) {
       if (!extent.zero) return {from, from + extent.length};
       from += extent.length;
     }

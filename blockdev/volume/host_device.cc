@@ -191,7 +191,7 @@ Status check_same_device(const DeviceReference& wanted, uint64_t size_bytes,
                               found.size_bytes, size_bytes, wanted.is_image() ? "file" : "device"));
 }
 
-Result<FoundDevice> SystemDevices::look(const std::string& path) {
+Result<FoundDevice> SystemDevices::probe(const std::string& path) {
   TRY(block_device(path));
   const UniqueFd fd(open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   if (!fd.valid()) return errno_error(errno, "opening the device " + path);

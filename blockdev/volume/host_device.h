@@ -49,7 +49,7 @@ class HostDevices {
   virtual ~HostDevices() = default;
   // kNotFound, kPermissionDenied; kInvalidArgument if the path is not a block device; kUnsupported
   // if the device has no stable identity.
-  [[nodiscard]] virtual Result<FoundDevice> look(const std::string& path) = 0;
+  [[nodiscard]] virtual Result<FoundDevice> probe(const std::string& path) = 0;
   // Probes the device, opens it read-write, and claims it exclusively as mount does. kConflict if
   // it, or a part of it, is mounted or already claimed.
   [[nodiscard]] virtual Result<ClaimedDevice> claim(const std::string& path, bool direct) = 0;
@@ -58,7 +58,7 @@ class HostDevices {
 class SystemDevices final : public HostDevices {
  public:
   explicit SystemDevices(io::FileSystem& files) : files_(files) {}
-  [[nodiscard]] Result<FoundDevice> look(const std::string& path) override;
+  [[nodiscard]] Result<FoundDevice> probe(const std::string& path) override;
   [[nodiscard]] Result<ClaimedDevice> claim(const std::string& path, bool direct) override;
 
  private:

@@ -66,7 +66,7 @@ std::string loop_device_over(const ImageLock& image, bool writes) {
   return {};
 }
 
-Result<FoundDevice> look_at_image(const std::string& path) {
+Result<FoundDevice> probe_image_file(const std::string& path) {
   struct stat info{};
   if (stat(path.c_str(), &info) != 0) return errno_error(errno, "looking for the image " + path);
   if (S_ISREG(info.st_mode))
@@ -100,7 +100,7 @@ Status check_image_size(uint64_t size_bytes) {
 }
 
 Result<FoundDevice> probe_disk(HostDevices& devices, const DeviceReference& disk) {
-  return disk.is_image() ? look_at_image(disk.path) : devices.look(disk.path);
+  return disk.is_image() ? probe_image_file(disk.path) : devices.probe(disk.path);
 }
 
 Result<std::unique_ptr<ImageLock>> ImageLock::take(const DeviceReference& image) {

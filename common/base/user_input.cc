@@ -53,7 +53,7 @@ std::string as_utf8(std::string_view raw) {
 }
 
 // Edit distance: insertions, deletions, substitutions and swaps of adjacent letters.
-size_t typing_errors(std::string_view from, std::string_view to) {
+size_t edit_distance(std::string_view from, std::string_view to) {
   std::vector<std::vector<size_t>> steps(from.size() + 1, std::vector<size_t>(to.size() + 1));
   for (size_t i = 0; i <= from.size(); ++i) {
     for (size_t j = 0; j <= to.size(); ++j) {
@@ -116,7 +116,7 @@ std::optional<std::string> nearest_name(std::string_view word, std::span<const s
   std::optional<std::string> best;
   size_t fewest = word.size() / 3 + 1;  // one error in a short word, more in a long one
   for (const std::string& name : names) {
-    const size_t errors = typing_errors(word, name);
+    const size_t errors = edit_distance(word, name);
     if (errors > fewest || (errors == fewest && best)) continue;
     best = name;
     fewest = errors;

@@ -87,7 +87,7 @@ void inherit(const http::RequestHead& batch, const BatchFormat& form, http::Requ
 async::Task<Result<std::vector<BatchCall>>> read_calls(Request& batch, const BatchFormat& form) {
   CO_TRY_ASSIGN(const std::string boundary,
                 http::boundary_of(batch.head.headers.get("content-type"), "multipart/mixed"));
-  http::MultipartReader parts(batch.body, boundary, http::MultipartScanner::Lines::kAsTheyBegin);
+  http::MultipartReader parts(batch.body, boundary, http::MultipartScanner::Lines::kAutoDetect);
   std::vector<BatchCall> calls;
   for (size_t left = form.bytes_max;;) {
     CO_TRY_ASSIGN(const auto event, co_await parts.next());

@@ -17,12 +17,13 @@ constexpr codec::JsonLimits kClockRequest{.bytes_max = 1024, .depth_max = 1, .va
 Result<std::chrono::seconds> advance_in(const std::string& body) {
   const nlohmann::json request = codec::json_or_null(body, kClockRequest);
   const bool alone = request.is_object() && request.size() == 1;
-  const nlohmann::json said = alone ? request.value("advance", nlohmann::json()) : nlohmann::json();
+  const nlohmann::json amount =
+      alone ? request.value("advance", nlohmann::json()) : nlohmann::json();
   double seconds = 0;
-  if (said.is_number()) {
-    seconds = said.get<double>();
-  } else if (said.is_string()) {
-    TRY_ASSIGN(const uint64_t milliseconds, parse_duration_ms(said.get<std::string>()));
+  if (amount.is_number()) {
+    seconds = amount.get<double>();
+  } else if (amount.is_string()) {
+    TRY_ASSIGN(const uint64_t milliseconds, parse_duration_ms(amount.get<std::string>()));
     seconds = static_cast<double>(milliseconds) / 1000;
   } else {
     return Error(Code::kInvalidArgument, R"(send {"advance": "40d"} or {"advance": SECONDS})");

@@ -116,10 +116,10 @@ std::string record_json(const JournalRecord& record) {
 Result<JournalQuery> JournalQuery::parse(std::string_view body) {
   JournalQuery query;
   if (trim(body).empty()) return query;
-  TRY_ASSIGN(const nlohmann::json asked, codec::parse_json(body, codec::kJsonRequestBytesMax));
-  if (!asked.is_object()) return bad_filter("the filters must be a JSON object");
+  TRY_ASSIGN(const nlohmann::json filters, codec::parse_json(body, codec::kJsonRequestBytesMax));
+  if (!filters.is_object()) return bad_filter("the filters must be a JSON object");
   query.at_least = 1;
-  for (const auto& [name, value] : asked.items()) TRY(read_query_member(name, value, query));
+  for (const auto& [name, value] : filters.items()) TRY(read_query_member(name, value, query));
   if (query.wait_ms > kJournalWaitMsMax) {
     return bad_filter(fmt::format("'wait_ms' is at most {}", kJournalWaitMsMax));
   }
@@ -141,7 +141,7 @@ bool JournalQuery::matches(const JournalRecord& record) const {
 JournalMatches find_in(const Journal& journal, const JournalQuery& query) {
   JournalMatches finds;
   const uint64_t newest = journal.last_id();
-  uint64_t last_told = 0;
+  uint64_t last_returned = 0;
   finds.last_id = std::min(query.after, newest);
   while (finds.last_id < newest) {
     const JournalPage page = journal.after(finds.last_id, kJournalPage);
@@ -152,10 +152,10 @@ JournalMatches find_in(const Journal& journal, const JournalQuery& query) {
       if (!query.matches(record) || ++finds.count > query.limit) continue;
       if (!finds.records.empty()) finds.records += ',';
       finds.records += record_json(record);
-      last_told = record.id;
+      last_returned = record.id;
     }
   }
-  if (query.limit > 0 && finds.count > query.limit) finds.last_id = last_told;
+  if (query.limit > 0 && finds.count > query.limit) finds.last_id = last_returned;
   return finds;
 }
 

@@ -44,11 +44,11 @@ class JournalRoute {
       waiters_.fetch_sub(1);
       if (!waited.ok()) co_return control_error(waited.error());
     }
-    auto look = [this, &query] {
+    auto run_query = [this, &query] {
       journal_.settle();
       return ControlResponse{200, find_in(journal_, *query).to_json()};
     };
-    ControlResponse found = co_await pool_.run(std::move(look));
+    ControlResponse found = co_await pool_.run(std::move(run_query));
     co_return std::move(found);
   }
 

@@ -33,7 +33,7 @@ void PauseBarrier::leave(uint64_t number) {
   inside_.erase(number);
 }
 
-void PauseBarrier::look_at(uint64_t number, bool interrupt) {
+void PauseBarrier::check_request(uint64_t number, bool interrupt) {
   const MutexLock lock(mutex_);
   const auto found = inside_.find(number);
   if (found == inside_.end()) return;
@@ -46,7 +46,7 @@ void PauseBarrier::look_at(uint64_t number, bool interrupt) {
 }
 
 Status PauseBarrier::close() {
-  const Deadline patience = Deadline::after(kBarrierInterruptAfter);
+  const Deadline interrupt_at = Deadline::after(kBarrierInterruptAfter);
   const Deadline end = Deadline::after(kBarrierTimeout);
   for (;; std::this_thread::sleep_for(kBarrierPollInterval)) {
     const SteadyTime now = std::chrono::steady_clock::now();
@@ -55,7 +55,8 @@ Status PauseBarrier::close() {
     if (!closed_) return Error(Code::kBusy, "requests that are under way do not end; try again");
     if (inside_.empty()) return {};
     for (const auto& [number, one] : inside_) {
-      one.loop.post([this, which = number, late = patience.passed(now)] { look_at(which, late); });
+      one.loop.post(
+          [this, which = number, late = interrupt_at.passed(now)] { check_request(which, late); });
     }
   }
 }

@@ -50,7 +50,7 @@ class PauseBarrier {
   void leave(uint64_t number);
   // Stops waiting for a request that has responded or is exempt; otherwise interrupts it if
   // `interrupt` is set. Runs on the request's loop.
-  void look_at(uint64_t number, bool interrupt);
+  void check_request(uint64_t number, bool interrupt);
 
   Mutex mutex_;
   bool closed_ GUARDED_BY(mutex_) = false;

@@ -11,7 +11,7 @@ namespace {
 
 // Builds the API's error response.
 Response refused(Request& request, const Handler& handler, const Error& error,
-                 const http::Headers& told) {
+                 const http::Headers& error_headers) {
   if (error.code == Code::kIo || error.code == Code::kCorrupt || error.code == Code::kInternal) {
     log::error(handler.failure_event(), {{"request_id", request.id}, {"error", error.to_string()}});
   }
@@ -20,8 +20,8 @@ Response refused(Request& request, const Handler& handler, const Error& error,
       error.code == Code::kUnauthenticated || error.code == Code::kPermissionDenied;
   if (for_caller && !request.hint.empty()) api_error.message += " " + request.hint;
   request.summary.error = api_error.code;
-  Response response = handler.render(api_error, told);
-  for (const auto& [name, value] : told.all()) response.head.headers.add(name, value);
+  Response response = handler.render(api_error, error_headers);
+  for (const auto& [name, value] : error_headers.all()) response.head.headers.add(name, value);
   return response;
 }
 
@@ -41,7 +41,7 @@ async::Task<Response> conclude(Request& request, Handler& handler, Result<Respon
 
 // Holds the head until the first piece arrives, so that an early failure can still be an error
 // response.
-async::Task<Status> send_unmeasured(http::Exchange& exchange, Response& response) {
+async::Task<Status> send_unknown_length(http::Exchange& exchange, Response& response) {
   CO_TRY_ASSIGN(Bytes piece, co_await response.stream->next());
   CO_TRY(co_await exchange.begin_stream(std::move(response.head)));
   while (!piece.empty()) {
@@ -58,7 +58,7 @@ async::Task<Status> send(http::Exchange& exchange, Response& response) {
     if (response.length) return exchange.respond_head(std::move(response.head), *response.length);
     return exchange.respond(std::move(response.head), std::move(response.body));
   }
-  if (!response.length) return send_unmeasured(exchange, response);
+  if (!response.length) return send_unknown_length(exchange, response);
   return exchange.respond_stream(std::move(response.head), *response.length, *response.stream);
 }
 

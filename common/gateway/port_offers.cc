@@ -14,7 +14,7 @@
 namespace strata::gateway {
 namespace {
 
-constexpr int kAskMs = 1000;  // from connecting to sending the claim
+constexpr int kClaimTimeoutMs = 1000;  // from connecting to sending the claim
 constexpr int kGiveUpMs = 10'000;
 
 // Binds or connects. Not valid if that fails.
@@ -28,7 +28,7 @@ UniqueFd offer_socket(uint16_t port, decltype(&::connect) use) {
 }
 
 // Waits for one byte. False on timeout or end of stream.
-bool byte_comes(int fd, int within_ms) {
+bool wait_for_byte(int fd, int within_ms) {
   pollfd wait{fd, POLLIN, 0};
   char byte = 0;
   return poll(&wait, 1, within_ms) == 1 && recv(fd, &byte, 1, MSG_DONTWAIT) == 1;
@@ -73,9 +73,9 @@ void PortOffers::serve() {
       if ((waits[i].revents & POLLIN) == 0) continue;
       const UniqueFd claimant(accept4(waits[i].fd, nullptr, nullptr, SOCK_CLOEXEC));
       // Out of descriptors: back off, or the pending connection would wake this loop at once.
-      if (!claimant.valid() && errno == EMFILE) (void)poll(nullptr, 0, kAskMs);
+      if (!claimant.valid() && errno == EMFILE) (void)poll(nullptr, 0, kClaimTimeoutMs);
       if (claimant.valid() && is_of_same_user(claimant.get()) &&
-          byte_comes(claimant.get(), kAskMs)) {
+          wait_for_byte(claimant.get(), kClaimTimeoutMs)) {
         offers_[i].second();
       }
     }
@@ -89,7 +89,7 @@ bool is_offered(uint16_t port) {
 void take_offered(uint16_t port) {
   const UniqueFd fd = offer_socket(port, &::connect);
   if (fd.valid() && send(fd.get(), "!", 1, MSG_NOSIGNAL) == 1)
-    (void)byte_comes(fd.get(), kGiveUpMs);
+    (void)wait_for_byte(fd.get(), kGiveUpMs);
 }
 
 }  // namespace strata::gateway

@@ -63,7 +63,8 @@ class Handler {
   // Like map_error(), for a request that the HTTP layer rejected with this status.
   [[nodiscard]] virtual ApiError map_http_error(int status, std::string_view why) const;
   // Builds the error response. error_headers: set by the operation; the pipeline adds them.
-  [[nodiscard]] virtual Response render(const ApiError& error, const http::Headers& told) const = 0;
+  [[nodiscard]] virtual Response render(const ApiError& error,
+                                        const http::Headers& error_headers) const = 0;
   // Adds the headers that every response carries, errors included, such as request ids.
   virtual void add_common_headers(http::Headers& /*headers*/) const {}
   // Adds headers that need an asynchronous lookup, such as those from CORS rules.

@@ -4,7 +4,7 @@ import { histogram, parseMetrics, quantile, sum } from "../src/api/metrics";
 import { niceTop } from "../src/ui/chart";
 import { shareDone } from "../src/compare/page";
 import { attachLines, shellWord } from "../src/volumes/attach";
-import { limitsOf, noWish } from "../src/volumes/limits";
+import { limitsOf, emptyDraft } from "../src/volumes/limits";
 import { Status } from "../src/api/control";
 
 test("lines with labels and without", () => {
@@ -36,9 +36,9 @@ test("lines to paste survive a shell", () => {
 });
 
 test("limits of a volume", () => {
-  assert.deepEqual(limitsOf({ ...noWish, iops: "500", throughput: "20M" }),
+  assert.deepEqual(limitsOf({ ...emptyDraft, iops: "500", throughput: "20M" }),
     { profile: "local", iops: 500, throughput: 20 * 2 ** 20 });
-  assert.throws(() => limitsOf({ ...noWish, throughput: "fast" }), /such as 200M/);
+  assert.throws(() => limitsOf({ ...emptyDraft, throughput: "fast" }), /such as 200M/);
 });
 
 test("how far a comparison is", () => {

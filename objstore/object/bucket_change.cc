@@ -16,7 +16,7 @@ namespace strata::object {
 namespace {
 
 constexpr std::string_view kLeaseName = "buckets";
-constexpr Duration kLookAfter = std::chrono::seconds(2);
+constexpr Duration kPeerCheckInterval = std::chrono::seconds(2);
 constexpr Duration kPauseMin = std::chrono::milliseconds(2);
 constexpr Duration kPauseMax = std::chrono::milliseconds(100);
 
@@ -47,10 +47,10 @@ async::Task<Result<BucketChange>> BucketChange::begin(store::Store& store, std::
   CO_TRY_ASSIGN(change.mark_.sequence, co_await commit_without_event(store, std::move(mutation)));
   std::string topic(kBucketTopic);
   std::string text = change.bucket_;
-  const Status told = co_await store.coordinator()->call(std::move(topic), std::move(text));
-  if (!told.ok()) {
+  const Status notified = co_await store.coordinator()->call(std::move(topic), std::move(text));
+  if (!notified.ok()) {
     co_await change.cancel();
-    co_return told.error();
+    co_return notified.error();
   }
   co_return std::move(change);
 }
@@ -77,15 +77,15 @@ ChangeWait::ChangeWait(store::Store& store, std::string bucket)
     : store_(store),
       bucket_(std::move(bucket)),
       end_(Deadline::after(store::kLeaseWaitMax)),
-      look_(Deadline::after(kLookAfter)),
+      next_peer_check_(Deadline::after(kPeerCheckInterval)),
       pause_(kPauseMin) {}
 
 async::Task<Status> ChangeWait::next() {
   if (end_.passed(std::chrono::steady_clock::now())) co_return others_too_long();
   co_await async::sleep_until(Deadline::after(pause_));
   pause_ = std::min(pause_ * 2, kPauseMax);
-  if (!look_.passed(std::chrono::steady_clock::now())) co_return Status();
-  look_ = Deadline::after(kLookAfter);
+  if (!next_peer_check_.passed(std::chrono::steady_clock::now())) co_return Status();
+  next_peer_check_ = Deadline::after(kPeerCheckInterval);
   std::string name(kLeaseName);
   const Result<std::unique_ptr<store::Lease>> lease =
       co_await store_.coordinator()->lease(std::move(name));

@@ -52,7 +52,7 @@ class ChangeWait {
   store::Store& store_;
   std::string bucket_;
   Deadline end_;
-  Deadline look_;  // when to check that the peer is still alive
+  Deadline next_peer_check_;  // when to check that the peer is still alive
   Duration pause_;
 };
 

@@ -74,9 +74,9 @@ struct ByteOps {
                                    const std::optional<crypto::Secret>& data_key,
                                    const store::Mutation& mutation) {
     std::optional<Extent> range;
-    if (request.kind == ChangeKind::kAppend) range = worth_joining_at_end(record.segments);
+    if (request.kind == ChangeKind::kAppend) range = range_to_compact_at_end(record.segments);
     if (request.kind == ChangeKind::kWrite)
-      range = worth_joining_around(record.segments, request.first);
+      range = range_to_compact_around(record.segments, request.first);
     if (!range) co_return Joined();
     BodyStream body(impl.store, impl.store.pin(), mutation.placement, record, *range, data_key);
     IngestOptions plan;

@@ -154,7 +154,7 @@ std::vector<ChangedRun> changed_runs(const Extents& before, const Extents& now, 
   return runs;
 }
 
-std::optional<Extent> worth_joining_at_end(const Extents& extents) {
+std::optional<Extent> range_to_compact_at_end(const Extents& extents) {
   if (extents.size() < kSmallAtEndMax) return std::nullopt;
   uint64_t bytes = 0;
   for (size_t i = extents.size() - kSmallAtEndMax; i < extents.size(); ++i) {
@@ -164,7 +164,7 @@ std::optional<Extent> worth_joining_at_end(const Extents& extents) {
   return Extent{bytes_of(extents) - bytes, bytes};
 }
 
-std::optional<Extent> worth_joining_around(const Extents& extents, uint64_t first) {
+std::optional<Extent> range_to_compact_around(const Extents& extents, uint64_t first) {
   const uint64_t window = first - first % kJoinedBytes;
   uint64_t start = 0;
   size_t count = 0;

@@ -33,8 +33,8 @@ struct ChangedRun {
 
 // A range to compact before the next write, to keep the number of extents small: the tail after
 // many small appends, or the extents around `first`.
-[[nodiscard]] std::optional<Extent> worth_joining_at_end(const Extents& extents);
-[[nodiscard]] std::optional<Extent> worth_joining_around(const Extents& extents, uint64_t first);
+[[nodiscard]] std::optional<Extent> range_to_compact_at_end(const Extents& extents);
+[[nodiscard]] std::optional<Extent> range_to_compact_around(const Extents& extents, uint64_t first);
 // The extents of `range` after it has been compacted into `blob`, which covers the whole range.
 // With `fill`, holes become data too.
 [[nodiscard]] Extents joined(const Extents& extents, Extent range, const store::BlobRef& blob,

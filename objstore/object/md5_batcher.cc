@@ -17,10 +17,10 @@ namespace {
 constexpr size_t kAtOnceBytes = 16 * kKiB;
 
 // The pending input of the tasks that wait in hash_inline().
-thread_local std::vector<digest::Md5::Rest> rests_of_turn;
+thread_local std::vector<digest::Md5::Rest> inline_batch;
 
-void add_rests_of_turn() {
-  std::vector<digest::Md5::Rest>& rests = rests_of_turn;
+void hash_inline_batch() {
+  std::vector<digest::Md5::Rest>& rests = inline_batch;
   while (!rests.empty()) {
     const auto some =
         rests.end() - static_cast<ptrdiff_t>(std::min(rests.size(), digest::kMd5Lanes));
@@ -62,9 +62,9 @@ void Md5Batcher::Stream::observe(Bytes bytes, std::function<void()> seen) {
 }
 
 async::Task<void> Md5Batcher::Stream::hash_inline(Bytes bytes) {
-  rests_of_turn.push_back({&md5_, bytes});
+  inline_batch.push_back({&md5_, bytes});
   co_await async::lockstep();
-  add_rests_of_turn();  // the first task to resume hashes for all
+  hash_inline_batch();  // the first task to resume hashes for all
 }
 
 bool Md5Batcher::take(Stream& stream) {
@@ -121,7 +121,7 @@ void Md5Batcher::run() {
     }
     if (seen.empty()) continue;
     lock.unlock();
-    for (const std::function<void()>& tell : seen) tell();
+    for (const std::function<void()>& notify : seen) notify();
     seen.clear();
     ended.clear();  // here, since this may drop the last reference to a stream
     lock.lock();

@@ -13,7 +13,7 @@ namespace strata::object {
 namespace {
 
 // For smaller bodies, preconditions are checked only once, after the upload.
-constexpr uint64_t kWorthAsking = 64 * kKiB;
+constexpr uint64_t kEarlyCheckBytesMin = 64 * kKiB;
 
 }  // namespace
 
@@ -41,7 +41,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::put(PutRequest request, async::Byte
   CO_TRY_ASSIGN(const BucketInfo& bucket, co_await impl.buckets.find(request.bucket));
   // Fail early instead of after receiving gigabytes.
   CO_TRY(check_lock_request(bucket, impl.clock.wall_now(), request.extras));
-  if (request.size_bytes.value_or(kWorthAsking) >= kWorthAsking) {
+  if (request.size_bytes.value_or(kEarlyCheckBytesMin) >= kEarlyCheckBytesMin) {
     CO_TRY(co_await impl.check_conditions_early(request.bucket, request.key, request.conditions));
   }
 

@@ -21,7 +21,7 @@ using State = store::CopyReport::State;
 constexpr int kReceiptAttempts = 5;
 
 // The newest good copy of a row, or null.
-const store::CopyReport* truth_of(const std::vector<store::CopyReport>& rows) {
+const store::CopyReport* newest_good_copy(const std::vector<store::CopyReport>& rows) {
   const store::CopyReport* truth = nullptr;
   for (const store::CopyReport& row : rows) {
     if (row.state != State::kGood) continue;
@@ -123,7 +123,7 @@ Result<ObjectReceipt> make_receipt(store::Inspector& inspector, const std::strin
     ObjectReceipt receipt;
     receipt.bucket = bucket;
     receipt.key = key;
-    const store::CopyReport* const truth = truth_of(found);
+    const store::CopyReport* const truth = newest_good_copy(found);
     for (const store::CopyReport& row : found) {
       receipt.copies.emplace_back();
       add_row(receipt.copies.back(), row, truth == nullptr ? 0 : truth->sequence);

@@ -9,10 +9,10 @@ namespace strata::object {
 namespace {
 
 void record_edition(const RunOnce& once, std::optional<std::string> before) {
-  const Status noted = once.loops.run(
+  const Status recorded = once.loops.run(
       once.objects.replace_metadata_record(once.name, std::move(before), once.edition));
-  if (noted.ok() || noted.error().reason == store::kReasonRaced) return;
-  log::warning("store.not_noted", {{"note", once.name}, {"error", noted.error().to_string()}});
+  if (recorded.ok() || recorded.error().reason == store::kReasonRaced) return;
+  log::warning("store.not_noted", {{"note", once.name}, {"error", recorded.error().to_string()}});
 }
 
 }  // namespace

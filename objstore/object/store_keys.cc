@@ -141,10 +141,10 @@ Status StoreKeys::make_first_keys(ObjectStore& objects) {
   TRY(ring_->make_default_keys());
   if (!first) return {};
   // A full disk does not stop the start: the next one tries again.
-  const Status noted =
+  const Status recorded =
       loops_.run(objects.replace_metadata_record(kHasKeysRecord, std::nullopt, "yes"));
-  if (!noted.ok() && noted.error().reason != store::kReasonRaced) {
-    log::warning("keys.not_noted", {{"error", noted.error().to_string()}});
+  if (!recorded.ok() && recorded.error().reason != store::kReasonRaced) {
+    log::warning("keys.not_noted", {{"error", recorded.error().to_string()}});
   }
   return {};
 }

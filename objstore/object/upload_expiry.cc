@@ -10,9 +10,9 @@ namespace {
 
 constexpr size_t kStepUploads = 500;
 // The I/O cost charged for examining one upload's row.
-constexpr uint64_t kLookBytes = 1024;
+constexpr uint64_t kRowCostBytes = 1024;
 // Passes per age limit: enough that no upload outlives the limit by much.
-constexpr int kLooksInAge = 24;
+constexpr int kPassesPerAge = 24;
 constexpr Duration kWaitMin = std::chrono::minutes(1);
 constexpr Duration kWaitMax = std::chrono::hours(1);
 
@@ -40,7 +40,7 @@ worker::Step UploadExpiry::end_pass() {
   shown_.total = shown_.done;
   shown_.pass_finished_ms = clock_.wall_now().time_since_epoch().count();
   return worker::Step{
-      .bytes = 0, .more = false, .wait = std::clamp(age_ / kLooksInAge, kWaitMin, kWaitMax)};
+      .bytes = 0, .more = false, .wait = std::clamp(age_ / kPassesPerAge, kWaitMin, kWaitMax)};
 }
 
 async::Task<Result<std::string>> UploadExpiry::next_bucket() {
@@ -94,7 +94,7 @@ async::Task<Result<worker::Step>> UploadExpiry::sweep() {
   const MutexLock lock(mutex_);
   shown_.done += page->uploads.size();
   shown_.findings += ended;
-  co_return worker::Step{.bytes = page->uploads.size() * kLookBytes, .more = true, .wait = {}};
+  co_return worker::Step{.bytes = page->uploads.size() * kRowCostBytes, .more = true, .wait = {}};
 }
 
 worker::Progress UploadExpiry::progress() const {

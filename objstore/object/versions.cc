@@ -62,11 +62,11 @@ Error invalid_version_id() {
 
 async::Task<Result<std::optional<store::Row>>> ObjectStore::Impl::read_row(
     std::string placement, std::string row_key, store::Mutation* change) {
-  const bool note = change != nullptr && store.coordinator() != nullptr;
-  std::string noted = note ? row_key : std::string();
+  const bool track_read = change != nullptr && store.coordinator() != nullptr;
+  std::string tracked_key = track_read ? row_key : std::string();
   CO_TRY_ASSIGN(std::optional<store::Row> row,
                 co_await store.get(std::move(placement), std::move(row_key)));
-  if (note) change->seen.push_back({std::move(noted), row});
+  if (track_read) change->seen.push_back({std::move(tracked_key), row});
   co_return std::move(row);
 }
 

@@ -19,11 +19,11 @@ class PeerQueries {
   virtual ~PeerQueries() = default;
   // reply() sets this process's handler for a topic. It runs on a thread of the store and must not
   // block. An empty function removes it; the old handler may still be running afterwards.
-  using Reply = std::function<std::string(const std::string& question)>;
+  using Reply = std::function<std::string(const std::string& query)>;
   virtual void reply(std::string topic, Reply reply) = 0;
   // Returns the non-empty replies that arrived in time, including this process's own.
   [[nodiscard]] virtual async::Task<Result<std::vector<std::string>>> ask(std::string topic,
-                                                                          std::string question) = 0;
+                                                                          std::string query) = 0;
 };
 
 }  // namespace strata::store

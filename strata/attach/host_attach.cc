@@ -24,12 +24,12 @@ Result<std::string> run_command(const std::vector<std::string>& words) {
   command.insert(command.end(), words.begin(), words.end());
   TRY_ASSIGN(const host::CommandOutput done, host::run_command(command, kAttachTime));
   if (done.status == 0) return done.output;
-  std::string_view said = done.errors;
-  while (said.ends_with('\n')) said.remove_suffix(1);
-  said.remove_prefix(std::min(said.size(), said.rfind('\n') + 1));
+  std::string_view output = done.errors;
+  while (output.ends_with('\n')) output.remove_suffix(1);
+  output.remove_prefix(std::min(output.size(), output.rfind('\n') + 1));
   constexpr std::string_view kProgramName = "strata: ";
-  if (said.starts_with(kProgramName)) said.remove_prefix(kProgramName.size());
-  return cloud::error(cloud::kIncorrectState, std::string(said));
+  if (output.starts_with(kProgramName)) output.remove_prefix(kProgramName.size());
+  return cloud::error(cloud::kIncorrectState, std::string(output));
 }
 
 fs::path link_path(const std::string& name) {
@@ -51,8 +51,8 @@ void name_device(const std::string& name, const std::string& device) {
 Result<std::string> attach_to_host(const HostAttachment& spec) {
   std::vector<std::string> words = {"attach", spec.volume, "--json", "--data", spec.data};
   if (spec.read_only) words.emplace_back("--read-only");
-  TRY_ASSIGN(const std::string said, run_command(words));
-  TRY_ASSIGN(const nlohmann::json response, codec::parse_json(said, codec::kJsonRequestBytesMax));
+  TRY_ASSIGN(const std::string output, run_command(words));
+  TRY_ASSIGN(const nlohmann::json response, codec::parse_json(output, codec::kJsonRequestBytesMax));
   TRY_ASSIGN(std::string device, codec::json_string(response, "device"));
   name_device(spec.link, device);
   return device;

@@ -68,8 +68,8 @@ Result<nlohmann::json> new_request(const AccountArguments& arguments) {
   return Error(Code::kInvalidArgument, "--access-key requires --secret-key or --secret-key-file");
 }
 
-ExitCode ask_to_make(const AccountArguments& arguments, const std::string& target,
-                     std::string (*text)(const nlohmann::json&)) {
+ExitCode request_creation(const AccountArguments& arguments, const std::string& target,
+                          std::string (*text)(const nlohmann::json&)) {
   const Result<nlohmann::json> request = new_request(arguments);
   if (!request.ok()) {
     print_error(request.error().message);
@@ -128,7 +128,7 @@ std::string users_target(const AccountArguments& arguments) {
 }
 
 ExitCode create_account(const AccountArguments& arguments) {
-  return ask_to_make(arguments, kAccountsPath, account_text);
+  return request_creation(arguments, kAccountsPath, account_text);
 }
 
 ExitCode list_accounts(const AccountArguments& arguments) {
@@ -143,7 +143,7 @@ ExitCode remove_account(const AccountArguments& arguments) {
 }
 
 ExitCode create_user(const AccountArguments& arguments) {
-  return ask_to_make(arguments, users_target(arguments), user_text);
+  return request_creation(arguments, users_target(arguments), user_text);
 }
 
 ExitCode attach_to_user(const AccountArguments& arguments) {

@@ -106,8 +106,8 @@ ExitCode delete_bucket(const BucketArguments& arguments) {
   return ExitCode::kOk;
 }
 
-ExitCode ask_for_access(const BucketArguments& arguments, const char* access,
-                        std::string_view words) {
+ExitCode request_bucket_access(const BucketArguments& arguments, const char* access,
+                               std::string_view words) {
   const nlohmann::json request = {{"access", access}};
   return call_and_print(arguments.data, "POST", bucket_target(arguments, "/access"),
                         codec::dump_json(request), false, [&](const nlohmann::json&) {
@@ -116,12 +116,13 @@ ExitCode ask_for_access(const BucketArguments& arguments, const char* access,
 }
 
 ExitCode make_public(const BucketArguments& arguments) {
-  return arguments.write ? ask_for_access(arguments, "write", "open: everybody may read and write")
-                         : ask_for_access(arguments, "read", "public: everybody may read");
+  return arguments.write
+             ? request_bucket_access(arguments, "write", "open: everybody may read and write")
+             : request_bucket_access(arguments, "read", "public: everybody may read");
 }
 
 ExitCode make_private(const BucketArguments& arguments) {
-  return ask_for_access(arguments, "none", "private");
+  return request_bucket_access(arguments, "none", "private");
 }
 
 CLI::App* add_bucket_action(CLI::App& command, const char* name, const char* help,

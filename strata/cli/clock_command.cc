@@ -23,7 +23,7 @@ std::string clock_text(const nlohmann::json& response) {
                      offset == 0 ? "the real time" : duration_text(offset * 1000) + " ahead");
 }
 
-ExitCode ask_clock(const ClockArguments& asked) {
+ExitCode run_clock_command(const ClockArguments& asked) {
   if (!asked.advance)
     return call_and_print(asked.data, "GET", kClockPath, "", asked.json, clock_text);
   const std::string body = codec::dump_json({{"advance", *asked.advance}});
@@ -43,7 +43,7 @@ void add_clock_command(CLI::App& program, CommandAction& chosen) {
       "  strata clock\n"
       "  strata clock advance 40d");
   const auto arguments = std::make_shared<ClockArguments>();
-  make_client_command(*command, arguments, chosen, ask_clock);
+  make_client_command(*command, arguments, chosen, run_clock_command);
   add_json_flag(*command, arguments);
   CLI::App* advance = command->add_subcommand("advance", "Move it on, and do all that becomes due");
   advance->add_option("duration", arguments->advance, "As in 90s, 5h or 40d")->required();

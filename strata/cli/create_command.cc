@@ -92,7 +92,7 @@ ExitCode create_volume(const VolumeArguments& arguments) {
   Result<nlohmann::json> limits = volume_limits(arguments);
   if (!limits.ok()) return report_usage(limits.error());
   if (arguments.on == "ceph") (*limits)["on"] = arguments.on;
-  ask_for_encryption(arguments, *limits);
+  add_encryption_fields(arguments, *limits);
   if (names_moved_volume(arguments)) {
     print(lines("volume {} is ready: it came with the move\n", arguments.name));
     return ExitCode::kOk;
@@ -185,7 +185,7 @@ void add_volume_encryption(CLI::App& action, const SharedVolumeArguments& argume
       ->needs(encrypted);
 }
 
-void ask_for_encryption(const VolumeArguments& arguments, nlohmann::json& request) {
+void add_encryption_fields(const VolumeArguments& arguments, nlohmann::json& request) {
   if (!arguments.encrypted) return;
   request["encrypted"] = true;
   if (!arguments.key.empty()) request["key"] = arguments.key;

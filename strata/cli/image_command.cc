@@ -61,7 +61,7 @@ Status check_name_free(const std::string& data, const std::string& name) {
 
 ExitCode import_volume(const VolumeArguments& arguments) {
   nlohmann::json request = nlohmann::json::object();
-  ask_for_encryption(arguments, request);
+  add_encryption_fields(arguments, request);
   const Status done = import_image(arguments, arguments.other, std::move(request));
   if (!done.ok()) return report(done.error());
   print(lines("volume {} is imported from {}\n", arguments.name, arguments.other));

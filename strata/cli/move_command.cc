@@ -157,13 +157,13 @@ ExitCode run_move(const MoveArguments& arguments) {
   const Result<nlohmann::json> before = call_server(arguments.data, "GET", kMovePath, "");
   if (!before.ok()) return report(before.error());
   const uint64_t failures = before->value("failures", uint64_t{0});
-  const Result<nlohmann::json> told =
+  const Result<nlohmann::json> reply =
       call_server(arguments.data, "POST", kMovePath, codec::dump_json(request), kActionTimeout);
-  if (!told.ok()) return report(told.error());
+  if (!reply.ok()) return report(reply.error());
   if (arguments.cancel) {
-    print(arguments.json ? codec::dump_json(*told) + "\n"
+    print(arguments.json ? codec::dump_json(*reply) + "\n"
                          : "the move is given up; the copy stays as it is\n");
-    if (told->contains("warning")) print_error(told->value("warning", ""));
+    if (reply->contains("warning")) print_error(reply->value("warning", ""));
     return ExitCode::kOk;
   }
   if (!arguments.finish) return follow(arguments, failures, {"in step", "finished"});

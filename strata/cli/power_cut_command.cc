@@ -25,7 +25,7 @@ struct PowerCutArguments {
   bool json = false;
 };
 
-Result<nlohmann::json> ask_for_cut(const PowerCutArguments& given) {
+Result<nlohmann::json> request_power_cut(const PowerCutArguments& given) {
   const std::string target = volume_target(given.names.front()) + "/power-cut";
   nlohmann::json request = given.request;
   const bool cuts = !given.cancel && !(given.wait && request.empty());
@@ -44,7 +44,7 @@ ExitCode cut_power(const PowerCutArguments& given) {
     if (const Status good = volume::check_volume_name(name); !good.ok())
       return report_usage(good.error());
   }
-  const Result<nlohmann::json> cut = ask_for_cut(given);
+  const Result<nlohmann::json> cut = request_power_cut(given);
   if (!cut.ok()) return report(cut.error());
   bool whole = given.cancel || cut->value("state", "") != "cancelled";
   std::string text = exports::power_cut_text(*cut);

@@ -33,7 +33,7 @@ struct SnapshotArguments {
 };
 using SharedSnapshotArguments = std::shared_ptr<SnapshotArguments>;
 
-constexpr std::chrono::milliseconds kLook{200};
+constexpr std::chrono::milliseconds kJobPollInterval{200};
 constexpr const char* kSnapshotFooter =
     "Snapshots are kept in the bucket strata-snapshots of the server's own object half, or in any\n"
     "S3 bucket: --to 's3://BUCKET/PREFIX?endpoint=https://HOST:PORT', with the credentials in the\n"
@@ -51,12 +51,13 @@ nlohmann::json request_of(const SnapshotArguments& arguments, const char* action
   return request;
 }
 
-Result<nlohmann::json> ask(const SnapshotArguments& arguments, const nlohmann::json& request) {
+Result<nlohmann::json> call_snapshot_api(const SnapshotArguments& arguments,
+                                         const nlohmann::json& request) {
   return call_server(arguments.data, "POST", kSnapshotsPath, codec::dump_json(request));
 }
 
-ExitCode ask_for(const SnapshotArguments& arguments, const nlohmann::json& request,
-                 const std::function<std::string(const nlohmann::json&)>& text) {
+ExitCode print_snapshot_call(const SnapshotArguments& arguments, const nlohmann::json& request,
+                             const std::function<std::string(const nlohmann::json&)>& text) {
   return call_and_print(arguments.data, "POST", kSnapshotsPath, codec::dump_json(request),
                         arguments.json, text);
 }
@@ -70,7 +71,7 @@ void show_progress(const nlohmann::json& job) {
 
 // Begins a job and, unless told otherwise, waits for its end.
 ExitCode run_job(const SnapshotArguments& arguments, const nlohmann::json& request) {
-  const Result<nlohmann::json> begun = ask(arguments, request);
+  const Result<nlohmann::json> begun = call_snapshot_api(arguments, request);
   if (!begun.ok()) return report(begun.error());
   const auto id = begun->value("job", uint64_t{0});
   if (arguments.no_wait) {
@@ -78,11 +79,12 @@ ExitCode run_job(const SnapshotArguments& arguments, const nlohmann::json& reque
     return ExitCode::kOk;
   }
   for (;;) {
-    const Result<nlohmann::json> job = ask(arguments, {{"action", "job"}, {"job", id}});
+    const Result<nlohmann::json> job =
+        call_snapshot_api(arguments, {{"action", "job"}, {"job", id}});
     if (!job.ok()) return report(job.error());
     show_progress(*job);
     if (!job->value("ended", false)) {
-      std::this_thread::sleep_for(kLook);
+      std::this_thread::sleep_for(kJobPollInterval);
       continue;
     }
     end_progress();
@@ -144,27 +146,28 @@ std::string snapshot_text(const nlohmann::json& one) {
 }
 
 ExitCode list_snapshots(const SnapshotArguments& arguments) {
-  return ask_for(arguments, request_of(arguments, "list"), snapshots_text);
+  return print_snapshot_call(arguments, request_of(arguments, "list"), snapshots_text);
 }
 
 ExitCode show_snapshot(const SnapshotArguments& arguments) {
-  return ask_for(arguments, request_of(arguments, "show"), snapshot_text);
+  return print_snapshot_call(arguments, request_of(arguments, "show"), snapshot_text);
 }
 
 ExitCode delete_snapshot(const SnapshotArguments& arguments) {
-  return ask_for(arguments, request_of(arguments, "delete"), [&](const nlohmann::json&) {
-    return fmt::format(
-        "snapshot {} is deleted; what only it needed is collected in the "
-        "background\n",
-        arguments.name);
-  });
+  return print_snapshot_call(
+      arguments, request_of(arguments, "delete"), [&](const nlohmann::json&) {
+        return fmt::format(
+            "snapshot {} is deleted; what only it needed is collected in the "
+            "background\n",
+            arguments.name);
+      });
 }
 
 ExitCode diff_snapshots(const SnapshotArguments& arguments) {
   nlohmann::json request = request_of(arguments, "diff");
   request["from"] = arguments.name;
   request["to"] = arguments.other;
-  return ask_for(arguments, request, [](const nlohmann::json& response) {
+  return print_snapshot_call(arguments, request, [](const nlohmann::json& response) {
     std::string out;
     for (const nlohmann::json& range : response.value("ranges", nlohmann::json::array())) {
       out += fmt::format("{:>20} {:>16}\n", range.value("offset", uint64_t{0}),
@@ -186,7 +189,7 @@ nlohmann::json hydration_of(const nlohmann::json& response, const std::string& v
 
 ExitCode wait_for_hydration(const SnapshotArguments& arguments) {
   for (;;) {
-    const Result<nlohmann::json> response = ask(arguments, {{"action", "hydration"}});
+    const Result<nlohmann::json> response = call_snapshot_api(arguments, {{"action", "hydration"}});
     if (!response.ok()) return report(response.error());
     const nlohmann::json one = hydration_of(*response, arguments.volume);
     if (one.is_null()) break;
@@ -202,7 +205,7 @@ ExitCode wait_for_hydration(const SnapshotArguments& arguments) {
     show_progress({{"what", "fetched"},
                    {"done_bytes", total - one.value("absent_bytes", uint64_t{0})},
                    {"total_bytes", total}});
-    std::this_thread::sleep_for(kLook);
+    std::this_thread::sleep_for(kJobPollInterval);
   }
   end_progress();
   // A volume that was deleted meanwhile leaves the list too.
@@ -216,7 +219,7 @@ ExitCode wait_for_hydration(const SnapshotArguments& arguments) {
 ExitCode restore_snapshot(const SnapshotArguments& arguments) {
   nlohmann::json request = request_of(arguments, "restore");
   request["volume"] = arguments.volume;
-  const ExitCode made = ask_for(arguments, request, [&](const nlohmann::json& volume) {
+  const ExitCode made = print_snapshot_call(arguments, request, [&](const nlohmann::json& volume) {
     return fmt::format(
         "volume {} of {} is ready; its data is fetched when it is read, and in the "
         "background\n",
@@ -236,21 +239,22 @@ ExitCode collect_chunks(const SnapshotArguments& arguments) {
 }
 
 ExitCode show_hydration(const SnapshotArguments& arguments) {
-  return ask_for(arguments, request_of(arguments, "hydration"), [](const nlohmann::json& response) {
-    const nlohmann::json all = response.value("volumes", nlohmann::json::array());
-    if (all.empty()) return std::string("every volume is all in its image\n");
-    std::string out =
-        fmt::format("{:<24} {:<32} {:>10} {:>10}\n", "VOLUME", "SNAPSHOT", "FETCHED", "OF");
-    for (const nlohmann::json& one : all) {
-      const auto total = one.value("total_bytes", uint64_t{0});
-      out += fmt::format(
-          "{:<24} {:<32} {:>10} {:>10}\n", one.value("volume", ""), one.value("snapshot", ""),
-          format_size(total - one.value("absent_bytes", uint64_t{0})), format_size(total));
-      const std::string error = one.value("error", "");
-      if (!error.empty()) out += fmt::format("  failed: {}\n", error);
-    }
-    return out;
-  });
+  return print_snapshot_call(
+      arguments, request_of(arguments, "hydration"), [](const nlohmann::json& response) {
+        const nlohmann::json all = response.value("volumes", nlohmann::json::array());
+        if (all.empty()) return std::string("every volume is all in its image\n");
+        std::string out =
+            fmt::format("{:<24} {:<32} {:>10} {:>10}\n", "VOLUME", "SNAPSHOT", "FETCHED", "OF");
+        for (const nlohmann::json& one : all) {
+          const auto total = one.value("total_bytes", uint64_t{0});
+          out += fmt::format(
+              "{:<24} {:<32} {:>10} {:>10}\n", one.value("volume", ""), one.value("snapshot", ""),
+              format_size(total - one.value("absent_bytes", uint64_t{0})), format_size(total));
+          const std::string error = one.value("error", "");
+          if (!error.empty()) out += fmt::format("  failed: {}\n", error);
+        }
+        return out;
+      });
 }
 
 CLI::App* add_snapshot_action(CLI::App& command, const char* name, const char* help,

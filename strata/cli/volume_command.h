@@ -74,7 +74,7 @@ void add_volume_limits(CLI::App& action, const SharedVolumeArguments& arguments)
 
 // Add --encrypted and --key to a subcommand, and their values to a request.
 void add_volume_encryption(CLI::App& action, const SharedVolumeArguments& arguments);
-void ask_for_encryption(const VolumeArguments& arguments, nlohmann::json& request);
+void add_encryption_fields(const VolumeArguments& arguments, nlohmann::json& request);
 
 // Adds --on host|ceph to a subcommand that creates a volume.
 CLI::Option* add_volume_location(CLI::App& action, const SharedVolumeArguments& arguments);

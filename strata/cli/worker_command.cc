@@ -70,7 +70,7 @@ ExitCode print_workers(const WorkerArguments& arguments) {
   return call_and_print(arguments.data, "GET", kWorkersPath, "", arguments.json, workers_text);
 }
 
-ExitCode print_told_worker(const WorkerArguments& arguments, const nlohmann::json& request) {
+ExitCode send_worker_action(const WorkerArguments& arguments, const nlohmann::json& request) {
   return call_and_print(arguments.data, "POST", fmt::format("{}/{}", kWorkersPath, arguments.name),
                         codec::dump_json(request), false, [&](const nlohmann::json& worker) {
                           return fmt::format("worker {}: {}, rate {}\n", arguments.name,
@@ -79,13 +79,13 @@ ExitCode print_told_worker(const WorkerArguments& arguments, const nlohmann::jso
 }
 
 ExitCode start_worker(const WorkerArguments& arguments) {
-  return print_told_worker(arguments, {{"action", "start"}});
+  return send_worker_action(arguments, {{"action", "start"}});
 }
 ExitCode pause_worker(const WorkerArguments& arguments) {
-  return print_told_worker(arguments, {{"action", "pause"}});
+  return send_worker_action(arguments, {{"action", "pause"}});
 }
 ExitCode resume_worker(const WorkerArguments& arguments) {
-  return print_told_worker(arguments, {{"action", "resume"}});
+  return send_worker_action(arguments, {{"action", "resume"}});
 }
 
 ExitCode set_rate(const WorkerArguments& arguments) {
@@ -102,7 +102,7 @@ ExitCode set_rate(const WorkerArguments& arguments) {
     }
     request["rate"] = *rate;
   }
-  return print_told_worker(arguments, request);
+  return send_worker_action(arguments, request);
 }
 
 // The name becomes part of a request path, so an invalid one is a usage error.

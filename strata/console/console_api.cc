@@ -209,9 +209,9 @@ class ConsoleApi::Handler final : public ControlApiHandler {
     if (base.empty()) co_return Error(Code::kUnsupported, "this server has no S3 port (--s3 off)");
     CO_TRY_ASSIGN(const PresignSpec spec, parse_presign_spec(body));
     const auto now = std::chrono::floor<std::chrono::seconds>(console_.deps_.clock.wall_now());
-    nlohmann::json told;
-    CO_TRY_ASSIGN(told["url"], presigned_link(spec, base, who_->keys, info_.region, now));
-    co_return json_response(200, told);
+    nlohmann::json reply;
+    CO_TRY_ASSIGN(reply["url"], presigned_link(spec, base, who_->keys, info_.region, now));
+    co_return json_response(200, reply);
   }
 
   ConsoleApi& console_;

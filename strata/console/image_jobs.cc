@@ -14,7 +14,7 @@
 namespace strata::app {
 namespace {
 
-constexpr size_t kSaidBytesMax = 64 * kKiB;
+constexpr size_t kJobOutputBytesMax = 64 * kKiB;
 
 // The process's last message, without the program name in front.
 std::string last_message(std::string_view text) {
@@ -86,7 +86,7 @@ std::vector<std::string> ImageJobs::command(const ImageJobSpec& spec) const {
 
 Status ImageJobs::start(uint64_t number, ImageJobSpec spec) {
   const MutexLock lock(mutex_);
-  for (Running& one : jobs_) look_at(one);
+  for (Running& one : jobs_) refresh(one);
   const auto running =
       std::ranges::count(jobs_, false, [](const Running& r) { return r.job.ended; });
   if (static_cast<size_t>(running) >= kRunningMax) {
@@ -107,7 +107,7 @@ Status ImageJobs::start(uint64_t number, ImageJobSpec spec) {
   return {};
 }
 
-void ImageJobs::look_at(Running& one) {
+void ImageJobs::refresh(Running& one) {
   if (one.job.ended) return;
   const std::optional<int> status = one.program.status();
   if (!status) {
@@ -120,8 +120,8 @@ void ImageJobs::look_at(Running& one) {
   one.job.ended = true;
   one.job.failed = *status != 0;
   if (!one.job.failed) one.job.done_bytes = one.job.spec.total_bytes;
-  const Result<ByteVector> said = io::read_file(files_, one.log, kSaidBytesMax);
-  if (said.ok()) one.job.message = last_message(as_text(*said));
+  const Result<ByteVector> output = io::read_file(files_, one.log, kJobOutputBytesMax);
+  if (output.ok()) one.job.message = last_message(as_text(*output));
   // It was killed, or the disk had no space for its message.
   if (one.job.failed && one.job.message.empty()) {
     one.job.message = fmt::format("the copy ended with status {}", *status);
@@ -133,7 +133,7 @@ std::vector<sessions::Job> ImageJobs::list() {
   const MutexLock lock(mutex_);
   std::vector<sessions::Job> out;
   for (Running& one : jobs_) {
-    look_at(one);
+    refresh(one);
     const ImageJob& job = one.job;
     out.push_back({job.number,
                    job.ended ? sessions::JobState::kEnded : sessions::JobState::kRunning,
@@ -159,7 +159,7 @@ void ImageJobs::stop() {
   const MutexLock lock(mutex_);
   for (Running& one : jobs_) {
     one.program.end();
-    look_at(one);
+    refresh(one);
   }
 }
 

@@ -61,7 +61,7 @@ class ImageJobs {
     std::string log;
   };
   [[nodiscard]] std::vector<std::string> command(const ImageJobSpec& spec) const;
-  void look_at(Running& one) REQUIRES(mutex_);
+  void refresh(Running& one) REQUIRES(mutex_);
 
   io::FileSystem& files_;
   const std::string data_;

@@ -75,7 +75,7 @@ gateway::ResponseTask SignIn::handle(const gateway::Request& request) {
 async::Task<Result<SignedIn>> SignIn::identify(const gateway::Request& request,
                                                sigv4::Keys keys) const {
   const InternalCall call{.method = "POST", .body = kWhoAmI, .service = "sts"};
-  CO_TRY_ASSIGN(const gateway::Response response, co_await calls_.ask(request, keys, call));
+  CO_TRY_ASSIGN(const gateway::Response response, co_await calls_.send(request, keys, call));
   if (response.head.status != 200) {
     co_return Error(Code::kPermissionDenied, "the access key or its secret is wrong");
   }

@@ -58,12 +58,12 @@ gateway::ResponseTask SignedCalls::pass_form(gateway::Request& outer,
                                              const sigv4::Keys& keys) const {
   InternalCall call{.method = "POST", .service = "iam"};
   CO_TRY_ASSIGN(call.body, co_await http::read_all(outer.body, gateway::kFormBytesMax));
-  Result<gateway::Response> response = co_await ask(outer, keys, call, &outer.summary);
+  Result<gateway::Response> response = co_await send(outer, keys, call, &outer.summary);
   co_return std::move(response);
 }
 
-gateway::ResponseTask SignedCalls::ask(const gateway::Request& outer, const sigv4::Keys& keys,
-                                       const InternalCall& call, http::Summary* summary) const {
+gateway::ResponseTask SignedCalls::send(const gateway::Request& outer, const sigv4::Keys& keys,
+                                        const InternalCall& call, http::Summary* summary) const {
   http::Headers headers;
   if (call.service != "s3") headers.add("content-type", std::string(kFormType));
   CO_TRY_ASSIGN(http::RequestHead head, signed_head(outer.head, call, std::move(headers), keys));

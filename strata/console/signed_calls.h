@@ -34,9 +34,9 @@ class SignedCalls {
   [[nodiscard]] gateway::ResponseTask pass_form(gateway::Request& outer,
                                                 const sigv4::Keys& keys) const;
   // A call of the console's own. summary: where it is recorded; null: nowhere.
-  [[nodiscard]] gateway::ResponseTask ask(const gateway::Request& outer, const sigv4::Keys& keys,
-                                          const InternalCall& call,
-                                          http::Summary* summary = nullptr) const;
+  [[nodiscard]] gateway::ResponseTask send(const gateway::Request& outer, const sigv4::Keys& keys,
+                                           const InternalCall& call,
+                                           http::Summary* summary = nullptr) const;
 
   [[nodiscard]] const std::string& region() const noexcept { return region_; }
 

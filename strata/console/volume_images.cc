@@ -147,25 +147,25 @@ gateway::ResponseTask begin_job(const gateway::Request& request, const ImageDeps
     return deps.all_jobs.add([&](uint64_t number) { return deps.jobs.start(number, spec); });
   };
   CO_TRY_ASSIGN(const uint64_t job, co_await deps.pool.run(std::move(work)));
-  nlohmann::json told;
-  told["job"] = job;
-  co_return json_response(202, told);
+  nlohmann::json reply;
+  reply["job"] = job;
+  co_return json_response(202, reply);
 }
 
 gateway::ResponseTask list_jobs(const ImageDeps& deps) {
   auto work = [&deps] { return deps.all_jobs.list(); };
   CO_TRY_ASSIGN(const std::vector<sessions::Job> jobs, co_await deps.pool.run(std::move(work)));
-  nlohmann::json told;
-  told["jobs"] = nlohmann::json::array();
+  nlohmann::json reply;
+  reply["jobs"] = nlohmann::json::array();
   for (const sessions::Job& job : jobs) {
     CO_TRY_ASSIGN(nlohmann::json one, codec::parse_json(job.text, codec::kJsonBytesMax));
     if (job.state == sessions::JobState::kLost) {
       one["ended"] = one["failed"] = true;
       one["message"] = "the server that made the copy no longer answers";
     }
-    told["jobs"].push_back(std::move(one));
+    reply["jobs"].push_back(std::move(one));
   }
-  co_return json_response(200, told);
+  co_return json_response(200, reply);
 }
 
 }  // namespace

@@ -99,7 +99,7 @@ class ZipSource final : public async::ByteSource {
       co_return Status();
     }
     const InternalCall call = list_call(spec_.bucket, spec_.prefixes[next_prefix_], page_.next);
-    CO_TRY_ASSIGN(const gateway::Response response, co_await calls_.ask(request_, keys_, call));
+    CO_TRY_ASSIGN(const gateway::Response response, co_await calls_.send(request_, keys_, call));
     CO_TRY_ASSIGN(page_, read_key_page(response));
     next_key_ = 0;
     if (page_.next.empty()) ++next_prefix_;
@@ -109,7 +109,7 @@ class ZipSource final : public async::ByteSource {
   [[nodiscard]] async::Task<Status> open_object(std::string_view key) {
     const InternalCall call{.path = fmt::format("/{}/{}", codec::uri_encode(spec_.bucket, true),
                                                 codec::uri_encode(key, false))};
-    CO_TRY_ASSIGN(gateway::Response response, co_await calls_.ask(request_, keys_, call));
+    CO_TRY_ASSIGN(gateway::Response response, co_await calls_.send(request_, keys_, call));
     if (const int status = response.head.status; status != 200) {
       const char* const why = status == 403   ? "may not be read"
                               : status == 404 ? "was not there any more"

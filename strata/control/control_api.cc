@@ -70,8 +70,8 @@ gateway::ResponseTask ControlApi::call(std::string method, std::string path,
   for (const auto& waiting : waiting_routes_) {
     if (!is_under(path, waiting.first)) continue;
     async::Task<ControlResponse> task = waiting.second(method, path, text);
-    ControlResponse told = co_await std::move(task);
-    co_return gateway::text_response(told.status, "application/json", std::move(told.body));
+    ControlResponse reply = co_await std::move(task);
+    co_return gateway::text_response(reply.status, "application/json", std::move(reply.body));
   }
   auto work = [&] { return handle(method, path, text); };
   ControlResponse out = co_await pool_.run(std::move(work));

@@ -31,7 +31,7 @@ class ControlApiHandler : public gateway::Handler {
   using Handler::Handler;
   [[nodiscard]] gateway::ApiError map_error(const Error& error) const override;
   [[nodiscard]] gateway::Response render(const gateway::ApiError& error,
-                                         const http::Headers& told) const override;
+                                         const http::Headers& headers) const override;
 };
 
 // Thread rule: mounted before it serves; then as gateway::Protocol; `status` is called on a pool

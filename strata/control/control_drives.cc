@@ -117,8 +117,8 @@ ControlRoute drives_route(store::local::ReplicaSet& store, io::FileSystem& files
     }
     bool remembered = false;
     if (method == "POST") {
-      const Status told = apply_drive_action(deps, body, remembered);
-      if (!told.ok()) return control_error(told.error());
+      const Status applied = apply_drive_action(deps, body, remembered);
+      if (!applied.ok()) return control_error(applied.error());
     } else if (method != "GET") {
       return control_error(Error(Code::kUnsupported, path + " takes GET and POST"));
     }

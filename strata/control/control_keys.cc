@@ -52,8 +52,9 @@ ControlRoute keys_route(encryption::KeyRing& keys) {
     if (method != "POST") {
       return control_error(Error(Code::kUnsupported, path + " takes GET and POST"));
     }
-    const Result<nlohmann::json> told = apply_key_action(keys, body);
-    return told.ok() ? ControlResponse{200, codec::dump_json(*told)} : control_error(told.error());
+    const Result<nlohmann::json> applied = apply_key_action(keys, body);
+    return applied.ok() ? ControlResponse{200, codec::dump_json(*applied)}
+                        : control_error(applied.error());
   };
 }
 

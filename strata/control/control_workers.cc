@@ -69,8 +69,8 @@ ControlRoute workers_route(worker::Scheduler& scheduler) {
     if (below.empty()) return control_error(Error(Code::kUnsupported, path + " takes GET"));
     const std::string name = below.substr(1);
     if (method == "POST") {
-      const Status told = apply_worker_action(scheduler, name, body);
-      return told.ok() ? show_worker(scheduler, name) : control_error(told.error());
+      const Status applied = apply_worker_action(scheduler, name, body);
+      return applied.ok() ? show_worker(scheduler, name) : control_error(applied.error());
     }
     if (method == "GET") return show_worker(scheduler, name);
     return control_error(Error(Code::kUnsupported, "a worker takes GET and POST"));

@@ -44,28 +44,29 @@ Result<InitNotification> read_notification(const std::string& what, const json& 
   return read;
 }
 
-Result<json> ask_queues(const InitDeps& deps, const char* service, const char* operation,
-                        json input) {
+Result<json> call_queue_service(const InitDeps& deps, const char* service, const char* operation,
+                                json input) {
   return deps.access.loops.run(deps.queues.call_as_owner(service, operation, std::move(input)));
 }
 
 Status make_queue(const InitDeps& deps, const InitQueue& queue) {
-  TRY_ASSIGN(json made, ask_queues(deps, "sqs", "CreateQueue", {{"QueueName", queue.name}}));
+  TRY_ASSIGN(json made,
+             call_queue_service(deps, "sqs", "CreateQueue", {{"QueueName", queue.name}}));
   if (queue.attributes.empty()) return {};
   made["Attributes"] = queue.attributes;
-  TRY(ask_queues(deps, "sqs", "SetQueueAttributes", std::move(made)));
+  TRY(call_queue_service(deps, "sqs", "SetQueueAttributes", std::move(made)));
   return {};
 }
 
 Status make_topic(const InitDeps& deps, const InitTopic& topic) {
-  TRY_ASSIGN(json call, ask_queues(deps, "sns", "CreateTopic", {{"Name", topic.name}}));
+  TRY_ASSIGN(json call, call_queue_service(deps, "sns", "CreateTopic", {{"Name", topic.name}}));
   call["Attributes"]["RawMessageDelivery"] = topic.raw ? "true" : "false";
   for (const std::string& subscriber : topic.subscribers) {
     const size_t scheme = subscriber.find("://");
     const bool is_queue = scheme == std::string::npos;
     call["Protocol"] = is_queue ? "sqs" : subscriber.substr(0, scheme);
     call["Endpoint"] = is_queue ? deps.queues.own_arn("sqs", subscriber) : subscriber;
-    TRY(ask_queues(deps, "sns", "Subscribe", call));
+    TRY(call_queue_service(deps, "sns", "Subscribe", call));
   }
   return {};
 }

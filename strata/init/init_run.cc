@@ -81,11 +81,11 @@ Result<http::ClientResponse> Init::send(const InitCall& call) const {
 
 Status Init::carry_out(const InitCall& call) const {
   if (!call.only_if.empty()) {
-    InitCall look;
-    look.method = "GET";
-    look.target = call.target;
-    look.query = call.query;
-    TRY_ASSIGN(const http::ClientResponse now, send(look));
+    InitCall probe;
+    probe.method = "GET";
+    probe.target = call.target;
+    probe.query = call.query;
+    TRY_ASSIGN(const http::ClientResponse now, send(probe));
     if (now.status < 300 && now.body.find(call.only_if) == std::string::npos) return {};
   }
   TRY_ASSIGN(const http::ClientResponse response, send(call));

@@ -82,8 +82,8 @@ ControlRoute move_route(MoveWorker& worker, const MoveDeps& deps, worker::Schedu
                                      const std::string& body) {
     std::string warning;
     if (method == "POST") {
-      const Status told = apply_move_action(worker, body, warning);
-      if (!told.ok()) return control_error(told.error());
+      const Status applied = apply_move_action(worker, body, warning);
+      if (!applied.ok()) return control_error(applied.error());
       // Wake the worker, since a user is waiting.
       const Status begun = scheduler.begin(worker.name());
       if (!begun.ok()) return control_error(begun.error());

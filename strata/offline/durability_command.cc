@@ -11,24 +11,23 @@
 namespace strata::app {
 namespace {
 
-struct Question {
-  loss_model::DurabilityArguments question;
+struct DurabilityCommand {
+  loss_model::DurabilityArguments input;
   bool json = false;
   bool table = false;
 };
 
-ExitCode run_durability(const Question& arguments) {
-  const Result<loss_model::DurabilityInput> question =
-      loss_model::parse_durability(arguments.question);
-  if (!question.ok()) {
-    print_error(question.error().message);
+ExitCode run_durability(const DurabilityCommand& arguments) {
+  const Result<loss_model::DurabilityInput> input = loss_model::parse_durability(arguments.input);
+  if (!input.ok()) {
+    print_error(input.error().message);
     return ExitCode::kUsage;
   }
   if (arguments.table) {
-    print(loss_model::durability_table(question->model));
+    print(loss_model::durability_table(input->model));
     return ExitCode::kOk;
   }
-  const loss_model::DurabilityReport response = loss_model::compute_durability(*question);
+  const loss_model::DurabilityReport response = loss_model::compute_durability(*input);
   if (arguments.json) {
     print_exact(codec::dump_json(loss_model::durability_json(response), 2) + "\n");
   } else {
@@ -70,20 +69,20 @@ void add_durability_command(CLI::App& program, CommandAction& chosen) {
       "  strata durability --drives 6 --replicas 3 --afr 1.5% --capacity 4TB\n"
       "  strata durability --table\n"
       "What the numbers mean: docs/reference/durability.md");
-  const auto arguments = std::make_shared<Question>();
-  loss_model::DurabilityArguments& question = arguments->question;
-  add_model_options(*command, question);
+  const auto arguments = std::make_shared<DurabilityCommand>();
+  loss_model::DurabilityArguments& input = arguments->input;
+  add_model_options(*command, input);
   const auto option = [&](const char* name, std::string& value, const char* type,
                           const char* help) {
     command->add_option(name, value, help)->type_name(type)->capture_default_str();
   };
-  option("--weibull-shape", question.weibull_shape, "K",
+  option("--weibull-shape", input.weibull_shape, "K",
          "Monte Carlo: how the failure rate changes with age; 1: not, 2: it grows with age");
   option(
-      "--repair-time", question.repair_time, "HOW",
+      "--repair-time", input.repair_time, "HOW",
       "Monte Carlo: repairs and scrubs 'fixed' in length, or 'exponential' as in the closed form");
-  option("--trials", question.trials, "N", "Monte Carlo: simulated years (100 to 10000000)");
-  option("--seed", question.seed, "N", "Monte Carlo: the same seed gives the same numbers");
+  option("--trials", input.trials, "N", "Monte Carlo: simulated years (100 to 10000000)");
+  option("--seed", input.seed, "N", "Monte Carlo: the same seed gives the same numbers");
   command->add_flag(
       "--table", arguments->table,
       "Print nines (a given object / any) for 1 to 4 copies and several repair times");

@@ -55,16 +55,16 @@ Result<std::shared_ptr<const tls::Context>> load(io::FileSystem& files, const Tl
 }
 
 // A fingerprint that changes whenever the file is written, replaced or renamed over.
-std::string look_of(io::FileSystem& files, const std::string& path) {
+std::string file_fingerprint(io::FileSystem& files, const std::string& path) {
   const Result<io::FileInfo> info = files.info(path);
   if (!info.ok()) return "missing";
   return fmt::format("{} {} {}", info->inode, info->size_bytes, info->modified_ms);
 }
 
-std::string look_of_all(io::FileSystem& files, const TlsFiles& paths) {
+std::string tls_files_fingerprint(io::FileSystem& files, const TlsFiles& paths) {
   std::string out;
   for (const std::string* path : {&paths.certificate, &paths.key, &paths.client_ca, &paths.psk}) {
-    if (!path->empty()) out += look_of(files, *path) + ", ";
+    if (!path->empty()) out += file_fingerprint(files, *path) + ", ";
   }
   return out;
 }
@@ -80,7 +80,7 @@ Result<std::unique_ptr<CertificateMonitor>> CertificateMonitor::start(
     io::FileSystem& files, TlsFiles paths, std::vector<std::string> alpn,
     std::chrono::milliseconds period) {
   // Fingerprint the files before reading them, so that a change in between is noticed.
-  std::string seen = look_of_all(files, paths);
+  std::string seen = tls_files_fingerprint(files, paths);
   TRY_ASSIGN(auto first, load(files, paths, alpn));
   std::unique_ptr<CertificateMonitor> self(
       new CertificateMonitor(files, std::move(paths), std::move(alpn), std::move(first)));
@@ -111,7 +111,7 @@ void CertificateMonitor::run(std::chrono::milliseconds period) {
 }
 
 bool CertificateMonitor::poll() {
-  std::string now = look_of_all(files_, paths_);
+  std::string now = tls_files_fingerprint(files_, paths_);
   if (now == seen_) return false;
   seen_ = std::move(now);
   auto renewed = load(files_, paths_, alpn_);

@@ -13,13 +13,14 @@
 namespace strata::app {
 namespace {
 
-constexpr std::chrono::milliseconds kLookEvery{500};
+constexpr std::chrono::milliseconds kMemorySampleInterval{500};
 // Above this fraction of the limit, free memory is returned to the system.
 constexpr uint64_t kNearParts = 3;
 constexpr uint64_t kNearWhole = 4;
 // It is also returned after this many samples in which the server used under a tenth of a core.
-constexpr int kIdleLooks = 8;
-constexpr std::clock_t kIdleCpu = CLOCKS_PER_SEC * kIdleLooks * kLookEvery.count() / 1000 / 10;
+constexpr int kIdleSamples = 8;
+constexpr std::clock_t kIdleCpu =
+    CLOCKS_PER_SEC * kIdleSamples * kMemorySampleInterval.count() / 1000 / 10;
 
 }  // namespace
 
@@ -43,11 +44,11 @@ void MemoryMonitor::work() {
   UniqueLock lock(mutex_);
   std::clock_t cpu = std::clock();
   const auto stops = [this]() REQUIRES(mutex_) { return stopping_; };
-  for (int looks = 1; !changed_.wait_for(lock, kLookEvery, stops); ++looks) {
-    if (looks == kIdleLooks) {
+  for (int samples = 1; !changed_.wait_for(lock, kMemorySampleInterval, stops); ++samples) {
+    if (samples == kIdleSamples) {
       const std::clock_t before = std::exchange(cpu, std::clock());
       if (cpu - before < kIdleCpu) release_free_memory();
-      looks = 0;
+      samples = 0;
     }
     poll();
   }

@@ -131,15 +131,15 @@ class ObjectStoreBackend final : public repository::RepositoryBackend {
       out.resize(length);
       return MutableBytes(out);
     };
-    TRY(ask(get_object(objects_, request_for(key), bytes_max, get_buffer)));
+    TRY(run_task(get_object(objects_, request_for(key), bytes_max, get_buffer)));
     return out;
   }
   Result<size_t> get_into(const std::string& key, MutableBytes into) override {
-    return ask(
+    return run_task(
         get_object(objects_, request_for(key), into.size(), [into](size_t) { return into; }));
   }
   Result<bool> exists(const std::string& key) override {
-    return ask(head_object(objects_, request_for(key)));
+    return run_task(head_object(objects_, request_for(key)));
   }
   Result<std::vector<repository::BackendObject>> list(const std::string& prefix,
                                                       const std::string& after) override {
@@ -147,10 +147,10 @@ class ObjectStoreBackend final : public repository::RepositoryBackend {
     request.bucket = bucket_;
     request.prefix = prefix_ + prefix;
     request.after = after.empty() ? std::string() : prefix_ + after;
-    auto page = ask(list_objects(objects_, request));
+    auto page = run_task(list_objects(objects_, request));
     while (page.ok() && page->objects.empty() && page->truncated) {
       request.after = page->next;
-      page = ask(list_objects(objects_, request));
+      page = run_task(list_objects(objects_, request));
     }
     std::vector<repository::BackendObject> out;
     if (!page.ok()) {
@@ -165,7 +165,7 @@ class ObjectStoreBackend final : public repository::RepositoryBackend {
     return out;
   }
   Status remove(const std::string& key) override {
-    Status removed = ask(remove_object(objects_, bucket_, prefix_ + key));
+    Status removed = run_task(remove_object(objects_, bucket_, prefix_ + key));
     if (!removed.ok() && removed.error().code == Code::kNotFound) return {};
     return removed;
   }
@@ -187,7 +187,7 @@ class ObjectStoreBackend final : public repository::RepositoryBackend {
       if (!status.ok() && status.error().code != raced) return status.error();
       return status.ok();
     };
-    const auto seen = ask(objects_.head(request_for(key)));
+    const auto seen = run_task(objects_.head(request_for(key)));
     if (!seen.ok()) {
       if (seen.error().code != Code::kNotFound) return seen.error();
       TRY_ASSIGN(const std::string first, edit(nullptr));
@@ -207,7 +207,7 @@ class ObjectStoreBackend final : public repository::RepositoryBackend {
 
   // Runs the task. kNotFound only if the object or its bucket does not exist.
   template <typename T>
-  [[nodiscard]] Result<T> ask(async::Task<Result<T>> task) {
+  [[nodiscard]] Result<T> run_task(async::Task<Result<T>> task) {
     Result<T> result = loops_.run(std::move(task));
     if (result.ok() || result.error().code != Code::kNotFound || object_is_absent(result.error())) {
       return result;

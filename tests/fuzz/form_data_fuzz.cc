@@ -51,7 +51,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const auto boundary = strata::http::boundary_of(text, "multipart/form-data");
   if (boundary.ok()) CHECK(!boundary->empty());
   if (size == 0) return 0;
-  for (const auto lines : {MultipartScanner::Lines::kCrLf, MultipartScanner::Lines::kAsTheyBegin}) {
+  for (const auto lines : {MultipartScanner::Lines::kCrLf, MultipartScanner::Lines::kAutoDetect}) {
     const Outcome whole = decode(text, size, lines);
     const Outcome cut = decode(text, 1, lines);
     CHECK(whole.failed == cut.failed && whole.ended == cut.ended);

@@ -20,7 +20,7 @@ class FakeDevices final : public volume::HostDevices {
   // By the path that the volume knows.
   std::map<std::string, Disk> disks;
 
-  Result<volume::FoundDevice> look(const std::string& path) override {
+  Result<volume::FoundDevice> probe(const std::string& path) override {
     TRY_ASSIGN(auto opened, open(path, false, false));
     return std::move(opened.found);
   }

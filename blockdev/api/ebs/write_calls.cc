@@ -18,9 +18,9 @@ namespace {
 
 using nlohmann::json;
 
-constexpr uint64_t kPatienceMin = 10;
-constexpr uint64_t kPatienceMax = 4320;
-constexpr uint64_t kPatienceUsual = 60;
+constexpr uint64_t kTimeoutMinutesMin = 10;
+constexpr uint64_t kTimeoutMinutesMax = 4320;
+constexpr uint64_t kTimeoutMinutesDefault = 60;
 constexpr uint64_t kVolumeGibMax = 65'536;
 constexpr size_t kEbsTextMax = 255;
 constexpr size_t kKeyArnMax = 2048;
@@ -30,7 +30,7 @@ constexpr std::string_view kStartMembers[] = {"VolumeSize",  "ParentSnapshotId",
 
 struct StartSpec {
   uint64_t gib = 0;
-  uint64_t patience = kPatienceUsual;
+  uint64_t timeout = kTimeoutMinutesDefault;
   std::string parent;
   EncryptionSpec encryption;
   SnapshotSpec snapshot;
@@ -119,8 +119,8 @@ Result<StartSpec> read_start(const std::string& body) {
   TRY_ASSIGN(out.encryption, encryption_members(*parsed));
   TRY_ASSIGN(out.gib, number_member(*parsed, "VolumeSize", 0, 1, kVolumeGibMax, ebs::kVolumeSize));
   if (out.gib == 0) return ebs_error(ebs::kVolumeSize, "VolumeSize is missing.");
-  TRY_ASSIGN(out.patience, number_member(*parsed, "Timeout", kPatienceUsual, kPatienceMin,
-                                         kPatienceMax, ebs::kValue));
+  TRY_ASSIGN(out.timeout, number_member(*parsed, "Timeout", kTimeoutMinutesDefault,
+                                        kTimeoutMinutesMin, kTimeoutMinutesMax, ebs::kValue));
   TRY_ASSIGN(out.parent, text_member(*parsed, "ParentSnapshotId"));
   TRY_ASSIGN(out.snapshot.description, text_member(*parsed, "Description"));
   TRY_ASSIGN(out.snapshot.token, text_member(*parsed, "ClientToken"));
@@ -154,7 +154,7 @@ Result<gateway::Response> start_snapshot(const EbsCall& call) {
   TRY_ASSIGN(spec.snapshot.data_key, new_data_key(call, spec));
   TRY_ASSIGN(const CloudSnapshot made,
              call.snapshots.begin_upload(call.account(), spec.gib * kGiB, spec.parent,
-                                         std::chrono::minutes(spec.patience), spec.snapshot));
+                                         std::chrono::minutes(spec.timeout), spec.snapshot));
   json body = {{"SnapshotId", made.id},
                {"OwnerId", call.account()},
                {"Status", state_name(made)},

@@ -165,9 +165,8 @@ Status create_image(Ec2Call& call) {
   CloudImageSpec spec;
   TRY_ASSIGN(spec.info.name, call.need("Name"));
   TRY_ASSIGN(spec.tags, call.new_tags("image", "snapshot"));
-  SnapshotSpec each{.description = "Created by CreateImage(" + id + ")",
-                    .tags = {},
-                    .patience = kEc2SnapshotWait};
+  SnapshotSpec each{
+      .description = "Created by CreateImage(" + id + ")", .tags = {}, .timeout = kEc2SnapshotWait};
   TRY_ASSIGN(each.tags, call.new_tags("snapshot", "image"));
   TRY_ASSIGN(const CloudInstance machine, find_instance(call.deps(), call.account(), id));
   TRY_ASSIGN(const auto all, call.volumes.list(call.account()));

@@ -42,7 +42,7 @@ Result<SnapshotSpec> snapshot_spec(const Ec2Call& call) {
                         "Snapshots are kept in their region: there are no Local Zones.");
   }
   spec.region = call.region();
-  spec.patience = kEc2SnapshotWait;
+  spec.timeout = kEc2SnapshotWait;
   return spec;
 }
 

@@ -156,7 +156,7 @@ bool has_word(std::string_view words, std::string_view word) {
 }
 
 // Client libraries send members with empty values, which count as absent.
-bool says_nothing(const json& value) {
+bool is_empty_value(const json& value) {
   if (value.is_string()) {
     const auto& text = value.get_ref<const std::string&>();
     return text.empty() || text == "0";
@@ -214,7 +214,7 @@ Status check_gce_request(const GceMethod& method, const gateway::Parameters& que
   }
   for (const auto& [name, value] : body.items()) {
     if (has_word(kCommonMembers, name) || has_word(method.members, name)) continue;
-    if (says_nothing(value)) continue;
+    if (is_empty_value(value)) continue;
     return gce_invalid("resource." + name, value.is_string() ? value.get<std::string>() : "",
                        "This server does not serve the field.");
   }

@@ -52,7 +52,7 @@ Result<CloudSnapshot> snapshot_of_source(const GceCall& call, CloudImageSpec& im
   SnapshotSpec spec{.description = "Of the image " + image.info.name, .tags = {}};
   spec.name = image.info.name;
   spec.scope = image_scope(call.project);
-  spec.patience = kGceSnapshotWait;
+  spec.timeout = kGceSnapshotWait;
   TRY_ASSIGN(const std::string of_disk, call.text("sourceDisk"));
   TRY_ASSIGN(const std::string of_snapshot, call.text("sourceSnapshot"));
   if (of_disk.empty() == of_snapshot.empty()) {

@@ -57,7 +57,7 @@ bool clone_ended(const GceCall& call, GceOperation& operation) {
 }
 
 // The operation with its current state.
-GceOperation looked_at(const GceCall& call, GceOperation operation) {
+GceOperation with_current_state(const GceCall& call, GceOperation operation) {
   if (operation.ended_ms != 0) return operation;
   const bool of_clone = operation.snapshot.starts_with(kVolumePrefix);
   if (!(of_clone ? clone_ended(call, operation) : snapshot_ended(call, operation)))
@@ -77,7 +77,7 @@ Result<GceOperation> named_operation(const GceCall& call) {
     if (numbered != all.end()) found = *numbered;
   }
   if (found && found->project == call.project && found->zone == zone)
-    return looked_at(call, *found);
+    return with_current_state(call, *found);
   return gce_not_found(call.path(zone, "operations", name));
 }
 
@@ -85,7 +85,7 @@ Result<GceOperation> named_operation(const GceCall& call) {
 
 GceOperation awaited(const GceCall& call, GceOperation operation, std::chrono::seconds limit) {
   const auto ended = [&] {
-    operation = looked_at(call, operation);
+    operation = with_current_state(call, operation);
     return operation.ended_ms != 0;
   };
   (void)wait_until(ended, limit);
@@ -136,7 +136,7 @@ GceResult list_operations(const GceCall& call) {
   std::vector<json> out;
   TRY_ASSIGN(const auto all, call.deps.operations.list(call.account(), call.project));
   for (const GceOperation& one : all) {
-    if (one.zone == zone) out.push_back(operation_json(call, looked_at(call, one)));
+    if (one.zone == zone) out.push_back(operation_json(call, with_current_state(call, one)));
   }
   const std::string scope = zone.empty() ? "global" : "zones/" + zone;
   return gce_list(call, "compute#operationList",
@@ -148,7 +148,7 @@ GceResult list_all_operations(const GceCall& call) {
   TRY_ASSIGN(const auto all, call.deps.operations.list(call.account(), call.project));
   out.reserve(all.size());
   for (const GceOperation& one : all) {
-    out.push_back(operation_json(call, looked_at(call, one)));
+    out.push_back(operation_json(call, with_current_state(call, one)));
   }
   return gce_aggregated_list(call, "compute#operationAggregatedList", "operations", std::move(out));
 }

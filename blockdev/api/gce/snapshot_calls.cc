@@ -33,7 +33,7 @@ GceResult snapshot_disk(const GceCall& call, const GoogleDisk& disk) {
                        "Snapshots are of the type STANDARD here.");
   }
   spec.scope = global_scope(call.project);
-  spec.patience = kGceSnapshotWait;
+  spec.timeout = kGceSnapshotWait;
   spec.source_name = call.path(disk.zone, "disks", disk.name);
   spec.token = std::string(call.query.get("requestId"));
   spec.request = call.digest();
@@ -60,9 +60,9 @@ GceResult create_disk_snapshot(const GceCall& call) {
   TRY_ASSIGN(const GoogleDisk disk, disk_to_change(call));
   // Terraform repeats the disk and its zone in the body, the zone as a global resource.
   for (const auto& [member, name] : {std::pair("sourceDisk", disk.name), {"zone", disk.zone}}) {
-    TRY_ASSIGN(const std::string said, call.text(member));
-    if (said.empty() || said.substr(said.rfind('/') + 1) == name) continue;
-    return gce_invalid("resource." + std::string(member), said, "The path names another one.");
+    TRY_ASSIGN(const std::string given, call.text(member));
+    if (given.empty() || given.substr(given.rfind('/') + 1) == name) continue;
+    return gce_invalid("resource." + std::string(member), given, "The path names another one.");
   }
   return snapshot_disk(call, disk);
 }

@@ -17,7 +17,7 @@ constexpr std::string_view kTasksFile = "image-tasks.json";
 constexpr size_t kTasksBytesMax = 4 * kMiB;
 constexpr unsigned kAll = 100;
 // The interval between scans for tasks whose server has died.
-constexpr std::chrono::seconds kTaskLookEvery{5};
+constexpr std::chrono::seconds kTaskScanInterval{5};
 // The retry queue's item that scans for abandoned tasks.
 constexpr const char* kScanItem = "look";
 
@@ -123,7 +123,7 @@ bool ImageTasks::scan_for_work() {
   const SteadyTime now = std::chrono::steady_clock::now();
   if (now < next_scan_) return false;
   if (store_kept().ok() && resume().ok() && !snapshots_.deps().peers().shared()) return true;
-  next_scan_ = now + kTaskLookEvery;
+  next_scan_ = now + kTaskScanInterval;
   return false;
 }
 

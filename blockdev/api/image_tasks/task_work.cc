@@ -13,7 +13,7 @@ namespace strata::cloud {
 namespace {
 
 // The idle timeout of the snapshot upload, which this server itself writes.
-constexpr std::chrono::minutes kPiecePatience{60};
+constexpr std::chrono::minutes kUploadIdleTimeout{60};
 
 // A snapshot as the disk of an image.
 class SnapshotContent final : public image::DiskContent {
@@ -87,7 +87,7 @@ Status ImageTasks::import_disk(ImageTask& task, snapshot::JobProgress& progress)
   TRY_ASSIGN(
       const CloudSnapshot into,
       snapshots_.begin_upload(
-          task.account, size, "", kPiecePatience,
+          task.account, size, "", kUploadIdleTimeout,
           {.description = task.description, .tags = {}, .token = task.id, .data_key = data_key}));
   task.snapshot = into.id;
   task.master = into.key;

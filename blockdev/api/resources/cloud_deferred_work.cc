@@ -29,7 +29,7 @@ bool is_being_made(const CloudMetadata& metadata) {
 
 // Whether a failure to create a volume on Ceph is transient: this server or a peer may succeed
 // later.
-bool may_pass(const Error& error) {
+bool is_retryable_create(const Error& error) {
   constexpr Code kPassing[] = {Code::kAlreadyExists, Code::kConflict, Code::kBusy, Code::kClosed,
                                Code::kTimeout};
   return std::ranges::count(kPassing, error.code) != 0 || error.reason == "cluster_fenced";
@@ -184,7 +184,7 @@ Status CloudVolumes::hand_over(const CloudMetadata& metadata,
 }
 
 Result<CloudVolume> CloudVolumes::copy(const std::string& account, const std::string& source_id,
-                                       const CloudVolumeSpec& spec, std::chrono::seconds patience) {
+                                       const CloudVolumeSpec& spec, std::chrono::seconds timeout) {
   TRY_ASSIGN(CreationLocks locks, lock_for_creation(account, spec));
   if (locks.made) return std::move(*locks.made);
   if (locks.left) TRY(metadata_.remove(locks.left->id));
@@ -193,14 +193,14 @@ Result<CloudVolume> CloudVolumes::copy(const std::string& account, const std::st
   TRY_ASSIGN(Lock work, deps_.peers().lock(work_lock(metadata.id)));
   TRY(metadata_.put(metadata.id, metadata));
   locks = {};
-  const SnapshotSpec own{.description = metadata.id, .tags = {}, .patience = kTurnWait};
+  const SnapshotSpec own{.description = metadata.id, .tags = {}, .timeout = kTurnWait};
   TRY(hand_over(metadata, snapshots_.create(kCopyAccount, source.info, own)));
   work.reset();
   const auto ended = [&] {
     const auto now = metadata_.find(metadata.id);
     return !now.ok() || !*now || !(*now)->copy || !(*now)->copy->problem.empty();
   };
-  (void)wait_until(ended, patience);
+  (void)wait_until(ended, timeout);
   return find(account, metadata.id);
 }
 
@@ -225,7 +225,7 @@ Result<bool> CloudVolumes::make_planned(const CloudMetadata& metadata) {
   // The source may have grown between the plan and the snapshot.
   const uint64_t gib = gib_of(std::max(metadata.size_bytes, from ? from->size_bytes : 0));
   const auto made = make(metadata, gib, planned_provision(*metadata.copy), from, data_key);
-  if (made.ok() || (!metadata.pool.empty() && may_pass(made.error()))) return made.ok();
+  if (made.ok() || (!metadata.pool.empty() && is_retryable_create(made.error()))) return made.ok();
   return made.error();
 }
 

@@ -18,10 +18,10 @@ using exports::HostOrder;
 using exports::InstanceList;
 
 // The recurring item of the retry queue; all other items are ids of orders.
-constexpr const char* kLookAround = "hosts";
+constexpr const char* kHostScanItem = "hosts";
 constexpr size_t kHostThreads = 4;
 // Longer than a killed server seems alive, and less than the minute that clients wait.
-constexpr std::chrono::seconds kOrderPatience{50};
+constexpr std::chrono::seconds kOrderTimeout{50};
 // Past this age no server is waiting for an order.
 constexpr std::chrono::milliseconds kOrderLife = std::chrono::minutes(5);
 
@@ -56,7 +56,7 @@ CloudHosts::CloudHosts(const CloudDeps& deps, Callbacks callbacks)
       callbacks_(std::move(callbacks)),
       retries_(
           [this](const std::string& item) {
-            if (item != kLookAround) return handle_order(item).ok();
+            if (item != kHostScanItem) return handle_order(item).ok();
             (void)poll_hosts();
             return false;
           },
@@ -68,7 +68,7 @@ void CloudHosts::start() {
   if (const Status entered = register_host(); !entered.ok()) {
     log::info("disks.host_waits", {{"error", entered.error().to_string()}});
   }
-  retries_.add(kLookAround);
+  retries_.add(kHostScanItem);
 }
 
 void CloudHosts::stop() {
@@ -174,7 +174,7 @@ Status CloudHosts::send(HostOrder order) {
     if (deps_.instances.refresh().ok()) record_state(*deps_.instances.now());
     return order.state == HostOrder::State::kDone || server_of(instance).empty();
   };
-  (void)wait_until(ended, kOrderPatience);
+  (void)wait_until(ended, kOrderTimeout);
   const Status withdrawn = deps_.instances.update([&](InstanceList& list) {
     record_state(list);
     std::erase_if(list.orders, [&](const HostOrder& one) { return one.id == order.id; });

@@ -178,7 +178,7 @@ Result<CloudSnapshot> CloudSnapshots::create(const std::string& account,
                                              const SnapshotSpec& spec) {
   bool is_new = true;
   auto begun = begin_named(account, volume, spec, is_new);
-  const Deadline end = Deadline::after(spec.patience);
+  const Deadline end = Deadline::after(spec.timeout);
   const auto must_wait = [&] {
     return !begun.ok() && (begun.error().reason == cloud::kSnapshotRate ||
                            begun.error().reason == cloud::kSnapshotLimit);
@@ -186,7 +186,7 @@ Result<CloudSnapshot> CloudSnapshots::create(const std::string& account,
   // Wait for the volume's other snapshot to end. At the job limit, pause and try again.
   const auto my_turn = [&] { return !deps_.snapshots.is_snapshotting(volume.id); };
   while (must_wait() && !end.passed(std::chrono::steady_clock::now()) &&
-         wait_until(my_turn, spec.patience)) {
+         wait_until(my_turn, spec.timeout)) {
     if (begun.error().reason == cloud::kSnapshotLimit)
       std::this_thread::sleep_for(kLimitRetryPause);
     begun = begin_named(account, volume, spec, is_new);
@@ -206,7 +206,7 @@ Result<std::vector<CloudSnapshot>> CloudSnapshots::create_together(
   const auto is_busy = [&](const volume::VolumeInfo& one) {
     return deps_.snapshots.is_snapshotting(one.id);
   };
-  (void)wait_until([&] { return std::ranges::none_of(volumes, is_busy); }, spec.patience);
+  (void)wait_until([&] { return std::ranges::none_of(volumes, is_busy); }, spec.timeout);
   const auto common = std::make_shared<snapshot::ConsistencyGroup>(volumes.size());
   std::vector<CloudSnapshot> made;
   made.reserve(volumes.size());

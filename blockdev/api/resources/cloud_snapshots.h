@@ -67,7 +67,7 @@ struct SnapshotSpec {
   std::string kind = {};                 // the snapshot type that the client named
   CreatePrecondition precondition = {};  // optional
   // How long to wait while another snapshot of the volume is being taken.
-  std::chrono::seconds patience{0};
+  std::chrono::seconds timeout{0};
   std::string region = {};  // as in CloudMetadata
   // For create_together(): additional tags of each snapshot, by volume id.
   std::map<std::string, CloudTags> tags_by_volume = {};
@@ -124,7 +124,7 @@ class CloudSnapshots {
   // Begins a snapshot that the client writes: see snapshot/uploads.h. parent: an id, or empty.
   [[nodiscard]] Result<CloudSnapshot> begin_upload(const std::string& account, uint64_t size_bytes,
                                                    const std::string& parent,
-                                                   std::chrono::minutes patience,
+                                                   std::chrono::minutes timeout,
                                                    const SnapshotSpec& spec);
   // Opens a complete snapshot or an upload. The result is cached, as more block requests will
   // follow.
@@ -146,7 +146,7 @@ class CloudSnapshots {
  private:
   struct Opened {
     std::shared_ptr<const OpenSnapshot> snapshot;
-    SteadyTime looked{};
+    SteadyTime validated_at{};
   };
   using Lock = std::unique_ptr<worker::PeerLock>;
   using SharedLock = std::shared_ptr<worker::PeerLock>;

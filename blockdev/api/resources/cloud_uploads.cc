@@ -12,7 +12,7 @@ namespace {
 // How long an open snapshot's existence and permissions are cached, if no peer can change them.
 constexpr std::chrono::seconds kOpenFor{2};
 // A copy is an upload without blocks. If its server dies, it ends after this.
-constexpr std::chrono::minutes kCopyPatience{1};
+constexpr std::chrono::minutes kCopyIdleTimeout{1};
 constexpr size_t kOpenMax = 8;
 constexpr size_t kOpenEntriesMax = 2 * kMiB;  // of their manifests together: 72 MiB
 
@@ -42,7 +42,7 @@ Result<std::optional<CloudSnapshot>> CloudSnapshots::find_token(const std::strin
 
 Result<CloudSnapshot> CloudSnapshots::begin_upload(const std::string& account, uint64_t size_bytes,
                                                    const std::string& parent,
-                                                   std::chrono::minutes patience,
+                                                   std::chrono::minutes timeout,
                                                    const SnapshotSpec& spec) {
   Lock token;
   TRY_ASSIGN(auto same, find_token(account, spec, token));
@@ -65,7 +65,7 @@ Result<CloudSnapshot> CloudSnapshots::begin_upload(const std::string& account, u
   const Status begun = deps_.uploads.begin({.name = metadata.id,
                                             .id = metadata.whole_id,
                                             .size_bytes = size_bytes,
-                                            .patience = patience,
+                                            .timeout = timeout,
                                             .data_key = spec.data_key},
                                            parent_name);
   if (!begun.ok()) return upload_error(begun.error());
@@ -82,7 +82,7 @@ Result<CloudSnapshot> CloudSnapshots::copy(const std::string& account, const std
   TRY(check_not_archived(from));
   if (spec.data_key) return copy_encrypted(account, from, spec);
   TRY_ASSIGN(const CloudSnapshot begun,
-             begin_upload(account, from.size_bytes, id, kCopyPatience, spec));
+             begin_upload(account, from.size_bytes, id, kCopyIdleTimeout, spec));
   if (const Status done = deps_.uploads.complete(begun.name, {}); !done.ok()) {
     (void)purge(begun.name);
     return upload_error(done.error());
@@ -143,7 +143,7 @@ Result<std::shared_ptr<const OpenSnapshot>> CloudSnapshots::open(const std::stri
     if (found != opened_.end() && (found->second.snapshot->manifest == nullptr) == to_write) {
       opened_.splice(opened_.begin(), opened_, found);
       before = found->second.snapshot;
-      fresh = !deps_.peers().shared() && now - found->second.looked < kOpenFor;
+      fresh = !deps_.peers().shared() && now - found->second.validated_at < kOpenFor;
     }
   }
   if (fresh && (to_write ? account == deps_.owner_of(before->snapshot.metadata)

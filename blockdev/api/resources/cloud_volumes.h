@@ -115,8 +115,7 @@ class CloudVolumes {
   // Clones the source's current content. The clone is `creating` until the data is stored, for
   // which this waits up to `timeout`. The size defaults to the source's.
   [[nodiscard]] Result<CloudVolume> copy(const std::string& account, const std::string& source_id,
-                                         const CloudVolumeSpec& spec,
-                                         std::chrono::seconds patience);
+                                         const CloudVolumeSpec& spec, std::chrono::seconds timeout);
   // A volume that a snapshot still reads disappears for clients at once, and is removed later.
   [[nodiscard]] Status remove(const std::string& account, const std::string& id);
   // Releases the volume's reservation, and removes it when its last client has left.

@@ -14,7 +14,7 @@
 namespace strata::device {
 namespace {
 
-constexpr uint32_t kExtentsAskedFor = 16;
+constexpr uint32_t kExtentsPerCheck = 16;
 
 // Fallback for filesystems without an extent map. Allocated but unwritten blocks count as a hole.
 bool has_data(int fd, uint64_t offset, uint64_t end) noexcept {
@@ -27,7 +27,7 @@ bool has_data(int fd, uint64_t offset, uint64_t end) noexcept {
 }  // namespace
 
 bool is_allocated(int fd, uint64_t offset, uint64_t length) noexcept {
-  alignas(fiemap) std::array<std::byte, sizeof(fiemap) + kExtentsAskedFor * sizeof(fiemap_extent)>
+  alignas(fiemap) std::array<std::byte, sizeof(fiemap) + kExtentsPerCheck * sizeof(fiemap_extent)>
       memory;
   auto* const map = reinterpret_cast<fiemap*>(memory.data());
   const uint64_t end = offset + length;
@@ -35,9 +35,9 @@ bool is_allocated(int fd, uint64_t offset, uint64_t length) noexcept {
     memory.fill(std::byte{0});
     map->fm_start = at;
     map->fm_length = end - at;
-    map->fm_extent_count = kExtentsAskedFor;
+    map->fm_extent_count = kExtentsPerCheck;
     if (::ioctl(fd, FS_IOC_FIEMAP, map) != 0) return has_data(fd, at, end);
-    const uint32_t count = std::min(map->fm_mapped_extents, kExtentsAskedFor);
+    const uint32_t count = std::min(map->fm_mapped_extents, kExtentsPerCheck);
     if (count == 0) return false;
     for (uint32_t i = 0; i < count; ++i) {
       const fiemap_extent& extent = map->fm_extents[i];

@@ -17,7 +17,7 @@
 namespace strata::device {
 namespace {
 
-constexpr uint32_t kExtentsPerQuestion = 32;
+constexpr uint32_t kExtentsPerScan = 32;
 
 // Collects extents, merging adjacent ones of the same kind.
 class ExtentList {
@@ -45,18 +45,17 @@ class ExtentList {
 
 // [at, end) reads as zeroes: holes, and blocks that are allocated and were never written.
 bool add_zeroes(int fd, uint64_t at, uint64_t end, ExtentList& found) noexcept {
-  alignas(fiemap)
-      std::array<std::byte, sizeof(fiemap) + kExtentsPerQuestion * sizeof(fiemap_extent)>
-          memory;
+  alignas(fiemap) std::array<std::byte, sizeof(fiemap) + kExtentsPerScan * sizeof(fiemap_extent)>
+      memory;
   auto* const map = reinterpret_cast<fiemap*>(memory.data());
   while (at < end) {
     memory.fill(std::byte{0});
     map->fm_start = at;
     map->fm_length = end - at;
-    map->fm_extent_count = kExtentsPerQuestion;
+    map->fm_extent_count = kExtentsPerScan;
     if (ioctl(fd, FS_IOC_FIEMAP, map) != 0 || map->fm_mapped_extents == 0) break;
     const uint64_t before = at;
-    for (uint32_t i = 0; i < std::min(map->fm_mapped_extents, kExtentsPerQuestion); ++i) {
+    for (uint32_t i = 0; i < std::min(map->fm_mapped_extents, kExtentsPerScan); ++i) {
       const fiemap_extent& extent = map->fm_extents[i];
       const uint64_t first = std::clamp<uint64_t>(extent.fe_logical, at, end);
       const uint64_t last = std::clamp<uint64_t>(extent.fe_logical + extent.fe_length, first, end);

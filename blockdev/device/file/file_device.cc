@@ -32,7 +32,7 @@ uint32_t power_of_two_or(uint32_t value, uint32_t otherwise) {
 }
 
 // statx tells the alignment of direct I/O since Linux 6.1, on most filesystems.
-void ask_alignment(int fd, FileDevice::Limits& limits) {
+void probe_alignment(int fd, FileDevice::Limits& limits) {
   limits.block = kSafeBlockBytes;
   limits.memory = kSafeBlockBytes;
 #ifdef STATX_DIOALIGN
@@ -94,7 +94,7 @@ Result<FileDevice::Limits> measure(io::File& file, const std::string& name,
     return Error(Code::kInvalidArgument,
                  fmt::format("{} is neither a file nor a block device; give a raw image", name));
   }
-  if ((flags & O_DIRECT) != 0) ask_alignment(fd, limits);
+  if ((flags & O_DIRECT) != 0) probe_alignment(fd, limits);
   if (limits.size % limits.block != 0) {
     // The last block is cut short, and direct I/O cannot write a part of it.
     if (fcntl(fd, F_SETFL, flags & ~O_DIRECT) != 0) {

@@ -132,14 +132,14 @@ class Restorer {
     request.owner = this;
     request.complete = [](device::IoRequest& self, int32_t error) noexcept {
       Restorer& owner = *static_cast<Request&>(self).owner;
-      --owner.under_way_;
+      --owner.in_flight_;
       if (owner.error_ == 0) owner.error_ = error;
     };
-    ++under_way_;
+    ++in_flight_;
     return request;
   }
   void wait() {
-    while (under_way_ > 0) {
+    while (in_flight_ > 0) {
       const Status turned = ring_.run_once(Deadline::never());
       CHECK(turned.ok(), turned.ok() ? "" : turned.error().message);
     }
@@ -149,7 +149,7 @@ class Restorer {
   ring::Ring& ring_;
   device::BlockQueue& queue_;
   std::deque<Request> requests_;
-  size_t under_way_ = 0;
+  size_t in_flight_ = 0;
   int32_t error_ = 0;
 };
 

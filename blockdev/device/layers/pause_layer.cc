@@ -19,7 +19,7 @@ class PauseQueue final : public LayerQueue {
     Shadow* const held = shadow(request);
     if (held == nullptr) return request.complete(request, -ENOMEM);
     waiting_.push(*held);
-    if (first) look_again();
+    if (first) schedule_poll();
   }
 
   void retire() noexcept override {
@@ -29,13 +29,13 @@ class PauseQueue final : public LayerQueue {
 
  private:
   [[nodiscard]] bool paused() const { return !retired_ && layer_.holds(); }
-  void look_again() { alarm_->set(layer_.time_.now() + PauseLayer::kPollInterval); }
+  void schedule_poll() { alarm_->set(layer_.time_.now() + PauseLayer::kPollInterval); }
 
   void resume() noexcept {
     const Busy busy(*this);
     const bool over = !paused();
     while (Shadow* const front = waiting_.front()) {
-      if (!over && layer_.time_.now() < front->hold_until_max) return look_again();
+      if (!over && layer_.time_.now() < front->hold_until_max) return schedule_poll();
       pass(*waiting_.pop());
     }
   }

@@ -17,7 +17,7 @@
 namespace strata::host {
 namespace {
 
-constexpr int kLookMs = 20;
+constexpr int kExitPollMs = 20;
 
 // The session of a process, by its /proc/PID/stat: "PID (NAME) STATE PARENT GROUP SESSION ...".
 pid_t session_of(const std::filesystem::path& process) {
@@ -82,12 +82,13 @@ void ChildProgram::request_stop() {
   if (runs()) kill(pid_, SIGTERM);
 }
 
-void ChildProgram::end(std::chrono::milliseconds patience) {
+void ChildProgram::end(std::chrono::milliseconds timeout) {
   const pid_t session = pid_;
   if (!runs()) return;
   request_stop();
-  const Deadline deadline = Deadline::after(patience);
-  while (runs() && !deadline.passed(std::chrono::steady_clock::now())) poll(nullptr, 0, kLookMs);
+  const Deadline deadline = Deadline::after(timeout);
+  while (runs() && !deadline.passed(std::chrono::steady_clock::now()))
+    poll(nullptr, 0, kExitPollMs);
   // Kill the whole process group, including processes that the program left behind.
   kill(-session, SIGKILL);
   if (pid_ == 0) return;

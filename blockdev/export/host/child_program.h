@@ -45,7 +45,7 @@ class ChildProgram {
   // Asks it to end, and returns at once.
   void request_stop();
   // Requests a stop and waits. After `timeout`, kills the program and its descendants.
-  void end(std::chrono::milliseconds patience = std::chrono::seconds(10));
+  void end(std::chrono::milliseconds timeout = std::chrono::seconds(10));
 
  private:
   pid_t pid_ = 0;  // 0: none runs

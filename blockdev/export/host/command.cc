@@ -98,7 +98,7 @@ struct RunOptions {
   std::chrono::seconds timeout = kCommandTimeout;
   int output = -1;  // redirects standard output instead of capturing it
   // Polled while the program runs; an error ends the program.
-  std::function<Status()> may_go_on = {};
+  std::function<Status()> check_continue = {};
 };
 
 // In the child: arranges to die with the parent. That takes effect only now, and the parent may
@@ -133,16 +133,16 @@ Result<CommandOutput> run(const std::vector<std::string>& given, const RunOption
   err_write = UniqueFd();
   CommandOutput result;
   const Deadline deadline = Deadline::after(options.timeout);
-  const int look_ms = options.may_go_on ? 10 : 100;
+  const int poll_ms = options.check_continue ? 10 : 100;
   bool out_open = true;
   bool err_open = true;
   while (out_open || err_open) {
     std::array<pollfd, 2> wait = {pollfd{out_open ? out_read.get() : -1, POLLIN, 0},
                                   pollfd{err_open ? err_read.get() : -1, POLLIN, 0}};
-    poll(wait.data(), wait.size(), look_ms);
+    poll(wait.data(), wait.size(), poll_ms);
     if (wait[0].revents != 0) out_open = take(out_read.get(), result.output, kOutputMax, false);
     if (wait[1].revents != 0) err_open = take(err_read.get(), result.errors, kErrorsMax, true);
-    const Status good = options.may_go_on ? options.may_go_on() : Status();
+    const Status good = options.check_continue ? options.check_continue() : Status();
     if (good.ok() && !deadline.passed(std::chrono::steady_clock::now())) continue;
     kill(pid, SIGKILL);
     waitpid(pid, nullptr, 0);
@@ -165,13 +165,13 @@ Result<CommandOutput> run_command(const std::vector<std::string>& arguments,
 
 Status run_copy(const std::vector<std::string>& arguments, const std::string& folder, int output) {
   TRY_ASSIGN(const CommandOutput done,
-             run(arguments, {.timeout = kCopyTime, .output = output, .may_go_on = [&folder] {
+             run(arguments, {.timeout = kCopyTime, .output = output, .check_continue = [&folder] {
                                return check_reserve(folder);
                              }}));
   if (done.status == 0) return {};
-  const std::string said = done.errors.substr(0, done.errors.find_last_not_of('\n') + 1);
-  return Error(Code::kIo,
-               fmt::format("{} failed with status {}: {}", arguments.front(), done.status, said));
+  const std::string message = done.errors.substr(0, done.errors.find_last_not_of('\n') + 1);
+  return Error(Code::kIo, fmt::format("{} failed with status {}: {}", arguments.front(),
+                                      done.status, message));
 }
 
 Result<std::string> run_or_fail(const std::vector<std::string>& arguments,
@@ -179,12 +179,13 @@ Result<std::string> run_or_fail(const std::vector<std::string>& arguments,
   TRY_ASSIGN(CommandOutput done, run_command(arguments, timeout));
   if (done.status == 0)
     return std::string(trim(done.output.substr(0, done.output.find_last_not_of('\n') + 1)));
-  std::string said = done.errors.empty() ? done.output : done.errors;
-  while (said.ends_with('\n')) said.pop_back();
+  std::string message = done.errors.empty() ? done.output : done.errors;
+  while (message.ends_with('\n')) message.pop_back();
   // A message is one line.
-  for (size_t at = 0; (at = said.find('\n', at)) != std::string::npos;) said.replace(at, 1, "; ");
-  return Error(Code::kIo,
-               fmt::format("{} failed with status {}: {}", arguments.front(), done.status, said));
+  for (size_t at = 0; (at = message.find('\n', at)) != std::string::npos;)
+    message.replace(at, 1, "; ");
+  return Error(Code::kIo, fmt::format("{} failed with status {}: {}", arguments.front(),
+                                      done.status, message));
 }
 
 Result<pid_t> start_child(const std::vector<std::string>& given, const std::string& log) {
@@ -223,8 +224,8 @@ Result<pid_t> start_daemon(const std::vector<std::string>& given, const std::str
     setsid();
     const pid_t daemon = fork();
     if (daemon == 0) become(program.c_str(), argv.data(), output.get(), output.get());
-    const bool told = write(ids[1], &daemon, sizeof daemon) == sizeof daemon;
-    _exit(told && daemon > 0 ? 0 : 1);
+    const bool sent = write(ids[1], &daemon, sizeof daemon) == sizeof daemon;
+    _exit(sent && daemon > 0 ? 0 : 1);
   }
   id_write = UniqueFd();
   int status = 0;

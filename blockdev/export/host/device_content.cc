@@ -94,8 +94,8 @@ std::string blkid_value(const std::string& text, std::string_view key) {
 }
 
 // Whether blkid finds a signature at the start of the first partition, assuming this sector size.
-Result<bool> leads_to_something(const std::string& device, uint64_t first_sector,
-                                uint64_t sector_bytes, uint64_t device_bytes) {
+Result<bool> has_signature_at(const std::string& device, uint64_t first_sector,
+                              uint64_t sector_bytes, uint64_t device_bytes) {
   const uint64_t offset = first_sector * sector_bytes;
   if (offset >= device_bytes) return false;
   TRY_ASSIGN(const DeviceContent there, content_of(device, offset));
@@ -109,14 +109,14 @@ Result<DeviceContent> content_of(const std::string& device, uint64_t offset) {
   std::vector<std::string> command = {"blkid", "-p", "-o", "export"};
   if (offset != 0) command.insert(command.end(), {"-O", std::to_string(offset)});
   command.push_back(device);
-  TRY_ASSIGN(const CommandOutput said, run_command(command));
-  if (said.status == kNothingKnown) return DeviceContent{};
+  TRY_ASSIGN(const CommandOutput probe, run_command(command));
+  if (probe.status == kNothingKnown) return DeviceContent{};
   DeviceContent out;
-  out.type = blkid_value(said.output, "TYPE=");
-  out.filesystem = blkid_value(said.output, "USAGE=") == "filesystem";
-  out.partition_table = blkid_value(said.output, "PTTYPE=");
+  out.type = blkid_value(probe.output, "TYPE=");
+  out.filesystem = blkid_value(probe.output, "USAGE=") == "filesystem";
+  out.partition_table = blkid_value(probe.output, "PTTYPE=");
   // Signatures of several filesystems: the device must not count as blank.
-  if (said.status != 0 && out.type.empty()) out.type = "ambiguous";
+  if (probe.status != 0 && out.type.empty()) out.type = "ambiguous";
   return out;
 }
 
@@ -141,9 +141,9 @@ Result<uint32_t> sector_bytes_for(const std::string& device) {
   if (!table || first == 0) return kSectorBytesUsual;
   TRY_ASSIGN(const DeviceContent content, content_of(device));
   if (content.partition_table.empty()) return kSectorBytesUsual;
-  TRY_ASSIGN(const bool usual, leads_to_something(device, first, kSectorBytesUsual, bytes));
+  TRY_ASSIGN(const bool usual, has_signature_at(device, first, kSectorBytesUsual, bytes));
   if (usual) return kSectorBytesUsual;
-  TRY_ASSIGN(const bool large, leads_to_something(device, first, kSectorBytesLarge, bytes));
+  TRY_ASSIGN(const bool large, has_signature_at(device, first, kSectorBytesLarge, bytes));
   return large ? kSectorBytesLarge : kSectorBytesUsual;
 }
 

@@ -29,7 +29,7 @@ namespace {
 constexpr uint32_t kFuseMinorVersion = 31;  // Linux 5.2
 constexpr uint32_t kFusePageBytes = 4096;
 constexpr uint32_t kTransferBytesMax = kMiB;
-constexpr uint16_t kUnderWayMax = 256;
+constexpr uint16_t kInFlightMax = 256;
 
 template <typename Message>
 Message message_in(Bytes bytes) {
@@ -128,7 +128,7 @@ class FuseFile {
     out.major = FUSE_KERNEL_VERSION;
     out.minor = std::min(offer.minor, kFuseMinorVersion);
     out.flags = offer.flags & (FUSE_ASYNC_READ | FUSE_ASYNC_DIO | FUSE_BIG_WRITES | FUSE_MAX_PAGES);
-    out.max_background = out.congestion_threshold = kUnderWayMax;
+    out.max_background = out.congestion_threshold = kInFlightMax;
     out.max_write = kTransferBytesMax;
     out.max_pages = kTransferBytesMax / kFusePageBytes;
     send_reply(unique, 0, bytes_of_message(out));
@@ -186,7 +186,7 @@ class FuseFile {
     if (!disk_.send(request, payload).ok()) disk_.shut_down();
   }
 
-  std::optional<nbd::RequestHeader> take_under_way(uint64_t cookie) {
+  std::optional<nbd::RequestHeader> take_in_flight(uint64_t cookie) {
     const MutexLock lock(mutex_);
     auto found = in_flight_.extract(cookie);
     return found ? std::optional(found.mapped()) : std::nullopt;
@@ -194,7 +194,7 @@ class FuseFile {
 
   bool take_reply(MutableBytes buffer) {
     const Result<NbdConnection::Reply> reply = disk_.receive_reply();
-    const auto request = reply.ok() ? take_under_way(reply->cookie) : std::nullopt;
+    const auto request = reply.ok() ? take_in_flight(reply->cookie) : std::nullopt;
     if (!request) return false;
     const auto command = static_cast<nbd::Command>(request->command);
     if (reply->error != 0) {

@@ -25,23 +25,24 @@ namespace {
 using std::string_view_literals::operator""sv;
 
 // A compression or archive format. Its bytes are never meant as the disk's contents.
-struct Packing {
+struct ArchiveFormat {
   std::string_view name;
   std::string_view ending;
   size_t offset = 0;  // of its magic bytes
   std::string_view mark;
   std::string_view program;  // which unpacks it with -dc; empty: this is left to the user
 };
-constexpr std::array kPackings = {Packing{"gzip", ".gz", 0, "\x1f\x8b"sv, "gzip"},
-                                  Packing{"xz", ".xz", 0, "\xfd\x37zXZ\0"sv, "xz"},
-                                  Packing{"zstd", ".zst", 0, "\x28\xb5\x2f\xfd"sv, "zstd"},
-                                  Packing{"bzip2", ".bz2", 0, "BZh"sv, "bzip2"},
-                                  Packing{"lz4", ".lz4", 0, "\x04\x22\x4d\x18"sv, ""},
-                                  Packing{"lzip", ".lz", 0, "LZIP"sv, ""},
-                                  Packing{"zip", ".zip", 0, "PK\x03\x04"sv, ""},
-                                  Packing{"7-Zip", ".7z", 0, "7z\xbc\xaf\x27\x1c"sv, ""},
-                                  Packing{"tar", ".tar", 257, "ustar"sv, ""},
-                                  Packing{"tar", ".ova", 257, "ustar"sv, ""}};
+constexpr std::array kArchiveFormats = {
+    ArchiveFormat{"gzip", ".gz", 0, "\x1f\x8b"sv, "gzip"},
+    ArchiveFormat{"xz", ".xz", 0, "\xfd\x37zXZ\0"sv, "xz"},
+    ArchiveFormat{"zstd", ".zst", 0, "\x28\xb5\x2f\xfd"sv, "zstd"},
+    ArchiveFormat{"bzip2", ".bz2", 0, "BZh"sv, "bzip2"},
+    ArchiveFormat{"lz4", ".lz4", 0, "\x04\x22\x4d\x18"sv, ""},
+    ArchiveFormat{"lzip", ".lz", 0, "LZIP"sv, ""},
+    ArchiveFormat{"zip", ".zip", 0, "PK\x03\x04"sv, ""},
+    ArchiveFormat{"7-Zip", ".7z", 0, "7z\xbc\xaf\x27\x1c"sv, ""},
+    ArchiveFormat{"tar", ".tar", 257, "ustar"sv, ""},
+    ArchiveFormat{"tar", ".ova", 257, "ustar"sv, ""}};
 
 constexpr size_t kHeadBytes = 512;
 
@@ -51,16 +52,17 @@ bool is_url(const std::string& source) {
 
 // A raw volume may itself hold an archive, written to it as to a tape. So a file declared as raw
 // counts as an archive only if its extension matches too.
-const Packing* packing_of(std::string_view head, std::string_view name, bool as_it_looks) {
-  for (const Packing& one : kPackings) {
+const ArchiveFormat* archive_format_of(std::string_view head, std::string_view name,
+                                       bool by_magic_alone) {
+  for (const ArchiveFormat& one : kArchiveFormats) {
     if (head.size() < one.offset || !head.substr(one.offset).starts_with(one.mark)) continue;
-    if (as_it_looks || ascii_lower(name).ends_with(one.ending)) return &one;
+    if (by_magic_alone || ascii_lower(name).ends_with(one.ending)) return &one;
   }
   return nullptr;
 }
 
 // Replaces the internal path in the message with the name that the user gave.
-Error called(const Error& error, const std::string& path, const std::string& source) {
+Error with_source_name(const Error& error, const std::string& path, const std::string& source) {
   Error out = error;
   for (size_t at = out.message.find(path); at != std::string::npos;
        at = out.message.find(path, at + source.size())) {
@@ -127,8 +129,8 @@ Status check_raw_image(const std::string& path) {
   ByteVector head(std::min<uint64_t>(kHeadBytes, file->size_bytes()));
   TRY(file->read(0, head));
   std::string what;
-  if (const Packing* const packing = packing_of(as_text(head), path, false)) {
-    what = fmt::format("is packed by {}", packing->name);
+  if (const ArchiveFormat* const archive = archive_format_of(as_text(head), path, false)) {
+    what = fmt::format("is packed by {}", archive->name);
   } else if (as_text(head).starts_with(image::kQcow2Magic)) {
     what = "is a qcow2 image";
   } else {
@@ -163,37 +165,37 @@ Result<ImageSource> ImageSource::open(const std::string& source, const std::stri
   }
   TRY(out.unpack(data, format == "auto"));
   const Status good = out.examine(format);
-  if (!good.ok()) return called(good.error(), out.path_, source).with_context(source);
+  if (!good.ok()) return with_source_name(good.error(), out.path_, source).with_context(source);
   return out;
 }
 
-Status ImageSource::unpack(const std::string& data, bool as_it_looks) {
+Status ImageSource::unpack(const std::string& data, bool by_magic_alone) {
   io::PosixFileSystem files;
   std::string head(kHeadBytes, '\0');
   {
     auto file = files.open(path_, {});
-    if (!file.ok()) return called(file.error(), path_, source_);
+    if (!file.ok()) return with_source_name(file.error(), path_, source_);
     TRY_ASSIGN(const size_t got,
                (*file)->read_at(
                    0, MutableBytes(std::as_writable_bytes(std::span(head.data(), head.size())))));
     head.resize(got);
   }
-  const Packing* const packing = packing_of(head, name_, as_it_looks);
-  if (packing == nullptr) return {};
-  if (packing->program.empty() || !has_program(std::string(packing->program))) {
+  const ArchiveFormat* const archive = archive_format_of(head, name_, by_magic_alone);
+  if (archive == nullptr) return {};
+  if (archive->program.empty() || !has_program(std::string(archive->program))) {
     return Error(Code::kUnsupported, fmt::format("{} is packed by {}, and no disk image; unpack it "
                                                  "first, and import what is in it",
-                                                 source_, packing->name));
+                                                 source_, archive->name));
   }
   TRY_ASSIGN(UnnamedFile file, scratch_file(data, "unpacked"));
   // A small file may expand without bound; run_copy() stops before the disk is full.
   const Status unpacked =
-      run_copy({std::string(packing->program), "-dc", path_}, data, file.descriptor());
+      run_copy({std::string(archive->program), "-dc", path_}, data, file.descriptor());
   if (!unpacked.ok()) {
-    return called(unpacked.error(), path_, source_)
+    return with_source_name(unpacked.error(), path_, source_)
         .with_context(fmt::format("{} cannot be unpacked into {}", source_, data));
   }
-  if (name_.ends_with(packing->ending)) name_.resize(name_.size() - packing->ending.size());
+  if (name_.ends_with(archive->ending)) name_.resize(name_.size() - archive->ending.size());
   path_ = file.path();
   own_.emplace(std::move(file));
   return {};
@@ -205,16 +207,16 @@ Status ImageSource::examine(const std::string& format) {
   if (format == "auto") {
     ByteVector mark(std::min<uint64_t>(image::kQcow2Magic.size(), file_->size_bytes()));
     TRY(file_->read(0, mark));
-    if (as_text(mark) == image::kQcow2Magic) return ask_qemu("qcow2");
+    if (as_text(mark) == image::kQcow2Magic) return inspect_with_qemu("qcow2");
     TRY_ASSIGN(known, image::detect_format(*file_, name_));
   }
-  if (!known || *known == image::Format::kRaw) return ask_qemu(format);
+  if (!known || *known == image::Format::kRaw) return inspect_with_qemu(format);
   TRY_ASSIGN(disk_, image::open_image(*known, *file_));
   disk_bytes_ = disk_->disk_bytes();
   return {};
 }
 
-Status ImageSource::ask_qemu(const std::string& format) {
+Status ImageSource::inspect_with_qemu(const std::string& format) {
   std::vector<std::string> command = {"qemu-img", "info", "--output=json"};
   if (format != "auto") command.insert(command.end(), {"-f", format});
   command.push_back(path_);

@@ -27,9 +27,9 @@ class ImageSource {
 
  private:
   ImageSource() = default;
-  [[nodiscard]] Status unpack(const std::string& data, bool as_it_looks);
+  [[nodiscard]] Status unpack(const std::string& data, bool by_magic_alone);
   [[nodiscard]] Status examine(const std::string& format);
-  [[nodiscard]] Status ask_qemu(const std::string& format);
+  [[nodiscard]] Status inspect_with_qemu(const std::string& format);
 
   std::string source_;  // as the user gave it
   std::string name_;    // source_ without a URL query or compression suffix

@@ -64,7 +64,7 @@ UnnamedFile::~UnnamedFile() {
   replace_cleanup_path(temporary_, "");
 }
 
-Result<UnnamedFile> UnnamedFile::create(const std::string& folder, const std::string& otherwise,
+Result<UnnamedFile> UnnamedFile::create(const std::string& folder, const std::string& fallback_name,
                                         mode_t mode) {
   UniqueFd fd(open(folder.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, mode));
   if (fd.valid()) return UnnamedFile(std::move(fd), "");
@@ -72,12 +72,12 @@ Result<UnnamedFile> UnnamedFile::create(const std::string& folder, const std::st
   if (errno != EOPNOTSUPP && errno != EISDIR && errno != EINVAL && errno != ENOENT) {
     return errno_error(errno, "making a file in " + folder);
   }
-  return of_name(folder, otherwise, mode);
+  return of_name(folder, fallback_name, mode);
 }
 
-Result<UnnamedFile> UnnamedFile::of_name(const std::string& folder, const std::string& otherwise,
-                                         mode_t mode) {
-  std::string path = io::join_path(folder, otherwise);
+Result<UnnamedFile> UnnamedFile::of_name(const std::string& folder,
+                                         const std::string& fallback_name, mode_t mode) {
+  std::string path = io::join_path(folder, fallback_name);
   replace_cleanup_path("", path);
   UniqueFd fd(open(path.c_str(), O_CREAT | O_TRUNC | O_RDWR | O_CLOEXEC, mode));
   if (fd.valid()) return UnnamedFile(std::move(fd), std::move(path));

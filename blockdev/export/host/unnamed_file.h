@@ -20,10 +20,10 @@ class UnnamedFile {
   // `fallback_name` in that folder, and the destructor, Ctrl-C and SIGTERM remove it. A file left
   // by SIGKILL is replaced next time.
   [[nodiscard]] static Result<UnnamedFile> create(const std::string& folder,
-                                                  const std::string& otherwise, mode_t mode);
+                                                  const std::string& fallback_name, mode_t mode);
   // The fallback of create() for filesystems without O_TMPFILE.
   [[nodiscard]] static Result<UnnamedFile> of_name(const std::string& folder,
-                                                   const std::string& otherwise, mode_t mode);
+                                                   const std::string& fallback_name, mode_t mode);
   ~UnnamedFile();
   UnnamedFile(UnnamedFile&& other) noexcept;
   UnnamedFile& operator=(UnnamedFile&&) = delete;

@@ -18,7 +18,8 @@ void AsyncLeases::stop() {
   for (std::thread& thread : threads) thread.join();
 }
 
-std::shared_ptr<AsyncLeases::PendingLease> AsyncLeases::ask(std::string name, std::string client) {
+std::shared_ptr<AsyncLeases::PendingLease> AsyncLeases::acquire(std::string name,
+                                                                std::string client) {
   auto wanted = std::make_shared<PendingLease>();
   run([this, wanted, name = std::move(name), client = std::move(client)] {
     Result<Lease> lease = exports_.lease_for(name, client);

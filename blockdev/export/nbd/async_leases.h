@@ -46,7 +46,7 @@ class AsyncLeases {
   AsyncLeases(const AsyncLeases&) = delete;
   AsyncLeases& operator=(const AsyncLeases&) = delete;
 
-  [[nodiscard]] std::shared_ptr<PendingLease> ask(std::string name, std::string client);
+  [[nodiscard]] std::shared_ptr<PendingLease> acquire(std::string name, std::string client);
   // Releases a lease that is no longer needed, pending or not.
   void give_back(std::shared_ptr<PendingLease> wanted);
   void give_back(Lease lease);

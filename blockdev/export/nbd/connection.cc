@@ -79,7 +79,7 @@ Connection::Connection(ConnectionContext context, Listener arrival, uint64_t id)
   poll_timer_.connection = this;
   poll_timer_.fire = [](ring::Timer& timer) noexcept {
     Connection& self = *static_cast<PollTimer&>(timer).connection;
-    self.look_for_hangup();
+    self.check_hangup();
     self.context_.pumps.add(self);
   };
   Negotiation::greeting(handshake_out_);
@@ -145,8 +145,8 @@ void Connection::watch_progress() noexcept {
   if (owes && !owes_) progress_ = context_.now;
   owes_ = owes;
   const ServerOptions& options = context_.options;
-  const Duration first_look = std::min(options.stall_time, options.short_stall_time);
-  set_due(owes ? progress_ + first_look : SteadyTime::max());
+  const Duration first_check = std::min(options.stall_time, options.short_stall_time);
+  set_due(owes ? progress_ + first_check : SteadyTime::max());
 }
 
 bool Connection::is_over(bool starving) noexcept {
@@ -248,7 +248,7 @@ void Connection::feed_handshake() noexcept {
   use_ = negotiation_->take_use();
   async_lease_ = context_.exports.may_wait(negotiation_->export_name());
   export_bytes_ = &context_.export_bytes[use_->name()];
-  asked_for_ = negotiation_->export_name();
+  requested_name_ = negotiation_->export_name();
   capabilities_ = negotiation_->capabilities();
   auto queue = lease_->device().open_queue(context_.ring);
   if (!queue.ok()) return fail_to_open(queue.error());

@@ -172,7 +172,7 @@ class Connection {
   void pump_draining() noexcept;
   void stop_throttling() noexcept;
   void discard_replies() noexcept;
-  void look_for_hangup() noexcept;
+  void check_hangup() noexcept;
   void watch_end() noexcept;
   [[nodiscard]] bool is_idle() const noexcept;
   [[nodiscard]] bool has_turn(const RequestHeader& header, device::Op op) noexcept;
@@ -271,7 +271,7 @@ class Connection {
   size_t handshake_sent_ = 0;
   Negotiation::State handshake_state_ = Negotiation::State::kContinue;
 
-  std::string asked_for_;  // the export's name as the client gave it
+  std::string requested_name_;  // the export's name as the client gave it
   std::unique_ptr<ExportConnections::Use> use_;
   std::unique_ptr<WriteOrder::Writer> writer_;     // none: it cannot write, or writes no more
   std::optional<WriteOrder::Change> next_change_;  // of the first request without a slot

@@ -19,8 +19,8 @@ constexpr Duration kStopPause = std::chrono::milliseconds(250);
 constexpr Duration kStopServeMax = std::chrono::seconds(2);
 
 bool has_events(int socket, short events) noexcept {
-  pollfd asked{socket, events, 0};
-  return poll(&asked, 1, 0) > 0;
+  pollfd poll_fd{socket, events, 0};
+  return poll(&poll_fd, 1, 0) > 0;
 }
 
 }  // namespace
@@ -70,7 +70,7 @@ void Connection::pump_draining() noexcept {
   if (secure_ == nullptr || !send_output()) close("");
 }
 
-void Connection::look_for_hangup() noexcept {
+void Connection::check_hangup() noexcept {
   if (!unthrottled_ && has_events(socket_.get(), POLLRDHUP)) stop_throttling();
 }
 

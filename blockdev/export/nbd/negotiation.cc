@@ -52,7 +52,7 @@ Result<AsyncLeases::Lease> Negotiation::lease(std::string_view name) {
   if (pending_lease_ == nullptr) {
     if (async_leases_ == nullptr || !exports_.may_wait(name))
       return exports_.lease_for(name, client_);
-    pending_lease_ = async_leases_->ask(std::string(name), client_);
+    pending_lease_ = async_leases_->acquire(std::string(name), client_);
   }
   auto there = pending_lease_->take();
   if (!there) return Error(Code::kBusy, "the export is being opened");

@@ -98,8 +98,8 @@ void QueueThread::run() {
   arm_accepts();
   while (!stopped()) {
     // Memory released elsewhere in the process does not wake this thread, so poll.
-    const SteadyTime look = priority_id_ != 0 ? now_ + kBufferPollInterval : SteadyTime::max();
-    const Status turn = ring_->run_once(Deadline::at(std::min(next_due_, look)));
+    const SteadyTime retry_at = priority_id_ != 0 ? now_ + kBufferPollInterval : SteadyTime::max();
+    const Status turn = ring_->run_once(Deadline::at(std::min(next_due_, retry_at)));
     CHECK(turn.ok(), turn.ok() ? std::string() : turn.error().message);
     now_ = std::chrono::steady_clock::now();
     if (inbox_pending_.exchange(false, std::memory_order_acquire)) take_inbox();
@@ -175,7 +175,7 @@ void QueueThread::take_inbox() {
   };
   for (const auto& connection : connections_) {
     if (connection->use_ &&
-        (is_ended(connection->use_->name()) || is_ended(connection->asked_for_))) {
+        (is_ended(connection->use_->name()) || is_ended(connection->requested_name_))) {
       connection->close("the export was taken from it");
     }
   }

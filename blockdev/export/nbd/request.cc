@@ -142,8 +142,8 @@ Validation validate(const RequestHeader& header, uint64_t size_bytes,
   validation.op = operation(command);
   // With extended headers any command may flag a payload, which is consumed even if the command has
   // no use for it. A write always has one, flagged or not.
-  const bool says_payload = session.extended && (header.flags & kFlagPayload) != 0;
-  if (command == Command::kWrite || says_payload) validation.payload_bytes = header.length;
+  const bool has_payload_flag = session.extended && (header.flags & kFlagPayload) != 0;
+  if (command == Command::kWrite || has_payload_flag) validation.payload_bytes = header.length;
   if ((header.flags & ~flags_allowed(command, capabilities, session)) != 0) {
     validation.error = kErrorInvalid;
     validation.problem = "a flag that was not offered for this command";

@@ -45,8 +45,8 @@ struct WriteOrder::Member {
 
   // Under the order's mutex, which keeps the socket open. Nothing more arrives after a hang-up.
   [[nodiscard]] bool is_connected() const noexcept {
-    pollfd asked{socket, POLLRDHUP, 0};
-    return poll(&asked, 1, 0) <= 0;
+    pollfd poll_fd{socket, POLLRDHUP, 0};
+    return poll(&poll_fd, 1, 0) <= 0;
   }
   [[nodiscard]] bool is_same_client(const Claim& other) const noexcept {
     return !claim.client_id.empty() && claim.client_id == other.client_id;

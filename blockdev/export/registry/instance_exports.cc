@@ -39,45 +39,46 @@ InstanceExports::Resolved InstanceExports::resolve(std::string_view name) const 
   return out;
 }
 
-bool InstanceExports::may_be_stale(const Resolved& asked) const {
-  return instances_.is_shared() && !asked.is_local;
+bool InstanceExports::may_be_stale(const Resolved& resolved) const {
+  return instances_.is_shared() && !resolved.is_local;
 }
 
 Result<std::unique_ptr<device::ExportLease>> InstanceExports::lease(std::string_view name) {
   return lease_for(name, device::kThisMachine);
 }
 
-Status InstanceExports::check_admitted(const Resolved& asked, std::string_view client) {
-  if (asked.volume_id.empty()) return {};
-  if (may_be_stale(asked)) TRY(instances_.refresh());
-  if (instances_.admits(asked.volume_id, client)) return {};
-  const bool reserved = instances_.reservation(asked.volume_id).has_value();
-  if (instances_.handovers().refuses(asked.volume_id, client, reserved)) {
-    return Error(Code::kConflict, volume::kInUseReason,
-                 fmt::format("the volume {} was detached by force; attach it again", asked.name));
+Status InstanceExports::check_admitted(const Resolved& resolved, std::string_view client) {
+  if (resolved.volume_id.empty()) return {};
+  if (may_be_stale(resolved)) TRY(instances_.refresh());
+  if (instances_.admits(resolved.volume_id, client)) return {};
+  const bool reserved = instances_.reservation(resolved.volume_id).has_value();
+  if (instances_.handovers().refuses(resolved.volume_id, client, reserved)) {
+    return Error(
+        Code::kConflict, volume::kInUseReason,
+        fmt::format("the volume {} was detached by force; attach it again", resolved.name));
   }
   return Error(
       Code::kConflict, volume::kInUseReason,
-      fmt::format("the volume {} is attached to another machine than {}", asked.name, client));
+      fmt::format("the volume {} is attached to another machine than {}", resolved.name, client));
 }
 
 Result<std::unique_ptr<device::ExportLease>> InstanceExports::lease_for(std::string_view name,
                                                                         std::string_view client) {
-  Resolved asked = resolve(name);
-  if (may_be_stale(asked)) {
+  Resolved resolved = resolve(name);
+  if (may_be_stale(resolved)) {
     TRY(volumes_.catch_up());
-    asked = resolve(name);
+    resolved = resolve(name);
   }
-  TRY(check_admitted(asked, client));
-  TRY_ASSIGN(auto lease, others_.lease_for(asked.name, client));
+  TRY(check_admitted(resolved, client));
+  TRY_ASSIGN(auto lease, others_.lease_for(resolved.name, client));
   // Check again: a concurrent attach may have looked for clients before this lease existed.
-  TRY(check_admitted(asked, client));
+  TRY(check_admitted(resolved, client));
   return lease;
 }
 
 bool InstanceExports::may_wait(std::string_view name) const {
-  const Resolved asked = resolve(name);
-  return may_be_stale(asked) || others_.may_wait(asked.name);
+  const Resolved resolved = resolve(name);
+  return may_be_stale(resolved) || others_.may_wait(resolved.name);
 }
 
 }  // namespace strata::exports

@@ -33,8 +33,8 @@ class InstanceExports final : public device::ExportTable {
   };
   [[nodiscard]] Resolved resolve(std::string_view name) const;
   // Whether a peer may just have created or attached the volume.
-  [[nodiscard]] bool may_be_stale(const Resolved& asked) const;
-  [[nodiscard]] Status check_admitted(const Resolved& asked, std::string_view client);
+  [[nodiscard]] bool may_be_stale(const Resolved& resolved) const;
+  [[nodiscard]] Status check_admitted(const Resolved& resolved, std::string_view client);
 
   device::ExportTable& others_;
   const volume::Catalog& volumes_;

@@ -18,8 +18,8 @@ constexpr size_t kReservationsMax = 8192;
 constexpr size_t kReservationsBytes = 512 * kKiB;
 
 // By InstanceState.
-constexpr std::array<std::string_view, 5> kStateWords = {"pending", "running", "stopped",
-                                                         "shutting-down", "terminated"};
+constexpr std::array<std::string_view, 5> kInstanceStateNames = {"pending", "running", "stopped",
+                                                                 "shutting-down", "terminated"};
 constexpr std::pair<const char*, std::string Launch::*> kLaunchTexts[] = {
     {"reservation", &Launch::reservation},
     {"image", &Launch::image},
@@ -39,7 +39,7 @@ constexpr std::pair<const char*, std::string HostOrder::*> kOrderTexts[] = {
 
 nlohmann::json launch_json(const Launch& one) {
   nlohmann::json out = {{"index", one.index},
-                        {"state", kStateWords.at(static_cast<size_t>(one.state))},
+                        {"state", kInstanceStateNames.at(static_cast<size_t>(one.state))},
                         {"changed_ms", one.changed_ms},
                         {"no_termination", one.no_termination},
                         {"no_stop", one.no_stop}};
@@ -80,9 +80,9 @@ Result<Launch> launch_from(const nlohmann::json& in) {
   TRY_ASSIGN(out.no_termination, codec::json_flag(in, "no_termination"));
   TRY_ASSIGN(out.no_stop, codec::json_flag(in, "no_stop"));
   TRY_ASSIGN(const std::string state, codec::json_string(in, "state"));
-  const auto* const word = std::ranges::find(kStateWords, state);
-  if (word == kStateWords.end()) return Error(Code::kInvalidArgument, "an unknown state");
-  out.state = static_cast<InstanceState>(word - kStateWords.begin());
+  const auto* const word = std::ranges::find(kInstanceStateNames, state);
+  if (word == kInstanceStateNames.end()) return Error(Code::kInvalidArgument, "an unknown state");
+  out.state = static_cast<InstanceState>(word - kInstanceStateNames.begin());
   return out;
 }
 

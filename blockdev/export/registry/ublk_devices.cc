@@ -233,8 +233,9 @@ void UblkDevices::refresh(const std::string& volume) {
   const MutexLock lock(mutex_);
   for (const auto& entry : entries_) {
     if (entry->record.volume != volume || entry->device == nullptr) continue;
-    if (const Status told = entry->device->refresh(); !told.ok()) {
-      log::warning("ublk.resize_not_told", {{"volume", volume}, {"reason", told.error().message}});
+    if (const Status refreshed = entry->device->refresh(); !refreshed.ok()) {
+      log::warning("ublk.resize_not_told",
+                   {{"volume", volume}, {"reason", refreshed.error().message}});
     }
   }
 }

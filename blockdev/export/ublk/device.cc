@@ -93,7 +93,7 @@ Device::Device(Driver& driver, std::unique_ptr<device::ExportLease> lease, Instr
       lease_(std::move(lease)),
       instruments_(instruments),
       info_(info),
-      told_sectors_(lease_->device().geometry().size_bytes / kSectorBytes) {}
+      reported_sectors_(lease_->device().geometry().size_bytes / kSectorBytes) {}
 
 Device::~Device() {
   leave();
@@ -161,7 +161,7 @@ Result<std::unique_ptr<Device>> Device::recover(Driver& driver, uint32_t number,
   TRY(driver.end_recovery(number));
   instruments.recovered.add();
   // The volume may have grown while the device had no server.
-  self->told_sectors_ = 0;
+  self->reported_sectors_ = 0;
   if ((driver.features() & kUpdateSize) != 0) TRY(self->refresh());
   return self;
 }
@@ -193,7 +193,7 @@ Status Device::start_queues(const DeviceOptions& options) {
 
 Status Device::refresh() {
   const uint64_t sectors = lease_->device().geometry().size_bytes / kSectorBytes;
-  if (sectors == told_sectors_) return {};
+  if (sectors == reported_sectors_) return {};
   if ((driver_.features() & kUpdateSize) == 0) {
     return Error(Code::kUnsupported,
                  fmt::format("this kernel cannot change the size of {} while it is there (Linux "
@@ -201,7 +201,7 @@ Status Device::refresh() {
                              block_path(number())));
   }
   TRY(driver_.update_size(number(), sectors));
-  told_sectors_ = sectors;
+  reported_sectors_ = sectors;
   return {};
 }
 

@@ -100,7 +100,7 @@ class Device {
   std::unique_ptr<device::ExportLease> lease_;
   Instruments& instruments_;
   const DeviceInfo info_;
-  uint64_t told_sectors_ = 0;
+  uint64_t reported_sectors_ = 0;
   std::atomic<uint32_t> overdue_{0};  // see QueueLoop::Timing
   std::vector<std::unique_ptr<QueueLoop>> queues_;
 };

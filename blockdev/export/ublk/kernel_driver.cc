@@ -83,7 +83,7 @@ class KernelDriver final : public Driver {
                                "most ublk_drv's ublks_max): run the server as root, or {}",
                                kInstead));
     }
-    note(out);
+    record_privilege(out);
     // The kernel authorizes commands by the permissions of the device node.
     if ((out.flags & kUnprivileged) != 0) wait_for_node(character_path(out.device));
     return out;
@@ -96,7 +96,7 @@ class KernelDriver final : public Driver {
     } else {
       TRY(call(ControlCommand::kGetDeviceInfo, device, bytes_of(out), 0));
     }
-    note(out);
+    record_privilege(out);
     return out;
   }
   Status set_params(uint32_t device, const Params& params) override {
@@ -133,7 +133,7 @@ class KernelDriver final : public Driver {
   static uint64_t own_process() noexcept { return static_cast<uint64_t>(getpid()); }
 
   // Records whether the device is unprivileged: then every command must carry its path.
-  void note(const DeviceInfo& info) {
+  void record_privilege(const DeviceInfo& info) {
     const MutexLock lock(mutex_);
     if ((info.flags & kUnprivileged) != 0) {
       users_.insert(info.device);

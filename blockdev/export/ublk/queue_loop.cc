@@ -34,8 +34,8 @@ Duration overdue_after(Duration request_timeout) noexcept {
 // Memory reclaim may write to this very disk, so this thread's allocations must not wait for it.
 // io_uring's worker threads inherit the setting.
 void become_flusher(uint32_t device) {
-  static std::atomic<bool> told{false};
-  if (prctl(PR_SET_IO_FLUSHER, 1, 0, 0, 0) == 0 || told.exchange(true)) return;
+  static std::atomic<bool> warned{false};
+  if (prctl(PR_SET_IO_FLUSHER, 1, 0, 0, 0) == 0 || warned.exchange(true)) return;
   log::warning("ublk.no_io_flusher",
                {{"device", device},
                 {"advice",
@@ -235,7 +235,7 @@ void QueueLoop::begin(Slot& slot) noexcept {
   }
   const bool fua = (descriptor.op_flags & kFlagFua) != 0;
   if (fua) instruments_.fua_requests.add();
-  slot.asked = slot.op;
+  slot.requested_op = slot.op;
   slot.flush_after = fua && !slot.fua && slot.op != device::Op::kFlush;
   slot.buffer = {};
   slot.registered = {};
@@ -316,12 +316,12 @@ void QueueLoop::completed(Slot& slot, int32_t error) noexcept {
 }
 
 void QueueLoop::count(const Slot& slot, int32_t error) noexcept {
-  const device::ProtocolMetrics::PerOp& op = instruments_.of(slot.asked);
+  const device::ProtocolMetrics::PerOp& op = instruments_.of(slot.requested_op);
   op.requests->add();
   op.seconds->observe(std::chrono::steady_clock::now() - slot.started);
   if (error != 0) return op.errors->add();
-  if (slot.asked == device::Op::kRead) instruments_.read_bytes.add(slot.data_bytes);
-  if (slot.asked == device::Op::kWrite) instruments_.written_bytes.add(slot.data_bytes);
+  if (slot.requested_op == device::Op::kRead) instruments_.read_bytes.add(slot.data_bytes);
+  if (slot.requested_op == device::Op::kWrite) instruments_.written_bytes.add(slot.data_bytes);
 }
 
 void QueueLoop::commit(Slot& slot, int32_t error) noexcept {

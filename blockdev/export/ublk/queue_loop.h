@@ -74,7 +74,7 @@ class QueueLoop {
     SteadyTime started;
     uint32_t data_bytes = 0;  // the result of a successful read or write
     uint16_t tag = 0;
-    device::Op asked = device::Op::kRead;
+    device::Op requested_op = device::Op::kRead;
     bool flush_after = false;
     bool in_device = false;
     bool overdue = false;

@@ -43,24 +43,24 @@ int32_t op_of(uint32_t op_flags, const device::Capabilities& capabilities,
 
 }  // namespace
 
-Validation validate(const IoDescriptor& asked, const DiskLimits& limits,
+Validation validate(const IoDescriptor& descriptor, const DiskLimits& limits,
                     device::IoRequest& out) noexcept {
-  if (const int32_t error = op_of(asked.op_flags, limits.capabilities, out.op); error != 0) {
+  if (const int32_t error = op_of(descriptor.op_flags, limits.capabilities, out.op); error != 0) {
     return {error};
   }
-  out.fua = (asked.op_flags & kFlagFua) != 0 && limits.capabilities.fua;
-  out.may_punch = (asked.op_flags & kFlagNoUnmap) == 0;
+  out.fua = (descriptor.op_flags & kFlagFua) != 0 && limits.capabilities.fua;
+  out.may_punch = (descriptor.op_flags & kFlagNoUnmap) == 0;
   out.offset = 0;
   out.length = 0;
   if (out.op == device::Op::kFlush) return {};
   if (out.op != device::Op::kRead && limits.capabilities.read_only) return {-EPERM};
   const uint64_t sectors = limits.device_bytes / kSectorBytes;
-  if (asked.sectors == 0) return {-EINVAL};
-  if (asked.start_sector > sectors || asked.sectors > sectors - asked.start_sector) {
+  if (descriptor.sectors == 0) return {-EINVAL};
+  if (descriptor.start_sector > sectors || descriptor.sectors > sectors - descriptor.start_sector) {
     return {-EIO, true};
   }
-  out.offset = asked.start_sector * kSectorBytes;
-  out.length = uint64_t{asked.sectors} * kSectorBytes;
+  out.offset = descriptor.start_sector * kSectorBytes;
+  out.length = uint64_t{descriptor.sectors} * kSectorBytes;
   const bool data = out.op == device::Op::kRead || out.op == device::Op::kWrite;
   if (data && out.length > limits.request_bytes_max) return {-EINVAL};
   return {};

@@ -23,7 +23,7 @@ struct Validation {
 
 // Validates a descriptor and, if it is valid, fills in `out` except for its buffer. The length of a
 // read or write is then a multiple of the sector size, and within the limit.
-[[nodiscard]] Validation validate(const IoDescriptor& asked, const DiskLimits& limits,
+[[nodiscard]] Validation validate(const IoDescriptor& descriptor, const DiskLimits& limits,
                                   device::IoRequest& out) noexcept;
 
 // Maps a disk error to the kernel's result: "no space" and "not supported" are kept, and all others

@@ -27,8 +27,8 @@ void take_kicks(FdPoll& kick) noexcept {
   const iovec part{counts.data(), sizeof counts};
   ssize_t got = preadv2(kick.fd.get(), &part, 1, -1, RWF_NOWAIT);
   if (got < 0 && errno == EOPNOTSUPP) {  // older kernels
-    pollfd asked{kick.fd.get(), POLLIN, 0};
-    if (poll(&asked, 1, 0) == 1) got = readv(kick.fd.get(), &part, 1);
+    pollfd poll_fd{kick.fd.get(), POLLIN, 0};
+    if (poll(&poll_fd, 1, 0) == 1) got = readv(kick.fd.get(), &part, 1);
   }
   kick.ended = got == 0;
 }

@@ -24,8 +24,8 @@ constexpr uint32_t kRingEntries = 512;
 constexpr Duration kAcceptPause = std::chrono::milliseconds(100);
 
 bool has_left(int front_end) noexcept {
-  pollfd asked{front_end, POLLRDHUP, 0};
-  return poll(&asked, 1, 0) > 0;
+  pollfd poll_fd{front_end, POLLRDHUP, 0};
+  return poll(&poll_fd, 1, 0) > 0;
 }
 
 }  // namespace

@@ -98,8 +98,8 @@ bool Session::finished() const noexcept {
 }
 
 bool Session::hung_up() const noexcept {
-  pollfd asked{socket_.get(), POLLRDHUP, 0};
-  return state_ != State::kOpen || poll(&asked, 1, 0) > 0;
+  pollfd poll_fd{socket_.get(), POLLRDHUP, 0};
+  return state_ != State::kOpen || poll(&poll_fd, 1, 0) > 0;
 }
 
 bool Session::pump() {
@@ -155,12 +155,12 @@ void Session::close(std::string_view why) {
 
 void Session::refresh() {
   (void)shared_.has_grown();
-  if (shared_.device_bytes == told_bytes_) return;
+  if (shared_.device_bytes == reported_bytes_) return;
   shared_.ring.set_timer(size_timer_, shared_.now + kAnnounceAfter);
 }
 
 void Session::announce_size() {
-  if (state_ != State::kOpen || shared_.device_bytes == told_bytes_) return;
+  if (state_ != State::kOpen || shared_.device_bytes == reported_bytes_) return;
   if (!backend_channel_.valid() || (protocol_features_ & kProtocolConfig) == 0) return;
   // vhost-user.rst: a back end whose rings are all stopped sends nothing.
   if (std::ranges::none_of(queues_, [](const auto& queue) { return queue->running(); })) return;
@@ -199,14 +199,14 @@ void Session::dispatch() {
   if (state_ == State::kClosed) return;
   refresh();
   const std::string_view name = name_of(incoming_.header.request);
-  const bool told = request_.need_reply && (protocol_features_ & kProtocolReplyAck) != 0 &&
-                    !has_own_reply(request_.kind);
+  const bool wants_ack = request_.need_reply && (protocol_features_ & kProtocolReplyAck) != 0 &&
+                         !has_own_reply(request_.kind);
   if (!done.ok()) {
     log::warning("vhost_user.refused",
                  {{"export", options_.label}, {"message", name}, {"reason", done.error().message}});
-    if (!told) return close(fmt::format("{} was refused", name));
+    if (!wants_ack) return close(fmt::format("{} was refused", name));
   }
-  if (told) send_number(done.ok() ? 0 : 1);
+  if (wants_ack) send_number(done.ok() ? 0 : 1);
 }
 
 void Session::send_reply(Bytes payload, int fd) {

@@ -99,9 +99,9 @@ class Session {
   uint64_t protocol_features_ = 0;
   UniqueFd backend_channel_;
   SharedMapping inflight_;
-  MutableBytes cache_record_;  // within the in-flight region
-  bool has_run_ = false;       // a ring has run, so the guest's driver is not new
-  uint64_t told_bytes_ = 0;    // the size that the front end read on this connection; 0: none
+  MutableBytes cache_record_;    // within the in-flight region
+  bool has_run_ = false;         // a ring has run, so the guest's driver is not new
+  uint64_t reported_bytes_ = 0;  // the size that the front end read on this connection; 0: none
   SizeTimer size_timer_;
 };
 

@@ -132,7 +132,7 @@ Status Session::set_features(uint64_t features) {
 void Session::get_config(const Request& request) {
   if (request.config.size == 0) return send_reply({});  // an empty or invalid range
   (void)shared_.has_grown();
-  told_bytes_ = shared_.device_bytes;
+  reported_bytes_ = shared_.device_bytes;
   // A front end that reads the config before any ring has run is new: it starts in write-back mode.
   if (!has_run_ && shared_.cache == CacheChoice::kUnknown) shared_.cache = CacheChoice::kWriteBack;
   const device::Geometry geometry = shared_.device->geometry();

@@ -65,8 +65,8 @@ void EventNotifier::set(UniqueFd fd) noexcept {
 
 void EventNotifier::raise() const noexcept {
   if (!fd_.valid()) return;
-  pollfd asked{fd_.get(), POLLOUT, 0};
-  if (may_block_ && poll(&asked, 1, 0) != 1) return;
+  pollfd poll_fd{fd_.get(), POLLOUT, 0};
+  if (may_block_ && poll(&poll_fd, 1, 0) != 1) return;
   const uint64_t one = 1;
   // Ignore errors: the descriptor is full, so already signalled, or its owner broke it.
   [[maybe_unused]] const ssize_t written = write(fd_.get(), &one, sizeof one);

@@ -12,7 +12,7 @@
 namespace strata::migration {
 namespace {
 
-constexpr std::chrono::milliseconds kSettleLook{2};
+constexpr std::chrono::milliseconds kDrainPollInterval{2};
 
 bool stays(const volume::VolumeInfo& volume, SkippedVolumes skipped) {
   return skipped == SkippedVolumes::kAll ||
@@ -70,7 +70,7 @@ Status drain_volumes(volume::Catalog& catalog, Deadline deadline) {
     if (deadline.passed(std::chrono::steady_clock::now())) {
       return Error(Code::kTimeout, "a write to a volume, or a change of one, has not ended yet");
     }
-    std::this_thread::sleep_for(kSettleLook);
+    std::this_thread::sleep_for(kDrainPollInterval);
   }
   TRY(catalog.catch_up());
   for (const volume::VolumeInfo& volume : catalog.list()) {
@@ -175,16 +175,16 @@ Status VolumeMigration::plan() {
     Copy& copy = copies_[volume.id];
     copy.metadata = wanted.at(volume.id);
     copy.in_cluster = volume.in_cluster;
-    copy.looked = false;
+    copy.scanned = false;
     waiting_.push_back(volume.id);
   }
   return {};
 }
 
 Status VolumeMigration::work_on(Copy& copy) {
-  if (!copy.looked) {
+  if (!copy.scanned) {
     TRY(copy.in_cluster ? find_writes_in_cluster(copy) : find_writes(copy));
-    copy.looked = true;
+    copy.scanned = true;
   }
   if (!copy.left.any(copy.metadata.size_bytes)) return {};
   ++differences_;

@@ -56,7 +56,7 @@ class VolumeMigration {
     Differences left;
     std::string snapshot;  // of a volume in a cluster: what the copy is to hold
     bool in_cluster = false;
-    bool looked = false;  // checked for changes in this pass
+    bool scanned = false;  // checked for changes in this pass
   };
   using Volumes = std::map<std::string, volume::Metadata>;  // by id
 

@@ -66,7 +66,7 @@ void DiskQueue::submit(IoRequest& request) noexcept {
   }
   ++in_flight_;
   listen();
-  if (request.op == Op::kBlockStatus) return disk_.extents().ask(request);
+  if (request.op == Op::kBlockStatus) return disk_.extents().submit(request);
   if (deferred && !reads) {
     request.state.step = kAwaitsLock;
     return disk_.deferred_writes().hold(request);

@@ -51,7 +51,7 @@ ExtentScanner::~ExtentScanner() {
   if (thread_.joinable()) thread_.join();
 }
 
-void ExtentScanner::ask(device::IoRequest& request) noexcept {
+void ExtentScanner::submit(device::IoRequest& request) noexcept {
   const MutexLock lock(mutex_);
   if (!thread_.joinable()) {
     auto thread = start_thread("looking for the extents of an image", [this] { run(); });

@@ -25,7 +25,7 @@ class ExtentScanner {
   ExtentScanner(const ExtentScanner&) = delete;
   ExtentScanner& operator=(const ExtentScanner&) = delete;
 
-  void ask(device::IoRequest& request) noexcept;
+  void submit(device::IoRequest& request) noexcept;
 
  private:
   void run() noexcept;

@@ -12,9 +12,9 @@ namespace strata::rbd {
 namespace {
 
 constexpr std::string_view kNews = "changed";
-constexpr std::string_view kQuestion = "alive";
+constexpr std::string_view kProbeMessage = "alive";
 // A peer that misses a notification polls the list anyway.
-constexpr uint64_t kTellMs = 1000;
+constexpr uint64_t kNotifyTimeoutMs = 1000;
 
 // Consumes a little-endian number, as Ceph encodes it.
 template <typename Number>
@@ -80,7 +80,7 @@ void PeerNotifier::ended(void* notifier, uint64_t /*watch*/, int error) {
 
 void PeerNotifier::announce() {
   (void)connection_->pool().api().notify2(connection_->handle(), kRecordsObject, kNews.data(),
-                                          static_cast<int>(kNews.size()), kTellMs, nullptr,
+                                          static_cast<int>(kNews.size()), kNotifyTimeoutMs, nullptr,
                                           nullptr);
 }
 
@@ -88,9 +88,9 @@ Result<std::set<uint64_t>> PeerNotifier::live_clients() {
   const ceph::RadosFunctions& api = connection_->pool().api();
   char* response = nullptr;
   size_t bytes = 0;
-  const int result =
-      api.notify2(connection_->handle(), kRecordsObject, kQuestion.data(),
-                  static_cast<int>(kQuestion.size()), kResponseTimeout.count(), &response, &bytes);
+  const int result = api.notify2(connection_->handle(), kRecordsObject, kProbeMessage.data(),
+                                 static_cast<int>(kProbeMessage.size()), kResponseTimeout.count(),
+                                 &response, &bytes);
   std::set<uint64_t> out = responding_clients(as_bytes(std::string_view(response, bytes)));
   api.buffer_free(response);
   // After a timeout the response still lists the clients that did respond.

@@ -85,7 +85,7 @@ class RbdVolumes final : public volume::ClusterVolumes {
   void on_news() noexcept;
   [[nodiscard]] Peers peers();
   // Probes all peers, and records the result for these clients.
-  [[nodiscard]] Result<std::map<uint64_t, Liveness>> ask(const std::set<uint64_t>& clients);
+  [[nodiscard]] Result<std::map<uint64_t, Liveness>> probe(const std::set<uint64_t>& clients);
   // See WriterLock::reach_owner.
   [[nodiscard]] Result<std::unique_ptr<Image>> open_to_change(const volume::ClusterVolume& volume,
                                                               bool may_fence);
@@ -102,7 +102,7 @@ class RbdVolumes final : public volume::ClusterVolumes {
   // The maintenance thread.
   void run();
   void renew_session() REQUIRES(own_thread_);
-  void look_for_writers(const Session& at, const Records::List& known) REQUIRES(own_thread_);
+  void detect_dead_peers(const Session& at, const Records::List& known) REQUIRES(own_thread_);
   void measure_some(const Session& at, std::vector<volume::ClusterVolume> volumes)
       REQUIRES(own_thread_);
   void remove_images(const Session& at, const Records::List& known) REQUIRES(own_thread_);

@@ -9,9 +9,9 @@ namespace strata::rbd {
 namespace {
 
 // Polling interval.
-constexpr std::chrono::seconds kLook{5};
+constexpr std::chrono::seconds kMaintenanceInterval{5};
 // The interval while a peer is silent: only continuously observed silence counts.
-constexpr std::chrono::seconds kLookInDoubt{1};
+constexpr std::chrono::seconds kSilentPeerInterval{1};
 // Interval and batch size for measuring the space usage of volumes.
 constexpr std::chrono::seconds kMeasure{30};
 constexpr size_t kMeasuredAtOnce = 16;
@@ -46,10 +46,10 @@ bool remove_image(const std::shared_ptr<Connection>& connection, const std::stri
 void RbdVolumes::run() {
   own_thread_.check();
   auto measured = std::chrono::steady_clock::now() - kMeasure;
-  auto looked = std::chrono::steady_clock::now();
+  auto last_poll = std::chrono::steady_clock::now();
   UniqueLock lock(mutex_);
   while (!ends_) {
-    const bool tell = std::exchange(announce_, false);
+    const bool must_announce = std::exchange(announce_, false);
     const bool news = std::exchange(news_, false);
     lock.unlock();
     renew_session();
@@ -59,17 +59,17 @@ void RbdVolumes::run() {
       const MutexLock calling(calling_);
       if (changed_) changed_();
     }
-    if (tell) at.notifier->announce();
-    if (std::chrono::steady_clock::now() - looked >= kLook) {
-      looked = std::chrono::steady_clock::now();
+    if (must_announce) at.notifier->announce();
+    if (std::chrono::steady_clock::now() - last_poll >= kMaintenanceInterval) {
+      last_poll = std::chrono::steady_clock::now();
       (void)at.connection->check_space();
     }
     disk_connections_.set_drives_full(at.connection->drives_full());
     if (auto known = at.records->list(); known.ok()) {
       remove_images(at, *known);
-      look_for_writers(at, *known);
+      detect_dead_peers(at, *known);
       const auto now = std::chrono::steady_clock::now();
-      if (news || tell || now - measured >= kMeasure) {
+      if (news || must_announce || now - measured >= kMeasure) {
         measured = now;
         measure_some(at, std::move(known->volumes));
       }
@@ -77,7 +77,7 @@ void RbdVolumes::run() {
     disk_connections_.close_spare();
     const bool in_doubt = failure_detector_.in_doubt(std::chrono::steady_clock::now());
     lock.lock();
-    wanted_.wait_for(lock, in_doubt ? kLookInDoubt : kLook,
+    wanted_.wait_for(lock, in_doubt ? kSilentPeerInterval : kMaintenanceInterval,
                      [this]() REQUIRES(mutex_) { return ends_ || news_ || announce_; });
   }
 }
@@ -109,7 +109,7 @@ void RbdVolumes::renew_session() {
 }
 
 // Peers that have volumes open and do not respond count as dead.
-void RbdVolumes::look_for_writers(const Session& at, const Records::List& known) {
+void RbdVolumes::detect_dead_peers(const Session& at, const Records::List& known) {
   const uint64_t own = at.connection->pool().cluster().number();
   std::set<uint64_t> others;
   for (const auto& [id, writer] : known.writers) {
@@ -125,7 +125,7 @@ void RbdVolumes::look_for_writers(const Session& at, const Records::List& known)
     }
   }
   if (!others.empty()) {
-    const auto liveness = ask(others);
+    const auto liveness = probe(others);
     if (!liveness.ok()) return;
     std::erase_if(others,
                   [&](uint64_t client) { return liveness->at(client) == Liveness::kAlive; });
@@ -134,7 +134,7 @@ void RbdVolumes::look_for_writers(const Session& at, const Records::List& known)
   dead_ = std::move(others);
 }
 
-Result<std::map<uint64_t, Liveness>> RbdVolumes::ask(const std::set<uint64_t>& clients) {
+Result<std::map<uint64_t, Liveness>> RbdVolumes::probe(const std::set<uint64_t>& clients) {
   if (stopping_.load()) return Error(Code::kClosed, "the server stops");
   const SteadyTime asked = std::chrono::steady_clock::now();
   const Result<std::set<uint64_t>> living = session().notifier->live_clients();
@@ -157,14 +157,14 @@ Result<std::map<uint64_t, Liveness>> RbdVolumes::ask(const std::set<uint64_t>& c
 }
 
 Peers RbdVolumes::peers() {
-  const auto ask_one = [this](uint64_t client) -> Result<Liveness> {
-    const auto liveness = ask({client});
+  const auto probe_one = [this](uint64_t client) -> Result<Liveness> {
+    const auto liveness = probe({client});
     if (liveness.ok()) return liveness->at(client);
     // Nothing is known yet.
     if (liveness.error().code == Code::kTimeout) return Liveness::kSilent;
     return liveness.error();
   };
-  return {session().connection->pool().cluster().number(), ask_one, failure_detector_};
+  return {session().connection->pool().cluster().number(), probe_one, failure_detector_};
 }
 
 void RbdVolumes::measure_some(const Session& at, std::vector<volume::ClusterVolume> volumes) {

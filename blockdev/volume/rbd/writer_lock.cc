@@ -16,7 +16,7 @@ namespace {
 // Attempts to acquire the lock: a peer may take it between two checks.
 constexpr int kEnterTries = 5;
 // Pause between probes: a probe returns at once if there is no watcher to wait for.
-constexpr std::chrono::milliseconds kAskEvery{250};
+constexpr std::chrono::milliseconds kProbeInterval{250};
 constexpr std::chrono::seconds kWaitMax{60};
 
 }  // namespace
@@ -50,12 +50,12 @@ Result<Liveness> WriterLock::wait_for(const WriterRecord& owner) {
   const SteadyTime began = std::chrono::steady_clock::now();
   while (!has_ended(owner)) {
     const SteadyTime asked = std::chrono::steady_clock::now();
-    TRY_ASSIGN(const Liveness liveness, peers_.ask(owner.client));
+    TRY_ASSIGN(const Liveness liveness, peers_.probe(owner.client));
     if (liveness != Liveness::kSilent) return liveness;
     if (asked - began > kWaitMax) {
       return Error(Code::kTimeout, "the cluster is too slow to tell which gateways live");
     }
-    std::this_thread::sleep_until(asked + kAskEvery);
+    std::this_thread::sleep_until(asked + kProbeInterval);
   }
   return Liveness::kOverdue;
 }
@@ -121,7 +121,7 @@ Status WriterLock::enter_or_defer() {
   if (held_) return {};
   TRY_ASSIGN(const std::optional<WriterRecord> owner, other_owner());
   if (!owner || has_ended(*owner)) return take();
-  TRY_ASSIGN(const Liveness liveness, peers_.ask(owner->client));
+  TRY_ASSIGN(const Liveness liveness, peers_.probe(owner->client));
   if (liveness == Liveness::kAlive) return in_use(*owner);
   silent_owner_ = *owner;
   deferred_at_ = std::chrono::steady_clock::now();

@@ -34,7 +34,7 @@ enum class Liveness : uint8_t {
 // This server's view of the other servers of the pool.
 struct Peers {
   uint64_t own = 0;  // this server's client number in probes
-  std::function<Result<Liveness>(uint64_t client)> ask;
+  std::function<Result<Liveness>(uint64_t client)> probe;
   const ceph::FailureDetector& failure_detector;
 };
 

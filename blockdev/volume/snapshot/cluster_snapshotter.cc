@@ -17,7 +17,7 @@ using repository::ManifestEntry;
 
 constexpr std::chrono::minutes kClusterCollectorWaitMax{10};
 constexpr std::chrono::minutes kClusterReadyWaitMax{1};
-constexpr std::chrono::milliseconds kClusterLook{50};
+constexpr std::chrono::milliseconds kClusterPollInterval{50};
 // A dead server's cluster snapshots are removed at this age. Younger ones may be in use by a peer.
 constexpr std::chrono::milliseconds kLeftoverAge = std::chrono::hours(24);
 
@@ -220,7 +220,7 @@ Status ClusterSnapshotter::pause_for_rate() {
     if (progress_.cancelled.load()) return cancelled();
     const SteadyTime now = std::chrono::steady_clock::now();
     if (now >= ready) return {};
-    std::this_thread::sleep_for(std::min<Duration>(kClusterLook, ready - now));
+    std::this_thread::sleep_for(std::min<Duration>(kClusterPollInterval, ready - now));
   }
 }
 

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::chrono::hours kPeriod{6};
 // Polling intervals for the queue and for a busy repository.
-constexpr std::chrono::seconds kQueueLook{1};
+constexpr std::chrono::seconds kQueuePollInterval{1};
 constexpr std::chrono::seconds kBusyWait{2};
 // After the n-th failure in a row a repository is left alone for n seconds: this is about a day.
 constexpr uint32_t kPassFailuresMax = 400;
@@ -59,7 +59,7 @@ void CollectWorker::postpone(const Error& error) {
 Result<worker::Step> CollectWorker::step() {
   thread_.check();
   if (!pass_) look_for_work();
-  if (!pass_) return worker::Step{.wait = kQueueLook};
+  if (!pass_) return worker::Step{.wait = kQueuePollInterval};
   const Result<bool> more = step_pass();
   if (more.ok() && *more) return worker::Step{.more = true};
   if (more.ok()) {

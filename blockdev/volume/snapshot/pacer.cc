@@ -22,7 +22,7 @@ constexpr double kFollowHeldSeconds = 30;
 constexpr double kRequestsPerHeld = 16;
 constexpr double kHeldShareMin = 0.25;
 // This many requests in a pause, at twice the known speed, indicate a new load and not noise.
-constexpr double kRequestsToTell = 32;
+constexpr double kNewLoadRequestsMin = 32;
 
 double seconds_between(const ClientActivity& from, const ClientActivity& to) {
   return Seconds(to.at - from.at).count();
@@ -69,7 +69,7 @@ void Pacer::end_pause(const ClientActivity& now) noexcept {
   const bool held = now.writing && gain(last_.held, now.held) * kRequestsPerHeld >= requests;
   account(now);
   resumed_ = now;
-  const bool came = speed_ == 0 || (requests >= kRequestsToTell && seen > 2 * speed_);
+  const bool came = speed_ == 0 || (requests >= kNewLoadRequestsMin && seen > 2 * speed_);
   const bool left = requests == 0 && !now.writing;
   if (came || left) {
     speed_ = seen;

@@ -22,7 +22,7 @@ using repository::ManifestEntry;
 constexpr std::chrono::minutes kCollectorWaitMax{10};
 constexpr std::chrono::minutes kReadyWaitMax{1};
 // Polling interval for cancellation and the rate limit.
-constexpr std::chrono::milliseconds kLook{50};
+constexpr std::chrono::milliseconds kCancelPollInterval{50};
 // How long the clients of an active volume are measured before the instant.
 constexpr std::chrono::milliseconds kWatch{100};
 // Concurrent copiers. Chunks that are stored together share disk flushes.
@@ -224,7 +224,7 @@ Status Snapshotter::pause_for_rate() {
     if (progress_.cancelled.load()) return Error(Code::kConflict, "the snapshot was cancelled");
     const SteadyTime now = std::chrono::steady_clock::now();
     if (now >= ready) return {};
-    std::this_thread::sleep_for(std::min<Duration>(kLook, ready - now));
+    std::this_thread::sleep_for(std::min<Duration>(kCancelPollInterval, ready - now));
   }
 }
 

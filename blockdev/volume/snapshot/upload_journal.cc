@@ -37,7 +37,7 @@ std::string encode_spec(const UploadSpec& spec) {
   std::string text = fmt::format(
       "{} {}\nname {}\nid {}\nsize {}\nparent {}\npatience {}\ncreated {}\n", kJournalKey,
       spec.data_key ? 2 : 1, spec.name, spec.id, spec.size_bytes,
-      spec.parent_id.empty() ? "-" : spec.parent_id, spec.patience.count(), spec.created_ms);
+      spec.parent_id.empty() ? "-" : spec.parent_id, spec.timeout.count(), spec.created_ms);
   if (spec.data_key) text += volume::encode_data_key(*spec.data_key);
   text += fmt::format("xxh3 {}\n", volume::checksum_text(text));
   return text;
@@ -59,7 +59,7 @@ Result<std::pair<UploadSpec, size_t>> decode_spec(std::string_view text) {
   spec.size_bytes = take_number(rest, "size").value_or(0);
   spec.parent_id = volume::take_value(rest, "parent").value_or("");
   if (spec.parent_id == "-") spec.parent_id.clear();
-  spec.patience = std::chrono::minutes(
+  spec.timeout = std::chrono::minutes(
       std::min<uint64_t>(take_number(rest, "patience").value_or(0), UINT32_MAX));
   spec.created_ms =
       static_cast<int64_t>(std::min<uint64_t>(take_number(rest, "created").value_or(0), INT64_MAX));

@@ -28,14 +28,14 @@ struct UploadSpec {
   std::string name;
   std::string id;  // 32 hexadecimal digits
   uint64_t size_bytes = 0;
-  std::string parent_id = {};         // of the snapshot with its initial content; empty: zeroes
-  std::chrono::minutes patience{60};  // idle timeout
+  std::string parent_id = {};        // of the snapshot with its initial content; empty: zeroes
+  std::chrono::minutes timeout{60};  // idle timeout
   int64_t created_ms = 0;
   std::optional<crypto::SealedKey> data_key = {};  // its chunks are encrypted with it
 
   // The granularity at which the time of the last block is stored.
   [[nodiscard]] int64_t use_step_ms() const {
-    return std::chrono::milliseconds(patience).count() / 60;
+    return std::chrono::milliseconds(timeout).count() / 60;
   }
 };
 

@@ -92,8 +92,8 @@ Result<Repository*> SnapshotUploads::repository() {
   return deps_.snapshots.repository(std::string(kOwnLocation));
 }
 
-Result<SnapshotUploads::Lock> SnapshotUploads::lock(const std::string& name, Duration patience) {
-  return deps_.snapshots.peers().lock("upload/" + name, patience);
+Result<SnapshotUploads::Lock> SnapshotUploads::lock(const std::string& name, Duration timeout) {
+  return deps_.snapshots.peers().lock("upload/" + name, timeout);
 }
 
 Result<std::optional<crypto::Secret>> SnapshotUploads::key_of(const UploadSpec& spec) const {
@@ -144,11 +144,11 @@ Status SnapshotUploads::begin(UploadSpec spec, const std::string& parent) {
                           Deadline::after(kUploadCollectWait)));
   if (parent.empty()) return {};
   // Check the parent again: it may have been deleted and collected during the wait.
-  const auto quiesced = deps_.snapshots.show(parent, own->name());
-  if (quiesced.ok() && quiesced->id == spec.parent_id) return {};
+  const auto parent_now = deps_.snapshots.show(parent, own->name());
+  if (parent_now.ok() && parent_now->id == spec.parent_id) return {};
   TRY(forget(*own, spec));
-  return quiesced.ok() ? Error(Code::kNotFound, "the parent was deleted meanwhile")
-                       : quiesced.error();
+  return parent_now.ok() ? Error(Code::kNotFound, "the parent was deleted meanwhile")
+                         : parent_now.error();
 }
 
 Status SnapshotUploads::put(const std::string& name, uint64_t index, const repository::ChunkId& id,
@@ -213,7 +213,7 @@ Status SnapshotUploads::check_chunks(Repository& own, const UploadHead& head,
   for (const auto& [index, block] : written) {
     if (block.id != zero_chunk() && (all || damaged.contains(block.id))) suspects.push_back(index);
   }
-  const ChunkWork look = [&](size_t item, MutableBytes buffer) -> Status {
+  const ChunkWork verify_chunk = [&](size_t item, MutableBytes buffer) -> Status {
     Status read = own.store().get_chunk(*manifest.find(suspects[item]), buffer);
     if (read.ok() ||
         (read.error().code != Code::kNotFound && read.error().code != Code::kCorrupt)) {
@@ -223,7 +223,8 @@ Status SnapshotUploads::check_chunks(Repository& own, const UploadHead& head,
                                              suspects[item], read.error().message));
   };
   return run_chunk_workers(
-      suspects.size(), [&]() -> Result<ChunkWork> { return look; }, [] { return Status(); });
+      suspects.size(), [&]() -> Result<ChunkWork> { return verify_chunk; },
+      [] { return Status(); });
 }
 
 Status SnapshotUploads::complete(const std::string& name, const UploadSummary& claim) {

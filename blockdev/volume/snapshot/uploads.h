@@ -76,8 +76,7 @@ class SnapshotUploads final : public worker::Worker {
 
  private:
   using Lock = std::unique_ptr<worker::PeerLock>;
-  [[nodiscard]] Result<Lock> lock(const std::string& name,
-                                  Duration patience = worker::kLockTimeout);
+  [[nodiscard]] Result<Lock> lock(const std::string& name, Duration timeout = worker::kLockTimeout);
   [[nodiscard]] Result<Repository*> repository();
   [[nodiscard]] int64_t now_ms() const;
   // Nullopt for an unencrypted upload.

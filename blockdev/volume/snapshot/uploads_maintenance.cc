@@ -9,7 +9,7 @@
 namespace strata::snapshot {
 namespace {
 
-constexpr std::chrono::seconds kUploadLook{30};
+constexpr std::chrono::seconds kUploadScanInterval{30};
 
 // True if another caller is working on the upload, or has ended it.
 bool is_no_fault(const Error& error) {
@@ -69,7 +69,7 @@ Status SnapshotUploads::expire_if_idle(Repository& own, const std::string& name)
   // Idle time counts from this server's start at the earliest: no client could write before.
   const auto forgotten = [this](const UploadHead& head) {
     return now_ms() - std::max(head.used_ms + head.spec.use_step_ms(), started_ms_) >
-           std::chrono::milliseconds(head.spec.patience).count();
+           std::chrono::milliseconds(head.spec.timeout).count();
   };
   TRY_ASSIGN(const UploadHead seen, UploadJournal(own.store().backend()).head(name));
   if (!seen.closing && !forgotten(seen)) return {};
@@ -111,7 +111,7 @@ Result<worker::Step> SnapshotUploads::step() {
     log::warning("snapshot.upload", {{"snapshot", name}, {"error", looked.error().message}});
   }
   TRY_ASSIGN(const bool more, sweep(*own));
-  return more ? worker::Step{.more = true} : worker::Step{.wait = kUploadLook};
+  return more ? worker::Step{.more = true} : worker::Step{.wait = kUploadScanInterval};
 }
 
 worker::Progress SnapshotUploads::progress() const {

@@ -52,8 +52,8 @@ bool grants_by_name(const Acl& acl, Permission wanted, const Context& context) {
   });
 }
 
-void ask_acl(const Principal& principal, const AclRule& rule, const BucketSide& side,
-             const Context& context, ResourceSide& result) {
+void evaluate_acl(const Principal& principal, const AclRule& rule, const BucketSide& side,
+                  const Context& context, ResourceSide& result) {
   const std::optional<Acl>& acl =
       rule.object ? (side.object != nullptr ? side.object->acl : std::nullopt) : side.access.acl;
   if (!acl) return;
@@ -71,7 +71,7 @@ bool is_policy_action(std::string_view action) noexcept {
          action == "s3:DeleteBucketPolicy";
 }
 
-void say(Trace* trace, std::string line) {
+void add_trace_line(Trace* trace, std::string line) {
   if (trace != nullptr) trace->push_back(std::move(line));
 }
 
@@ -116,15 +116,16 @@ Decision authorize(const Caller& caller, std::string_view action, const Resource
     const bool foreign = side.object != nullptr && !side.object->owner.empty() &&
                          side.object->owner != side.owner && is_about_object(action);
     if (foreign) {
-      say(trace, "the object belongs to account " + side.object->owner +
-                     ": the bucket's policy can deny but not allow");
+      add_trace_line(trace, "the object belongs to account " + side.object->owner +
+                                ": the bucket's policy can deny but not allow");
       result.account = side.object->owner;
       result.policy_may_allow = false;
     }
     const AclRule* const rule = rule_of(action);
     if (rule != nullptr) {
-      ask_acl(*caller.principal, *rule, side, context, result);
-      say(trace,
+      evaluate_acl(*caller.principal, *rule, side, context, result);
+      add_trace_line(
+          trace,
           std::string("the access control list of the ") + (rule->object ? "object" : "bucket") +
               (result.acl_allows || result.acl_allows_everyone ? " grants " : " does not grant ") +
               std::string(permission_name(rule->permission)));

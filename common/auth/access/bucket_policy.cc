@@ -15,7 +15,7 @@ namespace {
 constexpr std::string_view kS3Arn = "arn:aws:s3:::";
 
 // Whether the resource is "arn:aws:s3:::bucket", alone or followed by '/' or '*' and any text.
-bool speaks_of(const Pattern& resource, std::string_view bucket) {
+bool names_bucket(const Pattern& resource, std::string_view bucket) {
   std::string_view text = resource.text();
   if (!text.starts_with(kS3Arn)) return false;
   text.remove_prefix(kS3Arn.size());
@@ -38,7 +38,7 @@ ActionCover resources_cover(const Statement& statement, std::string_view bucket)
 
 Status check_statement(const Statement& statement, std::string_view bucket) {
   for (const Pattern& resource : statement.resources) {
-    if (!speaks_of(resource, bucket)) return malformed_policy("Policy has invalid resource");
+    if (!names_bucket(resource, bucket)) return malformed_policy("Policy has invalid resource");
   }
   const ActionCover reach = resources_cover(statement, bucket);
   for (const Pattern& action : statement.actions) {

@@ -115,8 +115,9 @@ struct CombinedResult {
   size_t statement = 0;
 };
 
-CombinedResult ask_all(const std::vector<NamedPolicy>& policies, const Principal& principal,
-                       const AccessRequest& request, Trace* trace) {
+CombinedResult evaluate_policies(const std::vector<NamedPolicy>& policies,
+                                 const Principal& principal, const AccessRequest& request,
+                                 Trace* trace) {
   CombinedResult together;
   for (const NamedPolicy& policy : policies) {
     const PolicyResult result = evaluate_policy(policy, principal, request, trace);
@@ -136,7 +137,7 @@ CombinedResult identity_side(const Principal& principal, const AccessRequest& re
     if (trace != nullptr) trace->push_back("the account's root: everything is granted to it");
     return {PolicyEffect::kAllow, nullptr, 0};
   }
-  return ask_all(principal.policies, principal, request, trace);
+  return evaluate_policies(principal.policies, principal, request, trace);
 }
 
 constexpr std::string_view kNoAllow = "no policy allows it: the default is to deny";
@@ -250,7 +251,7 @@ Decision evaluate(const Principal& principal, const AccessRequest& request,
   }
   results.session.effect = PolicyEffect::kAllow;
   if (principal.narrowed) {
-    results.session = ask_all(principal.session_policies, principal, request, trace);
+    results.session = evaluate_policies(principal.session_policies, principal, request, trace);
     if (results.session.effect == PolicyEffect::kDeny) {
       return decide_by(false, "the session's policy denies it", *results.session.policy,
                        results.session.statement);

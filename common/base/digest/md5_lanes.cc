@@ -25,7 +25,8 @@ constexpr std::array<uint32_t, 64> kSines = {
     0x289b7ec6, 0xeaa127fa, 0xd4ef3085, 0x04881d05, 0xd9d4d039, 0xe6db99e5, 0x1fa27cf8, 0xc4ac5665,
     0xf4292244, 0x432aff97, 0xab9423a7, 0xfc93a039, 0x655b59c3, 0x8f0ccc92, 0xffeff47d, 0x85845dd1,
     0x6fa87e4f, 0xfe2ce6e0, 0xa3014314, 0x4e0811a1, 0xf7537e82, 0xbd3af235, 0x2ad7d2bb, 0xeb86d391};
-constexpr int kTurns[4][4] = {{7, 12, 17, 22}, {5, 9, 14, 20}, {4, 11, 16, 23}, {6, 10, 15, 21}};
+constexpr int kRotations[4][4] = {
+    {7, 12, 17, 22}, {5, 9, 14, 20}, {4, 11, 16, 23}, {6, 10, 15, 21}};
 
 // The sine constants repeated in every lane, so that a step loads them without a broadcast.
 template <typename Lanes>
@@ -99,12 +100,12 @@ STRATA_INLINE void steps_from(Lanes* state, const Lanes* words) {
     const Lanes& b = state[(65 - kStep) % 4];
     const Lanes& c = state[(66 - kStep) % 4];
     const Lanes& d = state[(67 - kStep) % 4];
-    constexpr int kTurn = kTurns[kStep / 16][kStep % 4];
+    constexpr int kRotation = kRotations[kStep / 16][kStep % 4];
     Lanes sine;
     std::memcpy(&sine, kSpreadSines<Lanes>.spread[kStep].data(), sizeof sine);
     Lanes sum = a + (words[word_of(kStep)] + sine);
     add_mixture<kStep>(sum, b, c, d);
-    a = b + ((sum << kTurn) | (sum >> (32 - kTurn)));
+    a = b + ((sum << kRotation) | (sum >> (32 - kRotation)));
     steps_from<kStep + 1>(state, words);
   }
 }

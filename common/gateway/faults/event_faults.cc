@@ -8,7 +8,7 @@ namespace strata::faults {
 namespace {
 
 // How long an event waits for one that overtakes it, unless the rule says.
-constexpr Duration kOvertakePatience = std::chrono::seconds(1);
+constexpr Duration kOvertakeTimeout = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -30,8 +30,8 @@ EventFaults draw_event_faults(const Faults& faults, std::string_view bucket, std
     }
     delayed = delayed || rule.effect == Effect::kDelay;
     fate.until_overtaken = !delayed;
-    const bool unsaid = rule.effect == Effect::kReorder && rule.delay.median_us == 0;
-    fate.held += unsaid ? kOvertakePatience : LatencySampler(*hit).sample(rule.delay);
+    const bool use_default = rule.effect == Effect::kReorder && rule.delay.median_us == 0;
+    fate.held += use_default ? kOvertakeTimeout : LatencySampler(*hit).sample(rule.delay);
   }
   return fate;
 }

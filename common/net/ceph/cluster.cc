@@ -15,7 +15,7 @@ namespace {
 
 // How long a client stays blocklisted. Its sessions have ended by then, so it cannot write later.
 constexpr uint32_t kFenceSeconds = 7 * 24 * 3600;
-constexpr std::chrono::seconds kMonitorPatience{10};
+constexpr std::chrono::seconds kMonitorTimeout{10};
 
 std::string environment(const char* name) {
   const char* const value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): nobody sets any
@@ -121,7 +121,7 @@ Result<std::shared_ptr<Cluster>> Cluster::connect(std::chrono::seconds timeout,
   const std::string seconds = std::to_string(kConnectMax.count());
   api->conf_set(handle, "client_mount_timeout", seconds.c_str());
   if (timeout.count() > 0) set_if_none(*api, handle, "rados_osd_op_timeout", timeout);
-  set_if_none(*api, handle, "rados_mon_op_timeout", kMonitorPatience);
+  set_if_none(*api, handle, "rados_mon_op_timeout", kMonitorTimeout);
   for (const Preference& wanted : preferences) set_if_usual(*api, handle, wanted);
   error = api->connect(handle);
   if (error < 0) return not_connected(error, user);

@@ -26,13 +26,13 @@ void FailureDetector::answered(uint64_t client, SteadyTime now) {
   find(client, now) = {.answered = now};
 }
 
-bool FailureDetector::missed(uint64_t client, SteadyTime asked, SteadyTime now) {
+bool FailureDetector::missed(uint64_t client, SteadyTime probed_at, SteadyTime now) {
   const MutexLock lock(mutex_);
   Client& one = find(client, now);
-  if (now - asked > kGapMax) {
+  if (now - probed_at > kGapMax) {
     one.first_missed = now;
-  } else if (one.last_missed == SteadyTime() || asked - one.last_missed > kGapMax) {
-    one.first_missed = std::max(asked, one.answered);
+  } else if (one.last_missed == SteadyTime() || probed_at - one.last_missed > kGapMax) {
+    one.first_missed = std::max(probed_at, one.answered);
   }
   one.last_missed = now;
   return now - one.first_missed >= kSilenceMax && now >= spared_until_;

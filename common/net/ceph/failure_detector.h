@@ -31,7 +31,7 @@ class FailureDetector {
 
   void answered(uint64_t client, SteadyTime now);
   // The client missed a probe that this process itself received. True: it may be fenced.
-  [[nodiscard]] bool missed(uint64_t client, SteadyTime asked, SteadyTime now);
+  [[nodiscard]] bool missed(uint64_t client, SteadyTime probed_at, SteadyTime now);
   // This process did not receive its own probe.
   void probe_lost();
   // This process's watch was lost and has been re-established.

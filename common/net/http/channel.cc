@@ -79,10 +79,10 @@ async::Task<Status> Channel::begin_tls(std::shared_ptr<const tls::Context> conte
     Status status = session.handshake(input);
     encryption->received.consume(before - input.size());
     if (!status.ok() && status.error().reason == tls::kReasonNotTls) {
-      const Bytes said = encryption->received.bytes();
-      buffer.reserve(said.size());
-      std::ranges::copy(said, buffer.space().begin());
-      buffer.commit(said.size());
+      const Bytes plaintext = encryption->received.bytes();
+      buffer.reserve(plaintext.size());
+      std::ranges::copy(plaintext, buffer.space().begin());
+      buffer.commit(plaintext.size());
       encryption.reset();
       co_return status;
     }

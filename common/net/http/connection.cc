@@ -51,7 +51,7 @@ HostPort peer_of(int fd) {
 
 // Tells a peer under TLS that nothing was cut off (RFC 8446 section 6.1), if that takes no waiting.
 // Nothing is sent after it.
-void say_close_notify(Channel& channel) {
+void send_close_notify(Channel& channel) {
   tls::Session& session = channel.encryption->session;
   if (channel.broken || !session.output().empty()) return;
   session.close();
@@ -109,7 +109,7 @@ bool Connection::is_stalled(SteadyTime now) noexcept {
 
 void Connection::break_off() noexcept {
   broken_off_ = true;
-  if (idle_ && channel_.encryption) say_close_notify(channel_);
+  if (idle_ && channel_.encryption) send_close_notify(channel_);
   channel_.socket.shutdown();
 }
 
@@ -141,14 +141,14 @@ async::Task<void> Connection::run() {
   if (!secured) co_return;
   bool again = true;
   while (again && !shard_.stopping) {
-    const HeadResult heard = co_await receive_head();
+    const HeadResult head_result = co_await receive_head();
     if (broken_off_) co_return;
-    if (heard == HeadResult::kEnd) {
-      if (channel_.encryption) say_close_notify(channel_);
+    if (head_result == HeadResult::kEnd) {
+      if (channel_.encryption) send_close_notify(channel_);
       co_return;
     }
     idle_ = false;
-    if (heard == HeadResult::kRefused) {
+    if (head_result == HeadResult::kRefused) {
       co_await refuse();
       again = false;
     } else {
@@ -244,8 +244,8 @@ async::Task<void> Connection::refuse() {
 }
 
 async::Task<void> Connection::linger() {
-  const bool said = co_await channel_.end_sending(Deadline::after(kLingerSilence));
-  if (!said) co_return;
+  const bool half_closed = co_await channel_.end_sending(Deadline::after(kLingerSilence));
+  if (!half_closed) co_return;
   const Deadline end = Deadline::after(kLingerTimeMax);
   uint64_t discarded = 0;
   while (discarded <= kLingerBytesMax) {
@@ -302,8 +302,8 @@ async::Task<void> reject_connection(Shard& shard, UniqueFd socket) {
   }
   const Status sent = co_await channel.send(as_bytes(text), as_bytes(body), kLingerSilence);
   if (!sent.ok()) co_return;
-  const bool said = co_await channel.end_sending(end);
-  if (!said) co_return;
+  const bool half_closed = co_await channel.end_sending(end);
+  if (!half_closed) co_return;
   channel.buffer.reserve(ReadBuffer::kIdleBytes);
   for (uint64_t discarded = 0; discarded <= kLingerBytesMax;) {
     channel.buffer.consume(channel.buffer.bytes().size());

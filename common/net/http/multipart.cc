@@ -52,9 +52,9 @@ std::optional<Headers> parse_header_parameters(std::string_view value) {
     std::string name = ascii_lower(trim(value.substr(0, stop)));
     const bool has_value = value.substr(stop).starts_with('=');
     value.remove_prefix(std::min(stop + 1, value.size()));
-    std::optional<std::string> said = has_value ? take_value(value) : std::string();
-    if (!said || parameters.find(name) != nullptr) return std::nullopt;
-    if (!name.empty()) parameters.add(std::move(name), std::move(*said));
+    std::optional<std::string> parsed_value = has_value ? take_value(value) : std::string();
+    if (!parsed_value || parameters.find(name) != nullptr) return std::nullopt;
+    if (!name.empty()) parameters.add(std::move(name), std::move(*parsed_value));
   }
   if (parameters.all().empty()) return std::nullopt;
   return parameters;

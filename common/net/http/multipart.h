@@ -33,8 +33,8 @@ class MultipartScanner {
   static constexpr size_t kPreambleBytesMax = kKiB;      // what may come before the first boundary
   static constexpr size_t kPartsMax = 1000;
 
-  // Some cloud clients end lines with a bare LF. kAsTheyBegin detects that from the first boundary.
-  enum class Lines : bool { kCrLf, kAsTheyBegin };
+  // Some cloud clients end lines with a bare LF. kAutoDetect detects that from the first boundary.
+  enum class Lines : bool { kCrLf, kAutoDetect };
 
   enum class EventType {
     kNeedMore,  // all of the input was used

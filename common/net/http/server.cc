@@ -57,8 +57,8 @@ class Countdown {
 
 // Signals the countdown when the task group is empty. The signal goes through the loop's queue, so
 // that the last task's frames are destroyed first.
-async::detail::Detached tell_when_empty(async::EventLoop& loop, async::TaskGroup& tasks,
-                                        std::shared_ptr<Countdown> countdown) {
+async::detail::Detached signal_when_empty(async::EventLoop& loop, async::TaskGroup& tasks,
+                                          std::shared_ptr<Countdown> countdown) {
   co_await tasks.empty();
   loop.post([countdown] { countdown->done(); });
 }
@@ -204,7 +204,7 @@ void Server::Impl::stop_shard(size_t number, std::shared_ptr<Countdown> countdow
   for (Connection* connection : shard.connections) {
     if (connection->idle()) connection->break_off();
   }
-  tell_when_empty(shard.loop, shard.tasks, std::move(countdown));
+  signal_when_empty(shard.loop, shard.tasks, std::move(countdown));
 }
 
 Server::Server(std::vector<async::EventLoop*> loops, async::Listener listener, Handler& handler,
@@ -248,8 +248,8 @@ void Server::stop(Deadline deadline) {
   first.post([&impl, &first, accepting] {
     impl.accept_tasks.close();
     impl.turned_away.close();
-    tell_when_empty(first, impl.accept_tasks, accepting);
-    tell_when_empty(first, impl.turned_away, accepting);
+    signal_when_empty(first, impl.accept_tasks, accepting);
+    signal_when_empty(first, impl.turned_away, accepting);
   });
   const bool accepting_ended = accepting->wait(Deadline::never());
   CHECK(accepting_ended);

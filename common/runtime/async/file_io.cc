@@ -70,13 +70,13 @@ struct AbandonableRead final : ring::Operation, Timer {
   std::shared_ptr<AbandonableRead> self;
   Completion<std::optional<size_t>>* waiter = nullptr;
 
-  void tell(std::optional<size_t> got) noexcept {
+  void deliver(std::optional<size_t> got) noexcept {
     if (waiter != nullptr) std::exchange(waiter, nullptr)->set(got);
   }
-  void expired() noexcept override { tell(std::nullopt); }
+  void expired() noexcept override { deliver(std::nullopt); }
   static void completed(ring::Operation& op, int32_t result) noexcept {
     const auto read = std::move(static_cast<AbandonableRead&>(op).self);
-    read->tell(result < 0 ? std::nullopt : std::optional(static_cast<size_t>(result)));
+    read->deliver(result < 0 ? std::nullopt : std::optional(static_cast<size_t>(result)));
   }
 };
 

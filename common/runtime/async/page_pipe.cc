@@ -27,14 +27,14 @@ class WritableAwaiter final : public IoAwaiter {
 };
 
 // splice() blocks on a full socket unless the socket itself is non-blocking.
-class WithoutWaiting {
+class ScopedNonBlocking {
  public:
-  explicit WithoutWaiting(int fd) noexcept : fd_(fd), flags_(fcntl(fd, F_GETFL)) {
+  explicit ScopedNonBlocking(int fd) noexcept : fd_(fd), flags_(fcntl(fd, F_GETFL)) {
     fcntl(fd_, F_SETFL, flags_ | O_NONBLOCK);
   }
-  ~WithoutWaiting() { fcntl(fd_, F_SETFL, flags_); }
-  WithoutWaiting(const WithoutWaiting&) = delete;
-  WithoutWaiting& operator=(const WithoutWaiting&) = delete;
+  ~ScopedNonBlocking() { fcntl(fd_, F_SETFL, flags_); }
+  ScopedNonBlocking(const ScopedNonBlocking&) = delete;
+  ScopedNonBlocking& operator=(const ScopedNonBlocking&) = delete;
 
  private:
   int fd_;
@@ -43,7 +43,7 @@ class WithoutWaiting {
 
 // What splice() moved, or -errno.
 ssize_t splice_now(int pipe, int socket, size_t bytes) noexcept {
-  const WithoutWaiting changed(socket);
+  const ScopedNonBlocking changed(socket);
   const ssize_t moved =
       splice(pipe, nullptr, socket, nullptr, bytes, SPLICE_F_MOVE | SPLICE_F_NONBLOCK);
   return moved >= 0 ? moved : -errno;
@@ -65,7 +65,7 @@ std::unique_ptr<PagePipe> PagePipe::create() {
 
 Result<bool> PagePipe::fill(io::CachedPages& pages, const Range& range, const Check& check) {
   CHECK(size_ == 0 && range.bytes > 0 && range.skip + range.bytes <= range.length);
-  return pages.look_at(range.offset, range.length, [&](Bytes piece) -> Result<bool> {
+  return pages.inspect(range.offset, range.length, [&](Bytes piece) -> Result<bool> {
     Bytes left = piece.subspan(range.skip, range.bytes);
     while (!left.empty()) {
       const iovec part{const_cast<std::byte*>(left.data()), left.size()};

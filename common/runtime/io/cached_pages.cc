@@ -94,7 +94,7 @@ class GuardedPages {
 
 }  // namespace
 
-Result<bool> CachedPages::look_at(uint64_t offset, size_t length, const Look& look) {
+Result<bool> CachedPages::inspect(uint64_t offset, size_t length, const Visitor& visit) {
   CHECK(length > 0 && length <= kBytesMax);
   if (file_.descriptor() < 0 || !guard_is_installed()) return false;
   const uint64_t first = round_down(offset, cache_page_bytes());
@@ -104,7 +104,7 @@ Result<bool> CachedPages::look_at(uint64_t offset, size_t length, const Look& lo
   const MutableBytes whole = mapped_.subspan(first - mapped_offset_, bytes);
   const GuardedPages guarded(whole);
   Result<bool> seen = false;
-  if (are_in_memory(whole)) seen = look(Bytes(whole).subspan(offset - first, length));
+  if (are_in_memory(whole)) seen = visit(Bytes(whole).subspan(offset - first, length));
   // Zeros that stand for a lost page must not be taken for the file later.
   if (!is_window_ || page_was_lost) unmap();
   return seen;

@@ -33,11 +33,11 @@ class CachedPages {
   CachedPages& operator=(const CachedPages&) = delete;
   ~CachedPages() { unmap(); }
 
-  using Look = std::function<Result<bool>(Bytes)>;
+  using Visitor = std::function<Result<bool>(Bytes)>;
   // Returns the result of `visit` for the piece, which is valid during that call. False without a
   // call: not all of it is in memory, it passes the file's end, or the file cannot be mapped.
   // length: 1 to kBytesMax.
-  [[nodiscard]] Result<bool> look_at(uint64_t offset, size_t length, const Look& look);
+  [[nodiscard]] Result<bool> inspect(uint64_t offset, size_t length, const Visitor& visit);
 
  private:
   [[nodiscard]] bool map(uint64_t first, size_t bytes) noexcept;

@@ -39,7 +39,7 @@ class PosixFile final : public File {
         return ::pread(fd_.get(), out.data() + done, out.size() - done,
                        static_cast<off_t>(offset + done));
       });
-      if (got < 0 && errno == EINVAL && direct_ && make_indirect()) continue;
+      if (got < 0 && errno == EINVAL && direct_ && disable_direct_io()) continue;
       if (got < 0) return path_error(errno, "read", path_);
       done += static_cast<size_t>(got);
       // Direct I/O would reject another read from the middle of a sector.
@@ -117,14 +117,14 @@ class PosixFile final : public File {
   Result<std::optional<size_t>> read_if_resident(uint64_t offset, MutableBytes out) {
     if (out.size() > CachedPages::kBytesMax) return std::optional<size_t>();
     CachedPages pages(*this, offset + out.size());
-    TRY_ASSIGN(const bool resident, pages.look_at(offset, out.size(), [](Bytes) { return true; }));
+    TRY_ASSIGN(const bool resident, pages.inspect(offset, out.size(), [](Bytes) { return true; }));
     if (!resident) return std::optional<size_t>();
     TRY_ASSIGN(const size_t got, read_at(offset, out));
     return std::optional<size_t>(got);
   }
 
   // For a filesystem that accepted O_DIRECT and then refused a direct transfer.
-  bool make_indirect() {
+  bool disable_direct_io() {
     const int flags = ::fcntl(fd_.get(), F_GETFL);
     if (flags < 0 || ::fcntl(fd_.get(), F_SETFL, flags & ~O_DIRECT) != 0) return false;
     direct_ = false;
@@ -137,7 +137,7 @@ class PosixFile final : public File {
       const iovec part{const_cast<std::byte*>(data.data()), data.size()};
       const ssize_t put = retry_on_eintr(
           [&] { return ::pwritev2(fd_.get(), &part, 1, static_cast<off_t>(offset), flags); });
-      if (put < 0 && errno == EINVAL && direct_ && make_indirect()) continue;
+      if (put < 0 && errno == EINVAL && direct_ && disable_direct_io()) continue;
       if (put < 0 && error_number != nullptr) *error_number = errno;
       if (put < 0) return path_error(errno, "write", path_);
       if (put == 0) return path_error(EIO, "write", path_);

@@ -212,10 +212,10 @@ Result<Space> PosixFileSystem::space(const std::string& path) {
   const bool on_pinned =
       at.pinned && ::fstat(at.folder(), &pinned) == 0 && pinned.st_dev == found.device;
   struct statvfs status{};
-  const auto ask = [&] {
+  const auto query_space = [&] {
     return on_pinned ? ::fstatvfs(at.folder(), &status) : ::statvfs(path.c_str(), &status);
   };
-  if (retry_on_eintr(ask) != 0) return path_error(errno, "examine", path);
+  if (retry_on_eintr(query_space) != 0) return path_error(errno, "examine", path);
   Space space;
   space.capacity_bytes = static_cast<uint64_t>(status.f_blocks) * status.f_frsize;
   space.available_bytes = static_cast<uint64_t>(status.f_bavail) * status.f_frsize;

@@ -17,8 +17,8 @@ namespace {
 // Upper bound on any disk's write rate in bytes per second. It determines how long a reading of the
 // free space can be trusted.
 constexpr uint64_t kFillingRateMax = 8 * kGiB;
-constexpr Duration kGrowthLookMin = std::chrono::milliseconds(1);
-constexpr Duration kGrowthLookMax = std::chrono::milliseconds(200);
+constexpr Duration kGrowthPollMin = std::chrono::milliseconds(1);
+constexpr Duration kGrowthPollMax = std::chrono::milliseconds(200);
 
 uint64_t less(uint64_t from, uint64_t bytes) {
   return from - std::min(from, bytes);
@@ -50,7 +50,7 @@ struct SpaceShare::Account {
   Mutex mutex;
   uint64_t filesystem GUARDED_BY(mutex) = 0;
   Space space GUARDED_BY(mutex);
-  SteadyTime looked_at GUARDED_BY(mutex){};
+  SteadyTime refreshed_at GUARDED_BY(mutex){};
   uint64_t promised GUARDED_BY(mutex) = 0;  // bytes admitted by take() since then
   uint64_t held GUARDED_BY(mutex) = 0;      // bytes in live SpaceHolds
   // Bytes of holds released since `space` was read, which it may not reflect yet.
@@ -70,10 +70,11 @@ struct SpaceShare::Account {
   }
   [[nodiscard]] uint64_t kept() const REQUIRES(mutex) { return reserve() + lacking; }
   [[nodiscard]] uint64_t pending() const REQUIRES(mutex) { return promised + held + released; }
-  void look() REQUIRES(mutex) {
+  void refresh_if_stale() REQUIRES(mutex) {
     const SteadyTime now = clock.steady_now();
-    if (now - looked_at <= kSpaceAge && promised + released <= reserve() / kPromisedDivisor) return;
-    ask(now);
+    if (now - refreshed_at <= kSpaceAge && promised + released <= reserve() / kPromisedDivisor)
+      return;
+    refresh(now);
   }
   // Queries through any user's folder that still exists: a drive's may have been moved away.
   void read_space() REQUIRES(mutex) {
@@ -85,9 +86,9 @@ struct SpaceShare::Account {
     }
     released = 0;
   }
-  void ask(SteadyTime now) REQUIRES(mutex) {
+  void refresh(SteadyTime now) REQUIRES(mutex) {
     read_space();
-    looked_at = now;
+    refreshed_at = now;
     promised = 0;
     claimed = 0;
     for (auto& [number, claim] : claims) {
@@ -97,7 +98,7 @@ struct SpaceShare::Account {
   }
   // Near the limit, the decision is made only on a fresh reading of the free space.
   [[nodiscard]] Status admit(uint64_t bytes) REQUIRES(mutex) {
-    look();
+    refresh_if_stale();
     if (bytes + reserve() / kPromisedDivisor > usable_bytes()) read_space();
     return check(bytes);
   }
@@ -127,7 +128,7 @@ SpaceShare::~SpaceShare() {
 
 Space SpaceShare::space() {
   const MutexLock lock(account_->mutex);
-  account_->look();
+  account_->refresh_if_stale();
   return account_->space;
 }
 
@@ -166,7 +167,7 @@ Status SpaceShare::fits(uint64_t bytes) {
 
 bool SpaceShare::is_full() {
   const MutexLock lock(account_->mutex);
-  account_->look();
+  account_->refresh_if_stale();
   return account_->space.available_bytes <= account_->kept() ||
          account_->space.available_files < kReserveFiles;
 }
@@ -198,12 +199,12 @@ bool SpaceShare::may_grow() noexcept {
   // If another thread holds the mutex, use the cached result.
   if (!account_->mutex.try_lock()) return account_->growth.load(std::memory_order_relaxed);
   const MutexLock lock(account_->mutex, std::adopt_lock);
-  account_->ask(now);
+  account_->refresh(now);
   const uint64_t usable_bytes =
       less(account_->space.available_bytes, account_->kept() + account_->held);
   const auto lasts = std::chrono::nanoseconds(usable_bytes / (kFillingRateMax / 1'000'000'000));
   const SteadyTime until = now + std::clamp<Duration>(std::chrono::duration_cast<Duration>(lasts),
-                                                      kGrowthLookMin, kGrowthLookMax);
+                                                      kGrowthPollMin, kGrowthPollMax);
   // Without a drive there is no reserve, and the filesystem itself reports when it is full.
   account_->growth.store(usable_bytes > 0 || account_->drives == 0, std::memory_order_relaxed);
   account_->growth_until.store(ticks(until), std::memory_order_relaxed);
@@ -251,7 +252,7 @@ void SpaceClaim::release() {
 
 Result<SpaceHold> SpaceClaim::expect(uint64_t now_bytes, uint64_t later_bytes) {
   const MutexLock lock(account_->mutex);
-  account_->look();
+  account_->refresh_if_stale();
   SpaceShare::Account::Claim& mine = account_->claims.at(number_);
   const uint64_t before = mine.counts ? mine.bytes : 0;
   account_->claimed -= before;
@@ -282,7 +283,7 @@ Result<std::unique_ptr<SpaceShare>> SpaceLedger::join(FileSystem& files, const s
   const MutexLock lock(account->mutex);
   account->filesystem = space.filesystem;
   account->space = space;
-  account->looked_at = account->clock.steady_now();
+  account->refreshed_at = account->clock.steady_now();
   account->growth_until.store(0, std::memory_order_relaxed);
   const uint64_t number = account->next_number++;
   const bool drive = user == User::kDrive;

@@ -18,9 +18,9 @@ constexpr size_t kQueuesMax = 64;
 }  // namespace
 
 FileQueues::~FileQueues() {
-  constexpr std::chrono::microseconds kLook{100};
+  constexpr std::chrono::microseconds kPollInterval{100};
   while (completions_.outstanding.load(std::memory_order_acquire) > 0)
-    std::this_thread::sleep_for(kLook);
+    std::this_thread::sleep_for(kPollInterval);
 }
 
 Status FileQueues::register_file(int fd) noexcept {

@@ -131,7 +131,7 @@ void StreamPoller::became_ready(int fd, uint32_t events) noexcept {
   if (!stream.waiting.empty()) arm(fd, stream, true);
 }
 
-int StreamPoller::ask_epoll(epoll_event* events, Deadline until) noexcept {
+int StreamPoller::wait_for_events(epoll_event* events, Deadline until) noexcept {
   Duration left{0};
   if (!until.is_never()) {
     // Compared before subtracting: a deadline far in the past must not wrap.
@@ -157,7 +157,7 @@ int StreamPoller::ask_epoll(epoll_event* events, Deadline until) noexcept {
 Status StreamPoller::wait(Deadline until, bool poll_only) noexcept {
   if (poll_only || !notifier_.begin_wait()) until = Deadline::at(SteadyTime::min());
   std::array<epoll_event, kEventsPerTurn> events;
-  const int count = ask_epoll(events.data(), until);
+  const int count = wait_for_events(events.data(), until);
   const int error = errno;
   notifier_.end_wait();
   if (count < 0 && error != EINTR) return errno_error(error, "epoll_wait");

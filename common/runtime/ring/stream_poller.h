@@ -43,7 +43,7 @@ class StreamPoller {
   [[nodiscard]] int32_t attempt(Job& job, Stream* stream) noexcept;
   void arm(int fd, Stream& stream, bool afresh) noexcept;
   void became_ready(int fd, uint32_t events) noexcept;
-  [[nodiscard]] int ask_epoll(epoll_event* events, Deadline until) noexcept;
+  [[nodiscard]] int wait_for_events(epoll_event* events, Deadline until) noexcept;
 
   Notifier& notifier_;
   JobList& ended_;

@@ -2,7 +2,7 @@
 import { useState } from "react";
 import { emulation } from "../api/emulation";
 import { useAction, useLoad } from "../app/load";
-import { effects, Field, ruleOf, Setting, Wish } from "./rules";
+import { effects, Field, ruleOf, Setting, Draft } from "./rules";
 import { SelectField, TextField } from "../ui/fields";
 import { FormDialog } from "../ui/form_dialog";
 
@@ -24,30 +24,30 @@ function lookOf(setting: Setting, effect: string): Look {
 }
 
 export function NewFault({ onClose }: { onClose: () => void }) {
-  const [wish, setWish] = useState<Wish>({ effect: "error" });
+  const [draft, setDraft] = useState<Draft>({ effect: "error" });
   const { data: apis = {}, error: unlisted } = useLoad(emulation.operations, []);
   const { busy, error, run } = useAction();
-  const add = async () => { if (await run(async () => { await emulation.addFault(ruleOf(wish)); })) onClose(); };
+  const add = async () => { if (await run(async () => { await emulation.addFault(ruleOf(draft)); })) onClose(); };
   const field = (name: Field, look: Look) =>
-    <TextField key={name} {...look} value={wish[name] ?? ""} onChange={(text) => setWish({ ...wish, [name]: text })} />;
-  const operations = [...new Set(wish.api ? apis[wish.api] : Object.values(apis).flat())];
-  const takes = effects[wish.effect]?.takes ?? [];
+    <TextField key={name} {...look} value={draft[name] ?? ""} onChange={(text) => setDraft({ ...draft, [name]: text })} />;
+  const operations = [...new Set(draft.api ? apis[draft.api] : Object.values(apis).flat())];
+  const takes = effects[draft.effect]?.takes ?? [];
   return (
     <FormDialog title="New rule" action="Add rule" busy={busy} error={error || unlisted}
                 onClose={onClose} onSubmit={add}>
-      <SelectField label="Effect" value={wish.effect} onChange={(effect) => setWish({ ...wish, effect })}
+      <SelectField label="Effect" value={draft.effect} onChange={(effect) => setDraft({ ...draft, effect })}
                    choices={Object.entries(effects).map(([value, { text }]) => ({ value, text: `${value}: ${text}` }))} />
       <div className="pair_fields">
-        {takes.map((name) => field(name, lookOf(name, wish.effect)))}
+        {takes.map((name) => field(name, lookOf(name, draft.effect)))}
       </div>
       <div className="pair_fields">
-        <SelectField label="API" value={wish.api ?? ""} onChange={(api) => setWish({ ...wish, api })}
+        <SelectField label="API" value={draft.api ?? ""} onChange={(api) => setDraft({ ...draft, api })}
                      choices={["", ...Object.keys(apis)].map((value) => ({ value, text: value || "any" }))} />
         {field("operation", { label: "Operation", placeholder: "any", options: operations })}
         {field("bucket", { label: "Bucket", placeholder: "any" })}
         {field("key", { label: "Key", placeholder: "any, or invoices/*" })}
         {field("probability", { label: "Probability",
-          placeholder: wish.effect === "partial" && !wish.key ? "50%" : "100%" })}
+          placeholder: draft.effect === "partial" && !draft.key ? "50%" : "100%" })}
         {field("times", { label: "Times", placeholder: "no limit" })}
       </div>
       <details>

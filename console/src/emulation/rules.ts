@@ -23,14 +23,14 @@ export const effects: Record<string, { text: string; takes: Setting[] }> = {
 const patterns = ["api", "operation", "bucket", "key", "caller", "region"] as const;
 const odds = ["probability", "seed", "after", "times"] as const;
 export type Field = Setting | typeof patterns[number] | typeof odds[number];
-export type Wish = { effect: string } & Partial<Record<Field, string>>;
+export type Draft = { effect: string } & Partial<Record<Field, string>>;
 
 // Leaves out what is empty, and what was typed for another effect. The server checks the rest.
-export function ruleOf(wish: Wish): Record<string, string> {
-  const rule: Record<string, string> = { effect: wish.effect };
-  for (const name of [...patterns, ...odds, ...effects[wish.effect]?.takes ?? []]) {
+export function ruleOf(draft: Draft): Record<string, string> {
+  const rule: Record<string, string> = { effect: draft.effect };
+  for (const name of [...patterns, ...odds, ...effects[draft.effect]?.takes ?? []]) {
     // A key may begin or end with a space.
-    const value = name === "key" ? wish.key : wish[name]?.trim();
+    const value = name === "key" ? draft.key : draft[name]?.trim();
     if (value) rule[name] = value;
   }
   return rule;

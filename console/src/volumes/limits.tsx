@@ -21,36 +21,36 @@ export const profiles: Choice[] = [
   { value: "hyperdisk-balanced", text: "hyperdisk-balanced: 3,000 IOPS and more, as you say" },
 ];
 
-export interface Wish { profile: string; iops: string; throughput: string; latency: string }
-export const noWish: Wish = { profile: "local", iops: "", throughput: "", latency: "" };
+export interface Draft { profile: string; iops: string; throughput: string; latency: string }
+export const emptyDraft: Draft = { profile: "local", iops: "", throughput: "", latency: "" };
 
 // Throws with a line for people. An empty field means the profile's own value.
-export function limitsOf(wish: Wish): Limits {
-  const out: Limits = { profile: wish.profile };
-  if (wish.iops) out.iops = Number(wish.iops);
-  if (wish.throughput) {
-    const bytes = parseSize(wish.throughput);
+export function limitsOf(draft: Draft): Limits {
+  const out: Limits = { profile: draft.profile };
+  if (draft.iops) out.iops = Number(draft.iops);
+  if (draft.throughput) {
+    const bytes = parseSize(draft.throughput);
     if (bytes === null) throw new Error("The throughput is a size, such as 200M.");
     out.throughput = bytes;
   }
-  if (wish.latency) out.latency = wish.latency;
+  if (draft.latency) out.latency = draft.latency;
   return out;
 }
 
-export function LimitFields({ wish, onChange }: { wish: Wish; onChange: (next: Wish) => void }) {
+export function LimitFields({ draft, onChange }: { draft: Draft; onChange: (next: Draft) => void }) {
   return (
     <>
-      <SelectField label="Profile" value={wish.profile} choices={profiles}
-                   onChange={(profile) => onChange({ ...wish, profile })}
+      <SelectField label="Profile" value={draft.profile} choices={profiles}
+                   onChange={(profile) => onChange({ ...draft, profile })}
                    help="Behaves like this type of cloud disk, so that you see its speed before you pay for it." />
       <div className="pair_fields">
-        <TextField label="IOPS" type="number" min={0} value={wish.iops} placeholder="the profile's"
-                   onChange={(iops) => onChange({ ...wish, iops })} />
-        <TextField label="Throughput a second" value={wish.throughput} placeholder="the profile's"
-                   onChange={(throughput) => onChange({ ...wish, throughput })} help="As in 200M." />
+        <TextField label="IOPS" type="number" min={0} value={draft.iops} placeholder="the profile's"
+                   onChange={(iops) => onChange({ ...draft, iops })} />
+        <TextField label="Throughput a second" value={draft.throughput} placeholder="the profile's"
+                   onChange={(throughput) => onChange({ ...draft, throughput })} help="As in 200M." />
       </div>
-      <TextField label="Latency" value={wish.latency} placeholder="the profile's"
-                 onChange={(latency) => onChange({ ...wish, latency })}
+      <TextField label="Latency" value={draft.latency} placeholder="the profile's"
+                 onChange={(latency) => onChange({ ...draft, latency })}
                    help="2ms, or 500us/4ms: median and 99th percentile." />
     </>
   );
@@ -92,18 +92,18 @@ function Layers({ layers, onChange }: { layers: string[]; onChange: (next: strin
 }
 
 export function LimitsForm({ volume, changed }: { volume: Volume; changed: () => void }) {
-  const now = (): Wish => ({ ...noWish, profile: volume.profile });
-  const [wish, setWish] = useState(now);
+  const now = (): Draft => ({ ...emptyDraft, profile: volume.profile });
+  const [draft, setDraft] = useState(now);
   const [layers, setLayers] = useState(volume.layers);
   const { busy, error, run } = useAction();
   useEffect(() => { setLayers(volume.layers); }, [volume.layers.join("\n")]);
   const save = () => run(async () => {
-    const limits = limitsOf(wish);
+    const limits = limitsOf(draft);
     // The profile's numbers begin anew with each change of it, so it is sent only then.
-    if (wish.profile === volume.profile) delete limits.profile;
+    if (draft.profile === volume.profile) delete limits.profile;
     await control.actOnVolume(volume.name, "set", { ...limits, layers: layers.filter(Boolean) });
     tell("The limits are in force");
-    setWish((before) => ({ ...noWish, profile: before.profile }));
+    setDraft((before) => ({ ...emptyDraft, profile: before.profile }));
     changed();
   });
   const free = () => run(async () => {
@@ -114,7 +114,7 @@ export function LimitsForm({ volume, changed }: { volume: Volume; changed: () =>
     <form className="setting narrow" onSubmit={(event) => { event.preventDefault(); void save(); }}>
       <h2>Limits and layers</h2>
       <p className="lead">They change while the volume is in use. An empty field stays as it is.</p>
-      <LimitFields wish={wish} onChange={setWish} />
+      <LimitFields draft={draft} onChange={setDraft} />
       <Layers layers={layers} onChange={setLayers} />
       <FormFoot error={error}>
         <Button disabled={busy} onClick={() => void free()}>Back to the profile's values</Button>

@@ -5,7 +5,7 @@ import { postJson } from "../api/http";
 import { send } from "../objects/request";
 import { useAction, useLoad } from "../app/load";
 import { address, go } from "../app/route";
-import { LimitFields, limitsOf, noWish } from "./limits";
+import { LimitFields, limitsOf, emptyDraft } from "./limits";
 import { usePlace } from "./place";
 import { Meter } from "../ui/parts";
 import { SelectField, SwitchField, TextField } from "../ui/fields";
@@ -31,7 +31,7 @@ export function NewVolume({ onClose }: { onClose: () => void }) {
   const [snapshot, setSnapshot] = useState("");
   const [device, setDevice] = useState("");
   const [adopt, setAdopt] = useState(false);
-  const [wish, setWish] = useState(noWish);
+  const [draft, setDraft] = useState(emptyDraft);
   const [file, setFile] = useState<File | null>(null);
   const [source, setSource] = useState("");
   const [sent, setSent] = useState(0);
@@ -41,7 +41,7 @@ export function NewVolume({ onClose }: { onClose: () => void }) {
   const { busy, error, run } = useAction();
 
   const make = () => run(async () => {
-    const limits = limitsOf(wish);
+    const limits = limitsOf(draft);
     const wanted = size ? parseSize(size) : undefined;
     if (wanted === null || (from === "empty" && wanted === undefined)) {
       throw new Error("The size is a number with a unit, such as 10G.");
@@ -105,7 +105,7 @@ export function NewVolume({ onClose }: { onClose: () => void }) {
                          help="Takes only the space of what is written. It can grow later." />}
       {from !== "device" && field}
       {from !== "file" && from !== "source" &&
-        <details><summary>Limits</summary><LimitFields wish={wish} onChange={setWish} /></details>}
+        <details><summary>Limits</summary><LimitFields draft={draft} onChange={setDraft} /></details>}
     </FormDialog>
   );
 }

@@ -31,13 +31,13 @@ Error as_form_error(const Error& error) {
 
 // Parses a part's Content-Disposition. There must be exactly one, and it must have a name.
 Result<http::Headers> disposition_of(const http::Headers& part) {
-  std::optional<http::Headers> said =
+  std::optional<http::Headers> disposition =
       http::parse_header_parameters(part.get("content-disposition"));
-  if (part.count("content-disposition") != 1 || !said || said->all().front().first != "form-data" ||
-      said->get("name").empty()) {
+  if (part.count("content-disposition") != 1 || !disposition ||
+      disposition->all().front().first != "form-data" || disposition->get("name").empty()) {
     return malformed();
   }
-  return std::move(*said);
+  return std::move(*disposition);
 }
 
 std::string base_name(std::string_view path) {
@@ -80,10 +80,10 @@ async::Task<Status> FormUpload::read_parts() {
       co_return Error(Code::kInvalidArgument, reason::kInvalid,
                       "POST requires exactly one file upload per request.");
     }
-    CO_TRY_ASSIGN(const http::Headers said, disposition_of(parts_.headers()));
-    std::string name = ascii_lower(said.get("name"));
+    CO_TRY_ASSIGN(const http::Headers disposition, disposition_of(parts_.headers()));
+    std::string name = ascii_lower(disposition.get("name"));
     if (name == "file") {
-      file_name_ = base_name(said.get("filename"));
+      file_name_ = base_name(disposition.get("filename"));
       co_return Status();
     }
     left -= std::min(left, name.size());

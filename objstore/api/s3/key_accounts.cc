@@ -15,12 +15,12 @@ namespace {
 std::string access_key_of(const http::RequestHead& head) {
   const std::string_view header = head.headers.get("authorization");
   if (sigv4::is_v2_authorization(header)) {
-    const auto said = sigv4::parse_v2_authorization(header);
-    return said.ok() ? std::string(said->access_key) : std::string();
+    const auto auth = sigv4::parse_v2_authorization(header);
+    return auth.ok() ? std::string(auth->access_key) : std::string();
   }
   if (!header.empty()) {
-    const auto said = sigv4::parse_authorization(header);
-    return said.ok() ? std::string(said->credential.access_key) : std::string();
+    const auto auth = sigv4::parse_authorization(header);
+    return auth.ok() ? std::string(auth->credential.access_key) : std::string();
   }
   const Result<gateway::Parameters> query = gateway::Parameters::parse(head.query);
   if (!query.ok()) return {};

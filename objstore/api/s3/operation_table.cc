@@ -179,7 +179,7 @@ constexpr OperationInfo kOperations[] = {
     {"ListObjects", "GET", kBucket, "", "", "", "", list_objects, "s3:ListBucket", "", kList},
     {"HeadBucket", "HEAD", kBucket, "", "", "", "", head_bucket, "s3:ListBucket", ""},
     {"CreateBucket", "PUT", kBucket, "", "", "", "", create_bucket, "s3:CreateBucket", "",
-     kMakesBucket | kAuthorizesItself},
+     kCreatesBucket | kAuthorizesItself},
     {"DeleteBucket", "DELETE", kBucket, "", "", "", "", delete_bucket, "s3:DeleteBucket", ""},
     {"PostObject", "POST", kBucket, "", "", "", "", post_object, "s3:PutObject", "", kForm},
     // Objects: multipart uploads.

@@ -91,7 +91,7 @@ class S3Protocol::Handler final : public api::ObjectHandler {
   }
 
   async::Task<Status> authorize() override {
-    if (!verified_->bucket().empty() && !operation_->is(Trait::kMakesBucket)) {
+    if (!verified_->bucket().empty() && !operation_->is(Trait::kCreatesBucket)) {
       CO_TRY(co_await find_bucket(verified_->bucket()));
     }
     // These operations authorize themselves once they have read their keys, tags or retention.
@@ -128,12 +128,14 @@ class S3Protocol::Handler final : public api::ObjectHandler {
     return {status, code_of_status(status), std::string(why)};
   }
 
-  [[nodiscard]] Response render(const ApiError& error, const http::Headers& told) const override {
+  [[nodiscard]] Response render(const ApiError& error,
+                                const http::Headers& response_headers) const override {
     if (error.status == 304) return empty_response(304);
     if (error.status == 501 && reads_json_errors(other_service_of(request_.head))) {
       return json_error(error);
     }
-    Response response = xml_response(error.status, render_error(error, context_of(error, told)));
+    Response response =
+        xml_response(error.status, render_error(error, context_of(error, response_headers)));
     // The overload ends when other requests finish.
     if (error.code == "SlowDown") response.head.headers.add("retry-after", "1");
     return response;
@@ -241,14 +243,15 @@ class S3Protocol::Handler final : public api::ObjectHandler {
     return details_of(error, error_code_name, parsed, now);
   }
 
-  [[nodiscard]] ErrorContext context_of(const ApiError& error, const http::Headers& told) const {
+  [[nodiscard]] ErrorContext context_of(const ApiError& error,
+                                        const http::Headers& response_headers) const {
     const http::RequestHead& head = request_.head;
     ErrorContext context;
     if (!service_.omit_legacy_elements) context.resource = head.path;
     context.request_id = request_.id;
     context.host_id = protocol_.host_id_;
     if (error.code == code::kAuthorizationHeaderMalformed) context.region = service_.region;
-    if (const std::string_view range = told.get("content-range"); !range.empty()) {
+    if (const std::string_view range = response_headers.get("content-range"); !range.empty()) {
       context.range = head.headers.get("range");
       context.object_size = range.substr(range.rfind('/') + 1);
     }

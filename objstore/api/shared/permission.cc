@@ -47,11 +47,11 @@ bool depends_on_object(const access::Caller& caller, const bucket_config::Bucket
          reads_object_tags(who.session_policies);
 }
 
-std::string_view action_of(const AccessQuery& question) {
-  if (!question.version) return question.action;
+std::string_view action_of(const AccessQuery& access_query) {
+  if (!access_query.version) return access_query.action;
   const auto* const row =
-      std::ranges::find(kVersionedActions, question.action, &VersionedAction::action);
-  return row == std::end(kVersionedActions) ? question.action : row->of_version;
+      std::ranges::find(kVersionedActions, access_query.action, &VersionedAction::action);
+  return row == std::end(kVersionedActions) ? access_query.action : row->of_version;
 }
 
 bool is_outside(const Requester& requester, const bucket_config::BucketRules& rules) {
@@ -60,10 +60,10 @@ bool is_outside(const Requester& requester, const bucket_config::BucketRules& ru
 }
 
 // The owner's root is exempt for bucket settings, as for the policy, so it can always repair them.
-bool is_filtered(const Requester& requester, const AccessQuery& question) {
-  if (!is_outside(requester, question.rules)) return false;
-  const bool owner = access::is_owner(*requester.caller.principal, question.rules.owner);
-  return !owner || !question.key.empty() || question.action.starts_with("s3:List");
+bool is_filtered(const Requester& requester, const AccessQuery& access_query) {
+  if (!is_outside(requester, access_query.rules)) return false;
+  const bool owner = access::is_owner(*requester.caller.principal, access_query.rules.owner);
+  return !owner || !access_query.key.empty() || access_query.action.starts_with("s3:List");
 }
 
 // Whether a grantee such as "group-team@example.com" means this user of the bucket's account. An
@@ -91,10 +91,10 @@ bool is_meant_by(const Requester& requester, const bucket_config::BucketRules& r
 class ObjectContext final : public access::GlobalContext {
  public:
   ObjectContext(const Requester& requester, const access::RequestInfo& request_info,
-                const AccessQuery& question, const object::Extras* object)
+                const AccessQuery& access_query, const object::Extras* object)
       : GlobalContext(*requester.caller.principal, request_info),
         requester_(requester),
-        question_(question),
+        access_query_(access_query),
         object_(object) {}
 
   [[nodiscard]] Values find(std::string_view key) const override {
@@ -106,13 +106,13 @@ class ObjectContext final : public access::GlobalContext {
     }
     if (key.starts_with(access::kGranteeKey)) {
       key.remove_prefix(access::kGranteeKey.size());
-      return is_meant_by(requester_, question_.rules, key) ? one("true") : Values();
+      return is_meant_by(requester_, access_query_.rules, key) ? one("true") : Values();
     }
     if (Values found = of_bucket_tags(key)) return found;
     if (!key.starts_with("s3:")) return GlobalContext::find(key);
     key.remove_prefix(3);
     if (key == "resourceaccount") return if_any(request_info().resource_account);
-    if (key == "versionid" && question_.version) return one(*question_.version);
+    if (key == "versionid" && access_query_.version) return one(*access_query_.version);
     if (key.starts_with(kExistingTag)) {
       return object_ == nullptr ? Values() : tag_of(object_->tags, key.substr(kExistingTag.size()));
     }
@@ -127,13 +127,14 @@ class ObjectContext final : public access::GlobalContext {
   [[nodiscard]] Values of_bucket_tags(std::string_view key) const {
     constexpr std::string_view kAskedTag = "aws:requesttag/";
     for (const std::string_view family : {"aws:resourcetag/", "s3:buckettag/"}) {
-      if (question_.rules.tags == nullptr || !key.starts_with(family)) continue;
-      return tag_of(*question_.rules.tags, key.substr(family.size()));
+      if (access_query_.rules.tags == nullptr || !key.starts_with(family)) continue;
+      return tag_of(*access_query_.rules.tags, key.substr(family.size()));
     }
-    if (question_.stated == nullptr || !question_.key.empty()) return std::nullopt;
-    const object::Tags& asked = question_.stated->tags;
+    if (access_query_.stated == nullptr || !access_query_.key.empty()) return std::nullopt;
+    const object::Tags& asked = access_query_.stated->tags;
     if (key == "aws:tagkeys") return names_of(asked);
-    if (!key.starts_with(kAskedTag) || question_.action == "s3:UntagResource") return std::nullopt;
+    if (!key.starts_with(kAskedTag) || access_query_.action == "s3:UntagResource")
+      return std::nullopt;
     return tag_of(asked, key.substr(kAskedTag.size()));
   }
 
@@ -164,14 +165,15 @@ class ObjectContext final : public access::GlobalContext {
     if (terms_) return *terms_;
     ConditionValues& all =
         terms_.emplace(requester_.terms ? requester_.terms() : ConditionValues());
-    if (question_.stated == nullptr) return all;
-    for (const auto& [key, value] : question_.stated->values.all()) all.values.set(key, value);
-    all.tags.insert(all.tags.end(), question_.stated->tags.begin(), question_.stated->tags.end());
+    if (access_query_.stated == nullptr) return all;
+    for (const auto& [key, value] : access_query_.stated->values.all()) all.values.set(key, value);
+    all.tags.insert(all.tags.end(), access_query_.stated->tags.begin(),
+                    access_query_.stated->tags.end());
     return all;
   }
 
   const Requester& requester_;
-  const AccessQuery& question_;
+  const AccessQuery& access_query_;
   const object::Extras* const object_;
   mutable std::optional<ConditionValues> terms_;
 };
@@ -203,13 +205,13 @@ bool owns(const Requester& requester, const bucket_config::BucketRules& rules) n
 }
 
 async::Task<Result<std::optional<object::Extras>>> look_up(const Requester& requester,
-                                                           const AccessQuery& question) {
-  const bucket_config::BucketRules& rules = question.rules;
-  if (rules.name.empty() || question.key.empty() ||
-      !depends_on_object(requester.caller, rules, action_of(question))) {
+                                                           const AccessQuery& access_query) {
+  const bucket_config::BucketRules& rules = access_query.rules;
+  if (rules.name.empty() || access_query.key.empty() ||
+      !depends_on_object(requester.caller, rules, action_of(access_query))) {
     co_return std::optional<object::Extras>();
   }
-  object::VersionName name{rules.name, std::string(question.key), question.version};
+  object::VersionName name{rules.name, std::string(access_query.key), access_query.version};
   Result<object::ObjectInfo> info = co_await requester.service.store.describe(std::move(name));
   if (info.ok()) co_return std::optional<object::Extras>(std::move(info->extras));
   const Code why = info.error().code;
@@ -217,16 +219,16 @@ async::Task<Result<std::optional<object::Extras>>> look_up(const Requester& requ
   co_return std::optional<object::Extras>();
 }
 
-Result<access::Decision> decide(const Requester& requester, const AccessQuery& question,
+Result<access::Decision> decide(const Requester& requester, const AccessQuery& access_query,
                                 const object::Extras* object, access::Trace* trace) {
-  const bucket_config::BucketRules& rules = question.rules;
-  const std::string_view action = action_of(question);
+  const bucket_config::BucketRules& rules = access_query.rules;
+  const std::string_view action = action_of(access_query);
   if (trace == nullptr && owns(requester, rules)) {
     access::Decision yes;
     yes.allowed = true;
     return yes;
   }
-  if (is_filtered(requester, question)) {
+  if (is_filtered(requester, access_query)) {
     access::Decision no;
     no.reason = "the bucket's IP filter does not admit the client's address";
     return no;
@@ -235,9 +237,9 @@ Result<access::Decision> decide(const Requester& requester, const AccessQuery& q
   request_info.now_ms = requester.service.clock.wall_now().time_since_epoch().count();
   if (request_info.region.empty()) request_info.region = requester.service.region;
   request_info.resource_account = rules.owner;
-  const ObjectContext context(requester, request_info, question, object);
+  const ObjectContext context(requester, request_info, access_query, object);
   if (rules.name.empty()) {
-    const std::string arn = access::Resource{question.new_bucket, question.key}.arn();
+    const std::string arn = access::Resource{access_query.new_bucket, access_query.key}.arn();
     return access::authorize_own(requester.caller, action, arn, context, trace);
   }
   access::ObjectSide side;
@@ -245,35 +247,36 @@ Result<access::Decision> decide(const Requester& requester, const AccessQuery& q
   if (object != nullptr && !object->acl.empty()) {
     TRY_ASSIGN(side.acl, access::decode_acl(object->acl));
   }
-  return access::authorize(requester.caller, action, {rules.name, question.key}, context,
+  return access::authorize(requester.caller, action, {rules.name, access_query.key}, context,
                            {rules.owner, *rules.access, object == nullptr ? nullptr : &side},
                            trace);
 }
 
-Status require_of(const Requester& requester, const AccessQuery& question,
+Status require_of(const Requester& requester, const AccessQuery& access_query,
                   const object::Extras* object) {
-  TRY_ASSIGN(const access::Decision decision, decide(requester, question, object));
+  TRY_ASSIGN(const access::Decision decision, decide(requester, access_query, object));
   if (decision.allowed) {
     // There is no versioned write action, so writing a version requires permission to read it.
-    if (!question.version || question.action != "s3:PutObject") return {};
-    return require_of(requester, {question.rules, "s3:GetObject", question.key, question.version},
+    if (!access_query.version || access_query.action != "s3:PutObject") return {};
+    return require_of(requester,
+                      {access_query.rules, "s3:GetObject", access_query.key, access_query.version},
                       object);
   }
-  const std::string_view action = action_of(question);
+  const std::string_view action = action_of(access_query);
   if (log::enabled(log::Level::kDebug)) {
     log::debug(requester.denied_event, {{"action", action}, {"why", decision.explain()}});
   }
   if (requester.denied != nullptr)
-    return requester.denied(requester.caller, question.rules, action);
+    return requester.denied(requester.caller, access_query.rules, action);
   return Error(Code::kPermissionDenied, "Access Denied");
 }
 
-async::Task<Status> require(Requester requester, AccessQuery question) {
-  if (owns(requester, question.rules)) co_return Status();
-  AccessQuery seen = question;
+async::Task<Status> require(Requester requester, AccessQuery access_query) {
+  if (owns(requester, access_query.rules)) co_return Status();
+  AccessQuery seen = access_query;
   if (seen.version && seen.action == "s3:PutObject") seen.action = "s3:GetObject";
   CO_TRY_ASSIGN(const std::optional<object::Extras> object, co_await look_up(requester, seen));
-  co_return require_of(requester, question, object ? &*object : nullptr);
+  co_return require_of(requester, access_query, object ? &*object : nullptr);
 }
 
 async::Task<Status> require_match(Requester requester, const bucket_config::BucketRules& rules,
@@ -300,9 +303,9 @@ void redact_for(const Requester& requester, const bucket_config::BucketRules& ru
   if (owns(requester, rules)) return;
   const object::Extras whole = info.extras;
   const auto hidden = [&](std::string_view action) {
-    AccessQuery question{rules, action, info.key};
-    if (seen == Seen::kListedVersion) question.version = info.version_id;
-    const Result<access::Decision> decision = decide(requester, question, &whole);
+    AccessQuery access_query{rules, action, info.key};
+    if (seen == Seen::kListedVersion) access_query.version = info.version_id;
+    const Result<access::Decision> decision = decide(requester, access_query, &whole);
     return !decision.ok() || !decision->allowed;
   };
   auto& metadata = info.attributes.user_metadata;

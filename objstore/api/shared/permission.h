@@ -59,17 +59,17 @@ struct AccessQuery {
 
 // Reads the target version if the decision depends on it. Nullopt otherwise, or if it is missing.
 [[nodiscard]] async::Task<Result<std::optional<object::Extras>>> look_up(
-    const Requester& requester, const AccessQuery& question);
+    const Requester& requester, const AccessQuery& access_query);
 // object: the existing version, or null if missing or irrelevant. kCorrupt for an unparsable ACL.
 [[nodiscard]] Result<access::Decision> decide(const Requester& requester,
-                                              const AccessQuery& question,
+                                              const AccessQuery& access_query,
                                               const object::Extras* object,
                                               access::Trace* trace = nullptr);
 // Like decide(), but a denial becomes the API's error. Only the log says which policy denied it.
-[[nodiscard]] Status require_of(const Requester& requester, const AccessQuery& question,
+[[nodiscard]] Status require_of(const Requester& requester, const AccessQuery& access_query,
                                 const object::Extras* object);
 // Calls look_up(), then require_of().
-[[nodiscard]] async::Task<Status> require(Requester requester, AccessQuery question);
+[[nodiscard]] async::Task<Status> require(Requester requester, AccessQuery access_query);
 
 // If-Match reveals whether an ETag is correct, so a write that uses it also needs read permission.
 // if_match: null if absent.

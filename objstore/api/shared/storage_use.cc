@@ -8,7 +8,7 @@ namespace strata::api {
 namespace {
 
 // Maps each API's storage class names to the stored ones.
-constexpr std::pair<std::string_view, std::string_view> kClassWords[] = {
+constexpr std::pair<std::string_view, std::string_view> kStoredClassNames[] = {
     {"STANDARD_IA", "STANDARD_IA"},
     {"NEARLINE", "STANDARD_IA"},
     {"Cool", "STANDARD_IA"},
@@ -36,7 +36,7 @@ void record_storage_use(const gateway::Request& request,
   const std::string* const word =
       (reads ? response.head.headers : request.head.headers).find(header);
   if (word == nullptr) return;
-  for (const auto& [known, stored] : kClassWords) {
+  for (const auto& [known, stored] : kStoredClassNames) {
     if (!ascii_iequals(*word, known)) continue;
     const uint64_t bytes = reads ? response.length.value_or(response.body.size()) : 0;
     http::InFlightRequest::record_storage(request.summary, {stored, bytes});

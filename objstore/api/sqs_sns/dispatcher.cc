@@ -17,8 +17,8 @@ constexpr size_t kPostsAtOnce = 8;  // to an endpoint whose last post succeeded
 // Hides a message from peers while it is being posted.
 constexpr uint64_t kPostHiddenMs = 2000 * http_client::kPostTimeMax.count();
 
-async::detail::Detached tell_when_empty(async::TaskGroup& tasks,
-                                        std::shared_ptr<std::promise<void>> empty) {
+async::detail::Detached signal_when_empty(async::TaskGroup& tasks,
+                                          std::shared_ptr<std::promise<void>> empty) {
   co_await tasks.empty();
   empty->set_value();
 }
@@ -31,10 +31,10 @@ Status Dispatcher::start() {
   return {};
 }
 
-void Dispatcher::begin_rounds() {
+void Dispatcher::start_scanning() {
   thread_->loop().post([this] {
     on_loop_.check();
-    async::spawn(tasks_, make_rounds());
+    async::spawn(tasks_, scan_periodically());
   });
 }
 
@@ -49,7 +49,7 @@ void Dispatcher::stop() {
     for (async::Timer* const timer : resting_) {
       async::EventLoop::current().set_timer(*timer, Deadline::after(Duration(0)));
     }
-    tell_when_empty(tasks_, empty);
+    signal_when_empty(tasks_, empty);
   });
   is_empty.wait();
 }
@@ -88,7 +88,7 @@ async::Task<Status> Dispatcher::make_round() {
   co_return Status();
 }
 
-async::Task<void> Dispatcher::make_rounds() {
+async::Task<void> Dispatcher::scan_periodically() {
   while (!tasks_.closed()) {
     const Status made = co_await make_round();
     if (!made.ok()) log::debug("queues.round", {{"error", made.error().message}});
@@ -151,15 +151,15 @@ async::Task<Result<bool>> Dispatcher::post_some(Subscriber subscriber, size_t po
   const ReceiveOptions how{posts, kPostHiddenMs};
   CO_TRY_ASSIGN(auto taken, co_await deps_.message_store.receive(subscriber.arn, how));
   if (taken.empty()) co_return false;
-  std::vector<async::Task<Status>> under_way;
+  std::vector<async::Task<Status>> in_flight;
   for (Received& one : taken) {
     http_client::Request request{subscriber.endpoint,
                                  {one.message.system.begin(), one.message.system.end()},
                                  std::move(one.message.body)};
     request.headers.emplace_back("User-Agent", "Amazon Simple Notification Service Agent");
-    under_way.push_back(http_client_.deliver(std::move(request)));
+    in_flight.push_back(http_client_.deliver(std::move(request)));
   }
-  const std::vector<Status> outcomes = co_await async::when_all(std::move(under_way));
+  const std::vector<Status> outcomes = co_await async::when_all(std::move(in_flight));
   std::vector<std::string> delivered;
   std::vector<VisibilityChange> failed;
   for (size_t i = 0; i < taken.size(); ++i) {

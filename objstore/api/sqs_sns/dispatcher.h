@@ -27,13 +27,13 @@ class Dispatcher {
   // Starts the thread; schedule() works from then on.
   [[nodiscard]] Status start();
   // Starts the periodic scan for work.
-  void begin_rounds();
+  void start_scanning();
   void stop();
   void schedule(const std::string& queue_id);
 
  private:
   // The periodic scan. It also finds work left by a crash or by a peer.
-  [[nodiscard]] async::Task<void> make_rounds() REQUIRES(on_loop_);
+  [[nodiscard]] async::Task<void> scan_periodically() REQUIRES(on_loop_);
   [[nodiscard]] async::Task<Status> make_round() REQUIRES(on_loop_);
   void begin_work(const std::string& queue_id) REQUIRES(on_loop_);
   [[nodiscard]] async::Task<void> work_on(std::string queue_id) REQUIRES(on_loop_);

@@ -40,7 +40,7 @@ Result<std::unique_ptr<Service>> Service::open(Parts parts) {
 }
 
 void Service::begin() {
-  impl_->dispatcher.begin_rounds();
+  impl_->dispatcher.start_scanning();
 }
 
 gateway::Protocol* Service::protocol_for(const http::RequestHead& head,

@@ -12,7 +12,7 @@ namespace {
 // How often a long poll checks for messages sent by this process, and how often for those that
 // became visible or were sent through a peer.
 constexpr std::chrono::milliseconds kLocalPollInterval{20};
-constexpr std::chrono::milliseconds kPollLook{250};
+constexpr std::chrono::milliseconds kStorePollInterval{250};
 
 // A receipt handle: the message key, the receive count, and a hash that binds both to the queue.
 std::string handle_of(const Call& call, const std::string& key_and_count) {
@@ -106,11 +106,12 @@ async::Task<Result<std::vector<Received>>> receive_now(const Deps& deps, const R
 async::Task<bool> await_arrival(const Call& call, const std::atomic<uint64_t>& arrivals,
                                 uint64_t seen, Deadline end) {
   if (!call.pause || end.passed(std::chrono::steady_clock::now())) co_return false;
-  const Deadline look = end.earlier(Deadline::after(kPollLook));
+  const Deadline next_poll = end.earlier(Deadline::after(kStorePollInterval));
   while (true) {
     const bool still_there = co_await call.pause(kLocalPollInterval);
     if (!still_there) co_return false;
-    if (arrivals.load() != seen || look.passed(std::chrono::steady_clock::now())) co_return true;
+    if (arrivals.load() != seen || next_poll.passed(std::chrono::steady_clock::now()))
+      co_return true;
   }
 }
 

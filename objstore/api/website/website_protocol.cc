@@ -201,8 +201,8 @@ class WebsiteProtocol::Handler final : public api::ObjectHandler {
     api::apply_range(headers.find("range"), headers, get);
     Result<object::OpenObject> found = co_await open(std::move(get));
     if (!found.ok()) {
-      Result<Response> told = co_await explain(found.error());
-      co_return std::move(told);
+      Result<Response> reported = co_await explain(found.error());
+      co_return std::move(reported);
     }
     const std::string& elsewhere = found->info.attributes.website_redirect_location;
     if (elsewhere.empty()) co_return document(*found);
@@ -236,8 +236,8 @@ class WebsiteProtocol::Handler final : public api::ObjectHandler {
 
   // Tries the routing rules, then the site's error document, then the built-in error page.
   ResponseTask fail(const Error& error) {
-    const gateway::ApiError told = map_error(error);
-    if (std::optional<Response> routed = route(told.status)) co_return std::move(*routed);
+    const gateway::ApiError reported = map_error(error);
+    if (std::optional<Response> routed = route(reported.status)) co_return std::move(*routed);
     if (!website().error_key) co_return error;
     object::GetRequest get;
     get.key = *website().error_key;
@@ -248,8 +248,8 @@ class WebsiteProtocol::Handler final : public api::ObjectHandler {
       co_return error;
     }
     Response response = document(*found);
-    response.head.status = told.status;
-    add_error_headers(told, response.head.headers);
+    response.head.status = reported.status;
+    add_error_headers(reported, response.head.headers);
     co_return std::move(response);
   }
 

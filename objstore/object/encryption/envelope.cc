@@ -58,7 +58,8 @@ class Reader {
 };
 
 // The associated data of the wrapping. Fields are length-prefixed to keep them unambiguous.
-std::string vouched(const Envelope& envelope, std::string_view bucket, std::string_view key) {
+std::string associated_data(const Envelope& envelope, std::string_view bucket,
+                            std::string_view key) {
   std::string text(1, static_cast<char>(envelope.method));
   put_text(text, envelope.key_name);
   put_text(text, envelope.generation);
@@ -127,7 +128,7 @@ crypto::Secret make_data_key(Envelope& envelope, const crypto::Secret& wrapping_
   random.fill(salt);
   crypto::AesGcm cipher(wrap_key(wrapping_key, as_text(salt)));
   // The key is derived for this one message, so a fixed nonce is safe.
-  cipher.seal(crypto::Nonce{}, as_bytes(vouched(envelope, bucket, key)), data_key.bytes(),
+  cipher.seal(crypto::Nonce{}, as_bytes(associated_data(envelope, bucket, key)), data_key.bytes(),
               MutableBytes(wrapped).subspan(kWrapSaltBytes));
   envelope.wrapped = as_text(wrapped);
   return data_key;
@@ -139,7 +140,7 @@ Result<crypto::Secret> open_data_key(const Envelope& envelope, const crypto::Sec
   const std::string_view wrapped = envelope.wrapped;
   crypto::AesGcm cipher(wrap_key(wrapping_key, wrapped.substr(0, kWrapSaltBytes)));
   crypto::Secret data_key;
-  if (!cipher.open(crypto::Nonce{}, as_bytes(vouched(envelope, bucket, key)),
+  if (!cipher.open(crypto::Nonce{}, as_bytes(associated_data(envelope, bucket, key)),
                    as_bytes(wrapped.substr(kWrapSaltBytes)), data_key.mutable_bytes())) {
     return Error(Code::kPermissionDenied, kWrongKeyReason,
                  "the encryption key is not the one that the object was stored with");

@@ -80,7 +80,7 @@ Status KeyRing::reload() {
 }
 
 Status KeyRing::read() {
-  const uint64_t told = changes_told_;
+  const uint64_t announced = changes_announced_;
   Result<ByteVector> text = storage_->read();
   if (!text.ok() && text.error().code != Code::kNotFound) {
     return storage_error(text.error(), "cannot read the key file");
@@ -92,7 +92,7 @@ Status KeyRing::read() {
   }
   if (!keys.ok()) return keys.error().with_context(storage_name_);
   merge(std::move(*keys));
-  changes_read_ = told;
+  changes_read_ = announced;
   return {};
 }
 

@@ -78,8 +78,8 @@ class KeyRing {
   [[nodiscard]] Status check_not_lost() const;
 
   // Another process has changed the keys: they are stale until they have been read again.
-  void mark_stale() noexcept { ++changes_told_; }
-  [[nodiscard]] bool stale() const noexcept { return changes_read_ != changes_told_; }
+  void mark_stale() noexcept { ++changes_announced_; }
+  [[nodiscard]] bool stale() const noexcept { return changes_read_ != changes_announced_; }
   // Blocks.
   [[nodiscard]] Status reload();
 
@@ -127,7 +127,7 @@ class KeyRing {
   const io::Clock& clock_;
   RandomSource& random_;
   Mutex changing_ ACQUIRED_BEFORE(mutex_);  // held while the storage is used, which may take long
-  std::atomic<uint64_t> changes_told_{0};
+  std::atomic<uint64_t> changes_announced_{0};
   std::atomic<uint64_t> changes_read_{0};
   mutable Mutex mutex_;
   std::vector<MasterKey> keys_ GUARDED_BY(mutex_);  // in the order in which they were made

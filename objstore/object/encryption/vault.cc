@@ -29,7 +29,7 @@ Error key_not_applicable() {
 // per new key.
 async::Task<Result<MasterKey>> Vault::off_loop(const Lookup& lookup) const {
   std::string all;
-  const async::KeyMutex::Guard alone = co_await looking_.lock(std::move(all));
+  const async::KeyMutex::Guard alone = co_await lookup_mutex_.lock(std::move(all));
   async::Completion<Result<MasterKey>> found;
   const auto work = [&lookup, &found] { found.set(lookup()); };
   CO_TRY_ASSIGN(std::thread thread, start_thread("reading the master keys", work));

@@ -49,7 +49,7 @@ class LifecycleCause final : public CauseSource {
 };
 
 // Writes the subscription fields that a pending event needs.
-void write_wording(RecordWriter& out, const Subscription& subscription) {
+void write_delivery_fields(RecordWriter& out, const Subscription& subscription) {
   out.text(subscription.id);
   out.u8(static_cast<uint8_t>(subscription.format));
   out.varint(subscription.extras.size());
@@ -59,7 +59,7 @@ void write_wording(RecordWriter& out, const Subscription& subscription) {
   }
 }
 
-void read_wording(RecordReader& in, Subscription& subscription) {
+void read_delivery_fields(RecordReader& in, Subscription& subscription) {
   subscription.id = in.text(kSubscriptionIdBytesMax);
   const uint8_t format = in.u8();
   if (format == 0 || format > static_cast<uint8_t>(PayloadFormat::kAzure)) in.fail();
@@ -132,7 +132,7 @@ Result<std::vector<Subscription>> subscriptions_in(const BucketSettings& setting
   TRY(read_record_version(in, kEventFormat, "a bucket's subscriptions"));
   all.resize(in.varint(kSubscriptionsMax));
   for (Subscription& subscription : all) {
-    read_wording(in, subscription);
+    read_delivery_fields(in, subscription);
     subscription.kinds.bits = static_cast<uint32_t>(in.varint(UINT32_MAX));
     subscription.prefix = in.text(kKeyBytesMax);
     subscription.suffix = in.text(kKeyBytesMax);
@@ -154,7 +154,7 @@ Status replace_subscriptions(BucketSettings& settings, std::initializer_list<Pay
   out.varint(all.size());
   for (const Subscription& subscription : all) {
     TRY(check_subscription(subscription));
-    write_wording(out, subscription);
+    write_delivery_fields(out, subscription);
     out.varint(subscription.kinds.bits);
     out.text(subscription.prefix);
     out.text(subscription.suffix);
@@ -188,7 +188,7 @@ std::string encode_event(const Event& event, const Subscription& subscription, u
   for (const auto text : kCauseTexts) {
     out.text(std::string_view(event.cause.*text).substr(0, kCauseTextBytesMax));
   }
-  write_wording(out, subscription);
+  write_delivery_fields(out, subscription);
   return std::move(out).take();
 }
 
@@ -214,7 +214,7 @@ Result<EventRecord> decode_event(std::string_view name, std::string_view value) 
   const uint64_t parts = in.varint(kPartNumberMax);
   const std::string_view described = in.text(store::kRowValueBytesMax);
   for (const auto text : kCauseTexts) event.cause.*text = in.text(kCauseTextBytesMax);
-  read_wording(in, record.notice.subscription);
+  read_delivery_fields(in, record.notice.subscription);
   record.notice.subscription.target = row->target;
   if (!in.ok() || !in.at_end()) return record_corrupt("an event");
   TRY_ASSIGN(ObjectRecord object, decode_object(described));

@@ -16,8 +16,8 @@ namespace {
 constexpr Duration kRetryFirst = std::chrono::milliseconds(50);
 constexpr Duration kRetryLongest = std::chrono::seconds(10);
 // Pause after releasing the lease, so that peers get a turn.
-constexpr Duration kTurnPause = std::chrono::milliseconds(20);
-constexpr Duration kLeaseAskAgain = std::chrono::milliseconds(100);
+constexpr Duration kLeaseYieldPause = std::chrono::milliseconds(20);
+constexpr Duration kLeaseRetryInterval = std::chrono::milliseconds(100);
 constexpr size_t kBatchRowBytes = 512 * kKiB;
 constexpr size_t kRetryBatchRows = 8;
 constexpr size_t kBatchGrowth = 8;
@@ -95,7 +95,7 @@ async::Task<Status> DeliveryQueue::step() {
   CO_TRY(co_await remove_delivered());
   CO_TRY_ASSIGN(const bool mine, co_await take_lease());
   if (!mine) {
-    if (!stopped_) co_await notifier_.wait_until(Deadline::after(kLeaseAskAgain));
+    if (!stopped_) co_await notifier_.wait_until(Deadline::after(kLeaseRetryInterval));
     co_return Status();
   }
   Batch batch;
@@ -112,7 +112,7 @@ async::Task<Status> DeliveryQueue::step() {
     idle_ = false;
   } else if (lease_ && !numbers_ && held_.empty()) {
     lease_.reset();
-    co_await notifier_.wait_until(Deadline::after(kTurnPause));
+    co_await notifier_.wait_until(Deadline::after(kLeaseYieldPause));
   } else if (!numbers_ && held_.empty() && batch.notices.size() >= kBusyBatchRows) {
     co_await notifier_.wait_until(Deadline::after(kGatherPause));
   }
@@ -147,7 +147,8 @@ async::Task<Result<DeliveryQueue::Batch>> DeliveryQueue::fetch() {
             : object::rows::event(name_, record.previous, event.bucket, event.object.key);
     if (!before.empty() && !met.contains(before) && !held_.contains(before)) {
       // A peer may have committed the previous event late, or with a slow clock.
-      CO_TRY_ASSIGN(const bool passed, co_await deps_.rows.waits(record.notice, record.previous));
+      CO_TRY_ASSIGN(const bool passed,
+                    co_await deps_.rows.is_pending(record.notice, record.previous));
       if (passed) {
         next = record.previous;
         break;

@@ -14,7 +14,7 @@ namespace {
 constexpr Duration kCountPauseMin = std::chrono::seconds(2);
 constexpr int kCountPauseFactor = 20;
 
-async::detail::Detached run_then_tell(async::Task<void> task, std::promise<void> ended) {
+async::detail::Detached run_then_signal(async::Task<void> task, std::promise<void> ended) {
   {
     async::Task<void> mine = std::move(task);
     co_await std::move(mine);
@@ -71,7 +71,7 @@ void Dispatcher::stop() {
 void Dispatcher::run_and_wait(const std::function<async::Task<void>()>& make_task) {
   std::promise<void> ended;
   const std::future<void> end = ended.get_future();
-  thread_->loop().post([&] { run_then_tell(make_task(), std::move(ended)); });
+  thread_->loop().post([&] { run_then_signal(make_task(), std::move(ended)); });
   end.wait();
 }
 

@@ -31,7 +31,7 @@ async::Task<Result<std::vector<store::Row>>> PendingEvents::read(const std::stri
                       .rows_max = rows_max});
 }
 
-async::Task<Result<bool>> PendingEvents::waits(const object::Notice& notice, uint64_t number) {
+async::Task<Result<bool>> PendingEvents::is_pending(const object::Notice& notice, uint64_t number) {
   const object::Event& event = notice.event;
   std::string placement = rows::placement(event.bucket, event.object.key);
   std::string name =

@@ -24,7 +24,7 @@ class PendingEvents {
                                                                   object::Outbox::Numbers numbers,
                                                                   size_t rows_max);
   // Whether event `number` of the notice's key is still pending.
-  [[nodiscard]] async::Task<Result<bool>> waits(const object::Notice& notice, uint64_t number);
+  [[nodiscard]] async::Task<Result<bool>> is_pending(const object::Notice& notice, uint64_t number);
   // Rows of one key are deleted in one commit. `names` must be sorted by event number.
   [[nodiscard]] async::Task<Status> remove(const std::string& target,
                                            const std::vector<std::string>& names);

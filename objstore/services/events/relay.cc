@@ -120,7 +120,7 @@ async::Task<void> Relay::learn_subscribers() {
 
 async::Task<void> Relay::gather() {
   FetchRequest request{.subscriber = SystemRandom().next_u64()};
-  last_heard_.clear();
+  last_reply_round_.clear();
   RoundResult held;
   bool failing = false;
   while (true) {
@@ -144,22 +144,22 @@ async::Task<void> Relay::gather() {
 async::Task<Result<Relay::RoundResult>> Relay::fetch(FetchRequest& request) {
   shared_->set_request(request);
   const std::string topic = kFetchTopic;
-  const std::string question = pack_fetch_request(request);
-  CO_TRY_ASSIGN(const std::vector<std::string> replies, co_await peers_.ask(topic, question));
+  const std::string packed_request = pack_fetch_request(request);
+  CO_TRY_ASSIGN(const std::vector<std::string> replies, co_await peers_.ask(topic, packed_request));
   RoundResult fetched{.round = round_};
   for (const std::string& reply : replies) {
     const Result<EventBatch> batch = unpack_batch(reply);
     if (!batch.ok()) continue;
-    last_heard_[batch->collector] = round_;
+    last_reply_round_[batch->collector] = round_;
     if (std::exchange(request.acks[batch->collector], batch->number) == batch->number) continue;
     if (!unpack_events(batch->events, fetched.events).ok()) ++fetched.missed[""];
     for (const auto& missed : batch->missed) fetched.missed[missed.first] += missed.second;
   }
-  while (last_heard_.size() > kAcksMax) {
+  while (last_reply_round_.size() > kAcksMax) {
     const auto oldest =
-        std::ranges::min_element(last_heard_, {}, [](const auto& one) { return one.second; });
+        std::ranges::min_element(last_reply_round_, {}, [](const auto& one) { return one.second; });
     request.acks.erase(oldest->first);
-    last_heard_.erase(oldest);
+    last_reply_round_.erase(oldest);
   }
   std::ranges::sort(fetched.events, {}, &object::Event::sequencer);
   co_return std::move(fetched);

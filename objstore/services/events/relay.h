@@ -73,7 +73,7 @@ class Relay {
   ThreadChecker on_loop_;
   Notifier notifier_ GUARDED_BY(on_loop_);
   uint64_t round_ GUARDED_BY(on_loop_) = 1;
-  std::map<uint64_t, uint64_t> last_heard_ GUARDED_BY(on_loop_);  // the round, by collector
+  std::map<uint64_t, uint64_t> last_reply_round_ GUARDED_BY(on_loop_);  // the round, by collector
   bool woken_ GUARDED_BY(on_loop_) = false;
   bool stopped_ GUARDED_BY(on_loop_) = false;
 

@@ -191,7 +191,8 @@ Session callers_session(ApiCall& call, uint64_t seconds) {
   return session;
 }
 
-access::Decision ask_own(const ApiCall& call, std::string_view action, std::string_view arn) {
+access::Decision evaluate_own_policies(const ApiCall& call, std::string_view action,
+                                       std::string_view arn) {
   const CallContext context(*call.caller.principal, call.request_info, call.parameters, nullptr);
   return access::authorize_own(call.caller, action, arn, context);
 }
@@ -200,7 +201,8 @@ access::Decision ask_own(const ApiCall& call, std::string_view action, std::stri
 Status tag_own(const ApiCall& call, const std::string& arn, Session& session) {
   TRY_ASSIGN(const Tags tags, stated_tags(call));
   if (tags.empty()) return {};
-  if (!ask_own(call, kTagSession, arn).allowed) return may_not_assume(call, arn, kTagSession);
+  if (!evaluate_own_policies(call, kTagSession, arn).allowed)
+    return may_not_assume(call, arn, kTagSession);
   session.tags = call.caller.principal->tags;
   return add_tags(session.tags, tags);
 }
@@ -217,7 +219,7 @@ Status assume_own_rights(ApiCall& call) {
     TRY_ASSIGN(name, call.need("RoleSessionName", kArnBytesMax));
   }
   // No Allow is required, but an explicit Deny applies.
-  const access::Decision decision = ask_own(call, kAssumeRole, arn);
+  const access::Decision decision = evaluate_own_policies(call, kAssumeRole, arn);
   if (!decision.allowed && !decision.policy.empty()) return may_not_assume(call, arn);
   TRY_ASSIGN(const uint64_t seconds, duration(call, kRoleSecondsUsual, kOwnRightsSecondsMax));
   Session session = callers_session(call, seconds);
@@ -297,7 +299,7 @@ Status get_federation_token(ApiCall& call) {
   }
   const std::string arn = access::federated_arn(call.account(), name);
   constexpr std::string_view kAction = "sts:GetFederationToken";
-  if (!ask_own(call, kAction, arn).allowed) return may_not_assume(call, arn, kAction);
+  if (!evaluate_own_policies(call, kAction, arn).allowed) return may_not_assume(call, arn, kAction);
   TRY_ASSIGN(const uint64_t seconds, user_duration(call));
   Session session = callers_session(call, seconds);
   session.name = name;

@@ -13,7 +13,7 @@ using MayGoOn = std::function<Status(std::string_view worker)>;
 // Steps grow beyond a day if an advance would otherwise exceed these numbers of steps or of
 // versions examined.
 constexpr uint64_t kStepsInAdvanceMax = 1000;
-constexpr uint64_t kLooksInAdvanceMax = 500'000;
+constexpr uint64_t kVisitsInAdvanceMax = 500'000;
 // Expire, delete, remove the marker: each can make the next due at once. Clients that go on writing
 // must not keep an advance from ending.
 constexpr int kLastPassesMax = 8;
@@ -28,12 +28,12 @@ Result<worker::Progress> whole_pass(worker::Worker& worker, const MayGoOn& may_g
 
 Status walk_days(LifecycleWorker& rules, std::chrono::seconds day, std::chrono::seconds left,
                  const io::MovableClock::Move& move, const MayGoOn& may_go_on) {
-  uint64_t looks_left = kLooksInAdvanceMax;
+  uint64_t visits_left = kVisitsInAdvanceMax;
   for (uint64_t steps_left = kStepsInAdvanceMax; left.count() > 0; --steps_left) {
     TRY_ASSIGN(const worker::Progress pass, whole_pass(rules, may_go_on));
-    looks_left -= std::min(looks_left, pass.done);
+    visits_left -= std::min(visits_left, pass.done);
     const auto steps = static_cast<int64_t>(
-        std::clamp<uint64_t>(looks_left / std::max<uint64_t>(pass.done, 1), 1, steps_left));
+        std::clamp<uint64_t>(visits_left / std::max<uint64_t>(pass.done, 1), 1, steps_left));
     const std::chrono::seconds step = std::min(left, std::max(day, left / steps));
     move(step);
     left -= step;

@@ -13,9 +13,9 @@ using object::BucketSetting;
 
 constexpr size_t kStepEntries = 500;
 // The I/O cost charged for examining one version's or upload's row.
-constexpr uint64_t kLookBytes = 1024;
+constexpr uint64_t kRowCostBytes = 1024;
 // Passes per day, so that actions run soon after they fall due.
-constexpr int kLooksInDay = 24;
+constexpr int kPassesPerDay = 24;
 constexpr Duration kWaitMin = std::chrono::milliseconds(500);
 constexpr Duration kWaitMax = std::chrono::hours(1);
 
@@ -42,7 +42,7 @@ bool is_passed_over(const Error& error) noexcept {
          error.code == Code::kInvalidArgument || error.reason == object::reason::kEventBacklog;
 }
 
-bool tells_of_restores(const object::BucketInfo& bucket) {
+bool wants_restore_events(const object::BucketInfo& bucket) {
   return bucket.subscriptions && std::ranges::any_of(*bucket.subscriptions, [](const auto& one) {
            return one.kinds.has(object::EventKind::kRestoreCompleted) ||
                   one.kinds.has(object::EventKind::kRestoreExpired);
@@ -63,13 +63,13 @@ async::Task<Status> record_restore(object::ObjectStore& store, object::VersionNa
     if (kind == object::EventKind::kRestoreExpired) extras.restore.reset();
     return {};
   };
-  const Result<object::ObjectInfo> noted = co_await store.update(std::move(update));
-  co_return noted.ok() || is_passed_over(noted.error()) ? Status() : Status(noted.error());
+  const Result<object::ObjectInfo> recorded = co_await store.update(std::move(update));
+  co_return recorded.ok() || is_passed_over(recorded.error()) ? Status() : Status(recorded.error());
 }
 
 // The version outlives the task.
-async::Task<Status> tell_of_restore(object::ObjectStore& store, std::string bucket,
-                                    const object::ObjectInfo& info, object::WallTime now) {
+async::Task<Status> raise_restore_events(object::ObjectStore& store, std::string bucket,
+                                         const object::ObjectInfo& info, object::WallTime now) {
   object::Restore restore = *info.extras.restore;
   if (restore.kind != object::RestoreKind::kTemporaryCopy || now < restore.ready)
     co_return Status();
@@ -115,7 +115,7 @@ worker::Step LifecycleWorker::end_pass() {
   const MutexLock lock(mutex_);
   shown_.total = shown_.done;
   shown_.pass_finished_ms = clock_.wall_now().time_since_epoch().count();
-  const Duration wait = std::clamp<Duration>(day_ / kLooksInDay, kWaitMin, kWaitMax);
+  const Duration wait = std::clamp<Duration>(day_ / kPassesPerDay, kWaitMin, kWaitMax);
   return worker::Step{.bytes = 0, .more = false, .wait = wait};
 }
 
@@ -143,7 +143,7 @@ bool LifecycleWorker::take_configuration(const object::BucketInfo& bucket) {
       complain(parsed.error());
     }
   }
-  restores_ = tells_of_restores(bucket);
+  restores_ = wants_restore_events(bucket);
   return restores_ || !configuration_.rules.empty() || !conditions_.rules.empty();
 }
 
@@ -235,7 +235,7 @@ async::Task<Status> LifecycleWorker::act(const object::ObjectInfo& info, bool la
 async::Task<Status> LifecycleWorker::evaluate(PendingVersion pending, bool only_version) {
   const object::ObjectInfo& info = pending.version.info;
   if (restores_ && info.extras.restore) {
-    CO_TRY(co_await tell_of_restore(store_, bucket_, info, clock_.wall_now()));
+    CO_TRY(co_await raise_restore_events(store_, bucket_, info, clock_.wall_now()));
   }
   bucket_config::VersionInfo candidate;
   candidate.key = info.key;
@@ -375,7 +375,7 @@ async::Task<Result<worker::Step>> LifecycleWorker::walk() {
   }
   const MutexLock lock(mutex_);
   shown_.done += *seen;
-  co_return worker::Step{.bytes = *seen * kLookBytes, .more = true, .wait = {}};
+  co_return worker::Step{.bytes = *seen * kRowCostBytes, .more = true, .wait = {}};
 }
 
 worker::Progress LifecycleWorker::progress() const {

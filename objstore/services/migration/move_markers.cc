@@ -105,7 +105,7 @@ async::Task<Result<bool>> close_target(store::Store& target, std::string source)
 
 async::Task<Status> mark_in_use(store::Store& store) {
   // Twice: the move may end, or be cancelled, between the two reads.
-  for (int looks = 0; looks < 2; ++looks) {
+  for (int attempt = 0; attempt < 2; ++attempt) {
     const Result<Mark> ready = co_await read_mark(store, kReadyRow);
     if (is_away(ready)) co_return Status();
     CO_TRY(ready);

@@ -16,8 +16,8 @@ using State = MoveStatus::State;
 constexpr Duration kInSyncEvery = std::chrono::seconds(5);
 constexpr Duration kNothingToDo = std::chrono::seconds(1);
 constexpr Duration kShortPass = std::chrono::seconds(3);
-constexpr Duration kSettlePatience = std::chrono::seconds(15);
-constexpr std::chrono::milliseconds kCommitsLook{2};
+constexpr Duration kSettleTimeout = std::chrono::seconds(15);
+constexpr std::chrono::milliseconds kCommitsPollInterval{2};
 
 }  // namespace
 
@@ -34,12 +34,12 @@ MoveWorker::MoveWorker(Deps deps)
 MoveWorker::~MoveWorker() = default;
 
 Status MoveWorker::settle() const {
-  const Deadline deadline = Deadline::after(kSettlePatience);
+  const Deadline deadline = Deadline::after(kSettleTimeout);
   while (deps_.commits_in_flight()) {
     if (deadline.passed(std::chrono::steady_clock::now())) {
       return Error(Code::kTimeout, "a change that was taken before has not ended yet");
     }
-    std::this_thread::sleep_for(kCommitsLook);
+    std::this_thread::sleep_for(kCommitsPollInterval);
   }
   return deps_.settle(deadline);
 }

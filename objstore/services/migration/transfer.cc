@@ -112,25 +112,25 @@ async::Task<Result<bool>> Transfer::step() {
     differences_ = 0;
   }
   std::vector<async::Task<Status>> changes;
-  std::vector<async::Task<Status>> families;
+  std::vector<async::Task<Status>> version_sets;
   std::set<std::string> placements;  // of the version sets
   bool ended = false;
   for (size_t looked = 0; looked < kRowsOfAStep && !ended; ++looked) {
-    if (changes.size() + families.size() == kChangesAtOnce) break;
+    if (changes.size() + version_sets.size() == kChangesAtOnce) break;
     CO_TRY_ASSIGN(std::optional<Change> change, co_await next_change(ended));
     if (!change) continue;
     if (!change->with_version_set) {
       changes.push_back(apply(std::move(*change)));
     } else if (placements.insert(placement_of_row(last_row_)).second) {
       const object::rows::RowName name = *object::rows::parse(last_row_);
-      families.push_back(copy_version_set({from_, to_, counts_}, std::string(name.bucket),
-                                          std::string(name.key), recent_));
+      version_sets.push_back(copy_version_set({from_, to_, counts_}, std::string(name.bucket),
+                                              std::string(name.key), recent_));
     }
   }
-  differences_ += changes.size() + families.size();
+  differences_ += changes.size() + version_sets.size();
   // Not concurrently: a version set may include rows that are also copied singly.
   CO_TRY(co_await run_together(std::move(changes)));
-  CO_TRY(co_await run_together(std::move(families)));
+  CO_TRY(co_await run_together(std::move(version_sets)));
   if (!placements.empty()) {
     // Copying version sets has changed target rows that the cursor read ahead.
     target_ = Side();

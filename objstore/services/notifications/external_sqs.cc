@@ -17,7 +17,7 @@ namespace {
 // Ten payloads are far below the 256 KiB that SQS takes in a batch.
 constexpr size_t kSqsBatchMax = 10;
 constexpr size_t kSqsCodeBytesMax = 80;
-constexpr std::chrono::seconds kSqsTurn{1};
+constexpr std::chrono::seconds kSqsTimeSlice{1};
 
 // Reports only the remote error's code, because its message may quote our request.
 Error sqs_refusal(int status, std::string_view code) {
@@ -35,9 +35,9 @@ events::Delivered batch_outcome(const codec::XmlElement& result, size_t sent) {
     const std::string id = std::to_string(done.taken);
     const auto entry = std::ranges::find(result.children, std::string_view(id),
                                          [](const auto& one) { return one.child_text("Id"); });
-    const bool told = entry != result.children.end();
-    if (told && entry->name == "SendMessageBatchResultEntry") continue;
-    done.failure = sqs_refusal(200, told ? entry->child_text("Code") : "");
+    const bool has_entry = entry != result.children.end();
+    if (has_entry && entry->name == "SendMessageBatchResultEntry") continue;
+    done.failure = sqs_refusal(200, has_entry ? entry->child_text("Code") : "");
     break;
   }
   return done;
@@ -51,12 +51,12 @@ class ExternalQueue final : public events::Target {
     std::string form =
         fmt::format("&QueueName={}&QueueOwnerAWSAccountId={}", codec::uri_encode(arn_.name, true),
                     codec::uri_encode(arn_.account, true));
-    CO_TRY(co_await ask("GetQueueUrl", std::move(form)));
+    CO_TRY(co_await call_sqs("GetQueueUrl", std::move(form)));
     co_return Status();
   }
 
   async::Task<events::Delivered> deliver(std::span<const events::Notice> notices) override {
-    const Deadline end = Deadline::after(kSqsTurn);
+    const Deadline end = Deadline::after(kSqsTimeSlice);
     events::Delivered done;
     while (done.taken < notices.size() && done.failure.ok()) {
       const auto batch =
@@ -79,7 +79,7 @@ class ExternalQueue final : public events::Target {
                           i + 1, i, codec::uri_encode(payload.body, true));
     }
     CO_TRY_ASSIGN(const codec::XmlElement result,
-                  co_await ask("SendMessageBatch", std::move(form)));
+                  co_await call_sqs("SendMessageBatch", std::move(form)));
     co_return batch_outcome(result, batch.size());
   }
 
@@ -97,7 +97,7 @@ class ExternalQueue final : public events::Target {
   }
 
   // Returns the ACTIONResult element of the response.
-  async::Task<Result<codec::XmlElement>> ask(const char* action, std::string form) {
+  async::Task<Result<codec::XmlElement>> call_sqs(const char* action, std::string form) {
     CO_TRY_ASSIGN(http_client::Request request,
                   signed_request(fmt::format("Action={}&Version=2012-11-05{}", action, form)));
     CO_TRY_ASSIGN(const http_client::Reply reply,

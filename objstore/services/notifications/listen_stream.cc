@@ -55,25 +55,25 @@ class ListenStream final : public async::ByteSource {
       CO_TRY(co_await listener.ready());
     } else {
       const Deadline end = Deadline::after(ping_.value_or(kBlankPeriod));
-      const Result<events::FeedBatch> heard = co_await listener.next(end);
-      if (!heard.ok()) co_return Bytes();
-      take(*heard);
+      const Result<events::FeedBatch> batch = co_await listener.next(end);
+      if (!batch.ok()) co_return Bytes();
+      take(*batch);
     }
     if (piece_.empty()) piece_ = ping_ ? "{\"Records\":null}\n" : " ";
     co_return as_bytes(piece_);
   }
 
  private:
-  void take(const events::FeedBatch& heard) {
-    for (const events::Event& event : heard.events) {
+  void take(const events::FeedBatch& batch) {
+    for (const events::Event& event : batch.events) {
       // The bucket may have been deleted, and made again by somebody else.
       if (event.bucket_owner == owner_) piece_ += listen_line(event, origin_) + "\n";
     }
-    behind_ = heard.missed > 0;
+    behind_ = batch.missed > 0;
     if (!behind_) return;
     log::warning("events.listener", {{"note", fmt::format("a client that listens was too slow and "
                                                           "missed {} events; its answer ends",
-                                                          heard.missed)}});
+                                                          batch.missed)}});
   }
 
   const std::unique_ptr<events::Listener> listener_;

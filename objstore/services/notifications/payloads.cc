@@ -63,7 +63,7 @@ std::string host_id_of(const Event& event) {
   return codec::to_base64(digest::sha256(as_bytes(request_id_of(event))));
 }
 
-std::string region_told(const Event& event, const Origin& origin) {
+std::string reported_region(const Event& event, const Origin& origin) {
   if (!origin.region.empty()) return origin.region;
   return event.region == "EU" ? "eu-west-1" : event.region;
 }
@@ -114,7 +114,7 @@ Record aws_record(const Event& event, const std::string& rule, const Origin& ori
   Record record = {
       {"eventVersion", newer ? "2.3" : "2.1"},
       {"eventSource", "aws:s3"},
-      {"awsRegion", region_told(event, origin)},
+      {"awsRegion", reported_region(event, origin)},
       {"eventTime", record_time(event.time)},
       {"eventName", name},
       {"userIdentity", {{"principalId", by_itself ? kS3Itself : caller}}},
@@ -164,7 +164,7 @@ Record minio_object(const Event& event, const std::string& key) {
 
 Record minio_record(const Event& event, const std::string& key, const Origin& origin) {
   const object::Cause& cause = event.cause;
-  const std::string region = region_told(event, origin);
+  const std::string region = reported_region(event, origin);
   return {
       {"eventVersion", "2.0"},
       {"eventSource", "minio:s3"},

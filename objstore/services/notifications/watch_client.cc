@@ -19,9 +19,9 @@ Result<uint64_t> show_watched(const std::string& path, const WatchOptions& optio
                            : Deadline::after(std::chrono::milliseconds(options.timeout_ms));
   uint64_t shown = 0;
   while (!end.passed(std::chrono::steady_clock::now())) {
-    TRY_ASSIGN(const nlohmann::json heard, callbacks.ask("POST", path, ""));
-    TRY_ASSIGN(const uint64_t missed, codec::json_u64(heard, "missed"));
-    for (const nlohmann::json& event : heard.value("events", nlohmann::json::array())) {
+    TRY_ASSIGN(const nlohmann::json batch, callbacks.ask("POST", path, ""));
+    TRY_ASSIGN(const uint64_t missed, codec::json_u64(batch, "missed"));
+    for (const nlohmann::json& event : batch.value("events", nlohmann::json::array())) {
       callbacks.show(event);
       if (++shown == options.count) return shown;
     }

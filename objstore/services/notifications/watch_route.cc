@@ -97,9 +97,9 @@ class Watches {
 
   async::Task<gateway::ControlResponse> handle(std::string method, std::string path,
                                                std::string body) {
-    const Result<json> told = co_await carry_out(method, path, body);
-    if (!told.ok()) co_return gateway::control_error(told.error());
-    co_return gateway::ControlResponse{200, codec::dump_json(*told)};
+    const Result<json> reply = co_await carry_out(method, path, body);
+    if (!reply.ok()) co_return gateway::control_error(reply.error());
+    co_return gateway::ControlResponse{200, codec::dump_json(*reply)};
   }
 
  private:
@@ -122,13 +122,13 @@ class Watches {
     if (method == "DELETE") co_return json::object();
     events::Listener& source = *listener;
     const Deadline end = Deadline::after(kWatchWait);
-    CO_TRY_ASSIGN(const events::FeedBatch heard, co_await source.next(end));
+    CO_TRY_ASSIGN(const events::FeedBatch batch, co_await source.next(end));
     CO_TRY(keep(id, std::move(listener)));
-    json told;
-    told["events"] = json::array();
-    for (const object::Event& event : heard.events) told["events"].push_back(watched_event(event));
-    told["missed"] = heard.missed;
-    co_return told;
+    json reply;
+    reply["events"] = json::array();
+    for (const object::Event& event : batch.events) reply["events"].push_back(watched_event(event));
+    reply["missed"] = batch.missed;
+    co_return reply;
   }
 
   async::Task<Result<json>> begin(const std::string& body) {
@@ -141,10 +141,10 @@ class Watches {
     CO_TRY(co_await source.ready());
     const std::string id = fmt::format("{:016x}", SystemRandom().below(UINT64_MAX));
     CO_TRY(keep(id, std::move(listener)));
-    json told;
-    told["id"] = id;
-    told["all_servers"] = true;
-    co_return told;
+    json reply;
+    reply["id"] = id;
+    reply["all_servers"] = true;
+    co_return reply;
   }
 
   // Checks out the watch's listener, so that no other call can use it meanwhile.

@@ -9,7 +9,7 @@ namespace strata::notifications {
 namespace {
 
 // Time limit per batch. A slow webhook's progress is then stored, so that a crash repeats little.
-constexpr std::chrono::seconds kWebhookTurn{1};
+constexpr std::chrono::seconds kWebhookTimeSlice{1};
 
 class WebhookTarget final : public events::Target {
  public:
@@ -18,7 +18,7 @@ class WebhookTarget final : public events::Target {
       : webhook_(std::move(webhook)), formats_(formats), http_client_(http_client) {}
 
   async::Task<events::Delivered> deliver(std::span<const events::Notice> notices) override {
-    const Deadline end = Deadline::after(kWebhookTurn);
+    const Deadline end = Deadline::after(kWebhookTimeSlice);
     events::Delivered done;
     for (const events::Notice& notice : notices) {
       done.failure = co_await send(notice);

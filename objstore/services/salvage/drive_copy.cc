@@ -34,8 +34,8 @@ class DriveCopy {
     // After the rows: names_every_row() of a later salvage relies on that.
     TRY(walk(Table::kLog, &DriveCopy::copy_log_entry));
     TRY(index_.write_out(false));
-    TRY(walk(Traces::kFlaws, &DriveCopy::tell_flaw));
-    tell_unnamed();
+    TRY(walk(Traces::kFlaws, &DriveCopy::report_flaw));
+    report_unnamed();
     TRY(write_marks());
     TRY(index_.write_out(true));
     index_.index().seal();
@@ -256,31 +256,31 @@ class DriveCopy {
     return index_.put(Table::kLog, traces.key, *resolution.record);
   }
 
-  void tell(const Loss& loss) {
+  void report_loss(const Loss& loss) {
     ++result_.losses;
     lost_records_ = lost_records_ || loss.kind != Loss::Kind::kDamaged;
     job_.lost(loss);
   }
 
-  Status tell_flaw(const KeyTraces& traces, const Resolution&) {
+  Status report_flaw(const KeyTraces& traces, const Resolution&) {
     TRY_ASSIGN(const drive::Index::Found found,
                index_.index().get(Table::kRows, traces.key, drive::Tier::kDisk));
     const Result<drive::RowRecord> row = drive::decode_row(seed_, traces.key, found.value);
-    tell(loss_of_row(traces.key, row.ok() ? row->value : "", *traces.flaw));
+    report_loss(loss_of_row(traces.key, row.ok() ? row->value : "", *traces.flaw));
     return {};
   }
 
-  void tell_unnamed() {
+  void report_unnamed() {
     for (const Hole& hole : survey_.holes_of(Table::kRows)) {
-      if (!names_every_row(hole)) tell(loss_of_hole(hole));
+      if (!names_every_row(hole)) report_loss(loss_of_hole(hole));
     }
-    if (lacks_unknown_table()) tell(loss_of_hole({}));
+    if (lacks_unknown_table()) report_loss(loss_of_hole({}));
     for (const Gap& gap : survey_.gaps) {
-      if (!gap.in_tables) tell(loss_of_changes(gap.what));
+      if (!gap.in_tables) report_loss(loss_of_changes(gap.what));
     }
     lost_records_ = lost_records_ || survey_.unproven;
     if (unnamed_blobs_ > 0 && (lost_records_ || has_bad_unnamed_)) {
-      tell(loss_of_bodies(unnamed_blobs_, unnamed_bytes_));
+      report_loss(loss_of_bodies(unnamed_blobs_, unnamed_bytes_));
     }
   }
 

@@ -102,8 +102,9 @@ Result<Salvaged> copy_all(const SalvageRequest& request, io::FileSystem& old_fil
                 .seed = drive::RecordSeed::of_cluster(identity.cluster),
                 .traces = traces};
   for (const drive::FlippedBit& bit : flipped) {
-    job.survey.note(fmt::format("index/{} has a flipped bit in byte {}, which costs nothing",
-                                bit.path.substr(bit.path.rfind('/') + 1), bit.offset));
+    job.survey.record_damage(
+        fmt::format("index/{} has a flipped bit in byte {}, which costs nothing",
+                    bit.path.substr(bit.path.rfind('/') + 1), bit.offset));
   }
   TRY(run_survey(job));
   return copy_drive({.from = {old_files, request.old_path},

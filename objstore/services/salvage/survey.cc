@@ -56,7 +56,7 @@ bool Hole::has(std::string_view key) const {
   return !to || (to->included ? key <= to->key : key < to->key);
 }
 
-void Survey::note(std::string text) {
+void Survey::record_damage(std::string text) {
   if (damage.size() < kDamageNotesMax) {
     damage.push_back(std::move(text));
   } else {

@@ -73,7 +73,7 @@ struct Survey {
   std::vector<std::string> damage;  // human-readable; bounded in number
   uint64_t damage_not_listed = 0;
 
-  void note(std::string text);
+  void record_damage(std::string text);
   [[nodiscard]] const std::vector<Hole>& holes_of(drive::Table table) const {
     return holes[static_cast<size_t>(table)];
   }

@@ -69,7 +69,7 @@ class WriteAheadSurvey {
   void add_gap(std::string what) {
     if (std::exchange(in_gap_, true)) return;
     const bool needed = is_replayed(static_cast<uint64_t>(drive::Table::kRows));
-    survey_.note(what);
+    survey_.record_damage(what);
     ++position_;
     survey_.gaps.push_back({position_, position_ + 1, std::move(what), !needed});
   }

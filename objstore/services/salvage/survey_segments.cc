@@ -78,8 +78,9 @@ class SegmentSurvey {
     if (!end.complete && !has_only_zeros(good_to)) {
       end.sealed = false;
       const bool torn = end.position >= flushed;
-      job_.survey.note(fmt::format("index/{} {} from byte {} on", drive::segment_name(number_),
-                                   torn ? "has an unfinished write" : "is damaged", good_to));
+      job_.survey.record_damage(
+          fmt::format("index/{} {} from byte {} on", drive::segment_name(number_),
+                      torn ? "has an unfinished write" : "is damaged", good_to));
       if (!torn) TRY(find_mentions(good_to, size_));
     }
     TRY(file_.status());
@@ -182,7 +183,7 @@ class SegmentSurvey {
     Survey& survey = job_.survey;
     const std::string what = fmt::format("index/{} is damaged in the bytes {} to {}",
                                          drive::segment_name(number_), from, to);
-    survey.note(what);
+    survey.record_damage(what);
     if (!joined) survey.gaps.push_back({position(from), position(to), what});
     survey.gaps.back().to = position(to);
     return find_mentions(from, to);
@@ -218,7 +219,7 @@ class SegmentSurvey {
 Result<std::optional<drive::LogHead>> head_if_readable(SurveyJob& job) {
   auto head = drive::read_log_head(job.files, job.folder);
   if (head.ok() || !is_damage(head.error())) return head;
-  job.survey.note("index/head is damaged");
+  job.survey.record_damage("index/head is damaged");
   return std::optional<drive::LogHead>();
 }
 
@@ -267,12 +268,12 @@ Status survey_segments(SurveyJob& job) {
     // Segments before the replay point may have been removed by the cleaner.
     const uint64_t needed = std::max(end.position, survey.tables_from >> 32 << 32);
     const std::string what = "the records are missing in " + end_of_segments(needed);
-    survey.note(what);
+    survey.record_damage(what);
     survey.gaps.push_back({end.position, ends_there ? flushed : Survey::kEnd, what});
   } else if (end.unreadable && !(head && head->closed)) {
     const std::string what = "records may be missing in " + end_of_segments(end.position) +
                              ", where it gives read errors";
-    survey.note(what);
+    survey.record_damage(what);
     survey.gaps.push_back({end.position, Survey::kEnd, what});
   } else if (!head && !end.sealed) {
     survey.gaps.push_back(

@@ -40,7 +40,7 @@ Result<std::string> choose_manifest(SurveyJob& job) {
       newest_number = number;
     }
   }
-  job.survey.note("index/CURRENT names no manifest that is there");
+  job.survey.record_damage("index/CURRENT names no manifest that is there");
   return newest;
 }
 
@@ -71,7 +71,7 @@ class TableSurvey {
     TRY_ASSIGN(const std::optional<TableProperties> properties, read_table_properties(file));
     TRY(file.status());
     if (properties && is_another_table(*properties, file.size())) {
-      job_.survey.note(fmt::format("index/{} has the content of another file", name_));
+      job_.survey.record_damage(fmt::format("index/{} has the content of another file", name_));
       if (listed_ != nullptr) close_hole(open_hole_.to);
       publish_holes();
       return {};
@@ -83,7 +83,7 @@ class TableSurvey {
                read_table(file, properties ? properties->data_bytes : file.size(), visitor));
     TRY(file.status());
     if (!properties) {
-      job_.survey.note(
+      job_.survey.record_damage(
           fmt::format("index/{} {}", name_, file.is_missing() ? "is missing" : "has lost its end"));
       const bool has_last_key =
           end > 0 && open_hole_.from && open_hole_.to && open_hole_.from->key == open_hole_.to->key;
@@ -120,7 +120,8 @@ class TableSurvey {
   }
 
   void skip(uint64_t from, uint64_t to) {
-    job_.survey.note(fmt::format("index/{} is damaged in the bytes {} to {}", name_, from, to));
+    job_.survey.record_damage(
+        fmt::format("index/{} is damaged in the bytes {} to {}", name_, from, to));
     skipping_ = true;
   }
 
@@ -279,7 +280,7 @@ Status survey_files(SurveyJob& job, std::string_view manifest_name) {
     if (std::ranges::none_of(read, replaces)) {
       TRY(TableSurvey(job, number).run());
     } else if (std::exchange(survey.manifest.whole, false)) {
-      survey.note(fmt::format("index/{} is older than the table files", manifest_name));
+      survey.record_damage(fmt::format("index/{} is older than the table files", manifest_name));
     }
   }
   return {};
@@ -300,7 +301,8 @@ Status survey_tables(SurveyJob& job) {
     if (!has_locations && std::ranges::any_of(job.names, is_segment)) {
       job.survey.manifest.whole = false;
     }
-    if (!job.survey.manifest.whole) job.survey.note(fmt::format("index/{} is damaged", name));
+    if (!job.survey.manifest.whole)
+      job.survey.record_damage(fmt::format("index/{} is damaged", name));
   }
   return survey_files(job, name);
 }

@@ -25,7 +25,7 @@ class SignInThrottle {
 
   // Hold this during an attempt, so that concurrent attempts are each counted.
   [[nodiscard]] auto lock_address(std::string_view address) noexcept {
-    return turns_.lock(address);
+    return address_locks_.lock(address);
   }
   // How long the address has to wait before its next try; 0: it may try now.
   [[nodiscard]] async::Task<Result<std::chrono::seconds>> delay_for(std::string address);
@@ -36,7 +36,7 @@ class SignInThrottle {
   [[nodiscard]] uint64_t failures_in(const std::optional<Record>& record) const;
 
   KeyValueStore& kv_store_;
-  async::KeyMutex turns_;
+  async::KeyMutex address_locks_;
 };
 
 }  // namespace strata::sessions

@@ -17,7 +17,7 @@ namespace strata::ceph_store {
 namespace {
 
 constexpr size_t kPiecesAhead = 4;
-constexpr int kLooksMax = 1000;  // for a shard that is being split
+constexpr int kShardReadAttemptsMax = 1000;  // for a shard that is being split
 
 Error damaged(Core& core, const store::BlobId& blob) {
   ++core.corrupt_found;
@@ -42,7 +42,7 @@ async::Task<Result<std::string>> read_small(Core& core, uint64_t placement, stor
   if (std::optional<std::string> cached = core.small_bodies.take(blob.id))
     co_return std::move(*cached);
   const std::string name = body_name(placement, blob.id);
-  for (int look = 0; look < kLooksMax; ++look) {
+  for (int attempt = 0; attempt < kShardReadAttemptsMax; ++attempt) {
     const std::shared_ptr<const ShardList> list = core.shards.list();
     const Shard& shard = list->of(placement);
     ReadOp op(*core.pool);
@@ -122,12 +122,12 @@ class StripeSource final : public async::ByteSource {
       : core_(core),
         connection_(std::move(connection)),
         blob_(blob),
-        asked_(offset),
+        requested_until_(offset),
         position_(offset),
         end_(offset + length) {}
 
   async::Task<Status> fill() {
-    CO_TRY(co_await ask());
+    CO_TRY(co_await start_reads());
     current_ = std::move(ahead_.front());
     ahead_.pop_front();
     auto& read = current_->read;
@@ -148,8 +148,8 @@ class StripeSource final : public async::ByteSource {
   [[nodiscard]] bool ended() const noexcept override { return left_.empty() && position_ == end_; }
 
  private:
-  async::Task<Status> ask() {
-    while (asked_ < end_ && ahead_.size() < window_) {
+  async::Task<Status> start_reads() {
+    while (requested_until_ < end_ && ahead_.size() < window_) {
       // Read-ahead uses only spare memory.
       if (memory_.bytes() == 0) {
         CO_TRY_ASSIGN(memory_, co_await async::take_memory(core_.memory, kPieceBytes));
@@ -158,14 +158,14 @@ class StripeSource final : public async::ByteSource {
         break;
       }
       const auto piece = std::make_shared<Piece>();
-      piece->stripe = asked_ / kStripeBytes;
-      piece->offset = round_down(asked_ % kStripeBytes, kBlockBytes);
+      piece->stripe = requested_until_ / kStripeBytes;
+      piece->offset = round_down(requested_until_ % kStripeBytes, kBlockBytes);
       piece->stripe_bytes = std::min(kStripeBytes, blob_.size_bytes - piece->stripe * kStripeBytes);
       const uint64_t wanted = end_ - piece->stripe * kStripeBytes - piece->offset;
       piece->length = std::min({kPieceBytes, piece->stripe_bytes - piece->offset,
                                 round_up(std::min(wanted, kPieceBytes), kBlockBytes)});
       piece->buffer = core_.pieces.take();
-      asked_ = piece->stripe * kStripeBytes + piece->offset + piece->length;
+      requested_until_ = piece->stripe * kStripeBytes + piece->offset + piece->length;
       ahead_.push_back(piece);
       core_.background.enter();
       read_piece(core_, connection_, blob_.id, piece);
@@ -177,7 +177,7 @@ class StripeSource final : public async::ByteSource {
   // Peers keep a dropped blob only for readers registered under this connection.
   const std::shared_ptr<ceph::PoolConnection> connection_;
   const store::BlobRef blob_;
-  uint64_t asked_;
+  uint64_t requested_until_;
   uint64_t position_;
   const uint64_t end_;
   size_t window_ = 1;

@@ -25,7 +25,7 @@ constexpr Duration kConfirmedFor = std::chrono::seconds(10);
 static_assert(kHandlerTimeout + kConfirmedFor < ceph::kSilenceMax);
 // Ceph fails over from an OSD that is down in about 25 seconds.
 constexpr Duration kAdmitMax = std::chrono::seconds(30);
-constexpr Duration kAdmitLook = std::chrono::milliseconds(20);
+constexpr Duration kAdmitPollInterval = std::chrono::milliseconds(20);
 constexpr timeval kLeaseTime{30, 0};
 constexpr Duration kLeaseSure = std::chrono::seconds(20);
 constexpr std::chrono::seconds kKeepEvery{1};
@@ -229,7 +229,7 @@ async::Task<Status> CephCoordinator::admit() {
   if (watch_confirmed()) co_return Status();
   const Deadline end = Deadline::after(kAdmitMax);
   while (!end.passed(std::chrono::steady_clock::now())) {
-    co_await async::sleep_until(Deadline::after(kAdmitLook));
+    co_await async::sleep_until(Deadline::after(kAdmitPollInterval));
     if (watch_confirmed()) co_return Status();
   }
   co_return cluster_error(-ETIMEDOUT, {});
@@ -411,8 +411,9 @@ void CephCoordinator::reply(std::string topic, Reply reply) {
 
 void CephCoordinator::notified(void* watch, uint64_t notify, uint64_t, uint64_t from, void* data,
                                size_t bytes) {
-  const Watch& heard = *static_cast<Watch*>(watch);
-  heard.coordinator.take(heard, notify, from, std::string(static_cast<const char*>(data), bytes));
+  const Watch& notified_watch = *static_cast<Watch*>(watch);
+  notified_watch.coordinator.take(notified_watch, notify, from,
+                                  std::string(static_cast<const char*>(data), bytes));
 }
 
 void CephCoordinator::take(const Watch& watch, uint64_t notify, uint64_t from,

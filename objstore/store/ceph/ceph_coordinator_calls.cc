@@ -12,21 +12,21 @@ namespace {
 
 // Timeouts for peers that respond but do not finish, and for a cluster that delivers no notify.
 constexpr Duration kNotDoneMax = std::chrono::seconds(32);
-constexpr Duration kAskingMax = std::chrono::seconds(60);
+constexpr Duration kQueryTimeout = std::chrono::seconds(60);
 // Paces retries: a notify returns at once if it has no watcher to wait for.
-constexpr Duration kAskEvery = std::chrono::milliseconds(250);
+constexpr Duration kQueryRetryInterval = std::chrono::milliseconds(250);
 constexpr uint64_t kRegisteredMax = 10'000;
 
 }  // namespace
 
 async::Task<Status> CephCoordinator::call(std::string topic, std::string text) {
   const Deadline end = Deadline::after(kNotDoneMax);
-  Status told =
+  Status outcome =
       Error(Code::kBusy, "another gateway is not done with what it has under way; try again");
   do {
     const Result<Responses> responses = co_await ask(topic, text);
     if (!responses.ok()) {
-      told = responses.error();
+      outcome = responses.error();
       // The change may be committed, so a retry may find nothing to do and broadcast nothing.
       resync_owed_ = true;
       break;
@@ -34,7 +34,7 @@ async::Task<Status> CephCoordinator::call(std::string topic, std::string text) {
     const auto done = [](const auto& response) { return response.second != kNotYet; };
     if (std::ranges::all_of(*responses, done)) co_return Status();
   } while (!end.passed(std::chrono::steady_clock::now()));
-  co_return told;
+  co_return outcome;
 }
 
 async::Task<Result<CephCoordinator::Registered>> CephCoordinator::registered() {
@@ -70,7 +70,7 @@ async::Task<Result<CephCoordinator::Responses>> CephCoordinator::ask(std::string
   // A registered peer is already watching. A peer that joins later has no stale state.
   CO_TRY_ASSIGN(Registered awaited, co_await live_peers());
   const std::string message = topic + '\0' + text;
-  const Deadline end = Deadline::after(kAskingMax);
+  const Deadline end = Deadline::after(kQueryTimeout);
   // Tracked per query: admit() relies on the time since the query was first sent.
   ceph::FailureDetector failure_detector;
   Responses responses;
@@ -78,26 +78,26 @@ async::Task<Result<CephCoordinator::Responses>> CephCoordinator::ask(std::string
     const SteadyTime asked = std::chrono::steady_clock::now();
     CO_TRY_ASSIGN(const Replies replies, co_await notify(pool_.now(), kObject, message));
     const SteadyTime now = std::chrono::steady_clock::now();
-    for (const auto& [peer, said] : replies.responses) {
-      responses[peer] = said;
+    for (const auto& [peer, reply_text] : replies.responses) {
+      responses[peer] = reply_text;
       awaited.erase(peer);
     }
     if (awaited.empty()) co_return std::move(responses);
-    const bool heard = replies.responses.contains(number_);
-    if (!heard) failure_detector.probe_lost();
+    const bool self_replied = replies.responses.contains(number_);
+    if (!self_replied) failure_detector.probe_lost();
     if (const SteadyTime back = watch_returned_; back != SteadyTime())
       failure_detector.reconnected(back);
     // Peers may have left or exited meanwhile.
     CO_TRY_ASSIGN(const Registered alive, co_await live_peers());
     for (auto one = awaited.begin(); one != awaited.end();) {
       const bool there = alive.contains(one->first);
-      const bool overdue = there && heard && failure_detector.missed(one->first, asked, now);
+      const bool overdue = there && self_replied && failure_detector.missed(one->first, asked, now);
       if (overdue) CO_TRY(co_await fence_peer(one->first, "it did not answer"));
       one = there && !overdue ? std::next(one) : awaited.erase(one);
     }
     if (awaited.empty()) co_return std::move(responses);
     if (end.passed(now)) co_return cluster_error(-ETIMEDOUT, {});
-    co_await async::sleep_until(Deadline::at(asked + kAskEvery));
+    co_await async::sleep_until(Deadline::at(asked + kQueryRetryInterval));
   }
 }
 
@@ -124,10 +124,10 @@ async::Task<Status> CephCoordinator::fence_peer(uint64_t peer, const char* why) 
     resync_owed_ = true;
     // Mark the peer as exited, so that no other server waits for it.
     entry.liveness_token = ceph::LivenessToken::kEnded;
-    WriteOp note(connection);
-    note.require_entry(name, read.named.front().value);
-    note.set(name, render_registration(entry));
-    rc = co_await note.run(kObject);
+    WriteOp mark_ended(connection);
+    mark_ended.require_entry(name, read.named.front().value);
+    mark_ended.set(name, render_registration(entry));
+    rc = co_await mark_ended.run(kObject);
     if (rc < 0 && rc != kErrCompareFailed) co_return cluster_error(rc, "noting a death");
   }
   const MutexLock lock(mutex_);
@@ -137,8 +137,8 @@ async::Task<Status> CephCoordinator::fence_peer(uint64_t peer, const char* why) 
 
 async::detail::Detached CephCoordinator::broadcast_resync() {
   std::string topic(kEverything);
-  const Result<Responses> told = co_await ask(std::move(topic), std::string());
-  if (!told.ok()) resync_owed_ = true;
+  const Result<Responses> outcome = co_await ask(std::move(topic), std::string());
+  if (!outcome.ok()) resync_owed_ = true;
   broadcasting_resync_ = false;
   deps_.background.leave();
 }

@@ -93,16 +93,16 @@ class CommitOp {
 
  private:
   void set(std::string name, std::string_view value) {
-    note(name);
+    log_change(name);
     std::string sealed = seal_value(name, {placement_, sequence_, value});
     op_.set(std::move(name), std::move(sealed));
     ++entries_;
   }
   void erase(std::string name) {
-    note(name);
+    log_change(name);
     op_.erase(std::move(name));
   }
-  void note(const std::string& name) {
+  void log_change(const std::string& name) {
     if (logs_changes_) append_name(changes_, name);
   }
 

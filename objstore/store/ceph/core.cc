@@ -14,7 +14,7 @@ namespace {
 
 constexpr uint64_t kRemovedAtOnce = 16;
 // Timeout for unresponsive OSDs. Ceph fails over from one that is down in about 25 seconds.
-constexpr std::chrono::seconds kPatience{30};
+constexpr std::chrono::seconds kOsdTimeout{30};
 
 async::detail::Detached run_counted(store::Background& background,
                                     std::function<async::Task<void>()> make) {
@@ -54,7 +54,7 @@ Core::Core(std::unique_ptr<ceph::Pool> the_pool, async::BlockingPool& blocking_p
       names(*pool, coordinator) {}
 
 Result<std::unique_ptr<ceph::Pool>> open_pool(const std::string& name) {
-  TRY_ASSIGN(const std::shared_ptr<ceph::Cluster> cluster, ceph::Cluster::connect(kPatience));
+  TRY_ASSIGN(const std::shared_ptr<ceph::Cluster> cluster, ceph::Cluster::connect(kOsdTimeout));
   return cluster->open_pool(name, ceph::kStoreNamespace);
 }
 

@@ -4,7 +4,7 @@
 namespace strata::ceph_store {
 namespace {
 
-constexpr Duration kAskAgain = std::chrono::seconds(30);
+constexpr Duration kLeaseRetryInterval = std::chrono::seconds(30);
 
 }  // namespace
 
@@ -14,7 +14,7 @@ Result<worker::Step> LeasedWorker::step() {
     Result<std::unique_ptr<store::Lease>> lease =
         loops_.run(others_.lease("worker." + std::string(name())));
     elsewhere_ = !lease.ok() && lease.error().code == Code::kBusy;
-    if (elsewhere_) return worker::Step{.bytes = 0, .more = false, .wait = kAskAgain};
+    if (elsewhere_) return worker::Step{.bytes = 0, .more = false, .wait = kLeaseRetryInterval};
     if (!lease.ok()) return std::move(lease).error();
     lease_ = std::move(*lease);
   }

@@ -18,17 +18,17 @@ class CephPeerQueries final : public store::PeerQueries {
   }
 
   [[nodiscard]] async::Task<Result<std::vector<std::string>>> ask(std::string topic,
-                                                                  std::string question) override {
+                                                                  std::string query) override {
     constexpr NotifyTimeouts kShort{std::chrono::seconds(2), std::chrono::seconds(5)};
     std::shared_ptr<ceph::PoolConnection> connection = core_.pool->now();
-    std::string message = topic + '\0' + question;
+    std::string message = topic + '\0' + query;
     CO_TRY_ASSIGN(Replies replies, co_await notify(std::move(connection), CephCoordinator::kObject,
                                                    std::move(message), kShort));
-    std::vector<std::string> said;
+    std::vector<std::string> reply_texts;
     for (auto& response : replies.responses) {
-      if (!response.second.empty()) said.push_back(std::move(response.second));
+      if (!response.second.empty()) reply_texts.push_back(std::move(response.second));
     }
-    co_return std::move(said);
+    co_return std::move(reply_texts);
   }
 
  private:

@@ -80,9 +80,9 @@ std::vector<ReadTracker::Blobs> ReadTracker::reads_before(uint64_t moment) const
   return found;
 }
 
-std::string ReadTracker::respond(std::string_view question, uint64_t own) const {
-  const size_t blobs_at = question.find(kBlobsFollow);
-  const std::string moments = fmt::format(" {} ", question.substr(0, blobs_at));
+std::string ReadTracker::respond(std::string_view query, uint64_t own) const {
+  const size_t blobs_at = query.find(kBlobsFollow);
+  const std::string moments = fmt::format(" {} ", query.substr(0, blobs_at));
   const std::string name = fmt::format(" {}:", own);
   const size_t found = moments.find(name);
   // A server that the query does not name joined after the blobs were dropped.
@@ -92,7 +92,7 @@ std::string ReadTracker::respond(std::string_view question, uint64_t own) const 
   const std::vector<Blobs> reads = reads_before(parse_u64(moment).value_or(UINT64_MAX));
   if (reads.empty()) return std::string(kNoneNeeded);
   if (blobs_at == std::string_view::npos) return std::string(kAnyNeeded);
-  const std::optional<BlobSet> asked = parse_blobs(question.substr(blobs_at + kBlobsFollow.size()));
+  const std::optional<BlobSet> asked = parse_blobs(query.substr(blobs_at + kBlobsFollow.size()));
   BlobSet held;
   for (const Blobs& blobs : reads) {
     if (!asked || !blobs) return std::string(kAnyNeeded);
@@ -103,8 +103,8 @@ std::string ReadTracker::respond(std::string_view question, uint64_t own) const 
   return held.empty() ? std::string(kNoneNeeded) : std::string(kSomeNeeded) + render_blobs(held);
 }
 
-std::string ReadTracker::question(const std::map<uint64_t, std::string>& moments,
-                                  const BlobSet& blobs) {
+std::string ReadTracker::encode_query(const std::map<uint64_t, std::string>& moments,
+                                      const BlobSet& blobs) {
   std::string text;
   for (const auto& [peer, moment] : moments) text += fmt::format(" {}:{}", peer, moment);
   return text + std::string(kBlobsFollow) + render_blobs(blobs);

@@ -38,11 +38,11 @@ class ReadTracker {
   // Returns a logical time that separates the reads begun so far from later ones.
   [[nodiscard]] uint64_t mark();
   // own: the number of this server.
-  [[nodiscard]] std::string respond(std::string_view question, uint64_t own) const;
+  [[nodiscard]] std::string respond(std::string_view query, uint64_t own) const;
 
   // moments: what mark() gave, by server.
-  [[nodiscard]] static std::string question(const std::map<uint64_t, std::string>& moments,
-                                            const BlobSet& blobs);
+  [[nodiscard]] static std::string encode_query(const std::map<uint64_t, std::string>& moments,
+                                                const BlobSet& blobs);
   // Parses a response into the blobs still needed. nullopt: any blob may be needed.
   [[nodiscard]] static std::optional<BlobSet> needed(std::string_view response);
 

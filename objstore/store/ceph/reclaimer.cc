@@ -61,8 +61,8 @@ async::Task<Status> remove_unowned(Core& core, store::BlobId blob) {
 Reclaimer::Reclaimer(Core& core) : core_(core) {
   core_.coordinator.reply(
       kMomentTopic, [this](const std::string&) { return std::to_string(core_.readers.mark()); });
-  core_.coordinator.reply(kLeftTopic, [this](const std::string& question) {
-    return core_.readers.respond(question, core_.coordinator.number());
+  core_.coordinator.reply(kLeftTopic, [this](const std::string& query) {
+    return core_.readers.respond(query, core_.coordinator.number());
   });
 }
 
@@ -158,7 +158,7 @@ async::Task<Result<bool>> Reclaimer::exclude_pinned() {
   BlobSet blobs;
   for (const Dropped& dropped : dropped_) blobs.insert(dropped.blob);
   std::string topic = kLeftTopic;
-  std::string text = ReadTracker::question(moments_, blobs);
+  std::string text = ReadTracker::encode_query(moments_, blobs);
   CO_TRY_ASSIGN(const auto responses,
                 co_await core_.coordinator.ask(std::move(topic), std::move(text)));
   const uint64_t own = core_.coordinator.number();

@@ -196,9 +196,9 @@ async::Task<Result<std::optional<ShardSplitter::Split>>> ShardSplitter::announce
   ShardList next = *core_.shards.list();
   const auto shard = std::ranges::find(next.shards, id, &Shard::id);
   if (shard == next.shards.end()) co_return std::move(split);
-  ReadOp look(*core_.pool);
-  look.read_attributes();
-  const int rc = co_await look.run(shard->object());
+  ReadOp read_state(*core_.pool);
+  read_state.read_attributes();
+  const int rc = co_await read_state.run(shard->object());
   if (rc == kErrNotFound) {
     CO_TRY(co_await core_.shards.publish(with_halves(next, id)));
     co_return std::move(split);
@@ -211,7 +211,7 @@ async::Task<Result<std::optional<ShardSplitter::Split>>> ShardSplitter::announce
   shard->upper = (core_.coordinator.number() << 16U) + ++last_half_;
   const std::string halves = fmt::format("{} {}", shard->lower, shard->upper);
   split.emplace();
-  split->abandoned = look.attributes[kStateAttribute];
+  split->abandoned = read_state.attributes[kStateAttribute];
   split->splitting = std::string(kSplitting) + halves;
   split->closed = std::string(kClosed) + halves;
   split->shard = *shard;

@@ -14,7 +14,7 @@ namespace {
 
 // While no free space is known, every tick polls, so that new space is used soon.
 constexpr std::chrono::seconds kStatusTick{1};
-constexpr int kTicksToLook = 5;
+constexpr int kTicksPerPoll = 5;
 constexpr NotifyTimeouts kCountedWithin{std::chrono::seconds(1), std::chrono::seconds(10)};
 
 void mark_full(store::DriveStatus& pool) {
@@ -39,7 +39,7 @@ store::DriveStatus pool_status(const std::string& name, const ceph::PoolInfo& in
 }  // namespace
 
 Status StatusMonitor::start() {
-  look();
+  poll_cluster();
   TRY_ASSIGN(thread_, start_thread("cluster-status", [this] { run(); }));
   return {};
 }
@@ -49,10 +49,10 @@ void StatusMonitor::run() {
   UniqueLock lock(mutex_);
   while (!stopped_.wait_for(lock, kStatusTick, [this]() REQUIRES(mutex_) { return stopping_; })) {
     const bool has_space = !core_.full && seen_.status.cluster->available_bytes > 0;
-    if (++ticks < kTicksToLook && has_space) continue;
+    if (++ticks < kTicksPerPoll && has_space) continue;
     ticks = 0;
     lock.unlock();
-    look();
+    poll_cluster();
     lock.lock();
   }
 }
@@ -84,7 +84,7 @@ async::Task<Status> StatusMonitor::count_peers(uint64_t& servers) {
   co_return Status();
 }
 
-void StatusMonitor::look() {
+void StatusMonitor::poll_cluster() {
   // Values that cannot be fetched keep their last state. Only this thread changes them.
   Seen next;
   {
@@ -96,7 +96,7 @@ void StatusMonitor::look() {
   cluster.state = "no answer";
   cluster.drives_up = 0;
   const std::shared_ptr<ceph::PoolConnection> connection = core_.pool->now();
-  if (const Status asked = ask(*connection, next); !asked.ok()) {
+  if (const Status asked = query_cluster(*connection, next); !asked.ok()) {
     cluster.findings = asked.error().message;
   }
   // OSDs keep serving for a while without a Ceph monitor.
@@ -105,7 +105,7 @@ void StatusMonitor::look() {
   seen_ = std::move(next);
 }
 
-Status StatusMonitor::ask(ceph::PoolConnection& connection, Seen& next) {
+Status StatusMonitor::query_cluster(ceph::PoolConnection& connection, Seen& next) {
   store::ClusterStatus& cluster = *next.status.cluster;
   TRY_ASSIGN(const ceph::Health health, ceph::query_health(*connection.cluster));
   cluster.state = health.state;

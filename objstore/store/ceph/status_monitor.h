@@ -35,8 +35,8 @@ class StatusMonitor {
     size_t body_pool = 0;  // of status.drives: the one for large bodies; the index comes first
   };
   void run();
-  void look();
-  [[nodiscard]] Status ask(ceph::PoolConnection& connection, Seen& next);
+  void poll_cluster();
+  [[nodiscard]] Status query_cluster(ceph::PoolConnection& connection, Seen& next);
   [[nodiscard]] Status query_pools(ceph::PoolConnection& connection, Seen& next);
   [[nodiscard]] async::Task<Status> count_peers(uint64_t& servers);
   Core& core_;

@@ -43,7 +43,7 @@ class SmallSource final : public ByteSource {
       bad.push_back(BadCopy{drives.front(), read.error()});
       drives.erase(drives.begin());
     }
-    if (!done) CO_TRY(co_await ask_drives(std::move(drives), blocks, bad));
+    if (!done) CO_TRY(co_await read_hedged(std::move(drives), blocks, bad));
     if (!bad.empty()) heal_blob(core_, bad, placement_, blob_);
     const Bytes data = read_->data().subspan(position_ - read_->offset());
     piece_ = data.first(std::min<uint64_t>(data.size(), end_ - position_));
@@ -91,16 +91,16 @@ class SmallSource final : public ByteSource {
   }
 
   // Each hedged read gets its own buffer, because a slow one may outlive this source.
-  Task<Status> ask_drives(std::vector<size_t> drives, uint64_t blocks, std::vector<BadCopy>& bad) {
+  Task<Status> read_hedged(std::vector<size_t> drives, uint64_t blocks, std::vector<BadCopy>& bad) {
     using Read = std::shared_ptr<drive::SmallRead>;
     buffer_ = BufferPool::Buffer();
-    std::function<Result<Read>(size_t)> ask = [&core = core_, blob = blob_, at = position_,
-                                               blocks](size_t member) -> Result<Read> {
+    std::function<Result<Read>(size_t)> read_drive = [&core = core_, blob = blob_, at = position_,
+                                                      blocks](size_t member) -> Result<Read> {
       auto read = std::make_shared<drive::SmallRead>(blob, at, blocks);
       TRY(core.drive(member).records().read_small(*read, drive::Tier::kDisk));
       return read;
     };
-    auto hedged = co_await hedged_read<Read>(core_, std::move(drives), std::move(ask));
+    auto hedged = co_await hedged_read<Read>(core_, std::move(drives), std::move(read_drive));
     bad.insert(bad.end(), hedged.bad.begin(), hedged.bad.end());
     if (hedged.value) {
       read_ = std::move(*hedged.value);

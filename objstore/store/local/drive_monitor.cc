@@ -5,8 +5,8 @@
 
 namespace strata::store::local {
 
-DriveMonitor::DriveMonitor(async::EventLoop& loop, Duration period, std::function<void()> look)
-    : loop_(loop), period_(period), look_(std::move(look)) {
+DriveMonitor::DriveMonitor(async::EventLoop& loop, Duration period, std::function<void()> check)
+    : loop_(loop), period_(period), check_(std::move(check)) {
   loop_.post([this] { loop_.set_timer(*this, Deadline::after(period_)); });
 }
 
@@ -20,7 +20,7 @@ DriveMonitor::~DriveMonitor() {
 }
 
 void DriveMonitor::expired() noexcept {
-  look_();
+  check_();
   loop_.set_timer(*this, Deadline::after(period_));
 }
 

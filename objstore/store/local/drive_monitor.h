@@ -13,7 +13,7 @@ namespace strata::store::local {
 class DriveMonitor final : private async::Timer {
  public:
   // Calls the function on the loop every `period`. It must not block.
-  DriveMonitor(async::EventLoop& loop, Duration period, std::function<void()> look);
+  DriveMonitor(async::EventLoop& loop, Duration period, std::function<void()> check);
   // The function is not called after this returns.
   ~DriveMonitor();
   DriveMonitor(const DriveMonitor&) = delete;
@@ -24,7 +24,7 @@ class DriveMonitor final : private async::Timer {
 
   async::EventLoop& loop_;
   const Duration period_;
-  const std::function<void()> look_;
+  const std::function<void()> check_;
 };
 
 }  // namespace strata::store::local

@@ -147,7 +147,7 @@ class FileSource final : public ByteSource {
   // Reads the piece at position_ into piece_.
   Task<Status> fill() {
     if (core_.memory_is_tight()) {
-      hold_little();
+      shrink_buffer();
       give_pipe();
     }
     if (memory_.bytes() == 0) {
@@ -173,9 +173,9 @@ class FileSource final : public ByteSource {
       run_blocks_ = drive::kRunBlocksMax;
     }
     const uint64_t count = blocks_from(first);
-    std::function<Result<StreamPiece>(size_t)> ask = [&core = core_, blob = blob_, stream = stream_,
-                                                      first,
-                                                      count](size_t member) -> Result<StreamPiece> {
+    std::function<Result<StreamPiece>(size_t)> read_drive =
+        [&core = core_, blob = blob_, stream = stream_, first,
+         count](size_t member) -> Result<StreamPiece> {
       StreamPiece piece{.stream = stream && stream->member == member
                                       ? stream
                                       : std::make_shared<DriveStream>(core, member),
@@ -186,7 +186,8 @@ class FileSource final : public ByteSource {
     stream_.reset();  // until it has responded it may be in use
     std::vector<size_t> drives = drives_;
     core_.suspects.order(drives);
-    auto hedged = co_await hedged_read<StreamPiece>(core_, std::move(drives), std::move(ask));
+    auto hedged =
+        co_await hedged_read<StreamPiece>(core_, std::move(drives), std::move(read_drive));
     for (BadCopy& copy : hedged.bad) {
       std::erase(drives_, copy.member);
       bad.push_back(std::move(copy));
@@ -251,7 +252,7 @@ class FileSource final : public ByteSource {
     if (pipe_) core_.pipes.give(std::move(pipe_));
   }
   // Shrinks reads to one block under memory pressure, since a slow client holds a buffer for long.
-  void hold_little() {
+  void shrink_buffer() {
     if (run_blocks_ == 1) return;
     run_blocks_ = 1;
     if (stream_) {

@@ -156,7 +156,7 @@ void heal_file_now(Core& core, size_t member, uint64_t placement, const drive::B
 }
 
 // Too many open files, or too much in progress: the copy itself may be as good as ever.
-bool says_nothing(const BadCopy& copy) {
+bool is_inconclusive(const BadCopy& copy) {
   return copy.error.code == Code::kBusy;
 }
 
@@ -166,7 +166,7 @@ void report_bad(Core& core, const std::vector<BadCopy>& bad, std::string_view ki
                 std::string_view name) {
   for (const BadCopy& copy : bad) {
     if (!core.instance(copy.member).in_service()) continue;  // its failure has been reported
-    if (says_nothing(copy)) continue;
+    if (is_inconclusive(copy)) continue;
     ++core.corrupt_found;
     if (copy.error.reason == drive::kReasonIndexDamaged) {
       core.background.run(
@@ -182,7 +182,7 @@ void heal_row(Core& core, const std::vector<BadCopy>& bad, uint64_t placement,
               const std::string& key) {
   report_bad(core, bad, "row", key);
   for (const BadCopy& copy : bad) {
-    if (says_nothing(copy)) continue;
+    if (is_inconclusive(copy)) continue;
     // A stray copy will be swept, and must not be repaired.
     if (!core.view().current.holds(copy.member, placement)) continue;
     std::shared_ptr<Claim> mark = claim(core, copy.member, "row/" + key);
@@ -197,7 +197,7 @@ void heal_blob(Core& core, const std::vector<BadCopy>& bad, uint64_t placement,
                const drive::BlobName& blob) {
   report_bad(core, bad, "blob", blob.id.to_hex());
   for (const BadCopy& copy : bad) {
-    if (says_nothing(copy)) continue;
+    if (is_inconclusive(copy)) continue;
     std::shared_ptr<Claim> mark = claim(core, copy.member, "blob/" + blob.id.to_hex());
     if (!mark) continue;
     core.background.run([&core, member = copy.member, placement, blob, mark = std::move(mark)] {

@@ -103,11 +103,11 @@ class HedgeTimer final : public async::Timer {
 
 template <typename T>
 void start_read(Core& core, size_t member, const std::shared_ptr<ReadResults<T>>& results,
-                const std::function<Result<T>(size_t)>& ask) {
+                const std::function<Result<T>(size_t)>& read_drive) {
   core.suspects.read_begins(member);
-  core.background.run_always([&core, member, results, ask] {
+  core.background.run_always([&core, member, results, read_drive] {
     results->began(member);
-    Result<T> result = ask(member);
+    Result<T> result = read_drive(member);
     core.suspects.read_ends(member);
     results->deliver(member, std::move(result));
   });
@@ -115,7 +115,7 @@ void start_read(Core& core, size_t member, const std::shared_ptr<ReadResults<T>>
 
 inline void mark_suspects(Core& core, const std::vector<size_t>& members) {
   for (const size_t member : members) {
-    if (!core.suspects.kept_waiting(member)) continue;
+    if (!core.suspects.record_slow_read(member)) continue;
     log::warning("drive.suspect", {{"path", core.instance(member).path},
                                    {"reason", "a read of it takes long; others are asked first"}});
   }
@@ -123,25 +123,25 @@ inline void mark_suspects(Core& core, const std::vector<size_t>& members) {
 
 }  // namespace detail
 
-// Calls `ask` for `drives` in order, moving on after an error or a delay.
+// Calls `read_drive` for `drives` in order, moving on after an error or a delay.
 template <typename T>
 async::Task<HedgedResult<T>> hedged_read(Core& core, std::vector<size_t> drives,
-                                         std::function<Result<T>(size_t)> ask) {
+                                         std::function<Result<T>(size_t)> read_drive) {
   const auto results = std::make_shared<detail::ReadResults<T>>();
   const Deadline end = Deadline::after(core.drive_timeout);
   HedgedResult<T> hedged;
   size_t next = 0;
   size_t waiting = 0;
-  bool patient = false;  // all drives have been tried, and the slow ones marked
+  bool all_tried = false;  // all drives have been tried, and the slow ones marked
   for (;;) {
     if (waiting == 0 && next == drives.size()) co_return hedged;
     if (waiting == 0) {
-      detail::start_read<T>(core, drives[next++], results, ask);
+      detail::start_read<T>(core, drives[next++], results, read_drive);
       ++waiting;
     }
     async::Completion<bool> woken;
     if (results->wait_on(woken)) {
-      const Deadline bound = patient ? end : Deadline::after(core.suspects.read_wait_max());
+      const Deadline bound = all_tried ? end : Deadline::after(core.suspects.read_wait_max());
       const detail::HedgeTimer<T> timer(*results, bound);
       (void)co_await woken;
     }
@@ -156,16 +156,16 @@ async::Task<HedgedResult<T>> hedged_read(Core& core, std::vector<size_t> drives,
       hedged.member = finished->member;
       co_return hedged;
     }
-    if (patient || end.passed(std::chrono::steady_clock::now())) {
+    if (all_tried || end.passed(std::chrono::steady_clock::now())) {
       hedged.timed_out = true;
       co_return hedged;
     }
     const std::vector<size_t> late = results->running();
     detail::mark_suspects(core, late);
-    patient = next == drives.size();
+    all_tried = next == drives.size();
     // A read that waits for a thread would be no faster on another drive.
-    if (patient || late.empty()) continue;
-    detail::start_read<T>(core, drives[next++], results, ask);
+    if (all_tried || late.empty()) continue;
+    detail::start_read<T>(core, drives[next++], results, read_drive);
     ++waiting;
     ++core.suspects.hedged_reads;
   }

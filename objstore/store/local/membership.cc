@@ -35,7 +35,7 @@ bool is_passed_over(const Error& error) {
          error.reason != drive::kReasonForeignFolder;
 }
 
-Result<std::vector<Folder>> look_at_folders(const ReplicaSetOptions& options) {
+Result<std::vector<Folder>> examine_folders(const ReplicaSetOptions& options) {
   std::vector<Folder> folders;
   for (const DriveFolderOption& option : options.drives) {
     Folder folder{.option = &option, .found = {}, .trouble = {}, .options = &options};
@@ -349,7 +349,7 @@ Result<Members> open_members(const ReplicaSetOptions& options, drive::IndexCache
     return Error(Code::kInvalidArgument,
                  fmt::format("between 1 and {} drives are needed", drive::kDrivesMax));
   }
-  TRY_ASSIGN(std::vector<Folder> folders, look_at_folders(options));
+  TRY_ASSIGN(std::vector<Folder> folders, examine_folders(options));
   TRY_ASSIGN(std::optional<drive::Identity> known, true_identity(folders, options));
   if (!known) {
     TRY_ASSIGN(known, new_cluster(folders, options, random));

@@ -25,12 +25,12 @@ constexpr Duration kPausePollInterval = std::chrono::milliseconds(250);
 constexpr Duration kSpacePollInterval = std::chrono::milliseconds(2);
 
 // Sets a flag for the duration of a scope.
-class During {
+class ScopedFlag {
  public:
-  explicit During(bool& flag) noexcept : flag_(flag) { flag_ = true; }
-  ~During() { flag_ = false; }
-  During(const During&) = delete;
-  During& operator=(const During&) = delete;
+  explicit ScopedFlag(bool& flag) noexcept : flag_(flag) { flag_ = true; }
+  ~ScopedFlag() { flag_ = false; }
+  ScopedFlag(const ScopedFlag&) = delete;
+  ScopedFlag& operator=(const ScopedFlag&) = delete;
 
  private:
   bool& flag_;
@@ -84,7 +84,7 @@ ReplicaBlobWriter::ReplicaBlobWriter(Core& core, uint64_t placement,
       live_(core.live_writers, id_) {}
 
 ReplicaBlobWriter::~ReplicaBlobWriter() {
-  if (looks_on_ != nullptr) looks_on_->clear_timer(*this);
+  if (timer_loop_ != nullptr) timer_loop_->clear_timer(*this);
   if (!files_ || files_->adopted) return;
   // The last holder removes the files; that should be a thread that may block.
   (void)core_.background.run([files = std::move(files_)] {});
@@ -135,7 +135,7 @@ MutableBytes ReplicaBlobWriter::next_buffer() noexcept {
 }
 
 Task<Status> ReplicaBlobWriter::gather(Bytes bytes) {
-  const During gathering(gathering_);
+  const ScopedFlag gathering(gathering_);
   while (!bytes.empty()) {
     if (!run_.buffer) CO_TRY(co_await begin_run());
     const MutableBytes unfilled = run_.buffer.bytes().subspan(run_bytes_);
@@ -182,20 +182,20 @@ Task<Status> ReplicaBlobWriter::begin_run() {
   if (!rest_.empty()) std::memcpy(run_.buffer.bytes().data(), rest_.data(), rest_.size());
   rest_ = ByteVector();
   rest_memory_.shrink_to(0);
-  if (looks_on_ == nullptr) arm_pause_timer();
+  if (timer_loop_ == nullptr) arm_pause_timer();
   co_return Status();
 }
 
 void ReplicaBlobWriter::arm_pause_timer() {
-  looks_on_ = &async::EventLoop::current();
-  looked_at_ = size_bytes_;
-  looks_on_->set_timer(*this, Deadline::after(kPausePollInterval));
+  timer_loop_ = &async::EventLoop::current();
+  polled_bytes_ = size_bytes_;
+  timer_loop_->set_timer(*this, Deadline::after(kPausePollInterval));
 }
 
 void ReplicaBlobWriter::expired() noexcept {
-  looks_on_ = nullptr;
+  timer_loop_ = nullptr;
   if (!run_.buffer || finished_) return;  // the next run rearms the timer
-  if (gathering_ || size_bytes_ != looked_at_ || steps_.size() >= kRunsInFlightMax) {
+  if (gathering_ || size_bytes_ != polled_bytes_ || steps_.size() >= kRunsInFlightMax) {
     return arm_pause_timer();
   }
   const uint64_t whole = round_down(run_bytes_, drive::kBlockBytes);
@@ -226,7 +226,7 @@ void ReplicaBlobWriter::start_opening() {
 }
 
 Task<Status> ReplicaBlobWriter::open_files() {
-  const During gathering(gathering_);
+  const ScopedFlag gathering(gathering_);
   start_opening();
   co_return co_await await_steps(0);
 }
@@ -325,7 +325,7 @@ Task<Status> ReplicaBlobWriter::finish_in_memory() {
 Task<Result<BlobRef>> ReplicaBlobWriter::finish() {
   CHECK(!finished_, "a blob is finished once");
   BlobRef ref{.id = BlobId{id_.bytes}, .size_bytes = size_bytes_, .in_index = false};
-  const During gathering(gathering_);
+  const ScopedFlag gathering(gathering_);
   if (!rest_.empty()) CO_TRY(co_await begin_run());
   if (!files_) {
     CO_TRY(co_await finish_in_memory());

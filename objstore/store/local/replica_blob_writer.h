@@ -104,13 +104,13 @@ class ReplicaBlobWriter final : public BlobWriter, private async::Timer {
   size_t run_bytes_ = 0;
   uint64_t run_capacity_ = 0;  // of its buffer
   MemoryLease rest_memory_;
-  ByteVector rest_;                       // instead, during a pause: less than a block
-  async::EventLoop* looks_on_ = nullptr;  // the loop whose timer is set
-  uint64_t looked_at_ = 0;                // size_bytes_ at the last poll
-  bool gathering_ = false;                // gather or finish is in progress
-  std::vector<uint64_t> checksums_;       // of the blocks started, then of the run's that are whole
-  std::shared_ptr<Files> files_;          // null while everything is in memory
-  std::vector<io::SpaceClaim> claims_;    // one per file
+  ByteVector rest_;                         // instead, during a pause: less than a block
+  async::EventLoop* timer_loop_ = nullptr;  // the loop whose timer is set
+  uint64_t polled_bytes_ = 0;               // size_bytes_ at the last poll
+  bool gathering_ = false;                  // gather or finish is in progress
+  std::vector<uint64_t> checksums_;     // of the blocks started, then of the run's that are whole
+  std::shared_ptr<Files> files_;        // null while everything is in memory
+  std::vector<io::SpaceClaim> claims_;  // one per file
   std::vector<io::SpaceHold> next_holds_;  // the same: for the run that starts next
   uint64_t held_until_ = 0;                // in a file: up to where runs have been given space
   std::deque<std::shared_ptr<Step>> steps_;

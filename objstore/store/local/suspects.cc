@@ -6,7 +6,7 @@
 
 namespace strata::store::local {
 
-bool Suspects::kept_waiting(size_t instance) {
+bool Suspects::record_slow_read(size_t instance) {
   const MutexLock lock(mutex_);
   Suspect& suspect = suspects_[instance];
   const bool fresh = count_.exchange(suspects_.size()) < suspects_.size();

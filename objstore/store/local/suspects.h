@@ -35,7 +35,7 @@ class Suspects {
 
   [[nodiscard]] Duration read_wait_max() const noexcept { return read_wait_max_; }
   // Records a read that exceeded read_wait_max. Returns true if the drive has just become suspect.
-  bool kept_waiting(size_t instance);
+  bool record_slow_read(size_t instance);
   [[nodiscard]] bool is_suspect(size_t instance) const;
 
   // Reads on threads of the pool, by drive.

@@ -18,7 +18,7 @@ store::BlobId body(uint64_t count) {
 std::optional<BlobSet> needed_of(const ReadTracker& readers, uint64_t moment,
                                  const BlobSet& dropped) {
   const std::string question =
-      ReadTracker::question({{7, "0"}, {kAsked, std::to_string(moment)}}, dropped);
+      ReadTracker::encode_query({{7, "0"}, {kAsked, std::to_string(moment)}}, dropped);
   return ReadTracker::needed(readers.respond(question, kAsked));
 }
 

@@ -38,7 +38,7 @@ TEST_F(Replay, misses_flushed_records_whose_segment_was_cut_or_zeroed_after_a_ki
   const uint64_t before = end();
   put(Table::kRows, "second", "row");
   const uint64_t after = end();
-  ASSERT_TRUE(index_->note_flushed().ok());
+  ASSERT_TRUE(index_->update_head().ok());
   index_.reset();
   const tests::FolderContent whole = tests::folder_content(disk_, kFolder);
   tests::cut_file(disk_, path(1), before);
@@ -54,7 +54,7 @@ TEST_F(Replay, keeps_the_last_flushed_record_when_only_its_value_is_bad) {
   batch.put(Table::kData, "value", std::string(100, 'v'));
   ASSERT_TRUE(index_->write(batch, true).ok());
   const uint64_t after = end();
-  ASSERT_TRUE(index_->note_flushed().ok());
+  ASSERT_TRUE(index_->update_head().ok());
   index_.reset();
   tests::flip_in_file(disk_, path(1), after - 50);
   ASSERT_TRUE(open().ok());

@@ -68,7 +68,7 @@ TEST(Multipart, lines_may_end_as_the_first_one_does_where_that_is_allowed) {
   const std::string_view form = "--XX\nContent-Disposition: form-data; name=a\n\nv\r\n--XX--\n";
   const std::vector<Field> expected = {{"a", "v\r", ""}};
   for (size_t piece = 1; piece <= form.size(); ++piece) {
-    EXPECT_EQ(decode_form(form, piece, MultipartScanner::Lines::kAsTheyBegin), expected) << piece;
+    EXPECT_EQ(decode_form(form, piece, MultipartScanner::Lines::kAutoDetect), expected) << piece;
   }
   EXPECT_FALSE(decode_form(form, 7).has_value());
 }

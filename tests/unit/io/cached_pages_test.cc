@@ -17,7 +17,7 @@ constexpr size_t kFileBytes = 64 * kKiB;
 // A copy of the piece; nothing if it is not shown.
 std::optional<ByteVector> shown(CachedPages& pages, uint64_t offset, size_t length) {
   std::optional<ByteVector> copy;
-  const Result<bool> seen = pages.look_at(offset, length, [&](Bytes piece) {
+  const Result<bool> seen = pages.inspect(offset, length, [&](Bytes piece) {
     copy.emplace(piece.begin(), piece.end());
     return true;
   });
@@ -76,10 +76,10 @@ TEST_F(CachedPagesTest, read_as_zeros_where_the_file_was_cut_meanwhile_and_only_
   CachedPages pages(*file_, 2 * kFileBytes);
   ByteVector expected = part(0, 16 * kKiB);
   expected.resize(kFileBytes);
-  const CachedPages::Look cut = [&](Bytes piece) {
+  const CachedPages::Visitor cut = [&](Bytes piece) {
     return file_->truncate(16 * kKiB).ok() && std::ranges::equal(piece, expected);
   };
-  EXPECT_TRUE(pages.look_at(0, kFileBytes, cut).value());
+  EXPECT_TRUE(pages.inspect(0, kFileBytes, cut).value());
   ASSERT_TRUE(file_->write_at(0, content_).ok());
   EXPECT_EQ(shown(pages, 0, kFileBytes), content_);
 }

@@ -158,11 +158,11 @@ TEST_F(Unmount, of_a_disk_that_no_longer_answers_is_noticed) {
   dead->index().wait_for_merges();  // else one could meet the fault first
   const fault::FaultRule no_answer{.operation = fault::Operation::kInfo};
   ASSERT_TRUE(faulty_.set_plan({.rules = {no_answer}}).ok());
-  dead->health().look_for_folder();
+  dead->health().check_folder();
   EXPECT_TRUE(dead->in_service());
   ASSERT_TRUE(disk_.rename("/new", "/away").ok());
   ASSERT_TRUE(disk_.create_directory("/new").ok());
-  dead->health().look_for_folder();
+  dead->health().check_folder();
   EXPECT_TRUE(dead->health().waits());
 }
 

@@ -49,7 +49,7 @@ class UploadTest : public ::testing::Test, protected testing::SnapshotFixture {
     return uploads_->begin({.name = name,
                             .id = std::string(31, 'a') + name.back(),
                             .size_bytes = kUploadSize,
-                            .patience = std::chrono::minutes(10)},
+                            .timeout = std::chrono::minutes(10)},
                            parent);
   }
   // A chunk of that byte.

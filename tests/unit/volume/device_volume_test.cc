@@ -317,7 +317,7 @@ TEST(RealDevice, is_claimed_while_a_client_has_the_volume) {
     auto lease = (*catalog)->lease("db");
     ASSERT_TRUE(lease.ok()) << lease.error().message;
     EXPECT_EQ(devices.claim(path, true).error().code, Code::kConflict);
-    EXPECT_EQ(devices.look(path)->size_bytes, 16 * kMiB);
+    EXPECT_EQ(devices.probe(path)->size_bytes, 16 * kMiB);
     testing::BlockIo io((*lease)->device());
     EXPECT_EQ(io.write(kMiB, filled(8192, 3), true), 0);
     EXPECT_EQ(io.range(device::Op::kTrim, kMiB, 4096), 0);

@@ -42,7 +42,7 @@ class S3Backend final : public repository::RepositoryBackend {
 };
 
 // Whether the object is missing, as opposed to a proxy's 404 or NoSuchBucket.
-bool says_absent(const S3Client::Reply& response) {
+bool is_no_such_key(const S3Client::Reply& response) {
   return response.status == 404 && response.code == "NoSuchKey";
 }
 
@@ -82,7 +82,7 @@ Status S3Backend::put(const std::string& key, Bytes bytes, bool if_absent) {
 Result<ByteVector> S3Backend::get(const std::string& key, uint64_t bytes_max) {
   TRY_ASSIGN(const auto response,
              client_.call({.method = "GET", .key = key, .response_bytes_max = bytes_max}));
-  if (says_absent(response)) return Error(Code::kNotFound, refused(response, key).message);
+  if (is_no_such_key(response)) return Error(Code::kNotFound, refused(response, key).message);
   if (!response.succeeded()) return refused(response, key);
   if (response.too_large || response.body.size() > bytes_max) {
     return Error(Code::kTooLarge,
@@ -99,13 +99,13 @@ Result<bool> S3Backend::exists(const std::string& key) {
     TRY_ASSIGN(response, client_.call({.method = "GET", .key = key}));
   }
   if (response.succeeded()) return true;
-  if (says_absent(response)) return false;
+  if (is_no_such_key(response)) return false;
   return refused(response, key);
 }
 
 Status S3Backend::remove(const std::string& key) {
   TRY_ASSIGN(const auto response, client_.call({.method = "DELETE", .key = key}));
-  return confirms_change(response) || says_absent(response) ? Status() : refused(response, key);
+  return confirms_change(response) || is_no_such_key(response) ? Status() : refused(response, key);
 }
 
 Result<std::vector<repository::BackendObject>> S3Backend::list(const std::string& prefix,

@@ -43,10 +43,10 @@ Status check_lease_of(const Call& call, const ContainerState& state) {
 Status require_removal(const Call& call, const object::ListVersionsPage& page) {
   const api::Requester requester = requester_of(call);
   for (const object::ListedVersion& version : page.versions) {
-    api::AccessQuery question{call.rules, "s3:DeleteObject", version.info.key};
+    api::AccessQuery access_query{call.rules, "s3:DeleteObject", version.info.key};
     if (object::versioning_of(call.bucket) != object::Versioning::kNever)
-      question.version = version.info.version_id;
-    TRY(api::require_of(requester, question, &version.info.extras));
+      access_query.version = version.info.version_id;
+    TRY(api::require_of(requester, access_query, &version.info.extras));
   }
   return {};
 }

@@ -16,7 +16,7 @@ namespace strata::azure {
 namespace {
 
 // A search scans every blob. A request stops after this many and returns a continuation marker.
-constexpr size_t kLookedAtMax = 100'000;
+constexpr size_t kScannedMax = 100'000;
 
 struct Search {
   const Call& call;
@@ -24,15 +24,15 @@ struct Search {
   size_t most;
   codec::XmlWriter& xml;
   size_t found = 0;
-  size_t looked_at = 0;
+  size_t scanned = 0;
   std::string next{};  // where the next page begins
 
-  [[nodiscard]] bool full() const noexcept { return found >= most || looked_at >= kLookedAtMax; }
+  [[nodiscard]] bool full() const noexcept { return found >= most || scanned >= kScannedMax; }
 
-  Status look_at(const bucket_config::BucketRules& rules, const object::ListedObject& listed) {
+  Status examine(const bucket_config::BucketRules& rules, const object::ListedObject& listed) {
     TRY_ASSIGN(const object::ObjectRecord record,
                object::decode_object(listed.record, object::ObjectDepth::kSummary));
-    ++looked_at;
+    ++scanned;
     if (record.extras.tags.empty() || !query.holds(record.extras.tags)) return {};
     const api::AccessQuery read{rules, "s3:GetObjectTagging", listed.key};
     if (!api::require_of(requester_of(call), read, &record.extras).ok()) return {};
@@ -57,7 +57,7 @@ struct Search {
       list.after = std::move(after);
       list.keys_max = std::min(object::kListKeysMax, most - found);
       CO_TRY_ASSIGN(const object::ListPage page, co_await call.service.store.list(std::move(list)));
-      for (const object::ListedObject& listed : page.objects) CO_TRY(look_at(rules, listed));
+      for (const object::ListedObject& listed : page.objects) CO_TRY(examine(rules, listed));
       if (!page.truncated) co_return Status();
       after = page.next;
       if (full()) next.assign(bucket).append(1, '\0').append(after);

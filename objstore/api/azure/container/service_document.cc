@@ -105,8 +105,8 @@ std::string render(const ServiceDocument& document) {
   return xml.finish();
 }
 
-Result<ServiceDocument> stored_service_document(const std::optional<std::string>& note) {
-  return parse_service_document(note.value_or(std::string(kDefaults)), nullptr);
+Result<ServiceDocument> stored_service_document(const std::optional<std::string>& stored_xml) {
+  return parse_service_document(stored_xml.value_or(std::string(kDefaults)), nullptr);
 }
 
 async::Task<Result<ServiceDocument>> read_service_document(object::ObjectStore& store) {

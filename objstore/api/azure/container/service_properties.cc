@@ -72,7 +72,7 @@ async::Task<Status> serve_website(const Call& call, const StaticWebsite& website
 
 // Every affected container must allow the change, and so must the account, for future containers.
 Status require_changes(const Call& call, const Buckets& all, const ServiceDocument& before,
-                       const ServiceDocument& after, bool says_keep) {
+                       const ServiceDocument& after, bool sets_retention) {
   constexpr std::string_view kKeep = "s3:PutLifecycleConfiguration";
   constexpr std::string_view kCors = "s3:PutBucketCORS";
   const bool other_cors =
@@ -85,7 +85,7 @@ Status require_changes(const Call& call, const Buckets& all, const ServiceDocume
   for (const object::BucketInfo& bucket : all) {
     const bool own = is_own(call, bucket);
     if (other_cors && (own || !for_others)) TRY(require_of_bucket(call, kCors, bucket));
-    if (!own || !says_keep || object::soft_delete_of(*bucket.settings) == after.keep_deleted)
+    if (!own || !sets_retention || object::soft_delete_of(*bucket.settings) == after.keep_deleted)
       continue;
     TRY(require_of_bucket(call, kKeep, bucket));
   }
@@ -95,19 +95,20 @@ Status require_changes(const Call& call, const Buckets& all, const ServiceDocume
 // Omitted properties are unchanged, including values that another API set on individual buckets.
 async::Task<Status> try_set_properties(const Call& call, const std::string& text) {
   const std::string name = kServiceRecord;
-  CO_TRY_ASSIGN(std::optional<std::string> note, co_await call.service.store.metadata_record(name));
-  CO_TRY_ASSIGN(const ServiceDocument before, stored_service_document(note));
+  CO_TRY_ASSIGN(std::optional<std::string> stored_xml,
+                co_await call.service.store.metadata_record(name));
+  CO_TRY_ASSIGN(const ServiceDocument before, stored_service_document(stored_xml));
   CO_TRY_ASSIGN(const ServiceDocument document, parse_service_document(text, &before));
   CO_TRY_ASSIGN(const codec::XmlElement requested, codec::parse_xml(text));
   CO_TRY_ASSIGN(const Buckets all, co_await call.service.store.list_buckets());
-  const bool says_keep = requested.child("DeleteRetentionPolicy") != nullptr;
-  CO_TRY(require_changes(call, all, before, document, says_keep));
+  const bool sets_retention = requested.child("DeleteRetentionPolicy") != nullptr;
+  CO_TRY(require_changes(call, all, before, document, sets_retention));
   if (requested.child("StaticWebsite") != nullptr) {
     CO_TRY(co_await serve_website(call, document.website));
   }
-  if (says_keep) CO_TRY(co_await keep_deleted(call, all, document.keep_deleted));
+  if (sets_retention) CO_TRY(co_await keep_deleted(call, all, document.keep_deleted));
   std::string rendered = render(document);
-  Status done = co_await call.service.store.replace_metadata_record(name, std::move(note),
+  Status done = co_await call.service.store.replace_metadata_record(name, std::move(stored_xml),
                                                                     std::move(rendered));
   co_return done;
 }

@@ -32,22 +32,22 @@ std::optional<unsigned> octal_mode(std::string_view text) {
 std::optional<unsigned> symbolic_mode(std::string_view text) {
   if (text.size() != kModeLetters.size()) return std::nullopt;
   const bool sticky = text.back() == 't' || text.back() == 'T';
-  std::string sas_permissions(text);
-  if (sticky) sas_permissions.back() = text.back() == 't' ? 'x' : '-';
+  std::string letters(text);
+  if (sticky) letters.back() = text.back() == 't' ? 'x' : '-';
   unsigned mode = 0;
-  for (size_t i = 0; i < sas_permissions.size(); ++i) {
-    if (sas_permissions[i] != '-' && sas_permissions[i] != kModeLetters[i]) return std::nullopt;
-    mode = mode * 2 + (sas_permissions[i] == '-' ? 0 : 1);
+  for (size_t i = 0; i < letters.size(); ++i) {
+    if (letters[i] != '-' && letters[i] != kModeLetters[i]) return std::nullopt;
+    mode = mode * 2 + (letters[i] == '-' ? 0 : 1);
   }
   return sticky ? mode | kSticky : mode;
 }
 
 std::string letters_of(unsigned mode) {
-  std::string sas_permissions(kModeLetters);
-  for (size_t i = 0; i < sas_permissions.size(); ++i) {
-    if ((mode & (0400u >> i)) == 0) sas_permissions[i] = '-';
+  std::string letters(kModeLetters);
+  for (size_t i = 0; i < letters.size(); ++i) {
+    if ((mode & (0400u >> i)) == 0) letters[i] = '-';
   }
-  return sas_permissions;
+  return letters;
 }
 
 unsigned mode_of(const BlobState& state, bool directory) {
@@ -72,19 +72,18 @@ Result<std::optional<uint16_t>> mode_of_new(const http::Headers& headers, bool d
 
 std::string mode_text(const BlobState& state, bool directory) {
   const unsigned mode = mode_of(state, directory);
-  std::string sas_permissions = letters_of(mode);
-  if ((mode & kSticky) != 0) sas_permissions.back() = sas_permissions.back() == 'x' ? 't' : 'T';
-  return sas_permissions;
+  std::string letters = letters_of(mode);
+  if ((mode & kSticky) != 0) letters.back() = letters.back() == 'x' ? 't' : 'T';
+  return letters;
 }
 
 void add_access_headers(const BlobState& state, bool directory, http::Headers& headers) {
-  const std::string sas_permissions = letters_of(mode_of(state, directory));
+  const std::string letters = letters_of(mode_of(state, directory));
   headers.add("x-ms-owner", "$superuser");
   headers.add("x-ms-group", "$superuser");
   headers.add("x-ms-permissions", mode_text(state, directory));
-  headers.add("x-ms-acl", "user::" + sas_permissions.substr(0, 3) +
-                              ",group::" + sas_permissions.substr(3, 3) +
-                              ",other::" + sas_permissions.substr(6));
+  headers.add("x-ms-acl", "user::" + letters.substr(0, 3) + ",group::" + letters.substr(3, 3) +
+                              ",other::" + letters.substr(6));
 }
 
 }  // namespace strata::azure

@@ -37,9 +37,10 @@ Result<Identity> mover_of(const Call& call, const std::string& from) {
       .name = "Path Create", .method = "PUT", .action = "s3:DeleteObject", .sas_permissions = "md"};
   if (!call.identity.sas) return call.identity;
   const std::string_view field = call.headers().get("x-ms-rename-source");
-  const size_t question = field.find('?');
-  TRY_ASSIGN(const gateway::Parameters own,
-             parse_query(question == std::string_view::npos ? "" : field.substr(question + 1)));
+  const size_t access_query = field.find('?');
+  TRY_ASSIGN(
+      const gateway::Parameters own,
+      parse_query(access_query == std::string_view::npos ? "" : field.substr(access_query + 1)));
   const gateway::Parameters& query = has_sas(own) ? own : call.query;
   Target source = call.target;
   source.blob = from;

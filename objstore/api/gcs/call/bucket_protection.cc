@@ -92,10 +92,10 @@ void add_protection(const BucketSettings& settings, Json& out) {
   if (!policy.ok()) return;
   if (policy->holds_new) out["defaultEventBasedHold"] = true;
   if (policy->period.count() == 0) return;
-  Json& told = out["retentionPolicy"];
-  told["retentionPeriod"] = std::to_string(policy->period.count());
-  told["effectiveTime"] = codec::format_iso8601(policy->effective);
-  if (policy->locked) told["isLocked"] = true;
+  Json& policy_json = out["retentionPolicy"];
+  policy_json["retentionPeriod"] = std::to_string(policy->period.count());
+  policy_json["effectiveTime"] = codec::format_iso8601(policy->effective);
+  if (policy->locked) policy_json["isLocked"] = true;
 }
 
 }  // namespace strata::gcs

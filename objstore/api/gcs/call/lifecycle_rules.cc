@@ -23,7 +23,7 @@ using object::BucketSetting;
 constexpr std::string_view kIdHead = "gcs-";
 // Google's "age" also applies to noncurrent versions, unlike S3's expiration. A second rule covers
 // those. Its id ends in this character, and clients see the pair as one rule.
-constexpr char kSecondHalf = '+';
+constexpr char kNoncurrentSuffix = '+';
 
 struct NumberName {
   const char* name;
@@ -149,7 +149,7 @@ Status add_rule(const Json& item, size_t number, KeptRules& kept) {
   }
   if (plain->expiration) {
     ConditionRule older;
-    older.id = id + kSecondHalf;
+    older.id = id + kNoncurrentSuffix;
     older.age_days = conditions.age_days;
     older.live = false;
     older.prefixes = conditions.prefixes;
@@ -300,7 +300,7 @@ Json json_of_lifecycle(const object::BucketSettings& settings) {
     const auto parsed = bucket_config::parse_conditions(*kept);
     if (parsed.ok()) {
       for (const ConditionRule& rule : parsed->rules) {
-        if (rule.id.ends_with(kSecondHalf)) continue;
+        if (rule.id.ends_with(kNoncurrentSuffix)) continue;
         rules.emplace_back(position_of_rule(rule.id), json_of_conditions(rule));
       }
     }

@@ -86,15 +86,15 @@ async::Task<Status> require(const Call& call, std::string_view action, const std
                             const api::ConditionValues* stated) {
   const api::Requester requester = requester_of(call);
   if (api::owns(requester, call.rules)) co_return Status();
-  api::AccessQuery question{call.rules, action, key, {}, stated};
-  if (!generation) co_return co_await api::require(requester, question);
+  api::AccessQuery access_query{call.rules, action, key, {}, stated};
+  if (!generation) co_return co_await api::require(requester, access_query);
   object::ObjectStore& store = call.service.store;
   object::VersionName name{call.bucket_name, key, {}};
   Result<object::ObjectInfo> info = co_await store.describe(std::move(name));
   if (!info.ok() || info->delete_marker || info->generation != *generation) {
     info = co_await store.find_generation(call.bucket_name, key, *generation);
   } else if (action != "s3:DeleteObject" &&
-             api::require_of(requester, question, &info->extras).ok()) {
+             api::require_of(requester, access_query, &info->extras).ok()) {
     co_return Status();
   }
   if (!info.ok() && info.error().code == Code::kNotFound) {
@@ -102,8 +102,8 @@ async::Task<Status> require(const Call& call, std::string_view action, const std
     info = co_await store.find_soft_deleted(std::move(removed));
   }
   if (!info.ok() && info.error().code != Code::kNotFound) co_return std::move(info).error();
-  question.version = info.ok() ? info->version_id : std::to_string(*generation);
-  co_return api::require_of(requester, question, info.ok() ? &info->extras : nullptr);
+  access_query.version = info.ok() ? info->version_id : std::to_string(*generation);
+  co_return api::require_of(requester, access_query, info.ok() ? &info->extras : nullptr);
 }
 
 Status require_of_bucket(const Call& call, std::string_view action, std::string_view predefined,

@@ -27,7 +27,7 @@ bool is_stated(const Json& document, const char* name) {
   return found != document.end();
 }
 
-bool says_something(const Json& document, const char* name) {
+bool has_nonempty_member(const Json& document, const char* name) {
   return is_stated(document, name) && !document[name].empty();
 }
 
@@ -77,7 +77,8 @@ api::ConditionValues terms_of_write(const Call& call, std::string_view predefine
                      attributes.storage_class.empty() ? "STANDARD" : attributes.storage_class);
   }
   std::optional<bool> held;
-  if (says_something(document, "temporaryHold") || says_something(document, "eventBasedHold")) {
+  if (has_nonempty_member(document, "temporaryHold") ||
+      has_nonempty_member(document, "eventBasedHold")) {
     held = extras.legal_hold || extras.event_hold;
   }
   terms.add_protection(extras.retention, held);
@@ -120,7 +121,7 @@ Status apply_requested_acl(const Call& call, std::string_view predefined, const 
                            object::Extras& extras) {
   if (!call.rules.access->acls_count()) {
     TRY(check_canned_acl(predefined));
-    return says_something(document, "acl") ? Status(uniform()) : Status();
+    return has_nonempty_member(document, "acl") ? Status(uniform()) : Status();
   }
   const iam::Directory& directory = call.service.directory;
   const std::string bucket_owner = directory.canonical_id(call.rules.owner);
@@ -172,7 +173,8 @@ Status apply_bucket_acls(const Call& call, const std::string& owner, const Json&
   if (!acls_count(settings)) {
     TRY(check_canned_acl(predefined));
     TRY(check_canned_acl(predefined_default));
-    const bool lists = says_something(document, "acl") || says_something(document, kDefaultMember);
+    const bool lists =
+        has_nonempty_member(document, "acl") || has_nonempty_member(document, kDefaultMember);
     return lists ? Status(uniform()) : Status();
   }
   const std::string id = call.service.directory.canonical_id(owner);

@@ -39,9 +39,9 @@ async::Task<Result<NewObject>> new_object(const Call& call, const Json& document
   CO_TRY(add_expected_hashes(call.head.headers, object.stated));
   CO_TRY_ASSIGN(object.conditions, write_conditions(call));
   if (const std::string* encoding = call.query.find("contentEncoding")) {
-    Json said;
-    said["contentEncoding"] = *encoding;
-    CO_TRY(apply_object_json(said, UpdateMode::kPatch, object.attributes, object.extras));
+    Json patch;
+    patch["contentEncoding"] = *encoding;
+    CO_TRY(apply_object_json(patch, UpdateMode::kPatch, object.attributes, object.extras));
   }
   object.kms_key = text_in(document, "kmsKeyName");
   object.extras.owner = owner_of_new(call);
@@ -50,8 +50,8 @@ async::Task<Result<NewObject>> new_object(const Call& call, const Json& document
 }
 
 ResponseTask insert_bytes(const Call& call) {
-  const Json nothing_said = Json::object();
-  CO_TRY_ASSIGN(NewObject object, co_await new_object(call, nothing_said));
+  const Json empty_document = Json::object();
+  CO_TRY_ASSIGN(NewObject object, co_await new_object(call, empty_document));
   object.attributes.content_type = call.head.headers.get("content-type");
   CO_TRY_ASSIGN(
       const object::ObjectInfo info,

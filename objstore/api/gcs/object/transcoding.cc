@@ -52,9 +52,9 @@ async::Task<Result<object::OpenObject>> open_object(const Call& call, object::Ge
 
 Response decompressed_response(object::OpenObject open) {
   Response response = empty_response(200);
-  object::ObjectInfo told = open.info;
-  told.attributes.content_encoding.clear();
-  add_media_headers(told, response.head.headers);
+  object::ObjectInfo reported = open.info;
+  reported.attributes.content_encoding.clear();
+  add_media_headers(reported, response.head.headers);
   response.head.headers.set("x-goog-stored-content-encoding", "gzip");
   response.head.headers.set("accept-ranges", "none");
   response.head.headers.add("warning", "214 UploadServer gunzipped");

@@ -24,7 +24,7 @@ Error unknown_key() {
           "The access ID you provided does not exist in our records."};
 }
 
-Error not_believed(const std::string& hint = {}) {
+Error unverifiable_credentials(const std::string& hint = {}) {
   return {
       Code::kUnauthenticated, code::kAuthError,
       "Invalid Credentials: this server cannot check the token. Sign with an access key (HMAC), "
@@ -101,7 +101,7 @@ Result<access::Caller> Authenticator::signer_of(const form_upload::FormFields& f
   TRY_ASSIGN(const UrlClaim by_account, parse_signed_form(form_fields));
   TRY_ASSIGN(const std::optional<access::Caller> caller, caller_of(by_account));
   if (caller) return *caller;
-  if (sender.is_anonymous()) return not_believed();
+  if (sender.is_anonymous()) return unverifiable_credentials();
   return sender;
 }
 
@@ -154,7 +154,7 @@ Result<Identity> Authenticator::identify(const http::RequestHead& head) const {
   const std::string_view sent = trim(head.headers.get("authorization"));
   // Libraries without credentials send an empty token.
   if (signed_url || (!sent.empty() && !ascii_iequals(sent, "bearer")))
-    return not_believed(identity.hint);
+    return unverifiable_credentials(identity.hint);
   identity.caller = access::Caller::anonymous();
   return identity;
 }

@@ -18,7 +18,7 @@ class RelatedBody final : public async::ByteSource {
 
   // The raw body outlives this.
   RelatedBody(async::ByteSource& raw, std::string_view boundary)
-      : parts_(raw, boundary, http::MultipartScanner::Lines::kAsTheyBegin) {}
+      : parts_(raw, boundary, http::MultipartScanner::Lines::kAutoDetect) {}
 
   // Reads up to the start of the object data. Call it once, before next().
   [[nodiscard]] async::Task<Status> read_head();

@@ -52,14 +52,14 @@ Result<UrlClaim> claim_of_version_4(const http::RequestHead& head, const gateway
   const std::string_view credential = query.get("X-Goog-Credential");
   const std::string_view date = query.get("X-Goog-Date");
   const auto signed_at = codec::parse_iso8601_basic(date);
-  const std::optional<uint64_t> seconds = gateway::parse_long(query.get("X-Goog-Expires"));
+  const std::optional<uint64_t> expiry = gateway::parse_long(query.get("X-Goog-Expires"));
   const auto longest = static_cast<uint64_t>(sigv4::kPresignedValidityMax.count());
   const size_t slash = credential.find('/');
-  if (!signed_at || !seconds || *seconds > longest || slash == std::string_view::npos) {
+  if (!signed_at || !expiry || *expiry > longest || slash == std::string_view::npos) {
     return invalid("X-Goog-Credential, X-Goog-Date or X-Goog-Expires is missing or wrong.");
   }
   const io::WallTime now = io::signer_now(clock, signed_at);
-  if (now > *signed_at + std::chrono::seconds(static_cast<int64_t>(*seconds))) return expired();
+  if (now > *signed_at + std::chrono::seconds(static_cast<int64_t>(*expiry))) return expired();
   std::optional<std::string> signature = codec::from_hex(query.get("X-Goog-Signature"));
   const std::string_view scope = credential.substr(slash + 1);
   const std::vector<std::string> names = split_names(query.get("X-Goog-SignedHeaders"));
@@ -119,11 +119,11 @@ std::string signed_resource(const http::RequestHead& head, const gateway::Parame
 Result<UrlClaim> claim_of_version_2(const http::RequestHead& head, const gateway::Parameters& query,
                                     const io::Clock& clock) {
   const std::string expires(query.get("Expires"));
-  const std::optional<uint64_t> seconds = gateway::parse_long(expires);
+  const std::optional<uint64_t> expiry = gateway::parse_long(expires);
   constexpr uint64_t kSecondsMax = 253'402'300'799;  // the year 9999
-  if (!seconds || *seconds > kSecondsMax) return invalid("Expires is no time.");
+  if (!expiry || *expiry > kSecondsMax) return invalid("Expires is no time.");
   const io::WallTime now = io::signer_now(clock, {}, query.get("Signature"));
-  if (now > io::WallTime(std::chrono::seconds(static_cast<int64_t>(*seconds)))) return expired();
+  if (now > io::WallTime(std::chrono::seconds(static_cast<int64_t>(*expiry)))) return expired();
   std::optional<std::string> signature = codec::from_base64(query.get("Signature"));
   if (!signature) return invalid("The signature of the URL is malformed.");
   if (head.headers.find("x-http-method-override") != nullptr) {

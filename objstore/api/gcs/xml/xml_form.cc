@@ -63,12 +63,12 @@ ResponseTask xml_post_form(const Call& call) {
   const std::string etag = "\"" + info.etag + "\"";
   const std::string location = address_of_request(call.head) + "/" + call.bucket_name + "/" +
                                codec::uri_encode(object_name, false);
-  form_upload::FormResponse told =
+  form_upload::FormResponse form_reply =
       form_upload::form_response(*call.form, {location, call.bucket_name, object_name, etag});
-  Response response =
-      told.xml.empty() ? empty_response(told.status) : xml_response(std::move(told.xml));
-  response.head.status = told.status;
-  response.head.headers.set("location", std::move(told.location));
+  Response response = form_reply.xml.empty() ? empty_response(form_reply.status)
+                                             : xml_response(std::move(form_reply.xml));
+  response.head.status = form_reply.status;
+  response.head.headers.set("location", std::move(form_reply.location));
   response.head.headers.set("etag", etag);
   co_return std::move(response);
 }

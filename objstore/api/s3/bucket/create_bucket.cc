@@ -196,10 +196,10 @@ ResponseTask create_bucket(const Call& call) {
   const Result<std::string> region =
       document.ok() ? region_of_new(call, document->location) : document.error();
   // Authorize only now, because policies can test the location constraint.
-  api::ConditionValues told;
-  if (region.ok()) told.add("locationconstraint", &*region);
-  if (document.ok()) told.tags = document->tags;
-  CO_TRY(co_await authorize_action(call, &told));
+  api::ConditionValues condition_values;
+  if (region.ok()) condition_values.add("locationconstraint", &*region);
+  if (document.ok()) condition_values.tags = document->tags;
+  CO_TRY(co_await authorize_action(call, &condition_values));
   CO_TRY_ASSIGN(const NewBucket asked, document);
   object::CreateBucketRequest create;
   create.name = call.request.bucket();

@@ -60,15 +60,15 @@ Status parse_lock_headers(const Call& call, object::Extras& extras) {
 Status require_first_acl(const Call& call) {
   object::Extras own;
   own.owner = owner_of_new(call);
-  const api::AccessQuery question{call.rules, "s3:PutObjectAcl", call.request.key(),
-                                  {},         nullptr,           call.request.bucket()};
-  TRY_ASSIGN(const access::Decision decision, api::decide(requester_of(call), question, &own));
+  const api::AccessQuery access_query{call.rules, "s3:PutObjectAcl", call.request.key(),
+                                      {},         nullptr,           call.request.bucket()};
+  TRY_ASSIGN(const access::Decision decision, api::decide(requester_of(call), access_query, &own));
   if (decision.allowed) return {};
   const access::BucketAccess& rules = *call.rules.access;
   const bool open = rules.acls_count() && !rules.block.ignore_public_acls && rules.acl &&
                     access::grants_to_everyone(*rules.acl, access::Permission::kWrite, false);
   if (open && call.request.caller().is_anonymous() && decision.policy.empty()) return {};
-  return api::require_of(requester_of(call), question, &own);
+  return api::require_of(requester_of(call), access_query, &own);
 }
 
 // With ACLs disabled, only full control for the bucket owner may be requested. S3 rejects

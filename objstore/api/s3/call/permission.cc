@@ -79,11 +79,12 @@ bool may_list(const Call& call, const BucketRules& rules) {
 
 // A missing object has no ACL to grant the read. A caller with list permission learns that it is
 // missing, unless a policy explicitly denies the read.
-Status require_of_missing(const Call& call, const api::AccessQuery& question) {
-  TRY_ASSIGN(const access::Decision decision, api::decide(requester_of(call), question, nullptr));
+Status require_of_missing(const Call& call, const api::AccessQuery& access_query) {
+  TRY_ASSIGN(const access::Decision decision,
+             api::decide(requester_of(call), access_query, nullptr));
   if (decision.allowed) return {};
   if (!decision.policy.empty() || !may_list(call, call.rules)) return access_denied();
-  if (question.version) {
+  if (access_query.version) {
     return Error(Code::kNotFound, object::reason::kNoSuchVersion,
                  "The specified version does not exist.");
   }
@@ -108,22 +109,22 @@ async::Task<Status> authorize_action(const Call& call, const api::ConditionValue
   const VerifiedRequest& request = call.request;
   const api::Requester requester = requester_of(call);
   if (api::owns(requester, call.rules)) co_return Status();
-  api::AccessQuery question{call.rules, call.operation.action, request.key(), {},
-                            stated,     request.bucket()};
+  api::AccessQuery access_query{call.rules, call.operation.action, request.key(), {},
+                                stated,     request.bucket()};
   const std::string* const version = request.query().find("versionId");
-  if (version != nullptr && call.operation.level == Level::kObject) question.version = *version;
+  if (version != nullptr && call.operation.level == Level::kObject) access_query.version = *version;
   CO_TRY_ASSIGN(const std::optional<object::Extras> found,
-                co_await api::look_up(requester, question));
+                co_await api::look_up(requester, access_query));
   const object::Extras* const object = found ? &*found : nullptr;
   if (!found && !request.key().empty() &&
-      access::needs_object(*call.rules.access, question.action)) {
-    CO_TRY(require_of_missing(call, question));
+      access::needs_object(*call.rules.access, access_query.action)) {
+    CO_TRY(require_of_missing(call, access_query));
   }
-  CO_TRY(api::require_of(requester, question, object));
+  CO_TRY(api::require_of(requester, access_query, object));
   if (!call.operation.is(Trait::kReadsToo)) co_return Status();
   // Reading an object's attributes also requires permission to read the object.
-  question.action = "s3:GetObject";
-  co_return api::require_of(requester, question, object);
+  access_query.action = "s3:GetObject";
+  co_return api::require_of(requester, access_query, object);
 }
 
 Status require(const Call& call, std::string_view action, std::string_view key,

@@ -94,9 +94,9 @@ async::Task<Status> check_not_only_encrypted_anew(const Call& call,
   }
   object::VersionName name{copy.bucket, copy.key, {}};
   const Result<object::ObjectInfo> source = co_await call.service.store.describe(std::move(name));
-  http::Headers told;
-  if (source.ok()) add_encryption_headers(told, source->extras, false);
-  if (told.get("x-amz-server-side-encryption") != "AES256") co_return Status();
+  http::Headers source_headers;
+  if (source.ok()) add_encryption_headers(source_headers, source->extras, false);
+  if (source_headers.get("x-amz-server-side-encryption") != "AES256") co_return Status();
   co_return Error(Code::kInvalidArgument, object::reason::kCopyToItself,
                   "copying an object to itself must change something");
 }

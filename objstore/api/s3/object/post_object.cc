@@ -78,11 +78,12 @@ std::string location_of(const VerifiedRequest& request) {
 Response post_response(const VerifiedRequest& request, Response stored) {
   const std::string etag(stored.head.headers.get("etag"));
   const std::string location = location_of(request);
-  form_upload::FormResponse told = form_upload::form_response(
+  form_upload::FormResponse form_reply = form_upload::form_response(
       request.form()->form_fields(), {location, request.bucket(), request.key(), etag});
-  Response response = told.xml.empty() ? empty_response(told.status)
-                                       : xml_response(told.status, std::move(told.xml));
-  stored.head.headers.set("location", std::move(told.location));
+  Response response = form_reply.xml.empty()
+                          ? empty_response(form_reply.status)
+                          : xml_response(form_reply.status, std::move(form_reply.xml));
+  stored.head.headers.set("location", std::move(form_reply.location));
   for (const auto& [name, value] : stored.head.headers.all())
     response.head.headers.add(name, value);
   return response;

@@ -182,8 +182,8 @@ Status Authenticator::check_signature(const ParsedRequest& request, const Claim&
   TRY_ASSIGN(
       const std::string canonical,
       sigv4::canonical_request(view, claim.authorization.signed_headers, claim.payload_hash));
-  const sigv4::Authorization& said = claim.authorization;
-  if (!key.has_signed(claim.amz_date, said.credential.scope, canonical, said.signature)) {
+  const sigv4::Authorization& auth = claim.authorization;
+  if (!key.has_signed(claim.amz_date, auth.credential.scope, canonical, auth.signature)) {
     return signature_does_not_match();
   }
   return {};
@@ -194,13 +194,13 @@ Result<Authenticator::SignedText> Authenticator::signed_text_v4(const ParsedRequ
   Claim claim;
   TRY(mechanism == Mechanism::kHeader ? header_claim(request, claim)
                                       : presigned_claim(request, claim));
-  const sigv4::Authorization& said = claim.authorization;
+  const sigv4::Authorization& auth = claim.authorization;
   const http::RequestHead& head = request.head();
   const sigv4::RequestView view{head.method, head.path, head.query, request.headers().all()};
   TRY_ASSIGN(const std::string canonical,
-             sigv4::canonical_request(view, said.signed_headers, claim.payload_hash));
-  return SignedText{said.credential.access_key, said.signature,
-                    sigv4::string_to_sign(claim.amz_date, said.credential.scope, canonical),
+             sigv4::canonical_request(view, auth.signed_headers, claim.payload_hash));
+  return SignedText{auth.credential.access_key, auth.signature,
+                    sigv4::string_to_sign(claim.amz_date, auth.credential.scope, canonical),
                     canonical};
 }
 

@@ -18,7 +18,7 @@ enum class Level : uint8_t { kService, kBucket, kObject };
 enum class Trait : uint8_t {
   kNone = 0,
   kForm = 1,              // its parameters and signature are in a form, before the file
-  kMakesBucket = 2,       // its bucket does not exist yet
+  kCreatesBucket = 2,     // its bucket does not exist yet
   kAuthorizesItself = 4,  // authorization depends on data that the operation reads
   kReadsToo = 8,          // also requires s3:GetObject
   kStream = 16,           // its body is streamed, never buffered whole

@@ -185,7 +185,7 @@ bool Committer::stuck(Duration timeout) const {
   const auto is_overdue = [&](SteadyTime since) {
     return since != SteadyTime() && std::chrono::steady_clock::now() - since > timeout;
   };
-  return is_overdue(busy_since_) || is_overdue(noting_since_);
+  return is_overdue(busy_since_) || is_overdue(head_update_since_);
 }
 
 void Committer::notify_overdue() {

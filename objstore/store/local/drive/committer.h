@@ -131,13 +131,13 @@ class Committer {
   [[nodiscard]] bool suits_loop() const REQUIRES(mutex_);
   void take_group() REQUIRES(mutex_);
   // The thread writes a group and runs a task. False: it has stopped, and nothing is left.
-  [[nodiscard]] bool take_turn() REQUIRES(mutex_);
+  [[nodiscard]] bool run_once() REQUIRES(mutex_);
   void finish_handed_group();
   // Saves the flushed position in the file `head`, if that is due. Returns whether it was.
-  [[nodiscard]] bool note_flushed() REQUIRES(mutex_);
+  [[nodiscard]] bool update_head() REQUIRES(mutex_);
   void wait_for_work(UniqueLock& lock) REQUIRES(mutex_);
   // Schedules that update after a write.
-  void note_flushed_soon() REQUIRES(mutex_);
+  void schedule_head_update() REQUIRES(mutex_);
   // Builds batch_ from group_ and freeing_.
   void fill_batch();
   [[nodiscard]] Status note_outcome(Status written, bool synced);
@@ -169,9 +169,9 @@ class Committer {
   std::condition_variable thread_ended_;
   size_t uncounted_bytes_ GUARDED_BY(mutex_) = 0;  // of queued_bytes_
   std::deque<BlobName> to_free_ GUARDED_BY(mutex_);
-  SteadyTime free_at_ GUARDED_BY(mutex_){};       // when to_free_ is due; 0: never
-  SteadyTime note_at_ GUARDED_BY(mutex_){};       // when note_flushed is due; 0: never
-  SteadyTime noting_since_ GUARDED_BY(mutex_){};  // 0: it is not in progress
+  SteadyTime free_at_ GUARDED_BY(mutex_){};            // when to_free_ is due; 0: never
+  SteadyTime head_due_at_ GUARDED_BY(mutex_){};        // when update_head is due; 0: never
+  SteadyTime head_update_since_ GUARDED_BY(mutex_){};  // 0: it is not in progress
   // kHandedToThread: the loop has begun a group, and the thread is to finish it.
   enum class Writer : uint8_t { kNobody, kThread, kLoop, kHandedToThread };
   Writer writer_ GUARDED_BY(mutex_) = Writer::kNobody;

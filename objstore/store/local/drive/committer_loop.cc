@@ -36,7 +36,7 @@ async::detail::Detached Committer::work_on_loop() {
     async::BlockingPool* pool = nullptr;
     {
       const MutexLock lock(mutex_);
-      if (wrote) note_flushed_soon();
+      if (wrote) schedule_head_update();
       if (!suits_loop()) {
         deps_.index.release_writer();
         writer_ = Writer::kNobody;

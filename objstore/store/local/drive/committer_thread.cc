@@ -11,7 +11,7 @@ namespace strata::drive {
 namespace {
 // How long the file `head` may lag behind a flush. Updating it after every flush would need the
 // thread every time.
-constexpr Duration kNoteFlushedWait = std::chrono::milliseconds(10);
+constexpr Duration kHeadUpdateDelay = std::chrono::milliseconds(10);
 // Dropped blobs whose records one write removes.
 constexpr size_t kFreedAtOnce = 16'384;
 }  // namespace
@@ -52,7 +52,7 @@ void Committer::work() {
   thread_id_ = std::this_thread::get_id();
   UniqueLock lock(mutex_);
   for (;;) {
-    if (note_flushed()) continue;
+    if (update_head()) continue;
     if (free_at_ != SteadyTime() && std::chrono::steady_clock::now() >= free_at_) {
       free_at_ = SteadyTime();
     }
@@ -65,7 +65,7 @@ void Committer::work() {
       lock.lock();
     } else if (suits_loop()) {
       find_writer();
-    } else if (!take_turn()) {
+    } else if (!run_once()) {
       thread_id_ = std::thread::id();  // a later thread may get the same
       ended_ = true;
       thread_ended_.notify_all();
@@ -74,13 +74,13 @@ void Committer::work() {
     if (writer_ != Writer::kThread) continue;
     writer_ = Writer::kNobody;
     busy_since_ = SteadyTime();
-    note_flushed_soon();
+    schedule_head_update();
   }
 }
 
 void Committer::wait_for_work(UniqueLock& lock) {
   SteadyTime until = SteadyTime::max();
-  for (const SteadyTime due : {free_at_, note_at_}) {
+  for (const SteadyTime due : {free_at_, head_due_at_}) {
     if (due != SteadyTime()) until = std::min(until, due);
   }
   if (!unflushed_.empty()) until = std::min(until, unflushed_since_ + kRelaxedFlushEvery);
@@ -91,22 +91,22 @@ void Committer::wait_for_work(UniqueLock& lock) {
   }
 }
 
-void Committer::note_flushed_soon() {
-  if (note_at_ != SteadyTime()) return;
-  note_at_ = std::chrono::steady_clock::now() + kNoteFlushedWait;
+void Committer::schedule_head_update() {
+  if (head_due_at_ != SteadyTime()) return;
+  head_due_at_ = std::chrono::steady_clock::now() + kHeadUpdateDelay;
   available_.notify_one();
 }
 
-bool Committer::note_flushed() {
-  if (note_at_ == SteadyTime() || std::chrono::steady_clock::now() < note_at_) return false;
-  note_at_ = SteadyTime();
-  noting_since_ = std::chrono::steady_clock::now();
+bool Committer::update_head() {
+  if (head_due_at_ == SteadyTime() || std::chrono::steady_clock::now() < head_due_at_) return false;
+  head_due_at_ = SteadyTime();
+  head_update_since_ = std::chrono::steady_clock::now();
   {
     const MutexUnlock unlock(mutex_);
-    const Status noted = deps_.health().ok() ? deps_.index.note_flushed() : Status();
+    const Status noted = deps_.health().ok() ? deps_.index.update_head() : Status();
     if (!noted.ok()) deps_.failed(noted.error());
   }
-  noting_since_ = SteadyTime();
+  head_update_since_ = SteadyTime();
   return true;
 }
 
@@ -116,7 +116,7 @@ void Committer::finish_handed_group() {
   deps_.index.release_writer();
 }
 
-bool Committer::take_turn() {
+bool Committer::run_once() {
   const bool flush = flush_is_due();
   if (stopping_ && changes_.empty() && tasks_.empty() && to_free_.empty() && !flush) return false;
   writer_ = Writer::kThread;

@@ -54,7 +54,7 @@ Status Drive::open_space(const Setup& setup) {
   TRY_ASSIGN(auto share, ledger.join(folder_.files(), path(), io::SpaceLedger::User::kDrive));
   space_ = std::make_unique<DriveSpace>(
       DriveSpace::Deps{.folder = folder_,
-                       .reclaim = [this] { reclaimer_->ask(); },
+                       .reclaim = [this] { reclaimer_->request_squeeze(); },
                        .queued_weight = [this] { return committer_->waiting_weight(); }},
       std::move(share), setup.reserve_file_bytes_max);
   return {};
@@ -225,7 +225,7 @@ Status Drive::run_as_writer(std::function<Status()> work) {
 
 Status Drive::start_reclaimer() {
   const auto usable = [this] {
-    health_.look_for_folder();
+    health_.check_folder();
     return health_.check();
   };
   const auto short_of_space = [this] { return in_service() && space_->is_low(); };
@@ -234,7 +234,7 @@ Status Drive::start_reclaimer() {
   };
   // The index itself reports a write that failed (index_failed).
   const auto failed = [this](const Error& error) {
-    health_.look_for_folder();
+    health_.check_folder();
     if (!in_service()) return;
     log::warning("drive.reclaim", {{"path", path()}, {"error", error.message}});
     mark_index_damaged(error);

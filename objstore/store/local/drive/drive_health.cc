@@ -31,7 +31,7 @@ Error DriveHealth::wait_for_folder() {
   return gone;
 }
 
-void DriveHealth::look_for_folder() {
+void DriveHealth::check_folder() {
   if (in_service() && folder_.is_gone()) (void)wait_for_folder();
 }
 
@@ -39,7 +39,7 @@ void DriveHealth::index_failed(const Error& error) {
   // A file that could not be made: the folder may be gone, and then nothing has been lost.
   if (error.code == Code::kNotFound || error.code == Code::kInvalidArgument ||
       error.reason == kReasonIndexDamaged) {
-    look_for_folder();
+    check_folder();
   }
   // Too many open files, or no space left: the index can be opened again when that has passed.
   if (error.code == Code::kBusy || error.code == Code::kNoSpace) {
@@ -54,7 +54,7 @@ Error DriveHealth::write_failed(const Error& error) {
   // A file that could not be made because there is no folder for it any more: nothing was written
   // that could have been lost.
   const bool no_folder = error.code == Code::kNotFound || error.code == Code::kInvalidArgument;
-  if (no_folder) look_for_folder();
+  if (no_folder) check_folder();
   take_out(error.to_string());  // if it is not out already
   return error;
 }

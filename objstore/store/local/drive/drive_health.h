@@ -33,7 +33,7 @@ class DriveHealth {
   // files). Returns the error. May block.
   Error write_failed(const Error& error);
   // Lets the drive wait if its folder was unmounted, moved or emptied. May block.
-  void look_for_folder();
+  void check_folder();
   // The same for a folder that is known to be gone; returns that as an error.
   Error wait_for_folder();
 

@@ -46,7 +46,7 @@ Result<std::array<TableUsage, kFamilies>> GarbageCollector::survey() const {
 
 // What a merge of the small blobs of format 1 would turn into garbage of value files.
 uint64_t GarbageCollector::garbage_of_values(const TableUsage& data) {
-  const bool first = std::exchange(first_look_, false);
+  const bool first = std::exchange(first_estimate_, false);
   if (data.deletions == 0) return 0;
   uint64_t live = 0;
   for (const ValueFile& file : deps_.index.value_files()) live += file.live_bytes;

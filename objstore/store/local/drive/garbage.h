@@ -46,7 +46,7 @@ class GarbageCollector {
   const Deps deps_;
   SegmentCleaner cleaner_{deps_};
   std::atomic<uint64_t> dropped_bytes_{0};  // since the table of small blobs was merged
-  bool first_look_ = true;
+  bool first_estimate_ = true;
   bool lacked_space_ = false;              // in this step
   uint64_t freed_bytes_ = 0;               // since the last checkpoint
   std::array<bool, kFamilies> damaged_{};  // tables that cannot be merged

@@ -223,7 +223,7 @@ class Index {
 
   // Saves the segments' flushed position in the file `head` (log_head.h). One thread at a time,
   // which need not be the writer.
-  [[nodiscard]] Status note_flushed() const;
+  [[nodiscard]] Status update_head() const;
   // The last write before a clean shutdown. Flushes the memtables if there is space, so that the
   // next start has nothing to replay.
   void seal();

@@ -117,7 +117,8 @@ class FailureListener final : public rocksdb::EventListener {
       return;
     }
     thread_failed_for_good = true;
-    if (!told_.exchange(true)) failed_(to_error(*status, "the index could not be written"));
+    if (!failure_reported_.exchange(true))
+      failed_(to_error(*status, "the index could not be written"));
   }
   void OnErrorRecoveryBegin(rocksdb::BackgroundErrorReason, rocksdb::Status,
                             bool* auto_recovery) override {
@@ -127,7 +128,7 @@ class FailureListener final : public rocksdb::EventListener {
  private:
   MergeState& merges_;
   std::function<void(const Error&)> failed_;
-  std::atomic<bool> told_{false};
+  std::atomic<bool> failure_reported_{false};
 };
 
 // A second memtable fills while the first is flushed, so a table uses up to twice this.

@@ -249,10 +249,10 @@ bool Index::is_writer() const noexcept {
   return impl_->writer && impl_->writer->is_held_here();
 }
 
-Status Index::note_flushed() const {
+Status Index::update_head() const {
   const Use use(*impl_);
   TRY(use.status());
-  return impl_->head.note({.flushed = impl_->writer->flushed()});
+  return impl_->head.update({.flushed = impl_->writer->flushed()});
 }
 
 // Writes an empty record, which attests that all earlier records were flushed.
@@ -266,7 +266,7 @@ void Index::seal() {
   const SegmentPoint end = impl_->writer->flushed();
   const bool closed =
       fits.ok() && *fits && impl_->replay_from == end && impl_->flush_tables(true).ok();
-  (void)impl_->head.note({.flushed = end, .closed = closed});
+  (void)impl_->head.update({.flushed = end, .closed = closed});
 }
 
 }  // namespace strata::drive

@@ -39,15 +39,15 @@ void describe_meta(RecordSeed seed, std::string_view name, std::string_view reco
     out.add_number("value", *number);
     return;
   }
-  const auto note = decode_meta_record(seed, name, record);
-  if (note.ok()) {
+  const auto meta = decode_meta_record(seed, name, record);
+  if (meta.ok()) {
     out.what = "note";
-    for (const uint64_t number : note->numbers) out.add_number("number", number);
-    out.add("text", printable(note->text));
+    for (const uint64_t number : meta->numbers) out.add_number("number", number);
+    out.add("text", printable(meta->text));
   } else if (name == kFillingName) {
     out.what = "mark";  // that it is there is all it says
   } else {
-    out.add_damage(0, record.size(), note.error().message);
+    out.add_damage(0, record.size(), meta.error().message);
   }
 }
 

@@ -167,19 +167,19 @@ Status DriveInspection::count_table(Table table, bool verify, Totals& totals) {
   return {};
 }
 
-Status DriveInspection::look_at_blob_files(bool verify, Totals& totals) {
+Status DriveInspection::inspect_blob_files(bool verify, Totals& totals) {
   const auto folders = files_.list(blobs_path(path_));
   if (!folders.ok()) {
     if (folders.error().code != Code::kNotFound) return folders.error();
     return find_missing(totals);
   }
   for (const std::string& folder : *folders) {
-    TRY(look_at_blob_folder(io::join_path(blobs_path(path_), folder), verify, totals));
+    TRY(inspect_blob_folder(io::join_path(blobs_path(path_), folder), verify, totals));
   }
   return find_missing(totals);
 }
 
-Status DriveInspection::look_at_blob_folder(const std::string& folder, bool verify,
+Status DriveInspection::inspect_blob_folder(const std::string& folder, bool verify,
                                             Totals& totals) {
   const auto names = files_.list(folder);
   if (!names.ok()) return {};  // not a folder, or gone
@@ -210,7 +210,7 @@ Status DriveInspection::look_at_blob_folder(const std::string& folder, bool veri
 }
 
 // One of the two is enough; the next start of a server writes the other again.
-void DriveInspection::look_at_identity(Totals& totals) {
+void DriveInspection::inspect_identity(Totals& totals) {
   for (const std::string_view name : {kIdentityName, kIdentityCopyName}) {
     const std::string path = io::join_path(path_, name);
     const auto bytes = io::read_file(files_, path, kIdentityBytesMax);
@@ -264,9 +264,9 @@ Result<Description> DriveInspection::summary(bool verify,
   Totals totals;
   totals.bad = &bad;
   for (size_t i = 0; i < kTables; ++i) TRY(count_table(static_cast<Table>(i), verify, totals));
-  TRY(look_at_blob_files(verify, totals));
+  TRY(inspect_blob_files(verify, totals));
   if (verify) verify_index(totals);
-  look_at_identity(totals);
+  inspect_identity(totals);
   for (const Error& damage : index_->damage_at_open()) {
     Description broken{.what = "index"};
     broken.add_damage(0, 0, damage.message);

@@ -44,10 +44,10 @@ class DriveInspection {
   [[nodiscard]] std::optional<std::string> value_now(std::string_view key,
                                                      std::unique_ptr<Index>& later);
   [[nodiscard]] Status count_table(Table table, bool verify, Totals& totals);
-  [[nodiscard]] Status look_at_blob_files(bool verify, Totals& totals);
-  [[nodiscard]] Status look_at_blob_folder(const std::string& folder, bool verify, Totals& totals);
+  [[nodiscard]] Status inspect_blob_files(bool verify, Totals& totals);
+  [[nodiscard]] Status inspect_blob_folder(const std::string& folder, bool verify, Totals& totals);
   [[nodiscard]] Status find_missing(Totals& totals);
-  void look_at_identity(Totals& totals);
+  void inspect_identity(Totals& totals);
   void verify_index(Totals& totals);
   void report(Description description, Totals& totals) const;
 

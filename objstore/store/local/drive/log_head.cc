@@ -66,7 +66,7 @@ Status LogHeadFile::open(io::FileSystem& files, const std::string& index_path, R
   return files.sync_directory(index_path);
 }
 
-Status LogHeadFile::note(const LogHead& head) {
+Status LogHeadFile::update(const LogHead& head) {
   if (!file_ || head == noted_) return {};
   const std::string text = encode_log_head(head);
   Status written =

@@ -38,7 +38,7 @@ class LogHeadFile {
   [[nodiscard]] Status open(io::FileSystem& files, const std::string& index_path,
                             ReserveFile* reserve, const LogHead& head);
   // Flushed only if the head is closed. A full disk is no error: the file then lags.
-  [[nodiscard]] Status note(const LogHead& head);
+  [[nodiscard]] Status update(const LogHead& head);
   void close() { file_.reset(); }
 
  private:

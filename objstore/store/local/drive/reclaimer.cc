@@ -21,7 +21,7 @@ constexpr int kRestsPerStep = 3;
 constexpr Duration kRestMax = std::chrono::seconds(3);
 constexpr Duration kGarbagePollInterval = std::chrono::milliseconds(500);
 // Each consecutive failure adds one poll interval to the wait, up to this many.
-constexpr int kLooksSkippedMax = 20;
+constexpr int kPollsSkippedMax = 20;
 // A drive that wrote at most this many records between two polls counts as idle.
 constexpr uint64_t kIdleRecordsMax = 32;
 
@@ -33,7 +33,7 @@ Reclaimer::~Reclaimer() {
     stopping_ = true;
   }
   deps_.collector.index.stop_reclaiming();
-  asked_changed_.notify_all();
+  work_changed_.notify_all();
   if (thread_.joinable()) thread_.join();
 }
 
@@ -42,16 +42,16 @@ void Reclaimer::begin() {
     const MutexLock lock(mutex_);
     begun_ = true;
   }
-  asked_changed_.notify_all();
+  work_changed_.notify_all();
 }
 
-void Reclaimer::ask() {
+void Reclaimer::request_squeeze() {
   {
     const MutexLock lock(mutex_);
-    if (stopping_ || asked_) return;
-    asked_ = true;
+    if (stopping_ || squeeze_requested_) return;
+    squeeze_requested_ = true;
   }
-  asked_changed_.notify_all();
+  work_changed_.notify_all();
 }
 
 void Reclaimer::walked_over(uint64_t deleted, std::string_view from, std::string_view to) {
@@ -65,7 +65,7 @@ void Reclaimer::walked_over(uint64_t deleted, std::string_view from, std::string
     passed_since_merge_ = 0;
     to_merge_ = Range{std::string(from), std::string(to)};
   }
-  asked_changed_.notify_all();
+  work_changed_.notify_all();
 }
 
 Status Reclaimer::start() {
@@ -80,7 +80,7 @@ void Reclaimer::report(const Status& done) const {
   deps_.failed(done.error());
 }
 
-Duration Reclaimer::look() {
+Duration Reclaimer::poll_garbage() {
   report(deps_.collector.index.suspend_failing_merges());
   const Index::Activity now = deps_.collector.index.activity();
   const bool busy = now.records - std::exchange(records_seen_, now.records) > kIdleRecordsMax;
@@ -93,7 +93,7 @@ Duration Reclaimer::look() {
   const Result<bool> worked = collector_.step(urgency);
   if (!worked.ok()) {
     report(worked.error());
-    failures_ = std::min(failures_ + 1, kLooksSkippedMax);
+    failures_ = std::min(failures_ + 1, kPollsSkippedMax);
     return failures_ * kGarbagePollInterval;
   }
   failures_ = 0;
@@ -114,22 +114,22 @@ void Reclaimer::work() {
   own_thread_.check();
   {
     UniqueLock lock(mutex_);
-    asked_changed_.wait(lock, [this]() REQUIRES(mutex_) { return begun_ || stopping_; });
+    work_changed_.wait(lock, [this]() REQUIRES(mutex_) { return begun_ || stopping_; });
   }
   const auto now = [] { return std::chrono::steady_clock::now(); };
   SteadyTime may_merge = now();
-  SteadyTime next_look = now() + kGarbagePollInterval;
+  SteadyTime next_poll = now() + kGarbagePollInterval;
   const auto merge_is_due = [&]() REQUIRES(mutex_) { return to_merge_ && now() >= may_merge; };
   for (;;) {
     bool squeeze = false;
     std::optional<Range> merge;
     {
       UniqueLock lock(mutex_);
-      asked_changed_.wait_until(lock, next_look, [&]() REQUIRES(mutex_) {
-        return stopping_ || asked_ || merge_is_due();
+      work_changed_.wait_until(lock, next_poll, [&]() REQUIRES(mutex_) {
+        return stopping_ || squeeze_requested_ || merge_is_due();
       });
       if (stopping_) return;
-      squeeze = std::exchange(asked_, false);
+      squeeze = std::exchange(squeeze_requested_, false);
       if (merge_is_due()) merge = std::exchange(to_merge_, std::nullopt);
     }
     if (merge) {
@@ -141,9 +141,9 @@ void Reclaimer::work() {
       report(collector_.squeeze());
       settled_.reset();
     }
-    if (squeeze || now() >= next_look) {
-      const Duration wait = look();
-      next_look = now() + wait;
+    if (squeeze || now() >= next_poll) {
+      const Duration wait = poll_garbage();
+      next_poll = now() + wait;
     }
   }
 }

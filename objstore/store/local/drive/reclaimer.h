@@ -49,7 +49,7 @@ class Reclaimer {
   // Small blobs of so many bytes were removed from the index.
   void dropped(uint64_t bytes) noexcept { collector_.dropped(bytes); }
   // Schedules GarbageCollector::squeeze. A request during a squeeze schedules another.
-  void ask();
+  void request_squeeze();
   // A scan of the rows in [from, to) (empty: to the last) walked over so many deleted ones.
   void walked_over(uint64_t deleted, std::string_view from, std::string_view to);
   // The total that scans have reported since startup.
@@ -62,7 +62,7 @@ class Reclaimer {
   };
   void work();
   // Returns the delay until the next poll.
-  [[nodiscard]] Duration look() REQUIRES(own_thread_);
+  [[nodiscard]] Duration poll_garbage() REQUIRES(own_thread_);
   void report(const Status& done) const;
 
   Deps deps_;
@@ -74,9 +74,9 @@ class Reclaimer {
   std::optional<std::pair<uint64_t, Urgency>> settled_ GUARDED_BY(own_thread_);
   int failures_ GUARDED_BY(own_thread_) = 0;  // in a row
   Mutex mutex_;
-  std::condition_variable asked_changed_;
+  std::condition_variable work_changed_;
   bool begun_ GUARDED_BY(mutex_) = false;
-  bool asked_ GUARDED_BY(mutex_) = false;
+  bool squeeze_requested_ GUARDED_BY(mutex_) = false;
   bool stopping_ GUARDED_BY(mutex_) = false;
   std::thread thread_;
   std::optional<Range> to_merge_ GUARDED_BY(mutex_);

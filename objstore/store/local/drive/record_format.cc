@@ -37,7 +37,7 @@ uint64_t checksum_of(RecordSeed seed, Kind kind, std::string_view key, Bytes fix
 
 // Numbers as they go into a checksum, eight bytes each.
 template <typename... Numbers>
-std::array<std::byte, 8 * sizeof...(Numbers)> in_a_row(Numbers... numbers) {
+std::array<std::byte, 8 * sizeof...(Numbers)> pack_numbers(Numbers... numbers) {
   std::array<std::byte, 8 * sizeof...(Numbers)> raw;
   std::byte* at = raw.data();
   ((store_little(at, uint64_t{numbers}), at += 8), ...);
@@ -114,7 +114,7 @@ RecordSeed RecordSeed::of_cluster(const Id128& cluster) {
 std::string encode_row_header(RecordSeed seed, std::string_view key, uint64_t sequence,
                               uint64_t placement, uint64_t value_digest) {
   const uint64_t sum =
-      checksum_of(seed, Kind::kRow, key, in_a_row(sequence, placement, value_digest));
+      checksum_of(seed, Kind::kRow, key, pack_numbers(sequence, placement, value_digest));
   std::string header;
   header.reserve(kRowHeaderBytes);
   append_u64(header, sum);
@@ -131,8 +131,9 @@ Result<RowRecord> decode_row(RecordSeed seed, std::string_view key, std::string_
   row.placement = take.u64();
   if (!take.good()) return corrupt("row", "shorter than its header");
   const std::string_view value = record.substr(kRowHeaderBytes);
-  const uint64_t computed = checksum_of(
-      seed, Kind::kRow, key, in_a_row(row.sequence, row.placement, digest::xxh3(as_bytes(value))));
+  const uint64_t computed =
+      checksum_of(seed, Kind::kRow, key,
+                  pack_numbers(row.sequence, row.placement, digest::xxh3(as_bytes(value))));
   if (stored != computed) {
     return corrupt("row",
                    fmt::format("checksum {:016x} stored, {:016x} computed", stored, computed));
@@ -142,7 +143,7 @@ Result<RowRecord> decode_row(RecordSeed seed, std::string_view key, std::string_
 }
 
 uint64_t small_checksum(RecordSeed seed, const Id128& id, uint64_t size_bytes, uint64_t digest) {
-  return checksum_of(seed, Kind::kSmall, id.key(), in_a_row(size_bytes, digest));
+  return checksum_of(seed, Kind::kSmall, id.key(), pack_numbers(size_bytes, digest));
 }
 
 std::string encode_blob(RecordSeed seed, const Id128& id, const BlobRecord& blob) {
@@ -249,12 +250,12 @@ Result<uint64_t> decode_number(RecordSeed seed, std::string_view name, std::stri
   return number;
 }
 
-std::string encode_meta_record(RecordSeed seed, std::string_view name, const MetaRecord& note) {
-  CHECK(note.numbers.size() <= kMetaNumbersMax);
+std::string encode_meta_record(RecordSeed seed, std::string_view name, const MetaRecord& meta) {
+  CHECK(meta.numbers.size() <= kMetaNumbersMax);
   std::string content;
-  append_u32(content, static_cast<uint32_t>(note.numbers.size()));
-  for (const uint64_t number : note.numbers) append_u64(content, number);
-  content.append(note.text);
+  append_u32(content, static_cast<uint32_t>(meta.numbers.size()));
+  for (const uint64_t number : meta.numbers) append_u64(content, number);
+  content.append(meta.text);
   return seal(seed, Kind::kMetaRecord, name, content);
 }
 
@@ -263,11 +264,11 @@ Result<MetaRecord> decode_meta_record(RecordSeed seed, std::string_view name,
   TRY_ASSIGN(const std::string_view content, unseal(seed, Kind::kMetaRecord, "note", name, record));
   RecordParser take(content);
   const uint32_t count = take.count(kMetaNumbersMax, 8);
-  MetaRecord note;
-  for (uint32_t i = 0; i < count && take.good(); ++i) note.numbers.push_back(take.u64());
+  MetaRecord meta;
+  for (uint32_t i = 0; i < count && take.good(); ++i) meta.numbers.push_back(take.u64());
   if (!take.good()) return corrupt("note", "wrong length");
-  note.text = std::string(content.substr(4 + size_t{count} * 8));
-  return note;
+  meta.text = std::string(content.substr(4 + size_t{count} * 8));
+  return meta;
 }
 
 }  // namespace strata::drive

@@ -81,7 +81,7 @@ struct MetaRecord {
 };
 inline constexpr uint32_t kMetaNumbersMax = 64;
 [[nodiscard]] std::string encode_meta_record(RecordSeed seed, std::string_view name,
-                                             const MetaRecord& note);
+                                             const MetaRecord& meta);
 [[nodiscard]] Result<MetaRecord> decode_meta_record(RecordSeed seed, std::string_view name,
                                                     std::string_view record);
 

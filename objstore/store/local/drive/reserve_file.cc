@@ -29,7 +29,7 @@ constexpr Duration kBetweenPieces = std::chrono::milliseconds(1);
 // `lacking` is called after this part of the space went to the log, and this often while a write
 // waits.
 constexpr uint64_t kLoggedDivisor = 8;
-constexpr Duration kAskEvery = std::chrono::seconds(1);
+constexpr Duration kReclaimInterval = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -99,11 +99,11 @@ bool ReserveFile::make_space(Use use, uint64_t bytes) {
   if (before > kept && give_up(std::min(piece, before - kept))) {
     if (use == Use::kLog) logged_ += before - left_;
     if (waits_) start_thread();
-    if (should_ask()) changed_.notify_all();
+    if (should_reclaim()) changed_.notify_all();
     return true;
   }
   if (use == Use::kMerge || use == Use::kFile || !waits_) return false;
-  if (!std::exchange(told_, true)) {
+  if (!std::exchange(wait_logged_, true)) {
     log::warning("drive.no_room", {{"path", deps_.path},
                                    {"advice", "delete something or add space: it then goes on"}});
   }
@@ -134,9 +134,9 @@ void ReserveFile::set_left(uint64_t bytes) {
   deps_.share.set_shortfall(deps_.bytes - std::min(deps_.bytes, bytes));
 }
 
-bool ReserveFile::should_ask() const noexcept {
+bool ReserveFile::should_reclaim() const noexcept {
   if (logged_ >= deps_.bytes / kLoggedDivisor && logged_ > 0) return true;
-  return is_waited_for() && std::chrono::steady_clock::now() - asked_at_ >= kAskEvery;
+  return is_waited_for() && std::chrono::steady_clock::now() - reclaimed_at_ >= kReclaimInterval;
 }
 
 // Creates no file in a folder that was emptied. The folder can be emptied right after the check, so
@@ -171,7 +171,7 @@ bool ReserveFile::allocate_some() {
   if (!file.ok()) return false;
   if (!(*file)->truncate(left_).ok() || !allocate(**file, bytes).ok()) return false;
   set_left(left_ + bytes);
-  told_ = false;
+  wait_logged_ = false;
   return true;
 }
 
@@ -204,16 +204,16 @@ void ReserveFile::work() {
   UniqueLock lock(mutex_);
   while (!stopping_ && !is_whole()) {
     const bool got_some = allocate_some();
-    if (should_ask()) {
+    if (should_reclaim()) {
       logged_ = 0;
-      asked_at_ = std::chrono::steady_clock::now();
+      reclaimed_at_ = std::chrono::steady_clock::now();
       lock.unlock();
       deps_.lacking();
       lock.lock();
     }
     // Yield to writes that need space.
     changed_.wait_for(lock, got_some ? kBetweenPieces : kAllocateEvery,
-                      [this]() REQUIRES(mutex_) { return stopping_ || should_ask(); });
+                      [this]() REQUIRES(mutex_) { return stopping_ || should_reclaim(); });
   }
   working_ = false;
 }

@@ -121,7 +121,7 @@ class ReserveFile {
   [[nodiscard]] Status check_folder() const;
   // Returns whether the file grew.
   bool allocate_some() REQUIRES(mutex_);
-  [[nodiscard]] bool should_ask() const noexcept REQUIRES(mutex_);
+  [[nodiscard]] bool should_reclaim() const noexcept REQUIRES(mutex_);
   [[nodiscard]] Status allocate(io::File& file, uint64_t bytes) REQUIRES(mutex_);
   void set_left(uint64_t bytes) REQUIRES(mutex_);
   void start_thread() REQUIRES(mutex_);
@@ -135,10 +135,10 @@ class ReserveFile {
   Mutex mutex_;
   std::condition_variable changed_;
   bool waits_ GUARDED_BY(mutex_) = false;
-  bool told_ GUARDED_BY(mutex_) = false;      // a waiting write was logged
-  uint64_t logged_ GUARDED_BY(mutex_) = 0;    // given up for the log since `lacking` was called
-  SteadyTime asked_at_ GUARDED_BY(mutex_){};  // the last call of `lacking`
-  bool holds_ GUARDED_BY(mutex_) = false;     // hold() has enabled regrowth
+  bool wait_logged_ GUARDED_BY(mutex_) = false;   // a waiting write was logged
+  uint64_t logged_ GUARDED_BY(mutex_) = 0;        // given up for the log since `lacking` was called
+  SteadyTime reclaimed_at_ GUARDED_BY(mutex_){};  // the last call of `lacking`
+  bool holds_ GUARDED_BY(mutex_) = false;         // hold() has enabled regrowth
   bool stopping_ GUARDED_BY(mutex_) = false;
   bool working_ GUARDED_BY(mutex_) = false;  // thread_ has work, and goes on until there is none
   std::thread thread_ GUARDED_BY(mutex_);

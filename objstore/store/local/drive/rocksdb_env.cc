@@ -226,7 +226,7 @@ class FileSystemAdapter final : public rocksdb::FileSystem {
   IOStatus NewSequentialFile(const std::string& path, const FileOptions&,
                              std::unique_ptr<rocksdb::FSSequentialFile>* result,
                              IODebugContext*) override {
-    auto file = open_patiently(path, {});
+    auto file = open_with_retry(path, {});
     if (!file.ok()) return to_io_status(file.error());
     Result<std::optional<uint64_t>> end = std::optional<uint64_t>();
     if (torn_ == TornRecord::kHidden && names_manifest(path)) end = torn_manifest_end(**file);
@@ -237,7 +237,7 @@ class FileSystemAdapter final : public rocksdb::FileSystem {
   IOStatus NewRandomAccessFile(const std::string& path, const FileOptions&,
                                std::unique_ptr<rocksdb::FSRandomAccessFile>* result,
                                IODebugContext*) override {
-    auto file = open_patiently(path, {});
+    auto file = open_with_retry(path, {});
     const Result<uint64_t> size = file.ok() ? (*file)->size() : file.error();
     if (!size.ok()) return to_io_status(size.error());
     *result = std::make_unique<RandomFile>(std::move(file).value());
@@ -284,7 +284,7 @@ class FileSystemAdapter final : public rocksdb::FileSystem {
   }
   IOStatus Truncate(const std::string& path, size_t size, const IOOptions&,
                     IODebugContext*) override {
-    auto file = open_patiently(path, io::OpenOptions{.write = true});
+    auto file = open_with_retry(path, io::OpenOptions{.write = true});
     return file.ok() ? to_io_status((*file)->truncate(size)) : to_io_status(file.error());
   }
   IOStatus CreateDir(const std::string& path, const IOOptions&, IODebugContext*) override {
@@ -363,8 +363,8 @@ class FileSystemAdapter final : public rocksdb::FileSystem {
  private:
   // Waits for a free descriptor if the thread may block: RocksDB does not retry, and a failed
   // background write is fatal to the index.
-  Result<std::unique_ptr<io::File>> open_patiently(const std::string& path,
-                                                   io::OpenOptions options) {
+  Result<std::unique_ptr<io::File>> open_with_retry(const std::string& path,
+                                                    io::OpenOptions options) {
     const auto open = [&] { return files_.open(path, options); };
     auto file = open();
     if (file.ok() || file.error().code != Code::kBusy || cached_reads_only) return file;
@@ -376,7 +376,7 @@ class FileSystemAdapter final : public rocksdb::FileSystem {
   template <typename Wrapper, typename Base>
   IOStatus open_as(const std::string& path, io::OpenOptions options,
                    std::unique_ptr<Base>* result) {
-    auto file = open_patiently(path, options);
+    auto file = open_with_retry(path, options);
     if (!file.ok()) return to_io_status(file.error());
     *result = std::make_unique<Wrapper>(std::move(file).value());
     return IOStatus::OK();
@@ -390,7 +390,7 @@ class FileSystemAdapter final : public rocksdb::FileSystem {
   Status make_file(const std::string& path, io::OpenOptions options,
                    std::unique_ptr<io::File>& file) {
     return with_space([&]() -> Status {
-      TRY_ASSIGN(file, open_patiently(path, options));
+      TRY_ASSIGN(file, open_with_retry(path, options));
       return {};
     });
   }

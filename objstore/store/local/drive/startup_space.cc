@@ -16,7 +16,7 @@ namespace {
 constexpr uint64_t kOpeningBytes = 4 * kMiB;
 // For a manifest, a head and a few small tables.
 constexpr uint64_t kOpeningReserveBytes = 80 * kKiB;
-constexpr uint64_t kLookedAtBytes = 64 * kKiB;
+constexpr uint64_t kZeroScanBytes = 64 * kKiB;
 
 struct Logs {
   std::string newest;
@@ -24,8 +24,8 @@ struct Logs {
   uint64_t bytes = 0;  // of all
 };
 
-Result<Logs> look_at_logs(io::FileSystem& files, const std::string& path,
-                          const std::vector<std::string>& names) {
+Result<Logs> survey_logs(io::FileSystem& files, const std::string& path,
+                         const std::vector<std::string>& names) {
   Logs logs;
   for (const std::string& name : names) {
     if (!name.ends_with(".log")) continue;
@@ -47,10 +47,10 @@ Result<Logs> look_at_logs(io::FileSystem& files, const std::string& path,
 Status cut_zeros(io::FileSystem& files, const std::string& log) {
   TRY_ASSIGN(const auto file, files.open(log, {.write = true}));
   TRY_ASSIGN(const uint64_t size, file->size());
-  ByteVector piece(kLookedAtBytes);
+  ByteVector piece(kZeroScanBytes);
   uint64_t end = size;
   while (end > 0) {
-    const uint64_t from = round_down(end - 1, kLookedAtBytes);
+    const uint64_t from = round_down(end - 1, kZeroScanBytes);
     const MutableBytes part = MutableBytes(piece).first(static_cast<size_t>(end - from));
     TRY_ASSIGN(const size_t got, file->read_at(from, part));
     const Bytes read = Bytes(part).first(got);
@@ -91,7 +91,7 @@ Result<bool> free_space_to_open(io::FileSystem& files, const std::string& index_
     if (name.starts_with("spare-")) (void)files.remove_file(io::join_path(index_path, name));
   }
   leave_some_free(files, index_path, reserve);
-  TRY_ASSIGN(const Logs logs, look_at_logs(files, index_path, *names));
+  TRY_ASSIGN(const Logs logs, survey_logs(files, index_path, *names));
   TRY_ASSIGN(const io::Space space, files.space(index_path));
   const uint64_t usable_bytes = space.available_bytes + reserve.bytes_left();
   if (usable_bytes >= 2 * logs.bytes + kOpeningBytes) return false;

@@ -25,7 +25,7 @@ std::string Moves::called(const Assignment& assignment) const {
 Result<Assignment> Moves::find(const std::string& which) const {
   const View& view = core_.view();
   std::vector<Assignment> found;
-  const auto look = [&](const Plan& plan) {
+  const auto search_plan = [&](const Plan& plan) {
     for (const Assignment& assignment : plan.assignments) {
       const bool by_id =
           which.size() >= kIdPrefixMin && assignment.member.drive.to_hex().starts_with(which);
@@ -34,8 +34,8 @@ Result<Assignment> Moves::find(const std::string& which) const {
       if (std::ranges::none_of(found, same)) found.push_back(assignment);
     }
   };
-  look(view.current);
-  if (view.next) look(*view.next);
+  search_plan(view.current);
+  if (view.next) search_plan(*view.next);
   if (found.size() == 1) return found.front();
   if (found.empty()) {
     return Error(Code::kNotFound, fmt::format("no drive is called '{}'; `strata drive list` shows "

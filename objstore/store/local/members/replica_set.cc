@@ -95,11 +95,12 @@ Task<HedgedResult<FoundRow>> row_anywhere(Core& core, std::vector<size_t> drives
     hedged.bad.push_back(BadCopy{drives.front(), quick.error()});
     drives.erase(drives.begin());
   }
-  std::function<Result<FoundRow>(size_t)> ask = [&core, key](size_t member) -> Result<FoundRow> {
+  std::function<Result<FoundRow>(size_t)> read_drive = [&core,
+                                                        key](size_t member) -> Result<FoundRow> {
     TRY_ASSIGN(auto found, core.drive(member).records().get_row(key, drive::Tier::kDisk));
     return std::move(found.row);
   };
-  auto rest = co_await hedged_read<FoundRow>(core, std::move(drives), std::move(ask));
+  auto rest = co_await hedged_read<FoundRow>(core, std::move(drives), std::move(read_drive));
   rest.bad.insert(rest.bad.begin(), hedged.bad.begin(), hedged.bad.end());
   co_return rest;
 }

@@ -18,13 +18,13 @@ std::string index_fingerprint(io::FileSystem& files, const std::string& path) {
   auto names = files.list(index);
   if (!names.ok()) return {};
   std::ranges::sort(*names);
-  std::string looks = "index";
+  std::string fingerprint = "index";
   for (const std::string& name : *names) {
     const auto info = files.info(io::join_path(index, name));
     if (!info.ok()) return {};
-    looks += fmt::format("\n{} {} {}", name, info->size_bytes, info->modified_ms);
+    fingerprint += fmt::format("\n{} {} {}", name, info->size_bytes, info->modified_ms);
   }
-  return looks;
+  return fingerprint;
 }
 
 }  // namespace
@@ -42,7 +42,7 @@ ReturnMonitor::Missing ReturnMonitor::poll_drives() const {
   std::vector<std::string> used;
   for (const Assignment& assignment : assignments) {
     const DriveInstance& instance = core_.instance(assignment.instance);
-    if (instance.in_service()) instance.drive->health().look_for_folder();
+    if (instance.in_service()) instance.drive->health().check_folder();
     if (instance.in_service()) {
       used.push_back(instance.path);
     } else if (instance.waits() && !assignment.member.is_lost()) {
@@ -76,9 +76,9 @@ bool ReturnMonitor::is_back(const DriveFolderOption& folder,
     seen_.erase(folder.path);
     return false;
   }
-  std::string looks = index_fingerprint(*folder.files, folder.path);
-  const bool still = !looks.empty() && seen_[folder.path] == looks;
-  seen_[folder.path] = std::move(looks);
+  std::string fingerprint = index_fingerprint(*folder.files, folder.path);
+  const bool still = !fingerprint.empty() && seen_[folder.path] == fingerprint;
+  seen_[folder.path] = std::move(fingerprint);
   return still;
 }
 
@@ -91,7 +91,7 @@ Result<worker::Step> ReturnMonitor::step() {
     if (missing.drives.empty()) break;
     if (!is_back(folder, missing.drives)) continue;
     const auto older = older_copies_.find(folder.path);
-    if (older != older_copies_.end() && older->second.looks == seen_[folder.path]) {
+    if (older != older_copies_.end() && older->second.fingerprint == seen_[folder.path]) {
       note = older->second.message;
       continue;
     }
@@ -104,7 +104,7 @@ Result<worker::Step> ReturnMonitor::step() {
       note = back.error().message;
       log::error("drive.not_returned", {{"path", folder.path}, {"reason", note}});
       seen_[folder.path] = index_fingerprint(*folder.files, folder.path);
-      older_copies_[folder.path] = {.looks = seen_[folder.path], .message = note};
+      older_copies_[folder.path] = {.fingerprint = seen_[folder.path], .message = note};
     } else if (refused.ok()) {
       refused = back.error();
     }

@@ -61,7 +61,7 @@ class ReturnMonitor final : public worker::Worker {
   std::map<std::string, std::string> seen_;  // the last index fingerprint, by folder
   // A folder that was refused as an older copy is not opened again until its index looks different.
   struct Refusal {
-    std::string looks;
+    std::string fingerprint;
     std::string message;
   };
   std::map<std::string, Refusal> older_copies_;

@@ -82,7 +82,7 @@ Result<worker::Step> OrphanSweep::step() {
   const MutexLock lock(mutex_);
   shown_.done += files;
   shown_.findings += removed;
-  return worker::Step{.bytes = files * kOrphanLookBytes, .more = true, .wait = {}};
+  return worker::Step{.bytes = files * kOrphanCheckBytes, .more = true, .wait = {}};
 }
 
 // An unreadable record counts as a possible owner of the blob.

@@ -19,7 +19,7 @@ namespace strata::store::local {
 
 inline constexpr uint64_t kOrphanSweepRate = 4 * kMiB;
 // The I/O charged for checking one file: one index lookup.
-inline constexpr uint64_t kOrphanLookBytes = 4 * kKiB;
+inline constexpr uint64_t kOrphanCheckBytes = 4 * kKiB;
 
 class OrphanSweep final : public worker::Worker {
  public:

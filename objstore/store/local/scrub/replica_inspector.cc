@@ -70,7 +70,7 @@ std::vector<ReplicaInspector::Target> ReplicaInspector::targets(
   return found;
 }
 
-void ReplicaInspector::look_at_row(Target& target, const std::string& key) const {
+void ReplicaInspector::inspect_row(Target& target, const std::string& key) const {
   const drive::Drive& drive = core_.drive(target.member);
   CopyReport& report = target.report;
   const auto found = drive.index().get(Table::kRows, key, drive::Tier::kDisk);
@@ -98,14 +98,14 @@ Result<std::vector<CopyReport>> ReplicaInspector::row(const std::string& placeme
   }
   std::vector<CopyReport> reports;
   for (Target& target : holders) {
-    if (target.in_service) look_at_row(target, key);
+    if (target.in_service) inspect_row(target, key);
     reports.push_back(std::move(target.report));
   }
   return reports;
 }
 
 // Fails only if the inspection must stop. Faults of the copy go into the report.
-Status ReplicaInspector::look_at_blob(Target& target, const drive::BlobName& blob,
+Status ReplicaInspector::inspect_blob(Target& target, const drive::BlobName& blob,
                                       const std::function<bool(Bytes)>& data) const {
   const drive::Drive& drive = core_.drive(target.member);
   CopyReport& report = target.report;
@@ -153,7 +153,7 @@ Result<std::vector<CopyReport>> ReplicaInspector::blob(const std::string& placem
     const size_t number = reports.size();
     if (target.in_service) {
       const auto sink = [&](Bytes bytes) { return data(number, bytes); };
-      TRY(look_at_blob(target, name, sink));
+      TRY(inspect_blob(target, name, sink));
     }
     reports.push_back(std::move(target.report));
   }

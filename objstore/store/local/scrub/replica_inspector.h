@@ -32,8 +32,8 @@ class ReplicaInspector final : public Inspector {
     CopyReport report;  // with path, id and, if it is out, the reason
   };
   [[nodiscard]] std::vector<Target> targets(const std::string& placement) const;
-  void look_at_row(Target& target, const std::string& key) const;
-  [[nodiscard]] Status look_at_blob(Target& target, const drive::BlobName& blob,
+  void inspect_row(Target& target, const std::string& key) const;
+  [[nodiscard]] Status inspect_blob(Target& target, const drive::BlobName& blob,
                                     const std::function<bool(Bytes)>& data) const;
 
   Core& core_;

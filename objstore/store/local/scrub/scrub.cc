@@ -66,9 +66,9 @@ std::vector<size_t> Scrub::members() const {
 void Scrub::load() {
   loaded_ = true;
   // Verify the saved records before they are used and overwritten, or damage would go unreported.
-  UnionWalk notes(core_, members(), Table::kMeta, "");
-  while (const std::optional<std::string> name = notes.next_key()) {
-    records_.meta_record(*name, notes.take(*name));
+  UnionWalk meta_records(core_, members(), Table::kMeta, "");
+  while (const std::optional<std::string> name = meta_records.next_key()) {
+    records_.meta_record(*name, meta_records.take(*name));
   }
   for (const size_t member : members()) {
     const std::optional<ScrubPosition> found = read_position(core_.drive(member));

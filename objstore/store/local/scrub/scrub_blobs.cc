@@ -151,8 +151,8 @@ void BlobVerifier::step_file() {
 void BlobVerifier::file_checked(const Status& status) {
   FileWork& work = *work_;
   const size_t member = work.members[work.at];
-  const bool says_nothing = !status.ok() && status.error().code == Code::kBusy;
-  if (!says_nothing && owned(member, work.blob.id)) {
+  const bool inconclusive = !status.ok() && status.error().code == Code::kBusy;
+  if (!inconclusive && owned(member, work.blob.id)) {
     ++counts_->blob_files;
     if (status.ok()) {
       ++work.good;

@@ -86,16 +86,16 @@ void IndexVerifier::damaged(size_t member, const Error& error, const std::string
   const auto is_it = [&](const drive::IndexFile& file) { return file.name == what; };
   if (!files.ok() || std::ranges::none_of(*files, is_it)) return;
   ++counts_->index;
-  const Error told(Code::kCorrupt, drive::kReasonIndexDamaged, error.message);
-  report_bad(core_, {BadCopy{member, told}}, "file", what);
+  const Error index_damage(Code::kCorrupt, drive::kReasonIndexDamaged, error.message);
+  report_bad(core_, {BadCopy{member, index_damage}}, "file", what);
 }
 
 void IndexVerifier::check_manifest(size_t member) {
   const Status checked = core_.drive(member).index().verify_manifest();
   if (checked.ok() || !is_damage(member, checked.error())) return;
   ++counts_->index;
-  const Error told(Code::kCorrupt, drive::kReasonIndexDamaged, checked.error().message);
-  report_bad(core_, {BadCopy{member, told}}, "file", "manifest");
+  const Error index_damage(Code::kCorrupt, drive::kReasonIndexDamaged, checked.error().message);
+  report_bad(core_, {BadCopy{member, index_damage}}, "file", "manifest");
 }
 
 void IndexVerifier::check_replay(size_t member) {
@@ -116,7 +116,7 @@ void IndexVerifier::check_replay(size_t member) {
 }
 
 bool IndexVerifier::is_damage(size_t member, const Error& error) const {
-  core_.drive(member).health().look_for_folder();
+  core_.drive(member).health().check_folder();
   return core_.drive(member).in_service() &&
          (error.code == Code::kCorrupt || error.code == Code::kIo);
 }

@@ -27,16 +27,16 @@ std::string range_name(const VerifiedRange& range) {
 
 Result<VerifiedRange> decode_range(const drive::Drive& drive, ScrubPart part, std::string_view name,
                                    std::string_view record) {
-  TRY_ASSIGN(drive::MetaRecord note, drive::decode_meta_record(drive.seed(), name, record));
-  if (note.numbers.size() != 3) return Error(Code::kCorrupt, "not the note of a range");
+  TRY_ASSIGN(drive::MetaRecord meta, drive::decode_meta_record(drive.seed(), name, record));
+  if (meta.numbers.size() != 3) return Error(Code::kCorrupt, "not the note of a range");
   VerifiedRange range;
   range.part = part;
   range.to_last = name == last_name(part);
   if (!range.to_last) range.end = std::string(name.substr(range_head(part).size()));
-  range.from = std::move(note.text);
-  range.started_ms = static_cast<int64_t>(note.numbers[0]);
-  range.ended_ms = static_cast<int64_t>(note.numbers[1]);
-  range.sequence = note.numbers[2];
+  range.from = std::move(meta.text);
+  range.started_ms = static_cast<int64_t>(meta.numbers[0]);
+  range.ended_ms = static_cast<int64_t>(meta.numbers[1]);
+  range.sequence = meta.numbers[2];
   return range;
 }
 
@@ -63,8 +63,8 @@ std::string_view part_name(ScrubPart part) noexcept {
 }
 
 std::string encode_position(drive::RecordSeed seed, const ScrubPosition& position) {
-  drive::MetaRecord note;
-  note.numbers = {static_cast<uint64_t>(position.started_ms),
+  drive::MetaRecord meta;
+  meta.numbers = {static_cast<uint64_t>(position.started_ms),
                   static_cast<uint64_t>(position.finished_ms),
                   static_cast<uint64_t>(position.finished_started_ms),
                   position.finished_bytes,
@@ -72,25 +72,25 @@ std::string encode_position(drive::RecordSeed seed, const ScrubPosition& positio
                   static_cast<uint64_t>(position.part),
                   position.bytes,
                   position.findings};
-  note.text = position.next;
-  return drive::encode_meta_record(seed, kScrubPositionName, note);
+  meta.text = position.next;
+  return drive::encode_meta_record(seed, kScrubPositionName, meta);
 }
 
 Result<ScrubPosition> decode_position(drive::RecordSeed seed, std::string_view record) {
-  TRY_ASSIGN(drive::MetaRecord note, drive::decode_meta_record(seed, kScrubPositionName, record));
-  if (note.numbers.size() != 8 || note.numbers[5] > static_cast<uint64_t>(ScrubPart::kIndex)) {
+  TRY_ASSIGN(drive::MetaRecord meta, drive::decode_meta_record(seed, kScrubPositionName, record));
+  if (meta.numbers.size() != 8 || meta.numbers[5] > static_cast<uint64_t>(ScrubPart::kIndex)) {
     return Error(Code::kCorrupt, "not the note of a scrub's position");
   }
   ScrubPosition position;
-  position.started_ms = static_cast<int64_t>(note.numbers[0]);
-  position.finished_ms = static_cast<int64_t>(note.numbers[1]);
-  position.finished_started_ms = static_cast<int64_t>(note.numbers[2]);
-  position.finished_bytes = note.numbers[3];
-  position.on_demand = note.numbers[4] == 1;
-  position.part = static_cast<ScrubPart>(note.numbers[5]);
-  position.bytes = note.numbers[6];
-  position.findings = note.numbers[7];
-  position.next = std::move(note.text);
+  position.started_ms = static_cast<int64_t>(meta.numbers[0]);
+  position.finished_ms = static_cast<int64_t>(meta.numbers[1]);
+  position.finished_started_ms = static_cast<int64_t>(meta.numbers[2]);
+  position.finished_bytes = meta.numbers[3];
+  position.on_demand = meta.numbers[4] == 1;
+  position.part = static_cast<ScrubPart>(meta.numbers[5]);
+  position.bytes = meta.numbers[6];
+  position.findings = meta.numbers[7];
+  position.next = std::move(meta.text);
   return position;
 }
 
@@ -109,11 +109,11 @@ void put_range(drive::Batch& batch, const drive::Drive& drive, const VerifiedRan
     if (cursor.key() > name) break;
     batch.remove(Table::kMeta, cursor.key());
   }
-  drive::MetaRecord note;
-  note.numbers = {static_cast<uint64_t>(range.started_ms), static_cast<uint64_t>(range.ended_ms),
+  drive::MetaRecord meta;
+  meta.numbers = {static_cast<uint64_t>(range.started_ms), static_cast<uint64_t>(range.ended_ms),
                   range.sequence};
-  note.text = range.from;
-  batch.put(Table::kMeta, name, drive::encode_meta_record(drive.seed(), name, note));
+  meta.text = range.from;
+  batch.put(Table::kMeta, name, drive::encode_meta_record(drive.seed(), name, meta));
 }
 
 std::optional<VerifiedRange> find_range(const drive::Drive& drive, ScrubPart part,

@@ -12,11 +12,11 @@ UnionWalk::UnionWalk(const Core& core, const std::vector<size_t>& members, drive
              .cursor = core.drive(member).index().cursor(table, drive::Index::Keep::kNoCache),
              .stopped = std::nullopt});
     walks_.back().cursor.seek(from);
-    look(walks_.back());
+    check_cursor(walks_.back());
   }
 }
 
-void UnionWalk::look(Walk& walk) {
+void UnionWalk::check_cursor(Walk& walk) {
   walk.stopped.reset();
   if (walk.cursor.valid()) return;
   const Status status = walk.cursor.status();
@@ -49,11 +49,11 @@ HeldCopy UnionWalk::take_from(Walk& walk, const std::string& key) {
       copy.record = std::move(found->value);
     }
     walk.cursor.seek(key + '\0');
-    look(walk);
+    check_cursor(walk);
   } else if (walk.cursor.valid() && walk.cursor.key() == key) {
     copy.record = std::string(walk.cursor.value());
     walk.cursor.next();
-    look(walk);
+    check_cursor(walk);
   }
   if (copy.record) bytes_ += key.size() + copy.record->size();
   return copy;

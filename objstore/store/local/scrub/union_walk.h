@@ -43,7 +43,7 @@ class UnionWalk {
     drive::Cursor cursor;
     std::optional<Error> stopped;
   };
-  static void look(Walk& walk);
+  static void check_cursor(Walk& walk);
   [[nodiscard]] HeldCopy take_from(Walk& walk, const std::string& key);
 
   const Core& core_;
