@@ -28,6 +28,8 @@ if ! clang-format-19 --dry-run -Werror "${sources[@]}" >build/format.log 2>&1; t
 fi
 
 python3 tests/house/arrows_test.py || failed=1
+python3 tests/house/groups_test.py || failed=1
+python3 tests/house/words_test.py || failed=1
 python3 tests/house/links_test.py || failed=1
 python3 tests/house/names_test.py || failed=1
 python3 tests/house/rules_test.py || failed=1
