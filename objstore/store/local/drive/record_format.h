@@ -21,8 +21,8 @@ struct RecordSeed {
   [[nodiscard]] static RecordSeed of_cluster(const Id128& cluster);
 };
 
-// Bounds of one log entry, checked when it is decoded.
-inline constexpr uint32_t kLogNamesMax = 65'536;
+// Bounds of one log entry, checked when it is decoded. They must admit the largest commit.
+inline constexpr uint32_t kLogNamesMax = 262'144;
 inline constexpr uint32_t kLogKeyBytesMax = 64 * 1024;
 
 struct RowRecord {

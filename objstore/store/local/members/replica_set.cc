@@ -44,10 +44,14 @@ Status check_key(std::string_view key) {
                fmt::format("a row's key has 1 to {} bytes, not {}", kRowKeyBytesMax, key.size()));
 }
 
+constexpr size_t kMutationNamesMax = kMutationRowsMax * 2;  // rows and blobs together
+static_assert(kMutationNamesMax <= drive::kLogNamesMax && kRowKeyBytesMax <= drive::kLogKeyBytesMax,
+              "a drive must be able to read the log entry of every commit");
+
 Status check_mutation(const Mutation& mutation) {
   const size_t names = mutation.puts.size() + mutation.deletes.size() + mutation.adopts.size() +
                        mutation.drops.size();
-  if (names > kMutationRowsMax * 2) return Error(Code::kTooLarge, "too many rows in one commit");
+  if (names > kMutationNamesMax) return Error(Code::kTooLarge, "too many rows in one commit");
   if (mutation.puts.size() + mutation.deletes.size() > kMutationRowsMax) {
     return Error(Code::kTooLarge, "too many rows in one commit");
   }
