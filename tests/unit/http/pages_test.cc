@@ -84,7 +84,7 @@ TEST(Pages, arrive_whole_and_leave_the_connection_usable) {
     RawClient client(server.port());
     for (int i = 0; i < 3; ++i) {
       client.send("GET / HTTP/1.1\r\nHost: h\r\n\r\n");
-      const Response answer = client.read_answer();
+      const Answer answer = client.read_answer();
       ASSERT_EQ(answer.status, 200);
       ASSERT_TRUE(answer.body == content);  // not EXPECT_EQ, which would print both
     }

@@ -39,7 +39,7 @@ TEST(ServerFaults, a_refused_head_is_answered_and_the_connection_closed) {
       "GET / HTTP/1.1\r\nHost: h\r\nContent-Length: 1\r\nTransfer-Encoding: chunked\r\n\r\n"
       "x" +
       get_of("/smuggled"));
-  const Response answer = client.read_answer();
+  const Answer answer = client.read_answer();
   EXPECT_EQ(answer.status, 400);
   EXPECT_EQ(answer.body, "400 Content-Length and Transfer-Encoding exclude each other");
   EXPECT_TRUE(answer.has("Connection: close"));
@@ -71,7 +71,7 @@ TEST(ServerFaults, broken_chunks_are_the_handlers_error_and_end_the_connection) 
   TestServer server;
   RawClient client(server.port());
   client.send("PUT /echo HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nhelloXX");
-  const Response answer = client.read_answer();
+  const Answer answer = client.read_answer();
   EXPECT_EQ(answer.status, 400);
   EXPECT_TRUE(answer.has("Connection: close"));
   EXPECT_EQ(server.handler.last_body_error, static_cast<int>(Code::kInvalidArgument));
@@ -173,7 +173,7 @@ TEST(ServerFaults, a_source_that_fails_within_the_body_breaks_the_connection) {
   TestServer server;
   RawClient client(server.port());
   client.send(get_of("/stream?3000000,1000000"));
-  const Response answer = client.read_answer();
+  const Answer answer = client.read_answer();
   EXPECT_TRUE(answer.has("Content-Length: 3000000"));
   EXPECT_EQ(answer.status, 0) << "the body must not look whole";
   server.observer.wait_until_all_closed(1);
@@ -193,7 +193,7 @@ TEST(ServerFaults, a_source_that_told_its_end_is_not_asked_for_it) {
     RawClient client(server.port());
     const std::string number = std::to_string(length);
     client.send(get_of("/stream?" + number + "," + number + "&ended"));  // asked, it would fail
-    const Response answer = client.read_answer();
+    const Answer answer = client.read_answer();
     EXPECT_EQ(answer.status, 200);
     ASSERT_EQ(answer.body.size(), length);
     for (uint64_t i = 0; i < length; ++i) ASSERT_EQ(answer.body[i], pattern_byte(i)) << i;
@@ -286,7 +286,7 @@ TEST(ServerFaults, connections_beyond_the_limit_are_told_so) {
   }
   RawClient beyond(server.port());
   beyond.send(get_of("/a"));
-  const Response refused = beyond.read_answer();
+  const Answer refused = beyond.read_answer();
   EXPECT_EQ(refused.status, 503);
   EXPECT_TRUE(refused.has("Connection: close"));
   EXPECT_TRUE(beyond.ended());
@@ -323,7 +323,7 @@ TEST(ServerStop, lets_a_request_under_way_finish) {
   std::thread stopper([&] { server.stop(Deadline::after(60s)); });
   while (RawClient(server.port()).connected()) std::this_thread::yield();  // until it has begun
   server.handler.holds.release();
-  const Response answer = client.read_answer();
+  const Answer answer = client.read_answer();
   EXPECT_EQ(answer.body, "held");
   client.close();
   stopper.join();
@@ -356,7 +356,7 @@ TEST(ServerStop, may_come_while_clients_come) {
         RawClient client(port);
         if (!client.connected()) continue;
         client.send(get_of("/a"));
-        const Response answer = client.read_answer();
+        const Answer answer = client.read_answer();
         EXPECT_TRUE(answer.status == 200 || answer.status == 0) << answer.status;
       }
     });

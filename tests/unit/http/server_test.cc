@@ -27,7 +27,7 @@ TEST(Server, a_connection_serves_one_request_after_another) {
   std::set<std::string> ids;
   for (int i = 0; i < 50; ++i) {
     client.send(get_request("/" + std::to_string(i)));
-    const Response answer = client.read_answer();
+    const Answer answer = client.read_answer();
     ASSERT_EQ(answer.status, 200);
     EXPECT_EQ(answer.body, "hello /" + std::to_string(i));
     EXPECT_TRUE(answer.has("HTTP/1.1 200 OK\r\n"));
@@ -98,11 +98,11 @@ TEST(Server, a_body_is_asked_for_when_it_is_first_read) {
   TestServer server;
   RawClient client(server.port());
   client.send("PUT /echo HTTP/1.1\r\nHost: h\r\nContent-Length: 4\r\nExpect: 100-continue\r\n\r\n");
-  const Response go_on = client.read_answer();
+  const Answer go_on = client.read_answer();
   EXPECT_EQ(go_on.status, 100);
   EXPECT_EQ(go_on.head, "HTTP/1.1 100 Continue");
   client.send("body");
-  const Response answer = client.read_answer();
+  const Answer answer = client.read_answer();
   EXPECT_EQ(answer.status, 200);
   EXPECT_EQ(answer.body, "body");
   EXPECT_FALSE(answer.has("Connection: close"));
@@ -114,7 +114,7 @@ TEST(Server, a_body_that_nobody_reads_is_not_asked_for) {
   TestServer server;
   RawClient client(server.port());
   client.send("PUT /x HTTP/1.1\r\nHost: h\r\nContent-Length: 4\r\nExpect: 100-continue\r\n\r\n");
-  const Response answer = client.read_answer();
+  const Answer answer = client.read_answer();
   EXPECT_EQ(answer.status, 200);
   EXPECT_TRUE(answer.has("Connection: close"));
   client.finish_sending();
@@ -141,7 +141,7 @@ TEST(Server, a_short_body_that_nobody_reads_is_passed_over) {
   TestServer server;
   RawClient client(server.port());
   client.send(put("/x", std::string(200'000, 'x')) + get_request("/next"));
-  const Response first = client.read_answer();
+  const Answer first = client.read_answer();
   EXPECT_EQ(first.status, 200);
   EXPECT_FALSE(first.has("Connection: close"));
   EXPECT_EQ(client.read_answer().body, "hello /next");
@@ -164,7 +164,7 @@ TEST(Server, a_client_that_is_still_sending_gets_the_early_answer) {
     EXPECT_TRUE(client.send(request));
     EXPECT_TRUE(client.send(body));
     EXPECT_TRUE(client.send(chunked ? "\r\n0\r\n\r\n" : ""));
-    const Response answer = client.read_answer();
+    const Answer answer = client.read_answer();
     EXPECT_EQ(answer.status, 200);
     EXPECT_TRUE(client.ended());
   }
@@ -187,7 +187,7 @@ TEST(Server, no_content_has_no_length) {
   TestServer server;
   RawClient client(server.port());
   client.send(get_request("/empty") + get_request("/end"));
-  const Response answer = client.read_answer();
+  const Answer answer = client.read_answer();
   EXPECT_EQ(answer.status, 204);
   EXPECT_FALSE(answer.has("Content-Length"));
   EXPECT_EQ(client.read_answer().body, "hello /end");
@@ -238,7 +238,7 @@ TEST(Server, a_handler_that_does_not_answer_is_answered_for) {
   TestServer server;
   RawClient client(server.port());
   client.send(get_request("/silent"));
-  const Response answer = client.read_answer();
+  const Answer answer = client.read_answer();
   EXPECT_EQ(answer.status, 500);
   EXPECT_EQ(answer.body, "500 the request was not answered");
 }
@@ -247,7 +247,7 @@ TEST(Server, nothing_in_a_response_field_ends_its_line) {
   TestServer server;
   RawClient client(server.port());
   client.send(get_request("/inject"));
-  const Response answer = client.read_answer();
+  const Answer answer = client.read_answer();
   EXPECT_EQ(answer.body, "safe");
   EXPECT_TRUE(answer.has("x-value: one  Set-Cookie: two\r\n"));
   EXPECT_FALSE(answer.has("x-bad"));
@@ -259,7 +259,7 @@ TEST(Server, every_exchange_is_told_with_its_bytes) {
   RawClient client(server.port());
   const std::string request = put("/echo?secret=1", "12345");
   client.send(request);
-  const Response answer = client.read_answer();
+  const Answer answer = client.read_answer();
   server.observer.wait_for_exchanges(1);
   const auto seen = server.observer.exchanges().at(0);
   EXPECT_EQ(seen.method, "PUT");

@@ -135,7 +135,7 @@ TEST_F(TlsServer, large_bodies_flow_both_ways) {
 TEST_F(TlsServer, plain_http_is_told_where_it_is) {
   RawClient client(server_.port());
   client.send(get("/"));
-  const Response answer = client.read_answer();
+  const Answer answer = client.read_answer();
   EXPECT_EQ(answer.status, 400);
   EXPECT_NE(answer.body.find("HTTPS"), std::string::npos);
 }
