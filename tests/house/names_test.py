@@ -12,7 +12,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 TYPE = re.compile(r"(?:template\s*<.*>\s*)?(?:struct|class|enum class|enum) (\w+)|using (\w+) =")
 CONSTANT = re.compile(r"const\w* .*?\b(k[A-Z]\w*)")
 FUNCTION = re.compile(r"(\w+)\(")
-MACROS = re.compile(r"[A-Z_]+_P\(|[A-Z_]+\(")
+MACROS = re.compile(r"[A-Z_]+_P\(|[A-Z_]+\(|static_assert\(")
 NAMESPACE = re.compile(r"^namespace (strata[\w:]*)", re.MULTILINE)
 
 

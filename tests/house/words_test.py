@@ -23,7 +23,7 @@ IN_NAMES, IN_COMMENTS = (re.compile(rf"\b({'|'.join(words)})(?:s|es)?\b") for wo
 @functools.cache
 def retired_in(text, pattern):
     """Splits kCamelCase and snake_case into words, and returns the retired ones."""
-    return pattern.findall(" ".join(WORD.findall(text)).lower().replace("in place", ""))
+    return pattern.findall(re.sub(r"\bin place\b", "", " ".join(WORD.findall(text)).lower()))
 
 
 def problems_of(path):
