@@ -13,8 +13,8 @@
 // refused, and anyone may read. export_name.h lists the options in an export name.
 //
 // Cluster volumes (cluster_volumes.h) appear in the catalogue of every server that uses the
-// cluster, and follow the same rules. A cluster volume that has the name of a local volume is not
-// served here.
+// cluster, and follow the same rules. Both kinds share one namespace: a cluster volume that has the
+// name of a local volume is not served here.
 //
 // Thread rule: any thread. Changes block on file I/O. Leases and changes of cluster volumes block
 // on the cluster.

@@ -14,7 +14,8 @@ namespace {
 constexpr std::string_view kFlushFailed =
     "a flush failed or the image was damaged while in use, so writes may be lost";
 
-// Placeholder metadata for a volume of which only the name is known. The id is stable.
+// Placeholder metadata for a volume of which only the name is known. The id is the same at every
+// start.
 Metadata stand_in(const std::string& name) {
   return {.name = name, .id = checksum_text(name) + checksum_text(name)};
 }

@@ -28,7 +28,7 @@ std::string start_of(const ListSoftDeletedRequest& request, const std::string& h
   return std::max(row_of(last).substr(head.size()) + '\0', request.prefix);
 }
 
-// Purges the version whose row was read. The arguments outlive the task.
+// Builds the mutation that purges this row's version. The arguments outlive the task.
 async::Task<Result<store::Mutation>> ending(store::Store& store, const store::Row& row) {
   const std::optional<rows::RowName> name = rows::parse(row.key);
   if (!name) co_return Error(Code::kCorrupt, "a row among the soft-deleted has no such name");

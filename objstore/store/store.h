@@ -40,6 +40,7 @@
 namespace strata::store {
 
 // The reason of a kIo error when the drives that hold the data are out of service or missing.
+// It does not indicate a disk fault.
 inline constexpr std::string_view kReasonTooFewDrives = "too_few_drives";
 // The reason of a commit's error when another process has changed a row in Mutation::seen. The
 // commit had no effect: the caller reads the rows again and retries.

@@ -27,11 +27,11 @@ ExitCode run_durability(const DurabilityCommand& arguments) {
     print(loss_model::durability_table(input->model));
     return ExitCode::kOk;
   }
-  const loss_model::DurabilityReport response = loss_model::compute_durability(*input);
+  const loss_model::DurabilityReport durability = loss_model::compute_durability(*input);
   if (arguments.json) {
-    print_exact(codec::dump_json(loss_model::durability_json(response), 2) + "\n");
+    print_exact(codec::dump_json(loss_model::durability_json(durability), 2) + "\n");
   } else {
-    print(loss_model::durability_text(response));
+    print(loss_model::durability_text(durability));
   }
   return ExitCode::kOk;
 }

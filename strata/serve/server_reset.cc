@@ -60,7 +60,7 @@ Status ServerReset::wipe_and_set_up() {
   services_.disk_apis->forget();
   TRY(services_.scheduler->use_defaults());
 
-  // NO DATA IS LEFT, AND NO REQUEST RUNS. Here fault rules, journal and cost are cleared, and the
+  // No data is left, and no request runs. Now the journal and the cost meter are cleared, and the
   // clock goes back to the real time, before anything new gets a date.
   TRY(services_.objects->clock().start_over());
   services_.journal.clear();

@@ -1,6 +1,7 @@
 // fuzz-deps: objstore_api_azure objstore_api_azure_container objstore_api_azure_lake
 // fuzz-deps: objstore_api_azure_call
-// objstore_wire common_http common_base What a request to Azure's wire says in its line, its
+// fuzz-deps: objstore_api_shared common_net_http common_base
+// What a request to Azure's wire says in its line, its
 // headers and its documents: refused or understood, within bounds.
 #include <cstddef>
 #include <cstdint>

@@ -1,6 +1,7 @@
 // fuzz-deps: objstore_object_encryption common_base_crypto common_runtime_async common_runtime_ring
 // fuzz-deps: common_runtime_io common_base_digest
-// common_codec common_base The key file and the envelope of an object: what decodes is what its
+// fuzz-deps: common_base_codec common_base
+// The key file and the envelope of an object: what decodes is what its
 // writer writes.
 #include <cstddef>
 #include <cstdint>

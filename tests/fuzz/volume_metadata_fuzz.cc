@@ -1,6 +1,7 @@
 // fuzz-deps: blockdev_volume blockdev_device_layers blockdev_device common_base_metrics
 // fuzz-deps: common_base_digest
-// common_ring common_io common_base Whatever the file holds, decoding it ends; what it accepts is
+// fuzz-deps: common_runtime_ring common_runtime_io common_base
+// Whatever the file holds, decoding it ends; what it accepts is
 // what encoding gives again.
 #include <cstddef>
 #include <cstdint>

@@ -169,7 +169,7 @@ Status detach_volume_call(Ec2Call& call) {
   if (!instance.empty()) TRY(find_instance(call.deps(), call.account(), instance));
   TRY_ASSIGN(const bool force, call.flag("Force"));
   TRY_ASSIGN(const CloudVolume before, call.volumes.find(call.account(), id));
-  // Whether the call names a wrong attachment. For a detached volume that takes both parameters.
+  // Whether the call names a wrong attachment. If detached: whether it gives both parameters.
   const bool other = before.attachment
                          ? (!device.empty() && before.attachment->device != device) ||
                                (!instance.empty() && before.attachment->instance != instance)

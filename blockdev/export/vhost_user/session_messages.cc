@@ -162,9 +162,9 @@ void Session::get_config(const Request& request) {
 }
 
 Status Session::set_config(const Request& request) {
-  const ConfigRange& described = request.config;
+  const ConfigRange& range = request.config;
   const auto value = static_cast<uint8_t>(request.config_bytes.front());
-  if (described.offset != kConfigWceOffset || described.size != 1 || value > 1) {
+  if (range.offset != kConfigWceOffset || range.size != 1 || value > 1) {
     return Error(Code::kInvalidArgument,
                  "of the configuration only the write cache may be set, to 0 or 1");
   }

@@ -1,7 +1,7 @@
 // DiskQueue: submits the requests of one ring to an RbdDisk.
 //
-// librbd completes requests on its own threads. They push each request onto a lock-free list, and
-// signal an eventfd that the ring reads only if the list was empty. So requests that complete
+// librbd completes requests on its own threads. They push each request onto a lock-free list and,
+// only if the list was empty, signal an eventfd that the ring reads. So requests that complete
 // together cost the ring's thread one completion.
 #pragma once
 

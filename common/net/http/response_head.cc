@@ -98,9 +98,11 @@ void write_response_head(const ResponseHead& head, std::optional<uint64_t> lengt
                          bool chunked) {
   CHECK(head.status >= 100 && head.status <= 999, "an HTTP status has three digits");
   const std::string_view reason = status_text(head.status);
-  size_t buffer = kOwnBytesMax + reason.size() + date.size();
-  for (const auto& [name, value] : head.headers.all()) buffer += name.size() + value.size() + 4;
-  out.resize(buffer);
+  size_t bytes_max = kOwnBytesMax + reason.size() + date.size();
+  for (const auto& [name, value] : head.headers.all()) {
+    bytes_max += name.size() + value.size() + 4;
+  }
+  out.resize(bytes_max);
   HeadWriter to(out.data());
   to.text("HTTP/1.1 ").number(head.status).text(" ").text(reason).text("\r\n");
   bool names_server = false;
@@ -121,7 +123,7 @@ void write_response_head(const ResponseHead& head, std::optional<uint64_t> lengt
   if (connection == ConnectionHeader::kKeepAlive) to.text("Connection: keep-alive\r\n");
   to.text("\r\n");
   const auto written = static_cast<size_t>(to.end() - out.data());
-  CHECK(written <= buffer);
+  CHECK(written <= bytes_max);
   out.resize(written);
 }
 

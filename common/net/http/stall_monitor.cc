@@ -20,8 +20,8 @@ void log_closed_clients(size_t count, std::string_view reason) {
 }  // namespace
 
 void StallMonitor::start() {
-  const Duration receive_deadline = shard_.common.limits.stall_timeout;
-  shard_.loop.set_timer(*this, Deadline::after(receive_deadline / kChecksPerTimeout));
+  const Duration timeout = shard_.common.limits.stall_timeout;
+  shard_.loop.set_timer(*this, Deadline::after(timeout / kChecksPerTimeout));
 }
 
 void StallMonitor::stop() noexcept {

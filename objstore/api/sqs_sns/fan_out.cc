@@ -156,9 +156,9 @@ async::Task<Status> fan_out(const Deps& deps, const Resource& topic,
     if (outlet.queue.queue_id.empty()) continue;
     if (!outlets.empty()) {
       const std::vector<Message> messages = messages_for(deps, topic, outlet);
-      const Status capacity =
+      const Status fits =
           co_await deps.message_store.check_capacity(outlet.queue.queue_id, messages);
-      if (!capacity.ok()) co_return capacity.error().with_context(subscriber.arn);
+      if (!fits.ok()) co_return fits.error().with_context(subscriber.arn);
     }
     outlets.push_back(std::move(outlet));
   }

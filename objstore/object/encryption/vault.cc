@@ -25,8 +25,8 @@ Error key_not_applicable() {
 
 }  // namespace
 
-// Avoids shared pools, whose threads may all be waiting for the calling task. This runs only once
-// per new key.
+// Avoids shared pools, whose threads may all be waiting for the calling task. This is rare: it runs
+// for a key that is not loaded yet, or when the key ring is stale.
 async::Task<Result<MasterKey>> Vault::off_loop(const Lookup& lookup) const {
   std::string all;
   const async::KeyMutex::Guard alone = co_await lookup_mutex_.lock(std::move(all));

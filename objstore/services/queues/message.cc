@@ -9,6 +9,7 @@
 
 namespace strata::queues {
 
+// The members' names are the stored keys: renaming one changes the format.
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MessageAttribute, type, value)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Message, id, attributes, system)
 

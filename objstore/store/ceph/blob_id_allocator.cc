@@ -16,10 +16,10 @@ uint64_t count_of(const store::BlobId& blob) noexcept {
 }  // namespace
 
 // Newer ids sort first, because a read wants the newest of a key's blobs.
-store::BlobId make_blob_id(uint64_t peer, uint64_t count) noexcept {
+store::BlobId make_blob_id(uint64_t server, uint64_t count) noexcept {
   store::BlobId blob;
   store_big(blob.bytes.data(), ~count);
-  store_big(blob.bytes.data() + sizeof(uint64_t), peer);
+  store_big(blob.bytes.data() + sizeof(uint64_t), server);
   return blob;
 }
 

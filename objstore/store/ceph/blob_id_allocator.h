@@ -16,7 +16,7 @@
 
 namespace strata::ceph_store {
 
-[[nodiscard]] store::BlobId make_blob_id(uint64_t peer, uint64_t count) noexcept;
+[[nodiscard]] store::BlobId make_blob_id(uint64_t server, uint64_t count) noexcept;
 
 class BlobIdAllocator {
  public:

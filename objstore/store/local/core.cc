@@ -133,8 +133,8 @@ void Core::probe(size_t instance) {
     return;
   }
   const SteadyTime begun = suspects.now();
-  const Status response = drive(instance).probe();
-  const bool in_time = response.ok() && suspects.now() - begun <= suspects.read_wait_max();
+  const Status probed = drive(instance).probe();
+  const bool in_time = probed.ok() && suspects.now() - begun <= suspects.read_wait_max();
   if (suspects.probe_ended(instance, in_time)) {
     log::info("drive.not_suspect", {{"path", drive(instance).path()}});
   }

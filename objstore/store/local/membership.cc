@@ -257,7 +257,7 @@ Status assign_other_folders(Members& members, std::vector<Folder>& folders, bool
   return {};
 }
 
-// Marks these members as lost.
+// Marks these members as lost, so that the store no longer waits for them.
 Status accept_losses(Members& members, const std::vector<std::string>& ids) {
   bool changed = false;
   for (const std::string& id : ids) {

@@ -192,10 +192,10 @@ Result<std::vector<Row>> merged_scan(Core& core, const ScanRequest& request) {
                 : core.too_few_drives_for_all("too few drives are in service to list everything");
   bool asks_all = false;
   while (members.size() >= sources.needed) {
-    const size_t hedged = asks_all ? members.size() : sources.needed;
+    const size_t drive_count = asks_all ? members.size() : sources.needed;
     Scan scan(core, view, request, placement);
-    auto rows = scan.over({members.begin(), members.begin() + static_cast<ptrdiff_t>(hedged)});
-    if (rows.ok() && rows->empty() && asks_for_any(request) && hedged < members.size()) {
+    auto rows = scan.over({members.begin(), members.begin() + static_cast<ptrdiff_t>(drive_count)});
+    if (rows.ok() && rows->empty() && asks_for_any(request) && drive_count < members.size()) {
       asks_all = true;
       continue;
     }

@@ -37,10 +37,10 @@ Result<Identity> mover_of(const Call& call, const std::string& from) {
       .name = "Path Create", .method = "PUT", .action = "s3:DeleteObject", .sas_permissions = "md"};
   if (!call.identity.sas) return call.identity;
   const std::string_view field = call.headers().get("x-ms-rename-source");
-  const size_t access_query = field.find('?');
+  const size_t query_start = field.find('?');
   TRY_ASSIGN(
       const gateway::Parameters own,
-      parse_query(access_query == std::string_view::npos ? "" : field.substr(access_query + 1)));
+      parse_query(query_start == std::string_view::npos ? "" : field.substr(query_start + 1)));
   const gateway::Parameters& query = has_sas(own) ? own : call.query;
   Target source = call.target;
   source.blob = from;

@@ -8,14 +8,14 @@ namespace strata::s3 {
 
 void add_expiration_header(const Call& call, const object::ObjectInfo& info, Response& response) {
   if (!call.settings.lifecycle) return;
-  bucket_config::VersionInfo request_info;
-  request_info.key = call.request.key();
-  request_info.size_bytes = info.size_bytes;
-  request_info.modified = info.modified;
-  request_info.tags = info.extras.tags;
-  request_info.storage_class = info.attributes.storage_class;
+  bucket_config::VersionInfo version;
+  version.key = call.request.key();
+  version.size_bytes = info.size_bytes;
+  version.modified = info.modified;
+  version.tags = info.extras.tags;
+  version.storage_class = info.attributes.storage_class;
   const std::optional<bucket_config::Expiry> expiry =
-      bucket_config::expiry_of(*call.settings.lifecycle, request_info, call.service.lifecycle_day);
+      bucket_config::expiry_of(*call.settings.lifecycle, version, call.service.lifecycle_day);
   if (expiry)
     response.head.headers.add("x-amz-expiration", bucket_config::expiration_header(*expiry));
 }
