@@ -11,7 +11,8 @@
 // ring is woken once for all of them. The group's first leader runs the sync, on its own ring.
 //
 // Invariants
-//   1. mark_dirty() follows the kernel's write, and precedes its completion or joining a group.
+//   1. mark_dirty() is called after the kernel has made a change, and before the request completes
+//      or joins a group.
 //   2. The flag is cleared only before a sync is started. So while it is clear, the last sync
 //      that began covers every acknowledged change.
 //

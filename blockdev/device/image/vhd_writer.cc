@@ -14,7 +14,8 @@ constexpr uint64_t kPieces = kBlockBytes / kPieceBytes;
 constexpr uint64_t kBitmapBytes = kBlockBytes / kSectorBytes / 8;
 static_assert(kBitmapBytes == kSectorBytes);
 
-// Builds the footer. Programs that rely on CHS geometry use the size field when it is the maximum.
+// Builds the footer. Programs that rely on CHS geometry use the size field instead if the geometry
+// is the maximum.
 ByteVector make_footer(uint64_t disk_bytes, RandomSource& random) {
   constexpr uint32_t kReserved = 2;  // a bit that is always set
   constexpr uint32_t kLargestGeometry = 0xffff10ff;

@@ -90,7 +90,7 @@ class Negotiation {
 
   // Why the handshake ended; empty after an orderly end. Points at static storage.
   [[nodiscard]] std::string_view problem() const noexcept { return problem_; }
-  // The export name that the client requested; empty for the default export.
+  // The export name that the client requested; an empty name selects the only export.
   [[nodiscard]] std::string_view export_name() const noexcept { return export_name_; }
   // The negotiated options. Valid after kTransmission.
   [[nodiscard]] const Session& session() const noexcept { return session_; }

@@ -57,7 +57,8 @@ class Instances {
   void refuse_changes(bool refuse) noexcept { refuses_changes_ = refuse; }
 
   // Registers the account's instance of that name, or returns the existing one. A given address
-  // replaces the old one. Connections to its volumes from other addresses are closed.
+  // replaces the old one; without one, the old one stays. Connections to its volumes from other
+  // addresses are closed.
   [[nodiscard]] Result<Instance> add(const std::string& account, const std::string& name,
                                      const std::optional<std::string>& address);
   // kNotFound; kConflict while a volume is reserved for it that still exists.

@@ -25,7 +25,7 @@ class GuestMemory {
   // The longest prefix of [address, address + length) that lies in one region; empty if the address
   // is unmapped or the length is 0. Does not allocate.
   [[nodiscard]] MutableBytes at_guest(uint64_t address, uint64_t length) const noexcept;
-  // Translates a range of front-end addresses; empty unless all of it is mapped.
+  // Translates a range of front-end addresses; empty unless all of it lies in one region.
   [[nodiscard]] MutableBytes at_user(uint64_t address, uint64_t length) const noexcept;
 
   // Whether the front end has truncated any region (SharedMapping::lost).

@@ -133,7 +133,8 @@ void Session::get_config(const Request& request) {
   if (request.config.size == 0) return send_reply({});  // an empty or invalid range
   (void)shared_.has_grown();
   reported_bytes_ = shared_.device_bytes;
-  // A front end that reads the config before any ring has run is new: it starts in write-back mode.
+  // A front end that reads the config before any ring has run is new: unless a mode is already
+  // known, it starts in write-back mode.
   if (!has_run_ && shared_.cache == CacheChoice::kUnknown) shared_.cache = CacheChoice::kWriteBack;
   const device::Geometry geometry = shared_.device->geometry();
   BlockConfig config;
