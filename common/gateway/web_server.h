@@ -26,7 +26,7 @@ class WebServer {
 
   // listener_name: such as "s3" or "admin". The admin, control and website listeners log at debug
   // level, so that they do not drown out API requests. The protocol, registry, loops and everything
-  // `options` points to outlive this.
+  // `more` points to outlive this.
   WebServer(const std::string& listener_name, const async::LoopThreads& loops,
             async::Listener listener, Protocol& protocol, metrics::Registry& registry,
             http::ServerLimits limits, Options more)

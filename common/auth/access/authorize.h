@@ -38,7 +38,7 @@ struct BucketSide {
 };
 
 // Whether ownership alone authorizes the request, so that no policy, context or object is needed.
-// True for the owner's root in a bucket without a policy and ACLs.
+// True for the owner's root in a bucket with neither a policy nor ACLs.
 [[nodiscard]] inline bool owner_decides(const Caller& caller, std::string_view owner,
                                         const BucketAccess& access) noexcept {
   return is_owner(*caller.principal, owner) && access.is_plain();

@@ -29,7 +29,8 @@ struct ResourceSide {
   bool policy_may_allow = true;         // false: only its denials count
   bool acl_allows = false;
   bool acl_allows_everyone = false;  // because of AllUsers or AuthenticatedUsers
-  // The owner's root is exempt from the bucket policy, so that it can always repair it.
+  // Exempts the owner's root from the bucket policy. Set only for getting, putting and deleting
+  // that policy, so that the owner can always repair it.
   bool owner_root_is_exempt = false;
   bool restrict_public = false;  // RestrictPublicBuckets, and the policy is public
 };

@@ -28,7 +28,7 @@ using SigningKey = std::array<std::byte, 32>;
 // 64 lower-case hex digits over any string to sign; also for a POST form's base64 policy.
 [[nodiscard]] std::string sign(const SigningKey& key, std::string_view text);
 
-// Compares in constant time.
+// Compares in constant time if the lengths are equal.
 [[nodiscard]] bool signatures_equal(std::string_view expected, std::string_view given) noexcept;
 
 // A key that is ready to sign many requests.

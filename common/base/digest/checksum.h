@@ -82,7 +82,7 @@ class Xxh3 {
   std::unique_ptr<Impl> impl_;
 };
 
-// Compares in constant time.
+// Compares in constant time if the lengths are equal.
 [[nodiscard]] bool equal_constant_time(std::string_view a, std::string_view b) noexcept;
 
 }  // namespace strata::digest

@@ -16,7 +16,7 @@ namespace strata::ring {
 struct Job;
 class JobList;
 
-// Pool threads push finished jobs here for the ring. It outlives those jobs.
+// Pool threads push finished jobs here for the ring. This queue outlives those jobs.
 struct CompletionQueue {
   std::atomic<Job*> newest{nullptr};     // head of a list linked by `next`
   std::atomic<uint32_t> outstanding{0};  // jobs whose thread may still touch them or this queue
@@ -101,14 +101,13 @@ struct FileKind {
 };
 [[nodiscard]] FileKind kind_of(int fd) noexcept;
 
-// These functions return the system call's result, or -errno. This one tries a stream job without
-// blocking: -EAGAIN if it would block.
+// These functions return the system call's result, or -errno.
 
-// On a stream, without waiting: -EAGAIN where it would have to.
+// Tries a stream job without blocking: -EAGAIN if it would block.
 [[nodiscard]] int32_t try_stream(const Job& job) noexcept;
 // Polls without waiting. Returns the ready subset of `events`, and any error events.
 [[nodiscard]] int32_t events_now(int fd, uint32_t events) noexcept;
-// Reads from the page cache only; -EAGAIN on a miss.
+// Reads as far as the page cache holds the range, so the read may be short; -EAGAIN on a miss.
 [[nodiscard]] int32_t read_cached(const Job& job) noexcept;
 // Runs a file job, blocking until it is done.
 [[nodiscard]] int32_t run_blocking(const Job& job) noexcept;

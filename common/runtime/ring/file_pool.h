@@ -15,7 +15,7 @@ namespace strata::ring {
 
 class FilePool {
  public:
-  // The maximum queue depth of the disk.
+  // Also the most operations that this pool gives its disk at a time.
   static constexpr uint32_t kThreadsMax = 32;
 
   // The disk's shared pool, which lives as long as it is referenced.

@@ -84,8 +84,9 @@ class Ring {
   virtual void cancel(Operation& target) noexcept = 0;
 
   // Registers memory that read() and write() use often, so that the kernel need not look up and pin
-  // its pages each time. It must stay valid until it is unregistered, with no I/O in flight on it.
-  // Fails at the locked memory limit (ulimit -l) or kBuffersMax; I/O then works unregistered.
+  // its pages each time. It must stay valid until it is unregistered; unregister it only when no
+  // I/O is in flight on it. Fails at the locked memory limit (ulimit -l) or kBuffersMax; I/O then
+  // works unregistered.
   [[nodiscard]] virtual Status register_buffer(MutableBytes memory) noexcept = 0;
   virtual void unregister_buffer(const std::byte* memory) noexcept = 0;
   // The same for a descriptor, which must not be closed before it is unregistered as often as it
