@@ -17,7 +17,7 @@ std::string content_md5(const object::ObjectInfo& info) {
     const bool whole = !checksum.composite;
     if (whole && checksum.algorithm == digest::ChecksumAlgorithm::kMd5) return checksum.value;
   }
-  // The ETag of a single-part object is its MD5, unless encryption hides it.
+  // The ETag of a non-multipart object is its MD5, unless encryption hides it.
   if (info.parts > 0 || info.etag.size() != kMd5HexDigits) return {};
   if (!info.extras.encryption.empty()) {
     const auto envelope = encryption::decode_envelope(info.extras.encryption);

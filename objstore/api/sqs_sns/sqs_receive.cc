@@ -64,7 +64,7 @@ Json received_as_json(const Call& call, Received one) {
   return out;
 }
 
-// Writes to the dead-letter queue before deleting, so a failure leaves the message in both queues.
+// Writes to the dead-letter queue first, so a failure before the delete leaves the message in both.
 async::Task<Status> move_dead(MessageStore& message_store, const Resource& from, const Resource& to,
                               std::vector<Received>& taken) {
   std::vector<Message> letters;

@@ -240,7 +240,7 @@ using PlacedRules = std::vector<std::pair<size_t, Json>>;
 
 void add_s3_rules(const bucket_config::LifecycleConfiguration& configuration, PlacedRules& out) {
   for (const LifecycleRule& rule : configuration.rules) {
-    // Google has no tag or size filters, and without them the rule would appear too broad.
+    // Tag and size filters are not translated, and without them the rule would appear too broad.
     const bool filtered =
         !rule.filter.tags.empty() || rule.filter.size_above_bytes || rule.filter.size_below_bytes;
     if (!rule.enabled || filtered) continue;

@@ -153,7 +153,7 @@ ResponseTask download(const Call& call, object::Conditions conditions) {
   }
   if (!open.ok()) co_return missing_error(call, call.object_name, std::move(open).error());
   const object::ObjectInfo& info = open->info;
-  // An unversioned object may have been overwritten since the lookup.
+  // A "null" version may have been overwritten since the lookup.
   if (generation && info.generation != *generation) {
     co_return Error(Code::kNotFound, object::reason::kNoSuchKey, "No such object");
   }

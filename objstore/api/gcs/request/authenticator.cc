@@ -40,7 +40,7 @@ Status expect_body(std::string_view stated, Identity& identity) {
   return {};
 }
 
-// The token's unverified issuer; empty if it is not a JWT.
+// The token's unverified issuer; empty unless it is an RS256 JWT issued by an email address.
 std::string issuer_of(std::string_view authorization) {
   const auto token = api::WebToken::parse(authorization.substr(authorization.rfind(' ') + 1));
   const std::string_view issuer = token ? token->claim("iss") : std::string_view();

@@ -82,8 +82,8 @@ Result<object::CopyRequest> copy_request(const Call& call, CopySource source) {
   return copy;
 }
 
-// If objects are encrypted by default, that does not count as a change in a copy onto itself. The
-// request outlives the task.
+// In a copy of an SSE-S3 object onto itself, encryption that neither the request nor the bucket
+// asked for does not count as a change. The request outlives the task.
 async::Task<Status> check_not_only_encrypted_anew(const Call& call,
                                                   const object::CopyRequest& copy) {
   const bool unasked = copy.encryption && !copy.encryption->customer && !call.settings.encryption &&
