@@ -39,7 +39,7 @@ class Reclaimer final : public worker::Worker {
   };
   [[nodiscard]] async::Task<Status> work();
   [[nodiscard]] async::Task<Status> find_dropped();
-  // Removes the blobs still being read from dropped_. False if any of them may be in use.
+  // Removes the blobs still being read from dropped_. False if it is unknown which those are.
   [[nodiscard]] async::Task<Result<bool>> exclude_pinned();
   [[nodiscard]] async::Task<Status> remove_dropped();
   [[nodiscard]] async::Task<Status> remove_one(const Dropped& dropped);

@@ -22,7 +22,7 @@ namespace strata::store::local {
 inline constexpr Duration kReadWaitMax = std::chrono::milliseconds(500);
 inline constexpr Duration kSuspectPeriod = std::chrono::seconds(30);
 inline constexpr uint32_t kProbesInTime = 3;
-// With more concurrent reads than this on a drive, others are tried first, so that a hung drive
+// With this many concurrent reads on a drive, others are tried first, so that a hung drive
 // cannot occupy all threads.
 inline constexpr uint32_t kReadsPerDriveMax = 6;
 inline constexpr size_t kSuspectInstancesMax = 1024;

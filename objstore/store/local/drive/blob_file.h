@@ -75,7 +75,7 @@ class BlobFileReader {
                                     decltype(&block_checksum) checksum = block_checksum) const;
   [[nodiscard]] io::File& file() const noexcept { return *file_; }
   [[nodiscard]] const BlobLayout& layout() const noexcept { return layout_; }
-  // Verifies the whole file, including the checksum table.
+  // Verifies all blocks, the checksum table and the footer.
   [[nodiscard]] Status verify_all();
 
  private:

@@ -283,7 +283,7 @@ Status Drive::free_leftovers() {
     }
     batch.remove(Table::kDropped, cursor.key());
   }
-  // Records after index damage only leak space, which is no reason to keep the drive closed.
+  // Entries that index damage hides only leak space, which is no reason to keep the drive closed.
   Status walked = cursor.status();
   if (!walked.ok() && walked.error().reason != kReasonIndexDamaged) return walked;
   if (!walked.ok()) mark_index_damaged(walked.error());

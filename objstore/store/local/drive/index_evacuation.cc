@@ -28,7 +28,8 @@ class Index::Evacuation {
     if (live.size() > segment_.values) return sources_disagree();
     TRY(renew_bad_copies());
     TRY(move(live));
-    // Done if the count matches the first scan. Otherwise confirm that the rest were deleted since.
+    // Done if the records are intact and the count matches the first scan. Otherwise confirm that
+    // no live value is left.
     if (whole && live.size() == segment_.values) return {};
     TRY_ASSIGN(live, whole ? live_by_walk() : live_by_owners());
     return live.empty() ? Status() : sources_disagree();

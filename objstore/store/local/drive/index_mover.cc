@@ -11,7 +11,7 @@
 namespace strata::drive {
 
 namespace {
-// The size limit of one relocating write, which delays commits.
+// Relocated values are written once this much has gathered. Commits wait for each such write.
 constexpr uint64_t kMovedAtOnceBytes = 512 * kKiB;
 // How often a value is written if its copies fail the read-back.
 constexpr int kCopiesMax = 4;

@@ -223,7 +223,7 @@ void DriveInspection::inspect_identity(Totals& totals) {
   }
 }
 
-// The files of the index, whole. Those that a server has removed since are tried again.
+// Verifies whole index files. A server may have removed one since, so a failure reopens the index.
 void DriveInspection::verify_index(Totals& totals) {
   Status verified = index_->verify();
   for (int i = 1; i < kOpenTries && !verified.ok(); ++i) {

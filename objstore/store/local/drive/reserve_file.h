@@ -4,7 +4,8 @@
 // Another program or a volume can use up the free space, and running out in the middle of a write
 // would fail the index and its drive. So each drive keeps some space allocated. An index write that
 // finds the disk full gets a piece of it and is retried. Once the reserve is used up, the write
-// waits for space. It fails only during startup or shutdown, when nothing can be deleted.
+// waits for space. Lack of space fails it only while the store starts or the drive closes, when
+// nothing can be deleted.
 //
 // The file regrows in the background as soon as there is space, with priority over new data
 // (io::SpaceShare::set_shortfall). Until then the index is asked to free space: flushing memtables

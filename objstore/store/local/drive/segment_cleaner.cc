@@ -7,7 +7,7 @@ namespace strata::drive {
 
 namespace {
 
-// The most bytes that one step copies.
+// A step begins no further file once it has copied this much.
 constexpr uint64_t kMovedBytesMax = 64 * kMiB;
 // A file that is still there after so many attempts is damaged. A segment is tried again when one
 // of its values has been repaired or removed.

@@ -18,7 +18,7 @@ namespace strata::drive {
 [[nodiscard]] Status check_usable(io::FileSystem& files, const std::string& path);
 
 // Whether an error from opening this drive can clear without an operator's decision. A device error
-// qualifies unless a test write also fails with kIo.
+// qualifies unless opening the folder or a test write also fails with kIo.
 [[nodiscard]] bool is_transient(const Error& error, io::FileSystem& files, const std::string& path);
 
 }  // namespace strata::drive

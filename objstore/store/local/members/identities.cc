@@ -52,8 +52,8 @@ Status write_identities(const Core& core, const View& view, const View& before) 
     if (one.ok() && before.current.assignment_of(assignment.instance) != nullptr) ++written;
   }
   // A start tolerates fewer than a quorum of missing members, not counting lost ones, so it sees at
-  // least one of this many drives. With one replica it needs fewer, and uses the newest member
-  // list.
+  // least one of this many drives. With one replica a start tolerates more missing members, and
+  // uses the newest member list that it finds.
   const auto left = static_cast<size_t>(std::ranges::count_if(
       before.current.assignments,
       [](const Assignment& assignment) { return !assignment.member.is_lost(); }));

@@ -30,7 +30,7 @@ using async::Task;
 
 namespace {
 
-// How often a commit is retried after a change of the view.
+// The most attempts to submit one commit while the view keeps changing.
 constexpr size_t kViewChangesMax = 64;
 
 drive::BlobName name_of(const BlobRef& ref) {
