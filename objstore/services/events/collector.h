@@ -28,7 +28,8 @@ class Collector {
 
   void keep(const object::Event& event);
   // Updates the subscription and returns an encoded EventBatch. The same batch is repeated until a
-  // request acknowledges it. Empty if there is no reply.
+  // request acknowledges it. Empty after close(), for a request that unsubscribes, and for a new
+  // subscriber beyond kSubscribersMax.
   [[nodiscard]] std::string serve_fetch(const FetchRequest& request);
   // Waits until the remaining events are fetched, or the deadline. set_wanted is not called
   // afterwards.

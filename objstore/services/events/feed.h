@@ -34,7 +34,8 @@ struct FeedBatch {
 class Listener {
  public:
   virtual ~Listener() = default;
-  // Returns once every later change is sure to be reported. kBusy if the peers cannot be reached.
+  // Returns once every change that begins afterwards is sure to be reported. kBusy if the peers
+  // cannot be reached.
   [[nodiscard]] virtual async::Task<Status> ready() = 0;
   // kClosed once the server stops.
   [[nodiscard]] virtual async::Task<Result<FeedBatch>> next(Deadline deadline) = 0;
