@@ -34,8 +34,8 @@ struct Attached {
   bool already = false;  // it was attached before
 };
 
-// Picks a method that the kernel supports; kUnsupported says what is missing. no_ublk: why ublk is
-// unavailable, if that is already known.
+// Returns `wanted` if this host supports it, or the best method for "auto"; kUnsupported says what
+// is missing. no_ublk: why ublk is unavailable, if that is already known.
 [[nodiscard]] Result<std::string> choose_method(const std::string& wanted, std::string& why,
                                                 std::string no_ublk = {});
 
@@ -43,7 +43,7 @@ struct Attached {
 // to get a filesystem and is not blank.
 [[nodiscard]] Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& request);
 
-// True if it was attached. While it is in use: kConflict naming the user, and it stays attached.
+// True if it was attached. While it is in use: kConflict saying by what, and it stays attached.
 [[nodiscard]] Result<bool> detach_volume(io::FileSystem& files, const std::string& data,
                                          const std::string& volume);
 

@@ -65,7 +65,7 @@ Result<std::unique_ptr<DataFolder>> DataFolder::open(io::FileSystem& files, cons
   const std::string pid = fmt::format("{}\n", process_id);
   Status noted = write_file_atomic(files, pid_path(data), as_bytes(pid));
   if (!noted.ok() && noted.error().code == Code::kNoSpace) {
-    // On a full disk this frees the last block. The pid file is optional: the lock decides.
+    // The old file may hold the disk's last block. The pid file is optional: the lock decides.
     (void)files.remove_file(pid_path(data));
     noted = write_file_atomic(files, pid_path(data), as_bytes(pid));
   }

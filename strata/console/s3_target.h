@@ -19,7 +19,7 @@ struct S3Target {
 // kInvalidArgument without a path, or with one that is not encoded well.
 [[nodiscard]] Result<S3Target> read_s3_target(std::string_view query);
 
-// The headers to forward to S3: all but signature headers and those that browsers add.
+// The headers to forward to S3: a fixed list of standard ones, and x-amz-* unless used for signing.
 [[nodiscard]] http::Headers headers_for_s3(const http::Headers& from_browser);
 
 // Objects are untrusted content on the console's origin, so their scripts must not run. Only

@@ -32,7 +32,7 @@ struct Credentials {
   // Further root keys: other servers' built-in pairs, or the AWS_* pair beside MinIO's older one.
   std::vector<KeyPair> others{};
 
-  // Whether the keys are publicly known.
+  // Whether a secret is easy to guess: built in, or shorter than kPasswordBytesMin.
   [[nodiscard]] bool well_known() const;
   // Whether local Google or Azure clients act as the owner without a key: as the option says, or by
   // default if the pair is a built-in one, however it was set.

@@ -13,7 +13,8 @@ namespace strata::cloud {
 // "use1-az2" of "us-east-1b": how AWS names a zone for all accounts alike.
 [[nodiscard]] std::string zone_id(std::string_view zone);
 [[nodiscard]] std::vector<std::string> zones_of(const Ec2Call& call);
-// Finds a zone of the call's region by name, id or both. reason: the error code if there is none.
+// Finds a zone of the call's region by name, id or both; at least one must be given. reason: the
+// error code if there is none.
 [[nodiscard]] Result<std::string> find_zone(const Ec2Call& call, const std::string& name,
                                             const std::string& id, std::string_view reason);
 

@@ -23,7 +23,8 @@ struct GceMethod;
 
 // How long a call waits for snapshots. Terraform requests a snapshot and an image of one disk at
 // once, and fails if one is told to wait. Google's Python library polls a running operation at
-// Google itself, whatever endpoint it was given, so most operations end before the response.
+// Google itself, whatever endpoint it was given, so the wait lets most operations end before the
+// response.
 inline constexpr std::chrono::seconds kGceSnapshotWait{20};
 
 // The services that all calls use; they outlive the calls.

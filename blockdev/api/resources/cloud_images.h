@@ -47,7 +47,8 @@ class CloudImages {
   // Like find(), but kDenied for an image that is only shared with the account.
   [[nodiscard]] Result<CloudImage> find_own(const std::string& account, const std::string& id);
 
-  // The name must be unique in the account, and each device's snapshot visible to the account.
+  // The name must be unique in the account and scope, and each device's snapshot visible to the
+  // account.
   [[nodiscard]] Result<CloudImage> create(const std::string& account, CloudImageSpec spec);
   // Does not delete the image's snapshots.
   [[nodiscard]] Status remove(const std::string& account, const std::string& id);

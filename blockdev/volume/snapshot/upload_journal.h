@@ -68,7 +68,7 @@ struct UploadFile {
 
 class UploadJournal {
  public:
-  // The repository outlives this.
+  // The backend outlives this.
   explicit UploadJournal(repository::RepositoryBackend& backend) : backend_(backend) {}
 
   [[nodiscard]] static std::string head_key(const std::string& name);
