@@ -32,7 +32,7 @@ class StoreKeys {
   [[nodiscard]] Status make_first_keys(ObjectStore& objects);
   [[nodiscard]] encryption::KeyRing& ring() noexcept { return *ring_; }
 
-  // For migration: blocks or unblocks key creation, and copies the keys to the destination's store
+  // For migration: refuses or allows key creation, and copies the keys to the destination's store
   // or key file.
   void refuse_changes(bool refuse) noexcept { refuses_changes_ = refuse; }
   [[nodiscard]] Status copy_to(store::Store& store);

@@ -43,7 +43,8 @@ class InertSet {
 
   [[nodiscard]] const std::vector<codec::XmlElement>& all() const noexcept { return all_; }
   [[nodiscard]] const codec::XmlElement* find(const InertKind& kind, std::string_view id) const;
-  // Replaces a configuration with the same kind and id. Fails with TooManyConfigurations.
+  // Adds the configuration, or replaces the one with the same kind and id. TooManyConfigurations
+  // past kInertOfKindMax.
   [[nodiscard]] Status put(codec::XmlElement configuration);
   // Whether it was there.
   [[nodiscard]] bool erase(const InertKind& kind, std::string_view id);
