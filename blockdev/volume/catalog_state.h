@@ -45,7 +45,7 @@ struct Entry {
   uint32_t clients GUARDED_BY(&Tables::mutex) = 0;
   uint32_t holds GUARDED_BY(&Tables::mutex) = 0;
   uint32_t writers GUARDED_BY(&Tables::mutex) = 0;  // leases that may write, all of `writer`
-  // Meaningful only while a lease exists; it is not cleared after the last one.
+  // Meaningful only while writers > 0; it is not cleared after the last lease.
   std::string writer GUARDED_BY(&Tables::mutex);
   std::multiset<std::string> attachments GUARDED_BY(&Tables::mutex);  // one short token per lease
   // No new leases: it is being removed or renamed.

@@ -11,7 +11,7 @@
 namespace strata::gateway {
 
 // Returns the document reduced to the named members; "*" selects all. Unknown names select nothing.
-// Fails with the reason "invalid" if the mask is malformed or too long.
+// kInvalidArgument if the mask is malformed or too long.
 [[nodiscard]] Result<std::string> select_fields(const std::string& document,
                                                 std::string_view fields);
 

@@ -18,9 +18,9 @@ struct CopyReceipt {
   std::string drive_id;
   store::CopyReport::State row = store::CopyReport::State::kMissing;
   store::CopyReport::State data = store::CopyReport::State::kMissing;
-  std::string error;           // for people, unless both are good
+  std::string error;           // human-readable; empty if both are good
   uint64_t row_checksum = 0;   // xxh3 of the record as stored
-  uint64_t data_checksum = 0;  // human-readable; empty if both are good
+  uint64_t data_checksum = 0;  // xxh3 of the object's bytes, if they are good
   uint64_t sequence = 0;       // of the change that wrote the record
   bool flushed = true;         // false: with relaxed durability, it may not be flushed yet
   int64_t verified_ms = 0;     // the scrub has verified all of it after this time; 0: not yet

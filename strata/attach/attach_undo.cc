@@ -156,7 +156,7 @@ pid_t AttachJob::stopped_file_server() const {
 }
 
 // Errors are ignored. Without a server there are no connections. If a hung disk holds their
-// requests, the server admits no other writer, so the attachment need not be kept.
+// requests, the server admits no other writer, so an attachment without a device need not be kept.
 void AttachJob::end_connections() const {
   (void)call_server(data_, "POST", fmt::format("{}/end", kAttachmentsPath),
                     codec::dump_json({{"volume", volume_}, {"token", known_->token}}));

@@ -12,7 +12,7 @@ gcs::AuthenticatorOptions gcs_clients(const ServeOptions& options, const Credent
   gcs::AuthenticatorOptions clients;
   if (!credentials.trusts(options.gcs_clients)) return clients;
   clients.local.key = credentials.user;
-  // In a container, even clients on the host connect from a non-local address.
+  // For a container whose ports only its host can reach: those clients have non-local addresses.
   clients.local.anywhere = options.weak_credentials_anywhere;
   for (const std::string& name : options.domains)
     clients.local.domains.push_back(ascii_lower(name));

@@ -94,7 +94,7 @@ struct CloudMetadata {
   std::string source_name;  // the client's name for the source; empty: its id
   std::string kind;         // of a snapshot: the type that its client named; empty: none
   uint64_t size_bytes = 0;  // of a snapshot or copy that is not complete yet
-  std::string key;          // its master key, if it is encrypted
+  std::string key;          // the master key of such an incomplete one, if it is encrypted
   std::vector<std::string> shared_with;  // accounts, or "all"
   std::string device;                    // the name that an attachment asked for
   std::string link;  // what the device is called in /dev/disk/by-id; empty: as EC2 calls it

@@ -145,7 +145,7 @@ Status CopySet::overlay(const KeptChunk& kept, uint64_t chunk, MutableBytes byte
 }
 
 // Picks the next chunk to copy. Chunks with kept blocks come first, since writes to them are slower
-// until they are copied. Unwritten chunks come last, after those in the scratch file.
+// until they are copied. Chunks that nobody writes to come last, after those in the scratch file.
 std::optional<uint64_t> CopySet::choose() {
   while (!partly_kept_order_.empty()) {
     const uint64_t chunk = partly_kept_order_.front();

@@ -123,7 +123,7 @@ async::Task<Status> Channel::send(Bytes first, Bytes second, Duration timeout) {
 async::Task<Status> Channel::send_pages(async::PagePipe& pages, size_t bytes, Duration timeout) {
   CHECK(!encryption, "pages are sent as they are");
   const PeerWait wait(*this);
-  // Renew the deadline at the same interval as for buffered pieces, or slow clients time out.
+  // Each deadline covers as many bytes as a buffered piece, so that slow clients are not cut off.
   constexpr size_t kBytesInTime = 256 * kKiB;
   Status status;
   while (bytes > 0 && status.ok()) {

@@ -95,9 +95,9 @@ class KeyRing {
   [[nodiscard]] Result<MasterKey> find(std::string_view name, std::string_view generation) const;
   [[nodiscard]] bool has(std::string_view name) const;
 
-  // Creates a key. kAlreadyExists; kInvalidArgument for a name outside 1 to 256 of a-z A-Z 0-9 / _
-  // -; kTooLarge past kKeysMax. If the keys are lost, this starts a new ring with the default keys.
-  // Blocks.
+  // Creates a key. kAlreadyExists; kInvalidArgument for a name that is not 1 to 256 characters of
+  // [a-zA-Z0-9/_-]; kTooLarge past kKeysMax. If the keys are lost, this starts a new ring with the
+  // default keys. Blocks.
   [[nodiscard]] Status create(std::string_view name);
   // Adds a generation to an existing key. Blocks.
   [[nodiscard]] Status rotate(std::string_view name);

@@ -36,7 +36,7 @@ inline constexpr std::string_view kPlacement = "strata:directory";
 // In a store shared by several servers, this row gets a new value with every change.
 inline constexpr std::string_view kRevisionRow = "i=";
 
-// The owner account from the server's options. Neither it nor its keys are stored.
+// The owner account from the server's options. Neither it nor these keys are stored.
 struct OwnerKey {
   std::string account;
   std::string access_key;

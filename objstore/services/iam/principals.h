@@ -24,8 +24,8 @@ namespace strata::iam {
 [[nodiscard]] std::shared_ptr<const access::Principal> session_principal(const State& state,
                                                                          const Session& session);
 
-// Whether the ARN names an existing user, role or role session. No caller can match an ARN of any
-// other form.
+// False if the ARN is malformed, or names a user or role (or a session's role) that does not exist.
+// Other forms, such as a root or a federated user, are accepted without a lookup.
 [[nodiscard]] bool is_known_principal(const State& state, std::string_view arn);
 
 using CredentialIndex = std::unordered_map<std::string, std::shared_ptr<const access::Credential>>;

@@ -23,7 +23,7 @@ class CutoverFence {
     store::Store& store;
     async::LoopThreads& loops;
     async::BlockingPool& pool;
-    // Blocks or unblocks writes outside the store. Must return at once.
+    // Makes state outside the store reject writes, or accept them again. Must not block.
     std::function<void(bool refuse)> refuse;
     // Waits for the writes that were accepted earlier.
     std::function<Status()> settle;

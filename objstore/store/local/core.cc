@@ -154,7 +154,7 @@ Core::~Core() {
 
 void Core::add_instance(DriveInstance instance) {
   const size_t number = instance_count_.load();
-  CHECK(number < kInstancesMax, "who adds a seat looks whether there is room");
+  CHECK(number < kInstancesMax, "the caller checks that another drive fits");
   if (instance.drive) {
     instance.drive->committer().use_loop(drive_loop(), pool);
     instance.drive->begin_background_work();

@@ -9,8 +9,8 @@
 
 namespace strata::gcs {
 
-// The rendering context for objects in the call's bucket. It includes ACLs if the "projection"
-// parameter or `full_by_default` asks for them.
+// The rendering context for objects in the call's bucket. It includes ACLs if they are enabled and
+// the "projection" parameter, or in its absence `full_by_default`, asks for them.
 [[nodiscard]] ObjectJsonContext object_context_of(const Call& call, bool full_by_default = false);
 
 // Omits attributes that the caller could not read through S3.

@@ -18,7 +18,7 @@ class SessionBody final : public async::ByteSource {
 
   // The object offset of the next byte to be returned.
   [[nodiscard]] uint64_t position() const noexcept { return position_; }
-  // Skips bytes that are already stored. `offset` must be at least position().
+  // Skips the already stored bytes before `offset`, which must be at least position().
   void skip_to(uint64_t offset) noexcept {
     skip_ += offset - position_;
     position_ = offset;
