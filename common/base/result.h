@@ -138,7 +138,7 @@ class [[nodiscard]] Result {
   void take(Result& other) noexcept {
     ok_ = other.ok_;
     if (ok_) {
-      ::new (&value_) T(std::move(other.value_));
+      ::new (&value_) T(std::move(other.value_));  // NOLINT(*-pointer-conversion)
     } else {
       ::new (&error_) Error(std::move(other.error_));
     }
