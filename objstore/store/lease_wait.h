@@ -1,5 +1,4 @@
-// Acquires a lease, with backoff while another process holds it. Header-only, so that users of the
-// Store interface need not link an implementation.
+// Acquires a lease, with backoff while another process holds it.
 #pragma once
 
 #include <fmt/format.h>

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <future>
 
-#include "common/base/codec/text.h"
 #include "common/base/digest/checksum.h"
 #include "objstore/store/local/blob_source.h"
 #include "objstore/store/local/healer.h"
