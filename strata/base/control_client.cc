@@ -68,6 +68,14 @@ Result<nlohmann::json> call_server(const std::string& data, std::string_view met
   return Error(code_from_name(code), std::move(message));
 }
 
+Error not_understood(const Error& why) {
+  return {
+      Code::kInternal,
+      fmt::format(
+          "the server's answer is not understood: use the client of the server's own version ({})",
+          why.message)};
+}
+
 ExitCode print_response(const nlohmann::json& reply, Reader reader,
                         const std::function<std::string(const nlohmann::json&)>& text) {
   constexpr const char* kAdvice =

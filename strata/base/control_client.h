@@ -3,11 +3,12 @@
 
 #include <chrono>
 #include <functional>
-#include <nlohmann/json_fwd.hpp>
+#include <nlohmann/json.hpp>
 #include <string>
 #include <string_view>
 
 #include "common/base/result.h"
+#include "common/gateway/route.h"
 #include "strata/base/exit_codes.h"
 
 namespace strata::app {
@@ -18,6 +19,35 @@ inline constexpr std::chrono::seconds kResponseTimeout{60};
 [[nodiscard]] Result<nlohmann::json> call_server(const std::string& data, std::string_view method,
                                                  std::string_view target, std::string_view body,
                                                  std::chrono::seconds timeout = kResponseTimeout);
+
+// The response as the server sent it.
+template <typename Route>
+[[nodiscard]] Result<nlohmann::json> call_for_json(
+    const std::string& data, const Route& route, const typename Route::Request& request,
+    std::chrono::seconds timeout = kResponseTimeout) {
+  const gateway::EncodedRequest encoded =
+      gateway::encode_request(route.info, codec::kJsonType<typename Route::Request>, &request);
+  return call_server(data, route.info.method, encoded.path, encoded.body, timeout);
+}
+
+// The error for a response that does not fit its type.
+[[nodiscard]] Error not_understood(const Error& why);
+
+template <typename Response>
+[[nodiscard]] Result<Response> read_response(const nlohmann::json& json) {
+  Result<Response> response = codec::read_json<Response>(json);
+  if (!response.ok()) return not_understood(response.error());
+  return response;
+}
+
+// The response's strings are not escaped for a terminal.
+template <typename Route>
+[[nodiscard]] Result<typename Route::Response> call_route(
+    const std::string& data, const Route& route, const typename Route::Request& request = {},
+    std::chrono::seconds timeout = kResponseTimeout) {
+  TRY_ASSIGN(const nlohmann::json json, call_for_json(data, route, request, timeout));
+  return read_response<typename Route::Response>(json);
+}
 
 // The audience of the output. Programs get text verbatim; for people, user-supplied text is escaped
 // (terminal.h).

@@ -14,7 +14,6 @@ inline constexpr const char* kHealthPath = "/v1/health";
 // Creates volumes from host files, so the console does not forward this route.
 inline constexpr const char* kImageFilesPath = "/v1/image-files";
 inline constexpr const char* kInstancesPath = "/v1/instances";
-inline constexpr const char* kKeysPath = "/v1/keys";
 inline constexpr const char* kMovePath = "/v1/move";
 inline constexpr const char* kResetPath = "/v1/reset";
 inline constexpr const char* kScrubPath = "/v1/scrub";

@@ -33,6 +33,11 @@ CLI::Validator one_of(std::vector<std::string> words) {
   return CLI::IsMember(std::move(words), CLI::ignore_case);
 }
 
+ExitCode print_json(const nlohmann::json& value) {
+  print_exact(codec::dump_json(value, 2) + "\n");
+  return ExitCode::kOk;
+}
+
 ExitCode call_and_print(const std::string& data, std::string_view method, std::string_view target,
                         std::string_view body, bool json,
                         const std::function<std::string(const nlohmann::json&)>& text,

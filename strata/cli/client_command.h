@@ -12,8 +12,32 @@
 #include "strata/base/commands.h"
 #include "strata/base/control_client.h"
 #include "strata/base/exit_codes.h"
+#include "strata/base/terminal.h"
 
 namespace strata::app {
+
+// The base of a command's arguments.
+struct ClientArguments {
+  std::string data;
+  bool json = false;
+};
+
+ExitCode print_json(const nlohmann::json& value);
+
+// Calls a route and prints the response: as JSON, or as `text` formats it. The strings that `text`
+// gets are escaped for a terminal.
+template <typename Route, std::invocable<typename Route::Response> Text>
+[[nodiscard]] ExitCode call_and_print(const ClientArguments& arguments, const Route& route,
+                                      const typename Route::Request& request, const Text& text,
+                                      std::chrono::seconds timeout = kResponseTimeout) {
+  const Result<nlohmann::json> json = call_for_json(arguments.data, route, request, timeout);
+  if (!json.ok()) return report(json.error());
+  if (arguments.json) return print_json(*json);
+  const auto response = read_response<typename Route::Response>(shown_json(*json));
+  if (!response.ok()) return report(response.error());
+  print(text(*response));
+  return ExitCode::kOk;
+}
 
 // Calls the data folder's server and prints the response, as JSON or formatted by `text`.
 [[nodiscard]] ExitCode call_and_print(const std::string& data, std::string_view method,
@@ -26,10 +50,13 @@ namespace strata::app {
 void find_server_first(CLI::App& command, std::string& data, CommandAction& chosen,
                        CommandAction run);
 
-// The same for Arguments with a string `data`.
+// The same for Arguments with a string `data`. ClientArguments also get --json.
 template <typename Arguments>
 void make_client_command(CLI::App& command, const std::shared_ptr<Arguments>& arguments,
                          CommandAction& chosen, ExitCode (*run)(const Arguments&)) {
+  if constexpr (std::derived_from<Arguments, ClientArguments>) {
+    command.add_flag("--json", arguments->json, "Print JSON");
+  }
   find_server_first(command, arguments->data, chosen, [arguments, run] { return run(*arguments); });
 }
 

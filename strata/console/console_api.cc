@@ -130,7 +130,8 @@ class ConsoleApi::Handler final : public ControlApiHandler {
     if (path_ == "/console/presign") return presign();
     if (is_below(path_, kControlPrefix)) {
       request_.summary.operation = "Control";
-      return deps.control.call(head_.method, path_.substr(kControlPrefix.size()), request_.body);
+      return deps.control.call(gateway::Channel::kConsole, head_.method,
+                               path_.substr(kControlPrefix.size()), request_.body);
     }
     if (path_ == "/console/requests") {
       return at_once(json_response(200, requests_after(deps.requests, head_.query)));

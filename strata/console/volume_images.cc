@@ -58,8 +58,8 @@ std::string volume_in_path(std::string_view path) {
 async::Task<Result<nlohmann::json>> describe_volume(const ImageDeps& deps,
                                                     const std::string& name) {
   async::MemorySource nothing{Bytes()};
-  gateway::ResponseTask asked =
-      deps.control.call("GET", fmt::format("{}/{}", kVolumesPath, name), nothing);
+  gateway::ResponseTask asked = deps.control.call(
+      gateway::Channel::kConsole, "GET", fmt::format("{}/{}", kVolumesPath, name), nothing);
   CO_TRY_ASSIGN(const gateway::Response response, co_await std::move(asked));
   if (response.head.status >= 500) {
     co_return Error(Code::kBusy, fmt::format("the volume '{}' cannot be looked up now", name));

@@ -22,7 +22,8 @@ class ControlSocketHandler final : public ControlApiHandler {
     co_return Status();
   }
   gateway::ResponseTask run() override {
-    return handler_.call(request_.head.method, request_.head.path, request_.body);
+    return handler_.call(gateway::Channel::kSocket, request_.head.method, request_.head.path,
+                         request_.body);
   }
 
  private:
@@ -64,12 +65,18 @@ std::unique_ptr<gateway::Handler> ControlApi::begin(gateway::Request& request) {
   return std::make_unique<ControlSocketHandler>(request, *this);
 }
 
-gateway::ResponseTask ControlApi::call(std::string method, std::string path,
-                                       async::ByteSource& body) const {
+gateway::ResponseTask ControlApi::call(gateway::Channel channel, std::string method,
+                                       std::string path, async::ByteSource& body) const {
   CO_TRY_ASSIGN(const std::string text, co_await http::read_all(body, codec::kJsonRequestBytesMax));
   for (const auto& waiting : waiting_routes_) {
     if (!is_under(path, waiting.first)) continue;
     async::Task<ControlResponse> task = waiting.second(method, path, text);
+    ControlResponse reply = co_await std::move(task);
+    co_return gateway::text_response(reply.status, "application/json", std::move(reply.body));
+  }
+  const auto is_mounted = [&](const auto& route) { return is_under(path, route.first); };
+  if (path != "/v1/status" && std::ranges::none_of(routes_, is_mounted)) {
+    async::Task<ControlResponse> task = router_.run({method, path, text, channel});
     ControlResponse reply = co_await std::move(task);
     co_return gateway::text_response(reply.status, "application/json", std::move(reply.body));
   }

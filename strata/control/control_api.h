@@ -16,6 +16,7 @@
 #include "common/gateway/control_route.h"
 #include "common/gateway/journal_route.h"
 #include "common/gateway/protocol.h"
+#include "common/gateway/router.h"
 #include "common/runtime/async/blocking_pool.h"
 
 namespace strata::app {
@@ -41,14 +42,16 @@ class ControlApi final : public gateway::Protocol {
   // pool outlives the handler.
   ControlApi(async::BlockingPool& pool, std::function<nlohmann::json()> status);
 
+  [[nodiscard]] gateway::Router& router() noexcept { return router_; }
+
   // The route handles `prefix` and everything below it ("/v1/workers", "/v1/workers/scrub").
   void mount(std::string prefix, ControlRoute route);
   void mount_waiting(std::string prefix, gateway::AsyncControlRoute route);
 
   [[nodiscard]] std::unique_ptr<gateway::Handler> begin(gateway::Request& request) override;
   // Runs a request that the caller has already authorized. The body outlives the task.
-  [[nodiscard]] gateway::ResponseTask call(std::string method, std::string path,
-                                           async::ByteSource& body) const;
+  [[nodiscard]] gateway::ResponseTask call(gateway::Channel channel, std::string method,
+                                           std::string path, async::ByteSource& body) const;
 
  private:
   // Blocks on files.
@@ -56,6 +59,7 @@ class ControlApi final : public gateway::Protocol {
                                        const std::string& body) const;
 
   async::BlockingPool& pool_;
+  gateway::Router router_{pool_};
   const std::function<nlohmann::json()> status_;
   std::vector<std::pair<std::string, ControlRoute>> routes_;  // fixed once it serves
   std::vector<std::pair<std::string, gateway::AsyncControlRoute>> waiting_routes_;

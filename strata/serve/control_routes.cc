@@ -89,7 +89,7 @@ void mount_control_routes(Runtime& runtime, Services& services, const TestingMar
     return advance_clock(runtime, services, testing, by);
   };
   control.mount(kClockPath, gateway::clock_route(services.objects->clock(), advance));
-  control.mount(kKeysPath, keys_route(services.objects->keys()));
+  add_key_routes(control.router(), services.objects->keys());
   control.mount(kBucketsPath,
                 buckets_route({services.objects->objects(), *runtime.loops, runtime.options.region,
                                runtime.options.new_buckets_open ? s3::NewBuckets::kOpen
