@@ -20,6 +20,27 @@ Result<std::shared_ptr<Entry>> Catalog::Impl::get(std::string_view name) const {
   return Error(Code::kNotFound, fmt::format("there is no volume '{}'", name));
 }
 
+Result<std::shared_ptr<Entry>> Catalog::Impl::look_up(std::string_view name) const {
+  const MutexLock lock(mutex);
+  return get(name);
+}
+
+std::shared_ptr<Entry> Catalog::Impl::select(const VolumeRef& volume) const {
+  if (!volume.name.empty() || volume.id.empty()) return find(volume.name);
+  const auto found = ids.lower_bound({volume.id, ""});
+  return found != ids.end() && found->first.starts_with(volume.id) ? find(found->second) : nullptr;
+}
+
+void Catalog::Impl::insert(const std::shared_ptr<Entry>& entry) {
+  const Metadata& metadata = entry->metadata;
+  if (volumes.emplace(metadata.name, entry).second) ids.emplace(metadata.id, metadata.name);
+}
+
+void Catalog::Impl::erase(const Entry& entry) {
+  ids.erase({entry.metadata.id, entry.metadata.name});
+  volumes.erase(entry.metadata.name);
+}
+
 std::vector<std::shared_ptr<Entry>> Catalog::Impl::entries() const {
   const MutexLock lock(mutex);
   std::vector<std::shared_ptr<Entry>> all;
@@ -125,12 +146,30 @@ void Catalog::set_hooks(VolumeHooks* hooks) {
 }
 
 Result<VolumeInfo> Catalog::show(std::string_view name) const {
-  std::shared_ptr<Entry> entry;
-  {
-    const MutexLock lock(impl_->mutex);
-    TRY_ASSIGN(entry, impl_->get(name));
-  }
+  TRY_ASSIGN(const auto entry, impl_->look_up(name));
   return impl_->describe(*entry);
+}
+
+std::optional<VolumeInfo> Catalog::find(const std::string& id) const {
+  UniqueLock lock(impl_->mutex);
+  const auto entry = impl_->select({.id = id});
+  lock.unlock();
+  if (entry == nullptr) return std::nullopt;
+  VolumeInfo info = impl_->describe(*entry);
+  // A volume that has just recovered no longer has its placeholder id.
+  return info.id.starts_with(id) ? std::optional(std::move(info)) : std::nullopt;
+}
+
+std::optional<VolumeKey> Catalog::key(const VolumeRef& volume) const {
+  const MutexLock lock(impl_->mutex);
+  const auto entry = impl_->select(volume);
+  if (entry == nullptr) return std::nullopt;
+  return VolumeKey{entry->metadata.name, entry->metadata.id, entry->in_cluster};
+}
+
+size_t Catalog::size() const {
+  const MutexLock lock(impl_->mutex);
+  return impl_->volumes.size();
 }
 
 std::vector<VolumeInfo> Catalog::list() const {

@@ -49,7 +49,7 @@
 namespace strata::volume {
 
 inline constexpr size_t kNameBytesMax = 64;
-inline constexpr size_t kVolumesMax = 1024;
+inline constexpr size_t kVolumesMax = 10'000;
 inline constexpr uint64_t kVolumeBytesMin = 4096;
 inline constexpr uint64_t kVolumeBytesMax = 64 * kTiB;  // and a multiple of 4096
 
@@ -123,6 +123,12 @@ struct VolumeKey {
   std::string name;
   std::string id;
   bool in_cluster = false;
+};
+
+// Selects a volume by its name or, if that is empty, by the first digits of its id.
+struct VolumeRef {
+  std::string name = {};
+  std::string id = {};
 };
 
 // A block device or raw image file to back a new volume.
@@ -203,6 +209,8 @@ class Catalog final : public device::ExportTable {
   // Loads every change that peers made before this call. Without it, their changes arrive with a
   // short delay. kTimeout if the cluster does not respond.
   [[nodiscard]] Status catch_up(Duration timeout = kClusterTimeout) const;
+  // The same for one volume, which need not exist.
+  [[nodiscard]] Status catch_up(const VolumeRef& volume, Duration timeout = kClusterTimeout) const;
   // See ClusterVolumes. No-ops for a local volume.
   [[nodiscard]] Status claim(std::string_view name);
   [[nodiscard]] Status evict(std::string_view name);
@@ -218,12 +226,18 @@ class Catalog final : public device::ExportTable {
   [[nodiscard]] Result<VolumeInfo> create(std::string_view name, uint64_t size_bytes,
                                           const CreateOptions& options = {});
   [[nodiscard]] Result<VolumeInfo> show(std::string_view name) const;
+  // By the first digits of its id.
+  [[nodiscard]] std::optional<VolumeInfo> find(const std::string& id) const;
   [[nodiscard]] std::vector<VolumeInfo> list() const;
   // Sorted by name. Unlike show() and list(), it does not wait for a volume that is being opened.
   [[nodiscard]] std::vector<VolumeKey> keys() const;
+  [[nodiscard]] std::optional<VolumeKey> key(const VolumeRef& volume) const;
+  [[nodiscard]] size_t size() const;
+  // kTooLarge if there are kVolumesMax volumes.
+  [[nodiscard]] Status check_capacity() const;
   // VolumeInfo::attachments, without waiting for a volume that is being opened.
   [[nodiscard]] std::vector<std::string> attachments(std::string_view name) const;
-  // Examines the files of every volume, as list() does.
+  // Examines the files of the volumes that have clients, and of the next 256 in turn.
   void examine();
   // The volumes that were not ok when they were last examined, by name. Never blocks.
   [[nodiscard]] std::vector<VolumeHealth> unhealthy() const;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <list>
 #include <map>
 #include <set>
 
@@ -106,8 +107,14 @@ struct Catalog::Impl : Tables {
   };
 
   [[nodiscard]] std::shared_ptr<Entry> find(std::string_view name) const REQUIRES(mutex);
+  [[nodiscard]] std::shared_ptr<Entry> select(const VolumeRef& volume) const REQUIRES(mutex);
+  // These two keep `volumes` and `ids` in step.
+  void insert(const std::shared_ptr<Entry>& entry) REQUIRES(mutex);
+  void erase(const Entry& entry) REQUIRES(mutex);
   // The volume, or kNotFound.
   [[nodiscard]] Result<std::shared_ptr<Entry>> get(std::string_view name) const REQUIRES(mutex);
+  [[nodiscard]] Result<std::shared_ptr<Entry>> look_up(std::string_view name) const EXCLUDES(mutex);
+  [[nodiscard]] Status check_capacity() const EXCLUDES(mutex);
   [[nodiscard]] VolumeInfo describe(Entry& entry);
   [[nodiscard]] std::vector<std::shared_ptr<Entry>> entries() const;
   [[nodiscard]] Metadata metadata_of(const Entry& entry) const EXCLUDES(mutex);
@@ -186,7 +193,7 @@ struct Catalog::Impl : Tables {
   // Adds the cipher layer to the disk of an encrypted volume.
   [[nodiscard]] Status unlock(const Metadata& metadata, OpenDevice& open) const;
 
-  // cluster.cc. All but the last two operate on a cluster volume.
+  // cluster.cc.
   [[nodiscard]] bool is_in_cluster(std::string_view name) const;
   [[nodiscard]] Result<VolumeInfo> add_to_cluster(Metadata metadata, const CreateOptions& wanted);
   [[nodiscard]] Status remove_from_cluster(std::string_view name,
@@ -200,12 +207,23 @@ struct Catalog::Impl : Tables {
   [[nodiscard]] Status with_unused(std::string_view name,
                                    const std::function<Status(const ClusterVolume& volume)>& work);
   // Runs `attempt` on the current cluster state, and retries if a peer changed it concurrently.
-  [[nodiscard]] Status retry_on_conflict(const std::function<Status()>& attempt);
-  // Reloads the cluster's volume list. Cluster volumes enter and leave the tables only here.
-  [[nodiscard]] Status refresh_cluster();
-  [[nodiscard]] std::vector<std::shared_ptr<Entry>> merge(const std::vector<ClusterVolume>& all,
-                                                          std::vector<std::string>& evicted)
-      REQUIRES(refreshing);
+  [[nodiscard]] Status retry_on_conflict(std::string_view name,
+                                         const std::function<Status()>& attempt);
+  // Reloads one volume from the cluster, or all if `volume` is empty. Cluster volumes enter and
+  // leave the tables only here.
+  [[nodiscard]] Status refresh(const VolumeRef& volume) EXCLUDES(refreshing);
+  [[nodiscard]] Status refresh_awaited();
+  [[nodiscard]] Status refresh_id(const std::string& id) REQUIRES(refreshing);
+  [[nodiscard]] Status refresh_all() REQUIRES(refreshing);
+  // What a reload has changed for connected clients.
+  struct ClusterChanges {
+    std::vector<std::shared_ptr<Entry>> changed;  // in size or limits
+    std::vector<std::string> evicted;
+  };
+  // entry: the volume's, taken out of the tables; null for a new volume.
+  void merge(const ClusterVolume& volume, std::shared_ptr<Entry> entry, ClusterChanges& found)
+      REQUIRES(mutex);
+  void apply(const ClusterChanges& found) EXCLUDES(mutex);
 
   // Migration. A ChangeGuard counts one change as in flight while it lives.
   using ChangeGuard = std::unique_ptr<std::atomic<uint32_t>, void (*)(std::atomic<uint32_t>*)>;
@@ -235,9 +253,12 @@ struct Catalog::Impl : Tables {
   std::set<std::string> names_hidden GUARDED_BY(refreshing);
   Mutex evicting;
   std::function<void(const std::string&)> disconnect GUARDED_BY(evicting);
-  std::unique_ptr<CoalescingRunner> catching_up;  // null without a cluster
+  std::unique_ptr<CoalescingRunner> catching_up;   // null without a cluster
+  std::list<VolumeRef> awaited GUARDED_BY(mutex);  // by the callers of catch_up()
   Mutex change ACQUIRED_BEFORE(&Entry::files_mutex);
   std::map<std::string, std::shared_ptr<Entry>, std::less<>> volumes GUARDED_BY(mutex);
+  std::set<std::pair<std::string, std::string>> ids GUARDED_BY(mutex);  // each with its name
+  size_t next_examined GUARDED_BY(mutex) = 0;                           // a position in `volumes`
 };
 
 }  // namespace strata::volume

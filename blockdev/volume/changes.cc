@@ -64,6 +64,18 @@ Result<VolumeInfo> Catalog::create(std::string_view name, uint64_t size_bytes,
              : impl_->add_on_image(std::move(metadata), options);
 }
 
+Status Catalog::check_capacity() const {
+  return impl_->check_capacity();
+}
+
+Status Catalog::Impl::check_capacity() const {
+  const MutexLock lock(mutex);
+  if (volumes.size() < kVolumesMax) return {};
+  return Error(
+      Code::kTooLarge,
+      fmt::format("there are {} volumes, as many as there can be; delete one first", kVolumesMax));
+}
+
 Status Catalog::Impl::check_name_free(std::string_view name) const {
   const MutexLock lock(mutex);
   return find(name) == nullptr ? Status() : name_taken(name);
@@ -73,14 +85,7 @@ Result<VolumeInfo> Catalog::Impl::add(Metadata metadata, const CreateOptions& wa
                                       std::unique_ptr<ImageLock> image_lock) {
   if (image_lock == nullptr) TRY(check_volume_size(metadata.size_bytes));
   TRY(check_name_free(metadata.name));
-  {
-    const MutexLock lock(mutex);
-    if (volumes.size() >= kVolumesMax) {
-      return Error(Code::kTooLarge, fmt::format("there are {} volumes, as many as there can be; "
-                                                "delete one first",
-                                                kVolumesMax));
-    }
-  }
+  TRY(check_capacity());
   if (is_of_other_store(metadata.name)) {
     return Error(Code::kConflict,
                  fmt::format("{} holds a volume of that name from before a move: remove that "
@@ -97,7 +102,7 @@ Result<VolumeInfo> Catalog::Impl::add(Metadata metadata, const CreateOptions& wa
     const MutexLock alone(made->files_mutex);
     made->image_lock = std::move(image_lock);
     const MutexLock lock(mutex);
-    volumes.emplace(metadata.name, made);
+    insert(made);
   }
   log::info("volume.created", {{"volume", metadata.name},
                                {"size", metadata.size_bytes},
@@ -197,11 +202,7 @@ Status Catalog::remove(std::string_view name, const std::function<Status()>& may
   TRY_ASSIGN(const auto turn, impl_->begin_change());
   if (impl_->is_in_cluster(name)) return impl_->remove_from_cluster(name, may_remove);
   const MutexLock change(impl_->change);
-  std::shared_ptr<Entry> entry;
-  {
-    const MutexLock lock(impl_->mutex);
-    TRY_ASSIGN(entry, impl_->get(name));
-  }
+  TRY_ASSIGN(const auto entry, impl_->look_up(name));
   TRY(impl_->begin_exclusive(*entry, name));
   const Metadata metadata = impl_->metadata_of(*entry);
   Status removed = impl_->known_volumes.forget(metadata.name);
@@ -218,7 +219,7 @@ Status Catalog::remove(std::string_view name, const std::function<Status()>& may
     entry->image_lock.reset();
   }
   const MutexLock lock(impl_->mutex);
-  impl_->volumes.erase(metadata.name);
+  impl_->erase(*entry);
   log::info("volume.removed", {{"volume", name}});
   return {};
 }
@@ -304,9 +305,9 @@ Result<VolumeInfo> Catalog::rename(std::string_view name, std::string_view new_n
   impl_->known_volumes.keep(renamed.ok() ? *renamed : before);
   if (renamed.ok()) {
     const MutexLock lock(impl_->mutex);
-    impl_->volumes.erase(entry->metadata.name);
+    impl_->erase(*entry);
     entry->metadata = *renamed;
-    impl_->volumes.emplace(entry->metadata.name, entry);
+    impl_->insert(entry);
   }
   impl_->end_exclusive(*entry);
   if (!renamed.ok()) return renamed.error();

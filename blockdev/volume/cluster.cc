@@ -1,6 +1,8 @@
 // Catalog: operations on cluster volumes, and synchronization with the cluster's volume list.
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "blockdev/volume/catalog_state.h"
 #include "common/base/log.h"
 #include "common/base/random.h"
@@ -11,6 +13,8 @@ namespace {
 
 constexpr uint64_t kFillBytes = 4 * kMiB;  // per write of an incoming image: one RBD object
 constexpr int kChangeTriesMax = 16;
+// Reading one volume takes about as long as listing this many.
+constexpr size_t kListedPerLookUp = 32;
 
 std::string random_volume_id() {
   std::array<std::byte, kIdBytes / 2> bytes;
@@ -35,11 +39,11 @@ Status copy_image(io::File& from, uint64_t size_bytes, ClusterWriter& into) {
 
 Status Catalog::use_cluster(ClusterVolumes& cluster) {
   impl_->cluster = &cluster;
-  TRY(impl_->refresh_cluster());
+  TRY(impl_->refresh({}));
   TRY_ASSIGN(impl_->catching_up,
-             CoalescingRunner::start([impl = impl_.get()] { return impl->refresh_cluster(); }));
+             CoalescingRunner::start([impl = impl_.get()] { return impl->refresh_awaited(); }));
   cluster.on_change([impl = impl_.get()] {
-    const Status fresh = impl->refresh_cluster();
+    const Status fresh = impl->refresh({});
     if (!fresh.ok()) log::warning("volume.cluster_unread", {{"error", fresh.error().to_string()}});
   });
   return {};
@@ -50,8 +54,17 @@ ClusterVolumes* Catalog::cluster() const noexcept {
 }
 
 Status Catalog::catch_up(Duration timeout) const {
+  return catch_up(VolumeRef(), timeout);
+}
+
+Status Catalog::catch_up(const VolumeRef& volume, Duration timeout) const {
   if (impl_->catching_up == nullptr) return {};
+  UniqueLock lock(impl_->mutex);
+  const auto mine = impl_->awaited.insert(impl_->awaited.end(), volume);
+  lock.unlock();
   std::optional<Status> outcome = impl_->catching_up->await(Deadline::after(timeout));
+  lock.lock();
+  impl_->awaited.erase(mine);
   if (outcome) return std::move(*outcome);
   return Error(Code::kTimeout, "the Ceph cluster does not answer for its list of volumes");
 }
@@ -99,13 +112,7 @@ Result<VolumeInfo> Catalog::Impl::add_to_cluster(Metadata metadata, const Create
     return Error(Code::kUnsupported, "this server has no cluster for volumes");
   }
   TRY(check_volume_size(metadata.size_bytes));
-  {
-    const MutexLock lock(mutex);
-    if (find(metadata.name) != nullptr) {
-      return Error(Code::kAlreadyExists,
-                   fmt::format("the volume '{}' exists already", metadata.name));
-    }
-  }
+  TRY(check_name_free(metadata.name));
   if (metadata.id.empty()) metadata.id = random_volume_id();
   ClusterVolumes::Fill fill = wanted.fill;
   const std::string path = io::join_path(folder.root(), wanted.image);
@@ -117,14 +124,10 @@ Result<VolumeInfo> Catalog::Impl::add_to_cluster(Metadata metadata, const Create
   }
   TRY(cluster->create(metadata, fill));
   if (!wanted.image.empty()) (void)files.remove_file(path);
-  TRY(refresh_cluster());
+  TRY(refresh({.id = metadata.id}));
   log::info("volume.created",
             {{"volume", metadata.name}, {"size", metadata.size_bytes}, {"on", "ceph"}});
-  std::shared_ptr<Entry> made;
-  {
-    const MutexLock lock(mutex);
-    TRY_ASSIGN(made, get(metadata.name));
-  }
+  TRY_ASSIGN(const auto made, look_up(metadata.name));
   return describe(*made);
 }
 
@@ -141,14 +144,15 @@ Status Catalog::Impl::with_unused(std::string_view name,
   TRY(begin_exclusive(*entry, name));
   Status done = work(volume);
   // Load the change before the volume can be leased again.
-  if (done.ok()) done = refresh_cluster();
+  if (done.ok()) done = refresh({.id = volume.metadata.id});
   end_exclusive(*entry);
   return done;
 }
 
-Status Catalog::Impl::retry_on_conflict(const std::function<Status()>& attempt) {
+Status Catalog::Impl::retry_on_conflict(std::string_view name,
+                                        const std::function<Status()>& attempt) {
   for (int tries = 1;; ++tries) {
-    TRY(refresh_cluster());
+    TRY(refresh({.name = std::string(name)}));
     Status done = attempt();
     if (done.ok() || done.error().reason != kChangedReason || tries == kChangeTriesMax) return done;
   }
@@ -160,7 +164,7 @@ Status Catalog::Impl::remove_from_cluster(std::string_view name,
     if (may_remove) TRY(may_remove());
     return cluster->remove(volume);
   };
-  TRY(retry_on_conflict([&] { return with_unused(name, remove); }));
+  TRY(retry_on_conflict(name, [&] { return with_unused(name, remove); }));
   log::info("volume.removed", {{"volume", name}});
   return {};
 }
@@ -169,21 +173,12 @@ Result<VolumeInfo> Catalog::Impl::rename_in_cluster(std::string_view name,
                                                     std::string_view new_name) {
   const std::string wanted(new_name);
   if (name != new_name) {
-    {
-      const MutexLock lock(mutex);
-      if (find(new_name) != nullptr) {
-        return Error(Code::kAlreadyExists, fmt::format("the volume '{}' exists already", new_name));
-      }
-    }
+    TRY(check_name_free(new_name));
     TRY(with_unused(name,
                     [&](const ClusterVolume& volume) { return cluster->rename(volume, wanted); }));
     log::info("volume.renamed", {{"volume", name}, {"to", new_name}});
   }
-  std::shared_ptr<Entry> renamed;
-  {
-    const MutexLock lock(mutex);
-    TRY_ASSIGN(renamed, get(wanted));
-  }
+  TRY_ASSIGN(const auto renamed, look_up(wanted));
   return describe(*renamed);
 }
 
@@ -198,8 +193,8 @@ Result<VolumeInfo> Catalog::Impl::change_in_cluster(
     lock.unlock();
     return change_it(volume);
   };
-  TRY(retry_on_conflict(attempt));
-  TRY(refresh_cluster());
+  TRY(retry_on_conflict(name, attempt));
+  TRY(refresh({.name = std::string(name)}));
   return describe(*entry);
 }
 
@@ -216,69 +211,98 @@ Status Catalog::roll_back(std::string_view name, const std::string& snapshot) {
   return {};
 }
 
-std::vector<std::shared_ptr<Entry>> Catalog::Impl::merge(const std::vector<ClusterVolume>& all,
-                                                         std::vector<std::string>& evicted) {
-  std::vector<std::shared_ptr<Entry>> changed;
-  std::set<std::string> hidden;
-  const MutexLock lock(mutex);
-  std::map<std::string, std::shared_ptr<Entry>> known;
-  for (auto at = volumes.begin(); at != volumes.end();) {
-    if (at->second->in_cluster) {
-      known.emplace(at->second->metadata.id, at->second);
-      at = volumes.erase(at);
-    } else {
-      ++at;
-    }
+void Catalog::Impl::merge(const ClusterVolume& volume, std::shared_ptr<Entry> entry,
+                          ClusterChanges& found) {
+  if (entry == nullptr) {
+    entry = std::make_shared<Entry>(volume);
+  } else if (entry->metadata.size_bytes != volume.metadata.size_bytes ||
+             entry->metadata.provision != volume.metadata.provision) {
+    found.changed.push_back(entry);
   }
-  for (const ClusterVolume& volume : all) {
-    const std::string& name = volume.metadata.name;
-    if (find(name) != nullptr) {
-      hidden.insert(name);
-      if (names_hidden.contains(name)) continue;
-      log::warning("volume.name_taken",
-                   {{"volume", name},
-                    {"note",
-                     "a volume on this host is called as one on Ceph, which is not served "
-                     "here until one of them is renamed"}});
-      continue;
-    }
-    auto& entry = known[volume.metadata.id];
-    if (entry == nullptr) {
-      entry = std::make_shared<Entry>(volume);
-    } else if (entry->cluster.metadata.size_bytes != volume.metadata.size_bytes ||
-               entry->cluster.metadata.provision != volume.metadata.provision) {
-      changed.push_back(entry);
-    }
-    if (entry->cluster.evictions != volume.evictions) evicted.push_back(name);
-    entry->metadata = volume.metadata;
-    entry->cluster = volume;
-    volumes.emplace(name, entry);
-  }
-  names_hidden = std::move(hidden);
-  return changed;
+  if (entry->cluster.evictions != volume.evictions) found.evicted.push_back(volume.metadata.name);
+  entry->metadata = volume.metadata;
+  entry->cluster = volume;
+  insert(entry);
 }
 
-Status Catalog::Impl::refresh_cluster() {
-  const MutexLock refresh(refreshing);
-  TRY_ASSIGN(const auto all, cluster->list());
-  std::vector<std::string> evicted;
-  const auto changed = merge(all, evicted);
-  for (const std::string& name : evicted) {
+void Catalog::Impl::apply(const ClusterChanges& found) {
+  for (const std::string& name : found.evicted) {
     const MutexLock lock(evicting);
     if (disconnect) disconnect(name);
   }
-  for (const auto& entry : changed) {
+  for (const auto& entry : found.changed) {
     {
       const MutexLock opened(entry->device_mutex);
-      uint64_t size = 0;
-      {
-        const MutexLock lock(mutex);
-        size = entry->metadata.size_bytes;
-      }
-      if (entry->device != nullptr) entry->device->cluster->set_size(size);
+      if (entry->device) entry->device->cluster->set_size(metadata_of(*entry).size_bytes);
     }
     apply_limits(*entry);
   }
+}
+
+Status Catalog::Impl::refresh_all() {
+  TRY_ASSIGN(const auto all, cluster->list());
+  ClusterChanges found;
+  std::set<std::string> hidden;
+  std::map<std::string, std::shared_ptr<Entry>> known;
+  UniqueLock lock(mutex);
+  for (const auto& [name, entry] : volumes) {
+    if (entry->in_cluster) known.emplace(entry->metadata.id, entry);
+  }
+  for (const auto& [id, entry] : known) erase(*entry);
+  for (const ClusterVolume& volume : all) {
+    const std::string& name = volume.metadata.name;
+    if (find(name) == nullptr) {
+      merge(volume, known[volume.metadata.id], found);
+      continue;
+    }
+    hidden.insert(name);
+    if (names_hidden.contains(name)) continue;
+    log::warning("volume.name_taken",
+                 {{"volume", name},
+                  {"note",
+                   "a volume on this host is called as one on Ceph, which is not served "
+                   "here until one of them is renamed"}});
+  }
+  names_hidden = std::move(hidden);
+  lock.unlock();
+  apply(found);
+  return {};
+}
+
+Status Catalog::Impl::refresh_id(const std::string& id) {
+  TRY_ASSIGN(const auto now, cluster->find(id));
+  ClusterChanges found;
+  UniqueLock lock(mutex);
+  const auto entry = select({.id = id});
+  if (now && (find(now->metadata.name) != entry || (entry && !entry->in_cluster))) {
+    // It was renamed, or another volume has its name or id here.
+    lock.unlock();
+    return refresh_all();
+  }
+  if (entry && entry->in_cluster) erase(*entry);
+  if (now) merge(*now, entry, found);
+  lock.unlock();
+  apply(found);
+  return {};
+}
+
+Status Catalog::Impl::refresh(const VolumeRef& volume) {
+  const MutexLock one_at_a_time(refreshing);
+  if (volume.name.empty()) return volume.id.empty() ? refresh_all() : refresh_id(volume.id);
+  if (const auto known = look_up(volume.name); known.ok()) TRY(refresh_id(metadata_of(**known).id));
+  if (look_up(volume.name).ok() || !check_volume_name(volume.name).ok()) return {};
+  TRY_ASSIGN(const std::string id, cluster->id_of(volume.name));
+  return id.empty() ? Status() : refresh_id(id);
+}
+
+Status Catalog::Impl::refresh_awaited() {
+  UniqueLock lock(mutex);
+  const std::list<VolumeRef> wanted = awaited;
+  const bool many = wanted.size() > 1 + volumes.size() / kListedPerLookUp;
+  lock.unlock();
+  const auto is_all = [](const VolumeRef& one) { return one.name.empty() && one.id.empty(); };
+  if (many || std::ranges::any_of(wanted, is_all)) return refresh({});
+  for (const VolumeRef& one : wanted) TRY(refresh(one));
   return {};
 }
 

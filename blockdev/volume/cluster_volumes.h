@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -89,6 +90,10 @@ class ClusterVolumes {
   virtual void stop() noexcept = 0;
 
   [[nodiscard]] virtual Result<std::vector<ClusterVolume>> list() = 0;
+  // By the first digits of its id.
+  [[nodiscard]] virtual Result<std::optional<ClusterVolume>> find(const std::string& id) = 0;
+  // Empty if no volume has the name.
+  [[nodiscard]] virtual Result<std::string> id_of(const std::string& name) = 0;
   // The volume becomes visible to all servers once it is filled. kAlreadyExists if the name is
   // taken.
   [[nodiscard]] virtual Status create(const Metadata& metadata, const Fill& fill) = 0;

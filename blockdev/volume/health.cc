@@ -11,6 +11,7 @@
 namespace strata::volume {
 namespace {
 
+constexpr size_t kExaminedInTurn = 256;
 constexpr std::string_view kFlushFailed =
     "a flush failed or the image was damaged while in use, so writes may be lost";
 
@@ -82,7 +83,7 @@ Status Catalog::Impl::load() {
     examine(*entry, Depth::kReload);
     const MutexLock lock(mutex);
     if (entry->fault && entry->fault->code == Code::kBusy) return *entry->fault;
-    volumes.emplace(name, entry);
+    insert(entry);
   }
   return {};
 }
@@ -126,6 +127,7 @@ Status Catalog::Impl::find_fault(Entry& entry, Depth depth) {
     TRY_ASSIGN(metadata, folder.recover(metadata.name));
     known_volumes.keep(metadata);
     const MutexLock lock(mutex);
+    if (ids.erase({entry.metadata.id, metadata.name}) != 0) ids.emplace(metadata.id, metadata.name);
     entry.metadata = metadata;
   } else {
     TRY_ASSIGN(const Metadata on_disk, folder.read(metadata.name));
@@ -182,11 +184,7 @@ Status Catalog::Impl::check_usable(const Entry& entry) const {
 }
 
 Result<std::shared_ptr<Entry>> Catalog::Impl::get_usable(std::string_view name) {
-  std::shared_ptr<Entry> entry;
-  {
-    const MutexLock lock(mutex);
-    TRY_ASSIGN(entry, get(name));
-  }
+  TRY_ASSIGN(const auto entry, look_up(name));
   examine(*entry, Depth::kFiles);
   TRY(check_usable(*entry));
   return entry;
@@ -202,7 +200,18 @@ Error Catalog::Impl::record_open_failure(Entry& entry, const Error& error) {
 }
 
 void Catalog::examine() {
-  for (const auto& entry : impl_->entries()) impl_->examine(*entry, Impl::Depth::kFiles);
+  std::vector<std::shared_ptr<Entry>> due;
+  {
+    const MutexLock lock(impl_->mutex);
+    const size_t first = impl_->next_examined < impl_->volumes.size() ? impl_->next_examined : 0;
+    impl_->next_examined = first + kExaminedInTurn;
+    size_t at = 0;
+    for (const auto& [name, entry] : impl_->volumes) {
+      if (entry->clients > 0 || (at >= first && at < impl_->next_examined)) due.push_back(entry);
+      ++at;
+    }
+  }
+  for (const auto& entry : due) impl_->examine(*entry, Impl::Depth::kFiles);
 }
 
 std::vector<VolumeHealth> Catalog::unhealthy() const {
@@ -250,11 +259,7 @@ Result<FsckReport> Catalog::fsck(std::string_view name, FsckOptions options) {
                              name));
   }
   const MutexLock change(impl_->change);
-  std::shared_ptr<Entry> entry;
-  {
-    const MutexLock lock(impl_->mutex);
-    TRY_ASSIGN(entry, impl_->get(name));
-  }
+  TRY_ASSIGN(const auto entry, impl_->look_up(name));
   impl_->examine(*entry, Impl::Depth::kFiles);
   if (options.repair) TRY(impl_->begin_exclusive(*entry, name));
   auto report = impl_->fsck(*entry, options);

@@ -303,15 +303,12 @@ void Catalog::Impl::apply_limits(Entry& entry, bool restart) {
 }
 
 void Catalog::pause(std::string_view name, Duration time) {
-  for (const auto& entry : impl_->entries()) {
-    {
-      const MutexLock tables(impl_->mutex);
-      if (entry->metadata.name != name) continue;
-    }
-    const MutexLock opened(entry->device_mutex);
-    entry->paused_until = impl_->time.now() + time;
-    if (entry->device != nullptr) entry->device->stack->pause(time);
-  }
+  const auto found = impl_->look_up(name);
+  if (!found.ok()) return;
+  Entry& entry = **found;
+  const MutexLock opened(entry.device_mutex);
+  entry.paused_until = impl_->time.now() + time;
+  if (entry.device != nullptr) entry.device->stack->pause(time);
 }
 
 void Catalog::release_layers() {

@@ -92,7 +92,6 @@ ActionResult remove(const SnapshotRouteDeps& deps, const json& request) {
   TRY_ASSIGN(const std::string name, codec::json_string(request, "name"));
   TRY_ASSIGN(const std::string location, location_of(request));
   TRY(deps.snapshots.remove(name, location));
-  if (location == snapshot::kOwnLocation) deps.wake_worker("snapshot-gc");
   return ControlResponse{200, "{}"};
 }
 

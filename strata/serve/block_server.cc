@@ -187,7 +187,7 @@ Result<std::unique_ptr<BlockServer>> BlockServer::open(const ServeOptions& optio
           options.data));
   self->power_ = make_power_cuts(*self, files, options.data);
   registry.gauge("strata_volumes", "Volumes in the catalogue.", {},
-                 [volumes] { return static_cast<double>(volumes->keys().size()); });
+                 [volumes] { return static_cast<double>(volumes->size()); });
   return self;
 }
 

@@ -87,9 +87,7 @@ Status Handovers::follow_address(const std::string& volume, const std::string& c
 
 Result<volume::VolumeInfo> Handovers::show(const std::string& volume) const {
   if (volumes_ != nullptr) {
-    const std::vector<volume::VolumeKey> all = volumes_->keys();
-    const auto found = std::ranges::find(all, volume, &volume::VolumeKey::id);
-    if (found != all.end()) return volumes_->show(found->name);
+    if (auto found = volumes_->find(volume)) return std::move(*found);
   }
   return Error(Code::kNotFound, "this server does not have the volume");
 }

@@ -20,19 +20,18 @@ InstanceExports::Resolved InstanceExports::resolve(std::string_view name) const 
   Resolved out{std::string(name), ""};
   const auto parsed = volume::parse_export_name(name);
   if (!parsed) return out;
-  const std::vector<volume::VolumeKey> all = volumes_.keys();
+  auto found = volumes_.key({.name = std::string(parsed->volume)});
   // The empty name is the only volume.
-  auto found = parsed->volume.empty() && all.size() == 1
-                   ? all.begin()
-                   : std::ranges::find(all, parsed->volume, &volume::VolumeKey::name);
+  if (parsed->volume.empty()) {
+    if (const auto all = volumes_.keys(); all.size() == 1) found = all.front();
+  }
   std::string_view digits = parsed->volume;
-  if (found == all.end() && digits.starts_with(kVolumeIdPrefix) &&
+  if (!found && digits.starts_with(kVolumeIdPrefix) &&
       digits.size() == kVolumeIdPrefix.size() + kVolumeIdDigits) {
     digits.remove_prefix(kVolumeIdPrefix.size());
-    found = std::ranges::find_if(
-        all, [&](const volume::VolumeKey& one) { return one.id.starts_with(digits); });
+    found = volumes_.key({.id = std::string(digits)});
   }
-  if (found == all.end()) return out;
+  if (!found) return out;
   out.name = found->name + std::string(name.substr(parsed->volume.size()));
   out.volume_id = found->id;
   out.is_local = !found->in_cluster;

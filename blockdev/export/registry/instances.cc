@@ -110,15 +110,12 @@ Result<bool> Instances::has_volume(const Reservation& one, const InstanceList& l
       std::ranges::count(list.hosts, one.server, &Host::server) != 0) {
     return true;
   }
-  const auto is_known = [&] {
-    return std::ranges::count(volumes.keys(), one.volume, &volume::VolumeKey::id) != 0;
-  };
-  if (is_known()) return true;
+  if (volumes.key({.id = one.volume})) return true;
   if (!is_shared()) return false;
   // Without RBD this server cannot check cluster volumes, so it assumes that they exist.
   if (volumes.cluster() == nullptr) return one.server.empty();
-  TRY(volumes.catch_up());
-  return is_known();
+  TRY(volumes.catch_up({.id = one.volume}));
+  return volumes.key({.id = one.volume}).has_value();
 }
 
 Status Instances::remove(const std::string& id, const volume::Catalog& volumes) {
@@ -183,6 +180,13 @@ std::vector<Instance> Instances::list(bool terminated_too) const {
     return terminated_too ? is_forgotten(one) : one.is_terminated();
   });
   return out;
+}
+
+std::optional<Instance> Instances::find(const std::string& id) const {
+  const auto list = now();
+  const auto found = std::ranges::find(list->instances, id, &Instance::id);
+  if (found == list->instances.end() || is_forgotten(*found)) return std::nullopt;
+  return *found;
 }
 
 Status Instances::reserve(const Reservation& wanted) {

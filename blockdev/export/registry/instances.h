@@ -73,6 +73,8 @@ class Instances {
                               const std::function<Status(Instance& instance)>& edit);
   // Sorted by id. terminated_too: includes instances terminated in the last hour.
   [[nodiscard]] std::vector<Instance> list(bool terminated_too = false) const;
+  // Among those of list(true).
+  [[nodiscard]] std::optional<Instance> find(const std::string& id) const;
 
   // Reserves the volume for the instance or host. kConflict if it is reserved for one already;
   // kAlreadyExists if the instance has a device of that name.

@@ -125,10 +125,8 @@ Result<CutRecord> PowerCuts::cut(const CutRequest& request) {
 }
 
 Result<std::shared_ptr<PowerCuts::Cut>> PowerCuts::find(const std::string& volume) const {
-  const std::vector<volume::VolumeKey> all = deps_.catalog.keys();
-  const auto key = std::ranges::find(all, volume, &volume::VolumeKey::name);
-  if (key == all.end())
-    return Error(Code::kNotFound, fmt::format("there is no volume '{}'", volume));
+  const auto key = deps_.catalog.key({.name = volume});
+  if (!key) return Error(Code::kNotFound, fmt::format("there is no volume '{}'", volume));
   const MutexLock lock(mutex_);
   const auto found = latest_.find(key->id);
   if (found != latest_.end()) return found->second;

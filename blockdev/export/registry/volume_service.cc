@@ -39,10 +39,9 @@ auto when_left(const volume::Catalog& catalog, const std::string& name, Change c
 
 Status VolumeService::check_unclaimed(const std::string& name) const {
   if (users_.instances != nullptr) {
-    const std::vector<volume::VolumeKey> all = catalog_.keys();
-    const auto found = std::ranges::find(all, name, &volume::VolumeKey::name);
-    if (found != all.end() && found->in_cluster) TRY(users_.instances->refresh());
-    const auto kept = found == all.end() ? std::nullopt : users_.instances->reservation(found->id);
+    const auto found = catalog_.key({.name = name});
+    if (found && found->in_cluster) TRY(users_.instances->refresh());
+    const auto kept = found ? users_.instances->reservation(found->id) : std::nullopt;
     if (kept && !users_.instances->is_for_this_host(*kept)) {
       return Error(Code::kConflict,
                    fmt::format("the volume '{}' is attached to the instance {}; detach it first, "

@@ -139,18 +139,18 @@ int Records::write(const Rows& expected, const Rows& set, const std::vector<std:
   return result;
 }
 
-Result<Records::Rows> Records::read(const std::string& prefix) {
+Result<Records::Rows> Records::read(const std::string& prefix, bool first_only) {
   const ceph::RadosFunctions& api = connection_->pool().api();
   Rows out;
   unsigned char more = 1;
-  while (more != 0) {
+  while (more != 0 && (!first_only || out.empty())) {
     const std::string after = out.empty() ? "" : out.rbegin()->first;
     rados_read_op_t op = api.create_read_op();
     rados_omap_iter_t rows = nullptr;
     int row_result = 0;
     more = 0;
-    api.read_op_omap_get_vals2(op, after.c_str(), prefix.c_str(), kRowsMax, &rows, &more,
-                               &row_result);
+    api.read_op_omap_get_vals2(op, after.c_str(), prefix.c_str(), first_only ? 1 : kRowsMax, &rows,
+                               &more, &row_result);
     int result = ObjectWait(api).run([&](rados_completion_t completion) {
       return api.aio_read_op_operate(op, connection_->handle(), completion, kRecordsObject, 0);
     });
@@ -190,6 +190,25 @@ Status Records::open() {
 
 Result<Records::List> Records::list() {
   TRY_ASSIGN(const Rows rows, read(""));
+  return parse(rows);
+}
+
+Result<Records::List> Records::find(const std::string& volume_id) {
+  Rows rows;
+  for (const char* const kind : {kVolumeRow, kUsersRow, kWriterRow}) {
+    TRY_ASSIGN(Rows row, read(kind + volume_id, true));
+    rows.merge(row);
+    if (rows.empty()) break;
+  }
+  return parse(rows);
+}
+
+Result<std::string> Records::id_of(const std::string& name) {
+  TRY_ASSIGN(Rows rows, read(kNameRow + name, true));
+  return rows[kNameRow + name];
+}
+
+Records::List Records::parse(const Rows& rows) {
   List out;
   for (const auto& [key, value] : rows) {
     const std::string_view name = key;

@@ -51,6 +51,10 @@ class Records {
   };
   // Unreadable rows are logged and skipped.
   [[nodiscard]] Result<List> list();
+  // Only the volume whose id begins with these digits.
+  [[nodiscard]] Result<List> find(const std::string& volume_id);
+  // Empty if no volume has the name.
+  [[nodiscard]] Result<std::string> id_of(const std::string& name);
   [[nodiscard]] Result<bool> has(const std::string& volume_id);
   // kAlreadyExists if the name or the id is taken.
   [[nodiscard]] Status add(const volume::ClusterVolume& volume);
@@ -76,7 +80,8 @@ class Records {
   // expected: the values that rows must have; "" for an absent row. -ECANCELED on a mismatch.
   [[nodiscard]] int write(const Rows& expected, const Rows& set,
                           const std::vector<std::string>& removed);
-  [[nodiscard]] Result<Rows> read(const std::string& prefix);
+  [[nodiscard]] Result<Rows> read(const std::string& prefix, bool first_only = false);
+  [[nodiscard]] static List parse(const Rows& rows);
 
   const std::shared_ptr<Connection> connection_;
 };

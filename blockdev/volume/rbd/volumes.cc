@@ -112,6 +112,17 @@ void RbdVolumes::on_change(std::function<void()> changed) {
 Result<std::vector<ClusterVolume>> RbdVolumes::list() {
   const Session at = session();
   TRY_ASSIGN(Records::List found, at.records->list());
+  return with_use(at, std::move(found));
+}
+
+Result<std::optional<ClusterVolume>> RbdVolumes::find(const std::string& id) {
+  const Session at = session();
+  TRY_ASSIGN(Records::List found, at.records->find(id));
+  if (found.volumes.empty()) return std::optional<ClusterVolume>();
+  return std::optional(with_use(at, std::move(found)).front());
+}
+
+std::vector<ClusterVolume> RbdVolumes::with_use(const Session& at, Records::List found) {
   const uint64_t own = at.connection->pool().cluster().number();
   const MutexLock lock(mutex_);
   for (ClusterVolume& volume : found.volumes) {

@@ -44,6 +44,10 @@ class RbdVolumes final : public volume::ClusterVolumes {
   void stop() noexcept override { stopping_.store(true); }
 
   [[nodiscard]] Result<std::vector<volume::ClusterVolume>> list() override;
+  [[nodiscard]] Result<std::optional<volume::ClusterVolume>> find(const std::string& id) override;
+  [[nodiscard]] Result<std::string> id_of(const std::string& name) override {
+    return session().records->id_of(name);
+  }
   [[nodiscard]] Status create(const volume::Metadata& metadata, const Fill& fill) override;
   [[nodiscard]] Status remove(const volume::ClusterVolume& volume) override;
   [[nodiscard]] Status rename(const volume::ClusterVolume& volume,
@@ -81,6 +85,8 @@ class RbdVolumes final : public volume::ClusterVolumes {
   explicit RbdVolumes(std::string pool) : pool_(std::move(pool)), disk_connections_(pool_) {}
   [[nodiscard]] Result<Session> connect(std::shared_ptr<ceph::Cluster> cluster);
   [[nodiscard]] Session session() const;
+  // Adds who uses each volume, and its size as last measured.
+  [[nodiscard]] std::vector<volume::ClusterVolume> with_use(const Session& at, Records::List found);
   void announce() noexcept;
   void on_news() noexcept;
   [[nodiscard]] Peers peers();

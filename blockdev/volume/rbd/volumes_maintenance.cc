@@ -12,6 +12,9 @@ namespace {
 constexpr std::chrono::seconds kMaintenanceInterval{5};
 // The interval while a peer is silent: only continuously observed silence counts.
 constexpr std::chrono::seconds kSilentPeerInterval{1};
+// A round lists all volumes, so it is followed by this pause for each. Changes made meanwhile share
+// the next round.
+constexpr std::chrono::microseconds kPausePerVolume{400};
 // Interval and batch size for measuring the space usage of volumes.
 constexpr std::chrono::seconds kMeasure{30};
 constexpr size_t kMeasuredAtOnce = 16;
@@ -65,7 +68,9 @@ void RbdVolumes::run() {
       (void)at.connection->check_space();
     }
     disk_connections_.set_drives_full(at.connection->drives_full());
+    Duration pause{};
     if (auto known = at.records->list(); known.ok()) {
+      pause = kPausePerVolume * std::ssize(known->volumes);
       remove_images(at, *known);
       detect_dead_peers(at, *known);
       const auto now = std::chrono::steady_clock::now();
@@ -76,8 +81,11 @@ void RbdVolumes::run() {
     }
     disk_connections_.close_spare();
     const bool in_doubt = failure_detector_.in_doubt(std::chrono::steady_clock::now());
+    const Duration interval = in_doubt ? kSilentPeerInterval : kMaintenanceInterval;
+    pause = std::min(pause, interval);
     lock.lock();
-    wanted_.wait_for(lock, in_doubt ? kSilentPeerInterval : kMaintenanceInterval,
+    wanted_.wait_for(lock, pause, [this]() REQUIRES(mutex_) { return ends_; });
+    wanted_.wait_for(lock, interval - pause,
                      [this]() REQUIRES(mutex_) { return ends_ || news_ || announce_; });
   }
 }

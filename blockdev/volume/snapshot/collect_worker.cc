@@ -34,6 +34,10 @@ void CollectWorker::look_for_work() {
 Result<bool> CollectWorker::step_pass() {
   if (!collector_) {
     TRY_ASSIGN(Repository * repository, repositories_.prepare(*pass_));
+    // The garbage of deleted volumes is counted by Repository::flag_garbage().
+    const bool only_releases = pass_->location == kOwnLocation && !pass_->after_restart &&
+                               pass_->requests == pass_->released.size();
+    if (only_releases && repository->is_large()) return false;
     collector_.emplace(repository->store(), repository->claims());
   }
   Result<bool> more = collector_->step();

@@ -57,6 +57,12 @@ std::vector<HydrationInfo> Hydrator::list() const {
   return out;
 }
 
+std::optional<HydrationInfo> Hydrator::find(const std::string& volume_id) const {
+  const MutexLock lock(mutex_);
+  const auto found = entries_.find(volume_id);
+  return found == entries_.end() ? std::nullopt : std::optional(found->second.info);
+}
+
 worker::Progress Hydrator::progress() const {
   worker::Progress out;
   out.unit = "bytes";
@@ -134,13 +140,12 @@ Result<uint64_t> Hydrator::fetch_some(const HydrationInfo& volume) {
   if (device == nullptr) {
     if (!held.ok() && held.error().code != Code::kNotFound) return held.error();
     // The volume was removed or renamed: search by id for a new name.
-    for (const volume::VolumeInfo& one : catalog_.list()) {
-      if (one.id != volume.volume_id) continue;
+    if (const auto now = catalog_.key({.id = volume.volume_id})) {
       // The volume is there, but one of its files is not.
-      if (!held.ok() && one.name == volume.volume) return held.error();
+      if (!held.ok() && now->name == volume.volume) return held.error();
       held_.reset();
       HydrationInfo renamed = volume;
-      renamed.volume = one.name;
+      renamed.volume = now->name;
       add(std::move(renamed));
       return 0;
     }

@@ -45,6 +45,7 @@ class Hydrator final : public worker::Worker {
   // Gives up every hold, and takes none any more.
   void stop();
   [[nodiscard]] std::vector<HydrationInfo> list() const;
+  [[nodiscard]] std::optional<HydrationInfo> find(const std::string& volume_id) const;
 
   [[nodiscard]] std::string_view name() const noexcept override { return "hydration"; }
   [[nodiscard]] std::string_view purpose() const noexcept override {

@@ -4,6 +4,7 @@
 // Thread rule: from any thread.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <condition_variable>
 #include <deque>
@@ -21,6 +22,7 @@ namespace strata::snapshot {
 
 // Concurrent fetches per repository.
 inline constexpr size_t kFetchThreads = 6;
+inline constexpr size_t kSmallRepositorySnapshots = 100;
 
 // Fetches chunks from a ChunkStore. The destructor fails queued fetches with kClosed.
 class FetchPool final : public ChunkFetcher {
@@ -63,15 +65,23 @@ class Repository {
   [[nodiscard]] repository::ChunkStore& store() noexcept { return store_; }
   [[nodiscard]] repository::Claims& claims() noexcept { return claims_; }
   [[nodiscard]] ChunkFetcher& fetcher() noexcept { return fetcher_; }
-  // Chunks may have become garbage: the collecting worker looks at the repository soon.
-  void flag_garbage() noexcept { garbage_.store(true); }
-  [[nodiscard]] bool take_garbage_flag() noexcept { return garbage_.exchange(false); }
+  // A collection reads every manifest. So in a large repository it is due only once there may be a
+  // chunk of garbage for each; in a small one, after any.
+  [[nodiscard]] bool is_large() { return store_.known_count() > kSmallRepositorySnapshots; }
+  static constexpr uint64_t kUnknownGarbage = repository::kSnapshotsMax;
+  void flag_garbage(uint64_t chunks = kUnknownGarbage) noexcept {
+    garbage_ += std::max<uint64_t>(chunks, 1);
+  }
+  // Whether a collection is due. If so, the count begins again.
+  [[nodiscard]] bool take_garbage_flag() {
+    return (!is_large() || garbage_ >= store_.known_count()) && garbage_.exchange(0) != 0;
+  }
 
  private:
   const std::string name_;
   repository::ChunkStore store_;
   repository::Claims claims_;
-  std::atomic<bool> garbage_{false};
+  std::atomic<uint64_t> garbage_{0};  // chunks
   FetchPool fetcher_;
 };
 

@@ -145,8 +145,7 @@ Result<std::unique_ptr<device::BlockDevice>> SnapshotService::wrap(
     TRY_ASSIGN(parts.reencryptor,
                Reencryptor::make(data_keys(), parts.state->origin()->data_key, volume.data_key));
     // The hydrator does not know the volume if its files were missing at the start.
-    const std::vector<HydrationInfo> known = hydrator_.list();
-    if (std::ranges::find(known, volume.id, &HydrationInfo::volume_id) == known.end()) {
+    if (!hydrator_.find(volume.id)) {
       queue_.begin_use(origin->location, volume.id);
       hydrator_.add({.volume_id = volume.id,
                      .volume = volume.name,
@@ -268,7 +267,7 @@ Result<volume::VolumeInfo> SnapshotService::restore(const std::string& name,
   RestoreOptions wanted = options;
   if (wanted.id.empty()) wanted.id = random_id();
   // An existing volume's claim must not be replaced, or removed if this restore fails.
-  if (const auto there = find_volume(wanted.id)) {
+  if (const auto there = deps_.catalog.find(wanted.id)) {
     return Error(Code::kAlreadyExists, fmt::format("there is a volume '{}' already", there->name));
   }
   // This temporary claim blocks the collector until the volume's own claim is stored.
@@ -311,7 +310,7 @@ Result<volume::VolumeInfo> SnapshotService::restore_claimed(const std::string& n
   auto made = claimed.ok() ? deps_.catalog.create(volume, size_bytes, options) : claimed.error();
   if (!made.ok()) {
     // A repeated request with the same id may have made the volume meanwhile.
-    if (!find_volume(id)) (void)repository.claims().leave(claim);
+    if (!deps_.catalog.find(id)) (void)repository.claims().leave(claim);
     return made;
   }
   queue_.begin_use(repository.name(), id);

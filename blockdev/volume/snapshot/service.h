@@ -118,6 +118,9 @@ class SnapshotService final : public volume::VolumeHooks {
   // Whether the volume is in a cluster that still has the instant of that unfinished snapshot.
   [[nodiscard]] Result<bool> can_resume(const std::string& volume, const std::string& name,
                                         const std::string& id) const;
+  // The snapshots, by name, of which a cluster has the volume's instant: all that can be resumed,
+  // and some that are complete.
+  [[nodiscard]] Result<std::vector<std::string>> with_instant(const std::string& volume) const;
   // Whether any server is taking a snapshot of the volume.
   [[nodiscard]] bool is_snapshotting(const std::string& volume_id);
   [[nodiscard]] Result<uint64_t> verify(const std::string& name, const std::string& location);
@@ -138,7 +141,12 @@ class SnapshotService final : public volume::VolumeHooks {
   [[nodiscard]] Status drop_claim(const std::string& server_id, const std::string& id);
   [[nodiscard]] Jobs& jobs() noexcept { return jobs_; }
 
-  [[nodiscard]] Result<std::vector<SnapshotInfo>> list(const std::string& location);
+  // Those whose names begin with the prefix.
+  [[nodiscard]] Result<std::vector<SnapshotInfo>> list(const std::string& location,
+                                                       const std::string& prefix = {});
+  // The name in the own repository of the snapshot whose id begins with these digits; empty if
+  // there is none. The snapshot may have been deleted or replaced since.
+  [[nodiscard]] Result<std::string> name_of(const std::string& id);
   [[nodiscard]] Result<SnapshotInfo> show(const std::string& name, const std::string& location);
   // kConflict while it is exported, by any server.
   [[nodiscard]] Status remove(const std::string& name, const std::string& location);
@@ -154,6 +162,9 @@ class SnapshotService final : public volume::VolumeHooks {
                                                    const std::string& volume,
                                                    const RestoreOptions& options = {});
   [[nodiscard]] std::vector<HydrationInfo> hydrating() const { return hydrator_.list(); }
+  [[nodiscard]] std::optional<HydrationInfo> hydration(const std::string& volume_id) const {
+    return hydrator_.find(volume_id);
+  }
   // The background workers. They live as long as this.
   [[nodiscard]] std::vector<worker::Job> workers();
 
@@ -205,6 +216,7 @@ class SnapshotService final : public volume::VolumeHooks {
                                                               const RestoreOptions& wanted);
   // Whether this server pauses volumes when the others ask for that.
   void handle_peer_requests(bool on);
+  void forget_summaries() REQUIRES(mutex_);
   void hydrated(const HydrationInfo& volume);
   // Call when the snapshot or volume of that id has released its claim. garbage: it may have left
   // unreferenced chunks.
@@ -212,7 +224,8 @@ class SnapshotService final : public volume::VolumeHooks {
   [[nodiscard]] std::vector<Repository*> open_repositories();
   [[nodiscard]] Result<Repository*> prepare_pass(const CollectQueue::Pass& pass);
   [[nodiscard]] Status clean_claims(Repository& repository, bool forget_missing);
-  [[nodiscard]] std::optional<volume::VolumeInfo> find_volume(const std::string& id) const;
+  // At most that many chunks have become garbage.
+  void add_garbage(Repository& repository, uint64_t chunks);
   // False only if the volume's files say that all its data is in its image.
   [[nodiscard]] bool may_need_origin(const volume::VolumeInfo& volume) const;
   [[nodiscard]] std::string random_id();
@@ -231,6 +244,9 @@ class SnapshotService final : public volume::VolumeHooks {
   // The read locks of the exported snapshots.
   std::map<std::string, std::weak_ptr<worker::PeerLock>> read_locks_ GUARDED_BY(mutex_);
   std::map<std::string, SnapshotInfo> known_ GUARDED_BY(mutex_);  // by location and name
+  // The names of the own snapshots that show() has read, by id.
+  std::map<std::string, std::string> names_ GUARDED_BY(mutex_);
+  bool listed_ GUARDED_BY(mutex_) = false;  // names_ has those from before the start
   Hydrator hydrator_;
   CollectWorker collector_;
   Jobs jobs_;

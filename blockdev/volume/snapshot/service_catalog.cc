@@ -19,6 +19,12 @@ std::string reading_lock(const std::string& name, int number) {
 Result<SnapshotInfo> SnapshotService::show(const std::string& name, const std::string& location) {
   TRY_ASSIGN(Repository * from, repository(location));
   TRY_ASSIGN(const repository::Manifest manifest, from->store().manifest(name));
+  if (location == kOwnLocation) {
+    const MutexLock lock(mutex_);
+    // Bounds the entries of deleted snapshots.
+    if (names_.size() >= 2 * repository::kSnapshotsMax) forget_summaries();
+    names_[manifest.id] = name;
+  }
   return SnapshotInfo{.name = manifest.name,
                       .id = manifest.id,
                       .volume_name = manifest.volume_name,
@@ -31,9 +37,28 @@ Result<SnapshotInfo> SnapshotService::show(const std::string& name, const std::s
                       .data_key = manifest.data_key};
 }
 
-Result<std::vector<SnapshotInfo>> SnapshotService::list(const std::string& location) {
+// Clients learn ids through show(), so one that it has not seen is older than this process, or
+// comes from a peer.
+Result<std::string> SnapshotService::name_of(const std::string& id) {
+  const auto seen = [&]() REQUIRES(mutex_) {
+    const auto found = names_.lower_bound(id);
+    return found != names_.end() && found->first.starts_with(id) ? found->second : std::string();
+  };
+  UniqueLock lock(mutex_);
+  if (seen().empty() && (!listed_ || peers().shared())) {
+    const size_t before = names_.size();
+    lock.unlock();
+    TRY(list(std::string(kOwnLocation)));
+    lock.lock();
+    listed_ = names_.size() >= before;  // else they were forgotten meanwhile
+  }
+  return seen();
+}
+
+Result<std::vector<SnapshotInfo>> SnapshotService::list(const std::string& location,
+                                                        const std::string& prefix) {
   TRY_ASSIGN(Repository * from, repository(location));
-  TRY_ASSIGN(const auto stored, from->store().list_manifests());
+  TRY_ASSIGN(const auto stored, from->store().list_manifests(prefix));
   std::vector<SnapshotInfo> out;
   for (const repository::StoredManifest& one : stored) {
     // Manifests are immutable, so name, time, size and ETag make a safe cache key.
@@ -112,18 +137,30 @@ Status SnapshotService::remove(const std::string& name, const std::string& locat
                                name));
     }
   }
+  uint64_t chunks = Repository::kUnknownGarbage;
+  if (from->is_large()) {
+    if (const auto old = from->store().manifest(name); old.ok()) chunks = old->chunks.size();
+  }
   const Status deleted = from->store().remove_manifest(name);
   // Also after an error: perhaps only the response was lost.
-  queue_.request(location);
+  add_garbage(*from, chunks);
   if (!deleted.ok()) return deleted.error();
   log::info("snapshot.deleted", {{"snapshot", name}, {"place", location}});
   return {};
 }
 
+void SnapshotService::forget_summaries() {
+  known_.clear();
+  names_.clear();
+  listed_ = false;
+}
+
 Status SnapshotService::forget_own() {
   queue_.forget_own();
+  TRY_ASSIGN(Repository * own, repository(std::string(kOwnLocation)));
+  own->store().forget_names();
   const MutexLock lock(mutex_);
-  known_.clear();
+  forget_summaries();
   if (exported_.empty()) return {};
   return Error(Code::kConflict,
                fmt::format("the snapshot '{}' is still being read", exported_.begin()->first));

@@ -37,6 +37,22 @@ Result<bool> SnapshotService::can_resume(const std::string& volume, const std::s
   return instant.has_value();
 }
 
+Result<std::vector<std::string>> SnapshotService::with_instant(const std::string& volume) const {
+  std::vector<std::string> out;
+  const auto there = deps_.catalog.in_cluster(volume);
+  if (!there.ok()) return out;
+  const auto all = deps_.catalog.cluster()->snapshots(*there);
+  if (!all.ok() && all.error().code == Code::kNotFound) return out;  // its image is gone
+  if (!all.ok()) return all.error();
+  // "strata-ID-NAME"
+  constexpr size_t kNameAt = volume::kOwnClusterSnapshot.size() + repository::kIdDigits + 1;
+  for (const volume::ClusterSnapshot& one : *all) {
+    if (!one.name.starts_with(volume::kOwnClusterSnapshot) || one.name.size() <= kNameAt) continue;
+    out.push_back(one.name.substr(kNameAt));
+  }
+  return out;
+}
+
 Result<repository::Manifest> SnapshotService::snapshot_in_cluster(
     const Snapshotter::Request& request, const volume::ClusterVolume& volume,
     Repository& repository, JobProgress& progress) {

@@ -38,11 +38,13 @@ std::vector<Repository*> SnapshotService::open_repositories() {
   return out;
 }
 
-std::optional<volume::VolumeInfo> SnapshotService::find_volume(const std::string& id) const {
-  for (const volume::VolumeInfo& one : deps_.catalog.list()) {
-    if (one.id == id) return one;
+void SnapshotService::add_garbage(Repository& repository, uint64_t chunks) {
+  // Other repositories have no periodic pass that would find deferred garbage.
+  if (repository.name() == kOwnLocation && repository.is_large()) {
+    repository.flag_garbage(chunks);
+  } else {
+    queue_.request(repository.name());
   }
-  return std::nullopt;
 }
 
 bool SnapshotService::may_need_origin(const volume::VolumeInfo& volume) const {
@@ -54,7 +56,7 @@ bool SnapshotService::may_need_origin(const volume::VolumeInfo& volume) const {
 // its metadata may be damaged. The chunks may be the only copy of its data.
 Status SnapshotService::clean_claims(Repository& repository, bool forget_missing) {
   return repository.claims().clean([&](const std::string& id, bool restoring) {
-    const auto volume = find_volume(id);
+    const auto volume = deps_.catalog.find(id);
     const bool needed = volume ? may_need_origin(*volume) : !restoring && !forget_missing;
     if (!needed) {
       queue_.end_use(repository.name(), id);
@@ -75,7 +77,7 @@ Result<Repository*> SnapshotService::prepare_pass(const CollectQueue::Pass& pass
   TRY_ASSIGN(Repository * target, repository(pass.location));
   for (const std::string& id : pass.released) {
     // A repeated request of a cloud's API may have restored a volume with the same id since.
-    const auto volume = find_volume(id);
+    const auto volume = deps_.catalog.find(id);
     const auto tracking =
         volume ? VolumeState::read_tracking(deps_.files, volume->folder) : Tracking{};
     if (!tracking.ok() || tracking->origin) continue;
@@ -105,12 +107,19 @@ void SnapshotService::hydrated(const HydrationInfo& volume) {
   }
   // While its snapshot is there, no chunk has become garbage.
   const auto origin = (*from)->store().manifest(volume.snapshot);
-  end_use(**from, volume.volume_id, !origin.ok() || origin->id != volume.snapshot_id);
+  if (!origin.ok() || origin->id != volume.snapshot_id) {
+    add_garbage(**from, volume.total_bytes / repository::kChunkBytes);
+  }
+  end_use(**from, volume.volume_id, false);
 }
 
 void SnapshotService::removed(const std::string& volume_id) {
+  const auto lazy = hydrator_.find(volume_id);
   hydrator_.forget(volume_id);
   queue_.release(volume_id);
+  if (!lazy) return;
+  const auto from = repository(lazy->location);
+  if (from.ok()) add_garbage(**from, lazy->total_bytes / repository::kChunkBytes);
 }
 
 Result<uint64_t> SnapshotService::collect(const std::string& location, bool forget_missing) {

@@ -246,7 +246,8 @@ Status SnapshotUploads::complete(const std::string& name, const UploadSummary& c
   TRY(worker::check_held(alone.get()));
   TRY(own->store().put_manifest(manifest));
   log::info("snapshot.uploaded", {{"snapshot", name}, {"bytes", manifest.new_bytes}});
-  if (const Status forgotten = forget(*own, head.spec); !forgotten.ok()) {
+  // Even a completed upload may leave garbage: a block may have been written twice.
+  if (const Status forgotten = forget(*own, head.spec, 1); !forgotten.ok()) {
     log::warning("snapshot.upload_left",
                  {{"snapshot", name}, {"error", forgotten.error().message}});
   }
@@ -262,10 +263,9 @@ Result<UploadHead> SnapshotUploads::unfinished(Repository& own, const std::strin
   return Error(Code::kNotFound, fmt::format("the snapshot '{}' is complete", name));
 }
 
-Status SnapshotUploads::forget(Repository& own, const UploadSpec& spec) {
+Status SnapshotUploads::forget(Repository& own, const UploadSpec& spec, uint64_t garbage_chunks) {
   TRY(own.claims().leave(UploadJournal::head_key(spec.name)));
-  // Even a completed upload may leave garbage: a block may have been written twice.
-  own.flag_garbage();
+  own.flag_garbage(garbage_chunks);
   // The worker removes the rest.
   (void)UploadJournal(own.store().backend()).remove_some(spec);
   return {};

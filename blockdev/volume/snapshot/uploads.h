@@ -91,7 +91,8 @@ class SnapshotUploads final : public worker::Worker {
   // Both need the upload's lock. unfinished() returns the head only if the upload is still open: a
   // server may have died between storing the manifest and removing the head.
   [[nodiscard]] Result<UploadHead> unfinished(Repository& own, const std::string& name);
-  [[nodiscard]] Status forget(Repository& own, const UploadSpec& spec);
+  [[nodiscard]] Status forget(Repository& own, const UploadSpec& spec,
+                              uint64_t garbage_chunks = Repository::kUnknownGarbage);
 
   // The steps of the background worker.
   [[nodiscard]] Status import_files();

@@ -21,6 +21,7 @@ struct Cloud {
     std::string writer;
   };
   std::map<std::string, Image> images;  // by id
+  size_t listings = 0;
 };
 
 class CloudDisk final : public ClusterDisk {
@@ -60,7 +61,19 @@ class CloudVolumes final : public ClusterVolumes {
   void on_change(std::function<void()> changed) override { changed_ = std::move(changed); }
   void news() const { changed_(); }
   void stop() noexcept override {}
+  Result<std::optional<ClusterVolume>> find(const std::string& id) override {
+    const auto found = cloud_.images.lower_bound(id);
+    const bool there = found != cloud_.images.end() && found->first.starts_with(id);
+    return there ? std::optional(found->second.volume) : std::nullopt;
+  }
+  Result<std::string> id_of(const std::string& name) override {
+    for (const auto& [id, image] : cloud_.images) {
+      if (image.volume.metadata.name == name) return id;
+    }
+    return std::string();
+  }
   Result<std::vector<ClusterVolume>> list() override {
+    ++cloud_.listings;
     std::vector<ClusterVolume> out;
     for (const auto& [id, image] : cloud_.images) out.push_back(image.volume);
     return out;
@@ -176,6 +189,31 @@ TEST_F(ClusterTest, a_gateway_that_catches_up_needs_no_news_and_evicts_once) {
   ASSERT_TRUE(two_.catalog->catch_up().ok());
   two_.volumes.news();
   EXPECT_EQ(evicted, std::vector<std::string>{"db"});
+}
+
+TEST_F(ClusterTest, work_on_one_volume_lists_no_others) {
+  cloud_.listings = 0;
+  const std::string id = one_.catalog->create("db", kMiB, {.in_cluster = true})->id;
+  ASSERT_TRUE(two_.catalog->catch_up({.id = id.substr(0, 17)}).ok());
+  ASSERT_TRUE(two_.catalog->resize("db", 2 * kMiB).ok());
+  ASSERT_TRUE(one_.catalog->catch_up({.name = "db"}).ok());
+  EXPECT_EQ(one_.catalog->find(id).value().size_bytes, 2 * kMiB);
+  ASSERT_TRUE(two_.catalog->remove("db").ok());
+  const std::string next = two_.catalog->create("db", kMiB, {.in_cluster = true})->id;
+  ASSERT_TRUE(one_.catalog->catch_up({.name = "db"}).ok());
+  EXPECT_EQ(one_.catalog->show("db")->id, next);
+  EXPECT_FALSE(one_.catalog->find(id));
+  EXPECT_EQ(cloud_.listings, 0U);
+}
+
+TEST_F(ClusterTest, catching_up_with_one_volume_follows_a_name_to_another) {
+  const std::string old = one_.catalog->create("db", kMiB, {.in_cluster = true})->id;
+  two_.volumes.news();
+  ASSERT_TRUE(one_.catalog->rename("db", "old").ok());
+  const std::string id = one_.catalog->create("db", kMiB, {.in_cluster = true})->id;
+  ASSERT_TRUE(two_.catalog->catch_up({.id = id}).ok());
+  EXPECT_EQ(two_.catalog->find(id).value().name, "db");
+  EXPECT_EQ(two_.catalog->find(old).value().name, "old");
 }
 
 TEST_F(ClusterTest, one_gateway_writes_and_the_other_reads) {

@@ -49,6 +49,20 @@ class RepositoryBackend {
   // Empty at the end.
   [[nodiscard]] virtual Result<std::vector<BackendObject>> list(const std::string& prefix,
                                                                 const std::string& after) = 0;
+  // All pages of list(). kTooLarge past `most` objects.
+  [[nodiscard]] Result<std::vector<BackendObject>> list_all(const std::string& prefix,
+                                                            size_t most = 400'000) {
+    std::vector<BackendObject> out;
+    for (;;) {
+      TRY_ASSIGN(const auto page, list(prefix, out.empty() ? std::string() : out.back().key));
+      if (page.empty()) return out;
+      if (out.size() + page.size() > most) {
+        return Error(Code::kTooLarge, name() + " holds more than " + std::to_string(most) +
+                                          " objects under " + prefix + "; delete some");
+      }
+      out.insert(out.end(), page.begin(), page.end());
+    }
+  }
   // Succeeds if the object does not exist.
   [[nodiscard]] virtual Status remove(const std::string& key) = 0;
   // Replaces a small object with the result of `edit` (before: null if absent), by

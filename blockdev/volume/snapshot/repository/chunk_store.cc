@@ -88,17 +88,22 @@ void ChunkStore::remember(const std::string& name, bool exists) {
 
 Result<std::set<std::string>> ChunkStore::known_names() {
   std::set<std::string> names;
-  for (std::string after; names.size() < kSnapshotsMax;) {
-    TRY_ASSIGN(const auto page, backend_->list(std::string(kMetadataRecordsPrefix), after));
-    if (page.empty()) break;
-    for (const BackendObject& record : page)
-      names.insert(record.key.substr(kMetadataRecordsPrefix.size()));
-    after = page.back().key;
-  }
+  TRY_ASSIGN(const auto records, backend_->list_all(std::string(kMetadataRecordsPrefix)));
+  for (const auto& record : records) names.insert(record.key.substr(kMetadataRecordsPrefix.size()));
   std::erase_if(names, [](const std::string& name) { return !check_snapshot_name(name).ok(); });
   const MutexLock lock(mutex_);
   names.insert(names_.begin(), names_.end());
   return names;
+}
+
+size_t ChunkStore::known_count() {
+  const MutexLock lock(mutex_);
+  return names_.size();
+}
+
+void ChunkStore::forget_names() {
+  const MutexLock lock(mutex_);
+  names_.clear();
 }
 
 Status ChunkStore::put_manifest(const Manifest& manifest) {
@@ -148,24 +153,16 @@ Status ChunkStore::remove_manifest(const std::string& name) {
   return {};
 }
 
-Result<std::vector<StoredManifest>> ChunkStore::list_manifests() {
+Result<std::vector<StoredManifest>> ChunkStore::list_manifests(const std::string& prefix) {
+  TRY_ASSIGN(const auto objects, backend_->list_all(manifest_key(prefix), kSnapshotsMax));
   std::vector<StoredManifest> out;
-  std::string after;
-  for (;;) {
-    TRY_ASSIGN(const auto page, backend_->list(std::string(kManifestsPrefix), after));
-    if (page.empty()) return out;
-    for (const BackendObject& object : page) {
-      std::string name = object.key.substr(kManifestsPrefix.size());
-      if (!check_snapshot_name(name).ok()) continue;
-      if (out.size() == kSnapshotsMax) {
-        return Error(Code::kTooLarge, fmt::format("{} holds more than {} snapshots; delete some",
-                                                  backend_->name(), kSnapshotsMax));
-      }
-      remember(name, true);
-      out.push_back({std::move(name), object.size_bytes, object.modified_ms, object.etag});
-    }
-    after = page.back().key;
+  for (const BackendObject& object : objects) {
+    std::string name = object.key.substr(kManifestsPrefix.size());
+    if (!check_snapshot_name(name).ok()) continue;
+    remember(name, true);
+    out.push_back({std::move(name), object.size_bytes, object.modified_ms, object.etag});
   }
+  return out;
 }
 
 }  // namespace strata::repository

@@ -70,10 +70,14 @@ class ChunkStore {
   [[nodiscard]] Result<Manifest> manifest(const std::string& name);
   [[nodiscard]] Status remove_manifest(const std::string& name);
   // By name. kTooLarge past kSnapshotsMax.
-  [[nodiscard]] Result<std::vector<StoredManifest>> list_manifests();
+  [[nodiscard]] Result<std::vector<StoredManifest>> list_manifests(const std::string& prefix = {});
   // Snapshot names known independently of the current listing: those that this store has written,
   // read or listed, and those with a metadata record. Some may be deleted.
   [[nodiscard]] Result<std::set<std::string>> known_names();
+  // The number of snapshots as far as this store has seen them. Does not block.
+  [[nodiscard]] size_t known_count();
+  // For a caller that empties the backend by other means.
+  void forget_names();
 
   [[nodiscard]] RepositoryBackend& backend() noexcept { return *backend_; }
 

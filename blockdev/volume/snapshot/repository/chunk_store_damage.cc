@@ -9,6 +9,9 @@
 namespace strata::repository {
 namespace {
 
+// Up to this many chunks cost less to list one by one than in whole pages.
+constexpr size_t kListedSinglyMax = 16;
+
 std::string damage_key(const ChunkId& id) {
   return std::string(kDamagedPrefix) + id.to_hex();
 }
@@ -16,11 +19,14 @@ std::string damage_key(const ChunkId& id) {
 // Looks up ascending keys in the listing of the chunks, and skips the pages between them.
 class ChunkFinder {
  public:
-  explicit ChunkFinder(RepositoryBackend& backend) : backend_(backend) {}
+  ChunkFinder(RepositoryBackend& backend, bool singly) : backend_(backend), singly_(singly) {}
 
   // Null if there is no such object. Valid until the next call.
   [[nodiscard]] Result<const BackendObject*> find(const std::string& key) {
-    while (!ended_ && (page_.empty() || page_.back().key < key)) {
+    if (singly_) {
+      TRY_ASSIGN(page_, backend_.list(key, ""));
+    }
+    while (!singly_ && !ended_ && (page_.empty() || page_.back().key < key)) {
       std::string after = key.substr(0, key.size() - 1);
       if (!page_.empty()) after = std::max(after, page_.back().key);
       TRY_ASSIGN(page_, backend_.list(std::string(kChunksPrefix), after));
@@ -32,6 +38,7 @@ class ChunkFinder {
 
  private:
   RepositoryBackend& backend_;
+  const bool singly_;
   std::vector<BackendObject> page_;
   bool ended_ = false;
 };
@@ -85,7 +92,8 @@ Result<std::vector<uint32_t>> ChunkStore::suspect_chunks(const Manifest& manifes
                        stored.front().key == key;
   std::vector<ManifestEntry> entries = manifest.chunks;
   std::ranges::sort(entries, {}, &ManifestEntry::id);
-  ChunkFinder finder(*backend_);
+  ChunkFinder finder(*backend_,
+                     entries.size() <= kListedSinglyMax && known_count() > entries.size());
   std::vector<uint32_t> out;
   for (const ManifestEntry& entry : entries) {
     if (give_up && give_up()) return Error(Code::kConflict, "it was cancelled");

@@ -50,18 +50,7 @@ std::string Claims::volume_key(const std::string& volume_id) const {
 }
 
 Result<std::vector<BackendObject>> Claims::list() {
-  std::vector<BackendObject> out;
-  std::string after;
-  for (;;) {
-    TRY_ASSIGN(auto page, backend_.list(std::string(kClaimsPrefix), after));
-    if (page.empty()) return out;
-    after = page.back().key;
-    if (out.size() + page.size() > kClaimsMax) {
-      return Error(Code::kTooLarge,
-                   fmt::format("{} holds more than {} claims", backend_.name(), kClaimsMax));
-    }
-    out.insert(out.end(), page.begin(), page.end());
-  }
+  return backend_.list_all(std::string(kClaimsPrefix), kClaimsMax);
 }
 
 bool Claims::stale(const BackendObject& claim) const {

@@ -32,7 +32,12 @@ Result<bool> Collector::run() {
   TRY(claims_.still_collecting(claim_));
   if (phase_ == Phase::kMark) {
     if (!to_mark_.empty()) {
-      TRY(mark_next());
+      // Renewing the claim costs more than reading a manifest, so long passes take several a step.
+      constexpr size_t kBatch = 32;
+      for (size_t left = to_mark_.size() > kBatch ? kBatch : 1; left > 0; --left) {
+        TRY(claims_.still_collecting_if_due(claim_));
+        TRY(mark_next());
+      }
     } else {
       // A manifest that one listing left out would lose its chunks.
       TRY(list_unmarked());
@@ -89,8 +94,10 @@ Status Collector::mark_next() {
   }
   read_.insert(key);
   ++totals_.manifests;
+  const auto before = std::ssize(marks_);
   for (const ManifestEntry& entry : manifest->chunks) marks_.push_back(entry.id);
-  std::sort(marks_.begin(), marks_.end());
+  std::sort(marks_.begin() + before, marks_.end());
+  std::inplace_merge(marks_.begin(), marks_.begin() + before, marks_.end());
   marks_.erase(std::unique(marks_.begin(), marks_.end()), marks_.end());
   if (marks_.size() > kMarkedChunksMax) {
     return Error(Code::kTooLarge,

@@ -34,8 +34,8 @@ class Collector {
   Collector(const Collector&) = delete;
   Collector& operator=(const Collector&) = delete;
 
-  // Does one bounded step of a pass: one manifest, or one page of chunks. False: the pass is over.
-  // kBusy: it was aborted for another claim. After an error the next step begins a new pass.
+  // Does one bounded step of a pass: some manifests, or one page of chunks. False: the pass is
+  // over. kBusy: it was aborted for another claim. After an error the next step begins a new pass.
   [[nodiscard]] Result<bool> step();
   // For the current pass, or else the last one.
   [[nodiscard]] const Totals& totals() const noexcept { return totals_; }
