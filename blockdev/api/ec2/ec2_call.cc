@@ -65,26 +65,6 @@ gateway::Form renumbered(const gateway::Form& parameters) {
   return out;
 }
 
-Result<std::vector<CloudVolume>> Ec2Call::volumes_in_region() const {
-  TRY_ASSIGN(auto all, volumes.list(account()));
-  std::erase_if(all,
-                [&](const CloudVolume& one) { return !one.metadata.is_in(connection.region); });
-  return all;
-}
-
-Result<std::vector<CloudSnapshot>> Ec2Call::snapshots_in_region() const {
-  TRY_ASSIGN(auto all, snapshots.list(account()));
-  std::erase_if(all,
-                [&](const CloudSnapshot& one) { return !one.metadata.is_in(connection.region); });
-  return all;
-}
-
-Result<std::vector<CloudInstance>> Ec2Call::instances_in_region() const {
-  TRY_ASSIGN(auto all, cloud_instances(deps(), account()));
-  std::erase_if(all, [&](const CloudInstance& one) { return !one.is_in(connection.region); });
-  return all;
-}
-
 const std::string* Ec2Call::find(std::string_view name) const {
   const auto found = parameters.find(name);
   return found == parameters.end() ? nullptr : &found->second;

@@ -48,10 +48,12 @@ struct Ec2Call {
   [[nodiscard]] std::string zone_of(const std::string& zone) const {
     return zone.empty() ? region() + "a" : zone;
   }
-  // The account's resources in the region, sorted by id.
-  [[nodiscard]] Result<std::vector<CloudVolume>> volumes_in_region() const;
-  [[nodiscard]] Result<std::vector<CloudSnapshot>> snapshots_in_region() const;
-  [[nodiscard]] Result<std::vector<CloudInstance>> instances_in_region() const;
+  // The account's resources in the region, sorted by id. ids: only these, which must exist; empty:
+  // all.
+  using Ids = std::vector<std::string>;
+  [[nodiscard]] Result<std::vector<CloudVolume>> volumes_in_region(const Ids& ids = {}) const;
+  [[nodiscard]] Result<std::vector<CloudSnapshot>> snapshots_in_region(const Ids& ids = {}) const;
+  [[nodiscard]] Result<std::vector<CloudInstance>> instances_in_region(const Ids& ids = {}) const;
 
   [[nodiscard]] const std::string* find(std::string_view name) const;
   // A parameter's value; empty if it is absent.

@@ -5,12 +5,14 @@
 // Thread rule: plain data.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "blockdev/api/ec2/ec2_call.h"
+#include "blockdev/api/ec2/ec2_responses.h"
 #include "blockdev/api/ec2/filter_names.h"
 
 namespace strata::cloud {
@@ -49,5 +51,31 @@ struct Ec2Page {
 // ids: of all resources, ascending.
 [[nodiscard]] Result<Ec2Page> page_of_list(const Ec2Call& call,
                                            const std::vector<std::string>& ids);
+
+// Writes the requested page of `all` as the element `set`, and the next token. key: gives the text
+// by which `all` ascends.
+template <typename T, typename Key, typename Write>
+[[nodiscard]] Status write_page(const Ec2Call& call, const char* set, const std::vector<T>& all,
+                                Key key, const Write& write) {
+  std::vector<std::string> keys;
+  keys.reserve(all.size());
+  for (const T& one : all) keys.push_back(std::invoke(key, one));
+  TRY_ASSIGN(const Ec2Page page, page_of_list(call, keys));
+  call.xml.open(set);
+  for (size_t i = page.begin; i < page.end; ++i) write(call, all[i]);
+  call.xml.close();
+  write_next_token(call.xml, page.next);
+  return {};
+}
+
+// Wraps what `write` writes in an element "item".
+template <typename Write>
+[[nodiscard]] auto as_item(Write write) {
+  return [write](const Ec2Call& call, const auto& one) {
+    call.xml.open("item");
+    write(call, one);
+    call.xml.close();
+  };
+}
 
 }  // namespace strata::cloud

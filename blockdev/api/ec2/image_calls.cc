@@ -1,6 +1,5 @@
 // EC2 calls that register, create, describe and deregister machine images.
 #include <algorithm>
-#include <set>
 
 #include "blockdev/api/ec2/ec2_filters.h"
 #include "blockdev/api/ec2/ec2_operations.h"
@@ -60,8 +59,7 @@ Result<std::vector<ImageDevice>> mapped_devices(const Ec2Call& call) {
   return out;
 }
 
-FilterAttributes image_attributes(const Ec2Call& call, const CloudImage& image,
-                                  const std::set<std::string>& encrypted) {
+FilterAttributes image_attributes(const Ec2Call& call, const CloudImage& image) {
   const MachineImageInfo& info = image.info();
   FilterAttributes out{.values = {{"architecture", info.architecture},
                                   {"description", image.metadata.description},
@@ -83,13 +81,12 @@ FilterAttributes image_attributes(const Ec2Call& call, const CloudImage& image,
     out.add("block-device-mapping.volume-size", std::to_string(one.gib));
     out.add("block-device-mapping.volume-type", one.type);
     out.add_flag("block-device-mapping.delete-on-termination", one.ends_with_machine);
-    out.add_flag("block-device-mapping.encrypted", encrypted.contains(one.snapshot));
+    out.add_flag("block-device-mapping.encrypted", image.encrypted.contains(one.snapshot));
   }
   return out;
 }
 
-void write_image_item(const Ec2Call& call, const CloudImage& image,
-                      const std::set<std::string>& encrypted) {
+void write_image_item(const Ec2Call& call, const CloudImage& image) {
   codec::XmlWriter& xml = call.xml;
   const MachineImageInfo& info = image.info();
   const std::string& owner = call.deps().owner_of(image.metadata);
@@ -105,7 +102,7 @@ void write_image_item(const Ec2Call& call, const CloudImage& image,
     xml.open("item").element("deviceName", one.device).open("ebs");
     xml.element("snapshotId", one.snapshot).element("volumeSize", one.gib);
     xml.element("volumeType", one.type).element("deleteOnTermination", one.ends_with_machine);
-    xml.element("encrypted", encrypted.contains(one.snapshot)).close().close();
+    xml.element("encrypted", image.encrypted.contains(one.snapshot)).close().close();
   }
   xml.close().element("virtualizationType", "hvm");
   write_tags(xml, image.metadata.tags);
@@ -169,10 +166,9 @@ Status create_image(Ec2Call& call) {
       .description = "Created by CreateImage(" + id + ")", .tags = {}, .timeout = kEc2SnapshotWait};
   TRY_ASSIGN(each.tags, call.new_tags("snapshot", "image"));
   TRY_ASSIGN(const CloudInstance machine, find_instance(call.deps(), call.account(), id));
-  TRY_ASSIGN(const auto all, call.volumes.list(call.account()));
+  TRY_ASSIGN(const auto all, call.volumes.attached_to(call.account(), machine.id));
   std::vector<volume::VolumeInfo> volumes;
   for (const CloudVolume& one : all) {
-    if (!one.attachment || one.attachment->instance != id) continue;
     volumes.push_back(one.info);
     ImageDevice& device = spec.info.devices.emplace_back();
     device.device = one.device();
@@ -203,24 +199,11 @@ Status describe_images(Ec2Call& call) {
   TRY_ASSIGN(auto all, call.images.list(call.account()));
   const std::vector<std::string> wanted = call.list("ImageId");
   for (const std::string& id : wanted) TRY(call.images.find(call.account(), id));
-  TRY_ASSIGN(const auto snapshots, call.snapshots.list(call.account()));
-  std::set<std::string> encrypted;
-  for (const CloudSnapshot& one : snapshots) {
-    if (!one.key.empty()) encrypted.insert(one.id);
-  }
   std::erase_if(all, [&](const CloudImage& one) {
     return (!wanted.empty() && std::ranges::find(wanted, one.id) == wanted.end()) ||
-           !wants_image(call, one) || !filters.matches_all(image_attributes(call, one, encrypted));
+           !wants_image(call, one) || !filters.matches_all(image_attributes(call, one));
   });
-  std::vector<std::string> ids;
-  ids.reserve(all.size());
-  for (const CloudImage& one : all) ids.push_back(one.id);
-  TRY_ASSIGN(const Ec2Page page, page_of_list(call, ids));
-  call.xml.open("imagesSet");
-  for (size_t i = page.begin; i < page.end; ++i) write_image_item(call, all[i], encrypted);
-  call.xml.close();
-  write_next_token(call.xml, page.next);
-  return {};
+  return write_page(call, "imagesSet", all, &CloudImage::id, write_image_item);
 }
 
 Status deregister_image(Ec2Call& call) {

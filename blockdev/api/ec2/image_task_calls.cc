@@ -102,19 +102,7 @@ Status describe_tasks(Ec2Call& call, bool import, const char* ids_parameter, con
                {.values = {{"task-state", std::string(task_state(one))}}, .tags = &one.tags});
   });
   std::ranges::sort(all, {}, &ImageTask::id);
-  std::vector<std::string> ids;
-  ids.reserve(all.size());
-  for (const ImageTask& one : all) ids.push_back(one.id);
-  TRY_ASSIGN(const Ec2Page page, page_of_list(call, ids));
-  call.xml.open(set);
-  for (size_t i = page.begin; i < page.end; ++i) {
-    call.xml.open("item");
-    import ? write_import(call, all[i]) : write_export(call, all[i]);
-    call.xml.close();
-  }
-  call.xml.close();
-  write_next_token(call.xml, page.next);
-  return {};
+  return write_page(call, set, all, &ImageTask::id, as_item(import ? write_import : write_export));
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 #include <sys/sysinfo.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <thread>
 
@@ -76,15 +77,13 @@ struct ShownInstance {
 // The instances with these ids, or all instances in the region if `ids` is empty.
 Result<std::vector<ShownInstance>> shown_instances(const Ec2Call& call,
                                                    const std::vector<std::string>& ids) {
-  TRY_ASSIGN(const auto all, call.instances_in_region());
-  for (const std::string& id : ids) {
-    if (std::ranges::count(all, id, &CloudInstance::id) == 0)
-      return cloud::no_instance(id.substr(0, 64));
-  }
-  TRY_ASSIGN(const auto volumes, call.volumes.list(call.account()));
+  TRY_ASSIGN(const auto all, call.instances_in_region(ids));
+  TRY_ASSIGN(const auto attached,
+             call.volumes.attached_to(call.account(), ids.size() == 1 ? ids.front() : ""));
+  std::map<std::string, std::vector<CloudVolume>> volumes;  // by instance
+  for (const CloudVolume& one : attached) volumes[one.attachment->instance].push_back(one);
   std::vector<ShownInstance> out;
   for (const CloudInstance& instance : all) {
-    if (!ids.empty() && std::ranges::count(ids, instance.id) == 0) continue;
     ShownInstance one{instance, instance.name, "r" + instance.id.substr(1),
                       std::string(kMachineType)};
     one.launched_ms = instance.registered_ms;
@@ -96,10 +95,7 @@ Result<std::vector<ShownInstance>> shown_instances(const Ec2Call& call,
       one.type = instance.launch->type;
       one.architecture = instance.launch->architecture;
     }
-    for (const CloudVolume& volume : volumes) {
-      if (volume.attachment && volume.attachment->instance == instance.id)
-        one.volumes.push_back(volume);
-    }
+    one.volumes = std::move(volumes[instance.id]);
     // Root volume first: clients assume that order.
     std::ranges::sort(one.volumes, {}, [&](const CloudVolume& volume) {
       return std::pair(!instance.starts_from(volume.device()), volume.device());

@@ -36,7 +36,7 @@ Status change_states(const Ec2Call& call, exports::InstanceState wanted) {
 // Which volumes are deleted with the instance.
 Status change_mappings(const Ec2Call& call, const CloudInstance& instance) {
   TRY(call.check_members("BlockDeviceMapping", "DeviceName Ebs.DeleteOnTermination Ebs.VolumeId"));
-  TRY_ASSIGN(const auto volumes, call.volumes.list(call.account()));
+  TRY_ASSIGN(const auto volumes, call.volumes.attached_to(call.account(), instance.id));
   std::vector<exports::Reservation> changed;
   for (size_t i = 1; i <= kEc2ListMax; ++i) {
     const std::string item = "BlockDeviceMapping." + std::to_string(i);
@@ -44,8 +44,7 @@ Status change_mappings(const Ec2Call& call, const CloudInstance& instance) {
     const std::string id = call.text(item + ".Ebs.VolumeId");
     if (i > 1 && device.empty() && id.empty()) break;
     const auto found = std::ranges::find_if(volumes, [&](const CloudVolume& one) {
-      return one.attachment && one.attachment->instance == instance.id && one.device() == device &&
-             (id.empty() || id == one.id);
+      return one.device() == device && (id.empty() || id == one.id);
     });
     if (found == volumes.end()) {
       return cloud::error("InvalidInstanceAttributeValue",

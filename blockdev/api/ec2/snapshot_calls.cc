@@ -121,12 +121,11 @@ Status create_snapshots(Ec2Call& call) {
   }
   TRY_ASSIGN(const bool without_root, call.flag("InstanceSpecification.ExcludeBootVolume"));
   const std::vector<std::string> left_out = call.list("InstanceSpecification.ExcludeDataVolumeId");
-  TRY_ASSIGN(const auto all, call.volumes.list(call.account()));
+  TRY_ASSIGN(const auto all, call.volumes.attached_to(call.account(), machine.id));
   std::vector<volume::VolumeInfo> volumes;
   for (const CloudVolume& one : all) {
     const bool wanted = std::ranges::find(left_out, one.id) == left_out.end();
-    const bool there = one.attachment && one.attachment->instance == instance;
-    if (!there || !wanted || (without_root && machine.starts_from(one.device()))) continue;
+    if (!wanted || (without_root && machine.starts_from(one.device()))) continue;
     volumes.push_back(one.info);
     if (tags_from.empty()) continue;
     CloudTags together = one.metadata.tags;
@@ -181,30 +180,12 @@ Status describe_snapshots(Ec2Call& call) {
   TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, kSnapshotFilters));
   const std::vector<std::string> wanted = call.list("SnapshotId");
   call.snapshots.settle(wanted);
-  TRY_ASSIGN(const auto all, call.snapshots_in_region());
-  for (const std::string& id : wanted) {
-    if (std::ranges::find(all, id, &CloudSnapshot::id) == all.end()) {
-      return cloud::no_snapshot(id.substr(0, 64));
-    }
-  }
-  std::vector<const CloudSnapshot*> found;
-  std::vector<std::string> ids;
-  for (const CloudSnapshot& one : all) {
-    if (!wanted.empty() && std::ranges::find(wanted, one.id) == wanted.end()) continue;
-    if (!asked_for(call, one) || !filters.matches_all(snapshot_attributes(call, one))) continue;
-    found.push_back(&one);
-    ids.push_back(one.id);
-  }
-  TRY_ASSIGN(const Ec2Page page, page_of_list(call, ids));
-  call.xml.open("snapshotSet");
-  for (size_t i = page.begin; i < page.end; ++i) {
-    call.xml.open("item");
-    write_snapshot(call, *found[i]);
-    call.xml.close();
-  }
-  call.xml.close();
-  write_next_token(call.xml, page.next);
-  return {};
+  TRY_ASSIGN(auto all, call.snapshots_in_region(wanted));
+  std::erase_if(all, [&](const CloudSnapshot& one) {
+    return !asked_for(call, one) || !filters.matches_all(snapshot_attributes(call, one));
+  });
+  const auto write = [](const Ec2Call& to, const CloudSnapshot& one) { write_snapshot(to, one); };
+  return write_page(call, "snapshotSet", all, &CloudSnapshot::id, as_item(write));
 }
 
 Status describe_snapshot_attribute(Ec2Call& call) {

@@ -97,18 +97,11 @@ Status describe_tags(Ec2Call& call) {
                                  .tags = &itself});
   });
   std::ranges::sort(all, {}, &TagItem::sort_key);
-  std::vector<std::string> sort_keys;
-  sort_keys.reserve(all.size());
-  for (const TagItem& one : all) sort_keys.push_back(one.sort_key);
-  TRY_ASSIGN(const Ec2Page page, page_of_list(call, sort_keys));
-  call.xml.open("tagSet");
-  for (size_t i = page.begin; i < page.end; ++i) {
-    call.xml.open("item").element("resourceId", all[i].id).element("resourceType", all[i].type);
-    call.xml.element("key", all[i].key).element("value", all[i].value).close();
-  }
-  call.xml.close();
-  write_next_token(call.xml, page.next);
-  return {};
+  const auto write = [](const Ec2Call& to, const TagItem& one) {
+    to.xml.element("resourceId", one.id).element("resourceType", one.type);
+    to.xml.element("key", one.key).element("value", one.value);
+  };
+  return write_page(call, "tagSet", all, &TagItem::sort_key, as_item(write));
 }
 
 }  // namespace strata::cloud

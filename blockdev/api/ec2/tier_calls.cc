@@ -111,15 +111,7 @@ Status describe_snapshot_tier_status(Ec2Call& call) {
     }
     return call.deps().owner_of(one.metadata) != call.account() || !filters.matches_all(info);
   });
-  std::vector<std::string> ids;
-  ids.reserve(all.size());
-  for (const CloudSnapshot& one : all) ids.push_back(one.id);
-  TRY_ASSIGN(const Ec2Page page, page_of_list(call, ids));
-  call.xml.open("snapshotTierStatusSet");
-  for (size_t i = page.begin; i < page.end; ++i) write_tier_status(call, all[i]);
-  call.xml.close();
-  write_next_token(call.xml, page.next);
-  return {};
+  return write_page(call, "snapshotTierStatusSet", all, &CloudSnapshot::id, write_tier_status);
 }
 
 }  // namespace strata::cloud

@@ -116,31 +116,11 @@ Status delete_volume(Ec2Call& call) {
 
 Status describe_volumes(Ec2Call& call) {
   TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, kVolumeFilters));
-  TRY_ASSIGN(const auto all, call.volumes_in_region());
-  const std::vector<std::string> wanted = call.list("VolumeId");
-  for (const std::string& id : wanted) {
-    if (std::ranges::find(all, id, &CloudVolume::id) == all.end()) {
-      return cloud::no_volume(id.substr(0, 64));
-    }
-  }
-  std::vector<const CloudVolume*> found;
-  std::vector<std::string> ids;
-  for (const CloudVolume& one : all) {
-    if (!wanted.empty() && std::ranges::find(wanted, one.id) == wanted.end()) continue;
-    if (!filters.matches_all(volume_attributes(call, one))) continue;
-    found.push_back(&one);
-    ids.push_back(one.id);
-  }
-  TRY_ASSIGN(const Ec2Page page, page_of_list(call, ids));
-  call.xml.open("volumeSet");
-  for (size_t i = page.begin; i < page.end; ++i) {
-    call.xml.open("item");
-    write_volume(call, *found[i]);
-    call.xml.close();
-  }
-  call.xml.close();
-  write_next_token(call.xml, page.next);
-  return {};
+  TRY_ASSIGN(auto all, call.volumes_in_region(call.list("VolumeId")));
+  std::erase_if(all, [&](const CloudVolume& one) {
+    return !filters.matches_all(volume_attributes(call, one));
+  });
+  return write_page(call, "volumeSet", all, &CloudVolume::id, as_item(write_volume));
 }
 
 Status attach_volume_call(Ec2Call& call) {

@@ -44,29 +44,6 @@ void write_modification(const Ec2Call& call, const CloudVolume& volume) {
   if (over) xml.element("endTime", ec2_time(change.when_ms + took_ms));
 }
 
-// The volumes that the call names, or all if it names none. InvalidVolume.NotFound for a wrong id.
-Result<std::vector<CloudVolume>> named_volumes(const Ec2Call& call) {
-  TRY_ASSIGN(auto all, call.volumes_in_region());
-  const std::vector<std::string> wanted = call.list("VolumeId");
-  if (wanted.empty()) return all;
-  for (const std::string& id : wanted) {
-    if (std::ranges::find(all, id, &CloudVolume::id) == all.end()) {
-      return cloud::no_volume(id.substr(0, 64));
-    }
-  }
-  std::erase_if(all, [&](const CloudVolume& one) {
-    return std::ranges::find(wanted, one.id) == wanted.end();
-  });
-  return all;
-}
-
-std::vector<std::string> ids_of(const std::vector<CloudVolume>& volumes) {
-  std::vector<std::string> out;
-  out.reserve(volumes.size());
-  for (const CloudVolume& one : volumes) out.push_back(one.id);
-  return out;
-}
-
 std::string status_of_volume(const CloudVolume& volume) {
   if (!volume.info.health.ok() || volume.info.io == layers::IoState::kStalled) return "impaired";
   return volume.info.io == layers::IoState::kDegraded ? "warning" : "ok";
@@ -132,8 +109,7 @@ FilterAttributes status_attributes(const Ec2Call& call, const CloudVolume& volum
   return out;
 }
 
-void write_status(const Ec2Call& call, const CloudVolume& volume,
-                  const std::vector<snapshot::HydrationInfo>& hydrating) {
+void write_status(const Ec2Call& call, const CloudVolume& volume) {
   codec::XmlWriter& xml = call.xml;
   xml.open("item").element("volumeId", volume.id);
   write_zone(call, volume.metadata.zone);
@@ -154,11 +130,10 @@ void write_status(const Ec2Call& call, const CloudVolume& volume,
     xml.open("attachmentStatuses").open("item").element("instanceId", volume.attachment->instance);
     xml.element("ioPerformance", "not-applicable").close().close();
   }
-  const auto lazy =
-      std::ranges::find(hydrating, volume.info.id, &snapshot::HydrationInfo::volume_id);
+  const auto lazy = call.deps().snapshots.hydration(volume.info.id);
   if (!volume.metadata.source.empty() || !volume.metadata.source_volume.empty()) {
     uint64_t done = volume.metadata.copy ? 0 : kWhole;
-    if (lazy != hydrating.end() && lazy->total_bytes > 0) {
+    if (lazy && lazy->total_bytes > 0) {
       done = kWhole - std::min<uint64_t>(lazy->absent_bytes * kWhole / lazy->total_bytes, kWhole);
     }
     xml.open("initializationStatusDetails");
@@ -197,7 +172,7 @@ Status modify_volume(Ec2Call& call) {
 
 Status describe_volumes_modifications(Ec2Call& call) {
   TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, kModificationFilters));
-  TRY_ASSIGN(auto volumes, named_volumes(call));
+  TRY_ASSIGN(auto volumes, call.volumes_in_region(call.list("VolumeId")));
   if (call.find("VolumeId.1") != nullptr) {
     for (const CloudVolume& one : volumes) {
       if (one.metadata.modification) continue;
@@ -208,31 +183,17 @@ Status describe_volumes_modifications(Ec2Call& call) {
   std::erase_if(volumes, [&](const CloudVolume& one) {
     return !one.metadata.modification || !filters.matches_all(modification_attributes(one));
   });
-  TRY_ASSIGN(const Ec2Page page, page_of_list(call, ids_of(volumes)));
-  call.xml.open("volumeModificationSet");
-  for (size_t i = page.begin; i < page.end; ++i) {
-    call.xml.open("item");
-    write_modification(call, volumes[i]);
-    call.xml.close();
-  }
-  call.xml.close();
-  write_next_token(call.xml, page.next);
-  return {};
+  return write_page(call, "volumeModificationSet", volumes, &CloudVolume::id,
+                    as_item(write_modification));
 }
 
 Status describe_volume_status(Ec2Call& call) {
   TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, kStatusFilters));
-  TRY_ASSIGN(auto volumes, named_volumes(call));
+  TRY_ASSIGN(auto volumes, call.volumes_in_region(call.list("VolumeId")));
   std::erase_if(volumes, [&](const CloudVolume& one) {
     return !filters.matches_all(status_attributes(call, one));
   });
-  TRY_ASSIGN(const Ec2Page page, page_of_list(call, ids_of(volumes)));
-  const std::vector<snapshot::HydrationInfo> hydrating = call.deps().snapshots.hydrating();
-  call.xml.open("volumeStatusSet");
-  for (size_t i = page.begin; i < page.end; ++i) write_status(call, volumes[i], hydrating);
-  call.xml.close();
-  write_next_token(call.xml, page.next);
-  return {};
+  return write_page(call, "volumeStatusSet", volumes, &CloudVolume::id, write_status);
 }
 
 Status describe_volume_attribute(Ec2Call& call) {

@@ -44,11 +44,45 @@ std::set<std::string> named_by(const Ec2Call& call, std::initializer_list<const 
   return out;
 }
 
-bool names_one_of(const std::set<std::string>& ids, std::string_view prefix) {
-  return std::ranges::any_of(ids, [&](const std::string& id) { return id.starts_with(prefix); });
+template <typename T, typename List, typename Find>
+Result<std::vector<T>> select_in_region(const Ec2Call& call, const Ec2Call::Ids& ids,
+                                        const List& list, const Find& find,
+                                        Error (*missing)(std::string_view id)) {
+  std::vector<T> out;
+  if (ids.empty()) {
+    TRY_ASSIGN(out, list());
+    std::erase_if(out, [&](const T& one) { return !one.is_in(call.connection.region); });
+    return out;
+  }
+  for (const std::string& id : ids) {
+    if (std::ranges::count(out, id, &T::id) != 0) continue;
+    TRY_ASSIGN(T one, find(id));
+    if (!one.is_in(call.connection.region)) return missing(id);
+    out.push_back(std::move(one));
+  }
+  std::ranges::sort(out, {}, &T::id);
+  return out;
 }
 
 }  // namespace
+
+Result<std::vector<CloudVolume>> Ec2Call::volumes_in_region(const Ids& ids) const {
+  return select_in_region<CloudVolume>(
+      *this, ids, [&] { return volumes.list(account()); },
+      [&](const std::string& id) { return volumes.find(account(), id); }, no_volume);
+}
+
+Result<std::vector<CloudSnapshot>> Ec2Call::snapshots_in_region(const Ids& ids) const {
+  return select_in_region<CloudSnapshot>(
+      *this, ids, [&] { return snapshots.list(account()); },
+      [&](const std::string& id) { return snapshots.describe(account(), id); }, no_snapshot);
+}
+
+Result<std::vector<CloudInstance>> Ec2Call::instances_in_region(const Ids& ids) const {
+  return select_in_region<CloudInstance>(
+      *this, ids, [&] { return cloud_instances(deps(), account()); },
+      [&](const std::string& id) { return find_instance(deps(), account(), id); }, no_instance);
+}
 
 std::string zone_id(std::string_view zone) {
   return short_region(zone.substr(0, zone.size() - 1)) + "-az" +
@@ -84,14 +118,12 @@ Status check_region(const Ec2Call& call) {
   }
   // Describe calls see only the region's resources anyway.
   if (call.text("Action").starts_with("Describe") && call.find("Attribute") == nullptr) return {};
-  if (names_one_of(ids, kVolumePrefix)) {
-    TRY_ASSIGN(const auto volumes, call.volumes.list(call.account()));
-    for (const CloudVolume& one : volumes) {
-      if (!one.metadata.is_in(region) && ids.contains(one.id)) return cloud::no_volume(one.id);
-    }
-  }
   for (const std::string& id : ids) {
-    if (id.starts_with(kSnapshotPrefix)) {
+    if (id.starts_with(kVolumePrefix)) {
+      const auto found = call.volumes.find(call.account(), id);
+      if (!found.ok() && found.error().code != Code::kNotFound) return found.error();
+      if (found.ok() && !found->is_in(region)) return cloud::no_volume(id);
+    } else if (id.starts_with(kSnapshotPrefix)) {
       const auto found = call.snapshots.find(call.account(), id);
       if (found.ok() && !found->metadata.is_in(region)) return cloud::no_snapshot(id);
     } else if (id.starts_with(exports::kInstancePrefix)) {

@@ -71,12 +71,12 @@ std::string next_device_name(const std::vector<GoogleDisk>& disks) {
 
 GceResult get_instance(const GceCall& call) {
   TRY_ASSIGN(const CloudInstance found, find_google_instance(call, call.names[0], call.names[1]));
-  TRY_ASSIGN(const auto disks, disks_in(call, call.project));
+  TRY_ASSIGN(const auto disks, attached_disks(call, found.id));
   return instance_json(call, found, call.names[0], disks);
 }
 
 GceResult list_instances(const GceCall& call) {
-  TRY_ASSIGN(const auto disks, disks_in(call, call.project));
+  TRY_ASSIGN(const auto disks, attached_disks(call));
   TRY_ASSIGN(const auto instances, google_instances(call));
   std::vector<json> out;
   out.reserve(instances.size());
@@ -120,7 +120,7 @@ GceResult attach_disk(const GceCall& call) {
       .device = {}, .link = {}, .instance = instance.id, .read_only = mode == "READ_ONLY"};
   TRY_ASSIGN(spec.device, call.text("deviceName"));
   if (spec.device.empty()) {
-    TRY_ASSIGN(const auto all, disks_in(call, call.project));
+    TRY_ASSIGN(const auto all, attached_disks(call));
     spec.device = next_device_name(all);
   }
   if (!fits_device_name(spec.device)) {
@@ -139,7 +139,7 @@ GceResult detach_disk(const GceCall& call) {
   if (device.empty()) {
     return gce_error(gce::kRequired, "Required parameter 'deviceName' not specified");
   }
-  TRY_ASSIGN(const auto disks, disks_in(call, call.project));
+  TRY_ASSIGN(const auto disks, attached_disks(call, instance.id));
   const auto found = std::ranges::find_if(disks, [&](const GoogleDisk& one) {
     const auto& attachment = one.volume.attachment;
     return one.zone == zone && attachment && attachment->instance == instance.id &&

@@ -8,6 +8,7 @@
 #include "blockdev/api/gce/gce_errors.h"
 #include "blockdev/api/gce/gce_names.h"
 #include "blockdev/api/gce/google_instances.h"
+#include "blockdev/api/resources/cloud_errors.h"
 
 namespace strata::cloud {
 namespace {
@@ -35,18 +36,9 @@ void keep_names_apart(std::vector<Named>& all) {
   }
 }
 
-}  // namespace
-
-std::string zone_scope(const std::string& project, const std::string& zone) {
-  return "projects/" + project + "/zones/" + zone;
-}
-
-std::string global_scope(const std::string& project) {
-  return "projects/" + project + "/global";
-}
-
-Result<std::vector<GoogleDisk>> disks_in(const GceCall& call, const std::string& project) {
-  TRY_ASSIGN(auto all, call.deps.volumes.list(call.account()));
+// Those of the volumes that are in the project, with their names there.
+std::vector<GoogleDisk> as_disks(const GceCall& call, const std::string& project,
+                                 std::vector<CloudVolume> all) {
   const std::string begin = zone_scope(project, "");
   std::vector<GoogleDisk> out;
   for (CloudVolume& one : all) {
@@ -61,8 +53,8 @@ Result<std::vector<GoogleDisk>> disks_in(const GceCall& call, const std::string&
   return out;
 }
 
-Result<std::vector<GoogleSnapshot>> snapshots_in(const GceCall& call, const std::string& project) {
-  TRY_ASSIGN(auto all, call.deps.snapshots.list(call.account()));
+std::vector<GoogleSnapshot> as_snapshots(const std::string& project,
+                                         std::vector<CloudSnapshot> all) {
   std::vector<GoogleSnapshot> out;
   for (CloudSnapshot& one : all) {
     if (one.metadata.scope.empty()) {
@@ -75,9 +67,54 @@ Result<std::vector<GoogleSnapshot>> snapshots_in(const GceCall& call, const std:
   return out;
 }
 
+// Adds the disks that keep_names_apart() must know to name these volumes.
+Status add_namesakes(const GceCall& call, std::vector<CloudVolume>& volumes) {
+  for (size_t i = 0, count = volumes.size(); i < count; ++i) {
+    if (!volumes[i].metadata.scope.empty()) continue;
+    TRY_ASSIGN(
+        const auto others,
+        call.deps.volumes.named(call.account(), global_scope(call.project), volumes[i].info.name));
+    for (const CloudVolume& one : others) {
+      if (std::ranges::count(volumes, one.id, &CloudVolume::id) == 0) volumes.push_back(one);
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+std::string zone_scope(const std::string& project, const std::string& zone) {
+  return "projects/" + project + "/zones/" + zone;
+}
+
+std::string global_scope(const std::string& project) {
+  return "projects/" + project + "/global";
+}
+
+Result<std::vector<GoogleDisk>> disks_in(const GceCall& call, const std::string& project) {
+  TRY_ASSIGN(auto volumes, call.deps.volumes.list(call.account()));
+  return as_disks(call, project, std::move(volumes));
+}
+
+Result<std::vector<GoogleSnapshot>> snapshots_in(const GceCall& call, const std::string& project) {
+  TRY_ASSIGN(auto snapshots, call.deps.snapshots.list(call.account()));
+  return as_snapshots(project, std::move(snapshots));
+}
+
+Result<std::vector<GoogleDisk>> attached_disks(const GceCall& call, const std::string& instance) {
+  TRY_ASSIGN(auto volumes, call.deps.volumes.attached_to(call.account(), instance));
+  TRY(add_namesakes(call, volumes));
+  return as_disks(call, call.project, std::move(volumes));
+}
+
 Result<GoogleDisk> find_disk(const GceCall& call, const std::string& zone,
                              const std::string& name) {
-  TRY_ASSIGN(auto all, disks_in(call, call.project));
+  CloudVolumes& volumes = call.deps.volumes;
+  TRY_ASSIGN(auto candidates, volumes.named(call.account(), global_scope(call.project), name));
+  if (candidates.empty()) TRY(append_found(candidates, volumes.find_local(call.account(), name)));
+  TRY(append_found(candidates, volumes.find(call.account(), name)));
+  TRY(add_namesakes(call, candidates));
+  auto all = as_disks(call, call.project, std::move(candidates));
   const auto named = [&](const GoogleDisk& one) { return one.zone == zone && one.name == name; };
   const auto by_id = [&](const GoogleDisk& one) {
     return one.zone == zone && one.volume.id == name;
@@ -90,7 +127,17 @@ Result<GoogleDisk> find_disk(const GceCall& call, const std::string& zone,
 
 Result<GoogleSnapshot> find_snapshot(const GceCall& call, const std::string& project,
                                      const std::string& name) {
-  TRY_ASSIGN(auto all, snapshots_in(call, project));
+  CloudSnapshots& snapshots = call.deps.snapshots;
+  std::vector<CloudSnapshot> candidates;
+  TRY(append_found(candidates, snapshots.describe(call.account(), name)));
+  // One that was found by its id has another name, which may be taken here.
+  for (const std::string& one : std::set{name, candidates.empty() ? name : candidates[0].name}) {
+    TRY_ASSIGN(const auto named,
+               snapshots.look_up(call.account(), by_name(global_scope(project), one)));
+    candidates.insert(candidates.end(), named.begin(), named.end());
+  }
+  TRY(append_found(candidates, snapshots.find_local(call.account(), name)));
+  auto all = as_snapshots(project, std::move(candidates));
   auto found = std::ranges::find(all, name, &GoogleSnapshot::name);
   if (found == all.end()) {
     found = std::ranges::find(all, name, [](const GoogleSnapshot& one) { return one.snapshot.id; });

@@ -30,6 +30,9 @@ struct GoogleSnapshot {
 [[nodiscard]] Result<std::vector<GoogleSnapshot>> snapshots_in(const GceCall& call,
                                                                const std::string& project);
 
+// At least those of the call's project that are attached to the instance; empty: to any.
+[[nodiscard]] Result<std::vector<GoogleDisk>> attached_disks(const GceCall& call,
+                                                             const std::string& instance = {});
 // By name, or by EC2's id. notFound if there is none.
 [[nodiscard]] Result<GoogleDisk> find_disk(const GceCall& call, const std::string& zone,
                                            const std::string& name);

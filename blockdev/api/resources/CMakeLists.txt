@@ -1,3 +1,3 @@
-strata_library(blockdev_api_resources DEPS common_auth_access common_base_crypto blockdev_volume_snapshot
+strata_library(blockdev_api_resources DEPS common_auth_access common_base_crypto common_base_digest blockdev_volume_snapshot
   blockdev_volume_snapshot_repository blockdev_volume common_runtime_worker common_base_codec common_runtime_io
   common_base blockdev_export_host blockdev_export_registry nlohmann_json::nlohmann_json fmt::fmt)

@@ -121,30 +121,24 @@ Status CloudVolumes::attach_now(const std::string& account, const std::string& i
   TRY_ASSIGN(const Lock use, lock_use(id));
   UniqueLock one_at_a_time(attaching_, std::defer_lock);
   if (wanted == deps_.host_instance()) one_at_a_time.lock();
-  TRY_ASSIGN(const auto all, list(account));
-  const auto found = std::ranges::find(all, id, &CloudVolume::id);
-  if (found == all.end()) return cloud::no_volume(id.substr(0, kDeviceNameMax));
-  if (!found->info.health.usable()) {
+  TRY_ASSIGN(const CloudVolume found, find(account, id));
+  if (!found.info.health.usable()) {
     return cloud::error(cloud::kIncorrectState,
-                        found->id + " cannot be used: " + found->info.health.problem);
+                        found.id + " cannot be used: " + found.info.health.problem);
   }
-  if (found->creating && !spec.at_launch) {
-    return cloud::error(cloud::kIncorrectState, found->id + " is not 'available'.");
+  if (found.creating && !spec.at_launch) {
+    return cloud::error(cloud::kIncorrectState, found.id + " is not 'available'.");
   }
   // A broken attachment to this host is repaired by attaching again.
-  if (works(*found) ||
-      (found->attachment && !(found->attached && wanted == deps_.host_instance()))) {
-    return cloud::error(cloud::kVolumeInUse, found->id + " is already attached to an instance");
+  if (works(found) || (found.attachment && !(found.attached && wanted == deps_.host_instance()))) {
+    return cloud::error(cloud::kVolumeInUse, found.id + " is already attached to an instance");
   }
-  for (const CloudVolume& one : all) {
-    if (one.id == found->id || !one.attachment || one.attachment->instance != wanted ||
-        one.device() != device) {
-      continue;
-    }
-    return device_in_use(device);
+  TRY_ASSIGN(const auto others, attached_to(account, wanted, device));
+  for (const CloudVolume& one : others) {
+    if (one.id != id) return device_in_use(device);
   }
-  TRY(wanted == deps_.host_instance() ? attach_local(*found, spec) : keep_for(*found, spec));
-  deps_.instances.handovers().forget(found->info.id);
+  TRY(wanted == deps_.host_instance() ? attach_local(found, spec) : keep_for(found, spec));
+  deps_.instances.handovers().forget(found.info.id);
   return {};
 }
 
@@ -179,7 +173,7 @@ Status CloudVolumes::wait_for_clients(const CloudVolume& volume, bool closing) c
   const auto nobody = [&] {
     // Repeated, because a client may have had its lease while still in the handshake.
     if (closing) deps_.disconnect(volume.info.name);
-    if (shared) known = deps_.catalog.catch_up();
+    if (shared) known = deps_.catalog.catch_up({.id = volume.info.id});
     const auto now = deps_.catalog.show(volume.info.name);
     if (!now.ok() || (now->clients == 0 && (!shared || now->user_elsewhere.empty()))) return true;
     user = now->clients == 0 ? "a client of " + now->user_elsewhere : "a client that reads";

@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 
 #include "blockdev/api/resources/cloud_errors.h"
 #include "blockdev/api/resources/cloud_volumes.h"
@@ -30,21 +29,24 @@ Result<CloudVolumes::CreationLocks> CloudVolumes::lock_for_creation(const std::s
                                                                     const CloudVolumeSpec& spec) {
   CreationLocks locks;
   worker::Peers& peers = deps_.peers();
+  TRY(forget_gone());
+  CloudMetadataStore::All candidates;
   if (!spec.token.empty()) {
     TRY_ASSIGN(locks.token, peers.lock(fmt::format("volume-token/{}/{}", account, spec.token)));
+    TRY_ASSIGN(candidates, metadata_.look_up(by_token(account, spec.token)));
   }
   if (!spec.scope.empty()) {
     TRY_ASSIGN(locks.name,
                peers.lock(fmt::format("volume-name/{}/{}/{}", account, spec.scope, spec.name)));
+    TRY_ASSIGN(auto namesakes, metadata_.look_up(by_name(spec.scope, spec.name)));
+    candidates.merge(namesakes);
   }
-  TRY_ASSIGN(const CloudMetadataStore::All all_metadata, metadata_.all());
-  TRY(catch_up());
-  forget_gone(all_metadata);
-  for (const auto& [id, metadata] : all_metadata) {
+  for (const auto& [id, metadata] : candidates) {
     if (metadata->owner != account || !metadata->deleted_by.empty()) continue;
     const bool same = locks.token && metadata->token == spec.token && metadata->is_in(spec.region);
     if (!same && !(locks.name && metadata->scope == spec.scope && metadata->name == spec.name))
       continue;
+    TRY(catch_up({.id = metadata->whole_id}));
     if (!is_ours(*metadata) && local_name(*metadata).empty()) {
       TRY(check_not_elsewhere(*metadata));
       continue;
@@ -68,26 +70,31 @@ Result<CloudVolumes::CreationLocks> CloudVolumes::lock_for_creation(const std::s
   return locks;
 }
 
-void CloudVolumes::forget_gone(const CloudMetadataStore::All& all_metadata) {
-  const int64_t old = deps_.now_ms() - std::chrono::milliseconds(kOrphanMetadataAgeMax).count();
-  std::map<std::string, std::string> gone;  // by whole id
-  for (const auto& [id, metadata] : all_metadata) {
-    if (is_ours(*metadata) && metadata->made_ms < old && !metadata->copy)
-      gone[metadata->whole_id] = id;
-  }
-  for (const volume::VolumeKey& one : deps_.catalog.keys()) gone.erase(one.id);
-  if (gone.empty()) return;
+Status CloudVolumes::forget_gone() {
+  const int64_t now = deps_.now_ms();
+  const int64_t old = now - std::chrono::milliseconds(kOrphanMetadataAgeMax).count();
+  if (forgot_gone_ms_ > old && forgot_gone_ms_ <= now) return {};
+  forgot_gone_ms_ = now;
+  TRY_ASSIGN(CloudMetadataStore::All gone, metadata_.scan());
+  TRY(catch_up({}));
+  std::erase_if(gone, [&](const auto& one) {
+    const CloudMetadata& record = *one.second;
+    return !is_ours(record) || record.made_ms >= old || record.copy || !local_name(record).empty();
+  });
+  if (gone.empty()) return {};
   // Any metadata record may belong to a volume that cannot be read.
-  const std::vector<volume::VolumeInfo> volumes = deps_.catalog.list();
-  if (!std::ranges::all_of(volumes, &volume::Health::usable, &volume::VolumeInfo::health)) return;
+  for (const volume::VolumeInfo& one : deps_.catalog.list()) {
+    if (!one.health.usable()) return {};
+    gone.erase(cloud_id(kVolumePrefix, one.id));
+  }
   if (deps_.peers().shared()) {
     // A record may also belong to a cluster volume hidden by a local volume of the same name.
-    if (deps_.catalog.cluster() == nullptr) return;
-    const auto shared = deps_.catalog.cluster()->list();
-    if (!shared.ok()) return;
-    for (const volume::ClusterVolume& one : *shared) gone.erase(one.metadata.id);
+    if (deps_.catalog.cluster() == nullptr) return {};
+    TRY_ASSIGN(const auto shared, deps_.catalog.cluster()->list());
+    for (const auto& one : shared) gone.erase(cloud_id(kVolumePrefix, one.metadata.id));
   }
-  for (const auto& [whole_id, id] : gone) (void)metadata_.remove(id);
+  for (const auto& [id, metadata] : gone) (void)metadata_.erase(*metadata);
+  return {};
 }
 
 Result<volume::VolumeInfo> CloudVolumes::make(const CloudMetadata& metadata, uint64_t gib,
@@ -95,11 +102,7 @@ Result<volume::VolumeInfo> CloudVolumes::make(const CloudMetadata& metadata, uin
                                               const std::optional<CloudSnapshot>& from,
                                               const CloudEncryption::DataKey& data_key) {
   const bool in_cluster = !metadata.pool.empty();
-  if (in_cluster && deps_.catalog.keys().size() >= volume::kVolumesMax) {
-    return Error(Code::kTooLarge, fmt::format("there are {} volumes, as many as there can be; "
-                                              "delete one first",
-                                              volume::kVolumesMax));
-  }
+  if (in_cluster) TRY(deps_.catalog.check_capacity());
   const auto make_as = [&](const std::string& name) {
     if (!from) {
       return deps_.catalog.create(name, gib * kGiB,
@@ -171,7 +174,7 @@ Status CloudVolumes::create_in_pool(CloudMetadata metadata,
   const bool large = from && from->data_bytes > kFilledAtOnce;
   if (from && !large) metadata.copy->snapshot = from->id;
   TRY_ASSIGN(const Lock work, deps_.peers().lock(work_lock(metadata.id)));
-  TRY(metadata_.put(metadata.id, metadata));
+  TRY(metadata_.add(metadata));
   if (large) {
     // Restore from a copy: the client may delete its snapshot as soon as it has the response.
     return hand_over(metadata, snapshots_.copy(kCopyAccount, from->id,
@@ -179,7 +182,7 @@ Status CloudVolumes::create_in_pool(CloudMetadata metadata,
   }
   const Result<bool> made = make_planned(metadata);
   if (!made.ok()) {
-    (void)metadata_.remove(metadata.id);
+    (void)metadata_.erase(metadata);
     return create_error(made.error());
   }
   if (!*made || !end_plan(metadata, {}).ok()) retries_.add(metadata.id);
@@ -192,7 +195,7 @@ Result<CloudVolume> CloudVolumes::create(const std::string& account, const Cloud
   if (locks.made) return std::move(*locks.made);
   if (locks.left && !(locks.left->pool.empty() && pool().empty())) {
     // The image of a deleted volume keeps its id until it is gone.
-    TRY(metadata_.remove(locks.left->id));
+    TRY(metadata_.erase(*locks.left));
     locks.left.reset();
   }
   VolumeTypeSpec type = spec.type;
@@ -216,10 +219,10 @@ Result<CloudVolume> CloudVolumes::create(const std::string& account, const Cloud
     return find(account, metadata.id);
   }
   // Store the record first, so that a retry after a crash gets the same volume.
-  TRY(metadata_.put(metadata.id, metadata));
+  TRY(metadata_.add(metadata));
   const auto made = make(metadata, type.gib, provision, from, data_key);
   if (!made.ok()) {
-    (void)metadata_.remove(metadata.id);
+    (void)metadata_.erase(metadata);
     return create_error(made.error());
   }
   return find(account, metadata.id);

@@ -17,6 +17,8 @@ namespace {
 // The retry queue's item that scans for other work.
 constexpr const char* kSurvey = "survey";
 constexpr std::chrono::seconds kSurveyEvery{10};  // for work that peers abandoned
+// A survey reads all records, so its interval is longer by kSurveyEvery for each so many.
+constexpr int64_t kRecordsPerSurvey = 1000;
 constexpr std::chrono::seconds kTurnWait{20};
 
 volume::Provision planned_provision(const PendingCopy& copy) {
@@ -54,11 +56,13 @@ Result<bool> CloudVolumes::scan_for_work() {
   const SteadyTime now = std::chrono::steady_clock::now();
   if (shared && now < next_scan_) return false;
   next_scan_ = now + kSurveyEvery;
-  TRY_ASSIGN(const CloudMetadataStore::All all_metadata, metadata_.all());
+  TRY_ASSIGN(const CloudMetadataStore::All all_metadata, metadata_.scan());
   for (const auto& [id, metadata] : all_metadata) {
     if (is_being_made(*metadata) || !metadata->deleted_by.empty()) retries_.add(id);
   }
-  (void)snapshots_.resume_all();
+  const Result<int64_t> of_snapshots = snapshots_.resume_all();
+  const int64_t records = std::ssize(all_metadata) + (of_snapshots.ok() ? *of_snapshots : 0);
+  next_scan_ += kSurveyEvery * (records / kRecordsPerSurvey);
   if (shared) CloudLaunches(deps_, *this).finish_abandoned();
   return !shared;
 }
@@ -70,7 +74,8 @@ Result<bool> CloudVolumes::attempt(const std::string& item) {
   TRY_ASSIGN(const Lock work, deps_.peers().lock(work_lock(item), {}));
   TRY_ASSIGN(const auto metadata, metadata_.find(item));
   if (!metadata) return true;
-  TRY(catch_up());
+  TRY(catch_up({.id = metadata->whole_id}));
+  TRY(deps_.instances.refresh());
   const bool deleted = !metadata->deleted_by.empty();
   const bool deleted_here = metadata->pool.empty() && metadata->deleted_by == deps_.host;
   if (!is_ours(*metadata) && !deleted_here && local_name(*metadata).empty()) return true;
@@ -84,9 +89,8 @@ Result<bool> CloudVolumes::attempt(const std::string& item) {
 }
 
 std::string CloudVolumes::local_name(const CloudMetadata& metadata) const {
-  const std::vector<volume::VolumeKey> all = deps_.catalog.keys();
-  const auto found = std::ranges::find(all, metadata.whole_id, &volume::VolumeKey::id);
-  return found == all.end() ? std::string() : found->name;
+  const auto found = deps_.catalog.key({.id = metadata.whole_id});
+  return found ? found->name : std::string();
 }
 
 Status CloudVolumes::mark_deleted(const CloudVolume& volume) {
@@ -102,21 +106,20 @@ Status CloudVolumes::mark_deleted(const CloudVolume& volume) {
 }
 
 Result<bool> CloudVolumes::finish_removal(const CloudMetadata& metadata) {
-  TRY_ASSIGN(const bool pending, snapshots_.resume_all(metadata.id));
+  TRY_ASSIGN(const bool pending, snapshots_.resume_of(local_name(metadata)));
   if (pending || deps_.snapshots.is_snapshotting(metadata.whole_id)) return false;
   if (metadata.copy) TRY(drop_snapshot_for(metadata));
   if (const std::string name = local_name(metadata); !name.empty()) {
     TRY(deps_.volumes.remove(name));
   } else if (!metadata.pool.empty() && metadata.pool == pool()) {
     // If a local volume of the same name hides the cluster volume, a peer must remove it.
-    TRY_ASSIGN(const auto shared, deps_.catalog.cluster()->list());
-    const auto has_id = [&](const auto& one) { return one.metadata.id == metadata.whole_id; };
-    if (std::ranges::any_of(shared, has_id)) return true;
+    TRY_ASSIGN(const auto hidden, deps_.catalog.cluster()->find(metadata.whole_id));
+    if (hidden) return true;
   } else if (!metadata.copy && !deps_.catalog.unhealthy().empty()) {
     // The volume may only be unreadable now, and must not come back without its metadata record.
     return true;
   }
-  TRY(metadata_.remove(metadata.id));
+  TRY(metadata_.erase(metadata));
   return true;
 }
 
@@ -178,7 +181,7 @@ Status CloudVolumes::hand_over(const CloudMetadata& metadata,
     retries_.add(metadata.id);
   } else {
     if (snapshot.ok()) (void)snapshots_.remove(kCopyAccount, snapshot->id);
-    (void)metadata_.remove(metadata.id);
+    (void)metadata_.erase(metadata);
   }
   return named;
 }
@@ -187,11 +190,11 @@ Result<CloudVolume> CloudVolumes::copy(const std::string& account, const std::st
                                        const CloudVolumeSpec& spec, std::chrono::seconds timeout) {
   TRY_ASSIGN(CreationLocks locks, lock_for_creation(account, spec));
   if (locks.made) return std::move(*locks.made);
-  if (locks.left) TRY(metadata_.remove(locks.left->id));
+  if (locks.left) TRY(metadata_.erase(*locks.left));
   TRY_ASSIGN(const CloudVolume source, find(account, source_id));
   TRY_ASSIGN(const CloudMetadata metadata, plan_copy(account, source, spec));
   TRY_ASSIGN(Lock work, deps_.peers().lock(work_lock(metadata.id)));
-  TRY(metadata_.put(metadata.id, metadata));
+  TRY(metadata_.add(metadata));
   locks = {};
   const SnapshotSpec own{.description = metadata.id, .tags = {}, .timeout = kTurnWait};
   TRY(hand_over(metadata, snapshots_.create(kCopyAccount, source.info, own)));
@@ -255,11 +258,8 @@ Status CloudVolumes::end_plan(const CloudMetadata& metadata, const Status& made)
 
 Status CloudVolumes::drop_snapshot_for(const CloudMetadata& metadata) {
   if (metadata.source_volume.empty() && metadata.copy->snapshot == metadata.source) return {};
-  TRY_ASSIGN(const auto all, snapshots_.list(kCopyAccount));
-  for (const CloudSnapshot& one : all) {
-    if (one.metadata.owner != kCopyAccount || one.metadata.description != metadata.id) continue;
-    TRY(snapshots_.remove(kCopyAccount, one.id));
-  }
+  TRY_ASSIGN(const auto own, snapshots_.look_up(kCopyAccount, by_copy(metadata.id)));
+  for (const CloudSnapshot& one : own) TRY(snapshots_.remove(kCopyAccount, one.id));
   return {};
 }
 

@@ -3,10 +3,7 @@
 
 #include <fmt/format.h>
 
-#include <nlohmann/json.hpp>
-
 #include "blockdev/api/resources/cloud_errors.h"
-#include "common/base/codec/json.h"
 
 namespace strata::cloud {
 namespace {
@@ -15,14 +12,10 @@ constexpr std::string_view kDefaultsPrefix = "account-notes/";
 constexpr uint64_t kDefaultsBytesMax = 4 * kKiB;
 
 Result<EncryptionDefaults> parse_defaults(Bytes text) {
-  const auto parsed = codec::parse_json(as_text(text), kDefaultsBytesMax);
-  const auto encrypted = parsed.ok() ? codec::json_flag(*parsed, "encrypted") : parsed.error();
-  const auto master = parsed.ok() ? codec::json_string(*parsed, "key") : parsed.error();
+  auto read = codec::decode_json<EncryptionDefaults>(as_text(text), codec::kOwnJson);
+  if (read.ok()) return read;
   // Damaged defaults are an error: falling back to plaintext would be unsafe.
-  if (!encrypted.ok() || !master.ok()) {
-    return Error(Code::kCorrupt, "what the account has set for encryption cannot be read");
-  }
-  return EncryptionDefaults{*encrypted, *master};
+  return Error(Code::kCorrupt, "what the account has set for encryption cannot be read");
 }
 
 }  // namespace
@@ -76,7 +69,7 @@ Status CloudEncryption::change(const std::string& account,
       TRY_ASSIGN(now, parse_defaults(*before));
     }
     edit(now);
-    return codec::dump_json({{"encrypted", now.encrypted}, {"key", now.master}});
+    return codec::encode_json(now);
   };
   return repo->store().backend().update(std::string(kDefaultsPrefix) + account, kDefaultsBytesMax,
                                         edited);

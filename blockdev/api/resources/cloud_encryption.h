@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "blockdev/api/resources/cloud_deps.h"
+#include "common/base/codec/json_fields.h"
 #include "common/base/crypto/sealed_key.h"
 
 namespace strata::cloud {
@@ -27,6 +28,7 @@ struct EncryptionSpec {
 struct EncryptionDefaults {
   bool encrypted = false;
   std::string master = {};  // the name of a master key; empty: kDefaultMasterKey
+  JSON_FIELDS(EncryptionDefaults, required(encrypted), required(named("key", master)))
 };
 
 class CloudEncryption {

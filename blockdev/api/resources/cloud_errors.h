@@ -3,6 +3,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/base/crypto/sealed_key.h"
 #include "common/base/result.h"
@@ -60,6 +61,14 @@ inline constexpr std::string_view kZoneMismatch = "InvalidVolume.ZoneMismatch";
       return error;
   }
 }
+// Appends the result of a look-up, unless it found nothing.
+template <typename T>
+[[nodiscard]] Status append_found(std::vector<T>& to, Result<T> found) {
+  if (!found.ok()) return found.error().code == Code::kNotFound ? Status() : found.error();
+  to.push_back(std::move(*found));
+  return {};
+}
+
 [[nodiscard]] inline Error no_volume(std::string_view id) {
   return {Code::kNotFound, kNoVolume, "The volume '" + std::string(id) + "' does not exist."};
 }

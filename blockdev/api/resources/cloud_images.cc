@@ -55,13 +55,15 @@ CloudImages::CloudImages(const CloudDeps& deps, CloudSnapshots& snapshots)
       metadata_([this] { return deps_.snapshots.repository(local_repository_name()); },
                 std::string(kImageMetadataPrefix)) {}
 
-CloudImage CloudImages::joined(const CloudMetadata& metadata,
-                               const std::vector<CloudSnapshot>& snapshots) const {
+Result<CloudImage> CloudImages::joined(const std::string& account, const CloudMetadata& metadata) {
   CloudImage out{.id = metadata.id, .metadata = metadata};
   for (const ImageDevice& device : metadata.image->devices) {
-    const auto found = std::ranges::find(snapshots, device.snapshot, &CloudSnapshot::id);
+    const auto found = snapshots_.describe(account, device.snapshot);
     // A snapshot that only the image's owner can see was complete when the image was made.
-    if (found == snapshots.end() || found->state == SnapshotState::kCompleted) continue;
+    if (!found.ok() && found.error().code == Code::kNotFound) continue;
+    if (!found.ok()) return found.error();
+    if (!found->key.empty()) out.encrypted.insert(found->id);
+    if (found->state == SnapshotState::kCompleted) continue;
     if (out.state != SnapshotState::kFailed) out.state = found->state;
   }
   return out;
@@ -70,11 +72,9 @@ CloudImage CloudImages::joined(const CloudMetadata& metadata,
 Result<std::vector<CloudImage>> CloudImages::list(const std::string& account) {
   TRY_ASSIGN(const CloudMetadataStore::All all_metadata, metadata_.all());
   std::vector<CloudImage> out;
-  if (all_metadata.empty()) return out;
-  TRY_ASSIGN(const auto snapshots, snapshots_.list(account));
   for (const auto& [id, metadata] : all_metadata) {
     if (!metadata->image || !sees(account, deps_.owner_of(*metadata), *metadata)) continue;
-    out.push_back(joined(*metadata, snapshots));
+    TRY_ASSIGN(out.emplace_back(), joined(account, *metadata));
   }
   return out;
 }
@@ -84,8 +84,7 @@ Result<CloudImage> CloudImages::find(const std::string& account, const std::stri
   TRY_ASSIGN(const auto metadata, metadata_.find(id));
   if (!metadata || !metadata->image || !sees(account, deps_.owner_of(*metadata), *metadata))
     return no_image(id);
-  TRY_ASSIGN(const auto snapshots, snapshots_.list(account));
-  return joined(*metadata, snapshots);
+  return joined(account, *metadata);
 }
 
 Result<CloudImage> CloudImages::find_own(const std::string& account, const std::string& id) {

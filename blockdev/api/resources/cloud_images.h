@@ -7,6 +7,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,7 +23,8 @@ struct CloudImage {
   std::string id;  // "ami-..."
   // The combined state of its snapshots.
   SnapshotState state = SnapshotState::kCompleted;
-  CloudMetadata metadata;  // with `image`
+  CloudMetadata metadata;                // with `image`
+  std::set<std::string> encrypted = {};  // of its snapshots, as far as the account sees them
 
   [[nodiscard]] const MachineImageInfo& info() const { return *metadata.image; }
 };
@@ -61,8 +63,8 @@ class CloudImages {
   [[nodiscard]] Status remove_snapshot(const std::string& account, const std::string& snapshot);
 
  private:
-  [[nodiscard]] CloudImage joined(const CloudMetadata& metadata,
-                                  const std::vector<CloudSnapshot>& snapshots) const;
+  [[nodiscard]] Result<CloudImage> joined(const std::string& account,
+                                          const CloudMetadata& metadata);
   const CloudDeps deps_;
   CloudSnapshots& snapshots_;
   CloudMetadataStore metadata_;

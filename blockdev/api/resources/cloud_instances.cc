@@ -65,9 +65,11 @@ Result<std::vector<CloudInstance>> cloud_instances(const CloudDeps& deps,
 
 Result<CloudInstance> find_instance(const CloudDeps& deps, const std::string& account,
                                     const std::string& id) {
-  TRY_ASSIGN(const auto all, cloud_instances(deps, account));
-  const auto found = std::ranges::find(all, id, &CloudInstance::id);
-  if (found != all.end()) return *found;
+  TRY(deps.instances.refresh());
+  if (const auto one = deps.instances.find(id); one && one->account == account) return seen(*one);
+  for (const CloudInstance& host : host_instances(deps)) {
+    if (host.id == id && account == deps.owner) return host;
+  }
   return cloud::no_instance(id.substr(0, kIdShown));
 }
 

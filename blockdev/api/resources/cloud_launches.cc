@@ -149,10 +149,9 @@ void CloudLaunches::finish_abandoned() {
 Status CloudLaunches::terminate(const std::string& account, const std::string& id) {
   // This state blocks new attachments. After a failure the next call resumes the termination.
   TRY(set_state(id, InstanceState::kShuttingDown));
-  TRY_ASSIGN(const auto all, volumes_.list(account));
+  TRY_ASSIGN(const auto all, volumes_.attached_to(account, id));
   for (const CloudVolume& one : all) {
     const auto& attachment = one.attachment;
-    if (!attachment || attachment->instance != id) continue;
     if (attachment->state == AttachmentState::kDetaching) continue;
     if (attachment->ends_with_instance) {
       TRY(volumes_.discard(account, one.id));

@@ -12,12 +12,16 @@
 #include <vector>
 
 #include "common/base/bytes.h"
+#include "common/base/codec/json_fields.h"
 #include "common/base/result.h"
 
 namespace strata::cloud {
 
 using CloudTags = std::map<std::string, std::string, std::less<>>;
 inline constexpr size_t kCloudTagsMax = 50;
+// The internal account that owns the temporary snapshots behind volume copies, which hides them
+// from clients. It may read all snapshots. Their description is the volume's id.
+inline constexpr const char* kCopyAccount = "copies";
 
 // The last change of a volume's type, size or speed.
 struct VolumeModification {
@@ -26,10 +30,12 @@ struct VolumeModification {
     uint64_t gib = 0;
     uint64_t iops = 0;        // 0: the type has none
     uint64_t throughput = 0;  // MiB a second; 0: the type has none
+    JSON_FIELDS(Values, type, gib, iops, throughput)
   };
   Values from;
   Values to;
   int64_t when_ms = 0;
+  JSON_FIELDS(VolumeModification, from, to, when_ms)
 };
 
 // One entry of a machine image's block device mapping.
@@ -39,6 +45,7 @@ struct ImageDevice {
   uint64_t gib = 0;
   std::string type;  // of the volume
   bool ends_with_machine = true;
+  JSON_FIELDS(ImageDevice, device, snapshot, gib, type, ends_with_machine)
 };
 struct MachineImageInfo {
   std::string name;
@@ -46,6 +53,7 @@ struct MachineImageInfo {
   std::string architecture = {};  // "x86_64", "arm64"
   std::string root_device = {};   // one of the devices
   std::vector<ImageDevice> devices = {};
+  JSON_FIELDS(MachineImageInfo, name, family, architecture, root_device, devices)
 };
 
 // A finished attachment, kept while it is reported as detaching.
@@ -54,6 +62,7 @@ struct EndedAttachment {
   std::string device;
   int64_t since_ms = 0;
   int64_t until_ms = 0;
+  JSON_FIELDS(EndedAttachment, instance, device, since_ms, until_ms)
 };
 
 // The plan for a volume that is still being copied, or being created on Ceph.
@@ -64,6 +73,7 @@ struct PendingCopy {
   uint64_t bytes_per_second = 0;
   bool new_key = false;      // the copy gets its own data key, under CloudMetadata::key
   std::string problem = {};  // why it failed; empty: it has not
+  JSON_FIELDS(PendingCopy, snapshot, profile, iops, bytes_per_second, new_key, problem)
 };
 
 // When a snapshot was archived and restored; 0: never.
@@ -71,6 +81,7 @@ struct SnapshotTiering {
   int64_t archived_ms = 0;
   int64_t restored_ms = 0;
   int64_t until_ms = 0;  // when a temporary restore expires
+  JSON_FIELDS(SnapshotTiering, archived_ms, restored_ms, named("restored_until_ms", until_ms))
 
   [[nodiscard]] bool is_archived(int64_t now_ms) const noexcept {
     return archived_ms != 0 && (restored_ms == 0 || (until_ms != 0 && now_ms >= until_ms));
@@ -120,6 +131,13 @@ struct CloudMetadata {
   // The Ceph pool of a volume that all servers share. Empty: the volume is local to `host`.
   std::string pool;
   std::optional<EndedAttachment> ended;
+  JSON_FIELDS(CloudMetadata, id, whole_id, host, owner, omit_empty(name),
+              omit_empty(named("place", scope)), made_ms, tags, token, request, description, source,
+              omit_empty(source_name), omit_empty(kind), size_bytes, key, shared_with, device,
+              omit_empty(link), attached_ms, modification, image, omit_empty(fast_ms),
+              omit_empty(fast_zones), omit_empty(region), omit_empty(zone),
+              omit_empty(source_volume), copy, flat(tiering), omit_empty(percent),
+              omit_empty(problem), omit_empty(deleted_by), omit_empty(pool), ended)
 
   [[nodiscard]] bool is_in(std::string_view that_region) const noexcept {
     return region.empty() || region == that_region;
@@ -134,6 +152,8 @@ inline constexpr std::string_view kVolumePrefix = "vol-";
 inline constexpr std::string_view kSnapshotPrefix = "snap-";
 // The id of a volume or snapshot that has these 32 hexadecimal digits.
 [[nodiscard]] std::string cloud_id(std::string_view prefix, std::string_view whole_id);
+// The digits of an id that cloud_id() can give; empty for any other text.
+[[nodiscard]] std::string id_digits(std::string_view prefix, std::string_view id);
 // Checks the syntax only: the prefix and up to 32 hexadecimal digits.
 [[nodiscard]] bool is_cloud_id(std::string_view prefix, std::string_view id) noexcept;
 

@@ -26,6 +26,10 @@ std::string job_lock(const std::string& name) {
   return "snapshot/" + name;
 }
 
+bool may_resume(const CloudMetadata& metadata) {
+  return metadata.problem.empty() && metadata.deleted_by.empty() && !metadata.source.empty();
+}
+
 unsigned percent_done(const snapshot::JobStatus& job) {
   if (job.total_bytes == 0) return 0;
   return static_cast<unsigned>(
@@ -53,9 +57,9 @@ std::optional<snapshot::JobStatus> CloudSnapshots::job_of(const std::string& nam
 Result<CloudSnapshot> CloudSnapshots::run_job(const CloudMetadata& metadata,
                                               const BeginJob& begin) {
   TRY_ASSIGN(const SharedLock alone, deps_.peers().lock(job_lock(metadata.id)));
-  TRY(metadata_.put(metadata.id, metadata));
+  TRY(metadata_.add(metadata));
   if (const Status begun = begin_locked(metadata.id, alone, begin); !begun.ok()) {
-    (void)metadata_.remove(metadata.id);
+    (void)metadata_.erase(metadata);
     return begun.error();
   }
   return pending(metadata.id, metadata);
@@ -89,12 +93,10 @@ Status CloudSnapshots::begin_locked(const std::string& name, const SharedLock& a
 Result<bool> CloudSnapshots::resume(const std::string& name, const CloudMetadata& metadata) {
   if (deps_.catalog.cluster() == nullptr) return false;
   TRY_ASSIGN(const SharedLock alone, deps_.peers().lock(job_lock(name), {}));
-  TRY(deps_.catalog.catch_up());
-  const std::vector<volume::VolumeKey> volumes = deps_.catalog.keys();
-  const auto source = std::ranges::find(volumes, metadata.source, [](const volume::VolumeKey& one) {
-    return cloud_id(kVolumePrefix, one.id);
-  });
-  if (source == volumes.end()) return false;
+  const volume::VolumeRef wanted{.id = id_digits(kVolumePrefix, metadata.source)};
+  TRY(deps_.catalog.catch_up(wanted));
+  const auto source = deps_.catalog.key(wanted);
+  if (!source) return false;
   TRY_ASSIGN(const bool can, deps_.snapshots.can_resume(source->name, name, metadata.whole_id));
   if (!can) return false;
   TRY(deps_.snapshots.drop_claim(metadata.host, metadata.whole_id));
@@ -109,16 +111,24 @@ Result<bool> CloudSnapshots::resume(const std::string& name, const CloudMetadata
   return true;
 }
 
-Result<bool> CloudSnapshots::resume_all(const std::string& volume) {
-  if (deps_.catalog.cluster() == nullptr) return false;
+Result<int64_t> CloudSnapshots::resume_all() {
+  TRY_ASSIGN(CloudMetadataStore::All records, metadata_.scan());
+  const int64_t count = std::ssize(records);
+  if (deps_.catalog.cluster() == nullptr) return count;
   TRY_ASSIGN(const auto complete, deps_.snapshots.list(local_repository_name()));
-  TRY_ASSIGN(CloudMetadataStore::All all_metadata, metadata_.all());
-  for (const snapshot::SnapshotInfo& info : complete) all_metadata.erase(info.name);
+  for (const snapshot::SnapshotInfo& info : complete) records.erase(info.name);
+  for (const auto& [name, metadata] : records) {
+    if (may_resume(*metadata)) TRY(unfinished(name, *metadata));
+  }
+  return count;
+}
+
+Result<bool> CloudSnapshots::resume_of(const std::string& volume) {
+  TRY_ASSIGN(const auto names, deps_.snapshots.with_instant(volume));
   bool any = false;
-  for (const auto& [name, metadata] : all_metadata) {
-    if (!metadata->problem.empty() || !metadata->deleted_by.empty() || metadata->source.empty())
-      continue;
-    if (!volume.empty() && metadata->source != volume) continue;
+  for (const std::string& name : names) {
+    TRY_ASSIGN(const auto metadata, metadata_.find_readable(name));
+    if (!metadata || !may_resume(*metadata)) continue;
     TRY_ASSIGN(const auto one, unfinished(name, *metadata));
     any = any || (one && !one->complete && one->state == SnapshotState::kPending);
   }
@@ -247,9 +257,10 @@ void CloudSnapshots::finish_deleting(const std::string& name, const CloudMetadat
 
 Status CloudSnapshots::purge(const std::string& name) {
   TRY(deps_.uploads.abandon(name));
+  TRY_ASSIGN(const auto metadata, metadata_.find_readable(name));
   Status removed = deps_.snapshots.remove(name, local_repository_name());
   if (!removed.ok() && removed.error().code != Code::kNotFound) return removed;
-  return metadata_.remove(name);
+  return metadata ? metadata_.erase(*metadata) : metadata_.remove(name);
 }
 
 Status CloudSnapshots::roll_back(const CloudSnapshot& made) {

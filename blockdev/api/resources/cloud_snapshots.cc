@@ -98,22 +98,50 @@ Result<std::vector<CloudSnapshot>> CloudSnapshots::list(const std::string& accou
   return out;
 }
 
-Result<CloudSnapshot> CloudSnapshots::find(const std::string& account, const std::string& id) {
-  if (!is_cloud_id(kSnapshotPrefix, id)) return cloud::no_snapshot(id.substr(0, 64));
+Result<CloudSnapshot> CloudSnapshots::find_local(const std::string& account,
+                                                 const std::string& name) {
+  if (!repository::check_snapshot_name(name).ok()) return cloud::no_snapshot(name.substr(0, 64));
+  // The record comes first: it is removed after the manifest.
+  TRY_ASSIGN(const auto metadata, metadata_.find_readable(name));
+  if (metadata && !metadata->deleted_by.empty()) finish_deleting(name, *metadata);
+  if (!visible(account, metadata ? *metadata : CloudMetadata())) return cloud::no_snapshot(name);
+  const auto info = deps_.snapshots.show(name, local_repository_name());
+  if (info.ok()) return completed(*info, metadata.get());
+  const Code why = info.error().code;
+  const bool unreadable = why == Code::kCorrupt || why == Code::kUnsupported;
+  if (why != Code::kNotFound && !unreadable) return info.error();
+  if (!metadata) return cloud::no_snapshot(name);
+  TRY_ASSIGN(auto one, unfinished(name, *metadata));
+  if (!one) return cloud::no_snapshot(name);
+  if (unreadable) one->damage = info.error();
+  return std::move(*one);
+}
+
+Result<CloudSnapshot> CloudSnapshots::describe(const std::string& account, const std::string& id) {
+  const std::string digits = id_digits(kSnapshotPrefix, id);
+  if (digits.empty()) return cloud::no_snapshot(id.substr(0, 64));
+  const auto decides = [&](const Result<CloudSnapshot>& found) {
+    return found.ok() ? found->id == id : found.error().code != Code::kNotFound;
+  };
   // A snapshot created through a cloud API has its id as its name.
-  TRY_ASSIGN(const auto metadata, metadata_.find(id));
-  if (metadata && visible(account, *metadata)) {
-    const auto info = deps_.snapshots.show(id, local_repository_name());
-    if (info.ok()) return completed(*info, metadata.get());
-    if (info.error().code != Code::kNotFound) return info.error();
-    TRY_ASSIGN(auto one, unfinished(id, *metadata));
-    if (one) return std::move(*one);
-    return cloud::no_snapshot(id);
-  }
-  TRY_ASSIGN(const auto all, list(account));
-  const auto found = std::ranges::find(all, id, &CloudSnapshot::id);
-  if (found != all.end()) return *found;
+  if (auto found = find_local(account, id); decides(found)) return found;
+  TRY_ASSIGN(const std::string name, deps_.snapshots.name_of(digits));
+  if (auto found = find_local(account, name); decides(found)) return found;
   return cloud::no_snapshot(id);
+}
+
+Result<CloudSnapshot> CloudSnapshots::find(const std::string& account, const std::string& id) {
+  TRY_ASSIGN(CloudSnapshot found, describe(account, id));
+  if (found.damage) return *found.damage;
+  return found;
+}
+
+Result<std::vector<CloudSnapshot>> CloudSnapshots::look_up(const std::string& account,
+                                                           const std::string& key) {
+  TRY_ASSIGN(const auto records, metadata_.look_up(key));
+  std::vector<CloudSnapshot> out;
+  for (const auto& [name, metadata] : records) TRY(append_found(out, find_local(account, name)));
+  return out;
 }
 
 Result<CloudSnapshot> CloudSnapshots::find_own(const std::string& account, const std::string& id) {
@@ -241,11 +269,11 @@ Status CloudSnapshots::remove(const std::string& account, const std::string& id)
     }
     if (!removed.ok() && removed.error().code == Code::kNotFound) return cloud::no_snapshot(id);
     TRY(Status(removed));
+    if (found.name == found.id) (void)metadata_.erase(found.metadata);
   } else {
     TRY(roll_back(found));
   }
   close(found.id);
-  deps_.wake_worker("snapshot-gc");
   return {};
 }
 

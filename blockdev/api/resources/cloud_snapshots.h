@@ -25,10 +25,6 @@
 
 namespace strata::cloud {
 
-// The internal account that owns the temporary snapshots behind volume copies, which hides them
-// from clients. It may read all snapshots. Their description is the volume's id.
-inline constexpr const char* kCopyAccount = "copies";
-
 // The volume id reported for a snapshot without a source volume.
 inline constexpr std::string_view kVolumeOfUploads = "vol-ffffffff";
 
@@ -48,6 +44,9 @@ struct CloudSnapshot {
   std::string volume;  // "vol-..."
   std::string key;     // the name of the master key that it is encrypted with; empty: in the clear
   CloudMetadata metadata;
+  std::optional<Error> damage = {};  // of its manifest
+
+  [[nodiscard]] bool is_in(std::string_view region) const { return metadata.is_in(region); }
 };
 
 // Runs under the creation lock and may refuse the new resource, for example if its name is taken.
@@ -89,6 +88,14 @@ class CloudSnapshots {
 
   // Sorted by id.
   [[nodiscard]] Result<std::vector<CloudSnapshot>> list(const std::string& account);
+  // These three give snapshots as list() does: by id, by the name in `strata snapshot`, and by a
+  // key of the index.
+  [[nodiscard]] Result<CloudSnapshot> describe(const std::string& account, const std::string& id);
+  [[nodiscard]] Result<CloudSnapshot> find_local(const std::string& account,
+                                                 const std::string& name);
+  [[nodiscard]] Result<std::vector<CloudSnapshot>> look_up(const std::string& account,
+                                                           const std::string& key);
+  // Like describe(), but a damaged manifest is an error.
   [[nodiscard]] Result<CloudSnapshot> find(const std::string& account, const std::string& id);
   // Like find(), but kDenied for a snapshot that is only shared with the account.
   [[nodiscard]] Result<CloudSnapshot> find_own(const std::string& account, const std::string& id);
@@ -97,9 +104,10 @@ class CloudSnapshots {
   // only after 15 seconds.
   void settle(const std::vector<std::string>& ids);
 
-  // Resumes snapshots that a server left unfinished. Returns whether a snapshot of the volume
-  // ("vol-..."; empty: any) is still pending.
-  [[nodiscard]] Result<bool> resume_all(const std::string& volume = {});
+  // Resumes snapshots that a server left unfinished. Returns the number of records read.
+  [[nodiscard]] Result<int64_t> resume_all();
+  // The same for the volume of that name. Returns whether one of them is still pending.
+  [[nodiscard]] Result<bool> resume_of(const std::string& volume);
 
   // Captures the volume as it is at or shortly before the return. Copying continues afterwards.
   [[nodiscard]] Result<CloudSnapshot> create(const std::string& account,

@@ -30,14 +30,11 @@ Result<std::optional<CloudSnapshot>> CloudSnapshots::find_token(const std::strin
                                                                 Lock& alone) {
   if (spec.token.empty()) return std::optional<CloudSnapshot>();
   TRY_ASSIGN(alone, deps_.peers().lock("snapshot-token/" + account + "/" + spec.token));
-  TRY_ASSIGN(const auto all, list(account));
-  for (const CloudSnapshot& one : all) {
-    if (one.metadata.token != spec.token || one.metadata.owner != account) continue;
-    if (one.metadata.request == spec.request) return std::optional<CloudSnapshot>(one);
-    return Error(Code::kConflict, cloud::kIdempotencyMismatch,
-                 "The client token was used before with other parameters.");
-  }
-  return std::optional<CloudSnapshot>();
+  TRY_ASSIGN(const auto all, look_up(account, by_token(account, spec.token)));
+  if (all.empty()) return std::optional<CloudSnapshot>();
+  if (all.front().metadata.request == spec.request) return std::optional(all.front());
+  return Error(Code::kConflict, cloud::kIdempotencyMismatch,
+               "The client token was used before with other parameters.");
 }
 
 Result<CloudSnapshot> CloudSnapshots::begin_upload(const std::string& account, uint64_t size_bytes,
@@ -69,7 +66,7 @@ Result<CloudSnapshot> CloudSnapshots::begin_upload(const std::string& account, u
                                             .data_key = spec.data_key},
                                            parent_name);
   if (!begun.ok()) return upload_error(begun.error());
-  const Status noted = metadata_.put(metadata.id, metadata);
+  const Status noted = metadata_.add(metadata);
   if (noted.ok()) return pending(metadata.id, metadata);
   (void)purge(metadata.id);
   return noted.error();
@@ -118,7 +115,7 @@ Result<CloudMetadata> CloudSnapshots::revalidate(const OpenSnapshot& before) {
     TRY_ASSIGN(there, own->store().has_manifest(known.name));
   } else {
     // Manifest summaries are cached, so this reads none.
-    TRY_ASSIGN(const auto all, deps_.snapshots.list(local_repository_name()));
+    TRY_ASSIGN(const auto all, deps_.snapshots.list(local_repository_name(), known.name));
     there = std::ranges::any_of(all, [&](const snapshot::SnapshotInfo& one) {
       return one.name == known.name && one.id == known.metadata.whole_id;
     });
@@ -225,6 +222,8 @@ Status CloudSnapshots::complete_upload(const CloudSnapshot& snapshot,
 }
 
 Result<bool> CloudSnapshots::related(const repository::Manifest& a, const repository::Manifest& b) {
+  if (a.id == b.id || a.parent_id == b.id || b.parent_id == a.id) return true;
+  if (a.volume_id == b.volume_id && a.volume_id != snapshot::kNoVolumeId) return true;
   TRY_ASSIGN(const auto all, deps_.snapshots.list(local_repository_name()));
   std::map<std::string_view, const snapshot::SnapshotInfo*> by_id;
   for (const snapshot::SnapshotInfo& one : all) by_id.emplace(one.id, &one);

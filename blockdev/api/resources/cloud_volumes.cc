@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "blockdev/api/resources/cloud_errors.h"
 #include "common/base/log.h"
@@ -12,6 +13,8 @@ namespace strata::cloud {
 namespace {
 
 constexpr std::string_view kVolumeMetadataPrefix = "volume-notes/";
+// Looking up one volume takes about as long as listing this many.
+constexpr size_t kListedPerLoad = 4;
 // Several threads, so that a slow volume fill does not delay the others.
 constexpr size_t kRetryThreads = 4;
 
@@ -51,23 +54,21 @@ bool CloudVolumes::is_ours(const CloudMetadata& metadata) const {
   return metadata.pool.empty() ? metadata.host == deps_.host : metadata.pool == pool();
 }
 
-Status CloudVolumes::catch_up() const {
-  if (!deps_.peers().shared()) return {};
-  TRY(deps_.catalog.catch_up());
-  return deps_.instances.refresh();
+Status CloudVolumes::catch_up(const volume::VolumeRef& which) const {
+  return deps_.peers().shared() ? deps_.catalog.catch_up(which) : Status();
 }
 
-void CloudVolumes::add_attachment(CloudVolume& volume,
-                                  const std::vector<host::Attachment>& attachments) const {
+void CloudVolumes::add_attachment(CloudVolume& volume, host::AttachmentStore& attachments) const {
   const volume::VolumeInfo& info = volume.info;
   const CloudMetadata& metadata = volume.metadata;
   auto kept = deps_.instances.reservation(info.id);
   if (kept && deps_.instances.is_for_this_host(*kept)) kept.reset();
-  const auto here = std::ranges::find(attachments, info.name, &host::Attachment::volume);
+  const auto stored = attachments.load(info.name);
+  const auto here = stored.ok() ? *stored : std::nullopt;
   // For a shared volume the reservation wins, so that all servers report the same attachment.
   const bool overruled = kept && info.in_cluster && deps_.instances.is_shared();
-  if (here != attachments.end() && here->volume_id == info.id && !overruled) {
-    volume.attached = *here;
+  if (here && here->volume_id == info.id && !overruled) {
+    volume.attached = here;
     volume.attachment = {
         .instance = deps_.host_instance(),
         .device = metadata.device.empty() ? here->device : metadata.device,
@@ -82,13 +83,11 @@ void CloudVolumes::add_attachment(CloudVolume& volume,
   }
 }
 
-CloudVolume CloudVolumes::joined(volume::VolumeInfo info,
-                                 const CloudMetadataStore::All& all_metadata,
-                                 const std::vector<host::Attachment>& attachments) const {
+CloudVolume CloudVolumes::joined(volume::VolumeInfo info, const CloudMetadata* metadata,
+                                 host::AttachmentStore& attachments) const {
   CloudVolume out;
   out.id = cloud_id(kVolumePrefix, info.id);
-  if (const auto metadata = all_metadata.find(out.id); metadata != all_metadata.end())
-    out.metadata = *metadata->second;
+  if (metadata != nullptr) out.metadata = *metadata;
   out.metadata.id = out.id;
   out.metadata.whole_id = info.id;
   out.info = std::move(info);
@@ -101,9 +100,8 @@ CloudVolume CloudVolumes::joined(volume::VolumeInfo info,
 
 // A fast restore is `creating` until all data is fetched. A failed fetch is reported to the client.
 void CloudVolumes::add_hydration(CloudVolume& volume) const {
-  const auto absent = deps_.snapshots.hydrating();
-  const auto found = std::ranges::find(absent, volume.info.id, &snapshot::HydrationInfo::volume_id);
-  if (found == absent.end()) return;
+  const auto found = deps_.snapshots.hydration(volume.info.id);
+  if (!found) return;
   if (found->error.empty()) {
     volume.creating = volume.creating || volume.metadata.fast_ms != 0;
   } else if (volume.info.health.ok()) {
@@ -137,32 +135,83 @@ void CloudVolumes::add_states(CloudVolume& volume) const {
 }
 
 Result<std::vector<CloudVolume>> CloudVolumes::list(const std::string& account) {
-  TRY_ASSIGN(const CloudMetadataStore::All all_metadata, metadata_.all());
-  TRY(catch_up());
-  const std::vector<host::Attachment> attachments =
-      host::AttachmentStore(deps_.files, deps_.data).all();
+  TRY_ASSIGN(CloudMetadataStore::All records, metadata_.all());
+  TRY(catch_up({}));
+  TRY(deps_.instances.refresh());
+  host::AttachmentStore attachments(deps_.files, deps_.data);
   std::vector<CloudVolume> out;
-  std::vector<volume::VolumeInfo> there = deps_.catalog.list();
-  for (const auto& [id, metadata] : all_metadata) {
-    const bool planned =
-        metadata->copy && is_ours(*metadata) &&
-        std::ranges::find(there, metadata->whole_id, &volume::VolumeInfo::id) == there.end();
-    if (planned) there.push_back(planned_volume(*metadata));
+  for (volume::VolumeInfo& info : deps_.catalog.list()) {
+    const auto record = records.extract(cloud_id(kVolumePrefix, info.id));
+    out.push_back(joined(std::move(info), record ? record.mapped().get() : nullptr, attachments));
   }
-  for (volume::VolumeInfo& info : there) {
-    CloudVolume one = joined(std::move(info), all_metadata, attachments);
-    if (deps_.owner_of(one.metadata) != account || !one.metadata.deleted_by.empty()) continue;
-    out.push_back(std::move(one));
+  for (const auto& [id, metadata] : records) {
+    if (!metadata->copy || !is_ours(*metadata)) continue;
+    out.push_back(joined(planned_volume(*metadata), metadata.get(), attachments));
   }
+  std::erase_if(out, [&](const CloudVolume& one) { return !visible(account, one.metadata); });
   std::ranges::sort(out, {}, &CloudVolume::id);
   return out;
 }
 
 Result<CloudVolume> CloudVolumes::find(const std::string& account, const std::string& id) {
-  TRY_ASSIGN(auto all, list(account));
-  const auto found = std::ranges::find(all, id, &CloudVolume::id);
-  if (found == all.end()) return cloud::no_volume(id.substr(0, 64));
-  return std::move(*found);
+  TRY(deps_.instances.refresh());
+  return load(account, id);
+}
+
+Result<CloudVolume> CloudVolumes::load(const std::string& account, const std::string& id) {
+  const std::string digits = id_digits(kVolumePrefix, id);
+  if (digits.empty()) return cloud::no_volume(id.substr(0, 64));
+  TRY_ASSIGN(const auto metadata, metadata_.find_readable(id));
+  TRY(catch_up({.id = digits}));
+  auto info = deps_.catalog.find(digits);
+  if (!info && metadata && metadata->copy && is_ours(*metadata)) info = planned_volume(*metadata);
+  if (!info) return cloud::no_volume(id);
+  host::AttachmentStore attachments(deps_.files, deps_.data);
+  CloudVolume out = joined(std::move(*info), metadata.get(), attachments);
+  if (!visible(account, out.metadata)) return cloud::no_volume(id);
+  return out;
+}
+
+Result<CloudVolume> CloudVolumes::find_local(const std::string& account, const std::string& name) {
+  TRY(catch_up({.name = name}));
+  const auto key = deps_.catalog.key({.name = name});
+  return key ? find(account, cloud_id(kVolumePrefix, key->id)) : cloud::no_volume(name);
+}
+
+Result<std::vector<CloudVolume>> CloudVolumes::named(const std::string& account,
+                                                     const std::string& scope,
+                                                     const std::string& name) {
+  TRY_ASSIGN(const auto records, metadata_.look_up(by_name(scope, name)));
+  std::vector<CloudVolume> out;
+  for (const auto& [id, metadata] : records) TRY(append_found(out, find(account, id)));
+  return out;
+}
+
+Result<std::vector<CloudVolume>> CloudVolumes::attached_to(const std::string& account,
+                                                           const std::string& instance,
+                                                           const std::string& device) {
+  const auto wanted = [&](const auto& attachment) {
+    return (instance.empty() || attachment.instance == instance) &&
+           (device.empty() || attachment.device == device);
+  };
+  TRY(deps_.instances.refresh());
+  std::set<std::string> ids;
+  const auto instances = deps_.instances.now();
+  for (const exports::Reservation& one : instances->reservations) {
+    if (wanted(one)) ids.insert(one.volume);
+  }
+  for (const host::Attachment& one : host::AttachmentStore(deps_.files, deps_.data).all()) {
+    ids.insert(one.volume_id);
+  }
+  std::vector<CloudVolume> out;
+  // Only its own record says that a volume is still shown as detaching.
+  if (deps_.state_delay.count() != 0 || ids.size() > 1 + deps_.catalog.size() / kListedPerLoad) {
+    TRY_ASSIGN(out, list(account));
+  } else {
+    for (const auto& id : ids) TRY(append_found(out, load(account, cloud_id(kVolumePrefix, id))));
+  }
+  std::erase_if(out, [&](const auto& one) { return !one.attachment || !wanted(*one.attachment); });
+  return out;
 }
 
 Status CloudVolumes::remove(const std::string& account, const std::string& id) {
@@ -173,7 +222,7 @@ Status CloudVolumes::remove(const std::string& account, const std::string& id) {
                                                  found.attachment->instance);
   }
   if (found.metadata.copy) return mark_deleted(found);
-  TRY_ASSIGN(const bool pending, snapshots_.resume_all(found.id));
+  TRY_ASSIGN(const bool pending, snapshots_.resume_of(found.info.name));
   if (pending || deps_.snapshots.is_snapshotting(found.info.id)) {
     const Status unclaimed = deps_.volumes.check_unclaimed(found.info.name);
     if (!unclaimed.ok()) return change_error(unclaimed.error());
@@ -184,7 +233,7 @@ Status CloudVolumes::remove(const std::string& account, const std::string& id) {
   if (!removed.ok() && removed.error().code == Code::kNotFound) return cloud::no_volume(found.id);
   if (!removed.ok()) return change_error(removed.error());
   deps_.instances.handovers().forget(found.info.id);
-  const Status forgotten = metadata_.remove(found.id);
+  const Status forgotten = metadata_.erase(found.metadata);
   if (!forgotten.ok()) {
     log::warning("disks.note_left", {{"volume", found.id}, {"error", forgotten.error().message}});
   }

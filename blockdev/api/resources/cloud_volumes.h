@@ -9,6 +9,7 @@
 // the work on it (making it, removing it later). Any server may finish work whose lock is free.
 #pragma once
 
+#include <atomic>
 #include <optional>
 #include <string>
 #include <vector>
@@ -48,6 +49,7 @@ struct CloudVolume {
   ModificationState modification = ModificationState::kCompleted;
   unsigned modified_percent = 100;
 
+  [[nodiscard]] bool is_in(std::string_view region) const { return metadata.is_in(region); }
   [[nodiscard]] bool in_use() const {
     return attachment || info.clients > 0 || !info.user_elsewhere.empty();
   }
@@ -109,6 +111,16 @@ class CloudVolumes {
   // Sorted by id.
   [[nodiscard]] Result<std::vector<CloudVolume>> list(const std::string& account);
   [[nodiscard]] Result<CloudVolume> find(const std::string& account, const std::string& id);
+  // Those with the name in any scope of that scope's project.
+  [[nodiscard]] Result<std::vector<CloudVolume>> named(const std::string& account,
+                                                       const std::string& scope,
+                                                       const std::string& name);
+  // By its name in `strata volume`.
+  [[nodiscard]] Result<CloudVolume> find_local(const std::string& account, const std::string& name);
+  // Those attached to the instance as that device, sorted by id. Empty: to any, as any.
+  [[nodiscard]] Result<std::vector<CloudVolume>> attached_to(const std::string& account,
+                                                             const std::string& instance,
+                                                             const std::string& device = {});
 
   // On Ceph, a volume from a large snapshot is `creating` until all its data is copied.
   [[nodiscard]] Result<CloudVolume> create(const std::string& account, const CloudVolumeSpec& spec);
@@ -160,12 +172,17 @@ class CloudVolumes {
   [[nodiscard]] std::string pool() const;
   // Whether the volume is accessible to this server.
   [[nodiscard]] bool is_ours(const CloudMetadata& metadata) const;
-  // Loads the peers' changes.
-  [[nodiscard]] Status catch_up() const;
-  [[nodiscard]] CloudVolume joined(volume::VolumeInfo info,
-                                   const CloudMetadataStore::All& all_metadata,
-                                   const std::vector<host::Attachment>& attachments) const;
-  void add_attachment(CloudVolume& volume, const std::vector<host::Attachment>& attachments) const;
+  // Loads the peers' changes to the volume; empty: to all.
+  [[nodiscard]] Status catch_up(const volume::VolumeRef& which) const;
+  // find(), with the list of instances as last read.
+  [[nodiscard]] Result<CloudVolume> load(const std::string& account, const std::string& id);
+  [[nodiscard]] bool visible(const std::string& account, const CloudMetadata& metadata) const {
+    return deps_.owner_of(metadata) == account && metadata.deleted_by.empty();
+  }
+  // metadata: null if it has none.
+  [[nodiscard]] CloudVolume joined(volume::VolumeInfo info, const CloudMetadata* metadata,
+                                   host::AttachmentStore& attachments) const;
+  void add_attachment(CloudVolume& volume, host::AttachmentStore& attachments) const;
   void add_hydration(CloudVolume& volume) const;
   // Adds transitional states; see CloudDeps::state_delay.
   void add_states(CloudVolume& volume) const;
@@ -180,8 +197,8 @@ class CloudVolumes {
   // Finds a usable source snapshot, and derives the volume's size from it.
   [[nodiscard]] Result<CloudSnapshot> find_source(const std::string& account, const std::string& id,
                                                   VolumeTypeSpec& type);
-  // Removes the records of volumes that `strata volume delete` has deleted.
-  void forget_gone(const CloudMetadataStore::All& all_metadata);
+  // Removes the records of volumes that `strata volume delete` has deleted, once an hour.
+  [[nodiscard]] Status forget_gone();
   [[nodiscard]] Result<volume::VolumeInfo> make(const CloudMetadata& metadata, uint64_t gib,
                                                 const volume::Provision& provision,
                                                 const std::optional<CloudSnapshot>& from,
@@ -231,6 +248,7 @@ class CloudVolumes {
   const CloudDeps deps_;
   CloudSnapshots& snapshots_;
   CloudMetadataStore metadata_;
+  std::atomic<int64_t> forgot_gone_ms_{0};
   Mutex attaching_;       // for this host; taken after the volume's use lock
   SteadyTime next_scan_;  // used only by the thread in scan_for_work()
   CloudHosts hosts_;      // these two last: their threads use the other members

@@ -61,20 +61,10 @@ class RecordStore {
     for (const repository::BackendObject& object : listed) {
       const auto found = known->find(object.key);
       const bool same = found != known->end() && found->second.first == object;
-      const Result<One> one = same ? found->second.second : find(object.key);
-      if (!one.ok()) {
-        // Skip a damaged record, but never report an unreachable one as absent.
-        const Code why = one.error().code;
-        if (why == Code::kIo || why == Code::kBusy || why == Code::kClosed ||
-            why == Code::kTimeout) {
-          return one.error();
-        }
-        log::warning("disks.note_unreadable",
-                     {{"name", object.key}, {"error", one.error().message}});
-      } else if (*one != nullptr) {
-        out.emplace(object.key, *one);
-        seen->emplace(object.key, std::pair(object, *one));
-      }
+      TRY_ASSIGN(const One one, same ? found->second.second : find_readable(object.key));
+      if (one == nullptr) continue;
+      out.emplace(object.key, one);
+      seen->emplace(object.key, std::pair(object, one));
     }
     lock.lock();
     known_ = std::move(seen);
@@ -91,6 +81,18 @@ class RecordStore {
     }
     TRY_ASSIGN(Record record, format_.decode(*bytes));
     return One(std::make_shared<Record>(std::move(record)));
+  }
+
+  // Null also for a damaged record. An unreachable one is never reported as absent.
+  [[nodiscard]] Result<One> find_readable(const std::string& name) {
+    Result<One> one = find(name);
+    if (one.ok()) return one;
+    const Code why = one.error().code;
+    if (why == Code::kIo || why == Code::kBusy || why == Code::kClosed || why == Code::kTimeout) {
+      return one;
+    }
+    log::warning("disks.note_unreadable", {{"name", name}, {"error", one.error().message}});
+    return One();
   }
 
   // Overwrites any existing record. Durable on return, as are update() and remove().
