@@ -14,6 +14,7 @@
 #include "blockdev/device/block_device.h"
 #include "blockdev/volume/metadata.h"
 #include "common/base/bytes.h"
+#include "common/base/codec/json_fields.h"
 #include "common/base/result.h"
 
 namespace strata::volume {
@@ -37,6 +38,7 @@ struct ClusterSnapshot {
   std::string name;
   uint64_t size_bytes = 0;
   int64_t created_ms = 0;
+  JSON_FIELDS(ClusterSnapshot, name, size_bytes, created_ms)
 };
 
 // Name prefix of the cluster snapshots that Strata takes for its own use.

@@ -6,6 +6,7 @@
 
 #include "blockdev/volume/host_device.h"
 #include "blockdev/volume/metadata.h"
+#include "common/base/codec/json_fields.h"
 #include "common/base/result.h"
 #include "common/runtime/io/file_system.h"
 
@@ -20,6 +21,7 @@ struct FsckOptions {
 struct FsckFinding {
   std::string what;  // what is wrong, and what to do
   bool repaired = false;
+  JSON_FIELDS(FsckFinding, what, repaired)
 };
 
 struct FsckReport {

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "blockdev/device/layers/layer_spec.h"
+#include "common/base/codec/json_fields.h"
 #include "common/base/result.h"
 
 namespace strata::volume {
@@ -36,6 +37,9 @@ struct ProvisionChange {
   std::optional<uint64_t> bytes_per_second = {};
   std::optional<std::string> latency = {};  // "2ms", "500us/4ms", "0", or "profile"
   std::optional<std::vector<std::string>> layers = {};
+  bool operator==(const ProvisionChange&) const = default;
+  JSON_FIELDS(ProvisionChange, profile, iops, named("throughput", bytes_per_second), latency,
+              layers)
 };
 
 // kInvalidArgument says what the profile allows.

@@ -55,8 +55,7 @@ std::string volume_in_path(std::string_view path) {
 }
 
 // The control API's JSON for a volume. The arguments outlive the task.
-async::Task<Result<nlohmann::json>> describe_volume(const ImageDeps& deps,
-                                                    const std::string& name) {
+async::Task<Result<nlohmann::json>> look_up_volume(const ImageDeps& deps, const std::string& name) {
   async::MemorySource nothing{Bytes()};
   gateway::ResponseTask asked = deps.control.call(
       gateway::Channel::kConsole, "GET", fmt::format("{}/{}", kVolumesPath, name), nothing);
@@ -72,7 +71,7 @@ async::Task<Result<nlohmann::json>> describe_volume(const ImageDeps& deps,
 
 gateway::ResponseTask send_image(const gateway::Request& request, const ImageDeps& deps,
                                  std::string name) {
-  CO_TRY_ASSIGN(const nlohmann::json volume, co_await describe_volume(deps, name));
+  CO_TRY_ASSIGN(const nlohmann::json volume, co_await look_up_volume(deps, name));
   const std::string writer = volume.value("writer", "");
   if (!writer.empty() && request.head.query != "while_in_use=1") {
     co_return Error(
@@ -131,7 +130,7 @@ gateway::ResponseTask import_body(const gateway::Request& request, const ImageDe
   if (query.ends_with("format=vhd")) spec.format = "vhd";
   auto work = [&deps, &spec] { return deps.jobs.import_now(spec); };
   CO_TRY(co_await deps.pool.run(std::move(work)));
-  CO_TRY_ASSIGN(const nlohmann::json volume, co_await describe_volume(deps, name));
+  CO_TRY_ASSIGN(const nlohmann::json volume, co_await look_up_volume(deps, name));
   co_return json_response(201, volume);
 }
 
@@ -140,7 +139,7 @@ gateway::ResponseTask begin_job(const gateway::Request& request, const ImageDeps
                 co_await http::read_all(request.body, codec::kJsonRequestBytesMax));
   CO_TRY_ASSIGN(ImageJobSpec spec, parse_image_job(body));
   if (spec.is_export) {
-    CO_TRY_ASSIGN(const nlohmann::json volume, co_await describe_volume(deps, spec.volume));
+    CO_TRY_ASSIGN(const nlohmann::json volume, co_await look_up_volume(deps, spec.volume));
     spec.total_bytes = volume.value("size_bytes", uint64_t{0});
   }
   auto work = [&] {

@@ -6,6 +6,7 @@
 #include "common/base/codec/json.h"
 #include "common/base/log.h"
 #include "strata/control/control_volumes.h"
+#include "strata/routes/snapshots.h"
 
 namespace strata::app {
 namespace {

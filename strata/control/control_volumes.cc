@@ -189,27 +189,6 @@ ControlResponse handle_volume(const exports::VolumeService& volumes, const std::
   return control_error(wrong_method("a volume", "GET and DELETE"));
 }
 
-nlohmann::json limits_json(const volume::VolumeInfo& info) {
-  const layers::RateSettings& rate = info.limits.rate;
-  return {{"iops", rate.iops.per_second},
-          {"iops_baseline", rate.iops_credit.per_second},
-          {"throughput", rate.bytes.per_second},
-          {"throughput_baseline", rate.bytes_credit.per_second},
-          {"latency", layers::format_latency(info.limits.latency)}};
-}
-
-nlohmann::json meter_json(const volume::VolumeInfo& info) {
-  nlohmann::json out = nlohmann::json::object();
-  for (size_t kind = 0; kind < info.meter.size(); ++kind) {
-    const layers::Meter::Snapshot& seen = info.meter[kind];
-    if (seen.requests == 0) continue;
-    out[layers::Meter::kKindNames.at(kind)] = {
-        {"requests", seen.requests}, {"errors", seen.errors}, {"bytes", seen.bytes},
-        {"mean_us", seen.mean_us},   {"p50_us", seen.p50_us}, {"p99_us", seen.p99_us}};
-  }
-  return out;
-}
-
 }  // namespace
 
 Result<bool> wants_ceph(const nlohmann::json& request) {
@@ -273,45 +252,53 @@ Result<volume::ProvisionChange> limits_change(const nlohmann::json& request) {
   return out;
 }
 
-nlohmann::json volume_json(const volume::VolumeInfo& info) {
-  nlohmann::json out = {{"name", info.name},
-                        {"id", info.id},
-                        {"size_bytes", info.size_bytes},
-                        {"allocated_bytes", info.allocated_bytes},
-                        {"created_ms", info.created_ms},
-                        {"clients", info.clients},
-                        {"writer", info.writer},
-                        {"attachments", info.attachments},
-                        {"on", info.in_cluster ? "ceph" : "host"},
-                        {"image_path", info.image_path},
-                        {"profile", info.provision.profile},
-                        {"limits", limits_json(info)}};
-  out["state"] = info.health.state_name();
-  if (!info.health.ok()) out["problem"] = info.health.problem;
-  add_encryption_json(out, info.data_key);
+routes::Volume describe_volume(const volume::VolumeInfo& info) {
+  const layers::RateSettings& rate = info.limits.rate;
+  routes::Volume out{
+      .name = info.name,
+      .id = info.id,
+      .size_bytes = info.size_bytes,
+      .allocated_bytes = info.allocated_bytes,
+      .created_ms = info.created_ms,
+      .clients = info.clients,
+      .writer = info.writer,
+      .attachments = info.attachments,
+      .on = info.in_cluster ? routes::VolumeLocation::kCeph : routes::VolumeLocation::kHost,
+      .image_path = info.image_path,
+      .profile = info.provision.profile,
+      .limits = {rate.iops.per_second, rate.iops_credit.per_second, rate.bytes.per_second,
+                 rate.bytes_credit.per_second, layers::format_latency(info.limits.latency)},
+      .state = std::string(info.health.state_name()),
+      .encrypted = info.data_key.has_value()};
+  if (!info.health.ok()) out.problem = info.health.problem;
+  if (info.data_key) out.key = info.data_key->master;
   if (info.device && info.device->is_image()) {
-    out["in_place"] = true;
-    out["read_only"] = info.device->read_only();
+    out.in_place = true;
+    out.read_only = info.device->read_only();
   } else if (info.device) {
-    out["device"] = {{"path", info.device->path}, {"identity", info.device->identity}};
+    out.device = routes::VolumeDevice{info.device->path, info.device->identity};
   }
-  out["layers"] = nlohmann::json::array();
   for (const layers::LayerSpec& layer : info.provision.layers) {
-    out["layers"].push_back(layers::format_layer(layer));
+    out.layers.push_back(layers::format_layer(layer));
   }
   if (info.io != layers::IoState::kNormal) {
-    out["io"] = info.io == layers::IoState::kStalled ? "stalled" : "degraded";
+    out.io = info.io == layers::IoState::kStalled ? "stalled" : "degraded";
   }
-  if (info.cache.capacity != 0) {
-    out["unflushed"] = {{"writes", info.cache.writes}, {"bytes", info.cache.bytes}};
-  }
-  if (info.open) {
-    out["iops_credit"] = info.iops_credit;
-    out["bytes_credit"] = info.bytes_credit;
-    out["faults"] = info.faults;
-    out["meter"] = meter_json(info);
+  if (info.cache.capacity != 0) out.unflushed = {info.cache.writes, info.cache.bytes};
+  if (!info.open) return out;
+  out.iops_credit = info.iops_credit;
+  out.bytes_credit = info.bytes_credit;
+  out.faults = info.faults;
+  auto& meter = out.meter.emplace();
+  for (size_t kind = 0; kind < info.meter.size(); ++kind) {
+    const layers::Meter::Snapshot& seen = info.meter[kind];
+    if (seen.requests != 0) meter[layers::Meter::kKindNames.at(kind)] = {seen};
   }
   return out;
+}
+
+nlohmann::json volume_json(const volume::VolumeInfo& info) {
+  return codec::write_json(describe_volume(info));
 }
 
 ControlRoute image_files_route(volume::Catalog& catalog) {

@@ -30,6 +30,7 @@
 #include "common/base/crypto/sealed_key.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
+#include "strata/routes/volumes.h"
 
 namespace strata::app {
 
@@ -50,6 +51,7 @@ void add_encryption_json(nlohmann::json& out, const std::optional<crypto::Sealed
 // The limits that a request asks for.
 [[nodiscard]] Result<volume::ProvisionChange> limits_change(const nlohmann::json& request);
 
+[[nodiscard]] routes::Volume describe_volume(const volume::VolumeInfo& info);
 [[nodiscard]] nlohmann::json volume_json(const volume::VolumeInfo& info);
 
 }  // namespace strata::app

@@ -13,6 +13,7 @@
 
 #include "blockdev/volume/catalog.h"
 #include "blockdev/volume/snapshot/open_volumes.h"
+#include "common/base/codec/json_fields.h"
 #include "common/base/mutex.h"
 #include "common/runtime/worker/worker.h"
 
@@ -28,6 +29,8 @@ struct HydrationInfo {
   uint64_t absent_bytes = 0;  // as far as is known
   uint64_t total_bytes = 0;
   std::string error = {};  // why the last step failed; empty if it did not
+  JSON_FIELDS(HydrationInfo, volume, snapshot, named("place", location), absent_bytes, total_bytes,
+              error)
 };
 
 class Hydrator final : public worker::Worker {

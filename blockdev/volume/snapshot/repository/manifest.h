@@ -10,6 +10,7 @@
 
 #include "blockdev/volume/snapshot/repository/chunk.h"
 #include "common/base/bytes.h"
+#include "common/base/codec/json_fields.h"
 #include "common/base/crypto/sealed_key.h"
 #include "common/base/result.h"
 
@@ -62,6 +63,7 @@ struct ChangedRange {
   uint64_t offset = 0;
   uint64_t length = 0;
   friend bool operator==(const ChangedRange&, const ChangedRange&) = default;
+  JSON_FIELDS(ChangedRange, offset, length)
 };
 // The ranges where `to` differs from `from`: ascending, merged, and clipped to the larger size.
 [[nodiscard]] std::vector<ChangedRange> changed_ranges(const Manifest& from, const Manifest& to);
