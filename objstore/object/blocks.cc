@@ -6,12 +6,12 @@
 #include <utility>
 
 #include "common/base/codec/text.h"
+#include "common/runtime/records/race_retry.h"
 #include "objstore/object/body_ingest.h"
 #include "objstore/object/checksums.h"
 #include "objstore/object/composed_objects.h"
 #include "objstore/object/object_lock.h"
 #include "objstore/object/parts.h"
-#include "objstore/object/race_retry.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/store_impl.h"
@@ -322,7 +322,7 @@ async::Task<Result<PartInfo>> ComposedObjects::put_block(PutBlockRequest request
   CO_TRY(co_await impl_.check_conditions_early(request.bucket, request.key, request.conditions));
   BlockOps ops{impl_};
   const auto agree = [&] { return ops.encryption_of(request); };
-  CO_TRY_ASSIGN(const std::string encryption, co_await retry_on_race(agree));
+  CO_TRY_ASSIGN(const std::string encryption, co_await records::retry_on_race(agree));
   IngestOptions plan;
   plan.placement = rows::placement(request.bucket, request.key);
   plan.size_bytes = request.size_bytes;
@@ -343,7 +343,7 @@ async::Task<Result<PartInfo>> ComposedObjects::put_block(PutBlockRequest request
   record.sealed = data_key.has_value();
   const std::shared_ptr<store::BlobWriter> writer = std::move(taken.writer);
   const auto attempt = [&] { return ops.store_block(request, encryption, record, writer); };
-  Result<PartInfo> stored = co_await retry_on_race(attempt);
+  Result<PartInfo> stored = co_await records::retry_on_race(attempt);
   co_return std::move(stored);
 }
 
@@ -358,7 +358,7 @@ async::Task<Result<ObjectInfo>> ComposedObjects::commit_blocks(CommitBlocksReque
   }
   BlockOps ops{impl_};
   const auto attempt = [&] { return ops.commit(request); };
-  Result<ObjectInfo> done = co_await retry_on_race(attempt);
+  Result<ObjectInfo> done = co_await records::retry_on_race(attempt);
   co_return std::move(done);
 }
 
@@ -397,7 +397,7 @@ async::Task<Status> ComposedObjects::discard_blocks(std::string bucket, std::str
   if (!row) co_return Status();
   const std::string blocks = UploadId::of_blocks().to_text();
   const auto attempt = [&] { return impl_.try_abort_upload(bucket, key, blocks); };
-  Status ended = co_await retry_on_race(attempt);
+  Status ended = co_await records::retry_on_race(attempt);
   if (!ended.ok() && ended.error().reason == reason::kNoSuchUpload) co_return Status();
   co_return ended;
 }

@@ -2,8 +2,8 @@
 // object lock settings.
 #include <fmt/format.h>
 
+#include "common/runtime/records/race_retry.h"
 #include "objstore/object/object_lock.h"
-#include "objstore/object/race_retry.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/records/tags.h"
@@ -31,7 +31,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::change_version(VersionName na
                                                                   EventTrigger why, bool counts) {
   CO_TRY(check_names(name.bucket, name.key));
   const auto attempt = [&] { return try_change_version(name, change, why, counts); };
-  Result<ObjectInfo> changed = co_await retry_on_race(attempt);
+  Result<ObjectInfo> changed = co_await records::retry_on_race(attempt);
   co_return std::move(changed);
 }
 

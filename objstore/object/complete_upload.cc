@@ -5,10 +5,10 @@
 
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
+#include "common/runtime/records/race_retry.h"
 #include "objstore/object/checksums.h"
 #include "objstore/object/completion.h"
 #include "objstore/object/object_lock.h"
-#include "objstore/object/race_retry.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/store_impl.h"
@@ -72,7 +72,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::complete_upload(CompleteReque
   CO_TRY(check_names(request.bucket, request.key));
   CO_TRY(check_part_order(request.parts));
   const auto attempt = [&] { return try_complete_upload(request); };
-  Result<ObjectInfo> completed = co_await retry_on_race(attempt);
+  Result<ObjectInfo> completed = co_await records::retry_on_race(attempt);
   co_return std::move(completed);
 }
 

@@ -7,12 +7,12 @@
 #include <utility>
 
 #include "common/base/codec/text.h"
+#include "common/runtime/records/race_retry.h"
 #include "objstore/object/body_ingest.h"
 #include "objstore/object/body_stream.h"
 #include "objstore/object/composed_objects.h"
 #include "objstore/object/extents.h"
 #include "objstore/object/object_lock.h"
-#include "objstore/object/race_retry.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/store_impl.h"
@@ -201,7 +201,7 @@ async::Task<Result<ObjectInfo>> ComposedObjects::change_bytes(ChangeBytesRequest
   const std::shared_ptr<store::BlobWriter> writer = std::move(taken.writer);
   ByteOps ops{impl_};
   const auto attempt = [&] { return ops.attempt(request, encryption, taken, writer); };
-  Result<ObjectInfo> changed = co_await retry_on_race(attempt);
+  Result<ObjectInfo> changed = co_await records::retry_on_race(attempt);
   co_return std::move(changed);
 }
 

@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "common/base/codec/text.h"
+#include "common/runtime/records/race_retry.h"
 #include "objstore/object/body_ingest.h"
 #include "objstore/object/body_stream.h"
 #include "objstore/object/checksums.h"
 #include "objstore/object/conditions.h"
-#include "objstore/object/race_retry.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/store_impl.h"
@@ -86,7 +86,7 @@ async::Task<Result<PartInfo>> ObjectStore::Impl::store_part(
     PartTarget target, PartRecord record, std::unique_ptr<store::BlobWriter> writer) {
   const std::shared_ptr<store::BlobWriter> body = std::move(writer);
   const auto attempt = [&] { return try_store_part(target, record, body); };
-  Result<PartInfo> stored = co_await retry_on_race(attempt);
+  Result<PartInfo> stored = co_await records::retry_on_race(attempt);
   co_return std::move(stored);
 }
 

@@ -1,9 +1,9 @@
 // ObjectStore::remove: deletes an object or version, or adds a delete marker.
 #include <fmt/format.h>
 
+#include "common/runtime/records/race_retry.h"
 #include "objstore/object/conditions.h"
 #include "objstore/object/object_lock.h"
-#include "objstore/object/race_retry.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/records/version_id.h"
@@ -129,7 +129,7 @@ async::Task<Result<Removal>> ObjectStore::Impl::remove_version(const Buckets::Lo
 async::Task<Result<Removal>> ObjectStore::remove(RemoveRequest request) {
   CO_TRY(check_names(request.bucket, request.key));
   const auto attempt = [&] { return impl_->try_remove(request); };
-  Result<Removal> removed = co_await retry_on_race(attempt);
+  Result<Removal> removed = co_await records::retry_on_race(attempt);
   co_return std::move(removed);
 }
 

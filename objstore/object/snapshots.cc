@@ -1,7 +1,7 @@
 // Creates and lists object snapshots: read-only versions that share the object's blobs.
 #include "common/base/codec/text.h"
+#include "common/runtime/records/race_retry.h"
 #include "objstore/object/composed_objects.h"
-#include "objstore/object/race_retry.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/records/version_id.h"
@@ -73,7 +73,7 @@ async::Task<Result<ObjectInfo>> ComposedObjects::snapshot(SnapshotRequest reques
   CO_TRY(check_names(request.bucket, request.key));
   SnapshotOps ops{impl_};
   const auto attempt = [&] { return ops.attempt(request); };
-  Result<ObjectInfo> made = co_await retry_on_race(attempt);
+  Result<ObjectInfo> made = co_await records::retry_on_race(attempt);
   co_return std::move(made);
 }
 

@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
+#include "common/runtime/records/race_retry.h"
 #include "objstore/object/listing_walk.h"
 #include "objstore/object/object_lock.h"
-#include "objstore/object/race_retry.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/records/soft_delete.h"
@@ -124,7 +124,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::find_soft_deleted(SoftDeletedName n
 
 async::Task<Result<ObjectInfo>> ObjectStore::restore(RestoreRequest request) {
   const auto attempt = [&] { return impl_->try_restore(request); };
-  Result<ObjectInfo> restored = co_await retry_on_race(attempt);
+  Result<ObjectInfo> restored = co_await records::retry_on_race(attempt);
   co_return std::move(restored);
 }
 
@@ -155,7 +155,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_restore(const RestoreRequ
 
 async::Task<Status> ObjectStore::purge_soft_deleted(SoftDeletedName name) {
   const auto attempt = [&] { return impl_->try_purge_soft_deleted(name); };
-  Status ended = co_await retry_on_race(attempt);
+  Status ended = co_await records::retry_on_race(attempt);
   co_return ended;
 }
 

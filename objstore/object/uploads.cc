@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
+#include "common/runtime/records/race_retry.h"
 #include "objstore/object/listing_walk.h"
 #include "objstore/object/object_lock.h"
 #include "objstore/object/parts.h"
-#include "objstore/object/race_retry.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/store_impl.h"
@@ -124,7 +124,7 @@ async::Task<Status> ObjectStore::abort_upload(std::string bucket, std::string ke
                                               std::string upload_id) {
   CO_TRY(check_names(bucket, key));
   const auto attempt = [&] { return impl_->try_abort_upload(bucket, key, upload_id); };
-  Status aborted = co_await retry_on_race(attempt);
+  Status aborted = co_await records::retry_on_race(attempt);
   co_return aborted;
 }
 

@@ -1,9 +1,9 @@
 // Looks up the versions of a key and installs a new current version.
 #include <fmt/format.h>
 
+#include "common/runtime/records/race_retry.h"
 #include "objstore/object/conditions.h"
 #include "objstore/object/object_lock.h"
-#include "objstore/object/race_retry.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/retention_policy.h"
 #include "objstore/object/records/row_keys.h"
@@ -223,7 +223,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::add_version(
   const auto attempt = [&] {
     return try_add_version(bucket, key, record, body, conditions, why, false);
   };
-  CO_TRY(co_await retry_on_race(attempt));
+  CO_TRY(co_await records::retry_on_race(attempt));
   co_return record.take_info(std::move(key));
 }
 

@@ -1,1 +1,1 @@
-strata_library(objstore_store DEPS common_base common_base_codec common_runtime_async)
+strata_library(objstore_store DEPS common_base common_base_codec common_runtime_async common_runtime_records)

@@ -36,6 +36,7 @@
 #include "common/base/strong_int.h"
 #include "common/runtime/async/byte_source.h"
 #include "common/runtime/async/task.h"
+#include "common/runtime/records/race_retry.h"
 
 namespace strata::store {
 
@@ -44,7 +45,7 @@ namespace strata::store {
 inline constexpr std::string_view kReasonTooFewDrives = "too_few_drives";
 // The reason of a commit's error when another process has changed a row in Mutation::seen. The
 // commit had no effect: the caller reads the rows again and retries.
-inline constexpr std::string_view kReasonRaced = "raced";
+using records::kReasonRaced;
 
 struct SequenceTag;
 using Sequence = StrongInt<SequenceTag>;
@@ -221,6 +222,8 @@ class Store {
 
   // Null if this process is the store's only writer.
   [[nodiscard]] virtual Coordinator* coordinator() noexcept { return nullptr; }
+  // The coordinator, or one without peers: its calls reach nobody, and its leases are null.
+  [[nodiscard]] Coordinator& peers() noexcept;
 
   // Returns a number greater than all earlier stamps and committed sequences, for keys that must
   // sort by age. A commit's sequence is at least as great as the stamps it contains. On local

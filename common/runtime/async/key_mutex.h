@@ -4,11 +4,11 @@
 // of stripes, so two names may wait for each other: a task holds one lock at a time.
 #pragma once
 
-#include <array>
 #include <coroutine>
 #include <functional>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "common/base/mutex.h"
 #include "common/runtime/async/event_loop.h"
@@ -30,7 +30,9 @@ class KeyMutex {
   };
 
  public:
-  KeyMutex() = default;
+  KeyMutex() : KeyMutex(kStripes) {}
+  // stripes: a power of two.
+  explicit KeyMutex(size_t stripes) : stripes_(stripes) {}
   KeyMutex(const KeyMutex&) = delete;
   KeyMutex& operator=(const KeyMutex&) = delete;
 
@@ -85,7 +87,7 @@ class KeyMutex {
 
   // KeyMutex::Guard guard = co_await mutex.lock(name);
   [[nodiscard]] LockAwaiter lock(std::string_view name) noexcept {
-    return LockAwaiter(stripes_[std::hash<std::string_view>{}(name) % kStripes]);
+    return LockAwaiter(stripes_[std::hash<std::string_view>{}(name) & (stripes_.size() - 1)]);
   }
 
  private:
@@ -105,7 +107,7 @@ class KeyMutex {
   }
 
   static constexpr size_t kStripes = 4096;
-  std::array<Stripe, kStripes> stripes_;
+  std::vector<Stripe> stripes_;
 };
 
 }  // namespace strata::async

@@ -1,12 +1,12 @@
 // Get and Set Blob Service Properties. The properties apply to every container.
 #include <utility>
 
+#include "common/runtime/records/race_retry.h"
 #include "objstore/api/azure/call/operations.h"
 #include "objstore/api/azure/call/permission.h"
 #include "objstore/api/azure/container/service_document.h"
 #include "objstore/api/azure/request/errors.h"
 #include "objstore/object/bucket_config/website.h"
-#include "objstore/object/race_retry.h"
 #include "objstore/object/records/soft_delete.h"
 
 namespace strata::azure {
@@ -123,7 +123,7 @@ ResponseTask get_service_properties(const Call& call) {
 ResponseTask set_service_properties(const Call& call) {
   CO_TRY_ASSIGN(const gateway::Document body, co_await read_document(call, kPropertiesBytesMax));
   const auto attempt = [&call, &body] { return try_set_properties(call, body.text); };
-  CO_TRY(co_await object::retry_on_race(attempt));
+  CO_TRY(co_await records::retry_on_race(attempt));
   co_return empty_response(202);
 }
 
