@@ -99,14 +99,12 @@ void Journal::add(const http::ExchangeRecord& record) noexcept {
   Slot& slot = id <= kRecordsMax ? slots_.emplace_back() : slots_[(id - 1) % kRecordsMax];
   slot.info = {.id = id,
                .time_ms = duration_cast<std::chrono::milliseconds>(now).count(),
-               .api = summary.api,
-               .operation = summary.operation,
-               .error = summary.error,
                .status = record.status,
                .elapsed_us = duration_cast<std::chrono::microseconds>(record.elapsed).count(),
                .held_us = duration_cast<std::chrono::microseconds>(summary.held).count(),
                .bytes_in = record.request_bytes,
                .bytes_out = record.response_bytes};
+  slot.names = {summary.api, summary.operation, summary.error};
   slot.text_at = text_at;
   char* to = text_.get() + text_at % kTextBytes;
   for (size_t i = 0; i < kTexts; ++i) {
@@ -120,6 +118,7 @@ void Journal::add(const http::ExchangeRecord& record) noexcept {
 JournalRecord Journal::unpack(const Slot& slot) const {
   JournalRecord out;
   static_cast<RecordInfo&>(out) = slot.info;
+  std::tie(out.api, out.operation, out.error) = slot.names;
   const std::array<std::string*, kTexts> texts = {&out.request_id, &out.method, &out.access_key,
                                                   &out.caller,     &out.peer,   &out.rule,
                                                   &out.path,       &out.bucket};

@@ -14,21 +14,20 @@
 #include <string_view>
 #include <vector>
 
+#include <tuple>
 #include "common/base/bytes.h"
+#include "common/base/codec/json_fields.h"
 #include "common/base/mutex.h"
 #include "common/net/http/server.h"
 #include "common/runtime/async/event_loop.h"
 
 namespace strata::gateway {
 
-// The fixed-size part of a record. The views have static storage.
+// The numbers of a record.
 struct RecordInfo {
   uint64_t id = 0;      // 1 for the server's first
   int64_t time_ms = 0;  // Unix time of the response
-  std::string_view api;
-  std::string_view operation;
-  std::string_view error;
-  int status = 0;  // 0: no response was sent
+  int status = 0;       // 0: no response was sent
   int64_t elapsed_us = 0;
   int64_t held_us = 0;
   uint64_t bytes_in = 0;
@@ -36,6 +35,9 @@ struct RecordInfo {
 };
 
 struct JournalRecord : RecordInfo {
+  std::string api;
+  std::string operation;
+  std::string error;
   std::string request_id;
   std::string method;
   std::string access_key;  // as the request claims; empty: none
@@ -45,6 +47,9 @@ struct JournalRecord : RecordInfo {
   std::string path;    // still encoded; its first 200 bytes
   std::string bucket;  // or disk, or snapshot
   std::string key;
+  JSON_FIELDS(JournalRecord, id, time_ms, status, elapsed_us, held_us, bytes_in, bytes_out, api,
+              operation, error, request_id, method, access_key, caller, peer, rule, path, bucket,
+              key)
 };
 
 struct JournalPage {
@@ -95,6 +100,7 @@ class Journal {
   static constexpr size_t kTexts = 8;
   struct Slot {
     RecordInfo info;
+    std::tuple<std::string_view, std::string_view, std::string_view> names;  // static storage
     uint64_t text_at = 0;  // logical offset; keeps growing when the ring wraps
     std::array<uint16_t, kTexts> sizes{};
   };

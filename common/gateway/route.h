@@ -12,7 +12,7 @@ namespace strata::gateway {
 enum class Channel : uint8_t {
   kSocket,   // the control socket: the user who runs the server, who may name the host's files
   kConsole,  // an administrator who signed in to the console
-  kNetwork,  // /_strata/v1 and other emulators' paths: the owner, or a local test under --testing
+  kNetwork,  // /_strata/v1: the owner, or a local test under --testing
 };
 
 struct RouteInfo {
@@ -25,7 +25,15 @@ struct RouteInfo {
   Channel channel = Channel::kConsole;  // the least trusted one that may call
   int status = 200;
   codec::UnknownMembers unknown = codec::UnknownMembers::kIgnore;
+  bool needs_body = false;  // else no body is as good as {}
 };
+
+// For a request that is written by hand, where a typo or a forgotten body must not go unnoticed.
+[[nodiscard]] constexpr RouteInfo strict(RouteInfo route) {
+  route.unknown = codec::UnknownMembers::kRefuse;
+  route.needs_body = true;
+  return route;
+}
 
 template <typename RequestType, typename ResponseType>
 struct Route {

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/codec/json.h"
+#include "common/base/parse.h"
 
 namespace strata::gateway {
 namespace {
@@ -17,7 +18,7 @@ Result<nlohmann::json> request_json(const Router::Entry& entry, const ControlCal
   const bool takes_body =
       entry.request != &codec::kJsonType<Empty> &&
       (entry.request != &codec::kJsonType<Named> || entry.info.path.find('{') == std::string::npos);
-  if (takes_body && !call.body.empty()) {
+  if (entry.info.needs_body || (takes_body && !trim(call.body).empty())) {
     TRY_ASSIGN(request, codec::parse_json(call.body, codec::kJsonRequestBytesMax));
   }
   for (const auto& [name, value] : match_path(entry.info, call.path).value_or(PathParameters())) {
@@ -52,7 +53,9 @@ Result<const Router::Entry*> Router::find(const ControlCall& call) const {
   for (const auto& [prefix, why] : refusals_) {
     if (call.channel != Channel::kNetwork && (call.path + '/').starts_with(prefix)) return why;
   }
-  return Error(Code::kNotFound, "the control API has no " + call.path);
+  return Error(
+      Code::kNotFound,
+      fmt::format("the control API has no {}; /v1/openapi.json lists its paths", call.path));
 }
 
 async::Task<ControlResponse> Router::run(ControlCall call) const {

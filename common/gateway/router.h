@@ -21,6 +21,11 @@ struct ControlCall {
   Channel channel = Channel::kNetwork;
 };
 
+// A body that a handler has encoded by itself, and returns in place of its route's Response.
+struct EncodedResponse {
+  std::string body;
+};
+
 class Router {
  public:
   struct Entry {
@@ -84,6 +89,11 @@ class Router {
     if (!response.ok()) return response.error();
     return codec::encode_json(*response);
   }
+  template <typename Response>
+  static Result<std::string> encode(Result<EncodedResponse> response) {
+    if (!response.ok()) return response.error();
+    return std::move(response->body);
+  }
   template <std::same_as<Empty> Response>
   static Result<std::string> encode(const Status& status) {
     if (!status.ok()) return status.error();
@@ -96,8 +106,8 @@ class Router {
     Request request{};
     CO_TRY(codec::JsonCodec<Request>::read(in, request));
     auto task = handler(std::move(request));
-    const auto response = co_await std::move(task);
-    co_return encode<Response>(response);
+    auto response = co_await std::move(task);
+    co_return encode<Response>(std::move(response));
   }
 
   [[nodiscard]] Result<const Entry*> find(const ControlCall& call) const;

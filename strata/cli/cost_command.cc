@@ -1,33 +1,20 @@
 // strata cost: estimate what the server's usage would cost in a cloud.
-#include <nlohmann/json.hpp>
-
-#include "common/gateway/cost/bill.h"
-#include "strata/base/control_client.h"
-#include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
+#include "strata/routes/testing.h"
 
 namespace strata::app {
 namespace {
 
-struct CostArguments {
-  std::string data;
+struct CostArguments : ClientArguments {
   std::string action;
-  bool json = false;
 };
 
 ExitCode run_cost(const CostArguments& arguments) {
-  const bool marks = !arguments.action.empty();
-  const Result<nlohmann::json> response =
-      call_server(arguments.data, marks ? "POST" : "GET",
-                  std::string(cost::kCostPath) + (marks ? "/mark" : ""), "", std::chrono::hours(1));
-  if (!response.ok()) return report(response.error());
-  if (arguments.json) {
-    print_exact(response->dump(2) + "\n");
-    return ExitCode::kOk;
+  if (arguments.action.empty()) {
+    return call_and_print(arguments, routes::kGetCost, {}, cost::bill_text, std::chrono::hours(1));
   }
-  return print_response(*response, Reader::kPerson, [&](const nlohmann::json& bill) {
-    return marks ? "traffic is counted from now\n" : cost::bill_text(bill);
-  });
+  return call_and_print(arguments, routes::kMarkCost, {},
+                        [](gateway::Empty) { return "traffic is counted from now\n"; });
 }
 
 }  // namespace
@@ -41,7 +28,6 @@ void add_cost_command(CLI::App& program, CommandAction& chosen) {
   const auto arguments = std::make_shared<CostArguments>();
   command->add_option("ACTION", arguments->action, "'mark' counts the traffic anew from now")
       ->check(one_of({"mark"}));
-  add_json_flag(*command, arguments);
   make_client_command(*command, arguments, chosen, run_cost);
 }
 

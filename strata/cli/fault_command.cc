@@ -4,8 +4,6 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
-#include "common/base/codec/json.h"
-#include "common/base/codec/text.h"
 #include "common/gateway/faults/routes.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
@@ -13,13 +11,8 @@
 namespace strata::app {
 namespace {
 
-using faults::kFaultsPath;
-using faults::kProfilesPath;
-
-struct RuleArguments {
-  std::string data;
+struct RuleArguments : ClientArguments {
   std::map<std::string, std::string> given;  // by the names of the control API
-  bool json = false;
 };
 
 // clang-format off
@@ -43,23 +36,24 @@ constexpr std::array<std::array<const char*, 3>, 16> kRuleOptions = {{
 }};
 // clang-format on
 
-std::string body_of(const RuleArguments& arguments) {
-  return codec::dump_json(arguments.given);
+// Reads the options as the server would read the same members, and calls the route.
+template <typename Route, typename Text>
+ExitCode call_with_given(const RuleArguments& arguments, const Route& route, const Text& text) {
+  const auto request = codec::read_json<typename Route::Request>(arguments.given);
+  return request.ok() ? call_and_print(arguments, route, *request, text) : report(request.error());
 }
 
-std::string rules_text(const nlohmann::json& response) {
-  const std::string text =
-      faults::faults_text(response.value("faults", nlohmann::json::array({response})));
-  return text.empty() ? "no fault rules\n" : text;
+std::string rules_text(const faults::RuleList& list) {
+  return list.faults.empty() ? "no fault rules\n" : faults::faults_text(list.faults);
 }
 
 ExitCode add_rule(const RuleArguments& arguments) {
-  return call_and_print(arguments.data, "POST", kFaultsPath, body_of(arguments), arguments.json,
-                        [](const nlohmann::json& rule) { return rule.value("id", "") + "\n"; });
+  return call_with_given(arguments, faults::kAddFault,
+                         [](const faults::FaultInfo& rule) { return rule.id + "\n"; });
 }
 
 ExitCode list_rules(const RuleArguments& arguments) {
-  return call_and_print(arguments.data, "GET", kFaultsPath, "", arguments.json, rules_text);
+  return call_and_print(arguments, faults::kListFaults, {}, rules_text);
 }
 
 ExitCode remove_rules(const RuleArguments& arguments) {
@@ -68,39 +62,37 @@ ExitCode remove_rules(const RuleArguments& arguments) {
     print_error("name the ID of a rule, or --all");
     return ExitCode::kUsage;
   }
-  const std::string below = id->second == "all" ? "" : "/" + codec::uri_encode(id->second, true);
-  return call_and_print(arguments.data, "DELETE", kFaultsPath + below, "", arguments.json,
-                        rules_text);
+  if (id->second == "all") return call_and_print(arguments, faults::kRemoveFaults, {}, rules_text);
+  return call_and_print(arguments, faults::kRemoveFault, {id->second},
+                        [](const faults::FaultInfo& rule) { return faults::faults_text({rule}); });
 }
 
 ExitCode list_operations(const RuleArguments& arguments) {
-  return call_and_print(arguments.data, "GET", std::string(kFaultsPath) + "/operations", "",
-                        arguments.json, [](const nlohmann::json& apis) {
-                          std::string out;
-                          for (const auto& api : apis.items()) {
-                            for (const std::string name : api.value()) {
-                              out += fmt::format("{:<8} {}\n", api.key(), name);
-                            }
-                          }
-                          return out;
-                        });
+  const auto text = [](const faults::OperationsByApi& apis) {
+    std::string out;
+    for (const auto& [api, names] : apis) {
+      for (const std::string& name : names) out += fmt::format("{:<8} {}\n", api, name);
+    }
+    return out;
+  };
+  return call_and_print(arguments, faults::kListOperations, {}, text);
 }
 
 ExitCode choose_profile(const RuleArguments& arguments) {
-  const bool asks = arguments.given.empty();
-  return call_and_print(arguments.data, asks ? "GET" : "POST", kProfilesPath,
-                        asks ? "" : body_of(arguments), arguments.json,
-                        [](const nlohmann::json& response) {
-                          const std::string text = faults::emulation_text(response);
-                          return text.empty() ? "no object profile: full speed\n" : text;
-                        });
+  const auto text = [](const faults::ProfileList& list) {
+    return list.object_profiles.empty() ? "no object profile: full speed\n"
+                                        : faults::emulation_text({{}, list.object_profiles});
+  };
+  if (arguments.given.empty()) return call_and_print(arguments, faults::kListProfiles, {}, text);
+  return call_with_given(arguments, faults::kChooseProfile, text);
 }
 
+// The output is the same with --json.
 ExitCode show_profiles(const RuleArguments& arguments) {
-  return call_and_print(
-      arguments.data, "GET", kProfilesPath, "", false, [](const nlohmann::json& all) {
-        return codec::dump_json(all.value("profiles", nlohmann::json()), 2) + "\n";
-      });
+  const auto text = [](const faults::ProfileList& list) {
+    return codec::encode_json(list.profiles, 2) + "\n";
+  };
+  return call_and_print({arguments.data}, faults::kListProfiles, {}, text);
 }
 
 struct RuleAction {
@@ -120,7 +112,6 @@ RuleAction rule_action(CLI::App& command, CommandAction& chosen, const char* nam
                        ExitCode (*run)(const RuleArguments&)) {
   RuleAction action;
   action.app = add_action(command, name, help, action.arguments, chosen, run);
-  add_json_flag(*action.app, action.arguments);
   return action;
 }
 

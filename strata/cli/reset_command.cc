@@ -1,8 +1,6 @@
 // strata reset: erase the data of a server that runs with --testing.
-#include <nlohmann/json.hpp>
-
-#include "strata/base/control_paths.h"
 #include "strata/cli/client_command.h"
+#include "strata/routes/testing.h"
 
 namespace strata::app {
 
@@ -10,12 +8,12 @@ void add_reset_command(CLI::App& program, CommandAction& chosen) {
   CLI::App* command = program.add_subcommand(
       "reset", "Erase all data of a server with --testing, and repeat its --init");
   command->footer("Examples:\n  strata reset --data /tmp/strata-tests");
-  const auto data = std::make_shared<std::string>();
-  find_server_first(*command, *data, chosen, [data] {
-    return call_and_print(*data, "POST", kResetPath, "", false, [](const nlohmann::json&) {
-      return std::string("the server is as after its first start\n");
+  const auto run = +[](const ClientArguments& arguments) {
+    return call_and_print(arguments, routes::kReset, {}, [](const routes::ResetResult&) {
+      return "the server is as after its first start\n";
     });
-  });
+  };
+  make_client_command(*command, std::make_shared<ClientArguments>(), chosen, run);
 }
 
 }  // namespace strata::app

@@ -1,9 +1,12 @@
 // strata trace: print the requests to the cloud APIs.
 #include <nlohmann/json.hpp>
 
+#include <fmt/format.h>
+#include <algorithm>
+#include "common/base/deadline.h"
+#include "common/base/escape.h"
 #include "common/base/parse.h"
 #include "common/gateway/journal_route.h"
-#include "common/gateway/trace.h"
 #include "strata/base/control_client.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
@@ -11,10 +14,17 @@
 namespace strata::app {
 namespace {
 
-struct TraceArguments {
-  std::string data;
-  gateway::TraceOptions spec;
-  bool json = false;
+// This many maximum-size records fit within the command line's response limit.
+constexpr uint64_t kTracePage = 250;
+// Kept short, because the server keeps waiting after a reader disconnects.
+constexpr int64_t kTraceWaitMs = 2000;
+
+struct TraceArguments : ClientArguments {
+  std::map<std::string, std::string> filters;  // by the names of JournalQuery's members
+  std::optional<uint64_t> after;               // absent: from now, or all stored records
+  bool kept = false;                           // stored records only; do not wait
+  uint64_t count = 0;                          // stop after this many; 0: no limit
+  std::optional<uint64_t> timeout_ms;
 };
 
 constexpr std::pair<const char*, const char*> kTraceFilters[] = {
@@ -27,15 +37,62 @@ constexpr std::pair<const char*, const char*> kTraceFilters[] = {
     {"error", "The API's code of the error"},
     {"rule", "The id of the rule that fired; '*': any"}};
 
+std::string trace_line(const gateway::JournalRecord& record) {
+  const auto in_ms = [](int64_t us) { return static_cast<double>(us) / 1000; };
+  const int64_t of_day = record.time_ms % 86'400'000;
+  const std::string what = record.key.empty() ? record.bucket : record.bucket + "/" + record.key;
+  std::string line =
+      fmt::format("{:02}:{:02}:{:02}.{:03} {:>5} {:8.1f} ms  {} {}", of_day / 3'600'000,
+                  of_day / 60'000 % 60, of_day / 1000 % 60, of_day % 1000,
+                  record.status == 0 ? "reset" : std::to_string(record.status),
+                  in_ms(record.elapsed_us), record.api.empty() ? "http" : record.api,
+                  record.operation.empty() ? record.method + " " + record.path : record.operation);
+  if (!what.empty()) line += " " + what;
+  if (!record.error.empty()) line += "  error=" + record.error;
+  if (!record.rule.empty()) line += "  rule=" + record.rule;
+  if (record.held_us > 0) line += fmt::format("  held={:.1f}ms", in_ms(record.held_us));
+  const std::string& caller = record.caller;
+  line += fmt::format("  in={} out={} by={}", record.bytes_in, record.bytes_out,
+                      caller.empty() ? "nobody" : caller.substr(caller.rfind(':') + 1));
+  return escape_text(line);
+}
+
+// kTimeout if it ends before `count` requests were shown.
+Status follow_journal(const TraceArguments& asked) {
+  using std::chrono::milliseconds;
+  const Deadline end =
+      asked.timeout_ms ? Deadline::after(milliseconds(*asked.timeout_ms)) : Deadline::never();
+  TRY_ASSIGN(auto query, codec::read_json<gateway::JournalQuery>(asked.filters));
+  query.after = UINT64_MAX;  // finds nothing, but checks the filters and gives the newest id
+  TRY_ASSIGN(auto found, call_route(asked.data, gateway::kFindRequests, query));
+  const uint64_t newest = found.last_id;
+  query.after = std::min(asked.after.value_or(asked.kept ? 0 : newest), newest);
+  if (!asked.kept) print_note(fmt::format("following the requests after id {}", query.after));
+  uint64_t shown = 0;
+  for (bool more = true; more && (asked.count == 0 || shown < asked.count);) {
+    const auto left =
+        std::chrono::ceil<milliseconds>(end.when() - std::chrono::steady_clock::now());
+    query.limit = asked.count == 0 ? kTracePage : std::min(kTracePage, asked.count - shown);
+    query.wait_ms =
+        asked.kept ? 0 : static_cast<uint64_t>(std::clamp<int64_t>(left.count(), 0, kTraceWaitMs));
+    TRY_ASSIGN(found, call_route(asked.data, gateway::kFindRequests, query));
+    query.after = found.last_id;
+    if (found.lost > 0) {
+      print_note(fmt::format("{} requests left the journal before they were read", found.lost));
+    }
+    for (const gateway::JournalRecord& record : found.requests) {
+      print_exact((asked.json ? codec::encode_json(record) : trace_line(record)) + "\n");
+    }
+    shown += found.requests.size();
+    // Records that existed at the start are always read, however short the timeout.
+    more = query.after < newest || (!asked.kept && !end.passed(std::chrono::steady_clock::now()));
+  }
+  if (shown >= asked.count) return {};
+  return Error(Code::kTimeout, fmt::format("only {} of {} requests came", shown, asked.count));
+}
+
 ExitCode run_trace(const TraceArguments& arguments) {
-  const auto find = [&](const std::string& body) {
-    return call_server(arguments.data, "POST", std::string(gateway::kRequestsPath) + "/find", body);
-  };
-  const auto show = [&](const nlohmann::json& record) {
-    if (arguments.json) return print_exact(record.dump() + "\n");
-    (void)print_response(record, Reader::kPerson, gateway::trace_line);
-  };
-  const Status ended = gateway::follow_journal(arguments.spec, {find, show, print_note});
+  const Status ended = follow_journal(arguments);
   if (ended.ok()) return ExitCode::kOk;
   const ExitCode code = report(ended.error());
   if (ended.error().code == Code::kClosed) return ExitCode::kUnreachable;
@@ -51,7 +108,7 @@ void add_trace_command(CLI::App& program, CommandAction& chosen) {
       "Examples:\n  strata trace --bucket photos --status 4xx\n"
       "  strata trace --key 'done/*' --after 0 --count 1 --timeout 30s");
   const auto arguments = std::make_shared<TraceArguments>();
-  gateway::TraceOptions& spec = arguments->spec;
+  TraceArguments& spec = *arguments;
   for (const auto& [name, help] : kTraceFilters) {
     const auto keep = [&spec, key = name](const std::string& text) { spec.filters[key] = text; };
     command->add_option_function<std::string>(std::string("--") + name, keep, help);
@@ -69,8 +126,8 @@ void add_trace_command(CLI::App& program, CommandAction& chosen) {
   };
   command->add_option_function<std::string>("--timeout", set_timeout,
                                             "End after so long, as in 30s");
-  command->add_flag("--json", arguments->json, "Print a line of JSON for each request");
   make_client_command(*command, arguments, chosen, run_trace);
+  command->get_option("--json")->description("Print a line of JSON for each request");
 }
 
 }  // namespace strata::app

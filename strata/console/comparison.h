@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "blockdev/export/host/child_program.h"
+#include "common/base/codec/json_fields.h"
 #include "common/base/mutex.h"
 #include "common/runtime/io/clock.h"
 #include "common/runtime/io/file_system.h"
@@ -20,6 +21,7 @@ struct ComparisonReport {
   std::string id;  // "2026-12-23T163000Z-quick"
   int64_t created_ms = 0;
   std::string title;
+  JSON_FIELDS(ComparisonReport, id, created_ms, title)
 };
 struct ComparisonState {
   std::string missing;  // what the comparison lacks on this machine; empty: nothing
@@ -28,6 +30,7 @@ struct ComparisonState {
   int64_t started_ms = 0;
   std::vector<std::string> lines;         // the last lines of the run's output
   std::vector<ComparisonReport> reports;  // newest first
+  JSON_FIELDS(ComparisonState, missing, running, failed, started_ms, lines, reports)
 };
 
 class Comparison {

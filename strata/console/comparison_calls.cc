@@ -15,18 +15,6 @@ constexpr const char* kReportMayLoad =
     "sandbox allow-popups allow-downloads; default-src 'none'; img-src data:; "
     "style-src 'unsafe-inline'; frame-ancestors 'self'";
 
-nlohmann::json state_json(const ComparisonState& state) {
-  nlohmann::json reports = nlohmann::json::array();
-  for (const ComparisonReport& report : state.reports) {
-    reports.push_back(
-        {{"id", report.id}, {"created_ms", report.created_ms}, {"title", report.title}});
-  }
-  return {{"available", state.missing.empty()}, {"missing", state.missing},
-          {"running", state.running},           {"failed", state.failed},
-          {"started_ms", state.started_ms},     {"lines", state.lines},
-          {"reports", std::move(reports)}};
-}
-
 std::string_view type_of_report_file(std::string_view name) {
   if (name.ends_with(".html")) return "text/html; charset=utf-8";
   if (name.ends_with(".json")) return "application/json";
@@ -64,7 +52,9 @@ gateway::ResponseTask steer(const gateway::Request& request, Comparison& compari
     return comparison.state();
   };
   CO_TRY_ASSIGN(const ComparisonState state, co_await pool.run(std::move(work)));
-  co_return json_response(200, state_json(state));
+  nlohmann::json reply = codec::write_json(state);
+  reply["available"] = state.missing.empty();
+  co_return json_response(200, reply);
 }
 
 }  // namespace

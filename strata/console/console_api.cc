@@ -35,6 +35,11 @@ bool is_page_file(std::string_view path) {
   return path.find('/') == std::string_view::npos && path.find('.') != std::string_view::npos;
 }
 
+struct ShownRequest : gateway::JournalRecord {
+  JSON_FIELDS(ShownRequest, id, time_ms, api, method, path, operation, status, error,
+              named("duration_us", elapsed_us), bytes_in, bytes_out, access_key, caller)
+};
+
 nlohmann::json requests_after(const gateway::Journal& requests, std::string_view query) {
   const Result<gateway::Parameters> asked = gateway::Parameters::parse(query);
   const uint64_t seen = asked.ok() ? parse_u64(asked->get("after")).value_or(0) : 0;
@@ -42,19 +47,7 @@ nlohmann::json requests_after(const gateway::Journal& requests, std::string_view
   const gateway::JournalPage page = requests.after(std::max(seen, older), kRequestsShown);
   nlohmann::json list = nlohmann::json::array();
   for (const gateway::JournalRecord& one : page.records) {
-    list.push_back({{"id", one.id},
-                    {"time_ms", one.time_ms},
-                    {"api", one.api},
-                    {"method", one.method},
-                    {"path", one.path},
-                    {"operation", one.operation},
-                    {"status", one.status},
-                    {"error", one.error},
-                    {"duration_us", one.elapsed_us},
-                    {"bytes_in", one.bytes_in},
-                    {"bytes_out", one.bytes_out},
-                    {"access_key", one.access_key},
-                    {"caller", one.caller}});
+    list.push_back(codec::write_json(ShownRequest{one}));
   }
   return {{"requests", std::move(list)}, {"last", page.last_id}};
 }

@@ -69,13 +69,14 @@ gateway::ResponseTask ControlApi::call(gateway::Channel channel, std::string met
                                        std::string path, async::ByteSource& body) const {
   CO_TRY_ASSIGN(const std::string text, co_await http::read_all(body, codec::kJsonRequestBytesMax));
   for (const auto& waiting : waiting_routes_) {
-    if (!is_under(path, waiting.first)) continue;
+    if (channel == gateway::Channel::kNetwork || !is_under(path, waiting.first)) continue;
     async::Task<ControlResponse> task = waiting.second(method, path, text);
     ControlResponse reply = co_await std::move(task);
     co_return gateway::text_response(reply.status, "application/json", std::move(reply.body));
   }
   const auto is_mounted = [&](const auto& route) { return is_under(path, route.first); };
-  if (path != "/v1/status" && std::ranges::none_of(routes_, is_mounted)) {
+  if (channel == gateway::Channel::kNetwork ||
+      (path != "/v1/status" && std::ranges::none_of(routes_, is_mounted))) {
     async::Task<ControlResponse> task = router_.run({method, path, text, channel});
     ControlResponse reply = co_await std::move(task);
     co_return gateway::text_response(reply.status, "application/json", std::move(reply.body));

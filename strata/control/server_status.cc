@@ -164,7 +164,8 @@ std::string status_text(const nlohmann::json& status) {
                        problem_suffix(volume));
   }
   out += events::events_status_text(status);
-  out += faults::emulation_text(status);
+  const auto emulation = codec::read_json<faults::EmulationStatus>(status);
+  if (emulation.ok()) out += faults::emulation_text(*emulation);
   for (const nlohmann::json& warning : member(status, "warnings", nlohmann::json::array())) {
     out += fmt::format("warning: {}\n", warning.get<std::string>());
   }

@@ -1,10 +1,6 @@
 // Pairs each path of the control API with its route from strata/control.
 #include "strata/serve/control_routes.h"
 
-#include <fmt/format.h>
-
-#include "common/gateway/clock_route.h"
-#include "common/gateway/faults/routes.h"
 #include "objstore/api/s3/s3_protocol.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_access.h"
@@ -58,37 +54,15 @@ void mount_volumes(Services& services, ControlApi& control) {
   control.mount(kWorkersPath, workers_route(*services.scheduler));
 }
 
-Status advance_clock(const Runtime& runtime, Services& services, const TestingMark& testing,
-                     std::chrono::seconds by) {
-  TRY(testing.check());
-  return lifecycle::advance(
-      services.objects->advance_deps(), by, [&](std::string_view name) -> Status {
-        if (runtime.draining.load(std::memory_order_acquire))
-          return Error(Code::kClosed, "the server stops");
-        TRY_ASSIGN(const worker::WorkerStatus shown, services.scheduler->show(name));
-        if (shown.state != worker::State::kPaused) return {};
-        return Error(Code::kConflict,
-                     fmt::format("the worker {0} is paused: strata worker resume {0}", name));
-      });
-}
-
 }  // namespace
 
-void mount_control_routes(Runtime& runtime, Services& services, const TestingMark& testing,
-                          ControlApi& control) {
-  for (auto& [path, route] : faults::emulation_routes(runtime.emulator)) {
-    control.mount(path, std::move(route));
-  }
+void mount_control_routes(Runtime& runtime, Services& services, ControlApi& control) {
   mount_volumes(services, control);
   mount_drives(runtime, services, control);
   const AccessDeps access = services.access_deps();
   control.mount(kExplainAccessPath, explain_access_route(access));
   control.mount(kAccountsPath, accounts_route(access));
   control.mount(kUsersPath, users_route(access));
-  const auto advance = [&](std::chrono::seconds by) {
-    return advance_clock(runtime, services, testing, by);
-  };
-  control.mount(kClockPath, gateway::clock_route(services.objects->clock(), advance));
   add_key_routes(control.router(), services.objects->keys());
   control.mount(kBucketsPath,
                 buckets_route({services.objects->objects(), *runtime.loops, runtime.options.region,

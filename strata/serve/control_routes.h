@@ -4,12 +4,10 @@
 
 #include "strata/control/control_api.h"
 #include "strata/serve/services.h"
-#include "strata/serve/testing_mark.h"
 
 namespace strata::app {
 
 // The first three arguments outlive the handler.
-void mount_control_routes(Runtime& runtime, Services& services, const TestingMark& testing,
-                          ControlApi& control);
+void mount_control_routes(Runtime& runtime, Services& services, ControlApi& control);
 
 }  // namespace strata::app

@@ -85,7 +85,7 @@ void HttpEndpoints::add_test_api() {
       .local = {.anywhere = options_.weak_credentials_anywhere, .domains = options_.domains},
       .authenticate = services_.objects->s3().authenticate_for("s3", false),
       .owner = services_.objects->directory().owner_account(),
-      .call = std::bind_front(&ControlApi::call, &control_, gateway::Channel::kNetwork)};
+      .call = std::bind_front(&ControlApi::call, &control_)};
   s3_ = std::make_unique<test_api::TestApiProtocol>(test_api::Port::kS3, *aws_router_, config);
   if (!google_azure_.gcs) return;
   gcs_ =

@@ -13,11 +13,11 @@
 #include "strata/base/version.h"
 #include "strata/control/control_health.h"
 #include "strata/serve/control_routes.h"
-#include "strata/serve/cost_setup.h"
 #include "strata/serve/event_setup.h"
 #include "strata/serve/gauges.h"
 #include "strata/serve/move_setup.h"
 #include "strata/serve/process.h"
+#include "strata/serve/testing_routes.h"
 
 namespace strata::app {
 namespace {
@@ -60,17 +60,17 @@ Status Server::open_storage() {
 Status Server::open_control() {
   control_ = std::make_unique<ControlApi>(*runtime_.pool, [this] {
     nlohmann::json out = status_json(status());
-    runtime_.emulator.describe(out);
+    out.update(codec::write_json(runtime_.emulator.status()));
     events::describe_events(*dispatcher_, out);
     return out;
   });
   control_->mount(kHealthPath, health_route([this] { return health_.readiness(); }));
-  mount_control_routes(runtime_, services_, testing_, *control_);
-  TRY(mount_journal_and_cost(runtime_, services_, *control_));
+  mount_control_routes(runtime_, services_, *control_);
+  TRY(add_testing_routes(control_->router(), runtime_, services_, testing_));
   TRY(services_.open_queues([this] { return endpoints_->s3_url(); }));
   TRY_ASSIGN(dispatcher_, open_events(runtime_, services_, *control_));
   reset_ = std::make_unique<ServerReset>(runtime_, services_, testing_, *dispatcher_);
-  reset_->mount(*control_);
+  control_->router().add(routes::kReset, [this] { return reset_->reset(); });
   return {};
 }
 

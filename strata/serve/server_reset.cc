@@ -1,13 +1,9 @@
 // The steps of a reset, in their order. Each service erases its own data.
 #include "strata/serve/server_reset.h"
 
-#include <nlohmann/json.hpp>
-
-#include "common/base/codec/json.h"
 #include "common/base/log.h"
 #include "objstore/api/s3/s3_protocol.h"
 #include "objstore/services/iam/directory.h"
-#include "strata/base/control_paths.h"
 #include "strata/init/init_run.h"
 
 namespace strata::app {
@@ -18,17 +14,7 @@ constexpr std::string_view kResetBegunFile = "reset.begun";
 
 }  // namespace
 
-void ServerReset::mount(ControlApi& control) {
-  control.mount(kResetPath, [this](const auto& method, const auto& path, const auto&) {
-    if (path != kResetPath) return control_error(Error(Code::kNotFound, "there is no " + path));
-    if (method != "POST") return control_error(Error(Code::kUnsupported, "a reset is a POST"));
-    const Status done = reset();
-    return done.ok() ? ControlResponse{200, codec::dump_json({{"status", "OK"}})}
-                     : control_error(done.error());
-  });
-}
-
-Status ServerReset::reset() {
+Result<routes::ResetResult> ServerReset::reset() {
   TRY(testing_.check());
   if (std::string moved = services_.move->notice(); !moved.empty())
     return Error(Code::kConflict, moved);
@@ -43,7 +29,7 @@ Status ServerReset::reset() {
   runtime_.barrier.open();
   if (!done.ok()) return done.error().with_context("the reset is not complete; ask for it again");
   log::info("reset.done");
-  return {};
+  return routes::ResetResult();
 }
 
 Status ServerReset::wipe_and_set_up() {

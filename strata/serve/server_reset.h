@@ -3,7 +3,7 @@
 
 #include "common/base/mutex.h"
 #include "objstore/services/events/dispatcher.h"
-#include "strata/control/control_api.h"
+#include "strata/routes/testing.h"
 #include "strata/serve/services.h"
 #include "strata/serve/testing_mark.h"
 
@@ -23,13 +23,12 @@ class ServerReset {
 
   // At the start: runs --init, or finishes a reset that was interrupted.
   [[nodiscard]] Status set_up();
-  // Adds the route of `strata reset`. Requests to the clouds' APIs wait while it runs.
-  void mount(ControlApi& control);
+  // Requests to the clouds' APIs wait while it runs.
+  [[nodiscard]] Result<routes::ResetResult> reset() EXCLUDES(resetting_);
   // Waits for a running reset. None begins once Runtime::draining is set.
   void wait() EXCLUDES(resetting_) { const MutexLock lock(resetting_); }
 
  private:
-  [[nodiscard]] Status reset() EXCLUDES(resetting_);
   [[nodiscard]] Status wipe_and_set_up();
   [[nodiscard]] Status apply_init_file(bool again);
 

@@ -1,4 +1,4 @@
-// fuzz-deps: common_gateway_faults common_base_codec common_base nlohmann_json::nlohmann_json
+// fuzz-deps: common_gateway_faults common_gateway common_runtime_async common_base_codec
 // No body brings the routes of faults and profiles down, and a rule reads back as it is shown.
 #include <cstddef>
 #include <cstdint>
@@ -19,16 +19,23 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
         {"storage.objects.get", "GET Object", "storage.buckets.patch", "storage.buckets.update",
          "storage.buckets.insert", "storage.buckets.delete"}}},
       true);
-  for (const auto& [path, route] : faults::emulation_routes(emulator)) {
-    for (const char* method : {"POST", "PUT"}) {
-      for (const char* below : {"", "/faults", "/effects"}) {
-        CHECK(route(method, path + below, body).status < 500);
-      }
-    }
+  static async::BlockingPool pool("fuzz", 1);
+  gateway::Router router(pool);
+  faults::add_emulation_routes(router, emulator);
+  for (const gateway::Router::Entry& entry : router.entries()) {
+    nlohmann::json request = *given;
+    if (request.is_object() && entry.info.path.ends_with("{name}")) request["name"] = "own";
+    const auto response =
+        entry.blocking({request, {}, entry.info.unknown}, gateway::Channel::kSocket);
+    CHECK(response.ok() || gateway::control_status(response.error().code) < 500);
   }
-  const Result<faults::FaultRule> rule = emulator.faults.parse(*given);
+  const auto parse = [&emulator](const nlohmann::json& json) -> Result<faults::FaultRule> {
+    TRY_ASSIGN(const auto spec, codec::read_json<faults::RuleSpec>(json));
+    return emulator.faults.parse(spec);
+  };
+  const Result<faults::FaultRule> rule = parse(*given);
   if (!rule.ok()) return 0;
-  const Result<faults::FaultRule> again = emulator.faults.parse(faults::rule_json(*rule));
+  const Result<faults::FaultRule> again = parse(codec::write_json(faults::spec_of(*rule)));
   CHECK(again.ok() && again->effect == rule->effect && again->bytes == rule->bytes);
   return 0;
 }

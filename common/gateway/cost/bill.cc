@@ -1,10 +1,8 @@
-// Multiplies request counts and stored usage by prices, and builds the bill's JSON.
+// Multiplies request counts and stored usage by prices.
 #include "common/gateway/cost/bill.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 #include <numeric>
-#include <set>
 #include <tuple>
 
 #include "common/base/bytes.h"
@@ -12,23 +10,12 @@
 namespace strata::cost {
 namespace {
 
-using nlohmann::json;
-using Dollars = ByCloud<double>;
-
 double in_gb(double bytes) {
   return bytes / static_cast<double>(kGiB);
 }
 
 void add_to(Dollars& sum, const Dollars& more) {
   for (size_t cloud = 0; cloud < sum.size(); ++cloud) sum[cloud] += more[cloud];
-}
-
-json dollars_json(const Dollars& dollars) {
-  json out;
-  for (size_t cloud = 0; cloud < kClouds.size(); ++cloud) {
-    out[std::string(kClouds[cloud])] = dollars[cloud];
-  }
-  return out;
 }
 
 double per_million(const CloudPrices& cloud, PriceClass price_class, const Price& stored) {
@@ -106,75 +93,48 @@ class Biller {
           in_gb(bytes) * price.gb_month + in_gb(objects * price.extra_standard_kib * 1024) *
                                               prices_[cloud].of_class(kStandardClass).gb_month;
     }
-    Bucket& bucket = buckets_[name];
-    json row = {{"kind", kind}, {"storage_class", storage_class}};
-    row["objects"] = stored_totals.objects;
-    row["bytes"] = stored_totals.bytes;
-    row["month"] = dollars_json(month);
-    bucket.storage.push_back(std::move(row));
+    BucketCost& bucket = buckets_[name];
+    bucket.storage.push_back({kind, storage_class, stored_totals, month});
     add_to(bucket.month, month);
-    add_to(storage_, month);
+    add_to(bill_.totals.storage_month, month);
   }
 
   void add_volume(const VolumeUsage& volume) {
     Dollars month{};
     const uint64_t whole_gb = (volume.size_bytes + kGiB - 1) / kGiB;
     const double mib_s = static_cast<double>(volume.bytes_per_second) / static_cast<double>(kMiB);
-    json row = {{"name", volume.name}, {"type", volume.type}};
+    PriceNames priced_as{};
     for (size_t cloud = 0; cloud < kClouds.size(); ++cloud) {
       const Price& price = use(cloud, prices_[cloud].of_volume(volume.type));
       month[cloud] = static_cast<double>(whole_gb) * price.gb_month +
                      iops_month(price, static_cast<double>(volume.iops)) +
                      std::max(0.0, mib_s - price.mib_s_included) * price.mib_s_month;
-      row["priced_as"][std::string(kClouds[cloud])] = price.name;
+      priced_as[cloud] = price.name;
     }
-    row["size_bytes"] = volume.size_bytes;
-    row["iops"] = volume.iops;
-    row["bytes_per_second"] = volume.bytes_per_second;
-    row["month"] = dollars_json(month);
-    volume_rows_.push_back(std::move(row));
-    add_to(volumes_, month);
+    bill_.volumes.push_back({volume, priced_as, month});
+    add_to(bill_.totals.volumes_month, month);
   }
 
-  // snapshots: null for a bill without what is stored.
-  [[nodiscard]] json finish(const ObjectTotals* snapshots) {
-    json bill = {{"currency", "USD"}, {"buckets", json::array()}};
-    for (auto& [name, bucket] : buckets_) {
-      json row = {{"name", name}, {"traffic", dollars_json(bucket.traffic)}};
-      row["operations"] = std::move(bucket.operations);
-      if (snapshots != nullptr) {
-        row["storage"] = std::move(bucket.storage);
-        row["month"] = dollars_json(bucket.month);
-      }
-      bill["buckets"].push_back(std::move(row));
-    }
-    json& totals = bill["totals"];
-    totals["requests"] = dollars_json(requests_);
-    totals["retrieval"] = dollars_json(retrieval_);
-    totals["egress"] = dollars_json(egress_);
-    Dollars traffic = requests_;
-    add_to(traffic, retrieval_);
-    totals["traffic"] = dollars_json(traffic);
-    if (snapshots != nullptr) finish_month(*snapshots, bill);
+  [[nodiscard]] Bill finish(const ObjectTotals& snapshots) {
+    for (auto& [name, bucket] : buckets_) bill_.buckets.emplace_back(std::move(bucket)).name = name;
+    bill_.snapshots = {snapshots};
+    BillTotals& totals = bill_.totals;
     for (size_t cloud = 0; cloud < kClouds.size(); ++cloud) {
+      if (snapshots.objects > 0) {
+        totals.snapshots_month[cloud] =
+            in_gb(static_cast<double>(snapshots.bytes)) * use_own(cloud).snapshot_gb_month;
+      }
+      totals.traffic[cloud] = totals.requests[cloud] + totals.retrieval[cloud];
+      totals.month[cloud] =
+          totals.snapshots_month[cloud] + totals.storage_month[cloud] + totals.volumes_month[cloud];
       const CloudPrices& prices = prices_[cloud];
-      json& row = bill["clouds"][std::string(kClouds[cloud])];
-      row["name"] = prices.own.name;
-      row["region"] = prices.region;
-      row["as_of"] = prices.of_class(kStandardClass).as_of;
-      row["unchecked"] = unchecked_[cloud];
+      bill_.head.clouds[cloud] = {prices.own.name, prices.region,
+                                  prices.of_class(kStandardClass).as_of, unchecked_[cloud]};
     }
-    return bill;
+    return std::move(bill_);
   }
 
  private:
-  struct Bucket {
-    json operations = json::array();
-    json storage = json::array();
-    Dollars traffic{};
-    Dollars month{};
-  };
-
   Price use(size_t cloud, const Price& price) {
     if (!price.checked) unchecked_[cloud].insert(price.name);
     return price;
@@ -185,86 +145,65 @@ class Biller {
     return prices_[cloud].own;
   }
 
-  void add_operation(Bucket& bucket, const Line& line, const Tally& tally) {
+  void add_operation(BucketCost& bucket, const Line& line, const Tally& tally) {
     const auto& [api, operation, price_class, storage_class] = line;
     const auto requests_up_to = [&tally](Outcome last) {
       const auto first = tally.requests.begin();
       return std::accumulate(first, first + static_cast<size_t>(last) + 1, uint64_t{0});
     };
     const bool is_billed = price_class != PriceClass::kFree;
-    Dollars requests{};
-    Dollars retrieval{};
-    Dollars egress{};
+    OperationCost& row = bucket.operations.emplace_back();
     for (size_t cloud = 0; cloud < kClouds.size() && is_billed; ++cloud) {
       const CloudPrices& prices = prices_[cloud];
       const Price& stored = use(cloud, prices.of_class(storage_class));
-      requests[cloud] = static_cast<double>(requests_up_to(prices.bills_up_to)) *
+      row.cost[cloud] = static_cast<double>(requests_up_to(prices.bills_up_to)) *
                         per_million(prices, price_class, stored) / 1e6;
-      retrieval[cloud] = in_gb(static_cast<double>(tally.bytes_retrieved)) * stored.retrieval_gb;
-      egress[cloud] = in_gb(static_cast<double>(tally.bytes_served)) * use_own(cloud).egress_gb;
+      row.retrieval[cloud] =
+          in_gb(static_cast<double>(tally.bytes_retrieved)) * stored.retrieval_gb;
+      row.egress[cloud] = in_gb(static_cast<double>(tally.bytes_served)) * use_own(cloud).egress_gb;
     }
-    json row = {{"api", api}, {"operation", operation}};
-    row["price_class"] = name_of(price_class);
-    row["storage_class"] = storage_class;
-    row["requests"] = requests_up_to(Outcome::kUnbilled);
-    row["errors"] = requests_up_to(Outcome::kUnbilled) - requests_up_to(Outcome::kDone);
-    row["bytes_in"] = tally.bytes_in;
-    row["bytes_out"] = tally.bytes_out;
-    row["bytes_retrieved"] = tally.bytes_retrieved;
-    row["cost"] = dollars_json(requests);
-    row["retrieval"] = dollars_json(retrieval);
-    row["egress"] = dollars_json(egress);
-    bucket.operations.push_back(std::move(row));
-    add_to(bucket.traffic, requests);
-    add_to(bucket.traffic, retrieval);
-    add_to(requests_, requests);
-    add_to(retrieval_, retrieval);
-    add_to(egress_, egress);
-  }
-
-  void finish_month(const ObjectTotals& snapshots, json& bill) {
-    Dollars month{};
-    for (size_t cloud = 0; cloud < kClouds.size() && snapshots.objects > 0; ++cloud) {
-      month[cloud] = in_gb(static_cast<double>(snapshots.bytes)) * use_own(cloud).snapshot_gb_month;
-    }
-    bill["volumes"] = std::move(volume_rows_);
-    bill["snapshots"] = {{"count", snapshots.objects}, {"bytes", snapshots.bytes}};
-    json& totals = bill["totals"];
-    totals["snapshots_month"] = dollars_json(month);
-    totals["storage_month"] = dollars_json(storage_);
-    totals["volumes_month"] = dollars_json(volumes_);
-    add_to(month, storage_);
-    add_to(month, volumes_);
-    totals["month"] = dollars_json(month);
+    row.api = api;
+    row.operation = operation;
+    row.price_class = name_of(price_class);
+    row.storage_class = storage_class;
+    row.requests = requests_up_to(Outcome::kUnbilled);
+    row.errors = requests_up_to(Outcome::kUnbilled) - requests_up_to(Outcome::kDone);
+    row.bytes_in = tally.bytes_in;
+    row.bytes_out = tally.bytes_out;
+    row.bytes_retrieved = tally.bytes_retrieved;
+    add_to(bucket.traffic, row.cost);
+    add_to(bucket.traffic, row.retrieval);
+    add_to(bill_.totals.requests, row.cost);
+    add_to(bill_.totals.retrieval, row.retrieval);
+    add_to(bill_.totals.egress, row.egress);
   }
 
   const Prices& prices_;
-  std::map<std::string, Bucket> buckets_;
-  json volume_rows_ = json::array();
-  Dollars requests_{};
-  Dollars retrieval_{};
-  Dollars egress_{};
-  Dollars storage_{};
-  Dollars volumes_{};
+  Bill bill_;
+  std::map<std::string, BucketCost> buckets_;
   ByCloud<std::set<std::string>> unchecked_;  // of the prices that were used
 };
 
 }  // namespace
 
-json make_bill(const Prices& prices, const Reading& traffic, const Usage* usage) {
+Bill make_bill(const Prices& prices, const Reading& traffic, const Usage& usage) {
   Biller biller(prices);
   for (const auto& [bucket, tallies] : traffic.buckets) biller.add_traffic(bucket, tallies);
-  if (usage != nullptr) {
-    for (const auto& [bucket, class_totals] : usage->buckets()) {
-      for (const auto& [what, stored_totals] : class_totals)
-        biller.add_pile(bucket, what.first, what.second, stored_totals);
-    }
-    for (const VolumeUsage& volume : usage->volumes()) biller.add_volume(volume);
+  for (const auto& [bucket, class_totals] : usage.buckets()) {
+    for (const auto& [what, stored_totals] : class_totals)
+      biller.add_pile(bucket, what.first, what.second, stored_totals);
   }
-  json bill = biller.finish(usage == nullptr ? nullptr : &usage->snapshots());
-  bill["since_ms"] = traffic.since.time_since_epoch().count();
-  bill["now_ms"] = traffic.now.time_since_epoch().count();
+  for (const VolumeUsage& volume : usage.volumes()) biller.add_volume(volume);
+  Bill bill = biller.finish(usage.snapshots());
+  bill.head.since = traffic.since;
+  bill.head.now = traffic.now;
   return bill;
+}
+
+TrafficBill make_traffic_bill(const Prices& prices, const Reading& traffic) {
+  const Bill bill = make_bill(prices, traffic, Usage(prices));
+  const TrafficTotals& totals = bill.totals;
+  return {bill.head, {bill.buckets.begin(), bill.buckets.end()}, totals};
 }
 
 }  // namespace strata::cost

@@ -3,7 +3,6 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/codec/json.h"
-#include "common/gateway/faults/json_members.h"
 #include "common/gateway/faults/routes.h"
 
 namespace strata::faults {
@@ -13,90 +12,115 @@ constexpr const char* kChaosSource = "chaos";
 constexpr const char* kLatencySource = "chaos_latency";
 constexpr const char* kApisOfAws = "s3,ec2,ebs,iam,sts";
 
+struct ChaosError {
+  std::optional<uint64_t> status = 503;
+  std::string code = "ServiceUnavailable";
+  JSON_FIELDS(ChaosError, named("statusCode", lenient::count(status)), lenient::text(code))
+};
+
+struct ChaosFault {
+  RulePatterns patterns;
+  std::optional<double> probability;
+  ChaosError error;
+  nlohmann::json description;
+  JSON_FIELDS(ChaosFault, named("service", lenient::text(patterns.api)),
+              lenient::text(patterns.region), lenient::text(patterns.operation),
+              lenient::fraction(probability), error, description)
+};
+using ChaosFaults = std::vector<lenient::AsGiven<ChaosFault>>;
+
+struct ChaosLatency {
+  std::optional<uint64_t> latency;
+  JSON_FIELDS(ChaosLatency, lenient::count<0, kLatencyUsMax / 1000>(latency))
+};
+using ChaosEffects = lenient::AsGiven<ChaosLatency>;
+
+constexpr Route<Empty, ChaosFaults> kListChaos{
+    {"listChaosFaults", "GET", "/v1/chaos/faults", "List LocalStack's faults"}};
+constexpr Route<ChaosFaults, ChaosFaults> kChangeChaos[] = {
+    {gateway::strict({"setChaosFaults", "POST", "/v1/chaos/faults", "Replace the faults"})},
+    {gateway::strict({"addChaosFaults", "PATCH", "/v1/chaos/faults", "Add faults"})},
+    {gateway::strict({"removeChaosFaults", "DELETE", "/v1/chaos/faults", "Remove faults"})}};
+constexpr Route<Empty, ChaosEffects> kGetChaosEffects{
+    {"getChaosEffects", "GET", "/v1/chaos/effects", "Show LocalStack's latency"}};
+constexpr Route<ChaosEffects, ChaosEffects> kSetChaosEffects{
+    gateway::strict({"setChaosEffects", "POST", "/v1/chaos/effects", "Set the latency"})};
+
 Faults::Choice from_source_api(std::string_view source_api) {
   return [source_api](const Fault& fault) { return fault.origin.source_api == source_api; };
 }
 
-nlohmann::json as_given(const Faults& faults, std::string_view source_api) {
-  nlohmann::json out = nlohmann::json::array();
+template <typename T>
+std::vector<lenient::AsGiven<T>> as_given(const Faults& faults, std::string_view source_api) {
+  std::vector<lenient::AsGiven<T>> out;
   const std::shared_ptr<const FaultList> all = faults.list();
   for (const std::shared_ptr<Fault>& fault : *all) {
     if (fault->origin.source_api != source_api) continue;
-    out.push_back(codec::parse_json(fault->origin.text, codec::kJsonBytesMax).value());
+    out.emplace_back().json = codec::parse_json(fault->origin.text, codec::kJsonBytesMax).value();
   }
   return out;
 }
 
-Result<Faults::Draft> draft_of_chaos(Faults& faults, const nlohmann::json& given) {
-  TRY(check_members(given, "a fault",
-                    {"service", "region", "operation", "probability", "error", "description"}));
-  const nlohmann::json error = given.value("error", nlohmann::json::object());
-  TRY(check_members(error, "an error", {"statusCode", "code"}));
-  TRY_ASSIGN(const std::optional<std::string> service, text_member(given, "service"));
-  nlohmann::json rule = {{"api", kApisOfAws},
-                         {"status", error.value("statusCode", nlohmann::json(503))},
-                         {"error", error.value("code", nlohmann::json("ServiceUnavailable"))}};
-  for (const char* name : {"region", "operation", "probability"}) {
-    if (given.contains(name)) rule[name] = given[name];
-  }
+Result<FaultRule> rule_of_chaos(Faults& faults, const ChaosFault& given) {
+  TRY(given.patterns.check_lengths());
+  RuleSpec spec{.patterns = given.patterns,
+                .error = given.error.code,
+                .status = given.error.status,
+                .probability = given.probability};
   // Faults for services that this server lacks are kept, but match no request.
-  const bool here = !service || std::ranges::count(faults.apis(), *service, &ApiNames::api) > 0;
-  if (service && here) rule["api"] = *service;
-  if (!here) rule.erase("operation");
-  TRY_ASSIGN(FaultRule parsed, faults.parse(rule));
-  if (service) parsed.api = *service;
-  return Faults::Draft{std::move(parsed), Origin{kChaosSource, codec::dump_json(given)}};
+  const std::string& service = given.patterns.api;
+  if (std::ranges::count(faults.apis(), service, &ApiNames::api) == 0) {
+    spec.patterns.api = kApisOfAws;
+    if (!service.empty()) spec.patterns.operation.clear();
+  }
+  TRY_ASSIGN(FaultRule rule, faults.parse(spec));
+  if (!service.empty()) rule.api = service;
+  return rule;
 }
 
-Status change_chaos_faults(Faults& faults, const RouteCall& call) {
-  TRY_ASSIGN(const nlohmann::json given, call.json());
-  if (!given.is_array() || given.size() > kFaultsMax) return bad_setting("faults are a JSON list");
+Result<ChaosFaults> change_chaos(Faults& faults, std::string_view method,
+                                 const ChaosFaults& given) {
+  if (given.size() > kFaultsMax) return bad_setting("the list has too many faults");
   std::vector<Faults::Draft> drafts;
-  for (const nlohmann::json& one : given) {
-    TRY_ASSIGN(Faults::Draft draft, draft_of_chaos(faults, one));
-    drafts.push_back(std::move(draft));
+  for (const auto& one : given) {
+    TRY_ASSIGN(FaultRule rule, rule_of_chaos(faults, one.value));
+    drafts.emplace_back(std::move(rule), Origin{kChaosSource, codec::dump_json(one.json)});
   }
-  if (call.method == "DELETE") {
+  if (method == "DELETE") {
     faults.remove([&drafts](const Fault& fault) {
       return fault.origin.source_api == kChaosSource &&
              std::ranges::any_of(
                  drafts, [&](const auto& draft) { return draft.second.text == fault.origin.text; });
     });
-    return {};
+  } else {
+    TRY(faults.add(std::move(drafts), method == "POST" ? from_source_api(kChaosSource) : nullptr));
   }
-  TRY(faults.add(std::move(drafts),
-                 call.method == "POST" ? from_source_api(kChaosSource) : nullptr));
-  return {};
+  return as_given<ChaosFault>(faults, kChaosSource);
 }
 
-Status change_chaos_latency(Faults& faults, const RouteCall& call) {
-  TRY_ASSIGN(const nlohmann::json given, call.json());
-  TRY(check_members(given, "the body", {"latency"}));
-  TRY_ASSIGN(const auto ms, count_member(given, "latency", 0, kLatencyUsMax / 1000));
-  std::vector<Faults::Draft> drafts;
-  if (ms > 0U) {
-    TRY_ASSIGN(FaultRule rule,
-               faults.parse({{"effect", "delay"}, {"api", kApisOfAws}, {"delay", *ms}}));
-    drafts.emplace_back(std::move(rule), Origin{kLatencySource, codec::dump_json(given)});
-  }
-  TRY(faults.add(std::move(drafts), from_source_api(kLatencySource)));
-  return {};
+ChaosEffects chaos_effects(const Faults& faults) {
+  const std::vector<ChaosEffects> set = as_given<ChaosLatency>(faults, kLatencySource);
+  return set.empty() ? ChaosEffects{codec::write_json(ChaosLatency{0})} : set.front();
 }
 
 }  // namespace
 
-Result<nlohmann::json> handle_chaos(Emulator& emulator, const RouteCall& call) {
-  Faults& faults = emulator.faults;
-  const bool reads = call.method == "GET";
-  if (call.below == "effects" && (reads || call.method == "POST")) {
-    if (!reads) TRY(change_chaos_latency(faults, call));
-    nlohmann::json effects = as_given(faults, kLatencySource);
-    return effects.empty() ? nlohmann::json{{"latency", 0}} : std::move(effects.front());
+void add_chaos_routes(gateway::Router& router, Faults& faults) {
+  router.add(kListChaos, [&faults] { return as_given<ChaosFault>(faults, kChaosSource); });
+  for (const auto& route : kChangeChaos) {
+    router.add(route, std::bind_front(change_chaos, std::ref(faults), route.info.method));
   }
-  const bool changes = call.method == "POST" || call.method == "PATCH" || call.method == "DELETE";
-  if (call.below != "faults" || !(reads || changes)) return call.unserved();
-  if (changes) TRY(change_chaos_faults(faults, call));
-  return as_given(faults, kChaosSource);
+  router.add(kGetChaosEffects, [&faults] { return chaos_effects(faults); });
+  router.add(kSetChaosEffects, [&faults](const ChaosEffects& given) -> Result<ChaosEffects> {
+    std::vector<Faults::Draft> drafts;
+    if (const auto ms = static_cast<double>(given.value.latency.value_or(0)); ms > 0) {
+      TRY_ASSIGN(FaultRule rule,
+                 faults.parse({.patterns = {kApisOfAws}, .effect = Effect::kDelay, .delay = ms}));
+      drafts.emplace_back(std::move(rule), Origin{kLatencySource, codec::dump_json(given.json)});
+    }
+    TRY(faults.add(std::move(drafts), from_source_api(kLatencySource)));
+    return chaos_effects(faults);
+  });
 }
 
 }  // namespace strata::faults

@@ -41,22 +41,12 @@ void Emulator::reset() {
   profiles.reset();
 }
 
-void Emulator::describe(nlohmann::json& status) const {
-  nlohmann::json& rules = status["faults"] = nlohmann::json::array();
-  const std::shared_ptr<const FaultList> all = faults.list();
-  for (const std::shared_ptr<Fault>& fault : *all) rules.push_back(fault_json(*fault));
-  status["object_profiles"] = profiles.in_use_json();
-}
-
-std::string emulation_text(const nlohmann::json& status) {
-  std::string out;
-  const nlohmann::json in_use = status.value("object_profiles", nlohmann::json::object());
-  if (!in_use.empty()) out += "object profiles\n";
-  for (const auto& one : in_use.items()) {
-    out += fmt::format("  {:<11}  {}\n", one.key() == kEveryBucket ? "all buckets" : one.key(),
-                       one.value().get<std::string>());
+std::string emulation_text(const EmulationStatus& status) {
+  std::string out = status.object_profiles.empty() ? "" : "object profiles\n";
+  for (const auto& [bucket, name] : status.object_profiles) {
+    out += fmt::format("  {:<11}  {}\n", bucket == kEveryBucket ? "all buckets" : bucket, name);
   }
-  const std::string rules = faults_text(status.value("faults", nlohmann::json::array()));
+  const std::string rules = faults_text(status.faults);
   return rules.empty() ? out : out + "fault rules\n" + rules;
 }
 

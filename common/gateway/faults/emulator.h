@@ -13,6 +13,12 @@ namespace strata::faults {
 // The header by which a request names one of Google's retry tests.
 inline constexpr std::string_view kRetryTestHeader = "x-retry-test-id";
 
+struct EmulationStatus {
+  std::vector<FaultInfo> faults;
+  ProfilesInUse object_profiles;
+  JSON_FIELDS(EmulationStatus, faults, object_profiles)
+};
+
 class Emulator final : public gateway::FaultInjector {
  public:
   // retry_tests: whether kRetryTestHeader is honoured.
@@ -28,8 +34,7 @@ class Emulator final : public gateway::FaultInjector {
                                        std::string_view definitions);
   // Removes all rules and restores the startup profiles.
   void reset();
-  // Adds "faults" and "object_profiles".
-  void describe(nlohmann::json& status) const;
+  [[nodiscard]] EmulationStatus status() const { return {faults.describe(), profiles.in_use()}; }
 
   Profiles profiles;
   Faults faults;
@@ -38,7 +43,7 @@ class Emulator final : public gateway::FaultInjector {
   const bool retry_tests_;
 };
 
-// Formats the members that describe() added. Empty if no rule or profile is active.
-[[nodiscard]] std::string emulation_text(const nlohmann::json& status);
+// Empty if no rule or profile is active.
+[[nodiscard]] std::string emulation_text(const EmulationStatus& status);
 
 }  // namespace strata::faults

@@ -13,13 +13,13 @@
 #include "common/base/escape.h"
 #include "common/base/parse.h"
 #include "common/gateway/faults/event_faults.h"
-#include "common/gateway/faults/json_members.h"
 #include "common/gateway/journal.h"
 
 namespace strata::faults {
 namespace {
 
 constexpr uint64_t kStallUsMax = 600'000'000;
+constexpr size_t kPatternBytesMax = 1024;
 
 struct EffectRow {
   std::string_view name;
@@ -46,10 +46,6 @@ constexpr EffectRow kEffects[] = {
     {"reorder", "delay"},
 };
 #undef STRATA_OBJECT_LISTINGS
-
-constexpr std::pair<const char*, std::string FaultRule::*> kPatterns[] = {
-    {"api", &FaultRule::api}, {"operation", &FaultRule::operation}, {"bucket", &FaultRule::bucket},
-    {"key", &FaultRule::key}, {"caller", &FaultRule::caller},       {"region", &FaultRule::region}};
 
 const EffectRow& row_of(Effect effect) {
   return kEffects[static_cast<size_t>(effect)];
@@ -97,44 +93,32 @@ std::string signed_region(const http::RequestHead& head) {
   return std::string(rest.substr(rest.rfind('/') + 1));
 }
 
-Result<Effect> read_effect(const nlohmann::json& given) {
-  TRY_ASSIGN(const std::optional<std::string> name, text_member(given, "effect"));
-  std::string wanted = ascii_lower(name.value_or("error"));
-  std::ranges::replace(wanted, '_', '-');
-  std::vector<std::string_view> names;
-  for (const EffectRow& row : kEffects) {
-    if (row.name == wanted) return static_cast<Effect>(names.size());
-    names.push_back(row.name);
-  }
-  return bad_setting(fmt::format("there is no effect '{}'; there are {}", escape_text(wanted),
-                                 fmt::join(names, ", ")));
-}
-
-Result<std::optional<NamedError>> read_error(const nlohmann::json& given, const KeepCode& keep) {
-  TRY_ASSIGN(const std::optional<std::string> code, text_member(given, "error"));
-  const bool numeric = code && parse_u64(*code);
-  if (numeric && given.contains("status")) return bad_setting("the status is given twice");
-  TRY_ASSIGN(const auto status, count_member(given, numeric ? "error" : "status", 400, 599));
-  if (!code && !status) return std::optional<NamedError>();
+Result<std::optional<NamedError>> read_error(const RuleSpec& given, const KeepCode& keep) {
+  const std::string& code = given.error;
+  const std::optional<uint64_t> numeric = parse_u64(code);
+  if (numeric && given.status) return bad_setting("the status is given twice");
+  const std::optional<uint64_t> status = numeric ? numeric : given.status;
+  if (status && (*status < 400 || *status > 599)) return bad_setting("a status is from 400 to 599");
+  if (code.empty() && !status) return std::optional<NamedError>();
   NamedError error{{}, static_cast<int>(status.value_or(0))};
-  if (!code || numeric) return std::optional(error);
-  error.code = known_code(*code);
+  if (code.empty() || numeric) return std::optional(error);
+  error.code = known_code(code);
   if (!error.code.empty()) return std::optional(error);
   if (!status) {
     return bad_setting(fmt::format(
         "the error '{}' is not known: give its status too, or use throttle, unavailable, internal, "
         "timeout, denied, expired, not-found, conflict, precondition or invalid",
-        escape_text(*code)));
+        escape_text(code)));
   }
-  TRY_ASSIGN(error.code, keep(*code));
+  TRY_ASSIGN(error.code, keep(code));
   return std::optional(error);
 }
 
-Status read_settings(const nlohmann::json& given, const KeepCode& keep, FaultRule& rule) {
+Status read_settings(const RuleSpec& given, const KeepCode& keep, FaultRule& rule) {
   const EffectRow& row = row_of(rule.effect);
+  const nlohmann::json members = codec::write_json(given);
   for (const char* name : {"error", "status", "delay", "p99", "bytes", "entries"}) {
-    const bool there = given.contains(name) && !given[name].is_null();
-    if (!there || row.settings.find(name) != std::string_view::npos) continue;
+    if (!members.contains(name) || row.settings.find(name) != std::string_view::npos) continue;
     return bad_setting(fmt::format("the effect {} takes no '{}'", row.name, name));
   }
   TRY_ASSIGN(rule.error, read_error(given, keep));
@@ -143,30 +127,17 @@ Status read_settings(const nlohmann::json& given, const KeepCode& keep, FaultRul
     rule.error = NamedError{rule.effect == Effect::kError ? "unavailable" : "internal"};
   }
   const uint64_t us_max = rule.effect == Effect::kStall ? kStallUsMax : kLatencyUsMax;
-  TRY_ASSIGN(const auto median, time_member(given, "delay", us_max));
-  TRY_ASSIGN(const auto p99, time_member(given, "p99", us_max));
-  if (rule.effect == Effect::kDelay && !median) return bad_setting("a delay needs 'delay'");
-  if (p99 && *p99 < *median) return bad_setting("'p99' is not below 'delay'");
-  rule.delay = {median.value_or(0), p99.value_or(0)};
-  TRY_ASSIGN(rule.bytes, size_member(given, "bytes"));
+  if (rule.effect == Effect::kDelay && !given.delay) return bad_setting("a delay needs 'delay'");
+  TRY_ASSIGN(rule.delay, parse_latency("delay", given.delay, given.p99, us_max));
+  rule.bytes = given.bytes;
   if (rule.effect == Effect::kCut && rule.bytes == 0U) {
     return bad_setting("a body is cut after at least 1 byte; lost-answer sends none");
   }
-  TRY_ASSIGN(const auto entries, count_member(given, "entries", 1, 5000));
-  rule.entries = entries.value_or(1);
-  return {};
-}
-
-Status read_odds(const nlohmann::json& given, FaultRule& rule) {
-  TRY_ASSIGN(const std::optional<std::string> text, text_member(given, "probability"));
+  rule.entries = given.entries.value_or(1);
   const bool some_keys = rule.effect == Effect::kPartial && rule.key.empty();
-  const Result<double> share = parse_fraction(text.value_or(some_keys ? "0.5" : "1"));
-  if (!share.ok() || *share > 1) return bad_setting("'probability' is from 0 to 1, or as in 5%");
-  TRY_ASSIGN(const auto seed, count_member(given, "seed", 0, UINT64_MAX));
-  TRY_ASSIGN(const auto after, count_member(given, "after", 0, UINT64_MAX));
-  TRY_ASSIGN(const auto times, count_member(given, "times", 1, UINT64_MAX));
-  rule.odds = {static_cast<uint32_t>(std::llround(*share * 1e6)), seed.value_or(1),
-               after.value_or(0), times.value_or(0)};
+  const double share = given.probability.value_or(some_keys ? 0.5 : 1);
+  rule.odds = {static_cast<uint32_t>(std::llround(share * 1e6)), given.seed.value_or(1),
+               given.after.value_or(0), given.times.value_or(0)};
   return {};
 }
 
@@ -224,43 +195,79 @@ Result<bool> settle_events(FaultRule& rule) {
 
 }  // namespace
 
-Result<FaultRule> parse_rule(const nlohmann::json& given, const std::vector<ApiNames>& apis,
-                             const KeepCode& keep) {
-  TRY(check_members(
-      given, "a rule",
-      {"effect", "api", "operation", "bucket", "key", "caller", "region", "error", "status",
-       "delay", "p99", "bytes", "entries", "probability", "seed", "after", "times"}));
-  FaultRule rule;
-  for (const auto& [name, member] : kPatterns) {
-    TRY_ASSIGN(const std::optional<std::string> pattern, text_member(given, name));
-    rule.*member = pattern.value_or("");
+Status EffectCodec::read(const codec::JsonInput& in, Effect& effect) {
+  TRY_ASSIGN(std::string wanted, lenient::read_text(in));
+  std::ranges::replace(wanted, '_', '-');
+  std::vector<std::string_view> names;
+  for (const EffectRow& row : kEffects) {
+    effect = static_cast<Effect>(names.size());
+    if (ascii_iequals(row.name, wanted)) return {};
+    names.push_back(row.name);
   }
-  TRY_ASSIGN(rule.effect, read_effect(given));
-  TRY(read_odds(given, rule));
+  return bad_setting(fmt::format("there is no effect '{}'; there are {}", escape_text(wanted),
+                                 fmt::join(names, ", ")));
+}
+
+void EffectCodec::write(Effect effect, nlohmann::json& out) {
+  out = row_of(effect).name;
+}
+
+void EffectCodec::describe(const codec::JsonSchema& schema) {
+  schema.set_type("string");
+  for (const EffectRow& row : kEffects) schema.node["enum"].push_back(row.name);
+}
+
+Status RulePatterns::check_lengths() const {
+  for (const std::string* pattern : {&api, &operation, &bucket, &key, &caller, &region}) {
+    if (pattern->size() <= kPatternBytesMax) continue;
+    return bad_setting(fmt::format("a pattern has at most {} bytes", kPatternBytesMax));
+  }
+  return {};
+}
+
+Error bad_setting(std::string message) {
+  return {Code::kInvalidArgument, std::move(message)};
+}
+
+Result<LatencySettings> parse_latency(std::string_view name, std::optional<double> median,
+                                      std::optional<double> p99, uint64_t us_max) {
+  for (const auto& [member, ms] :
+       {std::pair(name, median), std::pair(std::string_view("p99"), p99)}) {
+    if (!ms || (*ms * 1000 >= 1 && *ms * 1000 <= static_cast<double>(us_max))) continue;
+    return bad_setting(fmt::format("'{}' is a time such as 250ms, above 0 and at most {} s", member,
+                                   us_max / 1'000'000));
+  }
+  if (p99 && p99 < median) return bad_setting(fmt::format("'p99' is not below '{}'", name));
+  return LatencySettings{static_cast<uint64_t>(median.value_or(0) * 1000),
+                         static_cast<uint64_t>(p99.value_or(0) * 1000)};
+}
+
+Result<FaultRule> parse_rule(const RuleSpec& given, const std::vector<ApiNames>& apis,
+                             const KeepCode& keep) {
+  TRY(given.patterns.check_lengths());
+  FaultRule rule{given.patterns, given.effect};
   TRY_ASSIGN(const bool of_events, settle_events(rule));
   if (!of_events) TRY(check_reach(rule, apis));
   TRY(read_settings(given, keep, rule));
   return rule;
 }
 
-nlohmann::json rule_json(const FaultRule& rule) {
-  nlohmann::json out = {{"effect", row_of(rule.effect).name}};
-  for (const auto& [name, member] : kPatterns) {
-    if (!(rule.*member).empty()) out[name] = rule.*member;
-  }
-  if (rule.error && !rule.error->code.empty()) out["error"] = rule.error->code;
-  if (rule.error && rule.error->status != 0) out["status"] = rule.error->status;
-  if (rule.delay.median_us != 0) out["delay"] = static_cast<double>(rule.delay.median_us) / 1000;
-  if (rule.delay.p99_us != 0) out["p99"] = static_cast<double>(rule.delay.p99_us) / 1000;
-  if (rule.bytes) out["bytes"] = *rule.bytes;
-  if (rule.effect == Effect::kShortPage) out["entries"] = rule.entries;
+RuleSpec spec_of(const FaultRule& rule) {
+  RuleSpec out{.patterns = static_cast<const RulePatterns&>(rule),
+               .effect = rule.effect,
+               .bytes = rule.bytes};
+  if (rule.error) out.error = rule.error->code;
+  if (rule.error && rule.error->status != 0) out.status = rule.error->status;
+  if (rule.delay.median_us != 0) out.delay = static_cast<double>(rule.delay.median_us) / 1000;
+  if (rule.delay.p99_us != 0) out.p99 = static_cast<double>(rule.delay.p99_us) / 1000;
+  if (rule.effect == Effect::kShortPage) out.entries = rule.entries;
   const FaultOdds usual;
   if (rule.odds.per_million != usual.per_million || rule.effect == Effect::kPartial) {
-    out["probability"] = rule.odds.per_million / 1e6;
+    out.probability = rule.odds.per_million / 1e6;
   }
-  if (rule.odds.seed != usual.seed) out["seed"] = rule.odds.seed;
-  if (rule.odds.after != usual.after) out["after"] = rule.odds.after;
-  if (rule.odds.times != usual.times) out["times"] = rule.odds.times;
+  if (rule.odds.seed != usual.seed) out.seed = rule.odds.seed;
+  if (rule.odds.after != usual.after) out.after = rule.odds.after;
+  if (rule.odds.times != usual.times) out.times = rule.odds.times;
   return out;
 }
 

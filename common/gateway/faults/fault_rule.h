@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -13,6 +12,7 @@
 #include "common/base/fault_sampling.h"
 #include "common/gateway/faults/call_kind.h"
 #include "common/gateway/faults/cloud_errors.h"
+#include "common/gateway/lenient.h"
 
 namespace strata::faults {
 
@@ -32,15 +32,49 @@ enum class Effect : uint8_t {
   kReorder,
 };
 
-struct FaultRule {
-  // Glob patterns (* and ?); empty matches anything. The first two are comma-separated lists.
+// Reads an effect's name in any letter case, and with _ for -.
+struct EffectCodec {
+  static Status read(const codec::JsonInput& in, Effect& effect);
+  static void write(Effect effect, nlohmann::json& out);
+  static void describe(const codec::JsonSchema& schema);
+};
+
+// Glob patterns (* and ?); empty matches anything. The first two are comma-separated lists.
+struct RulePatterns {
   std::string api{};
   std::string operation{};
   std::string bucket{};
   std::string key{};
   std::string caller{};
   std::string region{};
+  JSON_FIELDS(RulePatterns, lenient::text(api), lenient::text(operation), lenient::text(bucket),
+              lenient::text(key), lenient::text(caller), lenient::text(region))
 
+  [[nodiscard]] Status check_lengths() const;
+};
+
+// A rule as the control API takes and shows it.
+struct RuleSpec {
+  RulePatterns patterns{};
+  Effect effect = Effect::kError;
+  std::string error{};  // a code, or a status
+  std::optional<uint64_t> status{};
+  std::optional<double> delay{};
+  std::optional<double> p99{};
+  std::optional<uint64_t> bytes{};
+  std::optional<uint64_t> entries{};
+  std::optional<double> probability{};
+  std::optional<uint64_t> seed{};
+  std::optional<uint64_t> after{};
+  std::optional<uint64_t> times{};
+  JSON_FIELDS(RuleSpec, via<EffectCodec>(effect), flat(patterns), lenient::text(error),
+              lenient::count(status), lenient::milliseconds(delay), lenient::milliseconds(p99),
+              lenient::size(bytes), lenient::count<1, 5000>(entries),
+              lenient::fraction(probability), lenient::count(seed), lenient::count(after),
+              lenient::count<1>(times))
+};
+
+struct FaultRule : RulePatterns {
   Effect effect = Effect::kError;
   std::optional<NamedError> error{};
   LatencySettings delay{};
@@ -59,10 +93,16 @@ struct ApiNames {
 using KeepCode = std::function<Result<std::string_view>(const std::string& code)>;
 
 // kInvalidArgument, with a hint, for a malformed rule or one that no request could match.
-[[nodiscard]] Result<FaultRule> parse_rule(const nlohmann::json& given,
-                                           const std::vector<ApiNames>& apis, const KeepCode& keep);
+[[nodiscard]] Result<FaultRule> parse_rule(const RuleSpec& given, const std::vector<ApiNames>& apis,
+                                           const KeepCode& keep);
 // The inverse of parse_rule().
-[[nodiscard]] nlohmann::json rule_json(const FaultRule& rule);
+[[nodiscard]] RuleSpec spec_of(const FaultRule& rule);
+
+[[nodiscard]] Error bad_setting(std::string message);
+// Checks a median and a 99th percentile in milliseconds. name: the median's member.
+[[nodiscard]] Result<LatencySettings> parse_latency(std::string_view name,
+                                                    std::optional<double> median,
+                                                    std::optional<double> p99, uint64_t us_max);
 
 // Checks the patterns only. key: the request's key, or one key of a multi-key request.
 [[nodiscard]] bool rule_matches(const FaultRule& rule, const CallInfo& call, std::string_view key);

@@ -7,7 +7,6 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/escape.h"
-#include "common/gateway/faults/json_members.h"
 
 namespace strata::faults {
 namespace {
@@ -22,7 +21,7 @@ bool may_be_in_code(char c) noexcept {
 
 }  // namespace
 
-Result<FaultRule> Faults::parse(const nlohmann::json& given) {
+Result<FaultRule> Faults::parse(const RuleSpec& given) {
   return parse_rule(given, apis_, [this](const std::string& code) { return keep_code(code); });
 }
 
@@ -81,20 +80,19 @@ std::shared_ptr<const FaultList> Faults::list() const {
   return list_;
 }
 
-nlohmann::json fault_json(const Fault& fault) {
-  nlohmann::json out = rule_json(fault.rule);
-  out["id"] = fault.id;
-  out["matched"] = fault.trigger.rolls();
-  out["hits"] = fault.trigger.hits();
-  if (!fault.origin.source_api.empty()) out["origin"] = fault.origin.source_api;
+std::vector<FaultInfo> Faults::describe() const {
+  const std::shared_ptr<const FaultList> all = list();
+  std::vector<FaultInfo> out;
+  for (const std::shared_ptr<Fault>& fault : *all) out.push_back(fault->info());
   return out;
 }
 
-std::string faults_text(const nlohmann::json& faults) {
+std::string faults_text(const std::vector<FaultInfo>& faults) {
   std::string out;
-  for (const nlohmann::json& fault : faults) {
-    out += fmt::format("  {:<4} {}", fault.value("id", ""), fault.value("effect", ""));
-    for (const auto& member : fault.items()) {
+  for (const FaultInfo& fault : faults) {
+    const nlohmann::json members = codec::write_json(fault);
+    out += fmt::format("  {:<4} {}", fault.id, members.value("effect", ""));
+    for (const auto& member : members.items()) {
       const std::string& name = member.key();
       if (name == "id" || name == "effect" || name == "matched" || name == "hits") continue;
       const nlohmann::json& value = member.value();
@@ -102,8 +100,7 @@ std::string faults_text(const nlohmann::json& faults) {
                          value.is_string() ? escape_text(value.get<std::string>()) : value.dump(),
                          name == "delay" || name == "p99" ? "ms" : "");
     }
-    out += fmt::format("  (hit {} of {})\n", fault.value("hits", uint64_t{0}),
-                       fault.value("matched", uint64_t{0}));
+    out += fmt::format("  (hit {} of {})\n", fault.hits, fault.matched);
   }
   return out;
 }

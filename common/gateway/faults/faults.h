@@ -28,12 +28,26 @@ struct Origin {
   bool last_chunk = false;  // only the request that ends an upload
 };
 
+// A rule with its id, and how many requests it matched and hit.
+struct FaultInfo {
+  RuleSpec rule;
+  std::string id;
+  uint64_t matched = 0;
+  uint64_t hits = 0;
+  std::string origin;
+  JSON_FIELDS(FaultInfo, flat(rule), id, matched, hits, omit_empty(origin))
+};
+
 struct Fault {
   Fault(std::string number, FaultRule given, Origin from)
       : id(std::move(number)),
         rule(std::move(given)),
         origin(std::move(from)),
         trigger(rule.odds) {}
+
+  [[nodiscard]] FaultInfo info() const {
+    return {spec_of(rule), id, trigger.rolls(), trigger.hits(), origin.source_api};
+  }
 
   const std::string id;
   const FaultRule rule;
@@ -52,7 +66,7 @@ class Faults {
   explicit Faults(std::vector<ApiNames> apis) : apis_(std::move(apis)) {}
 
   [[nodiscard]] const std::vector<ApiNames>& apis() const noexcept { return apis_; }
-  [[nodiscard]] Result<FaultRule> parse(const nlohmann::json& given);
+  [[nodiscard]] Result<FaultRule> parse(const RuleSpec& given);
   // Atomically adds the drafts and removes the rules that `replaced` selects. Returns the new
   // rules.
   [[nodiscard]] Result<FaultList> add(std::vector<Draft> drafts, const Choice& replaced = {});
@@ -61,6 +75,7 @@ class Faults {
 
   [[nodiscard]] bool any() const noexcept { return any_.load(std::memory_order_acquire); }
   [[nodiscard]] std::shared_ptr<const FaultList> list() const;
+  [[nodiscard]] std::vector<FaultInfo> describe() const;
 
  private:
   [[nodiscard]] Result<std::string_view> keep_code(const std::string& code);
@@ -75,9 +90,7 @@ class Faults {
   std::set<std::string> codes_ GUARDED_BY(mutex_);
 };
 
-// The rule with its id, and how many requests it matched and hit.
-[[nodiscard]] nlohmann::json fault_json(const Fault& fault);
-// Formats an array of fault_json() values, one line each.
-[[nodiscard]] std::string faults_text(const nlohmann::json& faults);
+// One line for each rule.
+[[nodiscard]] std::string faults_text(const std::vector<FaultInfo>& faults);
 
 }  // namespace strata::faults

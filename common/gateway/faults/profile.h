@@ -3,12 +3,12 @@
 #pragma once
 
 #include <map>
-#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <vector>
 
 #include "common/base/fault_sampling.h"
 #include "common/gateway/faults/call_kind.h"
+#include "common/gateway/lenient.h"
 
 namespace strata::faults {
 
@@ -21,6 +21,32 @@ struct RateLimit {
   uint64_t burst = 1;             // requests allowed at once
 
   [[nodiscard]] bool counts(const CallInfo& call) const;
+};
+
+JSON_NAMES(RateLimit::Scope, "account", "bucket", "prefix", "object")
+
+// A profile as the control API and --profile-file take it.
+struct ProfileSpec {
+  struct FirstByte {
+    std::optional<double> median;
+    std::optional<double> p99;
+    JSON_FIELDS(FirstByte, required(lenient::milliseconds(median)), lenient::milliseconds(p99))
+  };
+  struct Limit {
+    RateLimit::Scope per{};
+    std::vector<std::string> of;
+    std::string rate;
+    std::optional<uint64_t> burst;
+    JSON_FIELDS(Limit, required(per), lenient::names(of), required(lenient::text(rate)),
+                lenient::count<1, 1000000>(burst))
+  };
+  std::map<std::string, FirstByte> first_byte_ms;
+  std::optional<uint64_t> upload_per_second;
+  std::optional<uint64_t> download_per_second;
+  std::vector<Limit> limits;
+  nlohmann::json sources;
+  JSON_FIELDS(ProfileSpec, first_byte_ms, lenient::size(upload_per_second),
+              lenient::size(download_per_second), limits, sources)
 };
 
 struct Profile {

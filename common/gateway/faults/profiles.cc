@@ -8,7 +8,6 @@
 
 #include "common/base/codec/json.h"
 #include "common/base/escape.h"
-#include "common/gateway/faults/json_members.h"
 
 namespace strata::faults {
 namespace {
@@ -106,20 +105,18 @@ Duration Profiles::draw(const LatencySettings& latency) noexcept {
   return LatencySampler(mix_bits(draws_.fetch_add(1, std::memory_order_relaxed))).sample(latency);
 }
 
-nlohmann::json Profiles::known_json() const {
-  nlohmann::json out = nlohmann::json::object();
+ProfileList Profiles::describe() const {
   const MutexLock lock(mutex_);
+  ProfileList out{{}, now_.in_use};
   for (const auto& [name, profile] : now_.known) {
-    out[name] = codec::parse_json(profile->definition, codec::kJsonBytesMax).value();
+    out.profiles[name].json = codec::parse_json(profile->definition, codec::kJsonBytesMax).value();
   }
   return out;
 }
 
-nlohmann::json Profiles::in_use_json() const {
-  nlohmann::json out = nlohmann::json::object();
+ProfilesInUse Profiles::in_use() const {
   const MutexLock lock(mutex_);
-  for (const auto& [bucket, name] : now_.in_use) out[bucket] = name;
-  return out;
+  return now_.in_use;
 }
 
 }  // namespace strata::faults

@@ -19,6 +19,14 @@ namespace strata::faults {
 // The bucket name that stands for all buckets without a profile of their own.
 inline constexpr std::string_view kEveryBucket = "*";
 
+using ProfilesInUse = std::map<std::string, std::string, std::less<>>;  // names by bucket
+
+struct ProfileList {
+  std::map<std::string, lenient::AsGiven<ProfileSpec>> profiles;
+  ProfilesInUse object_profiles;
+  JSON_FIELDS(ProfileList, profiles, object_profiles)
+};
+
 class Profiles {
  public:
   // Starts with the built-in profiles defined and none assigned.
@@ -40,13 +48,13 @@ class Profiles {
   // Draws a latency. The sequence is the same in every run.
   [[nodiscard]] Duration draw(const LatencySettings& latency) noexcept;
 
-  [[nodiscard]] nlohmann::json known_json() const;   // {"NAME": profile}
-  [[nodiscard]] nlohmann::json in_use_json() const;  // {"BUCKET": "NAME"}
+  [[nodiscard]] ProfileList describe() const;
+  [[nodiscard]] ProfilesInUse in_use() const;
 
  private:
   struct State {
     std::map<std::string, std::shared_ptr<const Profile>, std::less<>> known;
-    std::map<std::string, std::string, std::less<>> in_use;
+    ProfilesInUse in_use;
   };
 
   std::vector<std::string> operations_;

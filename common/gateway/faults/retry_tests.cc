@@ -4,18 +4,43 @@
 
 #include <algorithm>
 #include <map>
-#include <nlohmann/json.hpp>
 
 #include "common/base/escape.h"
 #include "common/base/parse.h"
 #include "common/base/random.h"
-#include "common/gateway/faults/json_members.h"
 #include "common/gateway/faults/routes.h"
 
 namespace strata::faults {
 namespace {
 
 constexpr std::string_view kRetrySource = "retry_test";
+
+struct RetryTestSpec {
+  std::map<std::string, std::vector<std::string>> instructions;  // by method
+  std::string transport = "HTTP";
+  JSON_FIELDS(RetryTestSpec, required(instructions), transport)
+};
+
+struct RetryTest {
+  std::string id;
+  RetryTestSpec left;
+  bool completed = true;
+  JSON_FIELDS(RetryTest, id, flat(left), completed)
+};
+
+struct RetryTestList {
+  std::vector<RetryTest> retry_test;
+  JSON_FIELDS(RetryTestList, retry_test)
+};
+
+constexpr Route<Empty, RetryTestList> kListRetryTests{
+    {"listRetryTests", "GET", "/v1/retry_tests", "List Google's retry tests"}};
+constexpr Route<RetryTestSpec, RetryTest> kAddRetryTest{
+    gateway::strict({"addRetryTest", "POST", "/v1/retry_test", "Add a retry test"})};
+constexpr Route<ById, RetryTest> kGetRetryTest{
+    {"getRetryTest", "GET", "/v1/retry_test/{id}", "Show what is left of a retry test"}};
+constexpr Route<ById, std::string> kRemoveRetryTest{
+    {"removeRetryTest", "DELETE", "/v1/retry_test/{id}", "Remove a retry test"}};
 
 // The operations that the testbench means by a method.
 std::string operations_of_method(const std::string& method) {
@@ -47,72 +72,66 @@ std::optional<std::vector<uint64_t>> numbers_in(std::string_view text, std::stri
   return text.empty() ? std::optional(std::move(numbers)) : std::nullopt;
 }
 
-Result<nlohmann::json> rule_of_instruction(Origin& origin) {
-  using nlohmann::json;
+Result<RuleSpec> rule_of_instruction(Origin& origin) {
   const std::string& text = origin.text;
   const auto cut = [](uint64_t bytes) {
-    return json{{"effect", "cut"}, {"bytes", std::max<uint64_t>(bytes, 1)}};
+    return RuleSpec{.effect = Effect::kCut, .bytes = std::max<uint64_t>(bytes, 1)};
   };
-  if (text == "return-reset-connection") return json{{"effect", "reset"}};
+  if (text == "return-reset-connection") return RuleSpec{.effect = Effect::kReset};
   if (text == "return-broken-stream") return cut(4);
   if (const auto n = numbers_in(text, "return-broken-stream-after-#K")) return cut(n->at(0) * kKiB);
   if (const auto n = numbers_in(text, "return-broken-stream-final-chunk-after-#B")) {
     origin.last_chunk = true;
     return cut(n->at(0));
   }
-  if (const auto n = numbers_in(text, "return-#")) return json{{"status", n->at(0)}};
+  if (const auto n = numbers_in(text, "return-#")) return RuleSpec{.status = n->at(0)};
   if (const auto n = numbers_in(text, "return-#-after-#K")) {
-    return json{{"status", n->at(0)}, {"bytes", n->at(1) * kKiB}};
+    return RuleSpec{.status = n->at(0), .bytes = n->at(1) * kKiB};
   }
   if (const auto n = numbers_in(text, "stall-for-#s-after-#K")) {
-    return json{{"effect", "stall"}, {"delay", n->at(0) * 1000}, {"bytes", n->at(1) * kKiB}};
+    return RuleSpec{.effect = Effect::kStall,
+                    .delay = static_cast<double>(n->at(0)) * 1000,
+                    .bytes = n->at(1) * kKiB};
   }
   return bad_setting(fmt::format("the instruction '{}' is not served", escape_text(text)));
 }
 
 Result<Faults::Draft> draft_of(Faults& faults, Origin origin) {
-  TRY_ASSIGN(nlohmann::json given, rule_of_instruction(origin));
-  given.update({{"api", "gcs"}, {"operation", operations_of_method(origin.method)}, {"times", 1}});
+  TRY_ASSIGN(RuleSpec given, rule_of_instruction(origin));
+  given.patterns = {.api = "gcs", .operation = operations_of_method(origin.method)};
+  given.times = 1;
   TRY_ASSIGN(FaultRule rule, faults.parse(given));
   return Faults::Draft{std::move(rule), std::move(origin)};
 }
 
 // The retry tests by id, each with its remaining instructions.
-std::map<std::string, nlohmann::json> tests_of(const FaultList& faults) {
-  std::map<std::string, nlohmann::json> tests;
+std::map<std::string, RetryTest> tests_of(const FaultList& faults) {
+  std::map<std::string, RetryTest> tests;
   for (const std::shared_ptr<Fault>& fault : faults) {
     const Origin& origin = fault->origin;
     if (origin.source_api != kRetrySource) continue;
-    nlohmann::json& test = tests[origin.test];
-    if (test.is_null()) test = {{"id", origin.test}, {"transport", "HTTP"}, {"completed", true}};
-    nlohmann::json& left = test["instructions"][origin.method];
-    if (left.is_null()) left = nlohmann::json::array();
+    RetryTest& test = tests[origin.test];
+    test.id = origin.test;
+    std::vector<std::string>& left = test.left.instructions[origin.method];
     if (fault->trigger.hits() > 0) continue;
     left.push_back(origin.text);
-    test["completed"] = false;
+    test.completed = false;
   }
   return tests;
 }
 
-Result<nlohmann::json> add_retry_test(Faults& faults, const RouteCall& call) {
-  TRY_ASSIGN(const nlohmann::json given, call.json());
-  TRY(check_members(given, "a retry test", {"instructions", "transport"}));
-  TRY_ASSIGN(const std::optional<std::string> transport, text_member(given, "transport"));
-  if (!ascii_iequals(transport.value_or("http"), "http")) {
-    return bad_setting("the only transport is HTTP");
-  }
+Result<RetryTest> add_retry_test(Faults& faults, const RetryTestSpec& given) {
+  if (!ascii_iequals(given.transport, "http")) return bad_setting("the only transport is HTTP");
   Error no_lists = bad_setting("'instructions' has a list of them for each method");
-  const nlohmann::json methods = given.value("instructions", nlohmann::json());
-  if (!methods.is_object()) return no_lists;
   SystemRandom random;
   const std::string id = fmt::format("{:016x}{:016x}", random.next_u64(), random.next_u64());
   std::vector<Faults::Draft> drafts;
-  for (const auto& method : methods.items()) {
-    if (!method.value().is_array() || !method.key().starts_with("storage.")) return no_lists;
-    for (const nlohmann::json& instruction : method.value()) {
-      if (!instruction.is_string() || drafts.size() > kFaultsMax) return no_lists;
+  for (const auto& [method, instructions] : given.instructions) {
+    if (!method.starts_with("storage.")) return no_lists;
+    for (const std::string& instruction : instructions) {
+      if (drafts.size() > kFaultsMax) return no_lists;
       TRY_ASSIGN(Faults::Draft draft,
-                 draft_of(faults, {std::string(kRetrySource), instruction, id, method.key()}));
+                 draft_of(faults, {std::string(kRetrySource), instruction, id, method}));
       drafts.push_back(std::move(draft));
     }
   }
@@ -121,25 +140,27 @@ Result<nlohmann::json> add_retry_test(Faults& faults, const RouteCall& call) {
   return std::move(tests_of(added)[id]);
 }
 
-}  // namespace
-
-Result<nlohmann::json> handle_retry_test(Emulator& emulator, const RouteCall& call) {
-  const std::string& id = call.below;
-  if (id.empty() && call.method == "POST") return add_retry_test(emulator.faults, call);
-  if (id.empty() || (call.method != "GET" && call.method != "DELETE")) return call.unserved();
-  std::map<std::string, nlohmann::json> tests = tests_of(*emulator.faults.list());
-  if (!tests.contains(id))
-    return Error(Code::kNotFound, "there is no retry test " + escape_text(id));
-  if (call.method == "GET") return std::move(tests[id]);
-  emulator.faults.remove([&id](const Fault& fault) { return fault.origin.test == id; });
-  return nlohmann::json("Deleted " + id);
+Result<RetryTest> find_retry_test(const Faults& faults, const ById& test) {
+  std::map<std::string, RetryTest> tests = tests_of(*faults.list());
+  if (tests.contains(test.id)) return std::move(tests[test.id]);
+  return Error(Code::kNotFound, "there is no retry test " + escape_text(test.id));
 }
 
-Result<nlohmann::json> list_retry_tests(Emulator& emulator, const RouteCall& call) {
-  if (call.method != "GET" || !call.below.empty()) return call.unserved();
-  nlohmann::json all = nlohmann::json::array();
-  for (auto& [id, test] : tests_of(*emulator.faults.list())) all.push_back(std::move(test));
-  return nlohmann::json{{"retry_test", std::move(all)}};
+}  // namespace
+
+void add_retry_test_routes(gateway::Router& router, Faults& faults) {
+  router.add(kListRetryTests, [&faults] {
+    RetryTestList all;
+    for (auto& [id, test] : tests_of(*faults.list())) all.retry_test.push_back(std::move(test));
+    return all;
+  });
+  router.add(kAddRetryTest, std::bind_front(add_retry_test, std::ref(faults)));
+  router.add(kGetRetryTest, std::bind_front(find_retry_test, std::ref(faults)));
+  router.add(kRemoveRetryTest, [&faults](const ById& test) -> Result<gateway::EncodedResponse> {
+    TRY(find_retry_test(faults, test));
+    faults.remove([&test](const Fault& fault) { return fault.origin.test == test.id; });
+    return gateway::EncodedResponse{"Deleted " + test.id};  // plain text, as the testbench sends
+  });
 }
 
 }  // namespace strata::faults

@@ -2,36 +2,64 @@
 // describe it.
 #pragma once
 
-#include <string>
-#include <utility>
-#include <vector>
-
-#include "common/gateway/control_route.h"
 #include "common/gateway/faults/emulator.h"
+#include "common/gateway/router.h"
 
 namespace strata::faults {
 
-inline constexpr const char* kFaultsPath = "/v1/faults";
-inline constexpr const char* kProfilesPath = "/v1/profiles";
+using gateway::Channel;
+using gateway::Empty;
+using gateway::Route;
 
-// Returns each route with its path. The emulator outlives the routes.
-[[nodiscard]] std::vector<std::pair<std::string, gateway::ControlRoute>> emulation_routes(
-    Emulator& emulator);
-
-// A request to one of these routes. below: the rest of the path, without its leading slash.
-struct RouteCall {
-  const std::string& method;
-  std::string below;
-  const std::string& body;
-
-  [[nodiscard]] Result<nlohmann::json> json() const;
-  // The error for a method or path that is not served.
-  [[nodiscard]] Error unserved() const;
+struct ById {
+  std::string id;
+  JSON_FIELDS(ById, required(id))
 };
-// retry_tests.cc: Google's; "/v1/retry_test" and "/v1/retry_tests".
-[[nodiscard]] Result<nlohmann::json> handle_retry_test(Emulator& emulator, const RouteCall& call);
-[[nodiscard]] Result<nlohmann::json> list_retry_tests(Emulator& emulator, const RouteCall& call);
-// chaos.cc: LocalStack's; "/v1/chaos".
-[[nodiscard]] Result<nlohmann::json> handle_chaos(Emulator& emulator, const RouteCall& call);
+
+struct RuleList {
+  std::vector<FaultInfo> faults;
+  JSON_FIELDS(RuleList, faults)
+};
+
+using OperationsByApi = std::map<std::string, std::set<std::string>>;
+
+struct ProfileChoice {
+  std::string profile;  // empty: the choice ends
+  std::string bucket{kEveryBucket};
+  JSON_FIELDS(ProfileChoice, lenient::text(profile), lenient::text(bucket))
+};
+
+struct NamedProfile {
+  std::string name;
+  ProfileSpec spec;
+  JSON_FIELDS(NamedProfile, required(name), flat(spec))
+};
+
+inline constexpr Route<Empty, RuleList> kListFaults{
+    {"listFaults", "GET", "/v1/faults", "List the fault rules", Channel::kNetwork}};
+inline constexpr Route<RuleSpec, FaultInfo> kAddFault{
+    gateway::strict({"addFault", "POST", "/v1/faults", "Add a fault rule", Channel::kNetwork})};
+inline constexpr Route<Empty, RuleList> kRemoveFaults{
+    {"removeFaults", "DELETE", "/v1/faults", "Remove all fault rules", Channel::kNetwork}};
+inline constexpr Route<ById, FaultInfo> kGetFault{
+    {"getFault", "GET", "/v1/faults/{id}", "Show a fault rule", Channel::kNetwork}};
+inline constexpr Route<ById, FaultInfo> kRemoveFault{
+    {"removeFault", "DELETE", "/v1/faults/{id}", "Remove a fault rule", Channel::kNetwork}};
+inline constexpr Route<Empty, OperationsByApi> kListOperations{
+    {"listOperations", "GET", "/v1/faults/operations", "List the operations that rules can name",
+     Channel::kNetwork}};
+inline constexpr Route<Empty, ProfileList> kListProfiles{
+    {"listProfiles", "GET", "/v1/profiles", "List the object profiles", Channel::kNetwork}};
+inline constexpr Route<ProfileChoice, ProfileList> kChooseProfile{gateway::strict(
+    {"chooseProfile", "POST", "/v1/profiles", "Choose an object profile", Channel::kNetwork})};
+inline constexpr Route<lenient::AsGiven<NamedProfile>, ProfileList> kDefineProfile{gateway::strict(
+    {"defineProfile", "PUT", "/v1/profiles/{name}", "Define a profile", Channel::kNetwork})};
+
+// Adds these routes and the two kinds below. The emulator outlives them.
+void add_emulation_routes(gateway::Router& router, Emulator& emulator);
+
+// Google's and LocalStack's. From the network, only those emulators' own paths lead to them.
+void add_retry_test_routes(gateway::Router& router, Faults& faults);
+void add_chaos_routes(gateway::Router& router, Faults& faults);
 
 }  // namespace strata::faults

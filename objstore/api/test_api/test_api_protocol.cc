@@ -46,10 +46,6 @@ constexpr auto kEndpoints = std::to_array<Endpoint>({
     {Port::kGcs, "/", Reach::kRoot, "", "Alive"},
 });
 
-// The other control routes are for the control socket and the console alone.
-constexpr auto kOwnRoutes = std::to_array<std::string_view>(
-    {"/v1/faults", "/v1/profiles", "/v1/requests", "/v1/cost", "/v1/clock", kResetRoute});
-
 bool is_at_or_below(std::string_view path, std::string_view prefix) {
   return path.starts_with(prefix) && (path.size() == prefix.size() || path[prefix.size()] == '/');
 }
@@ -106,7 +102,10 @@ class EndpointHandler final : public gateway::Handler {
       co_return Error(Code::kPermissionDenied, "Web pages may not call this API.");
     }
     route_ = std::string(endpoint_.route) + head.path.substr(endpoint_.path.size());
-    if (endpoint_.reach == Reach::kOwn) CO_TRY(check_own_route());
+    if (route_.ends_with('/')) route_.pop_back();
+    if (endpoint_.reach == Reach::kOwn && !head.query.empty()) {
+      co_return Error(Code::kInvalidArgument, "This API takes no query: send JSON in the body.");
+    }
     why_signed_ = config_.testing ? api::why_not_local(config_.local, head)
                                   : "Sign this request with the owner's key (curl --aws-sigv4 "
                                     "aws:amz:us-east-1:s3), or start the server with --testing.";
@@ -132,7 +131,11 @@ class EndpointHandler final : public gateway::Handler {
   gateway::ResponseTask run() override {
     if (endpoint_.route.empty()) co_return gateway::text_response(200, "text/plain", "OK");
     async::MemorySource body{as_bytes(body_)};
-    Result<gateway::Response> response = co_await config_.call(request_.head.method, route_, body);
+    // Another emulator's path is confined to its row's route, which /_strata/v1 need not have.
+    const auto channel =
+        endpoint_.reach == Reach::kOwn ? gateway::Channel::kNetwork : gateway::Channel::kConsole;
+    Result<gateway::Response> response =
+        co_await config_.call(channel, request_.head.method, route_, body);
     co_return std::move(response);
   }
 
@@ -149,17 +152,6 @@ class EndpointHandler final : public gateway::Handler {
   }
 
  private:
-  [[nodiscard]] Status check_own_route() const {
-    const auto is_it = [this](std::string_view route) { return is_at_or_below(route_, route); };
-    if (std::ranges::none_of(kOwnRoutes, is_it)) {
-      return Error(
-          Code::kNotFound,
-          "Below /_strata/v1/ there are faults, profiles, requests, cost, clock and reset.");
-    }
-    if (request_.head.query.empty()) return {};
-    return Error(Code::kInvalidArgument, "This API takes no query: send JSON in the body.");
-  }
-
   const Endpoint& endpoint_;
   const Config& config_;
   std::string route_;

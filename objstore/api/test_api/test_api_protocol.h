@@ -9,6 +9,7 @@
 #include <string>
 
 #include "common/gateway/protocol.h"
+#include "common/gateway/route.h"
 #include "objstore/api/shared/local_program.h"
 
 namespace strata::test_api {
@@ -20,9 +21,9 @@ struct Config {
   api::LocalPrograms local{};  // its key is not used
   gateway::Authenticate authenticate{};
   std::string owner{};  // the account whose own keys may call
-  // Handles a request as the control socket would. The body outlives the task.
-  std::function<gateway::ResponseTask(std::string method, std::string path,
-                                      async::ByteSource& body)>
+  // Runs a call of the control API. The body outlives the task.
+  std::function<gateway::ResponseTask(gateway::Channel channel, std::string method,
+                                      std::string path, async::ByteSource& body)>
       call{};
 };
 

@@ -1,2 +1,2 @@
 strata_tests(test_gateway LABELS unit DEPS common_gateway common_auth_access common_net_http common_base_metrics
-  common_runtime_async common_runtime_ring common_base)
+  common_runtime_async common_runtime_ring common_base_codec common_base nlohmann_json::nlohmann_json)
