@@ -1,0 +1,77 @@
+"""./dev bench growth: the server's CPU time for one create, get and delete, at one count and at ten times as many."""
+
+import argparse
+import contextlib
+import ctypes
+import pathlib
+import statistics
+import sys
+import tempfile
+import time
+
+from bench.common.processes import BenchError
+from bench.growth.resources import KINDS, Resources
+from bench.object.scratch_server import ScratchServer
+
+OPERATIONS = ("create", "get", "delete")
+GROWTH_ALLOWED = 1.5
+CALLS = 40  # of each operation, in each round
+ROUNDS = 9
+
+
+def cpu_us(pid: int) -> float:
+    """Of all threads, ended ones too. The ticks of /proc are too coarse."""
+    clock = ctypes.c_int()
+    if ctypes.CDLL(None).clock_getcpuclockid(pid, ctypes.byref(clock)):
+        raise BenchError("the server has ended")
+    return time.clock_gettime(clock.value) * 1e6
+
+
+def run_round(resources: Resources) -> list[float]:
+    """Microseconds for one call of each operation."""
+    marks = [cpu_us(resources.server.pid)]
+    names = [resources.create() for _ in range(CALLS)]
+    marks.append(cpu_us(resources.server.pid))
+    for operation in (resources.get, resources.delete):
+        for name in names:
+            operation(name)
+        marks.append(cpu_us(resources.server.pid))
+    return [(after - before) / CALLS for before, after in zip(marks, marks[1:])]
+
+
+def measure(binary: str, kind: str, scale: float) -> bool:
+    """Prints the kind's rows. Returns whether all are within the limit."""
+    count = max(int(KINDS[kind].count * scale), 10 * CALLS)
+    with contextlib.ExitStack() as stack:
+        folder = stack.enter_context(tempfile.TemporaryDirectory(prefix="strata-bench-"))
+        sides = []
+        for size in (count // 10, count):
+            server = stack.enter_context(ScratchServer(binary, pathlib.Path(folder, str(size))))
+            sides.append(KINDS[kind](server))
+            sides[-1].fill(size - CALLS)
+            server.settle()
+        rounds = [[run_round(side) for side in sides] for _ in range(ROUNDS)]
+    ratios = []
+    for index, operation in enumerate(OPERATIONS):
+        few, many = (statistics.median(pair[side][index] for pair in rounds) for side in (0, 1))
+        ratios.append(many / few)
+        print(f"| {kind} | {count:,} | {operation} | {few:,.0f} | {many:,.0f} | {ratios[-1]:.2f} |", flush=True)
+    return max(ratios) <= GROWTH_ALLOWED
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="./dev bench growth", description=__doc__)
+    parser.add_argument("--binary", default="build/release/strata")
+    parser.add_argument("--only", nargs="+", choices=KINDS, default=list(KINDS), help="these kinds alone")
+    parser.add_argument("--scale", type=float, default=1, help="a factor for all counts")
+    options = parser.parse_args()
+    print("| kind | count | call | µs at a tenth | µs at the count | ratio |\n|---|---:|---|---:|---:|---:|")
+    within = [measure(options.binary, kind, options.scale) for kind in options.only]
+    return int(not all(within))
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main())
+    except BenchError as error:
+        sys.exit(f"bench growth: {error}")
