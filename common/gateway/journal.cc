@@ -6,6 +6,7 @@
 #include <future>
 #include <thread>
 
+#include "common/gateway/api.h"
 #include "common/net/http/in_flight_request.h"
 
 namespace strata::gateway {
@@ -25,7 +26,7 @@ std::string_view after_mark(std::string_view text, std::string_view mark, char e
 }
 
 bool is_recorded(const http::Summary& summary) {
-  return summary.api != "control" && summary.api != "admin" && summary.api != "console";
+  return !api_of(summary).for_operators;
 }
 
 std::string_view at_most(std::string_view text, size_t bytes) noexcept {
@@ -104,7 +105,7 @@ void Journal::add(const http::ExchangeRecord& record) noexcept {
                .held_us = duration_cast<std::chrono::microseconds>(summary.held).count(),
                .bytes_in = record.request_bytes,
                .bytes_out = record.response_bytes};
-  slot.names = {summary.api, summary.operation, summary.error};
+  slot.names = {api_of(summary).name, summary.operation, summary.error};
   slot.text_at = text_at;
   char* to = text_.get() + text_at % kTextBytes;
   for (size_t i = 0; i < kTexts; ++i) {

@@ -1,5 +1,6 @@
 // Tracks admitted requests and drains them when the barrier closes.
 #include "common/gateway/pause_barrier.h"
+#include "common/gateway/api.h"
 
 #include <thread>
 
@@ -38,7 +39,7 @@ void PauseBarrier::check_request(uint64_t number, bool interrupt) {
   const auto found = inside_.find(number);
   if (found == inside_.end()) return;
   http::Exchange& exchange = found->second.exchange;
-  if (exchange.responded() || exchange.summary().api == "control") {
+  if (exchange.responded() || exchange.summary().api == &kControlApi) {
     inside_.erase(found);
   } else if (interrupt) {
     exchange.interrupt();

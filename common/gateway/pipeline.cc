@@ -62,16 +62,12 @@ async::Task<Status> send(http::Exchange& exchange, Response& response) {
   return exchange.respond_stream(std::move(response.head), *response.length, *response.stream);
 }
 
-bool is_for_operators(std::string_view api) {
-  return api == "admin" || api == "control" || api == "console";
-}
-
 // The arguments outlive the task. Requests that arrive together pass each stage together, which is
 // cheaper.
 ResponseTask run_stages(Request& request, Handler& handler, const Admit& admit) {
   co_await async::lockstep();
   CO_TRY(co_await handler.identify());
-  if (admit && !is_for_operators(request.summary.api)) CO_TRY(co_await admit());
+  if (admit && !request.summary.api->for_operators) CO_TRY(co_await admit());
   if (!request.is_public) {
     co_await async::lockstep();
     CO_TRY(handler.authenticate());

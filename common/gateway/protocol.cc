@@ -33,7 +33,7 @@ async::Task<void> Handler::finish(Response& /*response*/) {
 }
 
 std::string Handler::failure_event() const {
-  return std::string(request_.summary.api) + ".request_failed";
+  return std::string(request_.summary.api->name) + ".request_failed";
 }
 
 async::Task<Protocol*> Protocol::choose(const http::RequestHead& /*head*/) {

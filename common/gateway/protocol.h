@@ -11,6 +11,7 @@
 
 #include "common/auth/access/caller.h"
 #include "common/auth/access/global_context.h"
+#include "common/gateway/api.h"
 #include "common/gateway/response.h"
 #include "common/net/http/server.h"
 
@@ -34,6 +35,11 @@ struct Request {
   // Set by authenticate.
   access::Caller caller{};
   std::string hint{};  // why the caller is anonymous; appended to permission errors
+
+  void set_operation(const Operation& row) {
+    summary.row = &row;
+    summary.operation = row.name;
+  }
 };
 
 // Request attributes for policy conditions. The caller adds time, region and account.
@@ -44,8 +50,7 @@ struct Request {
 // left to the pipeline.
 class Handler {
  public:
-  // api: a static string such as "s3".
-  Handler(Request& request, std::string_view api) : request_(request) { request.summary.api = api; }
+  Handler(Request& request, const Api& api) : request_(request) { request.summary.api = &api; }
   virtual ~Handler() = default;
   Handler(const Handler&) = delete;
   Handler& operator=(const Handler&) = delete;

@@ -2,6 +2,7 @@
 #include "common/gateway/traffic_recorder.h"
 
 #include "common/base/log_batch.h"
+#include "common/gateway/api.h"
 
 namespace strata::gateway {
 
@@ -64,9 +65,8 @@ void TrafficRecorder::exchange_done(const http::ExchangeRecord& record) noexcept
       record.summary.operation.empty() ? "Unknown" : record.summary.operation;
   received_.add(record.request_bytes);
   sent_.add(record.response_bytes);
-  // The calls of IAM and STS share one series.
-  const bool of_iam = record.summary.api == "iam" || record.summary.api == "sts";
-  count(of_iam ? "QueryCall" : operation, record.status, record.elapsed);
+  const std::string_view label = api_of(record.summary).metrics_label;
+  count(label.empty() ? operation : label, record.status, record.elapsed);
   if (journal_ != nullptr) journal_->add(record);
   if (!log::enabled(level_)) return;
   const double milliseconds = std::chrono::duration<double, std::milli>(record.elapsed).count();

@@ -37,6 +37,7 @@ void add_drive_command(CLI::App& program, CommandAction& chosen);
 void add_move_command(CLI::App& program, CommandAction& chosen);
 void add_reset_command(CLI::App& program, CommandAction& chosen);
 void add_fault_command(CLI::App& program, CommandAction& chosen);
+void add_operations_command(CLI::App& program, CommandAction& chosen);
 void add_profile_command(CLI::App& program, CommandAction& chosen);
 void add_events_command(CLI::App& program, CommandAction& chosen);
 void add_key_command(CLI::App& program, CommandAction& chosen);

@@ -1,9 +1,11 @@
 // strata fault and strata profile: manage fault injection rules and object profiles.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <map>
 #include <nlohmann/json.hpp>
 
+#include "common/gateway/api.h"
 #include "common/gateway/faults/routes.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
@@ -16,9 +18,8 @@ struct RuleArguments : ClientArguments {
 };
 
 // clang-format off
-constexpr std::array<std::array<const char*, 3>, 16> kRuleOptions = {{
-    {"api", "NAMES", "s3, gcs, azure, website, iam, sts, ec2, ebs or gce (default: all)"},
-    {"operation", "NAMES", "As in PutObject or 'Get*,Head*' (default: all)"},
+constexpr std::array<std::array<const char*, 3>, 15> kRuleOptions = {{
+    {"operation", "NAMES", "As in PutObject, 'Get*,Head*' or non-idempotent (default: all)"},
     {"bucket", "PATTERN", "Only buckets like this, with * and ?"},
     {"key", "PATTERN", "Only keys like this"},
     {"caller", "PATTERN", "Only this user, access key, account or ARN; or anonymous"},
@@ -132,6 +133,8 @@ void add_fault_command(CLI::App& program, CommandAction& chosen) {
             "short-page, empty-page or lost-answer; for events: duplicate, reorder, or delay with "
             "--api events")
       ->type_name("NAME");
+  const std::string apis = fmt::format("{} (default: all)", fmt::join(gateway::api_names(), ", "));
+  add.takes("--api", "api", apis.c_str())->type_name("NAMES");
   for (const auto& [name, type, help] : kRuleOptions) {
     add.takes(std::string("--") + name, name, help)->type_name(type);
   }

@@ -1,4 +1,6 @@
 // strata trace: print the requests to the cloud APIs.
+#include <fmt/ranges.h>
+
 #include <nlohmann/json.hpp>
 
 #include <fmt/format.h>
@@ -6,6 +8,7 @@
 #include "common/base/deadline.h"
 #include "common/base/escape.h"
 #include "common/base/parse.h"
+#include "common/gateway/api.h"
 #include "common/gateway/journal_route.h"
 #include "strata/base/control_client.h"
 #include "strata/base/terminal.h"
@@ -28,7 +31,7 @@ struct TraceArguments : ClientArguments {
 };
 
 constexpr std::pair<const char*, const char*> kTraceFilters[] = {
-    {"api", "s3, iam, sts, website, gcs, azure, ec2, ebs or gce"},
+    {"api", ""},
     {"operation", "As that API calls it: PutObject, storage.objects.get, 'Get Blob'"},
     {"bucket", "A bucket, container, disk or snapshot"},
     {"key", "An object's key"},
@@ -113,6 +116,8 @@ void add_trace_command(CLI::App& program, CommandAction& chosen) {
     const auto keep = [&spec, key = name](const std::string& text) { spec.filters[key] = text; };
     command->add_option_function<std::string>(std::string("--") + name, keep, help);
   }
+  command->get_option("--api")->description(
+      fmt::format("{}", fmt::join(gateway::api_names(), ", ")));
   command->add_flag("--kept", spec.kept, "Print the requests that the journal has, and end");
   command
       ->add_option("--after", spec.after, "Begin after this id; 0: with all that the journal has")

@@ -61,7 +61,7 @@ gateway::ResponseTask at_once(Result<gateway::Response> response) {
 class ConsoleApi::Handler final : public ControlApiHandler {
  public:
   Handler(gateway::Request& request, ConsoleApi& console)
-      : ControlApiHandler(request, "console"),
+      : ControlApiHandler(request, gateway::kConsoleApi),
         console_(console),
         info_(console.info_),
         head_(request.head),

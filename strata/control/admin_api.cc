@@ -10,7 +10,7 @@ namespace strata::app {
 class AdminApi::Handler final : public gateway::Handler {
  public:
   Handler(gateway::Request& request, const AdminApi& admin)
-      : gateway::Handler(request, "admin"), admin_(admin) {}
+      : gateway::Handler(request, gateway::kAdminApi), admin_(admin) {}
 
   async::Task<Status> identify() override {
     const std::string_view path = request_.head.path;

@@ -14,7 +14,7 @@ namespace {
 class ControlSocketHandler final : public ControlApiHandler {
  public:
   ControlSocketHandler(gateway::Request& request, const ControlApi& handler)
-      : ControlApiHandler(request, "control"), handler_(handler) {}
+      : ControlApiHandler(request, gateway::kControlApi), handler_(handler) {}
 
   async::Task<Status> identify() override {
     request_.summary.operation = "Control";

@@ -2,6 +2,7 @@
 #include "strata/serve/aws_router.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -30,7 +31,8 @@ bool is_signed(const http::RequestHead& request) {
 // Serves the special paths of LocalStack and MinIO.
 class CompatibilityHandler final : public ControlApiHandler {
  public:
-  explicit CompatibilityHandler(gateway::Request& request) : ControlApiHandler(request, "s3") {}
+  explicit CompatibilityHandler(gateway::Request& request)
+      : ControlApiHandler(request, gateway::kS3Api) {}
 
   async::Task<Status> identify() override {
     request_.summary.operation = of_localstack() ? "LocalStackInfo" : "MinioAdmin";
@@ -55,11 +57,11 @@ class CompatibilityHandler final : public ControlApiHandler {
 std::string localstack_response(std::string_view path) {
   path.remove_prefix(std::min(path.size(), kLocalStackPaths.size()));
   if (path == "health") {
+    std::vector<std::string_view> services = gateway::api_names(&gateway::Api::is_aws);
+    std::ranges::sort(services);
     return fmt::format(
-        R"({{"services": {{"ec2": "available", "iam": "available", "s3": "available", )"
-        R"("sns": "available", "sqs": "available", "sts": "available"}}, )"
-        R"("edition": "strata", "version": "{}"}})",
-        kVersion);
+        R"({{"services": {{"{}": "available"}}, "edition": "strata", "version": "{}"}})",
+        fmt::join(services, R"(": "available", ")"), kVersion);
   }
   if (path == "info") return fmt::format(R"({{"version": "{}", "edition": "strata"}})", kVersion);
   if (path == "init" || path == "init/ready") return R"({"completed": true, "scripts": []})";

@@ -37,11 +37,11 @@ Result<std::unique_ptr<DiskApis>> DiskApis::open(const cloud::CloudDeps& deps,
     return cloud::ApiDeps{objects.s3().authenticate_for(service, unsigned_bodies), pool,
                           objects.clock(), objects.service().memory};
   };
-  self->ec2_ = std::make_unique<cloud::Ec2Protocol>(self->volumes_, self->snapshots_, self->images_,
-                                                    *self->tasks_,
-                                                    api_deps(cloud::Ec2Protocol::kService, false));
-  self->ebs_ = std::make_unique<cloud::EbsProtocol>(self->snapshots_,
-                                                    api_deps(cloud::EbsProtocol::kService, true));
+  self->ec2_ =
+      std::make_unique<cloud::Ec2Protocol>(self->volumes_, self->snapshots_, self->images_,
+                                           *self->tasks_, api_deps(gateway::kEc2Api.name, false));
+  self->ebs_ =
+      std::make_unique<cloud::EbsProtocol>(self->snapshots_, api_deps(gateway::kEbsApi.name, true));
   return self;
 }
 

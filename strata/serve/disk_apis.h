@@ -45,8 +45,8 @@ class DiskApis {
   // service can tell, since any path could be a bucket's. Callable on any loop.
   [[nodiscard]] gateway::Protocol* protocol_for(const http::RequestHead& /*head*/,
                                                 std::string_view signed_service) const noexcept {
-    if (signed_service == cloud::Ec2Protocol::kService) return ec2_.get();
-    return signed_service == cloud::EbsProtocol::kService ? ebs_.get() : nullptr;
+    if (signed_service == gateway::kEc2Api.name) return ec2_.get();
+    return signed_service == gateway::kEbsApi.name ? ebs_.get() : nullptr;
   }
   // This outlives the result. memory: null for no limit.
   [[nodiscard]] std::unique_ptr<gateway::Protocol> compute_engine(

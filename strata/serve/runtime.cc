@@ -11,7 +11,7 @@
 #include "common/gateway/journal.h"
 #include "common/runtime/io/text_file.h"
 #include "strata/base/git_ignore.h"
-#include "strata/serve/api_names.h"
+#include "strata/serve/operations.h"
 #include "strata/serve/ports.h"
 #include "strata/serve/process.h"
 
@@ -30,7 +30,7 @@ Runtime::Runtime(ServeOptions given_options, Credentials given_credentials)
     : options(std::move(given_options)),
       credentials(std::move(given_credentials)),
       memory(options.memory_bytes),
-      emulator(api_names(), options.testing) {}
+      emulator(all_operations(), options.testing) {}
 
 Status Runtime::choose_profiles() {
   Result<std::string> own = std::string();

@@ -13,12 +13,18 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string body(reinterpret_cast<const char*>(data), size);
   const Result<nlohmann::json> given = codec::parse_json(body, codec::kJsonRequestBytesMax);
   if (!given.ok()) return 0;
-  faults::Emulator emulator(
-      {{"s3", {"GetObject", "ListObjects"}},
-       {"gcs",
-        {"storage.objects.get", "GET Object", "storage.buckets.patch", "storage.buckets.update",
-         "storage.buckets.insert", "storage.buckets.delete"}}},
-      true);
+  using namespace gateway::presets;
+  // With those that the built-in profiles name.
+  static constexpr gateway::Operation kGoogle[] = {
+      {"storage.objects.get", kDescribes},     {"GET Object", kReadsObject},
+      {"storage.buckets.patch", kSetsSetting}, {"storage.buckets.update", kSetsSetting},
+      {"storage.buckets.insert", kAddsBucket}, {"storage.buckets.delete", kRemovesBucket}};
+  static constexpr gateway::Operation kAmazon[] = {{"GetObject", kReadsObject},
+                                                   {"ListObjects", kListsObjects}};
+  gateway::OperationList operations;
+  for (const auto& row : kGoogle) operations.push_back({&gateway::kGcsApi, &row});
+  for (const auto& row : kAmazon) operations.push_back({&gateway::kS3Api, &row});
+  faults::Emulator emulator(std::move(operations), true);
   static async::BlockingPool pool("fuzz", 1);
   gateway::Router router(pool);
   faults::add_emulation_routes(router, emulator);

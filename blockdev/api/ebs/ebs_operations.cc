@@ -10,15 +10,19 @@
 namespace strata::cloud {
 namespace {
 
+using namespace gateway::presets;
+
 // More specific paths come before less specific ones.
+// clang-format off
 constexpr EbsOperation kEbsOperations[] = {
-    {"StartSnapshot", "POST", "/snapshots", start_snapshot},
-    {"CompleteSnapshot", "POST", "/snapshots/completion/{}", complete_snapshot},
-    {"ListSnapshotBlocks", "GET", "/snapshots/{}/blocks", list_snapshot_blocks},
-    {"ListChangedBlocks", "GET", "/snapshots/{}/changedblocks", list_changed_blocks},
-    {"GetSnapshotBlock", "GET", "/snapshots/{}/blocks/{#}", get_snapshot_block},
-    {"PutSnapshotBlock", "PUT", "/snapshots/{}/blocks/{#}", put_snapshot_block},
+    {{"StartSnapshot", kFreeWrite.not_idempotent()}, "POST", "/snapshots", start_snapshot},
+    {{"CompleteSnapshot", kFreeWrite}, "POST", "/snapshots/completion/{}", complete_snapshot},
+    {{"ListSnapshotBlocks", kLists.priced(PriceClass::kSnapshotList)}, "GET", "/snapshots/{}/blocks", list_snapshot_blocks},
+    {{"ListChangedBlocks", kLists.priced(PriceClass::kSnapshotList)}, "GET", "/snapshots/{}/changedblocks", list_changed_blocks},
+    {{"GetSnapshotBlock", kReadsObject.priced(PriceClass::kSnapshotRead)}, "GET", "/snapshots/{}/blocks/{#}", get_snapshot_block},
+    {{"PutSnapshotBlock", kWritesPart.priced(PriceClass::kSnapshotWrite)}, "PUT", "/snapshots/{}/blocks/{#}", put_snapshot_block},
 };
+// clang-format on
 
 // Removes the first segment from the path, and returns it.
 std::string_view take_part(std::string_view& path) {
@@ -70,8 +74,7 @@ Result<uint32_t> EbsCall::block_index() const {
   return ebs_error(ebs::kBlock, "The block index is invalid.");
 }
 
-Status EbsCall::allow(std::string_view action, const CloudSnapshot* about,
-                      const CloudTags* new_tags) const {
+Status EbsCall::allow(const CloudSnapshot* about, const CloudTags* new_tags) const {
   ConditionKeys info;
   info.tags = about == nullptr ? nullptr : &about->metadata.tags;
   info.new_tags = new_tags;

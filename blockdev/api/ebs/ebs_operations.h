@@ -14,6 +14,7 @@
 #include "common/auth/access/caller.h"
 #include "common/auth/access/global_context.h"
 #include "common/base/buffer_pool.h"
+#include "common/gateway/operation.h"
 #include "common/gateway/parameters.h"
 #include "common/gateway/response.h"
 
@@ -30,6 +31,7 @@ struct EbsCall {
   std::string snapshot{};  // from the path; may be empty
   std::string block{};
   gateway::Parameters query{};
+  std::string action{};  // of its operation
 
   [[nodiscard]] const std::string& account() const noexcept { return caller.account; }
   [[nodiscard]] int64_t now_seconds() const { return snapshots.deps().now_ms() / 1000; }
@@ -38,12 +40,11 @@ struct EbsCall {
   // The block index in the path.
   [[nodiscard]] Result<uint32_t> block_index() const;
   // Whether policies allow the operation on a snapshot; null: a new one.
-  [[nodiscard]] Status allow(std::string_view action, const CloudSnapshot* snapshot,
+  [[nodiscard]] Status allow(const CloudSnapshot* snapshot,
                              const CloudTags* new_tags = nullptr) const;
 };
 
-struct EbsOperation {
-  std::string_view name;
+struct EbsOperation : gateway::Operation {
   std::string_view method;
   std::string_view path;  // "{}": the snapshot, "{#}": the block
   Result<gateway::Response> (*run)(const EbsCall& call) = nullptr;

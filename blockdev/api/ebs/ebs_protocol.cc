@@ -12,7 +12,7 @@ namespace strata::cloud {
 class EbsProtocol::Handler final : public AwsApiHandler {
  public:
   Handler(gateway::Request& request, EbsProtocol& protocol)
-      : AwsApiHandler(request, kService, "EBS", protocol.deps_),
+      : AwsApiHandler(request, gateway::kEbsApi, "EBS", protocol.deps_),
         call_{request.head,        body_,           request.caller, connection_,
               protocol.snapshots_, protocol.blocks_} {}
 
@@ -21,7 +21,8 @@ class EbsProtocol::Handler final : public AwsApiHandler {
     CO_TRY(co_await read_body(repository::kChunkBytes, 2 * repository::kChunkBytes));
     operation_ = find_ebs_operation(call_);
     if (operation_ != nullptr) {
-      name_ = operation_->name;
+      row_ = operation_;
+      call_.action = gateway::kEbsApi.action_of(*operation_);
       request_.summary.resource = call_.snapshot;
     }
     co_return Status();

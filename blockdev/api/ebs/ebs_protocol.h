@@ -12,8 +12,6 @@ namespace strata::cloud {
 
 class EbsProtocol final : public gateway::Protocol {
  public:
-  static constexpr std::string_view kService = "ebs";  // in the scope of signatures
-
   // `snapshots` outlives this. The authenticator must accept unsigned bodies, because clients send
   // blocks unsigned.
   EbsProtocol(CloudSnapshots& snapshots, ApiDeps deps)

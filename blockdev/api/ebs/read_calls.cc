@@ -82,7 +82,7 @@ std::vector<uint32_t> changed_blocks(const repository::Manifest& first,
 
 Result<gateway::Response> list_snapshot_blocks(const EbsCall& call) {
   TRY_ASSIGN(const auto open, call.snapshots.open(call.account(), call.snapshot));
-  TRY(call.allow("ebs:ListSnapshotBlocks", &open->snapshot));
+  TRY(call.allow(&open->snapshot));
   const std::string listing = "blocks " + open->snapshot.id;
   TRY_ASSIGN(const BlockPage page, block_page(call, listing));
   const int64_t expires = call.now_seconds() + kTokenLifeSeconds;
@@ -99,7 +99,7 @@ Result<gateway::Response> list_snapshot_blocks(const EbsCall& call) {
 
 Result<gateway::Response> list_changed_blocks(const EbsCall& call) {
   TRY_ASSIGN(const auto second, call.snapshots.open(call.account(), call.snapshot));
-  TRY(call.allow("ebs:ListChangedBlocks", &second->snapshot));
+  TRY(call.allow(&second->snapshot));
   const std::string first_id(call.query.get("firstSnapshotId"));
   repository::Manifest nothing;
   nothing.size_bytes = second->manifest->size_bytes;
@@ -107,7 +107,7 @@ Result<gateway::Response> list_changed_blocks(const EbsCall& call) {
   std::shared_ptr<const OpenSnapshot> first;
   if (!first_id.empty()) {
     TRY_ASSIGN(first, call.snapshots.open(call.account(), first_id));
-    TRY(call.allow("ebs:ListChangedBlocks", &first->snapshot));
+    TRY(call.allow(&first->snapshot));
     TRY_ASSIGN(const bool related, call.snapshots.related(*first->manifest, *second->manifest));
     if (!related) {
       return ebs_error(ebs::kUnrelated, "The snapshots are not of the same volume lineage.");
@@ -142,7 +142,7 @@ Result<gateway::Response> list_changed_blocks(const EbsCall& call) {
 Result<gateway::Response> get_snapshot_block(const EbsCall& call) {
   TRY_ASSIGN(const uint32_t index, call.block_index());
   TRY_ASSIGN(const auto open, call.snapshots.open(call.account(), call.snapshot));
-  TRY(call.allow("ebs:GetSnapshotBlock", &open->snapshot));
+  TRY(call.allow(&open->snapshot));
   const repository::ChunkId* const chunk = open->manifest->find(index);
   TRY(check_block_token(call.query.get("blockToken"), chunk, call.now_seconds()));
   BufferPool::Buffer block = call.blocks.take();

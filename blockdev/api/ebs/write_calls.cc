@@ -150,7 +150,7 @@ Result<std::string> claimed_sha256(const http::Headers& headers) {
 
 Result<gateway::Response> start_snapshot(const EbsCall& call) {
   TRY_ASSIGN(StartSpec spec, read_start(call.body));
-  TRY(call.allow("ebs:StartSnapshot", nullptr, &spec.snapshot.tags));
+  TRY(call.allow(nullptr, &spec.snapshot.tags));
   TRY_ASSIGN(spec.snapshot.data_key, new_data_key(call, spec));
   TRY_ASSIGN(const CloudSnapshot made,
              call.snapshots.begin_upload(call.account(), spec.gib * kGiB, spec.parent,
@@ -183,7 +183,7 @@ Result<gateway::Response> put_snapshot_block(const EbsCall& call) {
   }
   TRY_ASSIGN(const std::string claimed, claimed_sha256(headers));
   TRY_ASSIGN(const auto open, call.snapshots.open(call.account(), call.snapshot, true));
-  TRY(call.allow("ebs:PutSnapshotBlock", &open->snapshot));
+  TRY(call.allow(&open->snapshot));
   const repository::ChunkId id = repository::chunk_id(as_bytes(body));
   if (as_text(id.hash) != claimed) {
     return ebs_error(ebs::kBlock, "The checksum is not that of the block.");
@@ -212,7 +212,7 @@ Result<gateway::Response> complete_snapshot(const EbsCall& call) {
   }
   // A client whose first response was lost asks again.
   TRY_ASSIGN(const CloudSnapshot found, call.snapshots.find_own(call.account(), call.snapshot));
-  TRY(call.allow("ebs:CompleteSnapshot", &found));
+  TRY(call.allow(&found));
   const bool uploaded = found.metadata.source.empty() && !found.metadata.request.empty();
   if (!found.complete || !uploaded) {
     if (!found.uploading) {

@@ -6,6 +6,7 @@
 #include "blockdev/api/resources/cloud_access.h"
 #include "blockdev/api/resources/cloud_errors.h"
 #include "common/auth/access/owner.h"
+#include "common/gateway/api.h"
 
 namespace strata::cloud {
 namespace {
@@ -192,7 +193,7 @@ Status check_ec2_access(const Ec2Call& call, const Ec2Operation& operation) {
   const auto zone = find_zone(call, call.text("AvailabilityZone"), call.text("AvailabilityZoneId"),
                               cloud::kValue);
   if (zone.ok()) conditions.values.emplace("ec2:availabilityzone", *zone);
-  const std::string action = "ec2:" + std::string(operation.name);
+  const std::string action = gateway::kEc2Api.action_of(operation);
   for (const Ec2Target target : operation.targets) {
     TRY_ASSIGN(const auto resources, resources_of(call, target));
     for (const Ec2Resource& resource : resources) {

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "blockdev/api/ec2/ec2_call.h"
+#include "common/gateway/operation.h"
 
 namespace strata::cloud {
 
@@ -27,8 +28,7 @@ enum class Ec2Target : uint8_t {
   kTagged,  // each ResourceId
 };
 
-struct Ec2Operation {
-  std::string_view name;
+struct Ec2Operation : gateway::Operation {
   Status (*run)(Ec2Call& call) = nullptr;  // null: UnsupportedOperation
   // The accepted parameters, up to the first dot of their names, separated by spaces. Any other is
   // refused rather than silently ignored.

@@ -102,7 +102,7 @@ Result<gateway::Form> read_form(std::string_view query, std::string_view body) {
 class Ec2Protocol::Handler final : public AwsApiHandler {
  public:
   Handler(gateway::Request& request, Ec2Protocol& protocol)
-      : AwsApiHandler(request, kService, "EC2", protocol.deps_), protocol_(protocol) {}
+      : AwsApiHandler(request, gateway::kEc2Api, "EC2", protocol.deps_), protocol_(protocol) {}
 
   async::Task<Status> identify() override {
     CO_TRY(co_await read_body(gateway::kFormBytesMax, kEc2CallBytes));
@@ -138,17 +138,17 @@ class Ec2Protocol::Handler final : public AwsApiHandler {
                                          " is not valid for this web service.");
     }
     operation_ = &*found;
-    name_ = found->name;
+    row_ = operation_;
     if (found->run == nullptr) {
       return cloud::error(cloud::kUnsupported,
-                          "This server does not serve " + std::string(name_) + ".");
+                          "This server does not serve " + std::string(row_->name) + ".");
     }
     return check_parameters(form_, *found);
   }
 
   Result<gateway::Response> work() override {
     if (!understood_.ok()) return understood_.error();
-    codec::XmlWriter xml(std::string(name_) + "Response", kEc2Namespace);
+    codec::XmlWriter xml(std::string(row_->name) + "Response", kEc2Namespace);
     xml.element("requestId", request_.id);
     Ec2Call call{form_,
                  request_.caller,

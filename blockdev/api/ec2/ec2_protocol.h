@@ -16,8 +16,6 @@ namespace strata::cloud {
 
 class Ec2Protocol final : public gateway::Protocol {
  public:
-  static constexpr std::string_view kService = "ec2";  // in the scope of signatures
-
   // All outlive this.
   Ec2Protocol(CloudVolumes& volumes, CloudSnapshots& snapshots, CloudImages& images,
               ImageTasks& tasks, ApiDeps deps)

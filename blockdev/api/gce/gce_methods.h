@@ -11,18 +11,17 @@
 #include <vector>
 
 #include "blockdev/api/gce/gce_call.h"
+#include "common/gateway/operation.h"
 
 namespace strata::cloud {
 
 inline constexpr std::string_view kGcePrefix = "/compute/v1/";
 
-struct GceMethod {
-  std::string_view name;         // "disks.insert"
+// A Describe action is authorized on "*", any other on the resource that the method changes.
+struct GceMethod : gateway::Operation {
   std::string_view http_method;  // "GET", "POST" ...
   std::string_view path;         // below the project; * stands for any name
   Result<nlohmann::json> (*run)(const GceCall& call) = nullptr;  // null: refused
-  // The policy action. Read-only methods are authorized on "*", others on the resource they change.
-  std::string_view action = {};
   // The accepted body members and query parameters, separated by spaces. Any other is refused
   // rather than silently ignored.
   std::string_view members = {};
@@ -30,6 +29,8 @@ struct GceMethod {
 };
 
 [[nodiscard]] std::span<const GceMethod> gce_methods() noexcept;
+// Recognized before the table is consulted.
+inline constexpr gateway::Operation kGceBatchRow{"batch", gateway::presets::kRunsBatch};
 
 // A request's path, and the method that it means.
 struct GceRoute {

@@ -63,16 +63,19 @@ Result<json> run_once(const GceCall& call) {
 class GceProtocol::Handler final : public CloudApiHandler {
  public:
   Handler(gateway::Request& request, const GceProtocol& protocol)
-      : CloudApiHandler(request, "gce", protocol.deps_), gce_(protocol.gce_) {}
+      : CloudApiHandler(request, gateway::kGceApi, protocol.deps_), gce_(protocol.gce_) {}
 
   async::Task<Status> identify() override {
     // A batch is not authenticated as a whole: each of its calls is.
     request_.is_public = !is_single_call(request_.head);
-    request_.summary.operation = request_.is_public ? "batch" : "unknown";
-    if (request_.is_public) co_return Status();
+    if (request_.is_public) {
+      request_.set_operation(kGceBatchRow);
+      co_return Status();
+    }
+    request_.summary.operation = "unknown";
     CO_TRY(co_await read_body(kGceBodyMax, kGceCallBytes));
     CO_TRY_ASSIGN(route_, find_gce_method(request_.head.method, request_.head.path));
-    request_.summary.operation = route_.method->name;
+    request_.set_operation(*route_.method);
     if (!route_.names.empty()) request_.summary.resource = route_.names.back();
     co_return Status();
   }

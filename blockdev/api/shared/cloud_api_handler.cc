@@ -55,11 +55,11 @@ gateway::ResponseTask CloudApiHandler::run() {
 }
 
 std::string CloudApiHandler::failure_event() const {
-  return std::string(request_.summary.api) + ".call_failed";
+  return std::string(request_.summary.api->name) + ".call_failed";
 }
 
-AwsApiHandler::AwsApiHandler(gateway::Request& request, std::string_view api, std::string_view name,
-                             const ApiDeps& deps)
+AwsApiHandler::AwsApiHandler(gateway::Request& request, const gateway::Api& api,
+                             std::string_view name, const ApiDeps& deps)
     : CloudApiHandler(request, api, deps), name_(name) {
   request.summary.operation = "ServiceCall";
 }
@@ -67,6 +67,7 @@ AwsApiHandler::AwsApiHandler(gateway::Request& request, std::string_view api, st
 Status AwsApiHandler::authenticate() {
   TRY(CloudApiHandler::authenticate());
   request_.summary.operation = name_;
+  if (row_ != nullptr) request_.set_operation(*row_);
   return {};
 }
 

@@ -30,7 +30,7 @@ class CloudApiHandler : public gateway::Handler {
   [[nodiscard]] std::string failure_event() const final;
 
  protected:
-  CloudApiHandler(gateway::Request& request, std::string_view api, const ApiDeps& deps)
+  CloudApiHandler(gateway::Request& request, const gateway::Api& api, const ApiDeps& deps)
       : Handler(request, api), deps_(deps) {}
 
   // Reads into body_. memory_bytes: reserved for the call and its response until that is sent.
@@ -56,10 +56,13 @@ class AwsApiHandler : public CloudApiHandler {
 
  protected:
   // name: a static string under which calls that name no operation are counted.
-  AwsApiHandler(gateway::Request& request, std::string_view api, std::string_view name,
+  AwsApiHandler(gateway::Request& request, const gateway::Api& api, std::string_view name,
                 const ApiDeps& deps);
 
-  std::string_view name_;  // identify sets the operation's
+  const gateway::Operation* row_ = nullptr;  // set by identify
+
+ private:
+  const std::string_view name_;
 };
 
 }  // namespace strata::cloud

@@ -10,6 +10,8 @@
 namespace strata::cost {
 namespace {
 
+using gateway::PriceClass;
+
 double in_gb(double bytes) {
   return bytes / static_cast<double>(kGiB);
 }
@@ -60,9 +62,8 @@ using Line = std::tuple<std::string_view, std::string_view, PriceClass, std::str
 std::map<Line, Tally> lines_of(const std::vector<Tally>& tallies) {
   std::map<Line, Tally> lines;
   for (const Tally& one : tallies) {
-    Tally& sum =
-        lines[{one.api, one.operation, price_class_of(one.api, one.operation, one.method_class),
-               one.storage_class.empty() ? kStandardClass : one.storage_class}];
+    Tally& sum = lines[{one.api, one.operation, one.price,
+                        one.storage_class.empty() ? kStandardClass : one.storage_class}];
     for (size_t i = 0; i < kOutcomes; ++i) sum.requests[i] += one.requests[i];
     sum.bytes_in += one.bytes_in;
     sum.bytes_out += one.bytes_out;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "common/gateway/api.h"
 #include "common/net/http/in_flight_request.h"
 
 namespace strata::cost {
@@ -15,8 +16,7 @@ constexpr size_t kBucketNameBytesMax = 255;
 Tally* find_tally(std::vector<Tally>& tallies, const Tally& kind) {
   for (Tally& one : tallies) {
     if (one.operation.data() == kind.operation.data() && one.api.data() == kind.api.data() &&
-        one.storage_class.data() == kind.storage_class.data() &&
-        one.method_class == kind.method_class) {
+        one.storage_class.data() == kind.storage_class.data() && one.price == kind.price) {
       return &one;
     }
   }
@@ -54,9 +54,11 @@ void Meter::count(const http::ExchangeRecord& record) noexcept {
   const http::Summary& summary = record.summary;
   const http::StorageUse use = http::InFlightRequest::storage_of(summary);
   const Outcome outcome = outcome_of(record);
-  const Tally kind{summary.api, summary.operation, use.storage_class, method_class_of(record)};
+  const gateway::Api& api = gateway::api_of(summary);
+  const Tally kind{api.name, summary.operation, use.storage_class,
+                   gateway::traits_of(summary, record.method).price};
   std::string_view bucket;
-  if (has_buckets(summary.api)) {
+  if (api.has_buckets) {
     bucket = summary.resource;
     bucket = bucket.substr(0, std::min(bucket.find('/'), kBucketNameBytesMax));
   }

@@ -10,8 +10,9 @@
 #include <vector>
 
 #include "common/base/mutex.h"
-#include "common/gateway/cost/price_class.h"
+#include "common/gateway/cost/outcome.h"
 #include "common/gateway/journal.h"
+#include "common/gateway/operation.h"
 #include "common/runtime/io/clock.h"
 
 namespace strata::cost {
@@ -25,7 +26,7 @@ struct Tally {
   std::string_view api;
   std::string_view operation;
   std::string_view storage_class;  // empty: the standard one
-  MethodClass method_class = MethodClass::kGet;
+  gateway::PriceClass price = gateway::PriceClass::kFree;
   std::array<uint64_t, kOutcomes> requests{};  // by Outcome
   uint64_t bytes_in = 0;
   uint64_t bytes_out = 0;

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "common/base/result.h"
-#include "common/gateway/cost/price_class.h"
+#include "common/gateway/cost/outcome.h"
 
 namespace strata::cost {
 

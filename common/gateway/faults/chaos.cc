@@ -1,4 +1,6 @@
 // LocalStack's Chaos API: its faults and its latency become rules for AWS's APIs.
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
@@ -10,7 +12,10 @@ namespace {
 
 constexpr const char* kChaosSource = "chaos";
 constexpr const char* kLatencySource = "chaos_latency";
-constexpr const char* kApisOfAws = "s3,ec2,ebs,iam,sts";
+
+std::string apis_of_aws() {
+  return fmt::format("{}", fmt::join(gateway::api_names(&gateway::Api::is_aws), ","));
+}
 
 struct ChaosError {
   std::optional<uint64_t> status = 503;
@@ -69,8 +74,8 @@ Result<FaultRule> rule_of_chaos(Faults& faults, const ChaosFault& given) {
                 .probability = given.probability};
   // Faults for services that this server lacks are kept, but match no request.
   const std::string& service = given.patterns.api;
-  if (std::ranges::count(faults.apis(), service, &ApiNames::api) == 0) {
-    spec.patterns.api = kApisOfAws;
+  if (std::ranges::count(gateway::api_names(), service) == 0) {
+    spec.patterns.api = apis_of_aws();
     if (!service.empty()) spec.patterns.operation.clear();
   }
   TRY_ASSIGN(FaultRule rule, faults.parse(spec));
@@ -114,8 +119,9 @@ void add_chaos_routes(gateway::Router& router, Faults& faults) {
   router.add(kSetChaosEffects, [&faults](const ChaosEffects& given) -> Result<ChaosEffects> {
     std::vector<Faults::Draft> drafts;
     if (const auto ms = static_cast<double>(given.value.latency.value_or(0)); ms > 0) {
-      TRY_ASSIGN(FaultRule rule,
-                 faults.parse({.patterns = {kApisOfAws}, .effect = Effect::kDelay, .delay = ms}));
+      TRY_ASSIGN(
+          FaultRule rule,
+          faults.parse({.patterns = {apis_of_aws()}, .effect = Effect::kDelay, .delay = ms}));
       drafts.emplace_back(std::move(rule), Origin{kLatencySource, codec::dump_json(given.json)});
     }
     TRY(faults.add(std::move(drafts), from_source_api(kLatencySource)));

@@ -115,12 +115,6 @@ constexpr CloudError kCloudErrors[] = {
 
 constexpr std::string_view kByRule = "A fault rule gave this error.";
 
-std::string_view wording_of(std::string_view api) noexcept {
-  if (api == "website") return "s3";
-  if (api == "sts") return "iam";
-  return api == "gce" ? "gcs" : api;
-}
-
 template <typename Test>
 const CloudError* first_error(Test test) {
   const auto* const found = std::ranges::find_if(kCloudErrors, test);
@@ -134,7 +128,7 @@ bool is_called(const CloudError& row, std::string_view name) noexcept {
 gateway::ApiError to_api_error(const CloudError& row, int status) {
   return {status != 0 ? status : row.status, row.code,
           std::string(row.message.empty() ? kByRule : row.message),
-          row.api == "gcs" && row.detail.empty() ? row.code : row.detail};
+          row.api == gateway::kGcsApi.name && row.detail.empty() ? row.code : row.detail};
 }
 
 gateway::ApiError of_status(std::string_view api, int status) {
@@ -158,8 +152,8 @@ std::string_view known_code(std::string_view name) noexcept {
   return ascii_iequals(row->meaning, name) ? row->meaning : row->code;
 }
 
-gateway::ApiError error_for(std::string_view api, const NamedError& error) {
-  api = wording_of(api);
+gateway::ApiError error_for(const gateway::Api& of, const NamedError& error) {
+  const std::string_view api = of.errors_of != nullptr ? of.errors_of->name : of.name;
   if (error.code.empty()) return of_status(api, error.status);
   const auto own = [api](std::string_view name) {
     return first_error(

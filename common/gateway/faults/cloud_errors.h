@@ -3,6 +3,7 @@
 
 #include <string_view>
 
+#include "common/gateway/api.h"
 #include "common/gateway/response.h"
 
 namespace strata::faults {
@@ -19,6 +20,6 @@ inline constexpr NamedError kThrottled{"throttle"};
 [[nodiscard]] std::string_view known_code(std::string_view name) noexcept;
 
 // Another cloud's code, given without a status, is translated to this API's equivalent.
-[[nodiscard]] gateway::ApiError error_for(std::string_view api, const NamedError& error);
+[[nodiscard]] gateway::ApiError error_for(const gateway::Api& of, const NamedError& error);
 
 }  // namespace strata::faults

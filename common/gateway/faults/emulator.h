@@ -22,8 +22,8 @@ struct EmulationStatus {
 class Emulator final : public gateway::FaultInjector {
  public:
   // retry_tests: whether kRetryTestHeader is honoured.
-  Emulator(std::vector<ApiNames> apis, bool retry_tests)
-      : profiles(apis), faults(std::move(apis)), retry_tests_(retry_tests) {}
+  Emulator(gateway::OperationList operations, bool retry_tests)
+      : profiles(operations), faults(std::move(operations)), retry_tests_(retry_tests) {}
 
   [[nodiscard]] std::unique_ptr<gateway::FaultPlan> plan_for(http::Exchange& exchange,
                                                              async::ByteSource& body,

@@ -67,10 +67,7 @@ class RequestFaultPlan final : public gateway::FaultPlan {
   [[nodiscard]] async::Task<std::optional<Response>> before(
       gateway::Request& request, const gateway::Handler& handler) override {
     upload_.set_undecided(false);
-    const std::vector<ApiNames>& apis = inputs_.faults.apis();
-    if (std::ranges::find(apis, request.summary.api, &ApiNames::api) == apis.end()) {
-      co_return std::nullopt;
-    }
+    if (request.summary.api->for_operators) co_return std::nullopt;
     call_.emplace(call_info_of(request));
     handler_ = &handler;
     faults_ = inputs_.faults.list();
@@ -105,7 +102,7 @@ class RequestFaultPlan final : public gateway::FaultPlan {
     const Fault* const fault =
         fire([](const Fault& one) { return one.rule.effect == Effect::kPartial; }, key);
     if (fault == nullptr) return std::nullopt;
-    return error_for(summary().api, fault->rule.error.value_or(kThrottled));
+    return error_for(*summary().api, fault->rule.error.value_or(kThrottled));
   }
 
   [[nodiscard]] std::optional<size_t> entries_of_page(bool may_be_empty) override {
@@ -122,7 +119,7 @@ class RequestFaultPlan final : public gateway::FaultPlan {
   [[nodiscard]] http::Summary& summary() const { return call_->request.summary; }
 
   [[nodiscard]] bool names_unknown_test() const {
-    return inputs_.test != nullptr && summary().api == "gcs" &&
+    return inputs_.test != nullptr && summary().api == &gateway::kGcsApi &&
            std::ranges::none_of(*faults_, [this](const std::shared_ptr<Fault>& fault) {
              return fault->origin.test == *inputs_.test;
            });
@@ -171,13 +168,14 @@ class RequestFaultPlan final : public gateway::FaultPlan {
 
   [[nodiscard]] bool admit_by_profile() {
     Profiles& profiles = inputs_.profiles;
-    if (is_object_api(summary().api)) profile_ = profiles.of(call_->bucket);
+    if (summary().api->has_buckets) profile_ = profiles.of(call_->bucket);
     if (!profile_) return true;
     began_ += summary().held;
     const bool admitted =
         profiles.limits().admit(*profile_, *call_, std::chrono::steady_clock::now());
-    first_byte_ = profiles.draw(admitted ? profile_->first_byte_of(call_->operation, call_->kind)
-                                         : profile_->first_byte_of({}, CallKind::kHead));
+    first_byte_ =
+        profiles.draw(admitted ? profile_->first_byte_of(call_->operation, call_->traits.kind)
+                               : profile_->first_byte_of({}, gateway::OperationKind::kHead));
     if (!admitted) summary().rule = "profile:" + profile_->name;
     upload_.pace(profile_->upload_bytes_per_second);
     return admitted;
@@ -278,7 +276,7 @@ class RequestFaultPlan final : public gateway::FaultPlan {
   }
 
   [[nodiscard]] Response refusal(const NamedError& named) const {
-    const gateway::ApiError error = error_for(summary().api, named);
+    const gateway::ApiError error = error_for(*summary().api, named);
     summary().error = error.code;
     return handler_->render(error, {});
   }

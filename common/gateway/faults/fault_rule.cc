@@ -23,12 +23,9 @@ constexpr size_t kPatternBytesMax = 1024;
 
 struct EffectRow {
   std::string_view name;
-  std::string_view settings;      // the settings that the effect accepts
-  std::string_view operations{};  // normalized names of those it applies to; empty: all
+  std::string_view settings;  // the settings that the effect accepts
+  uint8_t needs = 0;          // the gateway::SpecialFault that an operation must have
 };
-#define STRATA_OBJECT_LISTINGS                                                         \
-  "listobjects,listobjectsv2,listobjectversions,storage.objects.list,getbucket(list*," \
-  "listblobs,pathlist"
 // In the order of Effect.
 constexpr EffectRow kEffects[] = {
     {"error", "error status bytes"},
@@ -37,18 +34,23 @@ constexpr EffectRow kEffects[] = {
     {"reset", "bytes"},
     {"cut", "bytes"},
     {"corrupt", "bytes"},
-    {"error-in-200", "error status", "completemultipartupload,copyobject,uploadpartcopy"},
-    {"partial", "error status"},
-    {"short-page", "entries", STRATA_OBJECT_LISTINGS ",listparts,listmultipartuploads"},
-    {"empty-page", "", STRATA_OBJECT_LISTINGS},
+    {"error-in-200", "error status", gateway::kErrorIn200},
+    {"partial", "error status", gateway::kKeyErrors},
+    {"short-page", "entries", gateway::kShortPage},
+    {"empty-page", "", gateway::kEmptyPage},
     {"lost-answer", "error status"},
     {"duplicate", ""},
     {"reorder", "delay"},
 };
-#undef STRATA_OBJECT_LISTINGS
 
 const EffectRow& row_of(Effect effect) {
   return kEffects[static_cast<size_t>(effect)];
+}
+
+bool effect_fits(const EffectRow& effect, const gateway::Api& api,
+                 gateway::OperationTraits traits) {
+  if (api.has_batches) traits = traits.with(gateway::kKeyErrors);
+  return (traits.special_faults & effect.needs) == effect.needs;
 }
 
 bool pattern_takes(std::string_view pattern, std::string_view value) {
@@ -63,10 +65,14 @@ std::string next_name(std::string_view& list) {
   return name;
 }
 
-bool list_takes(std::string_view list, std::string_view name) {
+bool name_takes(std::string_view pattern, std::string_view name, bool idempotent) {
+  return pattern == kNonIdempotent ? !idempotent : access::glob_matches(pattern, name);
+}
+
+bool list_takes(std::string_view list, std::string_view name, bool idempotent = true) {
   if (list.empty()) return true;
   while (!list.empty()) {
-    if (access::glob_matches(next_name(list), name)) return true;
+    if (name_takes(next_name(list), name, idempotent)) return true;
   }
   return false;
 }
@@ -142,10 +148,8 @@ Status read_settings(const RuleSpec& given, const KeepCode& keep, FaultRule& rul
 }
 
 // Rejects rules that can never match: a typo must not let a test pass without its fault.
-Status check_reach(const FaultRule& rule, const std::vector<ApiNames>& apis) {
-  std::vector<std::string_view> known;
-  known.reserve(apis.size());
-  for (const ApiNames& one : apis) known.push_back(one.api);
+Status check_reach(const FaultRule& rule, const gateway::OperationList& operations) {
+  const std::vector<std::string_view> known = gateway::api_names();
   for (std::string_view list = rule.api; !list.empty();) {
     const std::string name = next_name(list);
     const auto meant = [&name](std::string_view api) { return access::glob_matches(name, api); };
@@ -158,14 +162,11 @@ Status check_reach(const FaultRule& rule, const std::vector<ApiNames>& apis) {
     const std::string pattern = next_name(list);
     bool exists = false;
     bool fits = false;
-    for (const ApiNames& one : apis) {
-      if (!list_takes(rule.api, one.api)) continue;
-      for (const std::string_view operation : one.operations) {
-        const std::string name = normalized_name(operation);
-        if (!access::glob_matches(pattern, name)) continue;
-        exists = true;
-        fits = fits || effect_fits(rule.effect, one.api, name);
-      }
+    for (const gateway::ListedOperation& one : operations) {
+      if (!list_takes(rule.api, one.api->name)) continue;
+      if (!name_takes(pattern, normalized_name(one.row->name), one.row->is_idempotent())) continue;
+      exists = true;
+      fits = fits || effect_fits(row_of(rule.effect), *one.api, *one.row);
     }
     if (fits) continue;
     return bad_setting(
@@ -242,12 +243,12 @@ Result<LatencySettings> parse_latency(std::string_view name, std::optional<doubl
                          static_cast<uint64_t>(p99.value_or(0) * 1000)};
 }
 
-Result<FaultRule> parse_rule(const RuleSpec& given, const std::vector<ApiNames>& apis,
+Result<FaultRule> parse_rule(const RuleSpec& given, const gateway::OperationList& operations,
                              const KeepCode& keep) {
   TRY(given.patterns.check_lengths());
   FaultRule rule{given.patterns, given.effect};
   TRY_ASSIGN(const bool of_events, settle_events(rule));
-  if (!of_events) TRY(check_reach(rule, apis));
+  if (!of_events) TRY(check_reach(rule, operations));
   TRY(read_settings(given, keep, rule));
   return rule;
 }
@@ -272,16 +273,22 @@ RuleSpec spec_of(const FaultRule& rule) {
 }
 
 bool rule_matches(const FaultRule& rule, const CallInfo& call, std::string_view key) {
-  const std::string_view api = call.request.summary.api;
-  return list_takes(rule.api, api) && list_takes(rule.operation, call.operation) &&
-         effect_fits(rule.effect, api, call.operation) && pattern_takes(rule.bucket, call.bucket) &&
-         pattern_takes(rule.key, key) && caller_matches(rule.caller, call.request) &&
+  const gateway::Api& api = *call.request.summary.api;
+  return list_takes(rule.api, api.name) &&
+         list_takes(rule.operation, call.operation, call.traits.is_idempotent()) &&
+         effect_fits(row_of(rule.effect), api, call.traits) &&
+         pattern_takes(rule.bucket, call.bucket) && pattern_takes(rule.key, key) &&
+         caller_matches(rule.caller, call.request) &&
          (rule.region.empty() || pattern_takes(rule.region, signed_region(call.request.head)));
 }
 
-bool effect_fits(Effect effect, std::string_view api, std::string_view name) {
-  if (effect != Effect::kPartial) return list_takes(row_of(effect).operations, name);
-  return name == "deleteobjects" || api == "gcs" || api == "azure" || api == "gce";
+std::vector<std::string_view> special_effects(const gateway::Api& api,
+                                              const gateway::Operation& operation) {
+  std::vector<std::string_view> names;
+  for (const EffectRow& row : kEffects) {
+    if (row.needs != 0 && effect_fits(row, api, operation)) names.push_back(row.name);
+  }
+  return names;
 }
 
 }  // namespace strata::faults

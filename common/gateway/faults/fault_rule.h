@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "common/base/fault_sampling.h"
-#include "common/gateway/faults/call_kind.h"
+#include "common/gateway/faults/call_info.h"
 #include "common/gateway/faults/cloud_errors.h"
 #include "common/gateway/lenient.h"
 
@@ -83,17 +83,15 @@ struct FaultRule : RulePatterns {
   FaultOdds odds{};
 };
 
-// The server's APIs, whose operations rules may name. The views have static storage.
-struct ApiNames {
-  std::string_view api;
-  std::vector<std::string_view> operations;
-};
+// In a rule's operations, this stands for all that are not idempotent.
+inline constexpr std::string_view kNonIdempotent = "non-idempotent";
 
 // Interns a custom error code for the lifetime of the server.
 using KeepCode = std::function<Result<std::string_view>(const std::string& code)>;
 
 // kInvalidArgument, with a hint, for a malformed rule or one that no request could match.
-[[nodiscard]] Result<FaultRule> parse_rule(const RuleSpec& given, const std::vector<ApiNames>& apis,
+[[nodiscard]] Result<FaultRule> parse_rule(const RuleSpec& given,
+                                           const gateway::OperationList& operations,
                                            const KeepCode& keep);
 // The inverse of parse_rule().
 [[nodiscard]] RuleSpec spec_of(const FaultRule& rule);
@@ -106,8 +104,8 @@ using KeepCode = std::function<Result<std::string_view>(const std::string& code)
 
 // Checks the patterns only. key: the request's key, or one key of a multi-key request.
 [[nodiscard]] bool rule_matches(const FaultRule& rule, const CallInfo& call, std::string_view key);
-// Whether the effect applies to the operation; a short page needs a listing, for example. name: see
-// normalized_name().
-[[nodiscard]] bool effect_fits(Effect effect, std::string_view api, std::string_view name);
+// The names of the effects that fit this operation but not all others.
+[[nodiscard]] std::vector<std::string_view> special_effects(const gateway::Api& api,
+                                                            const gateway::Operation& operation);
 
 }  // namespace strata::faults

@@ -22,7 +22,8 @@ bool may_be_in_code(char c) noexcept {
 }  // namespace
 
 Result<FaultRule> Faults::parse(const RuleSpec& given) {
-  return parse_rule(given, apis_, [this](const std::string& code) { return keep_code(code); });
+  return parse_rule(given, operations_,
+                    [this](const std::string& code) { return keep_code(code); });
 }
 
 Result<std::string_view> Faults::keep_code(const std::string& code) {

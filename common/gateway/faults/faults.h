@@ -63,9 +63,9 @@ class Faults {
   using Draft = std::pair<FaultRule, Origin>;
   using Choice = std::function<bool(const Fault&)>;
 
-  explicit Faults(std::vector<ApiNames> apis) : apis_(std::move(apis)) {}
+  explicit Faults(gateway::OperationList operations) : operations_(std::move(operations)) {}
 
-  [[nodiscard]] const std::vector<ApiNames>& apis() const noexcept { return apis_; }
+  [[nodiscard]] const gateway::OperationList& operations() const noexcept { return operations_; }
   [[nodiscard]] Result<FaultRule> parse(const RuleSpec& given);
   // Atomically adds the drafts and removes the rules that `replaced` selects. Returns the new
   // rules.
@@ -81,7 +81,7 @@ class Faults {
   [[nodiscard]] Result<std::string_view> keep_code(const std::string& code);
   void publish(FaultList next) REQUIRES(mutex_);
 
-  const std::vector<ApiNames> apis_;
+  const gateway::OperationList operations_;
   std::atomic<bool> any_{false};
   mutable Mutex mutex_;
   std::shared_ptr<const FaultList> list_ GUARDED_BY(mutex_) = std::make_shared<const FaultList>();

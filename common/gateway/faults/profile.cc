@@ -21,12 +21,12 @@ constexpr size_t kLimitsMax = 16;
 
 Result<std::string> kind_or_operation(std::string_view given, const Operations& operations) {
   std::string name = normalized_name(given);
-  if (std::ranges::find(kCallKindNames, name) != kCallKindNames.end() ||
+  if (std::ranges::find(gateway::kKindNames, name) != gateway::kKindNames.end() ||
       std::ranges::find(operations, name) != operations.end()) {
     return name;
   }
   return bad_setting(fmt::format("'{}' is no operation of an object API, and none of {}",
-                                 escape_text(given), fmt::join(kCallKindNames, ", ")));
+                                 escape_text(given), fmt::join(gateway::kKindNames, ", ")));
 }
 
 Result<RateLimit> read_limit(const ProfileSpec::Limit& given, const Operations& operations) {
@@ -46,15 +46,15 @@ Result<RateLimit> read_limit(const ProfileSpec::Limit& given, const Operations& 
 }  // namespace
 
 bool RateLimit::counts(const CallInfo& call) const {
-  const std::string_view kind = kCallKindNames.at(static_cast<size_t>(call.kind));
+  const std::string_view kind = name_of(call.traits.kind);
   return of.empty() || std::ranges::any_of(of, [&](const std::string& name) {
            return name == kind || name == call.operation;
          });
 }
 
-LatencySettings Profile::first_byte_of(std::string_view operation, CallKind kind) const {
-  for (const std::string_view one :
-       {operation, kCallKindNames.at(static_cast<size_t>(kind)), std::string_view("*")}) {
+LatencySettings Profile::first_byte_of(std::string_view operation,
+                                       gateway::OperationKind kind) const {
+  for (const std::string_view one : {operation, name_of(kind), std::string_view("*")}) {
     if (const auto found = first_byte.find(one); found != first_byte.end()) return found->second;
   }
   return {};

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "common/base/fault_sampling.h"
-#include "common/gateway/faults/call_kind.h"
+#include "common/gateway/faults/call_info.h"
 #include "common/gateway/lenient.h"
 
 namespace strata::faults {
@@ -58,7 +58,8 @@ struct Profile {
   uint64_t download_bytes_per_second = 0;
   std::vector<RateLimit> limits{};
 
-  [[nodiscard]] LatencySettings first_byte_of(std::string_view operation, CallKind kind) const;
+  [[nodiscard]] LatencySettings first_byte_of(std::string_view operation,
+                                              gateway::OperationKind kind) const;
 };
 
 // The text of profiles.json.

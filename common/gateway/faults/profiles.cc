@@ -25,10 +25,9 @@ bool is_plain_word(std::string_view name) noexcept {
 
 }  // namespace
 
-Profiles::Profiles(const std::vector<ApiNames>& apis) {
-  for (const ApiNames& one : apis) {
-    if (!is_object_api(one.api)) continue;
-    for (const std::string_view name : one.operations) operations_.push_back(normalized_name(name));
+Profiles::Profiles(const gateway::OperationList& operations) {
+  for (const gateway::ListedOperation& one : operations) {
+    if (one.api->has_buckets) operations_.push_back(normalized_name(one.row->name));
   }
   define(codec::parse_json(built_in_profiles(), codec::kJsonBytesMax).value()).value();
   save_as_initial();

@@ -30,7 +30,7 @@ struct ProfileList {
 class Profiles {
  public:
   // Starts with the built-in profiles defined and none assigned.
-  explicit Profiles(const std::vector<ApiNames>& apis);
+  explicit Profiles(const gateway::OperationList& operations);
 
   // Atomically adds or replaces {"NAME": profile, ...}. Buckets that use a name get its new
   // definition.

@@ -39,8 +39,8 @@ void add_rule_routes(gateway::Router& router, Faults& faults) {
   });
   router.add(kListOperations, [&faults] {
     OperationsByApi out;
-    for (const ApiNames& one : faults.apis()) {
-      for (const std::string_view name : one.operations) out[std::string(one.api)].emplace(name);
+    for (const gateway::ListedOperation& one : faults.operations()) {
+      out[std::string(one.api->name)].emplace(one.row->name);
     }
     return out;
   });

@@ -22,6 +22,12 @@
 #include "common/runtime/async/socket.h"
 #include "common/runtime/async/task.h"
 
+// Opaque to this library, which only carries them from the handler to the observer.
+namespace strata::gateway {
+struct Api;
+struct Operation;
+}  // namespace strata::gateway
+
 namespace strata::http {
 
 // The handler's description of a request, for logs, metrics and the console. The views have static
@@ -29,10 +35,11 @@ namespace strata::http {
 struct Summary {
   struct Part;
 
-  std::string_view api{};        // "s3"
-  std::string_view operation{};  // "GetObject"
-  std::string caller{};          // verified by the signature; empty: anonymous
-  std::string_view error{};      // the API's code of the error, if it was one
+  const gateway::Api* api = nullptr;
+  const gateway::Operation* row = nullptr;  // null: no operation of a cloud's API
+  std::string_view operation{};             // the row's name, or a label such as "unknown"
+  std::string caller{};                     // verified by the signature; empty: anonymous
+  std::string_view error{};                 // the API's code of the error, if it was one
   // "BUCKET", "BUCKET/KEY" or a disk. Empty for the service, or if only the operation can tell.
   std::string resource{};
   std::string rule{};  // the id of the fault rule that fired, or the limit that was hit

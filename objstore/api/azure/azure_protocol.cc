@@ -38,23 +38,28 @@ constexpr gateway::BatchFormat kBatch = {
     .fits = fits_in_batch,
     .misfit_message = "A batch holds Delete Blob or Set Blob Tier."};
 
+// No operation of Azure Storage, so it is free and not listed.
+constexpr gateway::Operation kCloudMetadataRow{"Get Cloud Metadata", {}};
+
 class AzureHandler final : public api::ObjectHandler {
  public:
   AzureHandler(gateway::Request& request, Service& service)
-      : ObjectHandler(request, "azure", service), head_(request.head), service_(service) {}
+      : ObjectHandler(request, gateway::kAzureApi, service),
+        head_(request.head),
+        service_(service) {}
 
   async::Task<Status> identify() override {
     request_.summary.operation = "unknown";
-    if (is_cloud_metadata_request(head_)) co_return is_public("Get Cloud Metadata");
+    if (is_cloud_metadata_request(head_)) co_return is_public(kCloudMetadataRow);
     CO_TRY_ASSIGN(target_, service_.authenticator.locate(head_.headers.get("host"), head_.path));
     CO_TRY_ASSIGN(query_, parse_query(head_.query));
     const std::string_view version = head_.headers.get("x-ms-version");
     if (!version.empty() && !is_version(version)) co_return bad_header("x-ms-version");
-    if (head_.method == "OPTIONS") co_return is_public("Preflight Blob Request");
+    if (head_.method == "OPTIONS") co_return is_public(kPreflightRow);
     // Each subrequest of a batch has its own signature.
-    if (ascii_iequals(query_.get("comp"), "batch")) co_return is_public("Blob Batch");
+    if (ascii_iequals(query_.get("comp"), "batch")) co_return is_public(kBatchRow);
     CO_TRY_ASSIGN(row_, route(head_, query_, target_));
-    request_.summary.operation = row_->name;
+    request_.set_operation(*row_);
     name_resource(bucket_of_container(target_.container), target_.blob);
     // The secondary endpoint is read-only.
     if (!target_.secondary || row_->reads()) co_return Status();
@@ -116,13 +121,13 @@ class AzureHandler final : public api::ObjectHandler {
   }
 
  private:
-  Status is_public(std::string_view operation) {
-    request_.summary.operation = operation;
+  Status is_public(const gateway::Operation& row) {
+    request_.set_operation(row);
     request_.is_public = true;
     return {};
   }
 
-  [[nodiscard]] bool is_data_lake() const { return row_ != nullptr && row_->of_data_lake(); }
+  [[nodiscard]] bool is_data_lake() const { return row_ != nullptr && row_->of_data_lake; }
 
   [[nodiscard]] Call this_call() const {
     return {service_,

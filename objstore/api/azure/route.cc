@@ -50,7 +50,7 @@ Result<const OperationInfo*> route(const http::RequestHead& head, const gateway:
     if (row.level != level && row.trait != Trait::kAnyLevel) continue;
     known = true;
     if (row.method != head.method || !is_selected(row.selector, head.headers, query)) continue;
-    if (level != Level::kBlob || !row.of_data_lake()) return &row;
+    if (level != Level::kBlob || !row.of_data_lake) return &row;
     // Signature and authorization must cover the same path that is acted on.
     target.blob = clean_path(target.blob);
     if (!target.blob.empty()) return &row;

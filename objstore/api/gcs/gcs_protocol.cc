@@ -16,6 +16,7 @@
 #include "objstore/api/gcs/call/permission.h"
 #include "objstore/api/gcs/call/preconditions.h"
 #include "objstore/api/gcs/guarded_headers.h"
+#include "objstore/api/gcs/operation_table.h"
 #include "objstore/api/gcs/request/errors.h"
 #include "objstore/api/gcs/request/signed_body.h"
 #include "objstore/api/gcs/route.h"
@@ -101,7 +102,7 @@ Result<std::optional<uint64_t>> generation_acted_on(const OperationInfo& row,
 class GcsProtocol::Handler final : public api::ObjectHandler {
  public:
   Handler(gateway::Request& request, GcsProtocol& protocol)
-      : ObjectHandler(request, "gcs", protocol.service_),
+      : ObjectHandler(request, gateway::kGcsApi, protocol.service_),
         protocol_(protocol),
         service_(protocol.service_) {
     request.summary.operation = "unknown";
@@ -118,7 +119,7 @@ class GcsProtocol::Handler final : public api::ObjectHandler {
     if (target.ok()) surface_ = target->surface;
     if (surface_ == Surface::kXml && !target->segments.empty()) names_[0] = target->segments[0];
     if (head.method == "OPTIONS" || surface_ == Surface::kBatch) {
-      request_.summary.operation = head.method == "OPTIONS" ? "preflight" : "batch";
+      request_.set_operation(head.method == "OPTIONS" ? kPreflightRow : kBatchRow);
       request_.is_public = true;
       co_return Status();
     }
@@ -127,7 +128,7 @@ class GcsProtocol::Handler final : public api::ObjectHandler {
     CO_TRY_ASSIGN(Route found, route(method_of(head), std::move(*target), query_));
     row_ = found.operation;
     names_ = std::move(found.names);
-    request_.summary.operation = row_->name;
+    request_.set_operation(*row_);
     request_.is_public = row_->trait == Trait::kBySession;
     // Uploads name their object in the query.
     if (surface_ == Surface::kUpload) names_[1] = query_.get("name");

@@ -8,5 +8,8 @@
 namespace strata::gcs {
 
 [[nodiscard]] std::span<const OperationInfo> operations() noexcept;
+// Recognized before the table is consulted.
+inline constexpr gateway::Operation kPreflightRow{"preflight", gateway::presets::kGetsSetting};
+inline constexpr gateway::Operation kBatchRow{"batch", gateway::presets::kRunsBatch};
 
 }  // namespace strata::gcs

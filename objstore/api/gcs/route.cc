@@ -36,6 +36,12 @@ std::array<std::string, 4> names_in(std::string_view pattern, std::vector<std::s
   return names;
 }
 
+bool is_selected(std::string_view selector, const gateway::Parameters& query) {
+  const size_t equals = selector.find('=');
+  if (equals == std::string_view::npos) return selector.empty() || query.has(selector);
+  return query.get(selector.substr(0, equals)) == selector.substr(equals + 1);
+}
+
 // XML API parameters that do not select a subresource.
 constexpr std::string_view kXmlModifiers[] = {
     "prefix",        "delimiter",      "marker",      "max-keys",
@@ -81,7 +87,7 @@ Result<Route> route(std::string_view method, Target target, const gateway::Param
     path_known = true;
     // HEAD also matches GET rows.
     if (row.method != method && !(row.method == "GET" && method == "HEAD")) continue;
-    if (!row.selector.empty() && !query.has(row.selector)) continue;
+    if (!is_selected(row.selector, query)) continue;
     if (row.surface == Surface::kXml) TRY(check_subresources(row, query));
     return Route{&row, names_in(row.pattern, std::move(target.segments))};
   }

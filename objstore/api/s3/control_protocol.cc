@@ -14,18 +14,19 @@
 namespace strata::s3 {
 namespace {
 
+using namespace gateway::presets;
+
 constexpr std::string_view kControlPaths = "/v20180820/";
 constexpr std::string_view kTagPaths = "/v20180820/tags/";
 constexpr std::string_view kAccountHeader = "x-amz-account-id";
 
+// clang-format off
 constexpr OperationInfo kControlOperations[] = {
-    {"ListTagsForResource", "GET", Level::kBucket, "", "", "", "", list_tags_for_resource,
-     "s3:ListTagsForResource", ""},
-    {"TagResource", "POST", Level::kBucket, "", "", "", "", tag_resource, "s3:TagResource", "",
-     Trait::kAuthorizesItself},
-    {"UntagResource", "DELETE", Level::kBucket, "", "", "", "", untag_resource, "s3:UntagResource",
-     "", Trait::kAuthorizesItself},
+    {{"ListTagsForResource", kGetsSetting, "s3:ListTagsForResource"}, {"GET", Level::kBucket}, list_tags_for_resource},
+    {{"TagResource", kSetsSetting, "s3:TagResource"}, {"POST", Level::kBucket}, tag_resource, Trait::kAuthorizesItself},
+    {{"UntagResource", kRemovesSetting, "s3:UntagResource"}, {"DELETE", Level::kBucket}, untag_resource, Trait::kAuthorizesItself},
 };
+// clang-format on
 
 Error control_not_served() {
   return {Code::kUnsupported, code::kNotImplemented,
@@ -56,7 +57,7 @@ std::span<const OperationInfo> control_operations() noexcept {
 class ControlProtocol::Handler final : public api::ObjectHandler {
  public:
   Handler(gateway::Request& request, const ControlProtocol& protocol)
-      : ObjectHandler(request, "s3", protocol.service_), protocol_(protocol) {}
+      : ObjectHandler(request, gateway::kS3Api, protocol.service_), protocol_(protocol) {}
 
   async::Task<Status> identify() override {
     const http::RequestHead& head = request_.head;
@@ -67,7 +68,7 @@ class ControlProtocol::Handler final : public api::ObjectHandler {
       co_return control_not_served();
     }
     operation_ = row;
-    request_.summary.operation = row->name;
+    request_.set_operation(*row);
     CO_TRY_ASSIGN(std::string bucket,
                   bucket_of_arn(std::string_view(head.path).substr(kTagPaths.size())));
     CO_TRY_ASSIGN(parsed_, ParsedRequest::of_control(head, std::move(bucket), "tagKeys"));

@@ -16,7 +16,7 @@ namespace strata::s3 {
 class IamProtocol::Handler final : public api::ObjectHandler {
  public:
   Handler(gateway::Request& request, const IamProtocol& protocol)
-      : ObjectHandler(request, "iam", protocol.service_), protocol_(protocol) {}
+      : ObjectHandler(request, gateway::kIamApi, protocol.service_), protocol_(protocol) {}
 
   async::Task<Status> identify() override {
     request_.summary.operation = "QueryCall";
@@ -25,10 +25,10 @@ class IamProtocol::Handler final : public api::ObjectHandler {
     CO_TRY_ASSIGN(form_, gateway::parse_form(text, iam::kFormParametersMax));
     // Presigning parameters are not part of the call.
     std::erase_if(form_, [](const auto& one) { return one.first.starts_with("X-Amz-"); });
-    if (iam::service_of(form_) == iam::QueryService::kSts) request_.summary.api = "sts";
+    if (iam::service_of(form_) == iam::QueryService::kSts) request_.summary.api = &gateway::kStsApi;
     if (const auto action = form_.find("Action"); action != form_.end()) {
       const auto* const row = iam::find_operation(action->second, iam::service_of(form_));
-      if (row != nullptr) request_.summary.operation = row->name;
+      if (row != nullptr) request_.set_operation(*row);
     }
     if (!protocol_.service_.open_key.empty())
       CO_TRY(co_await make_key_account(protocol_.api_, request_.head));

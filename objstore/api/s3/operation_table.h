@@ -13,5 +13,7 @@ namespace strata::s3 {
 
 // More specific rows come before less specific ones.
 [[nodiscard]] std::span<const OperationInfo> operations() noexcept;
+// Recognized before the table is consulted.
+inline constexpr gateway::Operation kPreflightRow{"OptionsObject", gateway::presets::kGetsSetting};
 
 }  // namespace strata::s3

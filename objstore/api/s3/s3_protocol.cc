@@ -50,19 +50,21 @@ Status check_customer_key_transport(const VerifiedRequest& request) {
 class S3Protocol::Handler final : public api::ObjectHandler {
  public:
   Handler(gateway::Request& request, S3Protocol& protocol)
-      : ObjectHandler(request, "s3", protocol.service_),
+      : ObjectHandler(request, gateway::kS3Api, protocol.service_),
         protocol_(protocol),
         service_(protocol.service_) {}
 
   async::Task<Status> identify() override {
     CO_TRY_ASSIGN(parsed_, ParsedRequest::parse(request_.head, service_.domains));
-    const bool is_preflight = request_.head.method == "OPTIONS";
-    if (is_preflight || is_json_call(*parsed_)) {
-      request_.summary.operation = is_preflight ? "OptionsObject" : "JsonCall";
+    if (request_.head.method == "OPTIONS") {
+      request_.set_operation(kPreflightRow);
+      request_.is_public = true;
+    } else if (is_json_call(*parsed_)) {
+      request_.summary.operation = "JsonCall";
       request_.is_public = true;
     } else {
       CO_TRY_ASSIGN(operation_, route(*parsed_));
-      request_.summary.operation = operation_->name;
+      request_.set_operation(*operation_);
     }
     // A form's key and signature are in the fields before its file.
     if (operation_ != nullptr && operation_->is(Trait::kForm)) {

@@ -22,7 +22,7 @@ std::string_view ignored_header(std::span<const GuardedHeader> guarded,
 object::Cause ObjectHandler::cause() const {
   const http::RequestHead& head = request_.head;
   const std::string* const agent = head.headers.find("user-agent");
-  return {.api = std::string(request_.summary.api),
+  return {.api = std::string(request_.summary.api->name),
           .operation = std::string(request_.summary.operation),
           .request_id = request_.id,
           .account = request_.caller.account,

@@ -38,7 +38,7 @@ class ObjectHandler : public gateway::Handler, public object::CauseSource {
   enum class Cors { kNoRules, kNoneFits, kAllowed };
 
   // The service outlives this.
-  ObjectHandler(gateway::Request& request, std::string_view api, const Service& service)
+  ObjectHandler(gateway::Request& request, const gateway::Api& api, const Service& service)
       : Handler(request, api), objects_(service) {}
 
   // Sets the resource for fault rules and the request record.

@@ -29,10 +29,7 @@ void record_storage_use(const gateway::Request& request,
   using namespace std::string_view_literals;
   if (response.head.status >= 300) return;
   const bool reads = request.head.method == "GET"sv;
-  const std::string_view api = request.summary.api;
-  const std::string_view header = api == "gcs"     ? "x-goog-storage-class"sv
-                                  : api == "azure" ? "x-ms-access-tier"sv
-                                                   : "x-amz-storage-class"sv;
+  const std::string_view header = request.summary.api->storage_class_header;
   const std::string* const word =
       (reads ? response.head.headers : request.head.headers).find(header);
   if (word == nullptr) return;

@@ -35,9 +35,9 @@ Result<Arn> named_topic(const Call& call) {
 
 // The links in the messages to an HTTP subscriber are followed without a signature.
 bool follows_link(const Call& call) {
-  if (call.operation->name == "ConfirmSubscription") return call.caller.is_anonymous();
+  if (call.operation->run == confirm_subscription) return call.caller.is_anonymous();
   const Subscriber* const subscriber = call.resource.subscriber(call.text("SubscriptionArn"));
-  return call.operation->name == "Unsubscribe" && call.caller.is_anonymous() &&
+  return call.operation->run == unsubscribe && call.caller.is_anonymous() &&
          subscriber != nullptr && !subscriber->authenticated;
 }
 
@@ -106,22 +106,19 @@ async::Task<Status> Call::admit() {
     CO_TRY_ASSIGN(std::optional<Resource> found, co_await deps.catalog.find(arn.text()));
     if (found) resource = std::move(*found);
   }
-  std::string_view action = operation->name;
-  if (action.ends_with("Batch")) action.remove_suffix(std::string_view("Batch").size());
+  const std::string action = api_of_service(service).action_of(*operation);
   info.now_ms = deps.clock.wall_now().time_since_epoch().count();
   const Subscriber* const subscriber = resource.subscriber(text("SubscriptionArn"));
   if (operation->subject == Subject::kSubscription && subscriber != nullptr &&
       subscriber->owner == caller.account && caller.account != arn.account) {
     Arn own = arn;  // a subscription to the topic of another account
     own.account = caller.account;
-    co_return check_caller(*caller.principal, info, fmt::format("sns:{}", action), own, nullptr);
+    co_return check_caller(*caller.principal, info, action, own, nullptr);
   }
   if (!follows_link(*this)) {
-    CO_TRY(check_caller(*caller.principal, info, fmt::format("{}:{}", service, action), arn,
-                        &resource));
+    CO_TRY(check_caller(*caller.principal, info, action, arn, &resource));
   }
-  const bool needs_it = operation->subject > Subject::kNewName &&
-                        operation->name != "DeleteTopic" && operation->name != "Unsubscribe";
+  const bool needs_it = operation->subject > Subject::kNewName && !operation->even_if_missing;
   if (!needs_it || !resource.arn.empty()) co_return Status();
   Error missing = resource_not_found(arn.text());
   if (operation->subject == Subject::kTaggedTopic) missing.reason = "ResourceNotFound";

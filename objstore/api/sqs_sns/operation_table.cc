@@ -6,46 +6,52 @@
 namespace strata::queues {
 namespace {
 
+using namespace gateway::presets;
+
+constexpr bool kEvenIfMissing = true;
+
+// clang-format off
 constexpr Operation kSqsOperations[] = {
-    {"CreateQueue", Subject::kNewName, create_queue},
-    {"GetQueueUrl", Subject::kQueueName, get_queue_url},
-    {"ListQueues", Subject::kAccount, list_queues},
-    {"DeleteQueue", Subject::kQueueUrl, delete_queue},
-    {"PurgeQueue", Subject::kQueueUrl, purge_queue},
-    {"GetQueueAttributes", Subject::kQueueUrl, get_queue_attributes},
-    {"SetQueueAttributes", Subject::kQueueUrl, set_queue_attributes},
-    {"ListDeadLetterSourceQueues", Subject::kQueueUrl, list_dead_letter_source_queues},
-    {"TagQueue", Subject::kQueueUrl, add_tags},
-    {"UntagQueue", Subject::kQueueUrl, remove_tags},
-    {"ListQueueTags", Subject::kQueueUrl, list_tags},
-    {"SendMessage", Subject::kQueueUrl, send_message},
-    {"SendMessageBatch", Subject::kQueueUrl, send_message_batch},
-    {"ReceiveMessage", Subject::kQueueUrl, receive_message},
-    {"DeleteMessage", Subject::kQueueUrl, delete_message},
-    {"DeleteMessageBatch", Subject::kQueueUrl, delete_message_batch},
-    {"ChangeMessageVisibility", Subject::kQueueUrl, change_message_visibility},
-    {"ChangeMessageVisibilityBatch", Subject::kQueueUrl, change_message_visibility_batch},
+    {{"CreateQueue", kFreeWrite}, Subject::kNewName, create_queue},
+    {{"GetQueueUrl", kFreeGet}, Subject::kQueueName, get_queue_url},
+    {{"ListQueues", kFreeList}, Subject::kAccount, list_queues},
+    {{"DeleteQueue", kDeletes}, Subject::kQueueUrl, delete_queue},
+    {{"PurgeQueue", kDeletes}, Subject::kQueueUrl, purge_queue},
+    {{"GetQueueAttributes", kFreeGet}, Subject::kQueueUrl, get_queue_attributes},
+    {{"SetQueueAttributes", kFreeWrite}, Subject::kQueueUrl, set_queue_attributes},
+    {{"ListDeadLetterSourceQueues", kFreeList}, Subject::kQueueUrl, list_dead_letter_source_queues},
+    {{"TagQueue", kFreeWrite}, Subject::kQueueUrl, add_tags},
+    {{"UntagQueue", kFreeWrite}, Subject::kQueueUrl, remove_tags},
+    {{"ListQueueTags", kFreeList}, Subject::kQueueUrl, list_tags},
+    {{"SendMessage", kFreeWrite.not_idempotent()}, Subject::kQueueUrl, send_message},
+    {{"SendMessageBatch", kFreeWrite.not_idempotent(), "sqs:SendMessage"}, Subject::kQueueUrl, send_message_batch},
+    {{"ReceiveMessage", kFreeWrite.not_idempotent()}, Subject::kQueueUrl, receive_message},
+    {{"DeleteMessage", kDeletes}, Subject::kQueueUrl, delete_message},
+    {{"DeleteMessageBatch", kDeletes, "sqs:DeleteMessage"}, Subject::kQueueUrl, delete_message_batch},
+    {{"ChangeMessageVisibility", kFreeWrite}, Subject::kQueueUrl, change_message_visibility},
+    {{"ChangeMessageVisibilityBatch", kFreeWrite, "sqs:ChangeMessageVisibility"}, Subject::kQueueUrl, change_message_visibility_batch},
 };
 
 constexpr Operation kSnsOperations[] = {
-    {"CreateTopic", Subject::kNewName, create_topic},
-    {"ListTopics", Subject::kAccount, list_topics},
-    {"DeleteTopic", Subject::kTopic, delete_topic},
-    {"GetTopicAttributes", Subject::kTopic, get_topic_attributes},
-    {"SetTopicAttributes", Subject::kTopic, set_topic_attributes},
-    {"TagResource", Subject::kTaggedTopic, add_tags},
-    {"UntagResource", Subject::kTaggedTopic, remove_tags},
-    {"ListTagsForResource", Subject::kTaggedTopic, list_tags},
-    {"Subscribe", Subject::kTopic, subscribe},
-    {"ConfirmSubscription", Subject::kTopic, confirm_subscription},
-    {"Unsubscribe", Subject::kSubscription, unsubscribe},
-    {"ListSubscriptions", Subject::kAccount, list_subscriptions},
-    {"ListSubscriptionsByTopic", Subject::kTopic, list_subscriptions_by_topic},
-    {"GetSubscriptionAttributes", Subject::kSubscription, get_subscription_attributes},
-    {"SetSubscriptionAttributes", Subject::kSubscription, set_subscription_attributes},
-    {"Publish", Subject::kTopic, publish},
-    {"PublishBatch", Subject::kTopic, publish_batch},
+    {{"CreateTopic", kFreeWrite}, Subject::kNewName, create_topic},
+    {{"ListTopics", kFreeList}, Subject::kAccount, list_topics},
+    {{"DeleteTopic", kDeletes}, Subject::kTopic, delete_topic, kEvenIfMissing},
+    {{"GetTopicAttributes", kFreeGet}, Subject::kTopic, get_topic_attributes},
+    {{"SetTopicAttributes", kFreeWrite}, Subject::kTopic, set_topic_attributes},
+    {{"TagResource", kFreeWrite}, Subject::kTaggedTopic, add_tags},
+    {{"UntagResource", kFreeWrite}, Subject::kTaggedTopic, remove_tags},
+    {{"ListTagsForResource", kFreeList}, Subject::kTaggedTopic, list_tags},
+    {{"Subscribe", kFreeWrite}, Subject::kTopic, subscribe},
+    {{"ConfirmSubscription", kFreeWrite}, Subject::kTopic, confirm_subscription},
+    {{"Unsubscribe", kDeletes}, Subject::kSubscription, unsubscribe, kEvenIfMissing},
+    {{"ListSubscriptions", kFreeList}, Subject::kAccount, list_subscriptions},
+    {{"ListSubscriptionsByTopic", kFreeList}, Subject::kTopic, list_subscriptions_by_topic},
+    {{"GetSubscriptionAttributes", kFreeGet}, Subject::kSubscription, get_subscription_attributes},
+    {{"SetSubscriptionAttributes", kFreeWrite}, Subject::kSubscription, set_subscription_attributes},
+    {{"Publish", kFreeWrite.not_idempotent()}, Subject::kTopic, publish},
+    {{"PublishBatch", kFreeWrite.not_idempotent(), "sns:Publish"}, Subject::kTopic, publish_batch},
 };
+// clang-format on
 
 }  // namespace
 

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "common/base/result.h"
+#include "common/gateway/api.h"
 #include "common/runtime/async/task.h"
 
 namespace strata::queues {
@@ -25,13 +26,16 @@ enum class Subject : uint8_t {
   kSubscription,
 };
 
-struct Operation {
-  std::string_view name;
+struct Operation : gateway::Operation {
   Subject subject;
   Reply (*run)(const Call& call);  // the call outlives the task
+  bool even_if_missing = false;    // it runs although its topic does not exist
 };
 
 // service: "sqs" or "sns".
+[[nodiscard]] inline const gateway::Api& api_of_service(std::string_view service) noexcept {
+  return service == gateway::kSqsApi.name ? gateway::kSqsApi : gateway::kSnsApi;
+}
 [[nodiscard]] std::span<const Operation> operations(std::string_view service) noexcept;
 // Fails with AWS's error for an unknown operation.
 [[nodiscard]] Result<const Operation*> find_operation(std::string_view service,

@@ -25,7 +25,7 @@ constexpr gateway::DocumentLimits kSnsCall{
 class QueueProtocol::Handler final : public gateway::Handler {
  public:
   Handler(gateway::Request& request, const QueueProtocol& protocol)
-      : gateway::Handler(request, protocol.service_),
+      : gateway::Handler(request, api_of_service(protocol.service_)),
         protocol_(protocol),
         sqs_(protocol.service_ == "sqs"),
         json_(sqs_ && request.head.headers.get("x-amz-target").starts_with(kSqsTarget)),
@@ -103,7 +103,7 @@ class QueueProtocol::Handler final : public gateway::Handler {
         json_ ? std::string(head.headers.get("x-amz-target").substr(kSqsTarget.size()))
               : call_.text("Action");
     TRY_ASSIGN(call_.operation, find_operation(call_.service, name));
-    request_.summary.operation = call_.operation->name;
+    request_.set_operation(*call_.operation);
     // Older clients post to the queue's URL.
     if (sqs_ && head.path.size() > 1) call_.input.emplace("QueueUrl", head.path);
     return {};

@@ -91,7 +91,7 @@ bool is_from_page(const http::RequestHead& head) {
 class EndpointHandler final : public gateway::Handler {
  public:
   EndpointHandler(gateway::Request& request, const Endpoint& endpoint, const Config& config)
-      : Handler(request, "control"), endpoint_(endpoint), config_(config) {}
+      : Handler(request, gateway::kControlApi), endpoint_(endpoint), config_(config) {}
 
   async::Task<Status> identify() override {
     const http::RequestHead& head = request_.head;

@@ -66,12 +66,12 @@ Response document(object::OpenObject& open) {
 class WebsiteProtocol::Handler final : public api::ObjectHandler {
  public:
   Handler(gateway::Request& request, const WebsiteProtocol& protocol)
-      : ObjectHandler(request, "website", protocol.service_), protocol_(protocol) {}
+      : ObjectHandler(request, gateway::kWebsiteApi, protocol.service_), protocol_(protocol) {}
 
   // The site's rules select the document, so each one is authorized when it is found.
   async::Task<Status> identify() override {
     const http::RequestHead& head = request_.head;
-    request_.summary.operation = "Website";
+    request_.set_operation(kWebsiteRow);
     request_.is_public = true;
     if (head.method != "GET" && head.method != "HEAD") {
       co_return Error(Code::kInvalidArgument, s3::code::kMethodNotAllowed,
@@ -162,7 +162,8 @@ class WebsiteProtocol::Handler final : public api::ObjectHandler {
                                  gateway::request_info_of(request_.head)};
     if (info == nullptr)
       return api::require_of(visitor, {bucket_.rules, "s3:ListBucket"}, nullptr).ok();
-    return api::require_of(visitor, {bucket_.rules, "s3:GetObject", info->key}, &info->extras).ok();
+    return api::require_of(visitor, {bucket_.rules, kWebsiteRow.action, info->key}, &info->extras)
+        .ok();
   }
 
   // Routing rules use hosts and keys. In path style, the bucket goes between the two.

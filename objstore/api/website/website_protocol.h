@@ -14,6 +14,9 @@
 
 namespace strata::website {
 
+inline constexpr gateway::Operation kWebsiteRow{"Website", gateway::presets::kReadsObject,
+                                                "s3:GetObject"};
+
 class WebsiteProtocol final : public gateway::Protocol {
  public:
   // domains: in lower case, without port. random is used here only.

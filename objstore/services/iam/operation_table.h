@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "common/gateway/api.h"
 #include "objstore/services/iam/operations.h"
 #include "objstore/services/iam/query_api.h"
 
@@ -14,14 +15,15 @@ namespace strata::iam {
 // Which parameter names the operation's target.
 enum class Target : uint8_t { kAccount, kUser, kUserOrCaller, kGroup, kRole, kPolicy, kRoleArn };
 
-struct QueryOperation {
-  std::string_view name;
-  QueryService service = QueryService::kIam;
-  bool changes = false;
-  bool has_result = true;
+struct QueryOperation : gateway::Operation {
   Target target = Target::kAccount;
-  bool for_everybody = false;  // skips identity policies; the operation does any checks itself
   OperationFunction run = nullptr;
+  bool has_result = true;
+  QueryService service = QueryService::kIam;
+
+  [[nodiscard]] const gateway::Api& api() const noexcept {
+    return service == QueryService::kIam ? gateway::kIamApi : gateway::kStsApi;
+  }
 };
 
 [[nodiscard]] std::span<const QueryOperation> query_operations() noexcept;

@@ -38,17 +38,17 @@ Status check_allowed(const QueryOperation& operation, const access::Caller& call
     return Error(Code::kPermissionDenied, "MissingAuthenticationToken",
                  "Request is missing Authentication Token");
   }
-  if (access::is_federated(*caller.principal) && operation.name != "GetCallerIdentity") {
+  if (access::is_federated(*caller.principal) && operation.run != get_caller_identity) {
     return Error(
         Code::kPermissionDenied, code::kAccessDenied,
         "Cannot call " + std::string(operation.name) + " with the credentials of a federated user");
   }
-  if (operation.for_everybody) return {};
+  // The operations of STS check policies themselves, if at all.
+  if (operation.service == QueryService::kSts) return {};
   const std::string resource = resource_of(operation, caller, parameters, state);
   const Tags* const tags = tags_of_resource(operation, caller, parameters, state);
   const CallContext context(*caller.principal, request_info, parameters, tags);
-  const std::string action =
-      (operation.service == QueryService::kIam ? "iam:" : "sts:") + std::string(operation.name);
+  const std::string action = operation.api().action_of(operation);
   const access::Decision decision = access::authorize_own(caller, action, resource, context);
   if (decision.allowed) return {};
   return Error(Code::kPermissionDenied, code::kAccessDenied,
@@ -189,7 +189,7 @@ async::Task<Result<std::string>> QueryApi::handle(const Parameters& parameters,
     body = xml.finish();
     return {};
   };
-  if (!operation->changes) {
+  if (operation->is_read_only()) {
     const std::shared_ptr<const State> state = directory_.state();
     CO_TRY(run(*state, nullptr));
     co_return std::move(body);

@@ -239,7 +239,7 @@ TEST_F(Console, requests_are_told_once_and_without_secrets) {
   head.headers.add("authorization",
                    "AWS4-HMAC-SHA256 Credential=AK/20261223/r/s3/x, Signature=top");
   const http::Summary summary{
-      .api = "s3", .operation = "GetObject", .caller = "somebody", .parts = {}};
+      .api = &gateway::kS3Api, .operation = "GetObject", .caller = "somebody", .parts = {}};
   http::ExchangeRecord record{summary};
   record.path = "/bucket/key";
   record.head = &head;

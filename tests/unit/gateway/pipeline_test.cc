@@ -18,7 +18,7 @@ class PipelineTest : public ::testing::Test, public Protocol, public FaultInject
  protected:
   class Told final : public Handler {
    public:
-    Told(Request& request, PipelineTest& test) : Handler(request, "test"), test_(test) {}
+    Told(Request& request, PipelineTest& test) : Handler(request, kS3Api), test_(test) {}
     async::Task<Status> identify() override {
       request_.summary.operation = "Try";
       request_.is_public = test_.is_public_;
@@ -105,7 +105,7 @@ class PipelineTest : public ::testing::Test, public Protocol, public FaultInject
 TEST_F(PipelineTest, takes_the_steps_in_order_and_records_what_they_found) {
   EXPECT_EQ(ask(""), "done");
   EXPECT_EQ(taken_, "identify authenticate rules authorize run ");
-  EXPECT_EQ(summary_.api, "test");
+  EXPECT_EQ(summary_.api, &kS3Api);
   EXPECT_EQ(summary_.operation, "Try");
   EXPECT_EQ(summary_.caller, "somebody");
   EXPECT_EQ(summary_.error, "");

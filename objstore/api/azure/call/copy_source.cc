@@ -16,13 +16,10 @@ namespace strata::azure {
 
 namespace {
 
-constexpr OperationInfo kReadSource = {.name = "Get Blob",
-                                       .level = Level::kBlob,
-                                       .method = "GET",
-                                       .selector = "x-ms-copy-source",
-                                       .action = "s3:GetObject",
-                                       .sas_permissions = "r",
-                                       .trait = Trait::kOfVersion};
+// clang-format off
+constexpr OperationInfo kReadSource = {{"Get Blob", gateway::presets::kReadsObject, "s3:GetObject"},
+    Level::kBlob, "GET", "", "", "x-ms-copy-source", nullptr, "r", Trait::kOfVersion};
+// clang-format on
 constexpr size_t kUrlBytesMax = 2048;
 
 struct SourceUrl {

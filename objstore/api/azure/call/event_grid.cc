@@ -11,6 +11,7 @@
 #include "common/base/codec/json.h"
 #include "common/base/codec/text.h"
 #include "common/base/digest/checksum.h"
+#include "common/gateway/api.h"
 #include "objstore/api/azure/call/blob_state.h"
 
 namespace strata::azure {
@@ -53,7 +54,7 @@ nlohmann::json grid_blob(const object::Event& event) {
   const Result<BlobState> stored = state_of(info);
   const BlobState state = stored.ok() ? *stored : BlobState();
   // A change through another API arrived on another port, where this link would not work.
-  const std::string account = event.cause.api == "azure"
+  const std::string account = event.cause.api == gateway::kAzureApi.name
                                   ? fmt::format("{}/{}", event.cause.host, kGridAccount)
                                   : fmt::format("https://{}.blob.core.windows.net", kGridAccount);
   nlohmann::json data = {

@@ -5,18 +5,14 @@
 #include <cstdint>
 #include <string_view>
 
-#include "common/base/result.h"
-#include "common/runtime/async/task.h"
-
-namespace strata::gateway {
-struct Response;
-}  // namespace strata::gateway
+#include "common/gateway/operation.h"
+#include "common/gateway/response.h"
 
 namespace strata::azure {
 
 struct Call;
 // See call.h.
-using OperationHandler = async::Task<Result<gateway::Response>> (*)(const Call& call);
+using OperationHandler = gateway::ResponseTask (*)(const Call& call);
 
 enum class Level : uint8_t { kService, kContainer, kBlob };
 
@@ -28,8 +24,7 @@ enum class Trait : uint8_t {
   kOfVersion = 4,         // acts on the version or snapshot in the query, which others ignore
 };
 
-struct OperationInfo {
-  std::string_view name;  // as Azure names it: "Get Blob"
+struct OperationInfo : gateway::Operation {
   Level level = Level::kBlob;
   std::string_view method;
   std::string_view restype{};  // value of the parameter; empty: absent
@@ -38,16 +33,13 @@ struct OperationInfo {
   // "?resource=filesystem"; empty: none.
   std::string_view selector{};
   OperationHandler handler = nullptr;  // null: known and refused
-  std::string_view action;             // the S3 action to authorize
   std::string_view sas_permissions;    // a SAS needs one of these letters
   Trait trait = Trait::kNone;
+  bool of_data_lake = false;
 
   [[nodiscard]] bool reads() const noexcept { return method == "GET" || method == "HEAD"; }
   [[nodiscard]] bool of_version() const noexcept {
     return trait == Trait::kOfVersion || trait == Trait::kAuthorizesItself;
-  }
-  [[nodiscard]] bool of_data_lake() const noexcept {
-    return name.starts_with("Path") || name.starts_with("Filesystem");
   }
 };
 

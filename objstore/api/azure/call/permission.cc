@@ -69,9 +69,11 @@ Status check_resource(const Call& call, const SasToken& sas) {
 // Adds only parameters that the operation applies: an ignored one must not satisfy a policy.
 void add_listing_terms(const Call& call, api::ConditionValues& terms) {
   const gateway::Parameters& query = call.query;
-  if (call.operation.name == "List Blobs") {
+  const OperationInfo& row = call.operation;
+  if (row.kind != gateway::OperationKind::kList || row.level != Level::kContainer) return;
+  if (row.comp == "list") {
     for (const char* key : {"prefix", "delimiter"}) terms.add(key, query.find(key));
-  } else if (call.operation.name == "Path List") {
+  } else if (row.of_data_lake) {
     const std::string directory = clean_path(query.get("directory"));
     terms.values.set("prefix", directory.empty() ? directory : directory + "/");
     const Result<bool> recursive = query.flag("recursive");
@@ -104,7 +106,7 @@ void add_blob_terms(const Call& call, api::ConditionValues& terms) {
   }
   const bool writes = !row.reads() && row.method != "DELETE";
   terms.values.set("objectcreationoperation", writes && row.comp != "block" ? "true" : "false");
-  const bool takes_tier = !row.of_data_lake() && writes &&
+  const bool takes_tier = !row.of_data_lake && writes &&
                           (row.comp.empty() || row.comp == "blocklist" || row.comp == "tier") &&
                           parse_blob_type(headers.get("x-ms-blob-type")) != BlobType::kAppend;
   object::Attributes requested;

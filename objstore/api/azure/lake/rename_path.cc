@@ -33,8 +33,10 @@ Result<std::string> source_path(const Call& call) {
 // A SAS for the destination does not cover the source. The source's own SAS, or else the request's,
 // must allow moving or deleting it.
 Result<Identity> mover_of(const Call& call, const std::string& from) {
-  static constexpr OperationInfo kMoveAway = {
-      .name = "Path Create", .method = "PUT", .action = "s3:DeleteObject", .sas_permissions = "md"};
+  static constexpr gateway::Operation kDeleteSource{"Path Create", gateway::presets::kDeletes,
+                                                    "s3:DeleteObject"};
+  static constexpr OperationInfo kMoveAway{kDeleteSource, Level::kBlob, "PUT", "", "", "",
+                                           nullptr,       "md"};
   if (!call.identity.sas) return call.identity;
   const std::string_view field = call.headers().get("x-ms-rename-source");
   const size_t query_start = field.find('?');

@@ -44,9 +44,9 @@ struct ListName {
   const char* name;
   std::vector<std::string> ConditionRule::* member;
 };
-constexpr ListName kLists[] = {{"matchesPrefix", &ConditionRule::prefixes},
-                               {"matchesSuffix", &ConditionRule::suffixes},
-                               {"matchesStorageClass", &ConditionRule::storage_classes}};
+constexpr ListName kListNames[] = {{"matchesPrefix", &ConditionRule::prefixes},
+                                   {"matchesSuffix", &ConditionRule::suffixes},
+                                   {"matchesStorageClass", &ConditionRule::storage_classes}};
 
 template <typename Names>
 bool is_named(const Names& names, std::string_view name) {
@@ -57,7 +57,7 @@ bool is_named(const Names& names, std::string_view name) {
 Result<ConditionRule> conditions_in(const Json& condition) {
   for (const auto& [name, value] : condition.items()) {
     const bool known = name == "isLive" || is_named(kNumbers, name) || is_named(kDates, name) ||
-                       is_named(kLists, name);
+                       is_named(kListNames, name);
     if (!known) return invalid("Invalid lifecycle condition: '" + name + "'.");
   }
   ConditionRule rule;
@@ -72,7 +72,7 @@ Result<ConditionRule> conditions_in(const Json& condition) {
       return invalid("Invalid value for " + std::string(row.name) + ": it is a date.");
     }
   }
-  for (const ListName& row : kLists) {
+  for (const ListName& row : kListNames) {
     TRY_ASSIGN(rule.*(row.member), texts_in(condition, row.name));
   }
   const auto live = condition.find("isLive");
@@ -222,7 +222,7 @@ Json json_of_conditions(const ConditionRule& rule) {
     condition[row.name] = codec::format_iso8601(*(rule.*(row.member))).substr(0, kDateBytes);
   }
   if (rule.live) condition["isLive"] = *rule.live;
-  for (const ListName& row : kLists) {
+  for (const ListName& row : kListNames) {
     if (row.member == &ConditionRule::storage_classes) continue;
     if (!(rule.*(row.member)).empty()) condition[row.name] = rule.*(row.member);
   }

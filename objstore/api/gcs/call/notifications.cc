@@ -11,6 +11,7 @@
 #include "common/base/codec/http_date.h"
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
+#include "common/gateway/api.h"
 #include "objstore/api/gcs/call/json_members.h"
 #include "objstore/api/gcs/call/object_resource.h"
 #include "objstore/api/gcs/request/errors.h"
@@ -141,8 +142,10 @@ events::Payload message_of(const object::Event& event, const Subscription& subsc
   events::Payload message{.attributes = {attributes.begin(), attributes.end()}};
   if (format == "NONE") return message;
   // A change by another API came to another port, where these links would lead nowhere.
-  ObjectJsonContext context{
-      event.cause.api == "gcs" ? event.cause.host : "https://storage.googleapis.com", event.bucket};
+  ObjectJsonContext context{event.cause.api == gateway::kGcsApi.name
+                                ? event.cause.host
+                                : "https://storage.googleapis.com",
+                            event.bucket};
   context.keyed = false;
   if (event.kind == EventKind::kArchived) context.deleted = event.time;
   message.body = object_json(event.object, context);

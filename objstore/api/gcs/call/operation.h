@@ -5,19 +5,15 @@
 #include <cstdint>
 #include <string_view>
 
-#include "common/base/result.h"
-#include "common/runtime/async/task.h"
+#include "common/gateway/operation.h"
+#include "common/gateway/response.h"
 #include "objstore/api/gcs/request/target.h"
-
-namespace strata::gateway {
-struct Response;
-}  // namespace strata::gateway
 
 namespace strata::gcs {
 
 struct Call;
 // See call.h.
-using OperationHandler = async::Task<Result<gateway::Response>> (*)(const Call& call);
+using OperationHandler = gateway::ResponseTask (*)(const Call& call);
 
 enum class Trait : uint8_t {
   kNone = 0,
@@ -27,15 +23,13 @@ enum class Trait : uint8_t {
   kForm = 4,              // name, headers and signature are form fields; authorizes itself
 };
 
-struct OperationInfo {
-  std::string_view name;  // as Google names it: "storage.objects.get"
+struct OperationInfo : gateway::Operation {
   Surface surface = Surface::kJson;
   std::string_view method;
   // "b/*/o/*": each * is a name. Of the XML API: "", "*" and "*/*".
   std::string_view pattern;
-  std::string_view selector;           // a parameter that must be there; empty: none
+  std::string_view selector;           // a required parameter, or NAME=VALUE; empty: none
   OperationHandler handler = nullptr;  // null: known and refused as not implemented
-  std::string_view action;             // the S3 action to authorize
   Trait trait = Trait::kNone;
 };
 

@@ -32,9 +32,10 @@ void add_proof_terms(const Call& call, api::ConditionValues& terms) {
 // Only what the operation applies: a parameter that it ignores must not satisfy a policy.
 api::ConditionValues terms_of(const Call& call) {
   const http::Headers& headers = call.head.headers;
-  const std::string_view name = call.operation.name;
+  const OperationInfo& row = call.operation;
   api::ConditionValues terms;
-  if (name.ends_with(".list") || name.starts_with("GET Bucket")) {
+  // The empty pattern is the XML API's list of buckets.
+  if (row.kind == gateway::OperationKind::kList && !row.pattern.empty()) {
     const bool xml = call.operation.surface == Surface::kXml;
     terms.add("prefix", call.query.find("prefix"));
     terms.add("delimiter", call.query.find("delimiter"));
@@ -53,7 +54,8 @@ api::ConditionValues terms_of(const Call& call) {
   terms.add("x-amz-server-side-encryption-customer-algorithm",
             headers.find("x-goog-encryption-algorithm"));
   add_kms_terms(kms_key_of(call, {}), terms);
-  const bool piece = name == "Initiate a multipart upload" || name == "Upload a part";
+  const bool piece = row.selector == "uploads" ||
+                     (row.selector == "uploadId" && row.kind == gateway::OperationKind::kPart);
   terms.values.set("objectcreationoperation",
                    piece || call.operation.method == "GET" ? "false" : "true");
   add_proof_terms(call, terms);

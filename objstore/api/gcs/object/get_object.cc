@@ -106,10 +106,6 @@ async::Task<Result<object::ObjectInfo>> named_object(const Call& call) {
 }
 
 ResponseTask get_object(const Call& call) {
-  if (call.query.get("alt") == "media") {
-    Result<Response> media = co_await download_object(call);
-    co_return std::move(media);
-  }
   CO_TRY_ASSIGN(object::Conditions conditions, generation_conditions(call));
   add_date_conditions(call.head.headers, conditions);
   CO_TRY_ASSIGN(const bool soft_deleted, call.query.flag("softDeleted"));

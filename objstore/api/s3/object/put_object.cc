@@ -17,7 +17,7 @@ ResponseTask put_object(const Call& call) {
                 UploadBody::open(call.request, call.body, object::kSinglePutBytesMax));
   object::PutRequest put;
   put.cause = call.cause;
-  put.by_form = call.operation.name == "PostObject";
+  put.by_form = call.operation.is(Trait::kForm);
   put.bucket = call.request.bucket();
   put.key = call.request.key();
   CO_TRY_ASSIGN(put.attributes, parse_attributes(call.request.headers()));

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "common/gateway/operation.h"
 #include "common/gateway/response.h"
 
 namespace strata::s3 {
@@ -23,24 +24,26 @@ enum class Trait : uint8_t {
   kReadsToo = 8,          // also requires s3:GetObject
   kStream = 16,           // its body is streamed, never buffered whole
   kPart = 32,             // it writes a part, not an object
-  kList = 64,             // it returns pages of entries
+  kPaged = 64,            // it returns pages of entries
 };
 [[nodiscard]] constexpr Trait operator|(Trait one, Trait other) noexcept {
   return static_cast<Trait>(static_cast<uint8_t>(one) | static_cast<uint8_t>(other));
 }
 
-struct OperationInfo {
-  std::string_view name;    // as AWS names it
+// The requests that select a row.
+struct RequestPattern {
   std::string_view method;  // "GET"
   Level level = Level::kService;
-  std::string_view selector;            // a query name that must be present; empty: none
-  std::string_view selector_value;      // and its value, where that matters
-  std::string_view also;                // a second query name that must be present
-  std::string_view header;              // a header that must be present
+  std::string_view selector{};        // a query name that must be present; empty: none
+  std::string_view also{};            // a second query name that must be present
+  std::string_view header{};          // a header that must be present
+  std::string_view selector_value{};  // where the selector's value matters
+};
+
+struct OperationInfo : gateway::Operation, RequestPattern {
   OperationFunction handler = nullptr;  // null: known and refused as not implemented
-  std::string_view action;              // the IAM action to authorize
-  std::string_view unset;               // the error code if the configuration was never set
   Trait traits = Trait::kNone;
+  std::string_view unset{};  // the error code if the configuration was never set
 
   [[nodiscard]] constexpr bool is(Trait trait) const noexcept {
     return (static_cast<uint8_t>(traits) & static_cast<uint8_t>(trait)) != 0;
