@@ -91,7 +91,7 @@ void add_operations_command(CLI::App& program, CommandAction& chosen) {
   const auto api = std::make_shared<std::string>();
   command->add_option("--api", *api, "Only this API")
       ->check(CLI::IsMember(std::vector<std::string>(names.begin(), names.end())));
-  const CLI::Option* const json_flag = command->add_flag("--json", "Print JSON");
+  const CLI::Option* const json_flag = command->add_flag("--json")->description("Print JSON");
   command->callback([&chosen, api, json_flag] {
     chosen = [api, as_json = json_flag->count() > 0] { return print_operations(*api, as_json); };
   });

@@ -1,30 +1,32 @@
 """Every row of every API's table of operations meets a fault rule, gets a record in the journal, and has a price class.
 The requests are made from the tables' sources, so a new row is tried without a change here."""
 
+import json
 import pathlib
 import re
+import subprocess
 import unittest
 
 from emulated import Emulated
 from plain_http import AMAZON, DEVELOPMENT, OWNER, Line, Request, Version4, shared_key
+from strata_server import BINARY
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-PRICE_CLASSES = {"write", "chunk", "list", "change", "read", "describe", "snapshot_list", "snapshot_read",
-                 "snapshot_write", "free"}
 FORM = {"Content-Type": "multipart/form-data; boundary=b"}
 FORM_BODY = (b'--b\r\nContent-Disposition: form-data; name="key"\r\n\r\nk\r\n'
              b'--b\r\nContent-Disposition: form-data; name="file"; filename="f"\r\n\r\nx\r\n--b--\r\n')
 
 
 def rows(source, columns):
-    """The first columns of each row of the table in the file."""
-    cell = r'\s*(?:"([^"]*)"|(?:\w+::)?(k\w+))'
-    found = re.findall(r"^    \{" + ",".join([cell] * columns), (ROOT / source).read_text(), re.MULTILINE)
-    return [[row[n] or row[n + 1] for n in range(0, len(row), 2)] for row in found]
+    """The name and the first columns of the route, of each row of the table in the file. Omitted ones are empty."""
+    row = r'^    \{\{"([^"]*)"[^}]*\},\s*\{?((?:(?:"[^"]*"|(?:\w+::)?k\w+),?\s*)*)'
+    for name, route in re.findall(row, (ROOT / source).read_text(), re.MULTILINE):
+        cells = [text or constant for text, constant in re.findall(r'"([^"]*)"|(k\w+)', route)]
+        yield [name, *cells, *[""] * columns][:columns]
 
 
 def s3_requests():
-    for name, method, level, selector, value, also, header in rows("objstore/api/s3/operation_table.cc", 7):
+    for name, method, level, selector, also, header, value in rows("objstore/api/s3/operation_table.cc", 7):
         path = {"kService": "/", "kBucket": "/box", "kObject": "/box/k"}[level]
         query = {one: value or "1" for one in (selector, also) if one}
         request = Request(method, path, query, {header: "box/k"} if header else {})
@@ -83,9 +85,12 @@ class EveryOperation(Emulated):
                     self.assertEqual([(one["api"], one["operation"], one["error"]) for one in records],
                                      [(api, name, "Tried")])
         self.assertEqual(names | set(beside), set(self.control("GET", "faults/operations")[api]))
-        priced = {one["operation"] for bucket in self.control("GET", "cost/traffic")["buckets"]
-                  for one in bucket["operations"] if one["api"] == api and one["price_class"] in PRICE_CLASSES}
-        self.assertEqual(priced, names)
+        priced = {(one["operation"], one["price_class"])
+                  for bucket in self.control("GET", "cost/traffic")["buckets"]
+                  for one in bucket["operations"] if one["api"] == api}
+        listed = subprocess.check_output([BINARY, "operations", "--api", api, "--json"])
+        self.assertEqual(priced, {(row["name"], row["price_class"]) for row in json.loads(listed)["operations"]
+                                  if row["name"] not in beside})
 
     def test_s3(self):
         self.tried("s3", s3_requests(), "s3", AMAZON, ["OptionsObject"])

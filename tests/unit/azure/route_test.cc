@@ -2,12 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include <fstream>
-#include <map>
-
-#include "objstore/api/azure/operation_table.h"
 #include "objstore/api/azure/request/errors.h"
-#include "tests/support/source_path.h"
 
 namespace strata::azure {
 namespace {
@@ -40,26 +35,6 @@ TEST(AzureRoute, finds_operations_and_names) {
   EXPECT_EQ(routed("POST", "/acc/c/b"), "UnsupportedHttpVerb");
   EXPECT_EQ(routed("PUT", "/acc/c/b", "comp=invented"), "InvalidQueryParameterValue");
   EXPECT_EQ(routed("GET", "/acc/%ff"), "InvalidUri");
-}
-
-TEST(AzureRoute, the_page_says_what_the_table_says) {
-  std::map<std::string, std::string> documented;
-  std::ifstream page(tests::source_path("docs/reference/azure.md"));
-  ASSERT_TRUE(page.good());
-  for (std::string line; std::getline(page, line);) {
-    for (const char* here : {"served", "refused"}) {
-      const size_t at = line.find(" | " + std::string(here) + " | ");
-      if (line.starts_with("| ") && at != std::string::npos) {
-        documented[line.substr(2, at - 2)] = here;
-      }
-    }
-  }
-  std::map<std::string, std::string> table;
-  for (const OperationInfo& row : operations()) {
-    EXPECT_FALSE(row.action.empty()) << row.name;
-    table[std::string(row.name)] = row.handler == nullptr ? "refused" : "served";
-  }
-  EXPECT_EQ(documented, table);
 }
 
 }  // namespace

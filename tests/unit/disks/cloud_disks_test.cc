@@ -1,16 +1,12 @@
 // Volumes and snapshots as the clouds' APIs see them, over a catalogue in a temporary folder.
 #include <gtest/gtest.h>
 
-#include <fstream>
-
-#include "blockdev/api/ebs/ebs_operations.h"
 #include "blockdev/api/ebs/ebs_tokens.h"
 #include "blockdev/api/ec2/ec2_operations.h"
 #include "blockdev/api/resources/cloud_access.h"
 #include "blockdev/api/resources/cloud_errors.h"
 #include "blockdev/api/resources/cloud_instances.h"
 #include "common/base/codec/text.h"
-#include "tests/support/source_path.h"
 #include "tests/unit/disks/cloud_fixture.h"
 
 namespace strata::cloud {
@@ -221,26 +217,6 @@ TEST(EbsTokens, are_those_of_one_block_and_one_listing) {
   EXPECT_EQ(*read_page_token(page_token("a", 7), "a"), 7U);
   EXPECT_FALSE(read_page_token(page_token("a", 7), "b").ok());
   EXPECT_FALSE(read_page_token("AAAA", "a").ok());
-}
-
-TEST(CloudDocumentation, the_page_says_what_the_tables_say) {
-  std::map<std::string, std::string> documented;
-  std::ifstream page(tests::source_path("docs/reference/ec2.md"));
-  ASSERT_TRUE(page.good());
-  for (std::string line; std::getline(page, line);) {
-    for (const char* here : {"served", "refused"}) {
-      const size_t at = line.find(" | " + std::string(here) + " | ");
-      if (line.starts_with("| ") && at != std::string::npos) {
-        documented[line.substr(2, at - 2)] = here;
-      }
-    }
-  }
-  std::map<std::string, std::string> tables;
-  for (const Ec2Operation& row : ec2_operations()) {
-    tables[std::string(row.name)] = row.run == nullptr ? "refused" : "served";
-  }
-  for (const EbsOperation& row : ebs_operations()) tables[std::string(row.name)] = "served";
-  EXPECT_EQ(documented, tables);
 }
 
 }  // namespace

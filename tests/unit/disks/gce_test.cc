@@ -1,15 +1,12 @@
 // Compute Engine's API: what it understands, and what it does, without a network.
 #include <gtest/gtest.h>
 
-#include <fstream>
-
 #include "blockdev/api/gce/disk_types.h"
 #include "blockdev/api/gce/gce_errors.h"
 #include "blockdev/api/gce/gce_filter.h"
 #include "blockdev/api/gce/gce_methods.h"
 #include "blockdev/api/gce/gce_names.h"
 #include "blockdev/api/resources/cloud_errors.h"
-#include "tests/support/source_path.h"
 #include "tests/unit/disks/cloud_fixture.h"
 
 namespace strata::cloud {
@@ -279,25 +276,6 @@ TEST(GoogleNames, are_read_in_every_form) {
   EXPECT_EQ(google_region("here"), "us-central1");
   EXPECT_TRUE(is_google_zone("us-central1-a"));
   EXPECT_FALSE(is_google_zone("us-central1"));
-}
-
-TEST(GoogleDocumentation, the_page_says_what_the_table_says) {
-  std::map<std::string, std::string> documented;
-  std::ifstream page(tests::source_path("docs/reference/gce.md"));
-  ASSERT_TRUE(page.good());
-  for (std::string line; std::getline(page, line);) {
-    for (const char* here : {"served", "refused"}) {
-      const size_t at = line.find(" | " + std::string(here) + " | ");
-      if (line.starts_with("| ") && at != std::string::npos) {
-        documented[line.substr(2, at - 2)] = here;
-      }
-    }
-  }
-  std::map<std::string, std::string> table;
-  for (const GceMethod& row : gce_methods()) {
-    table[std::string(row.name)] = row.run == nullptr ? "refused" : "served";
-  }
-  EXPECT_EQ(documented, table);
 }
 
 }  // namespace

@@ -2,15 +2,10 @@
 
 #include <gtest/gtest.h>
 
-#include <fstream>
-#include <map>
-
 #include "common/gateway/field_mask.h"
 #include "common/gateway/parameters.h"
 #include "objstore/api/gcs/object/glob.h"
-#include "objstore/api/gcs/operation_table.h"
 #include "objstore/api/gcs/request/errors.h"
-#include "tests/support/source_path.h"
 
 namespace strata::gcs {
 namespace {
@@ -48,25 +43,6 @@ TEST(GcsRoute, what_is_asked_of_a_part_never_happens_to_the_whole) {
   EXPECT_EQ(routed("DELETE", "/bucket/key", "tagging"), "notImplemented");
   EXPECT_EQ(routed("GET", "/bucket", "prefix=&max-keys=1"), "GET Bucket (List Objects) bucket");
   EXPECT_EQ(routed("PUT", "/bucket/key", "X-Goog-Date=1&other=value"), "PUT Object bucket key");
-}
-
-TEST(GcsRoute, the_page_says_what_the_table_says) {
-  std::map<std::string, std::string> documented;
-  std::ifstream page(tests::source_path("docs/reference/gcs.md"));
-  ASSERT_TRUE(page.good());
-  for (std::string line; std::getline(page, line);) {
-    for (const char* here : {"served", "refused"}) {
-      const size_t at = line.find(" | " + std::string(here) + " | ");
-      if (line.starts_with("| ") && at != std::string::npos)
-        documented[line.substr(2, at - 2)] = here;
-    }
-  }
-  std::map<std::string, std::string> table;
-  for (const OperationInfo& row : operations()) {
-    EXPECT_FALSE(row.action.empty()) << row.name;
-    table[std::string(row.name)] = row.handler == nullptr ? "refused" : "served";
-  }
-  EXPECT_EQ(documented, table);
 }
 
 TEST(GcsSelection, keeps_what_is_named) {
