@@ -44,7 +44,7 @@ CacheAtCut cache_at_cut(const Recording& recording, const CrashState& state) {
 }  // namespace
 
 std::string state_name(const CrashState& state) {
-  const std::string name = fmt::format("{}:{}", state.point, layers::keep_name(state.keep));
+  const std::string name = fmt::format("{}:{}", state.point, codec::json_name(state.keep));
   return state.keep == Keep::kRandom ? fmt::format("{}:{}", name, state.seed) : name;
 }
 

@@ -58,8 +58,19 @@ Result<const Router::Entry*> Router::find(const ControlCall& call) const {
       fmt::format("the control API has no {}; /v1/openapi.json lists its paths", call.path));
 }
 
+Result<const Router::Entry*> Router::find_action(ControlCall& call) const {
+  if (call.method != "POST") return Error(Code::kUnsupported, call.path + " takes POST");
+  TRY_ASSIGN(const nlohmann::json body, codec::parse_json(call.body, codec::kJsonRequestBytesMax));
+  TRY_ASSIGN(const std::string action, codec::json_string(body, "action"));
+  call.path += '/' + action;
+  Result<const Entry*> found = find(call);
+  if (!found.ok()) return Error(Code::kInvalidArgument, "there is no such action");
+  return found;
+}
+
 async::Task<ControlResponse> Router::run(ControlCall call) const {
-  const Result<const Entry*> found = find(call);
+  const bool by_action = std::ranges::count(action_paths_, call.path) != 0;
+  const Result<const Entry*> found = by_action ? find_action(call) : find(call);
   if (!found.ok()) co_return control_error(found.error());
   const Entry& entry = **found;
   const Result<nlohmann::json> request = request_json(entry, call);

@@ -68,6 +68,9 @@ class Router {
     };
   }
 
+  // Runs a POST to `path` with {"action": "NAME", ...} as a POST to path/NAME.
+  void add_action_path(std::string path) { action_paths_.push_back(std::move(path)); }
+
   // Refuses `prefix` and every path below it, in place of routes that this server lacks.
   void refuse(std::string prefix, Error why);
 
@@ -111,9 +114,12 @@ class Router {
   }
 
   [[nodiscard]] Result<const Entry*> find(const ControlCall& call) const;
+  // Also appends the action to the call's path.
+  [[nodiscard]] Result<const Entry*> find_action(ControlCall& call) const;
 
   async::BlockingPool& pool_;
   std::vector<Entry> entries_;
+  std::vector<std::string> action_paths_;
   std::vector<std::pair<std::string, Error>> refusals_;
 };
 

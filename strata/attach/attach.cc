@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <array>
-#include <nlohmann/json.hpp>
 
 #include "blockdev/export/host/blank.h"
 #include "blockdev/export/host/command.h"
@@ -81,14 +80,13 @@ Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given
   if (!request.mount.empty()) request.mount = host::real_path(request.mount);
   AttachJob job(files, request.data, request.volume);
   TRY(job.begin());
-  TRY_ASSIGN(const nlohmann::json volume,
-             call_server(request.data, "GET", "/v1/volumes/" + request.volume, ""));
+  TRY_ASSIGN(const routes::Volume volume,
+             call_route(request.data, routes::kGetVolume, {request.volume}));
   TRY(check_usable(volume));
-  request.read_only = request.read_only || volume.value("read_only", false);
+  request.read_only = request.read_only || volume.read_only.value_or(false);
   if (request.read_only && !request.mkfs.empty()) {
     return Error(Code::kInvalidArgument, "a filesystem cannot be made read-only");
   }
-  const auto allocated = volume.value("allocated_bytes", uint64_t{0});
   Attached out;
   TRY_ASSIGN(const bool alive, job.alive(volume));
   if (alive) {
@@ -96,7 +94,7 @@ Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given
     out.already = true;
     out.why = "it was attached already";
     TRY(check_same(out.attachment, request));
-    TRY(equip(job, out, request, allocated));
+    TRY(equip(job, out, request, volume.allocated_bytes));
     return out;
   }
   if (job.known()) {
@@ -109,7 +107,7 @@ Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given
   TRY(check_attach_rights(method));
   TRY(check_no_writer(request));
   out.attachment = {.volume = request.volume,
-                    .volume_id = volume.value("id", ""),
+                    .volume_id = volume.id,
                     .token = new_token(),
                     .method = method,
                     .read_only = request.read_only,
@@ -124,7 +122,7 @@ Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given
     done = check_attach_rights(out.attachment.method);
     if (done.ok()) done = job.connect(out.attachment, request.ublk, out.why);
   }
-  if (done.ok()) done = equip(job, out, request, allocated);
+  if (done.ok()) done = equip(job, out, request, volume.allocated_bytes);
   if (done.ok()) return out;
   // Undo a failed attach completely.
   job.remember(out.attachment);
@@ -174,7 +172,7 @@ Result<bool> detach_volume(io::FileSystem& files, const std::string& data,
   AttachJob job(files, data, volume);
   TRY(job.begin());
   if (!job.known()) return false;
-  const auto shown = call_server(data, "GET", "/v1/volumes/" + volume, "");
+  const auto shown = call_route(data, routes::kGetVolume, {volume});
   // A server that is only busy still serves the device: that is no reason to force it away.
   if (!shown.ok() && shown.error().code != Code::kClosed && shown.error().code != Code::kNotFound) {
     return shown.error();

@@ -12,6 +12,7 @@
 
 #include "blockdev/export/host/attachment.h"
 #include "blockdev/volume/catalog.h"
+#include "common/base/codec/json_fields.h"
 #include "common/base/result.h"
 #include "strata/attach/attach_ublk.h"
 
@@ -32,6 +33,8 @@ struct Attached {
   host::Attachment attachment;
   std::string why;       // why this method
   bool already = false;  // it was attached before
+  JSON_FIELDS(Attached, attachment.volume, required(attachment.device), attachment.method,
+              attachment.read_only, attachment.mount, why, already)
 };
 
 // Returns `wanted` if this host supports it, or the best method for "auto"; kUnsupported says what

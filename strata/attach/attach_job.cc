@@ -8,7 +8,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <nlohmann/json.hpp>
 
 #include "blockdev/export/host/command.h"
 #include "blockdev/export/host/device_content.h"
@@ -42,12 +41,11 @@ Status AttachJob::begin() {
   return known_ ? check_attach_rights(known_->method) : Status();
 }
 
-bool AttachJob::connected(const nlohmann::json& shown) const {
-  const auto tokens = shown.value("attachments", std::vector<std::string>());
-  return std::ranges::count(tokens, volume::short_token(known_->token)) > 0;
+bool AttachJob::connected(const routes::Volume& shown) const {
+  return std::ranges::count(shown.attachments, volume::short_token(known_->token)) > 0;
 }
 
-Result<bool> AttachJob::alive(const nlohmann::json& shown) const {
+Result<bool> AttachJob::alive(const routes::Volume& shown) const {
   if (!known_ || known_->device.empty() || !connected(shown)) return false;
   if (known_->method == "fuse") {
     const auto loops = host::loops_over(store_.disk_path(volume_));

@@ -7,7 +7,6 @@
 #include <sys/types.h>
 
 #include <memory>
-#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 
@@ -16,6 +15,7 @@
 #include "common/runtime/io/file_system.h"
 #include "strata/attach/attach_ublk.h"
 #include "strata/base/nbd_address.h"
+#include "strata/routes/volumes.h"
 
 namespace strata::app {
 
@@ -35,7 +35,7 @@ class AttachJob {
   // Whether the device exists and is connected to the server. A successful read proves neither: the
   // page cache serves reads long after the server died. `shown`: the server's JSON for the volume.
   // kBusy while the process that serves its file is stopped.
-  [[nodiscard]] Result<bool> alive(const nlohmann::json& shown) const;
+  [[nodiscard]] Result<bool> alive(const routes::Volume& shown) const;
   // Creates the device and its partitions. Appends remarks for the user to `why`.
   [[nodiscard]] Status connect(host::Attachment& attachment, const UblkOptions& options,
                                std::string& why);
@@ -55,7 +55,7 @@ class AttachJob {
   [[nodiscard]] Status unmount(const std::string& folder, bool force);
   [[nodiscard]] Status undo_ublk(bool force);
   // Whether the recorded attachment holds a lease. `shown`: the server's JSON for the volume.
-  [[nodiscard]] bool connected(const nlohmann::json& shown) const;
+  [[nodiscard]] bool connected(const routes::Volume& shown) const;
   [[nodiscard]] bool server_responds() const;
   [[nodiscard]] Status release_device(const std::string& device, bool force);
   // The FUSE process exits when the server has released the volume.

@@ -1,26 +1,19 @@
 // Creates, finds and removes ublk devices through the control API or the kernel.
 #include "strata/attach/attach_ublk.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <filesystem>
-#include <nlohmann/json.hpp>
 #include <optional>
 
 #include "blockdev/export/registry/ublk_list.h"
 #include "blockdev/export/ublk/device.h"
-#include "common/base/codec/json.h"
 #include "strata/base/control_client.h"
+#include "strata/routes/exports.h"
 
 namespace strata::app {
 namespace {
 
 namespace fs = std::filesystem;
-
-Result<nlohmann::json> served(const std::string& data) {
-  return call_server(data, "GET", "/v1/ublk", "");
-}
 
 Result<std::optional<exports::UblkRecord>> listed(io::FileSystem& files, const std::string& data,
                                                   const std::string& volume) {
@@ -42,25 +35,24 @@ std::string missing_ublk_support() {
 Result<std::string> connect_ublk(const std::string& data, const host::Attachment& attachment,
                                  const UblkOptions& options, uint32_t sector_bytes,
                                  std::string& why) {
-  TRY_ASSIGN(const nlohmann::json made,
-             call_server(data, "POST", "/v1/ublk",
-                         codec::dump_json({{"volume", attachment.volume},
-                                           {"token", attachment.token},
-                                           {"read_only", attachment.read_only},
-                                           {"queues", options.queues},
-                                           {"sector_bytes", sector_bytes},
-                                           {"copy", options.copy}})));
-  why += made.value("zero_copy", false) ? "; zero copy" : "; data is copied";
-  if (!made.value("recoverable", false)) why += "; the device ends with the server";
-  return codec::json_string(made, "device");
+  const exports::UblkSpec wanted{.volume = attachment.volume,
+                                 .token = attachment.token,
+                                 .read_only = attachment.read_only,
+                                 .queues = options.queues,
+                                 .copy = options.copy,
+                                 .sector_bytes = sector_bytes};
+  TRY_ASSIGN(const routes::UblkDevice made, call_route(data, routes::kAddUblk, wanted));
+  why += made.zero_copy ? "; zero copy" : "; data is copied";
+  if (!made.recoverable) why += "; the device ends with the server";
+  return made.device;
 }
 
 Result<std::string> find_ublk(io::FileSystem& files, const std::string& data,
                               const std::string& volume) {
-  const Result<nlohmann::json> response = served(data);
+  const auto response = call_route(data, routes::kListUblk);
   if (response.ok()) {
-    for (const nlohmann::json& one : response->value("devices", nlohmann::json::array())) {
-      if (one.value("volume", "") == volume) return codec::json_string(one, "device");
+    for (const routes::UblkDevice& one : response->devices) {
+      if (one.record.volume == volume) return one.device;
     }
     return std::string();
   }
@@ -74,8 +66,7 @@ Result<std::string> find_ublk(io::FileSystem& files, const std::string& data,
 
 Status release_ublk(io::FileSystem& files, const std::string& data, const std::string& volume,
                     bool force) {
-  const Result<nlohmann::json> ended = call_server(
-      data, "POST", fmt::format("/v1/ublk/{}/end", volume), codec::dump_json({{"force", force}}));
+  const auto ended = call_route(data, routes::kEndUblk, {volume, force});
   if (ended.ok() || ended.error().code == Code::kNotFound) return {};
   if (ended.error().code != Code::kClosed) return ended.error();
   TRY_ASSIGN(const auto record, listed(files, data, volume));

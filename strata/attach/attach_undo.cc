@@ -9,15 +9,13 @@
 #include <array>
 #include <filesystem>
 #include <fstream>
-#include <nlohmann/json.hpp>
 
 #include "blockdev/export/host/command.h"
 #include "blockdev/export/host/device_use.h"
-#include "common/base/codec/json.h"
 #include "common/base/unique_fd.h"
 #include "common/base/wait_until.h"
 #include "strata/base/control_client.h"
-#include "strata/base/control_paths.h"
+#include "strata/routes/exports.h"
 
 namespace strata::app {
 namespace {
@@ -100,7 +98,7 @@ Status AttachJob::undo_ublk(bool force) {
   }
   // After a power cut the device is served, with errors. It cannot be flushed, and the kernel keeps
   // it while it is mounted.
-  const auto shown = call_server(data_, "GET", "/v1/volumes/" + volume_, "");
+  const auto shown = call_route(data_, routes::kGetVolume, {volume_});
   if (shown.ok() && connected(*shown)) {
     for (const std::string& point : host::mounts_of(device)) TRY(unmount(point, false));
     TRY(host::check_unused(device, true));
@@ -118,7 +116,7 @@ Status AttachJob::undo_ublk(bool force) {
 }
 
 bool AttachJob::server_responds() const {
-  return call_server(data_, "GET", "/v1/status", "").ok();
+  return call_route(data_, routes::kListUblk).ok();
 }
 
 Status AttachJob::release_device(const std::string& device, bool force) {
@@ -158,8 +156,7 @@ pid_t AttachJob::stopped_file_server() const {
 // Errors are ignored. Without a server there are no connections. If a hung disk holds their
 // requests, the server admits no other writer, so an attachment without a device need not be kept.
 void AttachJob::end_connections() const {
-  (void)call_server(data_, "POST", fmt::format("{}/end", kAttachmentsPath),
-                    codec::dump_json({{"volume", volume_}, {"token", known_->token}}));
+  (void)call_route(data_, routes::kEndAttachment, {volume_, known_->token});
 }
 
 pid_t AttachJob::process_with_argument(const std::string& argument) {

@@ -3,12 +3,11 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <nlohmann/json.hpp>
 
 #include "blockdev/api/resources/cloud_errors.h"
 #include "blockdev/export/host/command.h"
-#include "common/base/codec/json.h"
 #include "common/base/log.h"
+#include "strata/attach/attach.h"
 #include "strata/base/comparison_package.h"
 
 namespace strata::app {
@@ -52,10 +51,9 @@ Result<std::string> attach_to_host(const HostAttachment& spec) {
   std::vector<std::string> words = {"attach", spec.volume, "--json", "--data", spec.data};
   if (spec.read_only) words.emplace_back("--read-only");
   TRY_ASSIGN(const std::string output, run_command(words));
-  TRY_ASSIGN(const nlohmann::json response, codec::parse_json(output, codec::kJsonRequestBytesMax));
-  TRY_ASSIGN(std::string device, codec::json_string(response, "device"));
-  name_device(spec.link, device);
-  return device;
+  TRY_ASSIGN(const auto attached, codec::decode_json<Attached>(output, codec::kOwnJson));
+  name_device(spec.link, attached.attachment.device);
+  return attached.attachment.device;
 }
 
 Status detach_from_host(const HostAttachment& there) {

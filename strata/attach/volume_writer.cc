@@ -1,8 +1,6 @@
 // Polls the running server for a volume's writer, and checks the volume's state.
 #include "strata/attach/volume_writer.h"
 
-#include <nlohmann/json.hpp>
-
 #include "common/base/wait_until.h"
 #include "strata/base/control_client.h"
 
@@ -12,19 +10,18 @@ Result<std::string> writer_of(const std::string& data, const std::string& volume
   constexpr std::chrono::seconds kLeaveTime{2};
   Result<std::string> writer = std::string();
   const auto is_settled = [&] {
-    const auto shown = call_server(data, "GET", "/v1/volumes/" + volume, "");
-    writer = shown.ok() ? Result<std::string>(shown->value("writer", "")) : shown.error();
+    const auto shown = call_route(data, routes::kGetVolume, {volume});
+    writer = shown.ok() ? Result<std::string>(shown->writer) : shown.error();
     return !writer.ok() || writer->empty();
   };
   (void)wait_until(is_settled, kLeaveTime);
   return writer;
 }
 
-Status check_usable(const nlohmann::json& shown) {
-  const std::string state = shown.value("state", "");
-  if (state != "failed" && state != "missing") return {};
-  return Error(Code::kIo, "the volume '" + shown.value("name", "") +
-                              "' cannot be used: " + shown.value("problem", ""));
+Status check_usable(const routes::Volume& shown) {
+  if (shown.state != "failed" && shown.state != "missing") return {};
+  return Error(Code::kIo,
+               "the volume '" + shown.name + "' cannot be used: " + shown.problem.value_or(""));
 }
 
 }  // namespace strata::app

@@ -56,7 +56,7 @@ Result<nlohmann::json> call_server(const std::string& data, std::string_view met
                              "STRATA_DATA, or its file with --config",
                              socket, response.error().message, data));
   }
-  TRY_ASSIGN(nlohmann::json reply, codec::parse_json(response->body, codec::kJsonBytesMax));
+  TRY_ASSIGN(nlohmann::json reply, codec::parse_json(response->body, codec::kOwnJson));
   if (response->status < 300) return reply;
   if (!reply.is_object() || !reply.contains("error")) {
     return Error(Code::kInternal, fmt::format("the server answered {} without saying why; its log "

@@ -2,11 +2,9 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
-#include <nlohmann/json.hpp>
 
 #include "blockdev/export/host/fuse_file.h"
 #include "blockdev/export/ublk/protocol.h"
-#include "common/base/codec/json.h"
 #include "common/base/user_input.h"
 #include "common/runtime/io/posix_file_system.h"
 #include "strata/attach/attach.h"
@@ -24,7 +22,7 @@ namespace {
 Result<Attached> attach_target(VolumeArguments arguments, const AttachTarget& target) {
   arguments.name = target.volume;
   const bool makes = !target.new_image.empty();
-  if (makes) TRY(create_in_place(arguments, target.new_image, nlohmann::json::object()));
+  if (makes) TRY(create_in_place(arguments, target.new_image));
   io::PosixFileSystem files;
   Result<Attached> attached = attach_volume(
       files, {.data = arguments.data,
@@ -36,7 +34,7 @@ Result<Attached> attach_target(VolumeArguments arguments, const AttachTarget& ta
               .ublk = {.queues = arguments.attach_queues, .copy = arguments.attach_copy},
               .image = target.new_image});
   if (makes && !attached.ok()) {
-    (void)call_server(arguments.data, "DELETE", volume_target(arguments.name), "");
+    (void)call_route(arguments.data, routes::kDeleteVolume, {arguments.name});
   }
   return attached;
 }
@@ -47,23 +45,24 @@ ExitCode attach(const VolumeArguments& arguments) {
   const Result<Attached> attached = attach_target(arguments, *target);
   if (!attached.ok()) return report(attached.error());
   const host::Attachment& now = attached->attachment;
-  if (arguments.json) {
-    print_exact(codec::dump_json({{"volume", now.volume},
-                                  {"device", now.device},
-                                  {"method", now.method},
-                                  {"why", attached->why},
-                                  {"read_only", now.read_only},
-                                  {"mount", now.mount},
-                                  {"already", attached->already}},
-                                 2) +
-                "\n");
-    return ExitCode::kOk;
-  }
+  if (arguments.json) return print_json(codec::write_json(*attached));
   print_exact(now.device + "\n");
   print_note(fmt::format("volume {} is {}{} by {} ({}){}", now.volume, now.device,
                          now.read_only ? ", read-only," : "", now.method, attached->why,
                          now.mount.empty() ? "" : ", mounted on " + now.mount));
   return ExitCode::kOk;
+}
+
+struct Detached {
+  std::string volume;
+  bool was_attached = false;
+  JSON_FIELDS(Detached, volume, was_attached)
+};
+
+Status delete_image_volume(const std::string& data, const host::Attachment& known) {
+  TRY_ASSIGN(const routes::Volume now, call_route(data, routes::kGetVolume, {known.volume}));
+  if (now.id == known.volume_id) TRY(call_route(data, routes::kDeleteVolume, {known.volume}));
+  return {};
 }
 
 ExitCode detach(const VolumeArguments& arguments) {
@@ -73,18 +72,15 @@ ExitCode detach(const VolumeArguments& arguments) {
   const auto known = host::AttachmentStore(files, arguments.data).load(target->volume);
   const auto detached = detach_volume(files, arguments.data, target->volume);
   if (!detached.ok()) return report(detached.error());
-  print(lines("volume {} {}\n", target->new_image.empty() ? target->volume : arguments.name,
-              *detached ? "is detached" : "was not attached"));
+  print_json_or(arguments, Detached{target->volume, *detached},
+                lines("volume {} {}\n", target->new_image.empty() ? target->volume : arguments.name,
+                      *detached ? "is detached" : "was not attached"));
   if (!known.ok() || !*known || (*known)->image.empty()) return ExitCode::kOk;
   // The volume was made for the file. Deleting it releases the file.
-  const std::string path = volume_target(target->volume);
-  Result<nlohmann::json> response = call_server(arguments.data, "GET", path, "");
-  if (response.ok() && response->value("id", "") == (*known)->volume_id) {
-    response = call_server(arguments.data, "DELETE", path, "");
-  }
-  if (!response.ok() && response.error().code != Code::kNotFound) {
+  const Status deleted = delete_image_volume(arguments.data, **known);
+  if (!deleted.ok() && deleted.error().code != Code::kNotFound) {
     print_note(fmt::format("{} stays locked until `strata volume delete {}`: {}", (*known)->image,
-                           target->volume, response.error().message));
+                           target->volume, deleted.error().message));
   }
   return ExitCode::kOk;
 }
@@ -123,7 +119,6 @@ void add_attach_actions(CLI::App& command, const SharedVolumeArguments& argument
   on->add_option("--mkfs", arguments->mkfs, "Make a filesystem, if the volume is blank: ext4, xfs")
       ->transform(one_of({"ext4", "xfs"}));
   on->add_option("--mount", arguments->mount, "Mount it on this empty folder")->type_name("DIR");
-  add_json_flag(*on, arguments);
   CLI::App* off = add_action(command, "detach", "Undo an attach, its mount too (as root)",
                              arguments, chosen, detach);
   add_attach_target(*off, arguments);

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <filesystem>
-#include <nlohmann/json.hpp>
 #include <set>
 
 #include "blockdev/export/host/attachment.h"
@@ -12,7 +11,7 @@
 #include "common/base/user_input.h"
 #include "common/runtime/io/posix_file_system.h"
 #include "strata/base/control_client.h"
-#include "strata/base/control_paths.h"
+#include "strata/routes/volumes.h"
 
 namespace strata::app {
 namespace {
@@ -48,11 +47,10 @@ Result<AttachTarget> find_attach_target(const std::string& data, const std::stri
     return is_name.error().with_context(
         fmt::format("there is no file {}, and no such volume", path));
   }
-  if (const auto listed = call_server(data, "GET", kVolumesPath, ""); listed.ok()) {
-    for (const nlohmann::json& one : listed->value("volumes", nlohmann::json::array())) {
-      names.insert(one.value("name", ""));
-      const bool is_it = one.value("in_place", false) && one.value("image_path", "") == path;
-      if (is_it && of_file.empty()) of_file = one.value("name", "");
+  if (const auto listed = call_route(data, routes::kListVolumes); listed.ok()) {
+    for (const routes::Volume& one : listed->volumes) {
+      names.insert(one.name);
+      if (one.in_place && one.image_path == path && of_file.empty()) of_file = one.name;
     }
   }
   if (names.contains(name_or_file)) return AttachTarget{name_or_file};

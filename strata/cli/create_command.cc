@@ -2,78 +2,48 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
-#include <nlohmann/json.hpp>
 
 #include "blockdev/export/host/attachment.h"
 #include "blockdev/export/host/image_source.h"
-#include "common/base/codec/json.h"
 #include "common/base/parse.h"
 #include "common/base/user_input.h"
 #include "strata/base/control_client.h"
-#include "strata/base/control_paths.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
 #include "strata/cli/volume_command.h"
+#include "strata/routes/snapshots.h"
 
 namespace strata::app {
 namespace {
 
 // Creating a volume on Ceph returns only when all of the snapshot's data is copied.
 constexpr std::chrono::hours kFillTimeout{24};
-
-// Whether this is a command that `strata move --finish` printed for scripts, and its volume has
-// already been migrated.
-bool names_moved_volume(const VolumeArguments& arguments) {
-  if (!arguments.from_snapshot.starts_with("move-")) return false;
-  const auto there = call_server(arguments.data, "GET", volume_target(arguments.name), "");
-  return there.ok() &&
-         arguments.from_snapshot == "move-" + arguments.name + "-" + there->value("id", "");
-}
-
-// Size and limits apply from the start: if they cannot, no volume is created.
-Status create_from_snapshot(const VolumeArguments& arguments, nlohmann::json request,
-                            std::optional<uint64_t> size) {
-  request["action"] = "restore";
-  request["name"] = arguments.from_snapshot;
-  request["volume"] = arguments.name;
-  if (!arguments.location.empty()) request["place"] = arguments.location;
-  if (size) request["size_bytes"] = *size;
-  TRY(call_server(arguments.data, "POST", kSnapshotsPath, codec::dump_json(request),
-                  arguments.on == "ceph" ? kFillTimeout : kResponseTimeout));
-  return {};
-}
-
 // Checking that a slow device is blank can take this long.
 constexpr std::chrono::minutes kDeviceTimeout{5};
 
-Status create_on_device(const VolumeArguments& arguments, nlohmann::json request) {
-  request["name"] = arguments.name;
-  request["device"] = arguments.device;
-  request["adopt"] = arguments.adopt;
-  TRY(call_server(arguments.data, "POST", "/v1/volumes", codec::dump_json(request),
-                  kDeviceTimeout));
-  return {};
+Result<routes::Volume> create_now(const VolumeArguments& arguments,
+                                  const routes::VolumeSettings& settings,
+                                  std::optional<uint64_t> size) {
+  if (!arguments.from_snapshot.empty()) {
+    // Size and limits apply from the start: if they cannot, no volume is created.
+    routes::SnapshotRestore request{{}, arguments.from_snapshot, arguments.name, settings};
+    request.size_bytes = size.value_or(0);
+    if (!arguments.location.empty()) request.location = arguments.location;
+    return call_route(arguments.data, routes::kRestoreSnapshot, request,
+                      arguments.on == "ceph" ? kFillTimeout : kResponseTimeout);
+  }
+  if (!arguments.from_image.empty()) return import_image(arguments, arguments.from_image);
+  if (!arguments.image.empty()) return create_in_place(arguments, arguments.image);
+  routes::NewVolume request{arguments.name, settings, size, std::nullopt, arguments.adopt};
+  if (!arguments.device.empty()) request.device = arguments.device;
+  return call_route(arguments.data, routes::kCreateVolume, request,
+                    request.device ? kDeviceTimeout : kResponseTimeout);
 }
 
-Status create_blank(const VolumeArguments& arguments, nlohmann::json request, uint64_t size) {
-  request["name"] = arguments.name;
-  request["size_bytes"] = size;
-  TRY(call_server(arguments.data, "POST", "/v1/volumes", codec::dump_json(request)));
-  return {};
-}
-
-Status create_now(const VolumeArguments& arguments, const nlohmann::json& limits,
-                  std::optional<uint64_t> size) {
-  if (!arguments.from_snapshot.empty()) return create_from_snapshot(arguments, limits, size);
-  if (!arguments.from_image.empty()) return import_image(arguments, arguments.from_image, limits);
-  if (!arguments.image.empty()) return create_in_place(arguments, arguments.image, limits);
-  if (!arguments.device.empty()) return create_on_device(arguments, limits);
-  return create_blank(arguments, limits, *size);
-}
-
+// Such a server has no drives. The status would tell too, but it describes every volume.
 bool store_is_ceph(const std::string& data) {
-  const Result<nlohmann::json> status = call_server(data, "GET", "/v1/status", "");
-  return status.ok() && status->contains("/store/cluster"_json_pointer);
+  const auto drives = call_server(data, "GET", "/v1/drives", "");
+  return !drives.ok() && drives.error().code == Code::kUnsupported;
 }
 
 ExitCode create_volume(const VolumeArguments& arguments) {
@@ -89,18 +59,17 @@ ExitCode create_volume(const VolumeArguments& arguments) {
               "say how large the volume is to be, as in 10G, or what it is made from: "
               "--from-snapshot, --from-image, --image, --device"));
   }
-  Result<nlohmann::json> limits = volume_limits(arguments);
-  if (!limits.ok()) return report_usage(limits.error());
-  if (arguments.on == "ceph") (*limits)["on"] = arguments.on;
-  add_encryption_fields(arguments, *limits);
-  if (names_moved_volume(arguments)) {
-    print(lines("volume {} is ready: it came with the move\n", arguments.name));
-    return ExitCode::kOk;
+  const auto settings = volume_settings(arguments);
+  if (!settings.ok()) return report_usage(settings.error());
+  // `strata move --finish` printed such commands for scripts; the volume may be migrated already.
+  if (arguments.from_snapshot.starts_with("move-")) {
+    const auto there = call_route(arguments.data, routes::kGetVolume, {arguments.name});
+    if (there.ok() && arguments.from_snapshot == "move-" + arguments.name + "-" + there->id) {
+      return print_json_or(arguments, *there,
+                           lines("volume {} is ready: it came with the move\n", arguments.name));
+    }
   }
-  const Status made = create_now(arguments, *limits, size);
-  if (!made.ok()) return report(made.error());
-  const Result<nlohmann::json> shown =
-      call_server(arguments.data, "GET", volume_target(arguments.name), "");
+  const Result<routes::Volume> shown = create_now(arguments, *settings, size);
   if (!shown.ok()) return report(shown.error());
   std::string more;
   if (arguments.on == "ceph") {
@@ -108,13 +77,14 @@ ExitCode create_volume(const VolumeArguments& arguments) {
   } else if (!arguments.from_snapshot.empty()) {
     more = "; its data is fetched when it is read, and in the background";
   } else if (!arguments.image.empty()) {
-    more = fmt::format("; it is the file {}{}", shown->value("image_path", ""),
+    more = fmt::format("; it is the file {}{}", shown->image_path,
                        arguments.read_only ? ", read-only" : "");
   } else if (!arguments.device.empty()) {
     more = fmt::format("; it is {}, from the first byte on", arguments.device);
   }
-  print(lines("volume {} of {} is ready{}\n", arguments.name,
-              format_size(shown->value("size_bytes", uint64_t{0})), more));
+  print_json_or(
+      arguments, *shown,
+      lines("volume {} of {} is ready{}\n", arguments.name, format_size(shown->size_bytes), more));
   if (arguments.on.empty() && store_is_ceph(arguments.data)) {
     print_note("the volume is local: only this server has it; --on ceph makes one for all servers");
   }
@@ -123,15 +93,12 @@ ExitCode create_volume(const VolumeArguments& arguments) {
 
 }  // namespace
 
-Status create_in_place(const VolumeArguments& arguments, const std::string& file,
-                       nlohmann::json limits) {
+Result<routes::Volume> create_in_place(const VolumeArguments& arguments, const std::string& file) {
   const std::string path = host::real_path(expand_home(file));
   TRY(host::check_raw_image(path));
-  limits["name"] = arguments.name;
-  limits["path"] = path;
-  limits["read_only"] = arguments.read_only;
-  TRY(call_server(arguments.data, "POST", kImageFilesPath, codec::dump_json(limits)));
-  return {};
+  TRY_ASSIGN(const auto settings, volume_settings(arguments));
+  return call_route(arguments.data, routes::kAddImageFile,
+                    {arguments.name, settings, path, arguments.read_only});
 }
 
 void add_volume_limits(CLI::App& action, const SharedVolumeArguments& arguments) {
@@ -147,23 +114,18 @@ void add_volume_limits(CLI::App& action, const SharedVolumeArguments& arguments)
       ->allow_extra_args(false);
 }
 
-Result<nlohmann::json> volume_limits(const VolumeArguments& arguments) {
-  nlohmann::json request = nlohmann::json::object();
-  if (!arguments.profile.empty()) request["profile"] = ascii_lower(arguments.profile);
-  if (arguments.iops) request["iops"] = *arguments.iops;
+Result<routes::VolumeSettings> volume_settings(const VolumeArguments& arguments) {
+  routes::VolumeSettings out{.limits = {.iops = arguments.iops}, .encrypted = arguments.encrypted};
+  if (!arguments.profile.empty()) out.limits.profile = ascii_lower(arguments.profile);
   if (!arguments.throughput.empty()) {
-    TRY_ASSIGN(const uint64_t bytes, parse_size(arguments.throughput));
-    request["throughput"] = bytes;
+    TRY_ASSIGN(out.limits.bytes_per_second, parse_size(arguments.throughput));
   }
-  if (!arguments.latency.empty()) request["latency"] = arguments.latency;
-  if (!arguments.layers.empty()) {
-    request["layers"] = nlohmann::json::array();
-    // `none` is the empty list.
-    for (const std::string& layer : arguments.layers) {
-      if (layer != "none") request["layers"].push_back(layer);
-    }
-  }
-  return request;
+  if (!arguments.latency.empty()) out.limits.latency = arguments.latency;
+  // `none` is the empty list.
+  if (!arguments.layers.empty()) std::erase(out.limits.layers.emplace(arguments.layers), "none");
+  if (arguments.on == "ceph") out.on = routes::VolumeLocation::kCeph;
+  if (arguments.encrypted && !arguments.key.empty()) out.key = arguments.key;
+  return out;
 }
 
 CLI::Option* add_volume_location(CLI::App& action, const SharedVolumeArguments& arguments) {
@@ -183,12 +145,6 @@ void add_volume_encryption(CLI::App& action, const SharedVolumeArguments& argume
                   "The master key, by its name in the key file; one that is not there is made")
       ->type_name("NAME")
       ->needs(encrypted);
-}
-
-void add_encryption_fields(const VolumeArguments& arguments, nlohmann::json& request) {
-  if (!arguments.encrypted) return;
-  request["encrypted"] = true;
-  if (!arguments.key.empty()) request["key"] = arguments.key;
 }
 
 ExitCode report_usage(const Error& error) {

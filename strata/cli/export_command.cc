@@ -3,14 +3,13 @@
 
 #include <CLI/CLI.hpp>
 #include <filesystem>
-#include <nlohmann/json.hpp>
 
 #include "blockdev/export/vhost_user/server.h"
-#include "common/base/codec/json.h"
 #include "strata/base/control_client.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
 #include "strata/cli/volume_command.h"
+#include "strata/routes/exports.h"
 
 namespace strata::app {
 namespace {
@@ -34,56 +33,46 @@ std::string in_qemu_option(const std::string& path) {
 }
 
 ExitCode unexport_volume(const VolumeArguments& arguments) {
-  const nlohmann::json request = {{"socket", absolute(arguments.vhost_user)},
-                                  {"in_use", arguments.in_use}};
-  const Result<nlohmann::json> ended =
-      call_server(arguments.data, "POST", fmt::format("/v1/exports/{}/end", arguments.name),
-                  codec::dump_json(request));
-  if (!ended.ok()) return report(ended.error());
-  print(lines("volume {} is no virtual machine's disk any more\n", arguments.name));
-  return ExitCode::kOk;
+  const routes::ExportEnd request{arguments.name, absolute(arguments.vhost_user), arguments.in_use};
+  return call_and_print(arguments, routes::kEndExport, request, [&](gateway::Empty) {
+    return lines("volume {} is no virtual machine's disk any more\n", arguments.name);
+  });
 }
 
-std::string exports_text(const nlohmann::json& response) {
+std::string exports_text(const routes::ExportList& list) {
   std::string out;
-  for (const nlohmann::json& one : response.value("exports", nlohmann::json::array())) {
-    const std::string problem = one.value("problem", "");
-    const char* const state = one.value("connected", false) ? "in use" : "waiting";
-    out += fmt::format("{:<20} {} ({} queues{}): {}\n", one.value("volume", ""),
-                       one.value("socket", ""), one.value("queues", 1U),
-                       one.value("read_only", false) ? ", read-only" : "",
-                       problem.empty() ? state : "NOT SERVED: " + problem);
+  for (const routes::Export& one : list.exports) {
+    const char* const state = one.connected ? "in use" : "waiting";
+    out += fmt::format("{:<20} {} ({} queues{}): {}\n", one.volume, one.socket, one.queues,
+                       one.read_only ? ", read-only" : "",
+                       one.problem.empty() ? state : "NOT SERVED: " + one.problem);
   }
   return out.empty() ? "no volume is a virtual machine's disk\n" : out;
 }
 
 ExitCode list_exports(const VolumeArguments& arguments) {
-  return call_and_print(arguments.data, "GET", "/v1/exports", "", arguments.json, exports_text);
+  return call_and_print(arguments, routes::kListExports, {}, exports_text);
 }
 
 }  // namespace
 
 ExitCode export_vhost_user(const VolumeArguments& arguments) {
   const std::string socket = absolute(arguments.vhost_user);
-  const nlohmann::json request = {{"volume", arguments.name},
-                                  {"socket", socket},
-                                  {"queues", arguments.queues},
-                                  {"read_only", arguments.read_only}};
-  const Result<nlohmann::json> made =
-      call_server(arguments.data, "POST", "/v1/exports", codec::dump_json(request));
+  const routes::NewExport request{{arguments.name, socket, arguments.queues, arguments.read_only}};
+  const auto made = call_route(arguments.data, routes::kAddExport, request);
   if (!made.ok()) return report(made.error());
   // Without a number QEMU has a queue for each processor of the machine.
   const std::string queues = arguments.queues < vhost_user::kServerQueuesMax
                                  ? fmt::format(",num-queues={}", arguments.queues)
                                  : std::string();
   // QEMU's names begin with a letter, volumes' need not.
-  print(lines(
+  const std::string text = lines(
       "volume {0} is a vhost-user disk at {1}; with QEMU:\n"
       "  -object memory-backend-memfd,id=ram,size=1G,share=on -machine memory-backend=ram -m 1G\n"
       "  -chardev 'socket,id=disk-{0},path={2},reconnect=1'\n"
       "  -device vhost-user-blk-pci,chardev=disk-{0}{3}\n",
-      arguments.name, socket, in_qemu_option(socket), queues));
-  return ExitCode::kOk;
+      arguments.name, socket, in_qemu_option(socket), queues);
+  return print_json_or(arguments, *made, text);
 }
 
 void add_export_actions(CLI::App& command, const SharedVolumeArguments& arguments,
@@ -94,10 +83,8 @@ void add_export_actions(CLI::App& command, const SharedVolumeArguments& argument
   end->add_option("--vhost-user", arguments->vhost_user, "Only the one at this socket")
       ->type_name("PATH");
   end->add_flag("--while-in-use", arguments->in_use, "Also while a machine uses it");
-  CLI::App* list =
-      add_action(command, "exports", "List the volumes that are virtual machines' disks", arguments,
-                 chosen, list_exports);
-  add_json_flag(*list, arguments);
+  add_action(command, "exports", "List the volumes that are virtual machines' disks", arguments,
+             chosen, list_exports);
 }
 
 }  // namespace strata::app

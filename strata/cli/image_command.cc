@@ -6,7 +6,6 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <filesystem>
-#include <nlohmann/json.hpp>
 #include <span>
 
 #include "blockdev/export/host/command.h"
@@ -15,18 +14,15 @@
 #include "blockdev/volume/catalog.h"
 #include "blockdev/volume/volume_folder.h"
 #include "common/base/bytes.h"
-#include "common/base/codec/json.h"
 #include "common/base/parse.h"
 #include "common/base/random.h"
 #include "strata/attach/volume_writer.h"
 #include "strata/base/control_client.h"
-#include "strata/base/control_paths.h"
 #include "strata/base/data_folder.h"
 #include "strata/base/nbd_address.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
 #include "strata/cli/volume_command.h"
-#include "strata/control/control_volumes.h"
 
 namespace strata::app {
 namespace {
@@ -52,7 +48,7 @@ uint64_t random_number() {
 }
 
 Status check_name_free(const std::string& data, const std::string& name) {
-  const auto there = call_server(data, "GET", volume_target(name), "");
+  const auto there = call_route(data, routes::kGetVolume, {name});
   if (there.ok()) {
     return Error(Code::kAlreadyExists, fmt::format("the volume '{}' exists already", name));
   }
@@ -60,12 +56,10 @@ Status check_name_free(const std::string& data, const std::string& name) {
 }
 
 ExitCode import_volume(const VolumeArguments& arguments) {
-  nlohmann::json request = nlohmann::json::object();
-  add_encryption_fields(arguments, request);
-  const Status done = import_image(arguments, arguments.other, std::move(request));
+  const auto done = import_image(arguments, arguments.other);
   if (!done.ok()) return report(done.error());
-  print(lines("volume {} is imported from {}\n", arguments.name, arguments.other));
-  return ExitCode::kOk;
+  return print_json_or(arguments, *done,
+                       lines("volume {} is imported from {}\n", arguments.name, arguments.other));
 }
 
 Error in_use_error(const std::string& volume, const std::string& writer) {
@@ -75,12 +69,11 @@ Error in_use_error(const std::string& volume, const std::string& writer) {
                            volume, writer));
 }
 
-Status export_to_file(const VolumeArguments& arguments) {
+Result<routes::Volume> export_to_file(const VolumeArguments& arguments) {
   const std::string data = arguments.data;
-  TRY_ASSIGN(const nlohmann::json shown,
-             call_server(data, "GET", volume_target(arguments.name), ""));
+  TRY_ASSIGN(const routes::Volume shown, call_route(data, routes::kGetVolume, {arguments.name}));
   // A volume that failed while clients have it open can still be read.
-  if (shown.value("clients", 0U) == 0) TRY(check_usable(shown));
+  if (shown.clients == 0) TRY(check_usable(shown));
   if (!arguments.in_use) {
     TRY_ASSIGN(const std::string writer, writer_of(data, arguments.name));
     if (!writer.empty()) return in_use_error(arguments.name, writer);
@@ -98,7 +91,8 @@ Status export_to_file(const VolumeArguments& arguments) {
                          arguments.format == "auto" ? "raw" : arguments.format,
                          server.uri(arguments.name + ":ro"), file.path()},
                         host::kCopyTime));
-  return file.give_name(target);
+  TRY(file.give_name(target));
+  return shown;
 }
 
 ExitCode export_volume(const VolumeArguments& arguments) {
@@ -107,20 +101,19 @@ ExitCode export_volume(const VolumeArguments& arguments) {
                         "say where to: a FILE to make, or --vhost-user PATH for a machine's disk"));
   }
   if (!arguments.vhost_user.empty()) return export_vhost_user(arguments);
-  const Status done = export_to_file(arguments);
+  const auto done = export_to_file(arguments);
   if (!done.ok()) return report(done.error());
-  print(lines("volume {} is exported to {}\n", arguments.name, arguments.other));
-  return ExitCode::kOk;
+  return print_json_or(arguments, *done,
+                       lines("volume {} is exported to {}\n", arguments.name, arguments.other));
 }
 
 }  // namespace
 
-Status import_image(const VolumeArguments& arguments, const std::string& source,
-                    nlohmann::json request) {
+Result<routes::Volume> import_image(const VolumeArguments& arguments, const std::string& source) {
   const std::string data = arguments.data;
   // Validate before the copy, so that the server does not refuse the volume afterwards.
-  TRY_ASSIGN(const volume::ProvisionChange limits, limits_change(request));
-  TRY(volume::apply_change({}, limits));
+  TRY_ASSIGN(const auto settings, volume_settings(arguments));
+  TRY(volume::apply_change({}, settings.limits));
   TRY(check_name_free(data, arguments.name));
   TRY_ASSIGN(const host::ImageSource image,
              host::ImageSource::open(source, arguments.format, data));
@@ -137,16 +130,12 @@ Status import_image(const VolumeArguments& arguments, const std::string& source,
   TRY(image.copy_to(file, volumes));
   const std::string path = io::join_path(volumes, incoming);
   TRY(file.give_name(path));
-  request["image"] = incoming;
-  request["size_bytes"] = size;
-  if (arguments.on == "ceph") request["on"] = arguments.on;
-  const auto made = call_server(
-      data, "POST", volume_target(arguments.name) + "/import", codec::dump_json(request),
+  auto made = call_route(
+      data, routes::kImportVolume, {arguments.name, settings, incoming, size},
       arguments.on == "ceph" || arguments.encrypted ? std::chrono::seconds(kSendTime) : kTakeTime);
-  if (made.ok()) return {};
   // The server has either moved the file already, or never will.
-  (void)unlink(path.c_str());
-  return made.error();
+  if (!made.ok()) (void)unlink(path.c_str());
+  return made;
 }
 
 void add_image_actions(CLI::App& command, const SharedVolumeArguments& arguments,

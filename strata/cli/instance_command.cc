@@ -1,22 +1,19 @@
 // strata instance: manage the other machines that volumes can be attached to.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 #include <memory>
-#include <nlohmann/json.hpp>
 
-#include "common/base/codec/json.h"
-#include "strata/base/control_paths.h"
 #include "strata/cli/client_command.h"
+#include "strata/routes/exports.h"
 
 namespace strata::app {
 namespace {
 
-struct InstanceArguments {
-  std::string data;
+struct InstanceArguments : ClientArguments {
   std::string name;
   std::string address;
-  bool json = false;
 };
 using SharedInstanceArguments = std::shared_ptr<InstanceArguments>;
 
@@ -28,41 +25,31 @@ constexpr const char* kInstanceFooter =
     "  strata instance add node1 --address 10.0.0.7\n"
     "  strata instance list";
 
-std::string instance_text(const nlohmann::json& one) {
-  std::string volumes;
-  for (const nlohmann::json& name : one.value("volumes", nlohmann::json::array())) {
-    if (name.is_string()) volumes += (volumes.empty() ? "" : " ") + name.get<std::string>();
-  }
-  const std::string address = one.value("address", "");
-  return fmt::format("{:<19}  {:<24}  {:<15}  {}\n", one.value("id", ""), one.value("name", ""),
-                     address.empty() ? "any" : address, volumes);
+constexpr const char* kInstanceRow = "{:<19}  {:<24}  {:<15}  {}\n";
+
+std::string instance_text(const routes::Instance& one) {
+  return fmt::format(kInstanceRow, one.id, one.name, one.address.empty() ? "any" : one.address,
+                     fmt::join(one.volumes, " "));
 }
 
 ExitCode list_instances(const InstanceArguments& arguments) {
-  return call_and_print(
-      arguments.data, "GET", kInstancesPath, "", arguments.json,
-      [](const nlohmann::json& response) {
-        std::string out =
-            fmt::format("{:<19}  {:<24}  {:<15}  {}\n", "INSTANCE", "NAME", "ADDRESS", "VOLUMES");
-        for (const nlohmann::json& one : response.value("instances", nlohmann::json::array())) {
-          out += instance_text(one);
-        }
-        return out;
-      });
+  return call_and_print(arguments, routes::kListInstances, {}, [](const routes::InstanceList& all) {
+    std::string out = fmt::format(kInstanceRow, "INSTANCE", "NAME", "ADDRESS", "VOLUMES");
+    for (const routes::Instance& one : all.instances) out += instance_text(one);
+    return out;
+  });
 }
 
 ExitCode add_instance_now(const InstanceArguments& arguments) {
-  nlohmann::json request = {{"name", arguments.name}};
-  if (!arguments.address.empty()) request["address"] = arguments.address;
-  return call_and_print(arguments.data, "POST", kInstancesPath, codec::dump_json(request),
-                        arguments.json, instance_text);
+  routes::NewInstance request{arguments.name};
+  if (!arguments.address.empty()) request.address = arguments.address;
+  return call_and_print(arguments, routes::kAddInstance, request, instance_text);
 }
 
 ExitCode remove_instance(const InstanceArguments& arguments) {
-  return call_and_print(
-      arguments.data, "DELETE", std::string(kInstancesPath) + "/" + arguments.name, "",
-      arguments.json,
-      [&](const nlohmann::json&) { return "instance " + arguments.name + " removed\n"; });
+  return call_and_print(arguments, routes::kRemoveInstance, {arguments.name}, [&](gateway::Empty) {
+    return lines("instance {} removed\n", arguments.name);
+  });
 }
 
 CLI::App* add_named(CLI::App& command, const char* name, const char* help,
@@ -70,7 +57,6 @@ CLI::App* add_named(CLI::App& command, const char* name, const char* help,
                     ExitCode (*run)(const InstanceArguments&)) {
   CLI::App* action = add_action(command, name, help, arguments, chosen, run);
   action->add_option("NAME", arguments->name, "Name of the machine")->required();
-  add_json_flag(*action, arguments);
   return action;
 }
 
@@ -82,9 +68,8 @@ void add_instance_command(CLI::App& program, CommandAction& chosen) {
   command->require_subcommand(1);
   command->footer(kInstanceFooter);
   const auto arguments = std::make_shared<InstanceArguments>();
-  add_json_flag(*add_action(*command, "list", "The machines, and the volumes attached to each",
-                            arguments, chosen, list_instances),
-                arguments);
+  add_action(*command, "list", "The machines, and the volumes attached to each", arguments, chosen,
+             list_instances);
   add_named(*command, "add", "Register a machine, or change its address", arguments, chosen,
             add_instance_now)
       ->add_option("--address", arguments->address,

@@ -2,39 +2,88 @@
 #include <fmt/format.h>
 #include <poll.h>
 
-#include <nlohmann/json.hpp>
-
 #include "blockdev/export/host/cut_off.h"
-#include "blockdev/export/registry/power_cut_json.h"
 #include "blockdev/volume/catalog.h"
-#include "common/base/codec/json.h"
+#include "common/base/parse.h"
 #include "common/runtime/io/posix_file_system.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
 #include "strata/cli/volume_command.h"
+#include "strata/routes/power_cuts.h"
 
 namespace strata::app {
 namespace {
 
-struct PowerCutArguments {
-  std::string data;
+using CutState = exports::CutRecord::State;
+
+constexpr size_t kLossesPrinted = 10;
+
+struct PowerCutArguments : ClientArguments {
   std::vector<std::string> names;
-  nlohmann::json request = nlohmann::json::object();  // the options that were given
+  routes::NewPowerCut options;  // without the names
   bool wait = false;
   bool cancel = false;
-  bool json = false;
 };
 
-Result<nlohmann::json> request_power_cut(const PowerCutArguments& given) {
-  const std::string target = volume_target(given.names.front()) + "/power-cut";
-  nlohmann::json request = given.request;
-  const bool cuts = !given.cancel && !(given.wait && request.empty());
-  request["with"] = std::vector(given.names.begin() + 1, given.names.end());
-  auto cut = call_server(given.data, cuts ? "POST" : (given.cancel ? "DELETE" : "GET"), target,
-                         cuts ? codec::dump_json(request) : "", std::chrono::hours(1));
-  while (given.wait && cut.ok() && cut->value("state", "") == "armed") {
+std::string losses_text(const routes::CutVolume& volume) {
+  if (!volume.problem.empty()) {
+    return lines("{}: more may have survived than was asked for: {}\n", volume.name,
+                 volume.problem);
+  }
+  const uint64_t dropped = volume.dropped.value_or(0);
+  const uint64_t torn = volume.torn.value_or(0);
+  const uint64_t kept = volume.kept.value_or(0);
+  const uint64_t lost = dropped + torn;
+  std::string out =
+      lines("{}: {} unflushed writes: {} dropped, {} torn, {} kept; {} lost\n", volume.name,
+            lost + kept, dropped, torn, kept, format_size(volume.lost_bytes.value_or(0)));
+  for (size_t i = 0; volume.lost && i < std::min(volume.lost->size(), kLossesPrinted); ++i) {
+    const routes::LostWrite& one = volume.lost->at(i);
+    out += lines("  {} of {} bytes at {}: {}\n", one.op_name, one.length, one.offset,
+                 one.kept_bytes == 0 ? "dropped" : lines("torn, {} bytes kept", one.kept_bytes));
+  }
+  if (lost > kLossesPrinted) out += lines("  and {} more\n", lost - kLossesPrinted);
+  if (const uint64_t early = volume.written_back.value_or(0); early != 0) {
+    out += lines("  {} other unflushed writes survive: the cache had no room for them\n", early);
+  }
+  if (volume.attachments && !volume.attachments->empty()) {
+    out += lines(
+        "  its attachment is cut off; restart the virtual machine, or end the programs that use it "
+        "and run: strata volume attach {}\n",
+        volume.name);
+  }
+  return out;
+}
+
+std::string power_cut_text(const routes::PowerCut& cut) {
+  if (cut.state == CutState::kCancelled) return "the power cut is cancelled\n";
+  std::string out = cut.state == CutState::kArmed ? "power cut armed" : "power cut";
+  const auto [at_write, at_flush] = cut.trigger;
+  if (at_write != 0) out += fmt::format(" at write {}", at_write);
+  if (at_write != 0 && at_flush != 0) out += " or";
+  if (at_flush != 0) out += fmt::format(" at flush {}", at_flush);
+  out += fmt::format(" with --keep {}", codec::json_name(cut.rule.keep));
+  if (cut.rule.keep == layers::Keep::kRandom) {
+    out += fmt::format(" --seed {} --sector-size {}", cut.rule.seed, cut.rule.sector_bytes);
+  }
+  out += "\n";
+  if (cut.state == CutState::kArmed) return out;
+  for (const routes::CutVolume& volume : cut.volumes) out += losses_text(volume);
+  return out;
+}
+
+Result<routes::PowerCut> request_power_cut(const PowerCutArguments& given) {
+  constexpr std::chrono::hours kLong{1};
+  routes::NewPowerCut request = given.options;
+  request.name = given.names.front();
+  request.with.assign(given.names.begin() + 1, given.names.end());
+  if (given.cancel) return call_route(given.data, routes::kCancelPowerCut, {request.name}, kLong);
+  const auto latest = [&] { return call_route(given.data, routes::kGetPowerCut, {request.name}); };
+  const bool only_waits = given.wait && given.options == routes::NewPowerCut();
+  auto cut = only_waits ? latest() : call_route(given.data, routes::kCutPower, request, kLong);
+  while (given.wait && cut.ok() && cut->state == CutState::kArmed) {
     poll(nullptr, 0, 50);
-    cut = call_server(given.data, "GET", target, "");
+    cut = latest();
   }
   return cut;
 }
@@ -44,25 +93,21 @@ ExitCode cut_power(const PowerCutArguments& given) {
     if (const Status good = volume::check_volume_name(name); !good.ok())
       return report_usage(good.error());
   }
-  const Result<nlohmann::json> cut = request_power_cut(given);
+  const Result<routes::PowerCut> cut = request_power_cut(given);
   if (!cut.ok()) return report(cut.error());
-  bool whole = given.cancel || cut->value("state", "") != "cancelled";
-  std::string text = exports::power_cut_text(*cut);
+  bool whole = given.cancel || cut->state != CutState::kCancelled;
+  std::string text = power_cut_text(*cut);
   io::PosixFileSystem files;
-  for (const nlohmann::json& one : cut->value("volumes", nlohmann::json::array())) {
-    whole = whole && !one.contains("problem");
+  for (const routes::CutVolume& one : cut->volumes) {
+    whole = whole && one.problem.empty();
+    const auto tokens = one.attachments.value_or(std::vector<std::string>());
     // The server has tried that too, but may not be root.
-    for (const std::string& point :
-         host::cut_off_attachment(files, given.data, one.value("name", ""),
-                                  one.value("attachments", std::vector<std::string>()))) {
-      text += fmt::format("{} still shows cached data until it is unmounted\n", point);
+    for (const std::string& point : host::cut_off_attachment(files, given.data, one.name, tokens)) {
+      text += lines("{} still shows cached data until it is unmounted\n", point);
     }
   }
-  const ExitCode printed = print_response(
-      *cut, given.json ? Reader::kProgram : Reader::kPerson, [&](const nlohmann::json& value) {
-        return given.json ? codec::dump_json(value, 2) + "\n" : text;
-      });
-  return whole ? printed : ExitCode::kFailed;
+  print_json_or(given, *cut, text);
+  return whole ? ExitCode::kOk : ExitCode::kFailed;
 }
 
 }  // namespace
@@ -75,27 +120,24 @@ void add_power_cut_action(CLI::App& command, CommandAction& chosen) {
   cut->footer("The volumes need the layer volatile-cache, and lose their power at one instant.");
   cut->add_option("NAME", given->names, "Names of the volumes")->required();
   CLI::Option* cancel = cut->add_flag("--cancel", given->cancel, "Cancel the cut that is armed");
-  cut->add_option_function<std::string>(
-         "--keep", [given](const std::string& keep) { given->request["keep"] = keep; },
-         "Which unflushed writes survive; default: none")
-      ->transform(one_of({"none", "all", "random"}))
+  routes::NewPowerCut& options = given->options;
+  add_enum_option<layers::Keep>(*cut, "--keep", options.keep,
+                                "Which unflushed writes survive; default: none")
       ->excludes(cancel);
-  const auto number = [&](const char* option, const char* member, const char* help) {
-    const auto take = [given, member](const uint64_t& value) { given->request[member] = value; };
-    return cut->add_option_function<uint64_t>(option, take, help)->excludes(cancel);
+  const auto number = [&](const char* option, auto& value, const char* help) {
+    return cut->add_option(option, value, help)->excludes(cancel);
   };
-  number("--seed", "seed", "Of --keep random; default: a new one, which is printed")
+  number("--seed", options.seed, "Of --keep random; default: a new one, which is printed")
       ->check(CLI::NonNegativeNumber);
-  number("--sector-size", "sector_bytes", "Where writes tear; default: 4096")
+  number("--sector-size", options.sector_bytes, "Where writes tear; default: 4096")
       ->check(CLI::IsMember({512, 4096}));
-  number("--at-write", "at_write", "Not now, but during the Nth write from now")
+  number("--at-write", options.at_write, "Not now, but during the Nth write from now")
       ->check(CLI::PositiveNumber);
-  number("--at-flush", "at_flush", "Not now, but before the Nth flush from now")
+  number("--at-flush", options.at_flush, "Not now, but before the Nth flush from now")
       ->check(CLI::PositiveNumber);
   cut->add_flag("--wait", given->wait,
                 "Wait for the armed cut and print its report; alone, it cuts nothing")
       ->excludes(cancel);
-  add_json_flag(*cut, given);
 }
 
 }  // namespace strata::app

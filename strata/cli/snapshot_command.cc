@@ -2,23 +2,22 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <memory>
-#include <nlohmann/json.hpp>
 #include <thread>
 
-#include "common/base/codec/json.h"
 #include "common/base/parse.h"
 #include "strata/base/control_client.h"
-#include "strata/base/control_paths.h"
 #include "strata/base/terminal.h"
 #include "strata/base/time_text.h"
 #include "strata/cli/client_command.h"
+#include "strata/cli/volume_command.h"
+#include "strata/routes/snapshots.h"
 
 namespace strata::app {
 namespace {
 
-struct SnapshotArguments {
-  std::string data;
+struct SnapshotArguments : ClientArguments {
   std::string name;
   std::string other;
   std::string volume;
@@ -28,8 +27,12 @@ struct SnapshotArguments {
   bool urgent = false;
   bool wait = false;
   bool no_wait = false;
-  bool json = false;
   bool forget_missing = false;
+
+  [[nodiscard]] routes::SnapshotRepository repository() const {
+    return location.empty() ? routes::SnapshotRepository() : routes::SnapshotRepository{location};
+  }
+  [[nodiscard]] routes::SnapshotName snapshot() const { return {repository(), name}; }
 };
 using SharedSnapshotArguments = std::shared_ptr<SnapshotArguments>;
 
@@ -44,224 +47,142 @@ constexpr const char* kSnapshotFooter =
     "  strata snapshot diff db-monday db-tuesday\n"
     "  nbdcopy nbd://127.0.0.1/snap:db-monday monday.img";
 
-nlohmann::json request_of(const SnapshotArguments& arguments, const char* action) {
-  nlohmann::json request = {{"action", action}};
-  if (!arguments.location.empty()) request["place"] = arguments.location;
-  if (!arguments.name.empty()) request["name"] = arguments.name;
-  return request;
+void show_progress(std::string_view what, uint64_t done, uint64_t total) {
+  print_progress(
+      fmt::format("{}: {} of {}", what, format_size(done), total == 0 ? "?" : format_size(total)));
 }
 
-Result<nlohmann::json> call_snapshot_api(const SnapshotArguments& arguments,
-                                         const nlohmann::json& request) {
-  return call_server(arguments.data, "POST", kSnapshotsPath, codec::dump_json(request));
-}
-
-ExitCode print_snapshot_call(const SnapshotArguments& arguments, const nlohmann::json& request,
-                             const std::function<std::string(const nlohmann::json&)>& text) {
-  return call_and_print(arguments.data, "POST", kSnapshotsPath, codec::dump_json(request),
-                        arguments.json, text);
-}
-
-void show_progress(const nlohmann::json& job) {
-  const auto done = job.value("done_bytes", uint64_t{0});
-  const auto total = job.value("total_bytes", uint64_t{0});
-  print_progress(fmt::format("{}: {} of {}", job.value("what", ""), format_size(done),
-                             total == 0 ? "?" : format_size(total)));
-}
-
-// Begins a job and, unless told otherwise, waits for its end.
-ExitCode run_job(const SnapshotArguments& arguments, const nlohmann::json& request) {
-  const Result<nlohmann::json> begun = call_snapshot_api(arguments, request);
+// Waits for the job's end, unless told otherwise.
+ExitCode follow_job(const SnapshotArguments& given, const Result<routes::SnapshotJobId>& begun) {
   if (!begun.ok()) return report(begun.error());
-  const auto id = begun->value("job", uint64_t{0});
-  if (arguments.no_wait) {
-    print(lines("job {} has begun\n", id));
-    return ExitCode::kOk;
-  }
-  for (;;) {
-    const Result<nlohmann::json> job =
-        call_snapshot_api(arguments, {{"action", "job"}, {"job", id}});
+  if (given.no_wait) return print_json_or(given, *begun, lines("job {} has begun\n", begun->job));
+  for (;; std::this_thread::sleep_for(kJobPollInterval)) {
+    const auto job = call_route(given.data, routes::kGetSnapshotJob, *begun);
     if (!job.ok()) return report(job.error());
-    show_progress(*job);
-    if (!job->value("ended", false)) {
-      std::this_thread::sleep_for(kJobPollInterval);
-      continue;
-    }
+    show_progress(job->what, job->done_bytes, job->total_bytes);
+    if (!job->ended) continue;
     end_progress();
-    if (job->value("failed", true)) {
-      print_error(job->value("message", ""));
-      return ExitCode::kFailed;
-    }
-    if (arguments.json) {
-      print_exact(codec::dump_json(*job, 2) + "\n");
-    } else {
-      print(lines("{}\n", job->value("message", "")));
-    }
-    return ExitCode::kOk;
+    if (!job->failed) return print_json_or(given, *job, lines("{}\n", job->message));
+    print_error(job->message);
+    return ExitCode::kFailed;
   }
 }
 
-ExitCode create_snapshot(const SnapshotArguments& arguments) {
-  nlohmann::json request = request_of(arguments, "create");
-  request["volume"] = arguments.volume;
-  request["full"] = arguments.full;
-  request["urgent"] = arguments.urgent;
-  if (!arguments.rate.empty()) {
-    const Result<uint64_t> rate = parse_size(arguments.rate);
-    if (!rate.ok()) {
-      print_error(rate.error().message);
-      return ExitCode::kUsage;
-    }
-    request["rate"] = *rate;
-  }
-  return run_job(arguments, request);
+ExitCode create_snapshot(const SnapshotArguments& given) {
+  const Result<uint64_t> rate = given.rate.empty() ? uint64_t{0} : parse_size(given.rate);
+  if (!rate.ok()) return report_usage(rate.error());
+  const routes::NewSnapshot request{given.repository(), given.volume, given.name, *rate,
+                                    given.full,         given.urgent};
+  return follow_job(given, call_route(given.data, routes::kCreateSnapshot, request));
 }
 
-std::string snapshots_text(const nlohmann::json& response) {
-  const nlohmann::json all = response.value("snapshots", nlohmann::json::array());
-  if (all.empty()) return "no snapshots; make one with: strata snapshot create VOLUME\n";
-  std::string out = fmt::format("{:<32} {:<20} {:>10} {:>10} {:>10}  {:<20}  {}\n", "NAME",
-                                "VOLUME", "SIZE", "DATA", "NEW", "CREATED", "KEY");
-  for (const nlohmann::json& one : all) {
-    out += fmt::format("{:<32} {:<20} {:>10} {:>10} {:>10}  {:<20}  {}\n", one.value("name", ""),
-                       one.value("volume", ""), format_size(one.value("size_bytes", uint64_t{0})),
-                       format_size(one.value("data_bytes", uint64_t{0})),
-                       format_size(one.value("new_bytes", uint64_t{0})),
-                       utc_time(one.value("created_ms", int64_t{0})), one.value("key", "-"));
+std::string snapshots_text(const routes::SnapshotList& list) {
+  if (list.snapshots.empty()) return "no snapshots; make one with: strata snapshot create VOLUME\n";
+  constexpr auto kRow = "{:<32} {:<20} {:>10} {:>10} {:>10}  {:<20}  {}\n";
+  std::string out = fmt::format(kRow, "NAME", "VOLUME", "SIZE", "DATA", "NEW", "CREATED", "KEY");
+  for (const routes::Snapshot& one : list.snapshots) {
+    out += fmt::format(kRow, one.name, one.volume_name, format_size(one.size_bytes),
+                       format_size(one.data_bytes), format_size(one.new_bytes),
+                       utc_time(one.created_ms), one.key.value_or("-"));
   }
   return out;
 }
 
-std::string snapshot_text(const nlohmann::json& one) {
+std::string snapshot_text(const routes::Snapshot& one) {
   return fmt::format(
       "name       {}\nvolume     {} ({})\nsize       {}\ndata       {} that is not zeroes\n"
       "new        {} stored for it\ncreated    {}\nid         {}\nparent     {}\nencrypted  {}\n",
-      one.value("name", ""), one.value("volume", ""), one.value("volume_id", ""),
-      format_size(one.value("size_bytes", uint64_t{0})),
-      format_size(one.value("data_bytes", uint64_t{0})),
-      format_size(one.value("new_bytes", uint64_t{0})),
-      utc_time(one.value("created_ms", int64_t{0})), one.value("id", ""),
-      one.value("parent_id", "").empty() ? "none" : one.value("parent_id", ""),
-      one.value("encrypted", false) ? "with the key " + one.value("key", "") : "no");
+      one.name, one.volume_name, one.volume_id, format_size(one.size_bytes),
+      format_size(one.data_bytes), format_size(one.new_bytes), utc_time(one.created_ms), one.id,
+      one.parent_id.empty() ? "none" : one.parent_id, one.key ? "with the key " + *one.key : "no");
 }
 
-ExitCode list_snapshots(const SnapshotArguments& arguments) {
-  return print_snapshot_call(arguments, request_of(arguments, "list"), snapshots_text);
+ExitCode list_snapshots(const SnapshotArguments& given) {
+  return call_and_print(given, routes::kListSnapshots, given.repository(), snapshots_text);
 }
 
-ExitCode show_snapshot(const SnapshotArguments& arguments) {
-  return print_snapshot_call(arguments, request_of(arguments, "show"), snapshot_text);
+ExitCode show_snapshot(const SnapshotArguments& given) {
+  return call_and_print(given, routes::kGetSnapshot, given.snapshot(), snapshot_text);
 }
 
-ExitCode delete_snapshot(const SnapshotArguments& arguments) {
-  return print_snapshot_call(
-      arguments, request_of(arguments, "delete"), [&](const nlohmann::json&) {
-        return fmt::format(
-            "snapshot {} is deleted; what only it needed is collected in the "
-            "background\n",
-            arguments.name);
-      });
-}
-
-ExitCode diff_snapshots(const SnapshotArguments& arguments) {
-  nlohmann::json request = request_of(arguments, "diff");
-  request["from"] = arguments.name;
-  request["to"] = arguments.other;
-  return print_snapshot_call(arguments, request, [](const nlohmann::json& response) {
-    std::string out;
-    for (const nlohmann::json& range : response.value("ranges", nlohmann::json::array())) {
-      out += fmt::format("{:>20} {:>16}\n", range.value("offset", uint64_t{0}),
-                         range.value("length", uint64_t{0}));
-    }
-    out +=
-        fmt::format("{} changed{}\n", format_size(response.value("changed_bytes", uint64_t{0})),
-                    response.value("complete", true) ? "" : "; the first ranges only are listed");
-    return out;
+ExitCode delete_snapshot(const SnapshotArguments& given) {
+  return call_and_print(given, routes::kDeleteSnapshot, given.snapshot(), [&](gateway::Empty) {
+    return lines("snapshot {} is deleted; what only it needed is collected in the background\n",
+                 given.name);
   });
 }
 
-nlohmann::json hydration_of(const nlohmann::json& response, const std::string& volume) {
-  for (const nlohmann::json& one : response.value("volumes", nlohmann::json::array())) {
-    if (one.value("volume", "") == volume) return one;
-  }
-  return nullptr;
+ExitCode diff_snapshots(const SnapshotArguments& given) {
+  const routes::SnapshotPair pair{given.repository(), given.name, given.other};
+  return call_and_print(given, routes::kDiffSnapshots, pair, [](const routes::SnapshotDiff& diff) {
+    std::string out;
+    for (const auto& one : diff.ranges) out += lines("{:>20} {:>16}\n", one.offset, one.length);
+    return out + lines("{} changed{}\n", format_size(diff.changed_bytes),
+                       diff.complete ? "" : "; the first ranges only are listed");
+  });
 }
 
-ExitCode wait_for_hydration(const SnapshotArguments& arguments) {
-  for (;;) {
-    const Result<nlohmann::json> response = call_snapshot_api(arguments, {{"action", "hydration"}});
-    if (!response.ok()) return report(response.error());
-    const nlohmann::json one = hydration_of(*response, arguments.volume);
-    if (one.is_null()) break;
-    if (const std::string error = one.value("error", ""); !error.empty()) {
-      end_progress();
-      print_error(
-          fmt::format("volume {} cannot be fetched: {}. The server keeps trying: see "
-                      "`strata snapshot hydration`",
-                      arguments.volume, error));
-      return ExitCode::kFailed;
+Status wait_for_hydration(const std::string& data, const std::string& volume) {
+  for (;; std::this_thread::sleep_for(kJobPollInterval)) {
+    TRY_ASSIGN(const routes::HydrationList list, call_route(data, routes::kListHydration));
+    const auto one = std::ranges::find(list.volumes, volume, &snapshot::HydrationInfo::volume);
+    if (one == list.volumes.end()) break;
+    if (!one->error.empty()) {
+      return Error(Code::kIo, fmt::format("volume {} cannot be fetched: {}. The server keeps "
+                                          "trying: see `strata snapshot hydration`",
+                                          volume, one->error));
     }
-    const auto total = one.value("total_bytes", uint64_t{0});
-    show_progress({{"what", "fetched"},
-                   {"done_bytes", total - one.value("absent_bytes", uint64_t{0})},
-                   {"total_bytes", total}});
-    std::this_thread::sleep_for(kJobPollInterval);
+    show_progress("fetched", one->total_bytes - one->absent_bytes, one->total_bytes);
   }
-  end_progress();
   // A volume that was deleted meanwhile leaves the list too.
-  const Result<nlohmann::json> volume =
-      call_server(arguments.data, "GET", fmt::format("{}/{}", kVolumesPath, arguments.volume), "");
-  if (!volume.ok()) return report(volume.error());
-  print(lines("all of volume {} is in its image\n", arguments.volume));
+  TRY(call_route(data, routes::kGetVolume, {volume}));
+  return {};
+}
+
+ExitCode restore_snapshot(const SnapshotArguments& given) {
+  const auto text = [](const routes::Volume& made) {
+    return fmt::format(
+        "volume {} of {} is ready; its data is fetched when it is read, and in the background\n",
+        made.name, format_size(made.size_bytes));
+  };
+  const routes::SnapshotRestore request{given.repository(), given.name, given.volume};
+  const ExitCode restored = call_and_print(given, routes::kRestoreSnapshot, request, text);
+  if (restored != ExitCode::kOk || !given.wait) return restored;
+  const Status fetched = wait_for_hydration(given.data, given.volume);
+  end_progress();
+  if (!fetched.ok()) return report(fetched.error());
+  if (!given.json) print(lines("all of volume {} is in its image\n", given.volume));
   return ExitCode::kOk;
 }
 
-ExitCode restore_snapshot(const SnapshotArguments& arguments) {
-  nlohmann::json request = request_of(arguments, "restore");
-  request["volume"] = arguments.volume;
-  const ExitCode made = print_snapshot_call(arguments, request, [&](const nlohmann::json& volume) {
-    return fmt::format(
-        "volume {} of {} is ready; its data is fetched when it is read, and in the "
-        "background\n",
-        volume.value("name", ""), format_size(volume.value("size_bytes", uint64_t{0})));
+ExitCode verify_snapshot(const SnapshotArguments& given) {
+  return follow_job(given, call_route(given.data, routes::kVerifySnapshot, given.snapshot()));
+}
+
+ExitCode collect_chunks(const SnapshotArguments& given) {
+  const routes::SnapshotCollect request{given.repository(), given.forget_missing};
+  return follow_job(given, call_route(given.data, routes::kCollectChunks, request));
+}
+
+ExitCode show_hydration(const SnapshotArguments& given) {
+  return call_and_print(given, routes::kListHydration, {}, [](const routes::HydrationList& list) {
+    if (list.volumes.empty()) return std::string("every volume is all in its image\n");
+    constexpr auto kRow = "{:<24} {:<32} {:>10} {:>10}\n";
+    std::string out = fmt::format(kRow, "VOLUME", "SNAPSHOT", "FETCHED", "OF");
+    for (const snapshot::HydrationInfo& one : list.volumes) {
+      out += fmt::format(kRow, one.volume, one.snapshot,
+                         format_size(one.total_bytes - one.absent_bytes),
+                         format_size(one.total_bytes));
+      if (!one.error.empty()) out += fmt::format("  failed: {}\n", one.error);
+    }
+    return out;
   });
-  return made == ExitCode::kOk && arguments.wait ? wait_for_hydration(arguments) : made;
-}
-
-ExitCode verify_snapshot(const SnapshotArguments& arguments) {
-  return run_job(arguments, request_of(arguments, "verify"));
-}
-
-ExitCode collect_chunks(const SnapshotArguments& arguments) {
-  nlohmann::json request = request_of(arguments, "collect");
-  request["forget_missing"] = arguments.forget_missing;
-  return run_job(arguments, request);
-}
-
-ExitCode show_hydration(const SnapshotArguments& arguments) {
-  return print_snapshot_call(
-      arguments, request_of(arguments, "hydration"), [](const nlohmann::json& response) {
-        const nlohmann::json all = response.value("volumes", nlohmann::json::array());
-        if (all.empty()) return std::string("every volume is all in its image\n");
-        std::string out =
-            fmt::format("{:<24} {:<32} {:>10} {:>10}\n", "VOLUME", "SNAPSHOT", "FETCHED", "OF");
-        for (const nlohmann::json& one : all) {
-          const auto total = one.value("total_bytes", uint64_t{0});
-          out += fmt::format(
-              "{:<24} {:<32} {:>10} {:>10}\n", one.value("volume", ""), one.value("snapshot", ""),
-              format_size(total - one.value("absent_bytes", uint64_t{0})), format_size(total));
-          const std::string error = one.value("error", "");
-          if (!error.empty()) out += fmt::format("  failed: {}\n", error);
-        }
-        return out;
-      });
 }
 
 CLI::App* add_snapshot_action(CLI::App& command, const char* name, const char* help,
                               const SharedSnapshotArguments& arguments, CommandAction& chosen,
                               ExitCode (*run)(const SnapshotArguments&), bool named) {
   CLI::App* action = add_action(command, name, help, arguments, chosen, run);
-  add_json_flag(*action, arguments);
   action->add_option("--from", arguments->location, "Where the snapshots are, if not here")
       ->type_name("URL");
   if (named) action->add_option("NAME", arguments->name, "Name of the snapshot")->required();
@@ -272,7 +193,6 @@ void add_create(CLI::App& command, const SharedSnapshotArguments& arguments,
                 CommandAction& chosen) {
   CLI::App* create = add_action(command, "create", "Take a snapshot of a volume, now", arguments,
                                 chosen, create_snapshot);
-  add_json_flag(*create, arguments);
   create->add_option("VOLUME", arguments->volume, "Name of the volume")->required();
   create->add_option("--name", arguments->name, "Name of the snapshot; else VOLUME and the time");
   create->add_option("--to", arguments->location, "Another bucket to keep it in")->type_name("URL");
@@ -293,12 +213,12 @@ void add_snapshot_command(CLI::App& program, CommandAction& chosen) {
   command->footer(kSnapshotFooter);
   const auto arguments = std::make_shared<SnapshotArguments>();
   add_create(*command, arguments, chosen);
-  (void)add_snapshot_action(*command, "list", "List the snapshots", arguments, chosen,
-                            list_snapshots, false);
-  (void)add_snapshot_action(*command, "show", "Show one snapshot", arguments, chosen, show_snapshot,
-                            true);
-  (void)add_snapshot_action(*command, "delete", "Delete a snapshot, and what only it needs",
-                            arguments, chosen, delete_snapshot, true);
+  add_snapshot_action(*command, "list", "List the snapshots", arguments, chosen, list_snapshots,
+                      false);
+  add_snapshot_action(*command, "show", "Show one snapshot", arguments, chosen, show_snapshot,
+                      true);
+  add_snapshot_action(*command, "delete", "Delete a snapshot, and what only it needs", arguments,
+                      chosen, delete_snapshot, true);
   CLI::App* restore = add_snapshot_action(*command, "restore",
                                           "Make a volume of a snapshot; it can be used at once",
                                           arguments, chosen, restore_snapshot, true);
@@ -307,14 +227,14 @@ void add_snapshot_command(CLI::App& program, CommandAction& chosen) {
   CLI::App* diff = add_snapshot_action(*command, "diff", "List where two snapshots differ",
                                        arguments, chosen, diff_snapshots, true);
   diff->add_option("OTHER", arguments->other, "Name of the later snapshot")->required();
-  (void)add_snapshot_action(*command, "verify", "Read every chunk of a snapshot and check it",
-                            arguments, chosen, verify_snapshot, true);
+  add_snapshot_action(*command, "verify", "Read every chunk of a snapshot and check it", arguments,
+                      chosen, verify_snapshot, true);
   CLI::App* gc = add_snapshot_action(*command, "gc", "Remove the chunks that no snapshot needs",
                                      arguments, chosen, collect_chunks, false);
   gc->add_flag("--forget-missing", arguments->forget_missing,
                "Also remove what is kept for restored volumes whose files are gone");
-  (void)add_snapshot_action(*command, "hydration", "Restored volumes that are still being fetched",
-                            arguments, chosen, show_hydration, false);
+  add_snapshot_action(*command, "hydration", "Restored volumes that are still being fetched",
+                      arguments, chosen, show_hydration, false);
 }
 
 }  // namespace strata::app

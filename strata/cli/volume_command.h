@@ -4,7 +4,6 @@
 #include <CLI/CLI.hpp>
 #include <cstdint>
 #include <memory>
-#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 #include <vector>
@@ -12,11 +11,12 @@
 #include "blockdev/export/vhost_user/server.h"
 #include "common/base/result.h"
 #include "strata/base/commands.h"
+#include "strata/cli/client_command.h"
+#include "strata/routes/volumes.h"
 
 namespace strata::app {
 
-struct VolumeArguments {
-  std::string data;
+struct VolumeArguments : ClientArguments {
   std::string name;
   std::string other;  // a second name, a file or a folder
   std::string size;
@@ -34,8 +34,8 @@ struct VolumeArguments {
   bool adopt = false;  // keep the device's data
   std::string on;      // where a new volume is to be: host or ceph; empty: host
   bool encrypted = false;
-  std::string key;     // the master key, if encrypted; empty: the default
-  std::string action;  // on RBD's snapshots
+  std::string key;  // the master key, if encrypted; empty: the default
+  routes::RbdAction action{};
   std::string method = "auto";
   std::string mkfs;
   std::string mount;
@@ -43,38 +43,47 @@ struct VolumeArguments {
   uint32_t queues = vhost_user::kServerQueuesMax;
   uint32_t attach_queues = 0;
   bool attach_copy = false;
-  bool json = false;
-  bool repair = false;
-  bool read = false;
+  volume::FsckOptions fsck;
   bool read_only = false;
   bool in_use = false;
 };
 using SharedVolumeArguments = std::shared_ptr<VolumeArguments>;
 
-// The volume's path in the control API.
-[[nodiscard]] std::string volume_target(const std::string& name);
 void add_volume_name(CLI::App& action, const SharedVolumeArguments& arguments);
 
-// Add the options for a volume's limits, and convert their values to the control API's JSON.
-// kInvalidArgument for a malformed size.
 void add_volume_limits(CLI::App& action, const SharedVolumeArguments& arguments);
-[[nodiscard]] Result<nlohmann::json> volume_limits(const VolumeArguments& arguments);
+void add_volume_encryption(CLI::App& action, const SharedVolumeArguments& arguments);
+// The values of the options for limits, encryption and --on. kInvalidArgument for a malformed size.
+[[nodiscard]] Result<routes::VolumeSettings> volume_settings(const VolumeArguments& arguments);
+
+// Adds an option that takes one of the JSON names of Enum, in any letter case.
+template <typename Enum, typename Target>
+CLI::Option* add_enum_option(CLI::App& action, const char* name, Target& target, const char* help) {
+  const auto take = [&target](const std::string& word) { target = *codec::read_json<Enum>(word); };
+  const auto names = json_names(Enum());
+  return action.add_option_function<std::string>(name, take, help)
+      ->transform(one_of({names.begin(), names.end()}));
+}
 
 // Says what is wrong with the arguments.
 [[nodiscard]] ExitCode report_usage(const Error& error);
 
-// Creates a volume with these limits from the image at `source`, a file or URL. Atomic: the volume
+// Prints the result as JSON, or else the text, whose strings are escaped already.
+template <typename T>
+ExitCode print_json_or(const ClientArguments& arguments, const T& result, std::string_view text) {
+  if (arguments.json) return print_json(codec::write_json(result));
+  print(text);
+  return ExitCode::kOk;
+}
+
+// Creates a volume from the image at `source`, a file or URL. Atomic: the volume
 // never holds a partial image, and an interrupted copy leaves nothing.
-[[nodiscard]] Status import_image(const VolumeArguments& arguments, const std::string& source,
-                                  nlohmann::json limits);
+[[nodiscard]] Result<routes::Volume> import_image(const VolumeArguments& arguments,
+                                                  const std::string& source);
 
-// Makes a volume that is the raw image `file` itself, with the limits.
-[[nodiscard]] Status create_in_place(const VolumeArguments& arguments, const std::string& file,
-                                     nlohmann::json limits);
-
-// Add --encrypted and --key to a subcommand, and their values to a request.
-void add_volume_encryption(CLI::App& action, const SharedVolumeArguments& arguments);
-void add_encryption_fields(const VolumeArguments& arguments, nlohmann::json& request);
+// Makes a volume that is the raw image `file` itself.
+[[nodiscard]] Result<routes::Volume> create_in_place(const VolumeArguments& arguments,
+                                                     const std::string& file);
 
 // Adds --on host|ceph to a subcommand that creates a volume.
 CLI::Option* add_volume_location(CLI::App& action, const SharedVolumeArguments& arguments);

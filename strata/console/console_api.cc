@@ -8,13 +8,13 @@
 
 #include "common/base/codec/json.h"
 #include "common/gateway/parameters.h"
-#include "strata/base/control_paths.h"
 #include "strata/console/comparison_calls.h"
 #include "strata/console/console_response.h"
 #include "strata/console/presign.h"
 #include "strata/console/volume_images.h"
 #include "strata/console/web_origin.h"
 #include "strata/console/zip_download.h"
+#include "strata/routes/volumes.h"
 
 namespace strata::app {
 namespace {
@@ -105,7 +105,7 @@ class ConsoleApi::Handler final : public ControlApiHandler {
                       "this is for administrators: the server's own key, or one whose policies "
                       "allow strata:Administer");
     }
-    if (is_below(path_, std::string(kControlPrefix) + kImageFilesPath)) {
+    if (is_below(path_, std::string(kControlPrefix).append(routes::kAddImageFile.info.path))) {
       co_return Error(Code::kPermissionDenied,
                       "files of the server's machine become volumes by its command line only");
     }

@@ -8,10 +8,10 @@
 #include "blockdev/export/host/unnamed_file.h"
 #include "common/base/codec/json.h"
 #include "common/runtime/io/space_ledger.h"
-#include "strata/base/control_paths.h"
 #include "strata/base/data_folder.h"
 #include "strata/console/console_response.h"
 #include "strata/console/s3_target.h"
+#include "strata/routes/volumes.h"
 
 namespace strata::app {
 namespace {
@@ -54,11 +54,12 @@ std::string volume_in_path(std::string_view path) {
   return path.find('/') == std::string_view::npos ? std::string(path) : std::string();
 }
 
-// The control API's JSON for a volume. The arguments outlive the task.
-async::Task<Result<nlohmann::json>> look_up_volume(const ImageDeps& deps, const std::string& name) {
+// Asks the control API. The arguments outlive the task.
+async::Task<Result<routes::Volume>> look_up_volume(const ImageDeps& deps, const std::string& name) {
   async::MemorySource nothing{Bytes()};
-  gateway::ResponseTask asked = deps.control.call(
-      gateway::Channel::kConsole, "GET", fmt::format("{}/{}", kVolumesPath, name), nothing);
+  gateway::ResponseTask asked =
+      deps.control.call(gateway::Channel::kConsole, "GET",
+                        fmt::format("{}/{}", routes::kListVolumes.info.path, name), nothing);
   CO_TRY_ASSIGN(const gateway::Response response, co_await std::move(asked));
   if (response.head.status >= 500) {
     co_return Error(Code::kBusy, fmt::format("the volume '{}' cannot be looked up now", name));
@@ -66,13 +67,13 @@ async::Task<Result<nlohmann::json>> look_up_volume(const ImageDeps& deps, const 
   if (response.head.status != 200) {
     co_return Error(Code::kNotFound, fmt::format("there is no volume '{}'", name));
   }
-  co_return codec::parse_json(response.body, codec::kJsonBytesMax);
+  co_return codec::decode_json<routes::Volume>(response.body, codec::kOwnJson);
 }
 
 gateway::ResponseTask send_image(const gateway::Request& request, const ImageDeps& deps,
                                  std::string name) {
-  CO_TRY_ASSIGN(const nlohmann::json volume, co_await look_up_volume(deps, name));
-  const std::string writer = volume.value("writer", "");
+  CO_TRY_ASSIGN(const routes::Volume volume, co_await look_up_volume(deps, name));
+  const std::string& writer = volume.writer;
   if (!writer.empty() && request.head.query != "while_in_use=1") {
     co_return Error(
         Code::kConflict,
@@ -84,7 +85,7 @@ gateway::ResponseTask send_image(const gateway::Request& request, const ImageDep
   gateway::Response response = gateway::text_response(200, "application/octet-stream", {});
   response.head.headers.add("content-disposition", attachment_named(name + ".raw"));
   response.head.headers.add("cache-control", "no-store");
-  response.length = volume.value("size_bytes", uint64_t{0});
+  response.length = volume.size_bytes;
   response.stream = std::make_unique<FileSource>(deps.pool, std::move(file), *response.length);
   co_return std::move(response);
 }
@@ -130,8 +131,8 @@ gateway::ResponseTask import_body(const gateway::Request& request, const ImageDe
   if (query.ends_with("format=vhd")) spec.format = "vhd";
   auto work = [&deps, &spec] { return deps.jobs.import_now(spec); };
   CO_TRY(co_await deps.pool.run(std::move(work)));
-  CO_TRY_ASSIGN(const nlohmann::json volume, co_await look_up_volume(deps, name));
-  co_return json_response(201, volume);
+  CO_TRY_ASSIGN(const routes::Volume volume, co_await look_up_volume(deps, name));
+  co_return json_response(201, codec::write_json(volume));
 }
 
 gateway::ResponseTask begin_job(const gateway::Request& request, const ImageDeps& deps) {
@@ -139,8 +140,8 @@ gateway::ResponseTask begin_job(const gateway::Request& request, const ImageDeps
                 co_await http::read_all(request.body, codec::kJsonRequestBytesMax));
   CO_TRY_ASSIGN(ImageJobSpec spec, parse_image_job(body));
   if (spec.is_export) {
-    CO_TRY_ASSIGN(const nlohmann::json volume, co_await look_up_volume(deps, spec.volume));
-    spec.total_bytes = volume.value("size_bytes", uint64_t{0});
+    CO_TRY_ASSIGN(const routes::Volume volume, co_await look_up_volume(deps, spec.volume));
+    spec.total_bytes = volume.size_bytes;
   }
   auto work = [&] {
     return deps.all_jobs.add([&](uint64_t number) { return deps.jobs.start(number, spec); });

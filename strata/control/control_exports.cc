@@ -1,72 +1,113 @@
-// Handles /v1/exports: list, create and end vhost-user exports.
-#include "strata/control/control_exports.h"
-
+// Handles /v1/exports, /v1/ublk, /v1/attachments and /v1/instances.
 #include <algorithm>
-#include <cstring>
-#include <nlohmann/json.hpp>
 
-#include "common/base/codec/json.h"
+#include "blockdev/export/registry/instances.h"
+#include "blockdev/volume/export_name.h"
+#include "blockdev/volume/metadata.h"
+#include "common/base/wait_until.h"
+#include "strata/control/control_volumes.h"
+#include "strata/routes/exports.h"
 
 namespace strata::app {
 namespace {
 
-nlohmann::json export_json(const exports::VhostExport& one) {
-  return {{"volume", one.volume},       {"socket", one.socket},       {"queues", one.queues},
-          {"read_only", one.read_only}, {"connected", one.connected}, {"problem", one.problem}};
+// How long the disk may take to finish the requests of closed connections.
+constexpr std::chrono::seconds kAttachmentEndTime{10};
+
+routes::UblkDevice describe_ublk(const exports::UblkStatus& one) {
+  return {one, ublk::block_path(one.record.number)};
 }
 
-Result<exports::VhostExport> add_export(exports::VhostExports& exports, const std::string& text) {
-  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
-  exports::VhostExport wanted;
-  TRY_ASSIGN(wanted.volume, codec::json_string(request, "volume"));
-  TRY_ASSIGN(wanted.socket, codec::json_string(request, "socket"));
-  TRY_ASSIGN(wanted.read_only, codec::json_flag(request, "read_only"));
-  if (request.contains("queues")) {
-    TRY_ASSIGN(const uint64_t queues, codec::json_u64(request, "queues"));
-    wanted.queues = static_cast<uint32_t>(std::min<uint64_t>(queues, UINT32_MAX));
+// The names of the attached volumes, by the id of their instance.
+auto attached_volumes(const volume::Catalog& catalog, const exports::Instances& instances) {
+  std::map<std::string, std::vector<std::string>> out;
+  if (instances.is_shared()) (void)catalog.catch_up(volume::kClusterShortTimeout);
+  const std::vector<volume::VolumeKey> all = catalog.keys();
+  for (const exports::Reservation& one : instances.reservations()) {
+    const auto key = std::ranges::find(all, one.volume, &volume::VolumeKey::id);
+    if (key != all.end()) out[one.instance].push_back(key->name);
   }
-  return exports.add(std::move(wanted));
-}
-
-Status end_export(exports::VhostExports& exports, const std::string& volume,
-                  const std::string& text) {
-  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
-  TRY_ASSIGN(const std::string socket, codec::json_string(request, "socket"));
-  TRY_ASSIGN(const bool in_use, codec::json_flag(request, "in_use"));
-  return exports.remove(volume, socket, in_use);
-}
-
-ControlResponse handle_exports(exports::VhostExports& exports, const std::string& method,
-                               std::string_view rest, const std::string& text) {
-  if (rest.empty() && method == "GET") {
-    nlohmann::json body;
-    body["exports"] = nlohmann::json::array();
-    for (const exports::VhostExport& one : exports.list())
-      body["exports"].push_back(export_json(one));
-    return {200, codec::dump_json(body)};
-  }
-  if (rest.empty() && method == "POST") {
-    const Result<exports::VhostExport> made = add_export(exports, text);
-    if (!made.ok()) return control_error(made.error());
-    return {201, codec::dump_json(export_json(*made))};
-  }
-  constexpr std::string_view kEnd = "/end";
-  if (rest.ends_with(kEnd) && method == "POST") {
-    const std::string volume(rest.substr(1, rest.size() - kEnd.size() - 1));
-    const Status ended = end_export(exports, volume, text);
-    return ended.ok() ? ControlResponse{200, "{}"} : control_error(ended.error());
-  }
-  return control_error(
-      Error(Code::kUnsupported, "exports take GET and POST, and POST at /v1/exports/NAME/end"));
+  return out;
 }
 
 }  // namespace
 
-ControlRoute exports_route(exports::VhostExports& exports) {
-  return [&exports](const std::string& method, const std::string& path, const std::string& body) {
-    return handle_exports(exports, method, std::string_view(path).substr(std::strlen(kExportsPath)),
-                          body);
-  };
+void add_export_routes(gateway::Router& router, exports::VhostExports& machines) {
+  router.add(routes::kListExports, [&] {
+    routes::ExportList out;
+    for (const exports::VhostExport& one : machines.list()) out.exports.push_back({one});
+    return out;
+  });
+  router.add(routes::kAddExport, [&](const exports::VhostExport& wanted) -> Result<routes::Export> {
+    TRY_ASSIGN(const exports::VhostExport made, machines.add(wanted));
+    return routes::Export{made};
+  });
+  router.add(routes::kEndExport, [&](const routes::ExportEnd& request) {
+    return machines.remove(request.volume, request.socket, request.in_use);
+  });
+}
+
+void add_ublk_routes(gateway::Router& router, exports::UblkDevices& devices) {
+  router.add(routes::kListUblk, [&] {
+    routes::UblkList out;
+    for (const exports::UblkStatus& one : devices.list()) out.devices.push_back(describe_ublk(one));
+    return out;
+  });
+  router.add(routes::kAddUblk, [&](const exports::UblkSpec& wanted) -> Result<routes::UblkDevice> {
+    TRY_ASSIGN(const exports::UblkStatus made, devices.add(wanted));
+    return describe_ublk(made);
+  });
+  router.add(routes::kEndUblk,
+             [&](const routes::UblkEnd& end) { return devices.remove(end.volume, end.force); });
+}
+
+void add_attachment_route(gateway::Router& router, const volume::Catalog& catalog,
+                          DisconnectExport disconnect) {
+  router.add(routes::kEndAttachment, [&, disconnect](const routes::AttachmentEnd& end) -> Status {
+    TRY(volume::check_volume_name(end.volume));
+    if (!volume::is_volume_id(end.token)) {
+      return Error(Code::kInvalidArgument, "an attachment's token has 32 hexadecimal digits");
+    }
+    const auto has_ended = [&] {
+      const auto connected = catalog.attachments(end.volume);
+      if (std::ranges::count(connected, volume::short_token(end.token)) == 0) return true;
+      // Disconnect on every poll, because a connection may have been in its handshake.
+      for (const bool read_only : {false, true}) {
+        disconnect(volume::attachment_export(end.volume, end.token, read_only));
+      }
+      return false;
+    };
+    if (wait_until(has_ended, kAttachmentEndTime)) return {};
+    return Error(Code::kTimeout, "the disk still holds requests of the attachment; try again");
+  });
+}
+
+void add_instance_routes(gateway::Router& router, const volume::Catalog& catalog,
+                         exports::Instances& instances, const std::string& owner) {
+  router.add(routes::kListInstances, [&]() -> Result<routes::InstanceList> {
+    TRY(instances.refresh());
+    auto attached = attached_volumes(catalog, instances);
+    routes::InstanceList out;
+    for (const auto& one : instances.list()) out.instances.push_back({one, attached[one.id]});
+    return out;
+  });
+  router.add(routes::kAddInstance,
+             [&, owner](const routes::NewInstance& request) -> Result<routes::Instance> {
+               TRY(instances.refresh());
+               // First, since a new address affects the volumes that this loads.
+               auto attached = attached_volumes(catalog, instances);
+               TRY_ASSIGN(const auto made, instances.add(owner, request.name, request.address));
+               return routes::Instance{made, attached[made.id]};
+             });
+  router.add(routes::kRemoveInstance, [&, owner](const gateway::Named& request) -> Status {
+    TRY(instances.refresh());
+    for (const exports::Instance& one : instances.list()) {
+      if (one.id == request.name || (one.name == request.name && one.account == owner)) {
+        return instances.remove(one.id, catalog);
+      }
+    }
+    return Error(Code::kNotFound, "there is no instance " + request.name);
+  });
 }
 
 }  // namespace strata::app

@@ -1,255 +1,144 @@
-// Handles /v1/volumes and /v1/image-files, and renders volumes as JSON.
+// Handles /v1/volumes and /v1/image-files.
 #include "strata/control/control_volumes.h"
 
 #include <fmt/format.h>
 
-#include <chrono>
-#include <cstring>
-#include <nlohmann/json.hpp>
-
 #include "blockdev/device/layers/layer_spec.h"
-#include "blockdev/export/registry/power_cut_json.h"
-#include "common/base/codec/json.h"
-#include "common/base/deadline.h"
+#include "blockdev/volume/catalog.h"
 
 namespace strata::app {
 namespace {
 
-Error wrong_method(std::string_view what, std::string_view methods) {
-  return Error(Code::kUnsupported, fmt::format("{} takes {}", what, methods));
+using gateway::Channel;
+
+struct WantedLocation {
+  routes::VolumeLocation on{};
+  JSON_FIELDS(WantedLocation, on)
+};
+
+Result<routes::Volume> volume_response(const Result<volume::VolumeInfo>& info) {
+  if (!info.ok()) return info.error();
+  return describe_volume(*info);
 }
 
-Result<nlohmann::json> rbd_snapshots(volume::Catalog& catalog, const std::string& name,
-                                     const nlohmann::json& request) {
-  TRY_ASSIGN(const volume::ClusterVolume volume, catalog.in_cluster(name));
-  TRY_ASSIGN(const std::string action, codec::json_string(request, "action"));
+Result<routes::Volume> handle_new_volume(volume::Catalog& catalog, const routes::NewVolume& request,
+                                         Channel channel) {
+  if (request.device || request.adopt) TRY(check_not_network(channel, "a device of the host"));
+  if (!request.device && !request.size_bytes) {
+    return Error(Code::kInvalidArgument, "a new volume needs the member 'size_bytes'");
+  }
+  TRY(refresh_volume(catalog, request.name));
+  TRY_ASSIGN(volume::CreateOptions options, create_options(catalog, request.settings, channel));
+  if (request.device) options.device = volume::DeviceSpec{*request.device, request.adopt};
+  return volume_response(catalog.create(request.name, request.size_bytes.value_or(0), options));
+}
+
+Result<routes::Volume> handle_image_file(volume::Catalog& catalog, const routes::ImageFile& request,
+                                         Channel channel) {
+  TRY_ASSIGN(volume::CreateOptions options, create_options(catalog, request.settings, channel));
+  const auto kind = request.read_only ? volume::DiskKind::kReadOnlyImage : volume::DiskKind::kImage;
+  options.device = volume::DeviceSpec{.path = request.path, .kind = kind};
+  return volume_response(catalog.create(request.name, 0, options));
+}
+
+Result<routes::Volume> handle_import(volume::Catalog& catalog, const routes::VolumeImport& request,
+                                     Channel channel) {
+  if (request.image.empty()) return Error(Code::kInvalidArgument, "an import needs an image");
+  TRY(refresh_volume(catalog, request.name));
+  TRY_ASSIGN(volume::CreateOptions options, create_options(catalog, request.settings, channel));
+  options.image = request.image;
+  return volume_response(catalog.create(request.name, request.size_bytes, options));
+}
+
+Result<routes::RbdSnapshotList> handle_rbd_snapshot(volume::Catalog& catalog,
+                                                    const routes::RbdSnapshotRequest& request) {
+  using routes::RbdAction;
+  TRY_ASSIGN(const volume::ClusterVolume volume, catalog.in_cluster(request.name));
   volume::ClusterVolumes& cluster = *catalog.cluster();
-  if (action != "list") {
-    TRY_ASSIGN(const std::string snapshot, codec::json_string(request, "snapshot"));
-    TRY(volume::check_volume_name(snapshot));
-    if (action == "create") {
-      TRY(cluster.take_snapshot(volume, snapshot));
-    } else if (action == "delete") {
-      TRY(cluster.remove_snapshot(volume, snapshot));
-    } else if (action == "rollback") {
-      TRY(catalog.roll_back(name, snapshot));
-    } else {
-      return Error(Code::kInvalidArgument, "the actions are create, list, delete and rollback");
-    }
-  }
-  TRY_ASSIGN(const auto all, cluster.snapshots(volume));
-  nlohmann::json out;
-  out["snapshots"] = nlohmann::json::array();
-  for (const volume::ClusterSnapshot& one : all) {
-    out["snapshots"].push_back(
-        {{"name", one.name}, {"size_bytes", one.size_bytes}, {"created_ms", one.created_ms}});
-  }
-  return out;
+  const auto& [name, action, snapshot] = request;
+  if (action != RbdAction::kList) TRY(volume::check_volume_name(snapshot));
+  if (action == RbdAction::kCreate) TRY(cluster.take_snapshot(volume, snapshot));
+  if (action == RbdAction::kDelete) TRY(cluster.remove_snapshot(volume, snapshot));
+  if (action == RbdAction::kRollback) TRY(catalog.roll_back(name, snapshot));
+  TRY_ASSIGN(auto all, cluster.snapshots(volume));
+  return routes::RbdSnapshotList{std::move(all)};
 }
 
-Result<volume::VolumeInfo> make(volume::Catalog& catalog, const std::string& text) {
-  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
-  TRY_ASSIGN(const std::string name, codec::json_string(request, "name"));
-  TRY_ASSIGN(const auto change, limits_change(request));
-  volume::CreateOptions options;
-  uint64_t size = 0;
-  if (request.contains("device")) {
-    volume::DeviceSpec device;
-    TRY_ASSIGN(device.path, codec::json_string(request, "device"));
-    TRY_ASSIGN(device.adopt, codec::json_flag(request, "adopt"));
-    options.device = std::move(device);
-  }
-  if (!options.device || request.contains("size_bytes")) {
-    TRY_ASSIGN(size, codec::json_u64(request, "size_bytes"));
-  }
-  TRY_ASSIGN(options.provision, volume::apply_change({}, change));
-  TRY_ASSIGN(options.in_cluster, wants_ceph(request));
-  TRY_ASSIGN(options.data_key, wanted_data_key(request, catalog.data_keys()));
-  return catalog.create(name, size, options);
-}
-
-Result<volume::VolumeInfo> make_in_place(volume::Catalog& catalog, const std::string& text) {
-  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
-  TRY_ASSIGN(const std::string name, codec::json_string(request, "name"));
-  TRY_ASSIGN(const bool read_only, codec::json_flag(request, "read_only"));
-  volume::DeviceSpec file;
-  TRY_ASSIGN(file.path, codec::json_string(request, "path"));
-  file.kind = read_only ? volume::DiskKind::kReadOnlyImage : volume::DiskKind::kImage;
-  volume::CreateOptions options;
-  options.device = std::move(file);
-  TRY_ASSIGN(const auto change, limits_change(request));
-  TRY_ASSIGN(options.provision, volume::apply_change({}, change));
-  TRY_ASSIGN(options.data_key, wanted_data_key(request, catalog.data_keys()));
-  return catalog.create(name, 0, options);
-}
-
-Result<volume::VolumeInfo> make_of_image(volume::Catalog& catalog, const std::string& name,
-                                         const nlohmann::json& request) {
-  volume::CreateOptions options;
-  TRY_ASSIGN(options.image, codec::json_string(request, "image"));
-  if (options.image.empty()) return Error(Code::kInvalidArgument, "an import needs an image");
-  TRY_ASSIGN(const uint64_t size, codec::json_u64(request, "size_bytes"));
-  TRY_ASSIGN(const auto change, limits_change(request));
-  TRY_ASSIGN(options.provision, volume::apply_change({}, change));
-  TRY_ASSIGN(options.in_cluster, wants_ceph(request));
-  TRY_ASSIGN(options.data_key, wanted_data_key(request, catalog.data_keys()));
-  return catalog.create(name, size, options);
-}
-
-Result<nlohmann::json> fsck(volume::Catalog& catalog, const std::string& name,
-                            const nlohmann::json& request) {
-  volume::FsckOptions options;
-  TRY_ASSIGN(options.repair, codec::json_flag(request, "repair"));
-  TRY_ASSIGN(options.read_image, codec::json_flag(request, "read"));
-  TRY_ASSIGN(const volume::FsckReport report, catalog.fsck(name, options));
-  nlohmann::json out;
-  out["clean"] = report.clean();
-  out["checked"] = report.checked;
-  out["data_checksums"] = false;
-  out["bytes_read"] = report.bytes_read;
-  out["findings"] = nlohmann::json::array();
-  for (const volume::FsckFinding& one : report.findings) {
-    out["findings"].push_back({{"what", one.what}, {"repaired", one.repaired}});
-  }
-  return out;
-}
-
-Result<nlohmann::json> act(const exports::VolumeService& volumes, const std::string& name,
-                           const std::string& action, const std::string& text) {
-  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
-  if (!request.is_object()) return Error(Code::kInvalidArgument, "the request must be an object");
+void add_volume_changes(gateway::Router& router, const exports::VolumeService& volumes) {
   volume::Catalog& catalog = volumes.catalog();
-  if (action == "fsck") return fsck(catalog, name, request);
-  if (action == "rbd-snapshot") return rbd_snapshots(catalog, name, request);
-  volume::VolumeInfo info;
-  if (action == "set") {
-    TRY_ASSIGN(const auto change, limits_change(request));
-    TRY_ASSIGN(info, catalog.set(name, change));
-  } else if (action == "resize") {
-    TRY_ASSIGN(const uint64_t size, codec::json_u64(request, "size_bytes"));
-    TRY_ASSIGN(info, volumes.resize(name, size));
-  } else if (action == "rename") {
-    TRY_ASSIGN(const std::string to, codec::json_string(request, "to"));
-    TRY_ASSIGN(info, volumes.rename(name, to));
-  } else if (action == "import") {
-    TRY_ASSIGN(info, make_of_image(catalog, name, request));
-  } else {
-    return Error(
-        Code::kNotFound,
-        "a volume has the actions set, resize, rename, import, fsck, power-cut and rbd-snapshot");
-  }
-  return volume_json(info);
-}
-
-ControlResponse response_of(const Result<nlohmann::json>& result) {
-  if (!result.ok()) return control_error(result.error());
-  return {200, codec::dump_json(*result)};
-}
-
-ControlResponse handle_volumes(volume::Catalog& catalog, const std::string& method,
-                               const std::string& text) {
-  if (method == "GET") {
-    nlohmann::json body;
-    body["volumes"] = nlohmann::json::array();
-    for (const volume::VolumeInfo& info : catalog.list()) {
-      body["volumes"].push_back(volume_json(info));
-    }
-    return {200, codec::dump_json(body)};
-  }
-  if (method != "POST") return control_error(wrong_method(kVolumesPath, "GET and POST"));
-  const Result<volume::VolumeInfo> made = make(catalog, text);
-  if (!made.ok()) return control_error(made.error());
-  return {201, codec::dump_json(volume_json(*made))};
-}
-
-ControlResponse handle_volume(const exports::VolumeService& volumes, const std::string& method,
-                              const std::string& rest, const std::string& text) {
-  // Names hold no character that a path would have to encode, so this is the name itself.
-  const size_t slash = rest.find('/');
-  const std::string name = rest.substr(0, slash);
-  if (const Status good = volume::check_volume_name(name); !good.ok()) {
-    return control_error(good.error());
-  }
-  if (slash != std::string::npos) {
-    if (rest.substr(slash + 1) == "power-cut" && volumes.power_cuts() != nullptr) {
-      return response_of(exports::handle_power_cut(*volumes.power_cuts(), method, name, text));
-    }
-    if (method != "POST") return control_error(wrong_method("an action of a volume", "POST"));
-    return response_of(act(volumes, name, rest.substr(slash + 1), text));
-  }
-  if (method == "GET") {
-    const Result<volume::VolumeInfo> info = volumes.catalog().show(name);
-    if (!info.ok()) return control_error(info.error());
-    return {200, codec::dump_json(volume_json(*info))};
-  }
-  if (method == "DELETE") {
-    const Status removed = volumes.remove(name);
-    return removed.ok() ? ControlResponse{200, "{}"} : control_error(removed.error());
-  }
-  return control_error(wrong_method("a volume", "GET and DELETE"));
+  const auto add = [&]<typename Route, typename Handler>(const Route& route, Handler handler) {
+    using Request = typename Route::Request;
+    using Outcome = std::invoke_result_t<Handler, Request>;
+    router.add(route, [&catalog, handler](const Request& request, Channel channel) -> Outcome {
+      TRY(refresh_volume(catalog, request.name));
+      TRY(check_volume_access(catalog, request.name, channel));
+      return handler(request);
+    });
+  };
+  add(routes::kDeleteVolume,
+      [volumes](const gateway::Named& request) { return volumes.remove(request.name); });
+  add(routes::kSetVolume, [&catalog](const routes::VolumeChange& request) {
+    return volume_response(catalog.set(request.name, request.limits));
+  });
+  add(routes::kResizeVolume, [volumes](const routes::VolumeResize& request) {
+    return volume_response(volumes.resize(request.name, request.size_bytes));
+  });
+  add(routes::kRenameVolume,
+      [volumes](const routes::VolumeRename& request) -> Result<routes::Volume> {
+        TRY(refresh_volume(volumes.catalog(), request.to));
+        return volume_response(volumes.rename(request.name, request.to));
+      });
+  add(routes::kFsckVolume,
+      [&catalog](const routes::FsckRequest& request) -> Result<routes::FsckResult> {
+        TRY_ASSIGN(const volume::FsckReport report, catalog.fsck(request.name, request.options));
+        return routes::FsckResult{report, report.clean()};
+      });
+  add(routes::kRbdSnapshot, std::bind_front(handle_rbd_snapshot, std::ref(catalog)));
 }
 
 }  // namespace
 
 Result<bool> wants_ceph(const nlohmann::json& request) {
-  if (!request.contains("on")) return false;
-  TRY_ASSIGN(const std::string location, codec::json_string(request, "on"));
-  if (location == "ceph" || location == "host") return location == "ceph";
-  return Error(Code::kInvalidArgument, "a volume is on \"host\" or on \"ceph\"");
+  TRY_ASSIGN(const auto wanted, codec::read_json<WantedLocation>(request));
+  return wanted.on == routes::VolumeLocation::kCeph;
 }
 
-Result<std::optional<crypto::SealedKey>> wanted_data_key(const nlohmann::json& request,
-                                                         crypto::DataKeys* keys) {
-  const bool named = request.contains("key");
-  TRY_ASSIGN(const bool encrypted, codec::json_flag(request, "encrypted"));
-  if (!encrypted && named) {
+Status check_not_network(Channel channel, std::string_view what) {
+  if (channel != Channel::kNetwork) return {};
+  return Error(Code::kPermissionDenied,
+               fmt::format("this API cannot use {}; use the command line", what));
+}
+
+Status check_volume_access(const volume::Catalog& catalog, const std::string& name,
+                           Channel channel) {
+  const Status trusted = check_not_network(channel, "a volume on a device or file of the host");
+  if (trusted.ok()) return {};
+  const Result<volume::VolumeInfo> info = catalog.show(name);
+  return info.ok() && info->device ? trusted : Status();
+}
+
+Status refresh_volume(const volume::Catalog& catalog, const std::string& name) {
+  TRY(volume::check_volume_name(name));
+  (void)catalog.catch_up(volume::kClusterShortTimeout);
+  return {};
+}
+
+Result<volume::CreateOptions> create_options(const volume::Catalog& catalog,
+                                             const routes::VolumeSettings& settings,
+                                             Channel channel) {
+  volume::CreateOptions options{.in_cluster = settings.on == routes::VolumeLocation::kCeph};
+  TRY_ASSIGN(options.provision, volume::apply_change({}, settings.limits));
+  if (settings.key && !settings.encrypted) {
     return Error(Code::kInvalidArgument, "a key is for what is encrypted: say so, too");
   }
-  if (!encrypted) return std::optional<crypto::SealedKey>();
-  if (keys == nullptr) {
+  if (!settings.encrypted) return options;
+  // A new name would add a master key to the key file.
+  if (settings.key) TRY(check_not_network(channel, "a named master key"));
+  if (catalog.data_keys() == nullptr) {
     return Error(Code::kUnsupported, "this server has no keys for encrypted volumes");
   }
-  std::string master;
-  if (named) {
-    TRY_ASSIGN(master, codec::json_string(request, "key"));
-  }
-  TRY_ASSIGN(auto made, keys->make(master));
-  return std::optional(std::move(made));
-}
-
-void add_encryption_json(nlohmann::json& out, const std::optional<crypto::SealedKey>& data_key) {
-  out["encrypted"] = data_key.has_value();
-  if (data_key) out["key"] = data_key->master;
-}
-
-Result<volume::ProvisionChange> limits_change(const nlohmann::json& request) {
-  volume::ProvisionChange out;
-  if (request.contains("profile")) {
-    TRY_ASSIGN(out.profile, codec::json_string(request, "profile"));
-  }
-  if (request.contains("iops")) {
-    TRY_ASSIGN(out.iops, codec::json_u64(request, "iops"));
-  }
-  if (request.contains("throughput")) {
-    TRY_ASSIGN(out.bytes_per_second, codec::json_u64(request, "throughput"));
-  }
-  if (request.contains("latency")) {
-    TRY_ASSIGN(out.latency, codec::json_string(request, "latency"));
-  }
-  if (request.contains("layers")) {
-    const nlohmann::json& layers = request["layers"];
-    if (!layers.is_array() || layers.size() > layers::kLayersMax) {
-      return Error(Code::kInvalidArgument,
-                   fmt::format("the member 'layers' must be a list of at most {} texts",
-                               layers::kLayersMax));
-    }
-    out.layers.emplace();
-    for (const nlohmann::json& layer : layers) {
-      if (!layer.is_string()) return Error(Code::kInvalidArgument, "a layer is a text");
-      out.layers->push_back(layer.get<std::string>());
-    }
-  }
-  return out;
+  TRY_ASSIGN(options.data_key, catalog.data_keys()->make(settings.key.value_or("")));
+  return options;
 }
 
 routes::Volume describe_volume(const volume::VolumeInfo& info) {
@@ -297,26 +186,28 @@ routes::Volume describe_volume(const volume::VolumeInfo& info) {
   return out;
 }
 
-nlohmann::json volume_json(const volume::VolumeInfo& info) {
-  return codec::write_json(describe_volume(info));
-}
-
-ControlRoute image_files_route(volume::Catalog& catalog) {
-  return [&catalog](const std::string& method, const std::string& path, const std::string& body) {
-    if (method != "POST") return control_error(wrong_method(path, "POST"));
-    const Result<volume::VolumeInfo> made = make_in_place(catalog, body);
-    if (!made.ok()) return control_error(made.error());
-    return ControlResponse{201, codec::dump_json(volume_json(*made))};
+void add_volume_routes(gateway::Router& router, const exports::VolumeService& volumes,
+                       FindNbdUris find_uris) {
+  volume::Catalog& catalog = volumes.catalog();
+  router.add(routes::kListVolumes, [&catalog] {
+    (void)catalog.catch_up(volume::kClusterShortTimeout);
+    routes::VolumeList out;
+    for (const auto& info : catalog.list()) out.volumes.push_back(describe_volume(info));
+    return out;
+  });
+  const auto get = [&catalog](const gateway::Named& request) -> Result<routes::Volume> {
+    TRY(refresh_volume(catalog, request.name));
+    return volume_response(catalog.show(request.name));
   };
-}
-
-ControlRoute volumes_route(const exports::VolumeService& volumes) {
-  return [volumes](const std::string& method, const std::string& path, const std::string& body) {
-    (void)volumes.catalog().catch_up(volume::kClusterShortTimeout);
-    const std::string_view prefix = kVolumesPath;
-    if (path.size() == prefix.size()) return handle_volumes(volumes.catalog(), method, body);
-    return handle_volume(volumes, method, path.substr(prefix.size() + 1), body);
-  };
+  router.add(routes::kGetVolume, get);
+  router.add(routes::kGetNbdUris, [=](const gateway::Named& request) -> Result<routes::NbdUris> {
+    TRY(get(request));
+    return find_uris(request.name);
+  });
+  router.add(routes::kCreateVolume, std::bind_front(handle_new_volume, std::ref(catalog)));
+  router.add(routes::kAddImageFile, std::bind_front(handle_image_file, std::ref(catalog)));
+  router.add(routes::kImportVolume, std::bind_front(handle_import, std::ref(catalog)));
+  add_volume_changes(router, volumes);
 }
 
 }  // namespace strata::app

@@ -94,7 +94,7 @@ nlohmann::json status_json(const ServerStatus& status) {
   for (const store::DriveStatus& drive : status.store.drives) drives.push_back(drive_json(drive));
   nlohmann::json& volumes = out["volumes"] = nlohmann::json::array();
   for (const volume::VolumeInfo& volume : status.volumes) {
-    volumes.push_back(volume_json(volume));
+    volumes.push_back(codec::write_json(describe_volume(volume)));
     if (status.store.cluster) volumes.back()["local"] = !volume.in_cluster;
   }
   out["warnings"] = status.warnings;

@@ -14,13 +14,6 @@
 namespace strata::app {
 namespace {
 
-// An address that a client on this machine can use: "every address" is reached over loopback.
-std::string reachable(const HostPort& address) {
-  if (address.host == "0.0.0.0") return HostPort{"127.0.0.1", address.port}.to_string();
-  if (address.host == "::") return HostPort{"::1", address.port}.to_string();
-  return address.to_string();
-}
-
 std::string_view scheme(const BannerInfo& info) {
   return info.s3_tls ? "https://" : "http://";
 }
@@ -192,6 +185,12 @@ std::string paste_lines(const BannerInfo& info) {
 }
 
 }  // namespace
+
+std::string reachable(const HostPort& address) {
+  if (address.host == "0.0.0.0") return HostPort{"127.0.0.1", address.port}.to_string();
+  if (address.host == "::") return HostPort{"::1", address.port}.to_string();
+  return address.to_string();
+}
 
 std::string banner(const BannerInfo& info) {
   return fmt::format("strata {} is ready after {} ms\n", info.version, info.ready_ms) +

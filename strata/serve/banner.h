@@ -44,6 +44,9 @@ struct BannerInfo {
   int64_t ready_ms = 0;
 };
 
+// The address for a client on this machine: loopback in place of a wildcard.
+[[nodiscard]] std::string reachable(const HostPort& address);
+
 // Whole lines. Holds the secret key only if it is the built-in one.
 [[nodiscard]] std::string banner(const BannerInfo& info);
 

@@ -1,21 +1,20 @@
 // Pairs each path of the control API with its route from strata/control.
 #include "strata/serve/control_routes.h"
 
+#include <fmt/format.h>
+
 #include "objstore/api/s3/s3_protocol.h"
 #include "strata/base/control_paths.h"
+#include "strata/base/nbd_address.h"
 #include "strata/control/control_access.h"
-#include "strata/control/control_attachments.h"
 #include "strata/control/control_buckets.h"
 #include "strata/control/control_drives.h"
-#include "strata/control/control_exports.h"
-#include "strata/control/control_instances.h"
 #include "strata/control/control_keys.h"
 #include "strata/control/control_scrub.h"
-#include "strata/control/control_snapshots.h"
-#include "strata/control/control_ublk.h"
 #include "strata/control/control_verify.h"
 #include "strata/control/control_volumes.h"
 #include "strata/control/control_workers.h"
+#include "strata/serve/banner.h"
 
 namespace strata::app {
 namespace {
@@ -40,24 +39,30 @@ void mount_drives(Runtime& runtime, Services& services, ControlApi& control) {
   }
 }
 
-void mount_volumes(Services& services, ControlApi& control) {
+void add_block_routes(gateway::Router& router, const Runtime& runtime, Services& services) {
+  BlockServer& blocks = *services.blocks;
+  const volume::Catalog& catalog = blocks.catalog();
+  add_volume_routes(router, blocks.volumes(), [&](const std::string& name) {
+    const char* const scheme = runtime.options.nbd_tls == nbd::TlsMode::kRequired ? "nbds" : "nbd";
+    routes::NbdUris out;
+    if (blocks.tcp()) out.uri = fmt::format("{}://{}/{}", scheme, reachable(*blocks.tcp()), name);
+    if (blocks.socket()) out.unix_uri = nbd_unix_uri(name, *blocks.socket());
+    return out;
+  });
+  add_power_cut_routes(router, catalog, *blocks.volumes().power_cuts());
+  add_snapshot_routes(router, catalog, blocks.snapshots(), *services.scheduler);
+  add_export_routes(router, blocks.vhost_exports());
+  add_ublk_routes(router, blocks.ublk_devices());
+  add_attachment_route(router, catalog, [&](const std::string& name) { blocks.disconnect(name); });
   const std::string owner = services.objects->directory().owner_account();
-  control.mount(kVolumesPath, volumes_route(services.blocks->volumes()));
-  control.mount(kImageFilesPath, image_files_route(services.blocks->catalog()));
-  const auto disconnect = [&](const std::string& name) { services.blocks->disconnect(name); };
-  control.mount(kAttachmentsPath, attachments_route(services.blocks->catalog(), disconnect));
-  control.mount(kInstancesPath,
-                instances_route(services.blocks->instances(), services.blocks->catalog(), owner));
-  control.mount(kUblkPath, ublk_route(services.blocks->ublk_devices()));
-  control.mount(kExportsPath, exports_route(services.blocks->vhost_exports()));
-  control.mount(kSnapshotsPath, snapshots_route(services.blocks->snapshots(), *services.scheduler));
-  control.mount(kWorkersPath, workers_route(*services.scheduler));
+  add_instance_routes(router, catalog, blocks.instances(), owner);
 }
 
 }  // namespace
 
 void mount_control_routes(Runtime& runtime, Services& services, ControlApi& control) {
-  mount_volumes(services, control);
+  add_block_routes(control.router(), runtime, services);
+  control.mount(kWorkersPath, workers_route(*services.scheduler));
   mount_drives(runtime, services, control);
   const AccessDeps access = services.access_deps();
   control.mount(kExplainAccessPath, explain_access_route(access));

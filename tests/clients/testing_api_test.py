@@ -80,7 +80,7 @@ class WithTesting(unittest.TestCase):
         self.assertIn("OK", signed(self.server, RESET, f"{ACCESS_KEY}:{SECRET_KEY}", "-H", "Host: s3.example.org"))
 
     def test_other_control_routes_are_not_there(self):
-        for path in ["", "/", "/status", "/users", "/volumes", "/resets", "/reset/../users", "/chaos/faults"]:
+        for path in ["", "/", "/status", "/users", "/exports", "/resets", "/reset/../users", "/chaos/faults"]:
             self.assertEqual(ask(self.s3, "GET", "/_strata/v1" + path)[0], 404, path)
         self.assertEqual(ask(self.s3, "POST", RESET + "?only=s3")[0], 400)
 

@@ -1,2 +1,2 @@
 strata_library(blockdev_device_layers DEPS blockdev_device common_runtime_ring common_runtime_io common_base_metrics
-  common_base)
+  common_base_codec common_base)

@@ -4,14 +4,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
 #include "common/base/fault_sampling.h"
 
 namespace strata::layers {
 namespace {
 
-constexpr auto kKeepNames = std::to_array<std::string_view>({"none", "all", "random"});
 // In per cent. Some bugs need nearly everything lost, and some a single write.
 constexpr auto kSurvivingShares = std::to_array<uint64_t>({10, 50, 50, 90, 98});
 constexpr auto kTornShares = std::to_array<uint64_t>({0, 10, 25, 50});
@@ -64,18 +62,6 @@ std::vector<Survivor> choose_survivors(std::span<const UnflushedWrite> writes,
     }
   }
   return out;
-}
-
-Result<Keep> parse_keep(std::string_view text) {
-  const auto* const found = std::ranges::find(kKeepNames, text);
-  if (found != kKeepNames.end()) return static_cast<Keep>(found - kKeepNames.begin());
-  return Error(
-      Code::kInvalidArgument,
-      fmt::format("what a power cut keeps is none, all or random, not '{}'", text.substr(0, 32)));
-}
-
-std::string_view keep_name(Keep keep) noexcept {
-  return kKeepNames[static_cast<size_t>(keep)];
 }
 
 Status check_sector_bytes(uint64_t bytes) {

@@ -10,11 +10,13 @@
 #include <string_view>
 #include <vector>
 
+#include "common/base/codec/json_codec.h"
 #include "common/base/result.h"
 
 namespace strata::layers {
 
 enum class Keep : uint8_t { kNone, kAll, kRandom };
+JSON_NAMES(Keep, "none", "all", "random")
 
 struct SurvivalRule {
   Keep keep = Keep::kNone;
@@ -46,9 +48,6 @@ inline constexpr size_t kSurvivorsPerWriteMax = 8;
 [[nodiscard]] std::vector<Survivor> choose_survivors(std::span<const UnflushedWrite> writes,
                                                      const SurvivalRule& rule);
 
-// "none", "all" or "random"; else kInvalidArgument.
-[[nodiscard]] Result<Keep> parse_keep(std::string_view text);
-[[nodiscard]] std::string_view keep_name(Keep keep) noexcept;
 // kInvalidArgument unless it is 512 or 4096.
 [[nodiscard]] Status check_sector_bytes(uint64_t bytes);
 

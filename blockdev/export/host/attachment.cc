@@ -4,10 +4,8 @@
 #include <fmt/format.h>
 
 #include <filesystem>
-#include <nlohmann/json.hpp>
 
 #include "common/base/bytes.h"
-#include "common/base/codec/json.h"
 
 namespace strata::host {
 namespace {
@@ -47,28 +45,12 @@ Result<std::optional<Attachment>> AttachmentStore::load(const std::string& volum
   const auto bytes = io::read_file(files_, path(volume, ".json"), kStateBytesMax);
   if (!bytes.ok() && bytes.error().code == Code::kNotFound) return std::optional<Attachment>();
   if (!bytes.ok()) return bytes.error();
-  TRY_ASSIGN(const nlohmann::json state, codec::parse_json(as_text(*bytes), kStateBytesMax));
-  Attachment out;
-  TRY_ASSIGN(out.volume, codec::json_string(state, "volume"));
-  TRY_ASSIGN(out.volume_id, codec::json_string(state, "volume_id"));
-  TRY_ASSIGN(out.token, codec::json_string(state, "token"));
-  TRY_ASSIGN(out.method, codec::json_string(state, "method"));
-  TRY_ASSIGN(out.device, codec::json_string(state, "device"));
-  TRY_ASSIGN(out.mount, codec::json_string(state, "mount"));
-  TRY_ASSIGN(out.read_only, codec::json_flag(state, "read_only"));
-  if (state.contains("image")) {
-    TRY_ASSIGN(out.image, codec::json_string(state, "image"));
-  }
+  TRY_ASSIGN(Attachment out, codec::decode_json<Attachment>(as_text(*bytes), codec::kOwnJson));
   return std::optional<Attachment>(std::move(out));
 }
 
 Status AttachmentStore::save(const Attachment& attachment) {
-  const nlohmann::json state = {
-      {"volume", attachment.volume},       {"volume_id", attachment.volume_id},
-      {"token", attachment.token},         {"method", attachment.method},
-      {"read_only", attachment.read_only}, {"device", attachment.device},
-      {"mount", attachment.mount},         {"image", attachment.image}};
-  const std::string text = codec::dump_json(state, 2) + "\n";
+  const std::string text = codec::encode_json(attachment, 2) + "\n";
   return io::write_file_atomic(files_, path(attachment.volume, ".json"), as_bytes(text));
 }
 

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "common/base/codec/json_fields.h"
 #include "common/base/result.h"
 #include "common/runtime/io/file_system.h"
 
@@ -30,6 +31,8 @@ struct Attachment {
   std::string mount;   // the folder that attach mounted it on; empty: none
   // The file for which attach made the volume; detach deletes that volume. Empty: none.
   std::string image = {};
+  JSON_FIELDS(Attachment, required(volume), required(volume_id), required(token), required(method),
+              required(device), required(mount), read_only, image)
 };
 
 class AttachmentStore {

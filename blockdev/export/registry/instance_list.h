@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "common/base/bytes.h"
+#include "common/base/codec/json_fields.h"
 #include "common/base/result.h"
 
 namespace strata::exports {
@@ -33,6 +34,7 @@ inline constexpr size_t kInstanceListBytesMax = 4 * kMiB;
 inline constexpr std::string_view kInstancePrefix = "i-";
 
 enum class InstanceState : uint8_t { kPending, kRunning, kStopped, kShuttingDown, kTerminated };
+JSON_NAMES(InstanceState, "pending", "running", "stopped", "shutting-down", "terminated")
 
 // Attributes of an instance created by RunInstances. Volumes attach to it, but no machine runs.
 struct Launch {
@@ -51,6 +53,10 @@ struct Launch {
   int64_t changed_ms = 0;  // when it got that state
   bool no_termination = false;
   bool no_stop = false;
+  JSON_FIELDS(Launch, required(reservation), required(index), required(image), required(type),
+              required(architecture), required(root_device), required(key_name), required(subnet),
+              required(token), required(request), required(zone), required(state),
+              required(changed_ms), no_termination, no_stop)
 };
 
 struct Instance {
@@ -65,6 +71,8 @@ struct Instance {
   [[nodiscard]] bool is_terminated() const noexcept {
     return launch && launch->state == InstanceState::kTerminated;
   }
+  JSON_FIELDS(Instance, required(id), required(name), required(account), required(address),
+              required(registered_ms), omit_empty(tags), launch)
 };
 
 // A volume that is reserved for an instance.
@@ -77,6 +85,9 @@ struct Reservation {
   bool read_only = false;  // for attachments to a host
   // With peers: the server whose data folder has the volume; empty if it is in the cluster.
   std::string server = {};
+  JSON_FIELDS(Reservation, required(named("id", volume)), required(instance), required(device),
+              required(since_ms), omit_empty(ends_with_instance), omit_empty(read_only),
+              omit_empty(server))
 };
 
 // The host machine of a server that shares the list with peers.
@@ -88,6 +99,7 @@ struct Host {
 
   // The server's id has 16 digits, an instance's 17.
   [[nodiscard]] std::string instance() const { return "i-0" + server; }
+  JSON_FIELDS(Host, required(server), required(name), required(architecture), required(booted_ms))
 };
 
 // Asks another server to attach a volume to its host, or to detach it.

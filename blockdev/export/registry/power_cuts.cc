@@ -81,7 +81,7 @@ void PowerCuts::execute(Cut& cut) const {
     if (report.ok()) {
       one.report = std::move(report).value();
       log::info("volume.power_cut", {{"volume", one.name},
-                                     {"keep", layers::keep_name(rule.keep)},
+                                     {"keep", codec::json_name(rule.keep)},
                                      {"seed", rule.seed},
                                      {"dropped", one.report.dropped},
                                      {"torn", one.report.torn}});

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "blockdev/volume/catalog.h"
+#include "common/base/codec/json_codec.h"
 #include "common/base/mutex.h"
 
 namespace strata::exports {
@@ -34,6 +35,7 @@ struct CutRecord {
   CutRequest request = {};
   std::vector<VolumeCut> volumes = {};  // when it is done
 };
+JSON_NAMES(CutRecord::State, "armed", "done", "cancelled")
 
 class PowerCuts {
  public:

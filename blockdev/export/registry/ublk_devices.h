@@ -13,6 +13,7 @@
 #include "blockdev/device/export_table.h"
 #include "blockdev/export/registry/ublk_list.h"
 #include "blockdev/export/ublk/device.h"
+#include "common/base/codec/json_fields.h"
 #include "common/base/metrics/metrics.h"
 #include "common/base/mutex.h"
 #include "common/base/random.h"
@@ -27,6 +28,7 @@ struct UblkSpec {
   uint32_t queues = 0;  // 0: as many as the host has processors, at most 4
   bool copy = false;    // copy data even if zero copy is possible
   uint32_t sector_bytes = ublk::kSectorBytes;
+  JSON_FIELDS(UblkSpec, required(volume), token, read_only, queues, copy, sector_bytes)
 };
 
 struct UblkStatus {

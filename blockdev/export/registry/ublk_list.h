@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "common/base/codec/json_fields.h"
 #include "common/base/result.h"
 #include "common/runtime/io/file_system.h"
 
@@ -19,12 +20,20 @@ namespace strata::exports {
 
 inline constexpr size_t kUblkDevicesMax = 64;
 
+// The codec of an identity: 16 hexadecimal digits, not all 0.
+struct UblkIdentityJson : codec::JsonCodec<std::string> {
+  static Status read(const codec::JsonInput& in, uint64_t& value);
+  static void write(uint64_t value, nlohmann::json& out);
+};
+
 struct UblkRecord {
   std::string volume = {};
   std::string token = {};  // of its attachment; empty: none, as of a volume in memory
   bool read_only = false;
   uint32_t number = 0;
   uint64_t identity = 0;
+  JSON_FIELDS(UblkRecord, required(volume), required(token), required(read_only), required(number),
+              required(via<UblkIdentityJson>(identity)))
 };
 
 [[nodiscard]] std::string ublk_list_path(const std::string& data);

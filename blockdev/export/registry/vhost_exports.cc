@@ -6,46 +6,20 @@
 
 #include <algorithm>
 #include <array>
-#include <nlohmann/json.hpp>
 
 #include "blockdev/volume/export_name.h"
-#include "common/base/codec/json.h"
 #include "common/base/codec/text.h"
 #include "common/base/log.h"
 #include "common/runtime/async/socket.h"
-#include "common/runtime/io/quarantine.h"
+#include "common/runtime/records/list_file.h"
 
 namespace strata::exports {
 namespace {
 
 constexpr std::string_view kExportsFile = "vhost-user.json";
-constexpr uint64_t kExportListVersion = 1;
-constexpr size_t kExportListBytesMax = kMiB;
 constexpr unsigned kSocketMode = 0600;
 // How long requests in flight may take when an export ends.
 constexpr std::chrono::seconds kEndTime{10};
-
-nlohmann::json to_json(const VhostExport& one) {
-  return {{"volume", one.volume},
-          {"socket", one.socket},
-          {"queues", one.queues},
-          {"read_only", one.read_only},
-          {"token", one.token}};
-}
-
-Result<VhostExport> export_from_json(const nlohmann::json& one) {
-  VhostExport out;
-  TRY_ASSIGN(out.volume, codec::json_string(one, "volume"));
-  TRY_ASSIGN(out.socket, codec::json_string(one, "socket"));
-  TRY_ASSIGN(out.token, codec::json_string(one, "token"));
-  TRY_ASSIGN(const uint64_t queues, codec::json_u64(one, "queues"));
-  out.queues = static_cast<uint32_t>(std::min<uint64_t>(queues, UINT32_MAX));
-  if (!one.contains("read_only") || !one["read_only"].is_boolean()) {
-    return Error(Code::kInvalidArgument, "the member 'read_only' must be true or false");
-  }
-  out.read_only = one["read_only"].get<bool>();
-  return out;
-}
 
 Status check(const VhostExport& wanted) {
   TRY(volume::check_volume_name(wanted.volume));
@@ -59,55 +33,27 @@ Status check(const VhostExport& wanted) {
   return {};
 }
 
+records::ListFile<VhostExport> exports_file(io::FileSystem& files, const std::string& path) {
+  return {files, path, "exports", kVhostExportsMax, kMiB, check};
+}
+
 }  // namespace
 
 Result<std::unique_ptr<VhostExports>> VhostExports::open(const Deps& deps,
                                                          const std::string& data) {
   std::unique_ptr<VhostExports> self(new VhostExports(deps, io::join_path(data, kExportsFile)));
   const MutexLock lock(self->mutex_);
-  if (const Status loaded = self->load(); !loaded.ok()) {
-    TRY(io::quarantine(deps.files, self->path_, loaded.error()));
-    if (!self->entries_.empty()) TRY(self->save());
-  }
+  TRY_ASSIGN(const auto stored, exports_file(deps.files, self->path_).recover());
+  for (const VhostExport& one : stored) self->entries_.push_back({one, nullptr});
   return self;
 }
 
 VhostExports::~VhostExports() = default;
 
-Status VhostExports::load() {
-  const Result<ByteVector> bytes = io::read_file(deps_.files, path_, kExportListBytesMax);
-  if (!bytes.ok()) {
-    if (bytes.error().code == Code::kNotFound) return {};
-    return bytes.error();
-  }
-  TRY_ASSIGN(const nlohmann::json list, codec::parse_json(as_text(*bytes), kExportListBytesMax));
-  TRY_ASSIGN(const uint64_t version, codec::json_u64(list, "version"));
-  if (version != kExportListVersion) {
-    return Error(Code::kUnsupported, fmt::format("version {} is newer than this program's {}",
-                                                 version, kExportListVersion));
-  }
-  if (!list.contains("exports") || !list["exports"].is_array() ||
-      list["exports"].size() > kVhostExportsMax) {
-    return Error(Code::kInvalidArgument, "the member 'exports' must be a list");
-  }
-  Status whole;
-  for (const nlohmann::json& one : list["exports"]) {
-    auto settings = export_from_json(one);
-    const Status good = settings.ok() ? check(*settings) : Status(settings.error());
-    if (good.ok()) {
-      entries_.push_back({std::move(*settings), nullptr});
-    } else {
-      whole = good;
-    }
-  }
-  return whole;
-}
-
 Status VhostExports::save() const {
-  nlohmann::json list = {{"version", kExportListVersion}, {"exports", nlohmann::json::array()}};
-  for (const Entry& entry : entries_) list["exports"].push_back(to_json(entry.settings));
-  const std::string text = codec::dump_json(list, 2) + "\n";
-  return io::write_file_atomic(deps_.files, path_, as_bytes(text));
+  std::vector<VhostExport> all(entries_.size());
+  std::ranges::transform(entries_, all.begin(), &Entry::settings);
+  return exports_file(deps_.files, path_).write(all);
 }
 
 Status VhostExports::serve(Entry& entry) const {

@@ -18,6 +18,7 @@
 
 #include "blockdev/export/vhost_user/server.h"
 #include "blockdev/volume/catalog.h"
+#include "common/base/codec/json_fields.h"
 #include "common/base/metrics/metrics.h"
 #include "common/base/mutex.h"
 #include "common/base/random.h"
@@ -36,6 +37,8 @@ struct VhostExport {
   // Runtime status; not stored.
   bool connected = false;
   std::string problem = {};  // why it is not served
+  JSON_FIELDS(VhostExport, required(volume), required(socket), required(queues),
+              required(read_only), required(token))
 };
 
 class VhostExports {
@@ -77,7 +80,6 @@ class VhostExports {
     std::unique_ptr<vhost_user::Server> server;
   };
   VhostExports(const Deps& deps, std::string path) : deps_(deps), path_(std::move(path)) {}
-  [[nodiscard]] Status load() REQUIRES(mutex_);
   [[nodiscard]] Status save() const REQUIRES(mutex_);
   [[nodiscard]] Status serve(Entry& entry) const REQUIRES(mutex_);
 

@@ -9,7 +9,7 @@
 
 namespace strata::codec {
 
-inline constexpr size_t kJsonBytesMax = 4 * kMiB;  // a response that lists every volume fits
+inline constexpr size_t kJsonBytesMax = 4 * kMiB;
 inline constexpr size_t kJsonRequestBytesMax = 64 * kKiB;
 inline constexpr int kJsonDepthMax = 16;
 

@@ -1,4 +1,4 @@
 strata_tests(test_exports LABELS unit DEPS blockdev_device_memory blockdev_export_registry objstore_object_encryption
   blockdev_export_ublk blockdev_volume_snapshot blockdev_volume_snapshot_repository blockdev_volume blockdev_device
   common_base_metrics common_runtime_ring common_base_codec common_runtime_io common_base
-  nlohmann_json::nlohmann_json)
+  blockdev_export_host nlohmann_json::nlohmann_json)

@@ -26,7 +26,7 @@ class Control : public ::testing::Test {
     catalog_ = *volume::Catalog::open(files_, volumes_path(folder_.path()), clock_, random_);
     loops_ = *async::LoopThreads::start(2);
     handler_ = std::make_unique<ControlApi>(pool_, [] { return nlohmann::json{{"version", "0"}}; });
-    handler_->mount(kVolumesPath, volumes_route(exports::VolumeService(*catalog_)));
+    add_volume_routes(handler_->router(), exports::VolumeService(*catalog_), {});
     server_ = std::make_unique<gateway::WebServer>(
         "control", *loops_, *async::Listener::unix_socket(control_socket_path(folder_.path())),
         *handler_, registry_, http::ServerLimits{});

@@ -1,14 +1,21 @@
-#include "strata/control/control_ublk.h"
-
+#include "common/runtime/async/loop_threads.h"
+#include "strata/control/control_volumes.h"
 #include "tests/unit/exports/ublk_fixture.h"
 
 namespace strata::app {
 namespace {
 
 using exports::ServedByUblk;
+using gateway::control_status;
 
 TEST_F(ServedByUblk, the_control_socket_makes_lists_and_ends_devices) {
-  const ControlRoute route = ublk_route(*devices_);
+  async::BlockingPool pool("test", 1);
+  const auto loops = *async::LoopThreads::start(1);
+  gateway::Router router(pool);
+  add_ublk_routes(router, *devices_);
+  const auto route = [&](const char* method, const char* path, const std::string& body) {
+    return loops->run(router.run({method, path, body, gateway::Channel::kSocket}));
+  };
   const auto made =
       route("POST", "/v1/ublk",
             R"({"volume": "db", "token": ")" + std::string(kToken) + R"(", "queues": 1})");
