@@ -16,8 +16,6 @@ using namespace std::chrono_literals;
 // Up to this much unread body is drained to keep the connection. More costs more than reconnecting.
 constexpr uint64_t kDrainBytesMax = 256 * kKiB;
 constexpr Duration kDrainPieceTimeout = 2s;
-// How often a paused request checks whether to resume.
-constexpr Duration kPauseStep = 500ms;
 // The tail of a streamed body that is withheld until its source confirms success.
 constexpr size_t kHeldBytesMax = 64 * kKiB;
 static_assert(kHeldBytesMax <= BlockPool::kBlockBytes);
@@ -27,6 +25,15 @@ static_assert(kHeldBytesMax <= BlockPool::kBlockBytes);
 bool has_last_chunk(const Channel& channel) noexcept {
   return as_text(channel.buffer.bytes()).find("0\r\n\r\n") != std::string_view::npos;
 }
+
+class HangUpAwaiter final : public async::IoAwaiter {
+ public:
+  HangUpAwaiter(int fd, Deadline deadline) noexcept : IoAwaiter(deadline), fd_(fd) {}
+
+ private:
+  void start(ring::Ring& ring) noexcept override { ring.poll(*this, fd_, POLLRDHUP); }
+  int fd_;
+};
 
 }  // namespace
 
@@ -210,18 +217,34 @@ async::Task<Status> RequestExchange::end_stream() {
 
 async::Task<bool> RequestExchange::pause(Duration length, bool for_peer) {
   shard_.thread.check();
-  const Deadline end = Deadline::after(length);
-  while (!shard_.stopping && !interrupted_) {
-    co_await async::sleep_until(end.earlier(Deadline::after(kPauseStep)));
+  if (shard_.stopping || interrupted_) co_return false;
+  async::SleepAwaiter timer(Deadline::after(length));
+  HangUpAwaiter hang_up(channel_.socket.fd(), Deadline::after(length));
+  const auto entry = shard_.pauses.emplace(this, &timer);
+  bool elapsed = true;
+  if (for_peer) {
+    entry->second = &hang_up;
+    const Result<size_t> events = co_await hang_up;
+    // A short wait can be cancelled before the ring has looked at the socket.
     pollfd peer{.fd = channel_.socket.fd(), .events = POLLRDHUP, .revents = 0};
-    if (for_peer && poll(&peer, 1, 0) > 0) break;
-    if (end.passed(std::chrono::steady_clock::now())) co_return true;
+    elapsed = !events.ok() && events.error().code == Code::kTimeout && poll(&peer, 1, 0) <= 0;
+  } else {
+    co_await timer;
   }
-  co_return false;
+  shard_.pauses.erase(entry);
+  co_return elapsed && !shard_.stopping && !interrupted_;
+}
+
+void RequestExchange::wake() noexcept {
+  shard_.thread.check();
+  for (auto [entry, end] = shard_.pauses.equal_range(this); entry != end; ++entry) {
+    shard_.loop.set_timer(*entry->second, Deadline::after(Duration(0)));
+  }
 }
 
 void RequestExchange::interrupt() noexcept {
   interrupted_ = true;
+  wake();
   (void)shutdown(channel_.socket.fd(), SHUT_RD);  // fails only if the peer is gone already
 }
 

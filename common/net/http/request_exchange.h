@@ -29,6 +29,7 @@ class RequestExchange final : public Exchange {
   [[nodiscard]] async::Task<Status> send_piece(Bytes piece) override;
   [[nodiscard]] async::Task<Status> end_stream() override;
   [[nodiscard]] async::Task<bool> pause(Duration length, bool for_peer) override;
+  void wake() noexcept override;
   void interrupt() noexcept override;
   void reset() noexcept override;
   [[nodiscard]] bool responded() const noexcept override { return responded_; }

@@ -200,6 +200,7 @@ void Server::Impl::stop_shard(size_t number, std::shared_ptr<Countdown> countdow
   monitors[number]->stop();
   shard.stopping = true;
   shard.tasks.close();
+  for (const auto& paused : shard.pauses) paused.first->wake();
   // break_off() takes effect asynchronously, so the set does not change during this loop.
   for (Connection* connection : shard.connections) {
     if (connection->idle()) connection->break_off();

@@ -87,6 +87,8 @@ class Exchange {
   // Waits for `length`, or until the server stops, or (with `for_peer`) until the client
   // disconnects. Returns whether the full time elapsed.
   [[nodiscard]] virtual async::Task<bool> pause(Duration length, bool for_peer) = 0;
+  // Ends a running pause as if its time had elapsed. From another task on the same loop.
+  virtual void wake() noexcept {}
   // Resets the connection instead of sending the response, or the rest of it.
   virtual void reset() noexcept = 0;
   // Whether a response was started.

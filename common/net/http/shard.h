@@ -6,6 +6,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <unordered_set>
 
@@ -59,6 +60,7 @@ struct Shard {
   BlockPool blocks GUARDED_BY(thread);
   DateText date GUARDED_BY(thread);
   std::unordered_set<Connection*> connections GUARDED_BY(thread);
+  std::multimap<Exchange*, async::Timer*> pauses GUARDED_BY(thread);  // those that are running
   // Exchanges in flight end, and their connections close after them.
   bool stopping GUARDED_BY(thread) = false;
 };
