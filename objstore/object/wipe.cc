@@ -14,9 +14,9 @@ constexpr size_t kWipeNamesMax = 8192;
 constexpr size_t kWipePageRows = 2000;
 
 // Row key ranges, ordered so that an interrupted wipe leaves no orphans: older versions are deleted
-// before current ones, buckets last. The "i" rows belong to the IAM directory.
+// before current ones, buckets last. The "i" rows belong to the IAM directory, "q" to queues.
 constexpr auto kWipeRanges = std::to_array<std::pair<const char*, const char*>>(
-    {{"p", ""}, {"j", "p"}, {"c", "i"}, {"b", "c"}});
+    {{"p", "q"}, {"r", ""}, {"j", "p"}, {"c", "i"}, {"b", "c"}});
 
 using RowKind = rows::RowName::Kind;
 

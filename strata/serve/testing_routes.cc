@@ -81,7 +81,7 @@ Status advance_clock(const Runtime& runtime, Services& services, const TestingMa
   }
   const std::chrono::seconds by(static_cast<int64_t>(seconds));
   TRY(testing.check());
-  return lifecycle::advance(
+  Status moved = lifecycle::advance(
       services.objects->advance_deps(), by, [&](std::string_view name) -> Status {
         if (runtime.draining.load(std::memory_order_acquire))
           return Error(Code::kClosed, "the server stops");
@@ -90,6 +90,8 @@ Status advance_clock(const Runtime& runtime, Services& services, const TestingMa
         return Error(Code::kConflict,
                      fmt::format("the worker {0} is paused: strata worker resume {0}", name));
       });
+  services.queues->clock_moved();
+  return moved;
 }
 
 routes::ClockTime clock_time(const io::MovableClock& clock) {

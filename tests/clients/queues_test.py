@@ -184,6 +184,34 @@ class Sqs(WithQueues):
             self.sqs.send_message(QueueUrl=url, MessageBody="x")
             self.assertEqual(waiting.result(), ["x"])
 
+    def start_polls(self, url, count):
+        """Returns their futures once the server has their requests."""
+        pool = self.enterContext(concurrent.futures.ThreadPoolExecutor(count))
+        with self.fault("delay", api="sqs", operation="ReceiveMessage", delay="1ms") as number:
+            polls = [pool.submit(self.sqs.receive_message, QueueUrl=url, WaitTimeSeconds=20) for _ in range(count)]
+            wait_for(lambda: self.control("GET", f"faults/{number}")["hits"] == count, 15, "the polls")
+        self.attributes(url)
+        return concurrent.futures.as_completed(polls, timeout=15)
+
+    def test_long_polls_outlast_a_purge_and_wake_whenever_a_message_becomes_visible(self):
+        url = self.queue(VisibilityTimeout="600")
+        polls = self.start_polls(url, 4)
+        self.sqs.purge_queue(QueueUrl=url)
+        self.sqs.send_message(QueueUrl=url, MessageBody="x", DelaySeconds=1)
+        for seconds in (0, 1, 600):
+            [got] = next(polls).result()["Messages"]
+            self.sqs.change_message_visibility(QueueUrl=url, ReceiptHandle=got["ReceiptHandle"],
+                                               VisibilityTimeout=seconds)
+        self.advance("10m")
+        self.assertEqual(next(polls).result()["Messages"][0]["Body"], "x")
+
+    def test_long_polls_end_with_their_queue(self):
+        url = self.queue()
+        polls = self.start_polls(url, 3)
+        self.sqs.delete_queue(QueueUrl=url)
+        for poll in polls:
+            self.assertIsInstance(poll.exception(), self.sqs.exceptions.QueueDoesNotExist)
+
     def test_a_reset_ends_long_polls_and_removes_everything(self):
         url = self.queue()
         with concurrent.futures.ThreadPoolExecutor() as pool:

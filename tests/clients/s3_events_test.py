@@ -190,6 +190,27 @@ class Notifications(Emulated):
                 self.s3.put_bucket_notification_configuration(Bucket=self.bucket, NotificationConfiguration=other)
         self.assertEqual(self.configuration(), {"QueueConfigurations": good})
 
+    def test_a_queue_made_again_gets_only_later_events(self):
+        self.subscribe(CREATED)
+        with self.fault("delay", api="events", delay="60s", key="held"):
+            self.s3.put_object(Bucket=self.bucket, Key="held")
+            self.sqs.delete_queue(QueueUrl=self.url)
+        self.s3.put_object(Bucket=self.bucket, Key="between")
+        self.sqs.create_queue(QueueName=self.bucket)
+        self.s3.put_object(Bucket=self.bucket, Key="new")
+        self.assertEqual(next_message(self.sqs, self.url)["Records"][0]["s3"]["object"]["key"], "new")
+        wait_for(lambda: self.arn not in self.server.run_verb("events", "list").stdout, 15, "an empty backlog")
+
+    def test_a_topic_made_again_gets_only_later_events(self):
+        sns = self.aws("sns")
+        topic = sns.create_topic(Name=self.bucket)["TopicArn"]
+        configure(self.s3, self.bucket, rule(topic))
+        sns.delete_topic(TopicArn=topic)
+        self.s3.put_object(Bucket=self.bucket, Key="between")
+        dropped = self.server.metric("strata_events_dropped")
+        sns.create_topic(Name=self.bucket)
+        self.assertEqual(self.server.metric("strata_events_dropped"), dropped + 1)
+
     def test_without_validation_events_wait_for_their_queue(self):
         configure(self.s3, self.bucket, rule(ARN + "later"), SkipDestinationValidation=True)
         self.s3.put_object(Bucket=self.bucket, Key="k")

@@ -232,7 +232,7 @@ class UsedStore {
       all.kinds = {object::EventKind::kPut, object::EventKind::kDeleteMarker};
       return replace_subscriptions(settings, {object::PayloadFormat::kAws}, {all});
     }));
-    must(server.catalog.edit(kQueue, [](std::optional<queues::Resource>& queue) {
+    must(server.catalog.update(kQueue, [](std::optional<queues::Resource>& queue) {
       queue = queues::Resource{.arn = kQueue, .queue_id = kQueue};
       return Status();
     }));

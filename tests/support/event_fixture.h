@@ -16,7 +16,9 @@ inline constexpr std::chrono::seconds kEventPatience{60};
 class KeepingTarget final : public events::Target {
  public:
   std::atomic<bool> dead{false};
+  std::function<Result<bool>()> missing = [] { return false; };
 
+  async::Task<Result<bool>> is_missing() override { co_return missing(); }
   async::Task<events::Delivered> deliver(std::span<const events::Notice> notices) override {
     co_return keep(notices);
   }

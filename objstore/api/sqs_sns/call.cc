@@ -126,11 +126,11 @@ async::Task<Status> Call::admit() {
 }
 
 async::Task<Status> Call::edit(std::function<Status(Resource&)> change) const {
-  Catalog::Change whole = [&](std::optional<Resource>& found) -> Status {
+  Catalog::Edit whole = [&](std::optional<Resource>& found) -> Status {
     if (!found) return resource_not_found(arn.text());
     return change(*found);
   };
-  CO_TRY(co_await deps.catalog.edit(arn.text(), std::move(whole)));
+  CO_TRY(co_await deps.catalog.update(arn.text(), std::move(whole)));
   co_return Status();
 }
 

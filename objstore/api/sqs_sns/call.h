@@ -8,6 +8,7 @@
 
 #include "common/auth/access/caller.h"
 #include "common/auth/access/global_context.h"
+#include "common/net/http/server.h"
 #include "objstore/api/sqs_sns/deps.h"
 #include "objstore/api/sqs_sns/operation_table.h"
 #include "objstore/api/sqs_sns/query_codec.h"
@@ -22,9 +23,8 @@ struct Call {
   access::Caller caller{};
   access::RequestInfo info{};
   std::string region{};
-  std::string address{};  // of the server, as the client knows it
-  // Sleeps; false if the client has gone or the server is stopping. Unset if the call cannot wait.
-  std::function<async::Task<bool>(Duration)> pause{};
+  std::string address{};               // of the server, as the client knows it
+  http::Exchange* exchange = nullptr;  // null: the call cannot wait
   // Set by admit().
   Arn arn{};
   Resource resource{};  // its ARN is empty if it does not exist

@@ -12,11 +12,16 @@
 #include "objstore/services/queues/catalog.h"
 #include "objstore/services/queues/message_store.h"
 
+namespace strata::events {
+struct Hub;
+}
+
 namespace strata::queues {
 
 struct Deps {
   Catalog& catalog;
   MessageStore& message_store;
+  events::Hub& hub;
   const io::Clock& clock;
   RandomSource& random;  // safe from any thread
   std::string owner_account;

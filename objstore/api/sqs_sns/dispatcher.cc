@@ -3,6 +3,7 @@
 
 #include <future>
 
+#include "common/base/backoff.h"
 #include "common/base/log.h"
 #include "common/runtime/async/when_all.h"
 #include "objstore/api/sqs_sns/attributes.h"
@@ -11,6 +12,8 @@ namespace strata::queues {
 namespace {
 
 constexpr std::chrono::seconds kRoundPause{10};
+constexpr size_t kQueuesPerRound = 200;  // besides all HTTP subscribers, whose ids sort first
+constexpr int kDiscardPauseFactor = 9;   // discarding a queue leaves 90 % of the time to requests
 constexpr std::chrono::milliseconds kFirstRetry{250};
 constexpr std::chrono::milliseconds kLastRetry{30'000};
 constexpr size_t kPostsAtOnce = 8;  // to an endpoint whose last post succeeded
@@ -70,21 +73,30 @@ async::Task<void> Dispatcher::rest(Duration length) {
 }
 
 async::Task<Status> Dispatcher::make_round() {
+  const bool all = scan_all_.exchange(false);
+  const std::string resume = all ? "" : scanned_to_;
+  size_t left = all ? SIZE_MAX : kQueuesPerRound;
   std::string after;
   while (!tasks_.closed()) {
     CO_TRY_ASSIGN(const std::vector<std::string> names, co_await deps_.message_store.names(after));
     if (names.empty()) break;
     for (const std::string& queue_id : names) {
+      after = queue_id;
       if (queue_id.starts_with("arn:aws:sns:")) {
         begin_work(queue_id);
+      } else if (queue_id <= resume) {
+        after = resume;
+        break;
       } else if (!tasks_.closed() && !at_work_.contains(queue_id)) {
         // One queue at a time, so that the scan barely competes with requests.
         const Result<bool> more = co_await step(queue_id, 0);
         if (more.ok() && *more) begin_work(queue_id);
+        scanned_to_ = queue_id;
+        if (--left == 0) co_return Status();
       }
     }
-    after = names.back();
   }
+  scanned_to_.clear();
   co_return Status();
 }
 
@@ -102,21 +114,24 @@ void Dispatcher::begin_work(const std::string& queue_id) {
 }
 
 async::Task<void> Dispatcher::work_on(std::string queue_id) {
-  std::chrono::milliseconds retry = kFirstRetry;
+  Backoff retry(kFirstRetry, kLastRetry);
   size_t posts = 1;
   while (!tasks_.closed() && std::exchange(at_work_[queue_id], false)) {
+    const SteadyTime begun = std::chrono::steady_clock::now();
     const Result<bool> more = co_await step(queue_id, posts);
     if (!more.ok() || *more) at_work_[queue_id] = true;
     posts = more.ok() ? kPostsAtOnce : 1;
     if (more.ok()) {
-      retry = kFirstRetry;
+      retry.reset();
+      const Duration took = std::chrono::steady_clock::now() - begun;
+      if (*more && queue_id.starts_with("arn:aws:sqs:")) co_await rest(kDiscardPauseFactor * took);
       continue;
     }
-    if (retry == kFirstRetry && !tasks_.closed()) {
+    const Duration wait = retry.next();
+    if (wait == kFirstRetry && !tasks_.closed()) {
       log::warning("queues.retrying", {{"for", queue_id}, {"error", more.error().message}});
     }
-    co_await rest(retry);
-    retry = std::min(2 * retry, kLastRetry);
+    co_await rest(wait);
   }
   at_work_.erase(queue_id);
 }
@@ -126,13 +141,7 @@ async::Task<void> Dispatcher::work_on(std::string queue_id) {
 async::Task<Result<bool>> Dispatcher::step(const std::string& queue_id, size_t posts) {
   const bool of_queue = queue_id.starts_with("arn:aws:sqs:");
   std::string arn = queue_id.substr(0, queue_id.rfind(of_queue ? '/' : ':'));
-  CO_TRY_ASSIGN(std::optional<Resource> owner, co_await deps_.catalog.find(arn));
-  if (!owner) {
-    // Its messages would be deleted, so confirm with a second lookup.
-    std::string after;
-    CO_TRY_ASSIGN(auto listed, co_await deps_.catalog.list(arn, std::move(after), 1));
-    if (!listed.empty() && listed.front().arn == arn) owner = std::move(listed.front());
-  }
+  CO_TRY_ASSIGN(const auto owner, co_await deps_.catalog.find_confirmed(std::move(arn)));
   if (owner && owner->queue_id == queue_id) {
     const uint64_t age_ms = 1000 * number_at(*owner, "MessageRetentionPeriod");
     CO_TRY(co_await deps_.message_store.expire(queue_id, age_ms));

@@ -1,9 +1,11 @@
 // Dispatcher: the background worker of SQS and SNS, on its own loop. It posts pending messages to
 // HTTP subscribers, expires messages, and deletes stored queues that nothing refers to.
 //
-// Thread rule: schedule() from any thread; the rest from one thread that is not an event loop.
+// Thread rule: schedule() and scan_all_next() from any thread; the rest from one thread that is not
+// an event loop.
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <set>
@@ -30,6 +32,8 @@ class Dispatcher {
   void start_scanning();
   void stop();
   void schedule(const std::string& queue_id);
+  // Makes the next periodic scan visit all queues, as the first does.
+  void scan_all_next() { scan_all_ = true; }
 
  private:
   // The periodic scan. It also finds work left by a crash or by a peer.
@@ -45,7 +49,9 @@ class Dispatcher {
   const Deps& deps_;
   http_client::HttpClient http_client_;  // its own, so that dead subscribers hold up no webhook
   bool running_ = false;
+  std::atomic<bool> scan_all_{true};
   ThreadChecker on_loop_;
+  std::string scanned_to_ GUARDED_BY(on_loop_);  // the last SQS queue id visited
   async::TaskGroup tasks_ GUARDED_BY(on_loop_);
   std::set<async::Timer*> resting_ GUARDED_BY(on_loop_);
   std::map<std::string, bool> at_work_ GUARDED_BY(on_loop_);  // true: scheduled again meanwhile

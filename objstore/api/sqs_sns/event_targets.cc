@@ -5,6 +5,7 @@
 
 #include "objstore/api/sqs_sns/fan_out.h"
 #include "objstore/api/sqs_sns/permission.h"
+#include "objstore/services/events/dispatcher.h"
 
 namespace strata::queues {
 namespace {
@@ -13,12 +14,16 @@ constexpr const char* kS3Principal = "s3.amazonaws.com";
 
 class BuiltInTarget final : public events::Target {
  public:
-  BuiltInTarget(const Deps& deps, const events::Formats& formats, Arn arn)
-      : deps_(deps), formats_(formats), arn_(std::move(arn)) {}
+  BuiltInTarget(const Deps& deps, Arn arn) : deps_(deps), arn_(std::move(arn)) {}
 
   async::Task<Status> check(std::string bucket, std::string owner) override {
     CO_TRY(co_await find_destination(deps_, arn_.text(), source_of(bucket, owner)));
     co_return Status();
+  }
+
+  async::Task<Result<bool>> is_missing() override {
+    CO_TRY_ASSIGN(const auto found, co_await deps_.catalog.find_confirmed(arn_.text()));
+    co_return !found;
   }
 
   async::Task<events::Delivered> deliver(std::span<const events::Notice> notices) override {
@@ -51,7 +56,7 @@ class BuiltInTarget final : public events::Target {
         if (!found.ok()) break;
         destination = std::move(*found);
       }
-      CO_TRY_ASSIGN(events::Payload payload, formats_.render(notice));
+      CO_TRY_ASSIGN(events::Payload payload, deps_.hub.formats.render(notice));
       messages.push_back(for_queue(deps_, destination, std::move(payload.body), kS3Principal));
     }
     if (arn_.service == "sqs") {
@@ -67,24 +72,28 @@ class BuiltInTarget final : public events::Target {
   }
 
   const Deps& deps_;
-  const events::Formats& formats_;
   const Arn arn_;
 };
 
 }  // namespace
 
-void add_event_targets(const Deps& deps, events::Targets& targets, const events::Formats& formats) {
+void add_event_targets(const Deps& deps) {
   using Found = Result<std::shared_ptr<events::Target>>;
   for (const char* const service : {"sqs", "sns"}) {
-    targets.add(service, [&deps, &formats, service](std::string_view text) -> Found {
+    deps.hub.targets.add(service, [&deps, service](std::string_view text) -> Found {
       std::optional<Arn> arn = Arn::parse(text, service);
       if (!arn || !arn->subscription.empty()) {
         return Error(Code::kInvalidArgument,
                      clipped(text) + " is not the ARN of a standard queue or topic");
       }
-      return {std::make_shared<BuiltInTarget>(deps, formats, std::move(*arn))};
+      return {std::make_shared<BuiltInTarget>(deps, std::move(*arn))};
     });
   }
+}
+
+async::Task<Status> drop_orphaned_events(const Deps& deps, const Arn& arn, events::Orphans which) {
+  CHECK(deps.hub.dispatcher != nullptr, "events are set up before requests are served");
+  return deps.hub.dispatcher->drop_orphans(arn.service + ":" + arn.text(), which);
 }
 
 }  // namespace strata::queues

@@ -6,7 +6,10 @@
 
 namespace strata::queues {
 
-// `deps` and `formats` outlive every use of the targets.
-void add_event_targets(const Deps& deps, events::Targets& targets, const events::Formats& formats);
+// `deps` outlives every use of the targets.
+void add_event_targets(const Deps& deps);
+// Deletes pending events of the queue or topic, unless it exists.
+[[nodiscard]] async::Task<Status> drop_orphaned_events(const Deps& deps, const Arn& arn,
+                                                       events::Orphans which);
 
 }  // namespace strata::queues

@@ -63,9 +63,7 @@ class QueueProtocol::Handler final : public gateway::Handler {
 
   gateway::ResponseTask run() override {
     call_.address = http::address_of_request(request_.head);
-    if (http::Exchange* const exchange = request_.exchange) {
-      call_.pause = [exchange](Duration length) { return exchange->pause(length, true); };
-    }
+    call_.exchange = request_.exchange;
     CO_TRY_ASSIGN(const Json result, co_await call_.operation->run(call_));
     gateway::Response response = make_response(result);
     body_.memory = MemoryLease();

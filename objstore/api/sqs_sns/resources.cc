@@ -1,12 +1,14 @@
 // Operations shared by queues and topics: create, delete, list and tagging.
 #include "common/base/codec/text.h"
+#include "common/base/log.h"
 #include "objstore/api/sqs_sns/attributes.h"
 #include "objstore/api/sqs_sns/call.h"
+#include "objstore/api/sqs_sns/event_targets.h"
 
 namespace strata::queues {
 namespace {
 
-constexpr size_t kResourcesMax = 1000;  // of a kind, for an account in a region
+constexpr size_t kResourcesMax = 20'000;  // of a kind, for an account in a region
 constexpr size_t kResourceTagsMax = 50;
 
 Status merge_tags(Texts& tags, const Texts& more) {
@@ -29,16 +31,16 @@ Json tagged(const Call& call) {
 async::Task<Status> create_resource(const Call& call, Resource fresh, Texts asked, Error differs) {
   CO_TRY(merge_tags(fresh.tags, call.texts(call.input.contains("tags") ? "tags" : "Tags")));
   if (call.resource.arn.empty()) {
-    const std::string from_start;
-    CO_TRY_ASSIGN(const std::vector<Resource> all,
-                  co_await call.deps.catalog.list(call.arn_prefix(), from_start, kResourcesMax));
-    if (all.size() == kResourcesMax) {
+    CO_TRY_ASSIGN(const bool fits,
+                  co_await call.deps.catalog.take_capacity(call.arn_prefix(), kResourcesMax));
+    if (!fits) {
       co_return refusal(call.service == "sqs" ? "OverLimit" : "TopicLimitExceeded",
-                        "An account has at most 1000 queues and 1000 topics in a region.");
+                        "An account has at most 20000 queues and 20000 topics in a region.");
     }
+    CO_TRY(co_await drop_orphaned_events(call.deps, call.arn, events::Orphans::kOfCheckedRules));
   }
   apply_attributes(fresh.attributes, asked);
-  Catalog::Change make = [&](std::optional<Resource>& found) -> Status {
+  Catalog::Edit make = [&](std::optional<Resource>& found) -> Status {
     if (!found) found = fresh;
     for (const auto& one : asked) {
       if (text_at(found->attributes, one.first) == one.second) continue;
@@ -46,21 +48,26 @@ async::Task<Status> create_resource(const Call& call, Resource fresh, Texts aske
     }
     return {};
   };
-  CO_TRY(co_await call.deps.catalog.edit(fresh.arn, std::move(make)));
+  CO_TRY(co_await call.deps.catalog.update(fresh.arn, std::move(make)));
   co_return Status();
 }
 
 async::Task<Status> delete_resource(const Call& call) {
   std::optional<Resource> gone;
-  Catalog::Change erase = [&gone](std::optional<Resource>& found) {
+  Catalog::Edit erase = [&gone](std::optional<Resource>& found) {
     gone = std::exchange(found, std::nullopt);
     return Status();
   };
-  CO_TRY(co_await call.deps.catalog.edit(call.arn.text(), std::move(erase)));
+  CO_TRY(co_await call.deps.catalog.update(call.arn.text(), std::move(erase)));
   if (!gone) co_return Status();
+  call.deps.message_store.waiters().wake_first(gone->queue_id);
   if (!gone->queue_id.empty()) call.deps.schedule(gone->queue_id);
   for (const Subscriber& one : gone->subscribers) {
     if (one.protocol != "sqs") call.deps.schedule(one.arn);
+  }
+  const Status dropped = co_await drop_orphaned_events(call.deps, call.arn, events::Orphans::kAll);
+  if (!dropped.ok()) {
+    log::warning("events.drop_failed", {{"for", gone->arn}, {"error", dropped.error().message}});
   }
   co_return Status();
 }

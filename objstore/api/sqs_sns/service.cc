@@ -5,7 +5,6 @@
 #include "objstore/api/sqs_sns/dispatcher.h"
 #include "objstore/api/sqs_sns/event_targets.h"
 #include "objstore/api/sqs_sns/queue_protocol.h"
-#include "objstore/services/events/hub.h"
 
 namespace strata::queues {
 
@@ -13,7 +12,8 @@ struct Service::Impl {
   explicit Impl(const Parts& parts)
       : catalog(parts.store),
         message_store(parts.store, parts.clock),
-        deps{catalog, message_store, parts.clock, parts.random, parts.owner_account, parts.region},
+        deps{catalog,      message_store,       parts.events, parts.clock,
+             parts.random, parts.owner_account, parts.region},
         sqs("sqs", deps, parts.authenticate_sqs, &parts.memory),
         sns("sns", deps, parts.authenticate_sns, &parts.memory),
         address(parts.address),
@@ -35,7 +35,7 @@ Result<std::unique_ptr<Service>> Service::open(Parts parts) {
   auto impl = std::make_unique<Impl>(parts);
   impl->deps.schedule = std::bind_front(&Dispatcher::schedule, &impl->dispatcher);
   TRY(impl->dispatcher.start());
-  add_event_targets(impl->deps, parts.events.targets, parts.events.formats);
+  add_event_targets(impl->deps);
   return std::unique_ptr<Service>(new Service(std::move(impl)));
 }
 
@@ -73,9 +73,17 @@ std::string Service::own_arn(std::string service, std::string name) const {
   return Arn{std::move(service), deps.region, deps.owner_account, std::move(name)}.text();
 }
 
+void Service::clock_moved() {
+  impl_->message_store.waiters().wake_all(false);
+}
+
+void Service::end_long_polls() {
+  impl_->message_store.waiters().wake_all(true);
+}
+
 async::Task<Status> Service::wipe() {
   CO_TRY(co_await impl_->catalog.wipe());
-  CO_TRY(co_await impl_->message_store.wipe());
+  impl_->dispatcher.scan_all_next();
   co_return Status();
 }
 

@@ -51,7 +51,10 @@ class Service {
                                                                   nlohmann::json input);
   [[nodiscard]] std::string own_arn(std::string service, std::string name) const;
 
-  // Removes every queue and topic.
+  // Makes long polls look for the messages that are due now.
+  void clock_moved();
+  void end_long_polls();
+  // Removes every queue and topic. The space of their messages is freed in the background.
   [[nodiscard]] async::Task<Status> wipe();
   // Starts the background work. Call it once, after the server has started.
   void begin();

@@ -16,8 +16,8 @@ Json with_queue_url(const Call& call) {
   return {{"QueueUrl", queue_url(call, call.arn.text())}};
 }
 
-std::string new_queue_id(const Call& call) {
-  return call.arn.text() + "/" + call.deps.new_uuid().substr(24);
+std::string with_random_suffix(const Call& call, std::string_view start, char separator) {
+  return std::string(start) + separator + call.deps.new_uuid().substr(24);
 }
 
 async::Task<Result<Texts>> asked_of_queue(const Call& call) {
@@ -70,7 +70,8 @@ async::Task<Status> add_counts(const Call& call, Texts& attributes) {
 
 Reply create_queue(const Call& call) {
   CO_TRY_ASSIGN(Texts asked, co_await asked_of_queue(call));
-  Resource fresh{call.arn.text(), new_queue_id(call), default_attributes(ResourceKind::kQueue)};
+  Resource fresh{call.arn.text(), with_random_suffix(call, call.arn.text(), '/'),
+                 default_attributes(ResourceKind::kQueue)};
   fresh.attributes["CreatedTimestamp"] = call.deps.now_seconds();
   fresh.attributes["LastModifiedTimestamp"] = call.deps.now_seconds();
   Error differs =
@@ -100,7 +101,8 @@ Reply delete_queue(const Call& call) {
 Reply purge_queue(const Call& call) {
   std::string before;
   const auto change = [&](Resource& queue) {
-    before = std::exchange(queue.queue_id, new_queue_id(call));
+    before = queue.queue_id;
+    queue.queue_id = with_random_suffix(call, identity_of(before), '.');
     return Status();
   };
   CO_TRY(co_await call.edit(change));

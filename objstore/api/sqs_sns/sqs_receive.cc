@@ -9,11 +9,6 @@
 namespace strata::queues {
 namespace {
 
-// How often a long poll checks for messages sent by this process, and how often for those that
-// became visible or were sent through a peer.
-constexpr std::chrono::milliseconds kLocalPollInterval{20};
-constexpr std::chrono::milliseconds kStorePollInterval{250};
-
 // A receipt handle: the message key, the receive count, and a hash that binds both to the queue.
 std::string handle_of(const Call& call, const std::string& key_and_count) {
   return codec::to_hex(key_and_count) + md5_of(call.resource.arn + key_and_count);
@@ -103,16 +98,22 @@ async::Task<Result<std::vector<Received>>> receive_now(const Deps& deps, const R
 }
 
 // Waits for a possible new message. Returns whether to try receiving again.
-async::Task<bool> await_arrival(const Call& call, const std::atomic<uint64_t>& arrivals,
-                                uint64_t seen, Deadline end) {
-  if (!call.pause || end.passed(std::chrono::steady_clock::now())) co_return false;
-  const Deadline next_poll = end.earlier(Deadline::after(kStorePollInterval));
-  while (true) {
-    const bool still_there = co_await call.pause(kLocalPollInterval);
-    if (!still_there) co_return false;
-    if (arrivals.load() != seen || next_poll.passed(std::chrono::steady_clock::now()))
-      co_return true;
+async::Task<Result<bool>> await_arrival(const Call& call, const Resource& queue,
+                                        Waiters::Waiter& waiter, Deadline end) {
+  Deadline until = end;
+  if (waiter.is_first()) {
+    CO_TRY_ASSIGN(const Deadline check,
+                  co_await call.deps.message_store.next_check(queue.queue_id));
+    until = end.earlier(check);
   }
+  const SteadyTime now = std::chrono::steady_clock::now();
+  if (end.passed(now)) co_return false;
+  // Even a pause of no length finds out whether the client has gone.
+  const Duration length = waiter.take_wake() ? Duration(0) : until.when() - now;
+  http::Exchange& exchange = *call.exchange;
+  const bool still_there = co_await exchange.pause(length, true);
+  (void)waiter.take_wake();
+  co_return still_there && !waiter.is_dismissed();
 }
 
 Reply delete_entries(const Call& call, const char* member) {
@@ -176,14 +177,19 @@ Reply receive_message(const Call& call) {
   const Deadline moving_end = Deadline::after(std::chrono::seconds(1));
   const ReceiveOptions how{count, 1000 * hide};
   Json result = Json::object();
-  while (queue) {
-    const std::atomic<uint64_t>& arrivals = call.deps.message_store.arrivals(queue->queue_id);
-    const uint64_t seen = arrivals.load();
+  std::optional<Waiters::Waiter> waiter;
+  if (wait > 0 && call.exchange != nullptr) {
+    waiter.emplace(call.deps.message_store.waiters(), queue->queue_id,
+                   std::bind_front(&http::Exchange::wake, call.exchange));
+    // A purge or deletion since admit() has not woken this waiter.
+    CO_TRY_ASSIGN(queue, co_await call.deps.catalog.find(call.resource.arn));
+  }
+  while (queue && identity_of(queue->queue_id) == identity_of(call.resource.queue_id)) {
     CO_TRY_ASSIGN(auto taken, co_await receive_now(call.deps, *queue, how, moving_end));
     for (Received& one : taken)
       result["Messages"].push_back(received_as_json(call, std::move(one)));
-    if (!taken.empty()) co_return std::move(result);
-    const bool again = co_await await_arrival(call, arrivals, seen, end);
+    if (!taken.empty() || !waiter) co_return std::move(result);
+    CO_TRY_ASSIGN(const bool again, co_await await_arrival(call, *queue, *waiter, end));
     if (!again) co_return std::move(result);
     CO_TRY_ASSIGN(queue, co_await call.deps.catalog.find(call.resource.arn));
   }

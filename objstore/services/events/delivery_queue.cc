@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "common/base/backoff.h"
 #include "common/base/digest/checksum.h"
 #include "common/gateway/faults/event_faults.h"
 #include "objstore/object/records/event_record.h"
@@ -44,11 +45,11 @@ void DeliveryQueue::stop() {
 }
 
 async::Task<void> DeliveryQueue::run() {
-  Duration retry = kRetryFirst;
+  Backoff retry(kRetryFirst, kRetryLongest);
   while (!stopped_) {
     if (std::exchange(stale_, false)) {
       requeue();
-      retry = kRetryFirst;
+      retry.reset();
     }
     if (!numbers_ && held_.size() < kHeldMax) numbers_ = deps_.hub.outbox.take_due(name_);
     if (!numbers_ && held_.empty() && delivered_.empty()) break;
@@ -56,14 +57,13 @@ async::Task<void> DeliveryQueue::run() {
     if (stopped_) break;
     deps_.observer.tried(name_, outcome);
     if (outcome.ok()) {
-      retry = kRetryFirst;
+      retry.reset();
       continue;
     }
     requeue();
     batch_rows_ = kRetryBatchRows;  // a dead target takes little memory
     if (delivered_.empty()) lease_.reset();
-    if (!stale_) co_await notifier_.wait_until(Deadline::after(retry));
-    retry = std::min(2 * retry, kRetryLongest);
+    if (!stale_) co_await notifier_.wait_until(Deadline::after(retry.next()));
   }
   lease_.reset();
 }

@@ -5,6 +5,7 @@
 #include <future>
 
 #include "common/base/log.h"
+#include "objstore/object/records/event_record.h"
 
 namespace strata::events {
 namespace {
@@ -22,6 +23,24 @@ async::detail::Detached run_then_signal(async::Task<void> task, std::promise<voi
   ended.set_value();
 }
 
+async::Task<Status> check_running(bool stopped) {
+  if (stopped) co_return Error(Code::kClosed, "the server stops");
+  co_return Status();
+}
+
+// Rows that were read before the target was found missing are older than any later target of its
+// name, whatever the clocks of peers say.
+async::Task<Status> select_orphans(Target& target, Orphans which, std::vector<store::Row>& page) {
+  CO_TRY_ASSIGN(const bool missing, co_await target.is_missing());
+  if (!missing) page.clear();
+  if (which == Orphans::kAll) co_return Status();
+  std::erase_if(page, [](const store::Row& row) {
+    const Result<object::EventRecord> record = object::decode_event(row.key, row.value);
+    return !record.ok() || !record->notice.subscription.extras.contains(kExtraChecked);
+  });
+  co_return Status();
+}
+
 }  // namespace
 
 Dispatcher::Dispatcher(Hub& hub, GroupOf group_of, const faults::Faults* faults,
@@ -37,6 +56,7 @@ Result<std::unique_ptr<Dispatcher>> Dispatcher::open(Hub& hub, GroupOf group_of,
   std::unique_ptr<Dispatcher> made(
       new Dispatcher(hub, std::move(group_of), faults, std::move(thread)));
   Dispatcher* const self = made.get();
+  hub.dispatcher = self;
   // Count now, so that the backlog limit applies from the first request.
   self->run_and_wait([self] { return self->count(); });
   return made;
@@ -129,9 +149,26 @@ async::Task<void> Dispatcher::drop_rows(const std::string& target, Result<uint64
   on_loop_.check();
   if (stopped_) co_return;
   tasks_.enter();
-  dropped = co_await rows_.remove_all(target, stopped_);
-  if (const auto queue = queues_.find(target); queue != queues_.end()) queue->second.restart();
+  const bool& stopped = stopped_;
+  PendingEvents::Filter all = [&stopped](const auto& /*page*/) { return check_running(stopped); };
+  dropped = co_await rows_.remove_all(target, std::move(all));
+  restart(target);
   tasks_.leave();
+}
+
+void Dispatcher::restart(const std::string& target) {
+  on_loop_.check();
+  if (const auto queue = queues_.find(target); queue != queues_.end()) queue->second.restart();
+}
+
+async::Task<Status> Dispatcher::drop_orphans(std::string target, Orphans which) {
+  CO_TRY_ASSIGN(const std::shared_ptr<Target> found, hub_.targets.find(target));
+  PendingEvents::Filter orphans = [&](auto& page) { return select_orphans(*found, which, page); };
+  const Result<uint64_t> dropped = co_await rows_.remove_all(target, std::move(orphans));
+  thread_->loop().post([this, target] { restart(target); });
+  if (!dropped.ok()) co_return dropped.error();
+  count_dropped(target, *dropped);
+  co_return Status();
 }
 
 Result<uint64_t> Dispatcher::drop(const std::string& target) {
@@ -141,11 +178,15 @@ Result<uint64_t> Dispatcher::drop(const std::string& target) {
   }
   Result<uint64_t> dropped = Error(Code::kClosed, "the server stops");
   run_and_wait([&] { return drop_rows(target, dropped); });
-  if (!dropped.ok() || *dropped == 0) return dropped;
-  log::warning("events.dropped", {{"target", target}, {"events", *dropped}});
-  const MutexLock lock(mutex_);
-  sums_.dropped += *dropped;
+  if (dropped.ok()) count_dropped(target, *dropped);
   return dropped;
+}
+
+void Dispatcher::count_dropped(const std::string& target, uint64_t events) {
+  if (events == 0) return;
+  log::warning("events.dropped", {{"target", target}, {"events", events}});
+  const MutexLock lock(mutex_);
+  sums_.dropped += events;
 }
 
 async::Task<void> Dispatcher::restart_queues() {

@@ -53,6 +53,9 @@ class Dispatcher final : DeliveryObserver {
   [[nodiscard]] DispatcherState state() const;
   // Deletes the target's pending events and returns their number.
   [[nodiscard]] Result<uint64_t> drop(const std::string& target);
+  // The same on any loop, and only while the target is missing, so that a new target of its name
+  // inherits nothing. Also ends the target's backoff.
+  [[nodiscard]] async::Task<Status> drop_orphans(std::string target, Orphans which);
   // Cuts every retry backoff short.
   void retry();
   // Resets the state in memory after all rows were wiped.
@@ -62,7 +65,9 @@ class Dispatcher final : DeliveryObserver {
   Dispatcher(Hub& hub, GroupOf group_of, const faults::Faults* faults,
              std::unique_ptr<async::LoopThread> thread);
   void run_and_wait(const std::function<async::Task<void>()>& make_task);
+  void count_dropped(const std::string& target, uint64_t events);
   // These run on the loop.
+  void restart(const std::string& target);
   void wake(const std::string& target);
   [[nodiscard]] async::Task<void> run_queue(std::string target) REQUIRES(on_loop_);
   [[nodiscard]] async::Task<void> count();

@@ -6,6 +6,8 @@
 
 namespace strata::events {
 
+class Dispatcher;
+
 // Thread rule: that of each member.
 struct Hub {
   // The outbox outlives this.
@@ -19,6 +21,7 @@ struct Hub {
   Targets targets;
   Formats formats;
   Feed feed;
+  Dispatcher* dispatcher = nullptr;  // set by Dispatcher::open, before anything is served
 };
 
 }  // namespace strata::events

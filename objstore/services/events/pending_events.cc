@@ -12,10 +12,6 @@ namespace rows = object::rows;
 constexpr size_t kWalkRows = 1000;
 constexpr size_t kCommitsAtOnce = 64;
 
-Error walk_stopped() {
-  return {Code::kClosed, "the server stops"};
-}
-
 }  // namespace
 
 uint64_t number_of_row(std::string_view name) {
@@ -83,23 +79,24 @@ async::Task<Status> PendingEvents::remove(const std::string& target,
   co_return Status();
 }
 
-async::Task<Result<uint64_t>> PendingEvents::remove_all(const std::string& target,
-                                                        const bool& stop) {
+async::Task<Result<uint64_t>> PendingEvents::remove_all(const std::string& target, Filter filter) {
   uint64_t removed = 0;
   store::ScanRequest scan{.from = rows::events_from(target, 0),
                           .to = rows::events_from(target, UINT64_MAX),
                           .rows_max = kWalkRows};
-  while (!stop) {
+  while (true) {
     CO_TRY_ASSIGN(std::vector<store::Row> page, co_await store_.scan(scan));
+    if (page.empty()) co_return removed;
+    const bool last = page.size() < kWalkRows;
+    scan.from = page.back().key + '\0';
+    CO_TRY(co_await filter(page));
     std::vector<std::string> names;
     names.reserve(page.size());
     for (store::Row& row : page) names.push_back(std::move(row.key));
     CO_TRY(co_await remove(target, names));
     removed += names.size();
-    if (names.size() < kWalkRows) co_return removed;
-    scan.from = names.back() + '\0';
+    if (last) co_return removed;
   }
-  co_return walk_stopped();
 }
 
 async::Task<Status> PendingEvents::count(const bool& stop) {
@@ -122,7 +119,7 @@ async::Task<Status> PendingEvents::count(const bool& stop) {
     }
     scan.from = page.back().key + '\0';
   }
-  co_return walk_stopped();
+  co_return Error(Code::kClosed, "the server stops");
 }
 
 }  // namespace strata::events

@@ -28,9 +28,10 @@ class PendingEvents {
   // Rows of one key are deleted in one commit. `names` must be sorted by event number.
   [[nodiscard]] async::Task<Status> remove(const std::string& target,
                                            const std::vector<std::string>& names);
-  // Deletes all rows of the target and returns their number. `stop` aborts it with kClosed.
-  [[nodiscard]] async::Task<Result<uint64_t>> remove_all(const std::string& target,
-                                                         const bool& stop);
+  // Deletes the rows of the target and returns their number. `filter` gets each page after it was
+  // read, and takes out the rows that are to stay. Its error ends the task.
+  using Filter = std::function<async::Task<Status>(std::vector<store::Row>& page)>;
+  [[nodiscard]] async::Task<Result<uint64_t>> remove_all(const std::string& target, Filter filter);
   // Scans all rows and reports the counts to the outbox.
   [[nodiscard]] async::Task<Status> count(const bool& stop);
 

@@ -26,6 +26,12 @@ using object::Subscription;
 // Limit per call of Target::deliver.
 inline constexpr size_t kBatchNoticesMax = 512;
 
+// In Subscription::extras if the target existed when the rule was set. Without it, events may be
+// waiting for a target that is yet to be created.
+inline constexpr const char* kExtraChecked = "checked";
+// A choice among the pending events of a target that does not exist.
+enum class Orphans : uint8_t { kAll, kOfCheckedRules };
+
 struct Delivered {
   size_t taken = 0;  // the first `taken` notices were accepted and are not offered again
   Status failure{};  // why the next one was not; shown in `strata status`, so without secrets
@@ -43,6 +49,8 @@ class Target {
   [[nodiscard]] virtual async::Task<Status> check(std::string /*bucket*/, std::string /*owner*/) {
     co_return Status();
   }
+  // True only if it is certain that the target does not exist now. On any loop.
+  [[nodiscard]] virtual async::Task<Result<bool>> is_missing() { co_return false; }
   // Called at shutdown: a delivery in flight should end now.
   virtual void interrupt() {}
 };

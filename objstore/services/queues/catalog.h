@@ -3,13 +3,15 @@
 // Thread rule: any loop.
 #pragma once
 
-#include <functional>
 #include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "common/base/codec/json_fields.h"
+#include "common/base/mutex.h"
 #include "common/runtime/async/key_mutex.h"
+#include "common/runtime/records/table.h"
 #include "objstore/store/store.h"
 
 namespace strata::queues {
@@ -29,43 +31,43 @@ struct Subscriber {
   bool pending = false;
   bool authenticated = true;  // false: the unsubscribe link needs no signature
   Texts attributes{};
+  JSON_FIELDS(Subscriber, required(arn), required(protocol), required(endpoint), required(owner),
+              required(address), required(token), required(pending), required(authenticated),
+              required(attributes))
 };
 
 // A queue or a topic.
 struct Resource {
   std::string arn{};
-  std::string queue_id{};  // a queue's id in MessageStore: "ARN/RANDOM". A purge replaces it.
+  std::string queue_id{};  // a queue's id in MessageStore; see identity_of()
   Texts attributes{};
   Texts tags{};
   std::vector<Subscriber> subscribers{};  // of a topic
 
   [[nodiscard]] const Subscriber* subscriber(std::string_view subscription_arn) const;
+  JSON_FIELDS(Resource, required(arn), required(named("mailbox", queue_id)), required(attributes),
+              required(tags), required(subscribers))
 };
 
-class Catalog {
+// The records are named by their ARNs.
+class Catalog : public records::Table<Resource> {
  public:
   // The store outlives this.
-  explicit Catalog(store::Store& store) : store_(store) {}
+  explicit Catalog(store::Store& store);
 
-  [[nodiscard]] async::Task<Result<std::optional<Resource>>> find(std::string arn);
-  // Lists the resources whose ARN begins with `prefix` and is greater than `after`, in order.
-  [[nodiscard]] async::Task<Result<std::vector<Resource>>> list(std::string prefix,
-                                                                std::string after, size_t count);
-  // Creates, changes or removes the resource durably. `change` may be called several times.
-  using Change = std::function<Status(std::optional<Resource>&)>;
-  [[nodiscard]] async::Task<Status> edit(std::string arn, Change change);
+  // Confirms an absence with a second lookup, for callers that would delete data because of it.
+  [[nodiscard]] async::Task<Result<std::optional<Resource>>> find_confirmed(std::string arn);
+  // Call it before creating a resource: false if `limit` ARNs begin with `prefix` already. It
+  // counts them only after an eighth of the capacity is used up, so peers together can exceed the
+  // limit.
+  [[nodiscard]] async::Task<Result<bool>> take_capacity(std::string prefix, size_t limit);
   [[nodiscard]] async::Task<Status> wipe();
 
  private:
-  [[nodiscard]] async::Task<Status> edit_once(const std::string& arn, const Change& change);
-
-  store::Store& store_;
-  async::KeyMutex locks_;
+  async::KeyMutex counting_{16};
+  Mutex capacity_mutex_;
+  std::map<std::string, size_t> capacity_
+      GUARDED_BY(capacity_mutex_);  // creations until the next count
 };
-
-// kNoSpace if the store accepts no new data. Without this check, commits would use up the space
-// reserved for deletes.
-[[nodiscard]] async::Task<Status> check_space(store::Store& store, std::string name,
-                                              uint64_t bytes);
 
 }  // namespace strata::queues

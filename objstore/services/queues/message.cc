@@ -1,18 +1,9 @@
 // Encodes and decodes message bodies, heads and totals.
 #include "objstore/services/queues/message.h"
 
-#include <nlohmann/json.hpp>
-
 #include "common/base/bytes.h"
-#include "common/base/codec/json.h"
-#include "common/base/codec/json_reader.h"
 
 namespace strata::queues {
-
-// The members' names are the stored keys: renaming one changes the format.
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MessageAttribute, type, value)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Message, id, attributes, system)
-
 namespace {
 
 constexpr size_t kNumberBytes = 8;
@@ -39,19 +30,16 @@ uint64_t number_in(std::string_view text) {
 }
 
 std::string encode(const Message& message) {
-  return codec::dump_json(message) + '\n' + message.body;
+  return codec::encode_json(message) + '\n' + message.body;
 }
 
 Result<Message> decode_message(std::string_view value) {
   const size_t end = value.find('\n');
   if (end == std::string_view::npos) return unreadable_record();
-  try {
-    auto message = codec::json_or_null(value.substr(0, end), codec::kOwnJson).get<Message>();
-    message.body = value.substr(end + 1);
-    return message;
-  } catch (const nlohmann::json::exception&) {
-    return unreadable_record();
-  }
+  Result<Message> message = codec::decode_json<Message>(value.substr(0, end), codec::kOwnJson);
+  if (!message.ok()) return unreadable_record();
+  message->body = value.substr(end + 1);
+  return message;
 }
 
 std::string encode(const MessageHead& head) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "common/base/codec/json_fields.h"
 #include "common/base/result.h"
 
 namespace strata::queues {
@@ -14,6 +15,7 @@ struct MessageAttribute {
   std::string type{};   // "String", "Number" or "Binary", perhaps followed by ".LABEL"
   std::string value{};  // of a binary one in base64
   [[nodiscard]] bool is_binary() const { return type.starts_with("Binary"); }
+  JSON_FIELDS(MessageAttribute, required(type), required(value))
 };
 using MessageAttributes = std::map<std::string, MessageAttribute>;
 
@@ -24,6 +26,7 @@ struct Message {
   std::map<std::string, std::string> system{};  // SenderId, AWSTraceHeader ...
   uint64_t sent_ms = 0;                         // 0 when sending: now
   uint64_t delay_ms = 0;                        // when sending; not stored
+  JSON_FIELDS(Message, required(id), required(attributes), required(system))
 };
 
 // The mutable delivery state of a message.

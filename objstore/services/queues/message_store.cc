@@ -7,7 +7,7 @@
 
 #include "common/base/log.h"
 #include "common/base/parse.h"
-#include "objstore/services/queues/catalog.h"
+#include "common/runtime/records/race_retry.h"
 #include "objstore/services/queues/queue_repair.h"
 
 namespace strata::queues {
@@ -16,12 +16,17 @@ namespace {
 constexpr size_t kRemovedAtOnce = 2000;
 constexpr uint64_t kReceivedBytesEnough = kMiB;
 constexpr uint64_t kDeadHiddenMs = 30'000;
-constexpr uint64_t kHiddenCountedMax = 120'000;  // SQS's limit on messages in flight
-constexpr size_t kRaisedMax = 4096;
+constexpr std::chrono::milliseconds kStorePollInterval{250};
+constexpr uint64_t kNextCheckMsMax = 3'600'000;
+constexpr size_t kStatesMax = 10'000;
 constexpr size_t kCheckedMax = 250'000;
 
 bool needs_repair(const Status& done) {
   return !done.ok() && done.error().reason == kRowsDisagree;
+}
+
+bool is_same_version(const std::optional<store::Row>& a, const std::optional<store::Row>& b) {
+  return a && b ? a->sequence == b->sequence && a->value == b->value : !a && !b;
 }
 
 // In these functions, reference arguments outlive the task.
@@ -44,7 +49,7 @@ async::Task<Status> take_due(QueueTransaction& change, const ReceiveOptions& how
     one.dead = how.receives_max != 0 && head->receives >= how.receives_max;
     one.head.due_ms = now + (one.dead ? kDeadHiddenMs : how.visibility_ms);
     if (!one.dead && one.head.receives++ == 0) one.head.first_received_ms = now;
-    change.update(one.message_key, head->due_ms, one.head);
+    change.update(one.message_key, *head, one.head);
     bytes += head->bytes;
     taken.push_back(std::move(one));
   }
@@ -70,7 +75,8 @@ async::Task<Status> hide_messages(QueueTransaction& change,
       refused.push_back(one.first);
       continue;
     }
-    const uint64_t before = std::exchange(head->due_ms, change.now_ms() + one.second);
+    const MessageHead before = *head;
+    head->due_ms = change.now_ms() + one.second;
     change.update(one.first, before, *head);
   }
   co_return Status();
@@ -88,6 +94,21 @@ async::Task<Status> remove_oldest(QueueTransaction& change, std::string end, boo
   co_return Status();
 }
 
+async::Task<Status> count_messages(QueueTransaction& change, MessageCounts& counts) {
+  CO_TRY_ASSIGN(const HiddenCounts hidden, co_await change.count_hidden());
+  const uint64_t all = change.totals().messages;
+  counts = {all - std::min(all, hidden.in_flight + hidden.delayed), hidden.in_flight,
+            hidden.delayed, hidden.first_due_ms - change.now_ms()};
+  co_return Status();
+}
+
+// kNoSpace if the store accepts no new data. Without this check, commits would use up the space
+// reserved for deletes.
+async::Task<Status> check_space(store::Store& store, std::string name, uint64_t bytes) {
+  CO_TRY(co_await store.create_blob(placement_of(name), bytes));
+  co_return Status();
+}
+
 async::Task<Status> at_once(Status status) {
   co_return status;
 }
@@ -98,45 +119,46 @@ uint64_t MessageStore::now_ms() const {
   return static_cast<uint64_t>(clock_.wall_now().time_since_epoch().count());
 }
 
-Result<Totals> MessageStore::take_totals(const std::string& queue_id,
-                                         const std::optional<store::Row>& row) {
-  const MutexLock lock(raised_mutex_);
-  const auto known = raised_.extract(queue_id);
-  if (!row) return Totals();
-  if (known && known.mapped().row.sequence == row->sequence &&
-      known.mapped().row.value == row->value) {
-    return known.mapped().totals;
+async::Task<Result<QueueState>> MessageStore::read_state(std::string queue_id) {
+  QueueState state;
+  CO_TRY_ASSIGN(state.row,
+                co_await store_.get(placement_of(queue_id), row_name(RowKind::kTotals, queue_id)));
+  if (!state.row) {
+    // Each id has its own range of numbers, so a receipt from an earlier queue matches no message.
+    state.totals.next_number = std::hash<std::string>{}(queue_id) / 2;
+    co_return std::move(state);
   }
-  return decode_totals(row->value);
+  CO_TRY_ASSIGN(state.totals, decode_totals(state.row->value));
+  const MutexLock lock(states_mutex_);
+  const auto known = states_.find(queue_id);
+  if (known != states_.end() && is_same_version(known->second.row, state.row))
+    state = known->second;
+  co_return std::move(state);
 }
 
-void MessageStore::keep_floors(const std::string& queue_id, const store::Row& row,
-                               const Totals& totals) {
-  const MutexLock lock(raised_mutex_);
-  if (raised_.size() == kRaisedMax) raised_.clear();
-  raised_.insert_or_assign(queue_id, Raised{row, totals});
+void MessageStore::keep_state(const std::string& queue_id, QueueState state) {
+  const MutexLock lock(states_mutex_);
+  states_.erase(queue_id);
+  if (states_.size() == kStatesMax) states_.clear();
+  if (state.totals.messages != 0) states_.emplace(queue_id, std::move(state));
 }
 
 async::Task<Status> MessageStore::change_once(const std::string& queue_id, const Step& step) {
-  CO_TRY_ASSIGN(const auto row,
-                co_await store_.get(placement_of(queue_id), row_name(RowKind::kTotals, queue_id)));
-  CO_TRY_ASSIGN(Totals totals, take_totals(queue_id, row));
-  QueueTransaction made(store_, queue_id, row, std::move(totals), now_ms());
+  CO_TRY_ASSIGN(const QueueState before, co_await read_state(queue_id));
+  QueueTransaction made(store_, queue_id, before, now_ms());
   const Status stepped = co_await step(made);
   if (needs_repair(stepped)) {
     // Every change rewrites the totals, so unchanged totals rule out a concurrent writer.
-    CO_TRY_ASSIGN(const auto now, co_await store_.get(placement_of(queue_id),
-                                                      row_name(RowKind::kTotals, queue_id)));
-    const bool same =
-        row && now ? row->sequence == now->sequence && row->value == now->value : !row && !now;
-    if (!same) co_return Error(Code::kConflict, store::kReasonRaced, "another server was faster");
+    CO_TRY_ASSIGN(const QueueState now, co_await read_state(queue_id));
+    if (!is_same_version(before.row, now.row)) {
+      co_return Error(Code::kConflict, store::kReasonRaced, "another server was faster");
+    }
   }
   CO_TRY(stepped);
-  if (!made.is_empty()) {
-    CO_TRY(co_await made.commit());
-  } else if (row) {
-    keep_floors(queue_id, *row, made.totals());
-  }
+  // Before the commit, which may take effect even if it fails. The waiter needs the queue's lock.
+  if (made.sets_due_times()) waiters_.wake_first(queue_id);
+  if (!made.is_empty()) CO_TRY(co_await made.commit());
+  keep_state(queue_id, made.state());
   co_return Status();
 }
 
@@ -190,27 +212,20 @@ async::Task<Status> MessageStore::repair(const std::string& queue_id) {
     }
   }
   log::warning("queue.repaired", {{"queue", queue_id}, {"rows_restored", restored}});
-  ++arrivals(queue_id);
+  waiters_.wake_first(queue_id);
   co_return Status();
 }
 
 async::Task<Status> MessageStore::change_with_retries(const std::string& queue_id,
                                                       const Step& step) {
-  for (int attempt = 0; attempt < kRacesMax; ++attempt) {
+  for (int attempt = 0; attempt < records::kRaceAttemptsMax; ++attempt) {
     Status done = co_await change_once(queue_id, step);
-    if (!was_raced(done)) co_return done;
+    if (!records::was_raced(done)) co_return done;
     // Jitter, so that a slow change can get in between a peer's fast ones.
     const auto noise = static_cast<uint64_t>(clock_.steady_now().time_since_epoch().count());
     co_await async::sleep_until(Deadline::after(std::chrono::microseconds(noise % 4999)));
   }
-  co_return too_many_races();
-}
-
-async::Task<Result<Totals>> MessageStore::totals_of(std::string queue_id) {
-  CO_TRY_ASSIGN(const auto row,
-                co_await store_.get(placement_of(queue_id), row_name(RowKind::kTotals, queue_id)));
-  if (!row) co_return Totals();
-  co_return decode_totals(row->value);
+  co_return Error(Code::kBusy, "other servers keep changing this queue or topic; try again");
 }
 
 Status MessageStore::check_limits(const Totals& totals) const {
@@ -222,7 +237,8 @@ Status MessageStore::check_limits(const Totals& totals) const {
 
 async::Task<Status> MessageStore::check_capacity(std::string queue_id,
                                                  std::span<const Message> messages) {
-  CO_TRY_ASSIGN(Totals totals, co_await totals_of(queue_id));
+  CO_TRY_ASSIGN(QueueState state, co_await read_state(queue_id));
+  Totals& totals = state.totals;
   totals.messages += messages.size();
   for (const Message& message : messages) totals.bytes += encode(message).size();
   co_return check_limits(totals);
@@ -238,7 +254,6 @@ async::Task<Status> MessageStore::send(std::string queue_id, std::span<const Mes
     return within.ok() ? check_space(store_, queue_id, bytes) : at_once(std::move(within));
   };
   CO_TRY(co_await change(queue_id, step));
-  ++arrivals(queue_id);
   co_return Status();
 }
 
@@ -266,7 +281,6 @@ async::Task<Result<std::vector<std::string>>> MessageStore::set_visibility(
   std::vector<std::string> refused;
   const Step step = [&](QueueTransaction& made) { return hide_messages(made, times, refused); };
   CO_TRY(co_await change(queue_id, step));
-  if (std::ranges::count(changes, 0U, &VisibilityChange::visibility_ms) != 0) ++arrivals(queue_id);
   co_return std::move(refused);
 }
 
@@ -288,23 +302,20 @@ async::Task<Result<bool>> MessageStore::discard_some(std::string queue_id) {
 }
 
 async::Task<Result<MessageCounts>> MessageStore::count(std::string queue_id) {
-  CO_TRY_ASSIGN(const Totals totals, co_await totals_of(queue_id));
   MessageCounts counts;
-  const std::string start = row_name(RowKind::kDue, queue_id);
-  store::ScanRequest scan{start + sortable(now_ms() + 1), start + '\xff', kRemovedAtOnce,
-                          placement_of(queue_id)};
-  uint64_t hidden = 0;
-  while (hidden < std::min(totals.messages, kHiddenCountedMax)) {
-    CO_TRY_ASSIGN(const std::vector<store::Row> rows, co_await store_.scan(scan));
-    for (const store::Row& row : rows) {
-      ++(row.value == kWasReceived ? counts.in_flight : counts.delayed);
-    }
-    hidden += rows.size();
-    if (rows.size() < scan.rows_max) break;
-    scan.from = rows.back().key + '\0';
-  }
-  counts.visible = totals.messages - std::min(totals.messages, hidden);
+  const Step step = [&](QueueTransaction& made) { return count_messages(made, counts); };
+  CO_TRY(co_await change(queue_id, step));
   co_return counts;
+}
+
+// Peers do not announce messages: each send would wait for the slowest of them.
+async::Task<Result<Deadline>> MessageStore::next_check(std::string queue_id) {
+  if (store_.coordinator() != nullptr) co_return Deadline::after(kStorePollInterval);
+  CO_TRY_ASSIGN(const MessageCounts counts, co_await count(std::move(queue_id)));
+  // A message has just become visible, or is counted but damaged: do not spin on that.
+  if (counts.visible > 0) co_return Deadline::after(kStorePollInterval);
+  co_return Deadline::after(
+      std::chrono::milliseconds(std::min(counts.next_due_in_ms, kNextCheckMsMax)));
 }
 
 async::Task<Result<std::vector<std::string>>> MessageStore::names(std::string after) {
@@ -315,15 +326,6 @@ async::Task<Result<std::vector<std::string>>> MessageStore::names(std::string af
   found.reserve(rows.size());
   for (const store::Row& row : rows) found.push_back(name_in_row(row.key));
   co_return std::move(found);
-}
-
-async::Task<Status> MessageStore::wipe() {
-  const std::string from_start;
-  while (true) {
-    CO_TRY_ASSIGN(const std::vector<std::string> some, co_await names(from_start));
-    if (some.empty()) co_return Status();
-    for (const std::string& queue_id : some) CO_TRY(co_await discard_some(queue_id));
-  }
 }
 
 }  // namespace strata::queues

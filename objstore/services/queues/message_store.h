@@ -6,8 +6,6 @@
 // Thread rule: any loop.
 #pragma once
 
-#include <array>
-#include <atomic>
 #include <functional>
 #include <map>
 #include <span>
@@ -19,6 +17,7 @@
 #include "common/runtime/async/key_mutex.h"
 #include "common/runtime/io/clock.h"
 #include "objstore/services/queues/queue_transaction.h"
+#include "objstore/services/queues/waiters.h"
 
 namespace strata::queues {
 
@@ -50,6 +49,7 @@ struct MessageCounts {
   uint64_t visible = 0;
   uint64_t in_flight = 0;
   uint64_t delayed = 0;
+  uint64_t next_due_in_ms = 0;  // no hidden message becomes visible sooner
 };
 
 class MessageStore {
@@ -80,12 +80,11 @@ class MessageStore {
   [[nodiscard]] async::Task<Result<MessageCounts>> count(std::string queue_id);
   // The next page of queue ids greater than `after`, in order; empty at the end.
   [[nodiscard]] async::Task<Result<std::vector<std::string>>> names(std::string after);
-  [[nodiscard]] async::Task<Status> wipe();
 
-  // A counter that changes when this process may have made a message in the queue receivable.
-  [[nodiscard]] std::atomic<uint64_t>& arrivals(const std::string& queue_id) {
-    return arrivals_.at(std::hash<std::string>{}(queue_id) % arrivals_.size());
-  }
+  // A queue's first waiter is woken when this process adds a message or changes its due time.
+  [[nodiscard]] Waiters& waiters() noexcept { return waiters_; }
+  // When that waiter has to read the queue again, even if it is not woken.
+  [[nodiscard]] async::Task<Result<Deadline>> next_check(std::string queue_id);
 
  private:
   using Step = std::function<async::Task<Status>(QueueTransaction&)>;
@@ -97,26 +96,18 @@ class MessageStore {
   [[nodiscard]] async::Task<Status> change_once(const std::string& queue_id, const Step& step);
   [[nodiscard]] async::Task<Status> check_at_first_use(const std::string& queue_id);
   [[nodiscard]] async::Task<Status> repair(const std::string& queue_id);
-  [[nodiscard]] async::Task<Result<Totals>> totals_of(std::string queue_id);
+  [[nodiscard]] async::Task<Result<QueueState>> read_state(std::string queue_id);
+  void keep_state(const std::string& queue_id, QueueState state);
   [[nodiscard]] Status check_limits(const Totals& totals) const;
   [[nodiscard]] uint64_t now_ms() const;
-
-  // Floors that scans have raised without a commit. Valid while the totals row is unchanged.
-  struct Raised {
-    store::Row row;
-    Totals totals;
-  };
-  [[nodiscard]] Result<Totals> take_totals(const std::string& queue_id,
-                                           const std::optional<store::Row>& row);
-  void keep_floors(const std::string& queue_id, const store::Row& row, const Totals& totals);
 
   store::Store& store_;
   const io::Clock& clock_;
   const QueueLimits limits_;
   async::KeyMutex locks_;
-  std::array<std::atomic<uint64_t>, 1024> arrivals_{};
-  Mutex raised_mutex_;
-  std::map<std::string, Raised> raised_ GUARDED_BY(raised_mutex_);
+  Waiters waiters_;
+  Mutex states_mutex_;
+  std::map<std::string, QueueState> states_ GUARDED_BY(states_mutex_);  // of queues with messages
   Mutex checked_mutex_;
   std::unordered_set<size_t> checked_ GUARDED_BY(checked_mutex_);  // hashes of names
 };

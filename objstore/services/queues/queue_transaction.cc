@@ -10,11 +10,31 @@ Error rows_disagree() {
   return {Code::kCorrupt, kRowsDisagree, "a row of a message is missing"};
 }
 
-QueueTransaction::QueueTransaction(store::Store& store, std::string queue_id,
-                                   std::optional<store::Row> seen, Totals totals, uint64_t now_ms)
-    : store_(store), queue_id_(std::move(queue_id)), now_ms_(now_ms), totals_(std::move(totals)) {
+void HiddenCounts::add(uint64_t due_ms, bool received) {
+  if (due_ms <= after_ms) return;
+  ++(received ? in_flight : delayed);
+  first_due_ms = std::min(first_due_ms, due_ms);
+}
+
+void HiddenCounts::remove(uint64_t due_ms, bool received) {
+  uint64_t& count = received ? in_flight : delayed;
+  if (due_ms > after_ms && count > 0) --count;
+  if (in_flight + delayed == 0) first_due_ms = UINT64_MAX;
+}
+
+QueueTransaction::QueueTransaction(store::Store& store, std::string queue_id, QueueState state,
+                                   uint64_t now_ms)
+    : store_(store),
+      queue_id_(std::move(queue_id)),
+      now_ms_(now_ms),
+      row_(std::move(state.row)),
+      totals_(std::move(state.totals)),
+      hidden_(state.hidden) {
   mutation_.placement = placement_of(queue_id_);
-  mutation_.seen.push_back({row_name(RowKind::kTotals, queue_id_), std::move(seen)});
+  mutation_.seen.push_back({row_name(RowKind::kTotals, queue_id_), row_});
+  if (hidden_ && now_ms_ < hidden_->after_ms) hidden_.reset();  // the clock was set back
+  if (totals_.messages == 0) hidden_ = HiddenCounts();
+  if (hidden_ && now_ms_ < hidden_->first_due_ms) hidden_->after_ms = now_ms_;
 }
 
 async::Task<Result<std::optional<store::Row>>> QueueTransaction::row(RowKind kind,
@@ -66,6 +86,30 @@ async::Task<Result<std::vector<store::Row>>> QueueTransaction::scan(RowKind kind
   co_return std::move(rows);
 }
 
+async::Task<Result<HiddenCounts>> QueueTransaction::count_hidden() {
+  constexpr size_t kPageRows = 2000;
+  const bool anew = !hidden_;
+  HiddenCounts counts = hidden_.value_or(HiddenCounts{.after_ms = now_ms_});
+  const std::string future = sortable(now_ms_ + 1);
+  const std::string end = anew ? "\xff" : future;
+  std::string from = std::max(totals_.due_floor, anew ? future : sortable(counts.first_due_ms));
+  const auto apply = anew ? &HiddenCounts::add : &HiddenCounts::remove;
+  while (true) {
+    CO_TRY_ASSIGN(const auto rows, co_await scan(RowKind::kDue, from, end, kPageRows));
+    for (const store::Row& one : rows)
+      (counts.*apply)(number_in(one.key), one.value == kWasReceived);
+    if (rows.size() < kPageRows) break;
+    from = rows.back().key + '\0';
+  }
+  if (counts.first_due_ms <= now_ms_) {
+    CO_TRY_ASSIGN(const auto next, co_await rows_from(RowKind::kDue, future, 1));
+    counts.first_due_ms = next.empty() ? UINT64_MAX : number_in(next.front().key);
+  }
+  counts.after_ms = now_ms_;
+  hidden_ = counts;
+  co_return counts;
+}
+
 void QueueTransaction::put_head(const std::string& message_key, const MessageHead& head) {
   const std::string due = sortable(head.due_ms) + message_key;
   mutation_.puts.push_back({row_name(RowKind::kHead, queue_id_, message_key), encode(head)});
@@ -81,17 +125,21 @@ void QueueTransaction::add(const Message& message) {
   if (totals_.messages++ == 0) totals_.due_floor = totals_.head_floor = "\xff";
   totals_.bytes += value.size();
   totals_.head_floor = std::min(totals_.head_floor, message_key);
+  if (hidden_) hidden_->add(now_ms_ + message.delay_ms, false);
   put_head(message_key, {.due_ms = now_ms_ + message.delay_ms, .bytes = value.size()});
   mutation_.puts.push_back({row_name(RowKind::kBody, queue_id_, message_key), std::move(value)});
 }
 
-void QueueTransaction::update(const std::string& message_key, uint64_t due_before_ms,
+void QueueTransaction::update(const std::string& message_key, const MessageHead& before,
                               const MessageHead& head) {
-  if (due_before_ms != head.due_ms) {
+  if (before.due_ms != head.due_ms) {
     mutation_.deletes.push_back(
-        row_name(RowKind::kDue, queue_id_, sortable(due_before_ms) + message_key));
+        row_name(RowKind::kDue, queue_id_, sortable(before.due_ms) + message_key));
   }
   put_head(message_key, head);
+  if (!hidden_) return;
+  hidden_->remove(before.due_ms, before.receives != 0);
+  hidden_->add(head.due_ms, head.receives != 0);
 }
 
 void QueueTransaction::remove(const std::string& message_key, const MessageHead& head) {
@@ -101,6 +149,7 @@ void QueueTransaction::remove(const std::string& message_key, const MessageHead&
   mutation_.deletes.push_back(row_name(RowKind::kBody, queue_id_, message_key));
   totals_.messages -= std::min<uint64_t>(totals_.messages, 1);
   totals_.bytes -= std::min(totals_.bytes, head.bytes);
+  if (hidden_) hidden_->remove(head.due_ms, head.receives != 0);
 }
 
 void QueueTransaction::remove_row(RowKind kind, const std::string& tail) {
@@ -109,6 +158,7 @@ void QueueTransaction::remove_row(RowKind kind, const std::string& tail) {
 
 void QueueTransaction::set_totals(Totals totals) {
   totals_ = std::move(totals);
+  hidden_.reset();
   counted_anew_ = true;
 }
 
@@ -118,8 +168,10 @@ void QueueTransaction::close() {
 }
 
 async::Task<Status> QueueTransaction::commit() {
-  if (!closed_) mutation_.puts.push_back({row_name(RowKind::kTotals, queue_id_), encode(totals_)});
-  CO_TRY(co_await store_.commit(std::move(mutation_)));
+  store::Row written{row_name(RowKind::kTotals, queue_id_), encode(totals_), {}};
+  if (!closed_) mutation_.puts.push_back({written.key, written.value});
+  CO_TRY_ASSIGN(written.sequence, co_await store_.commit(std::move(mutation_)));
+  row_ = std::move(written);
   co_return Status();
 }
 

@@ -12,13 +12,33 @@
 
 namespace strata::queues {
 
+// The counts of the messages that are due after `after_ms`. They are not stored.
+struct HiddenCounts {
+  uint64_t after_ms = 0;
+  uint64_t in_flight = 0;
+  uint64_t delayed = 0;
+  uint64_t first_due_ms = UINT64_MAX;  // none of them is due earlier
+
+  void add(uint64_t due_ms, bool received);
+  void remove(uint64_t due_ms, bool received);
+};
+
+// What transactions have learned about a queue. It holds while the totals row is unchanged.
+struct QueueState {
+  std::optional<store::Row> row{};  // of the totals, read before any other row of the queue
+  Totals totals{};                  // with the floors that scans have raised since
+  std::optional<HiddenCounts> hidden{};
+};
+
 class QueueTransaction {
  public:
-  // The store outlives this. seen: the totals row, read before any other row of the queue.
-  QueueTransaction(store::Store& store, std::string queue_id, std::optional<store::Row> seen,
-                   Totals totals, uint64_t now_ms);
+  // The store outlives this.
+  QueueTransaction(store::Store& store, std::string queue_id, QueueState state, uint64_t now_ms);
 
+  // For the next transaction, if this one is empty or committed.
+  [[nodiscard]] QueueState state() const { return {row_, totals_, hidden_}; }
   [[nodiscard]] const Totals& totals() const noexcept { return totals_; }
+  [[nodiscard]] bool sets_due_times() const noexcept { return !mutation_.puts.empty(); }
   [[nodiscard]] uint64_t now_ms() const noexcept { return now_ms_; }
   [[nodiscard]] bool is_empty() const noexcept {
     return !counted_anew_ && mutation_.puts.empty() && mutation_.deletes.empty();
@@ -36,9 +56,11 @@ class QueueTransaction {
   [[nodiscard]] async::Task<Result<std::vector<store::Row>>> rows_from(RowKind kind,
                                                                        std::string from,
                                                                        size_t count);
+  // Reads the due rows that have become visible since the last count; without one, the hidden ones.
+  [[nodiscard]] async::Task<Result<HiddenCounts>> count_hidden();
 
   void add(const Message& message);
-  void update(const std::string& message_key, uint64_t due_before_ms, const MessageHead& head);
+  void update(const std::string& message_key, const MessageHead& before, const MessageHead& head);
   void remove(const std::string& message_key, const MessageHead& head);
   // Deletes the last row of a queue that has no messages.
   void close();
@@ -48,7 +70,7 @@ class QueueTransaction {
   void remove_row(RowKind kind, const std::string& tail);
   void set_totals(Totals totals);
 
-  // Fails with kReasonRaced if a peer has changed the queue since `seen` was read.
+  // Fails with kReasonRaced if a peer has changed the queue since its totals were read.
   [[nodiscard]] async::Task<Status> commit();
 
  private:
@@ -58,7 +80,9 @@ class QueueTransaction {
   store::Store& store_;
   const std::string queue_id_;
   const uint64_t now_ms_;
+  std::optional<store::Row> row_;
   Totals totals_;
+  std::optional<HiddenCounts> hidden_;
   bool closed_ = false;
   bool counted_anew_ = false;
   store::Mutation mutation_;

@@ -16,9 +16,6 @@ enum class RowKind : char {
   kDue = 'v',       // a message, by the time from which it can be received
 };
 
-// The most attempts at a change that keeps losing races with peers.
-inline constexpr int kRacesMax = 200;
-
 [[nodiscard]] inline std::string rows_of_kind(RowKind kind) {
   return {'q', static_cast<char>(kind)};
 }
@@ -33,18 +30,15 @@ inline constexpr int kRacesMax = 200;
   return std::string(key.substr(2, key.find('\0') - 2));
 }
 
+// A queue's id is "ARN/RANDOM", and "ARN/RANDOM.RANDOM" after a purge. Returns the part that purges
+// keep, and that differs for a new queue of the same name.
+[[nodiscard]] inline std::string_view identity_of(std::string_view queue_id) {
+  return queue_id.substr(0, queue_id.find('.'));
+}
+
 // objstore/services/migration derives the same placement from a row key.
 [[nodiscard]] inline std::string placement_of(std::string_view name) {
   return std::string("strata:queue:").append(name);
-}
-
-template <typename T>
-[[nodiscard]] bool was_raced(const Result<T>& result) {
-  return !result.ok() && result.error().reason == store::kReasonRaced;
-}
-
-[[nodiscard]] inline Error too_many_races() {
-  return {Code::kBusy, "other servers keep changing this queue or topic; try again"};
 }
 
 }  // namespace strata::queues

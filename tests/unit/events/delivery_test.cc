@@ -210,6 +210,39 @@ TEST_F(Delivery, a_slow_listener_learns_how_many_it_missed) {
   EXPECT_FALSE(finish(listener->next(Deadline::never())).ok());
 }
 
+TEST_F(Delivery, only_events_from_before_a_target_was_found_missing_are_orphans) {
+  put("k", "unchecked, as of older releases");
+  Subscription checked = puts_and_deletes("one");
+  checked.extras[kExtraChecked] = "";
+  ASSERT_TRUE(finish(server.subscribe({checked})).ok());
+  put("k", "orphan");
+  server.dispatcher = Dispatcher::open(server.hub, {}, nullptr).value();
+  KeepingTarget& target = *targets.at("one");
+  const auto drop = [&](Orphans which) {
+    return finish(server.dispatcher->drop_orphans("test:one", which)).ok();
+  };
+  EXPECT_TRUE(drop(Orphans::kAll));
+  target.missing = [] { return Error(Code::kIo, "unknown"); };
+  EXPECT_FALSE(drop(Orphans::kAll));
+  target.missing = [] { return true; };
+  store.fail = [](StoreCall call) {
+    return call == StoreCall::kCommit ? std::optional(Error(Code::kIo, "cut")) : std::nullopt;
+  };
+  EXPECT_FALSE(drop(Orphans::kAll));
+  store.fail = nullptr;
+  EXPECT_EQ(waiting_rows().size(), 2U);
+  target.missing = [this] {
+    std::thread([this] { put("k", "for the new target"); }).join();
+    return true;
+  };
+  EXPECT_TRUE(drop(Orphans::kOfCheckedRules));
+  server.dispatcher->begin();
+  ASSERT_TRUE(server.drains());
+  EXPECT_EQ(requests_of(target.events()),
+            (Texts{"unchecked, as of older releases", "for the new target"}));
+  EXPECT_EQ(server.dispatcher->state().dropped, 1U);
+}
+
 TEST_F(Delivery, rows_are_known_to_inspection_moves_and_resets) {
   put("k", "x");
   const store::Row row = waiting_rows().at(0);

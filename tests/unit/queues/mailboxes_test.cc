@@ -2,11 +2,13 @@
 // race, and the store keeps what was deleted.
 #include <gtest/gtest.h>
 
+#include <list>
 #include <set>
 
 #include "common/base/log.h"
 #include "common/runtime/async/when_all.h"
 #include "objstore/services/migration/row_copy.h"
+#include "objstore/services/queues/catalog.h"
 #include "objstore/services/queues/message_store.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/manual_clock.h"
@@ -181,8 +183,145 @@ TEST_F(Queues, draining_and_polling_pass_each_deleted_row_once) {
     EXPECT_TRUE(run(drain_queue(message_store)).value().empty());
   }
   EXPECT_LE(store.deleted_passed(), 3 * kMessages);
-  ASSERT_TRUE(run(message_store.wipe()).ok());
+  ASSERT_TRUE(run(message_store.discard_some(kQueueId)).value());
   EXPECT_EQ(store.rows(), 0U);
+}
+
+TEST_F(Queues, counts_stay_exact_through_failed_commits_and_changes_by_a_peer) {
+  testing::MemoryStore store;
+  testing::MemoryStore second(&store);
+  queues::MessageStore own(store, clock_);
+  queues::MessageStore peer(second, clock_);
+  SeededRandom random(1);
+  store.fail = [&random](testing::StoreCall call) -> std::optional<Error> {
+    if (call != testing::StoreCall::kCommit || random.below(10) != 0) return std::nullopt;
+    return Error(Code::kIo, "cut");
+  };
+  const auto check_counts = [&] {
+    const auto now = static_cast<uint64_t>(clock_.wall_now().time_since_epoch().count());
+    const queues::MessageCounts counts = run(own.count(kQueueId)).value();
+    const std::vector<store::Row> heads = run(store.scan({"qh", "qi"})).value();
+    queues::MessageCounts real;
+    for (const store::Row& row : heads) {
+      const queues::MessageHead head = queues::decode_head(row.value).value();
+      if (head.due_ms <= now) {
+        ++real.visible;
+        continue;
+      }
+      ++(head.receives == 0 ? real.delayed : real.in_flight);
+      ASSERT_LE(counts.next_due_in_ms, head.due_ms - now);
+    }
+    ASSERT_GT(counts.next_due_in_ms, 0U);
+    ASSERT_EQ(std::tie(counts.visible, counts.in_flight, counts.delayed),
+              std::tie(real.visible, real.in_flight, real.delayed));
+  };
+  std::string key;
+  for (int step = 0; step < 3000 && !HasFailure(); ++step) {
+    SCOPED_TRACE(step);
+    queues::MessageStore& server = random.below(30) == 0 ? peer : own;
+    const uint64_t ms = random.below(8);
+    const queues::Message message{.delay_ms = ms};
+    const uint64_t choice = random.below(7);
+    if (choice == 0) (void)run(server.send(kQueueId, std::span(&message, 1)));
+    if (choice == 1) (void)run(server.remove(kQueueId, {key}));
+    if (choice == 2) (void)run(server.set_visibility(kQueueId, {{key, ms}}));
+    if (choice == 3) (void)run(server.expire(kQueueId, 20));
+    if (choice == 4) clock_.advance(std::chrono::milliseconds(1));
+    if (choice == 5) check_counts();
+    if (choice != 6) continue;
+    const auto taken = run(server.receive(kQueueId, {2, ms}));
+    if (taken.ok() && !taken->empty()) key = taken->front().message_key;
+  }
+}
+
+TEST_F(Queues, hidden_messages_are_read_once_after_a_start_and_once_when_they_are_due) {
+  testing::MemoryStore store;
+  queues::MessageStore before(store, clock_);
+  const std::vector<queues::Message> late(2500, {.delay_ms = 900'000});
+  ASSERT_TRUE(run(before.send(kQueueId, late)).ok());
+  queues::MessageStore message_store(store, clock_);
+  EXPECT_EQ(run(message_store.count(kQueueId)).value().next_due_in_ms, 900'000U);
+  const size_t scanned = store.rows_scanned();
+  for (size_t round = 0; round < 10; ++round) {
+    ASSERT_TRUE(run(send_numbers(message_store, round, 1)).ok());
+    EXPECT_EQ(run(drain_queue(message_store)).value().size(), 1U);
+    clock_.advance(std::chrono::minutes(1));
+    EXPECT_EQ(run(message_store.count(kQueueId)).value().delayed, late.size());
+  }
+  EXPECT_LE(store.rows_scanned() - scanned, 20U);
+  clock_.advance(std::chrono::minutes(5));
+  EXPECT_EQ(run(message_store.count(kQueueId)).value().visible, late.size());
+}
+
+TEST_F(Queues, a_receipt_from_an_earlier_queue_deletes_nothing) {
+  testing::MemoryStore store;
+  queues::MessageStore message_store(store, clock_);
+  const std::string earlier = std::string(kQueueId) + "0";
+  const std::vector<queues::Message> one(1);
+  ASSERT_TRUE(run(message_store.send(earlier, one)).ok());
+  ASSERT_TRUE(run(message_store.send(kQueueId, one)).ok());
+  const std::string key = run(message_store.receive(earlier, {})).value().at(0).message_key;
+  ASSERT_TRUE(run(message_store.remove(kQueueId, {key})).ok());
+  EXPECT_EQ(run(message_store.count(kQueueId)).value().visible, 1U);
+}
+
+// Returns the numbers of the waiters that were woken.
+async::Task<std::vector<int>> send_to_waiters(queues::MessageStore& message_store) {
+  std::vector<int> woken;
+  std::list<queues::Waiters::Waiter> waiters;
+  for (int i = 0; i < 100; ++i) {
+    waiters.emplace_back(message_store.waiters(), kQueueId, [&woken, i] { woken.push_back(i); });
+  }
+  (void)co_await send_numbers(message_store, 0, 1);
+  waiters.pop_back();
+  waiters.pop_front();
+  waiters.pop_front();  // before its wake arrives
+  (void)co_await message_store.count(kQueueId);
+  co_return woken;
+}
+
+TEST_F(Queues, a_message_wakes_the_first_waiter_which_wakes_the_next_when_it_leaves) {
+  testing::MemoryStore store;
+  store.give_way = true;
+  queues::MessageStore message_store(store, clock_);
+  EXPECT_EQ(run(send_to_waiters(message_store)), (std::vector{0, 2}));
+}
+
+TEST_F(Queues, the_limit_on_queues_is_exact_without_a_count_for_each) {
+  testing::MemoryStore store;
+  queues::Catalog catalog(store);
+  const auto create = [](std::optional<queues::Resource>& queue) {
+    queue.emplace();
+    return Status();
+  };
+  for (int i = 0; i < 500; ++i) {
+    ASSERT_TRUE(run(catalog.take_capacity("a:", 500)).value());
+    ASSERT_TRUE(run(catalog.update("a:" + std::to_string(i), create)).ok());
+    ASSERT_TRUE(i > 125 || store.rows_scanned() < 250);
+  }
+  EXPECT_FALSE(run(catalog.take_capacity("a:", 500)).value());
+  store.fail = [calls = 0](testing::StoreCall) mutable {
+    return ++calls == 300 ? std::optional(Error(Code::kIo, "cut")) : std::nullopt;
+  };
+  EXPECT_FALSE(run(catalog.wipe()).ok());
+  EXPECT_TRUE(run(catalog.wipe()).ok());
+  EXPECT_EQ(store.rows(), 0U);
+  EXPECT_TRUE(run(catalog.take_capacity("a:", 500)).value());
+}
+
+TEST_F(Queues, records_keep_their_stored_text) {
+  const std::string message =
+      R"({"attributes":{"a":{"type":"String","value":"é"}},"id":"i","system":{}})"
+      "\nbody";
+  EXPECT_EQ(queues::encode(queues::decode_message(message).value()), message);
+  EXPECT_FALSE(queues::decode_message("{}\nbody").ok());
+  const std::string topic =
+      R"({"arn":"t","attributes":{"a":"1"},"mailbox":"m","subscribers":[{"address":"h","arn":"s",)"
+      R"("attributes":{},"authenticated":false,"endpoint":"e","owner":"o","pending":true,)"
+      R"("protocol":"http","token":"k"}],"tags":{}})";
+  const auto read = codec::decode_json<queues::Resource>(topic, codec::kOwnJson).value();
+  EXPECT_EQ(read.queue_id, "m");
+  EXPECT_EQ(codec::encode_json(read), topic);
 }
 
 TEST_F(Queues, a_mailbox_at_its_bound_takes_none_of_a_batch) {

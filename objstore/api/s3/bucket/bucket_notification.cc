@@ -59,10 +59,12 @@ std::vector<Subscription> destinations_of(const std::vector<Subscription>& rules
 }
 
 // Sends test events before the rules take effect, so that each destination receives them first.
-async::Task<Status> validate_destinations(const Call& call,
-                                          const std::vector<Subscription>& rules) {
+async::Task<Status> validate_destinations(const Call& call, std::vector<Subscription>& rules) {
   const bool skip =
       ascii_iequals(call.request.headers().get("x-amz-skip-destination-validation"), "true");
+  for (Subscription& rule : rules) {
+    if (!skip && rule.format == PayloadFormat::kAws) rule.extras[events::kExtraChecked] = "";
+  }
   const std::vector<Subscription> destinations = destinations_of(rules);
   for (const Subscription& rule : destinations)
     CO_TRY(co_await check_destination(call, rule, skip));
@@ -88,7 +90,7 @@ ResponseTask put_bucket_notification(const Call& call) {
   CO_TRY_ASSIGN(const codec::XmlElement root,
                 parse_root(document, "NotificationConfiguration", kNotificationBytesMax,
                            kNotificationElementsMax));
-  CO_TRY_ASSIGN(const std::vector<Subscription> rules, notifications::subscriptions_of(root));
+  CO_TRY_ASSIGN(std::vector<Subscription> rules, notifications::subscriptions_of(root));
   CO_TRY(co_await validate_destinations(call, rules));
   object::BucketEdit edit = [&rules](const object::BucketInfo& /*bucket*/,
                                      object::BucketSettings& all) {
