@@ -43,8 +43,11 @@ class Delivery : public ::testing::Test {
   void put(const std::string& key, const std::string& text) {
     ASSERT_TRUE(finish(server.put(key, text)).ok());
   }
+  Result<faults::FaultRule> parse_fault(const nlohmann::json& rule) {
+    return faults.parse(codec::read_json<faults::RuleSpec>(rule).value());
+  }
   void add_fault(const nlohmann::json& rule) {
-    ASSERT_TRUE(faults.add({{faults.parse(rule).value(), {}}}).ok());
+    ASSERT_TRUE(faults.add({{parse_fault(rule).value(), {}}}).ok());
   }
   std::vector<store::Row> waiting_rows() { return finish(store.scan({"e", "g"})).value(); }
   // Of all kinds, as "KIND REQUEST-OF-THE-VERSION".
@@ -193,8 +196,8 @@ TEST_F(Delivery, fault_rules_repeat_reorder_and_delay) {
   server.deliver({}, &faults);
   EXPECT_EQ(requests_of(one->events(5)), (Texts{"2", "1", "twice", "twice", "slow"}));
   EXPECT_TRUE(server.drains());
-  EXPECT_FALSE(faults.parse({{"effect", "duplicate"}, {"api", "s3"}}).ok());
-  EXPECT_FALSE(faults.parse({{"effect", "cut"}, {"api", "events"}}).ok());
+  EXPECT_FALSE(parse_fault({{"effect", "duplicate"}, {"api", "s3"}}).ok());
+  EXPECT_FALSE(parse_fault({{"effect", "cut"}, {"api", "events"}}).ok());
 }
 
 TEST_F(Delivery, a_slow_listener_learns_how_many_it_missed) {
