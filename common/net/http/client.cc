@@ -6,14 +6,12 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <optional>
 #include <string>
 #include <utility>
 
 #include "common/base/parse.h"
-#include "common/net/http/chunked_body.h"
+#include "common/net/http/beast_parser.h"
 #include "common/net/http/client.h"
-#include "common/net/http/head_parser.h"
 #include "common/net/http/server.h"
 #include "common/net/http/syntax.h"
 
@@ -69,63 +67,66 @@ class BlockingSocket {
   Deadline deadline_;
 };
 
-// Receives a final head, passing over "100 Continue"; what follows it stays in `received`.
-Result<ParsedResponseHead> receive_head(BlockingSocket& line, std::string& received) {
-  for (;;) {
-    const size_t end = received.find("\r\n\r\n");
-    if (end == std::string::npos) {
+// Receives one response.
+class ResponseReader final : public BeastParser<false> {
+ public:
+  explicit ResponseReader(const ClientCall& call) : bytes_max_(call.response_bytes_max) {
+    skip(call.method == "HEAD");
+  }
+
+  // received: the bytes not yet parsed, before and afterwards.
+  [[nodiscard]] Result<ClientResponse> read(BlockingSocket& line, std::string& received) {
+    while (!is_done()) {
+      ErrorCode error = boost::beast::http::error::need_more;
+      if (!received.empty()) {
+        error.clear();
+        received.erase(0, feed(received, error));
+      }
+      if (std::max<uint64_t>(announced_bytes_, response_.body.size()) > bytes_max_) {
+        return Error(Code::kTooLarge, "the server's answer is too large");
+      }
+      if (!error) continue;
+      if (error != boost::beast::http::error::need_more) {
+        return Error(Code::kInternal, "the server's answer is not HTTP: " + error.message());
+      }
       if (received.size() > kResponseHeadMax) {
         return Error(Code::kTooLarge, "the head of the server's answer is too long");
       }
       TRY_ASSIGN(const bool more, line.receive(received));
-      if (!more) return Error(Code::kClosed, "the server closed the connection without an answer");
-      continue;
+      if (more) continue;
+      if (is_header_done() && need_eof()) break;
+      return Error(Code::kClosed, is_header_done()
+                                      ? "the server closed the connection within its answer"
+                                      : "the server closed the connection without an answer");
     }
-    TRY_ASSIGN(ParsedResponseHead head,
-               parse_response_head(std::string_view(received).substr(0, end + 4)));
-    received.erase(0, end + 4);
-    if (head.status >= 200) return head;
+    return std::move(response_);
   }
-}
 
-Result<std::string> receive_chunks(BlockingSocket& line, std::string received, size_t bytes_max) {
-  ChunkedDecoder decoder;
-  std::string body;
-  for (;;) {
-    Bytes input = as_bytes(received);
-    while (!input.empty() && !decoder.done()) {
-      TRY_ASSIGN(const ChunkedDecoder::Step step, decoder.step(input));
-      if (body.size() + step.data.size() > bytes_max) {
-        return Error(Code::kTooLarge, "the server's answer is too large");
-      }
-      body += as_text(step.data);
-      input = input.subspan(step.consumed);
-    }
-    if (decoder.done()) return body;
-    received.clear();
-    TRY_ASSIGN(const bool more, line.receive(received));
-    if (!more) return Error(Code::kClosed, "the server closed the connection within its answer");
+ private:
+  void on_response_impl(int status, Text /*reason*/, int /*version*/,
+                        ErrorCode& /*error*/) override {
+    response_.status = status;
   }
-}
+  void on_field_impl(Field field, Text /*name*/, Text value, ErrorCode& error) override {
+    if (field == Field::transfer_encoding && !ascii_iequals(to_std(value), "chunked")) {
+      error = boost::beast::http::error::bad_transfer_encoding;
+    }
+  }
+  void on_body_init_impl(const boost::optional<uint64_t>& length, ErrorCode& /*error*/) override {
+    announced_bytes_ = length.value_or(0);
+  }
+  size_t on_body_impl(Text body, ErrorCode& /*error*/) override {
+    response_.body += to_std(body);
+    return body.size();
+  }
+  size_t on_chunk_body_impl(uint64_t /*left*/, Text body, ErrorCode& error) override {
+    return on_body_impl(body, error);
+  }
 
-Result<std::string> receive_body(BlockingSocket& line, const ParsedResponseHead& head,
-                                 std::string received, size_t bytes_max) {
-  if (head.chunked) return receive_chunks(line, std::move(received), bytes_max);
-  if (head.length.value_or(0) > bytes_max) {
-    return Error(Code::kTooLarge, "the server's answer is too large");
-  }
-  while (!head.length || received.size() < *head.length) {
-    if (received.size() > bytes_max) {
-      return Error(Code::kTooLarge, "the server's answer is too large");
-    }
-    TRY_ASSIGN(const bool more, line.receive(received));
-    if (more) continue;
-    if (!head.length) return received;
-    return Error(Code::kClosed, "the server closed the connection within its answer");
-  }
-  received.resize(*head.length);
-  return received;
-}
+  const size_t bytes_max_;
+  uint64_t announced_bytes_ = 0;
+  ClientResponse response_;
+};
 
 }  // namespace
 
@@ -147,12 +148,10 @@ Result<ClientResponse> call_over(UniqueFd socket, const ClientCall& call) {
   // A server that refuses early may close before it has read everything: its response counts.
   if (!sent.ok() && sent.error().code != Code::kClosed) return sent.error();
   std::string received;
-  TRY_ASSIGN(const ParsedResponseHead head, receive_head(line, received));
-  ClientResponse response;
-  response.status = head.status;
-  if (call.method == "HEAD" || head.status == 204 || head.status == 304) return response;
-  TRY_ASSIGN(response.body, receive_body(line, head, std::move(received), call.response_bytes_max));
-  return response;
+  for (;;) {
+    TRY_ASSIGN(ClientResponse response, ResponseReader(call).read(line, received));
+    if (response.status >= 200) return response;  // not "100 Continue"
+  }
 }
 
 Result<ClientResponse> request_over_unix(const std::string& socket_path, std::string_view method,

@@ -1,4 +1,5 @@
-// A minimal blocking HTTP/1.1 client that uses one connection per request.
+// A minimal blocking HTTP/1.1 client for this program's own Unix sockets, with one connection per
+// request. It spares each command the start of libcurl and OpenSSL. Other servers: net/http_client.
 //
 // Thread rule: from any thread that may block.
 #pragma once

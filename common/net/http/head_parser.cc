@@ -1,8 +1,6 @@
 // Finds the end of a head, runs Beast's parser and validates Host and framing.
 #include "common/net/http/head_parser.h"
 
-#include <fmt/format.h>
-
 #include <cstdint>
 #include <limits>
 
@@ -240,35 +238,6 @@ void start_anew(RequestHead& head) {
   head = std::move(fresh);
 }
 
-class ResponseParser final : public BeastParser<false> {
- public:
-  [[nodiscard]] Result<ParsedResponseHead> parse(std::string_view head) {
-    ErrorCode error;
-    feed(head, error);
-    if (error) return bad_response(explain(error));
-    if (other_coding_) return bad_response("its transfer coding is unknown");
-    out_.chunked = this->chunked();
-    if (const auto length = this->content_length()) out_.length = *length;
-    return out_;
-  }
-
- private:
-  static Error bad_response(std::string_view why) {
-    return Error(Code::kInternal, fmt::format("the server's answer is not HTTP: {}", why));
-  }
-  void on_response_impl(int status, Text /*reason*/, int /*version*/,
-                        ErrorCode& /*error*/) override {
-    out_.status = status;
-  }
-  void on_field_impl(Field field, Text /*name*/, Text value, ErrorCode& /*error*/) override {
-    if (field != Field::transfer_encoding) return;
-    other_coding_ = other_coding_ || !ascii_iequals(to_std(value), "chunked");
-  }
-
-  ParsedResponseHead out_;
-  bool other_coding_ = false;
-};
-
 }  // namespace
 
 HeadScanner::State HeadScanner::refuse(int status, std::string_view why) noexcept {
@@ -333,10 +302,6 @@ std::optional<Refusal> parse_head(std::string_view head, size_t headers_max, Req
     out.keep_alive = control.keep_alive && !control.close;
   }
   return std::nullopt;
-}
-
-Result<ParsedResponseHead> parse_response_head(std::string_view head) {
-  return ResponseParser().parse(head);
 }
 
 }  // namespace strata::http

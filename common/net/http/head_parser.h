@@ -65,13 +65,4 @@ class HeadScanner {
 [[nodiscard]] std::optional<Refusal> parse_head(std::string_view head, size_t headers_max,
                                                 RequestHead& out);
 
-// The status and body framing of a response, for clients.
-struct ParsedResponseHead {
-  int status = 0;
-  std::optional<uint64_t> length;  // absent: chunked, or up to the end of the stream
-  bool chunked = false;
-};
-// head: with its empty line.
-[[nodiscard]] Result<ParsedResponseHead> parse_response_head(std::string_view head);
-
 }  // namespace strata::http

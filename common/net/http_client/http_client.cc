@@ -1,116 +1,36 @@
-// Parses URLs and runs HttpClient's requests on a libcurl multi handle.
+// Runs transfers: those of coroutines on a libcurl multi handle, blocking ones on pooled handles.
 #include "common/net/http_client/http_client.h"
 
 #include <fmt/format.h>
 #include <pthread.h>
 
 #include <algorithm>
-#include <array>
+#include <condition_variable>
+#include <optional>
 #include <thread>
 
 #include "common/base/mutex.h"
-#include "common/base/parse.h"
 #include "common/base/thread.h"
 #include "common/base/thread_checker.h"
-#include "common/net/http_client/curl_util.h"
+#include "common/net/http_client/transfer.h"
 #include "common/runtime/async/completion.h"
 
 namespace strata::http_client {
 namespace {
 
-constexpr long kConnectSeconds = 5;
 constexpr long kKeptConnections = 64;
 constexpr int kIdleWaitMs = 3600 * 1000;
-
-using ParsedUrl = std::unique_ptr<CURLU, void (*)(CURLU*)>;
-
-// Empty where the address has no such part.
-std::string url_part(const ParsedUrl& url, CURLUPart part) {
-  char* text = nullptr;
-  if (curl_url_get(url.get(), part, &text, 0) != CURLUE_OK) return {};
-  std::string copy = text;
-  curl_free(text);
-  return copy;
-}
-
-bool names_this_machine(const Url& url) {
-  Result<HostPort> address = parse_host_port(url.host);
-  if (!address.ok()) address = parse_host_port(url.host + ":1");
-  return address.ok() && address->is_loopback();
-}
-
-Error client_stopped() {
-  return {Code::kClosed, "the server stops"};
-}
+constexpr std::chrono::seconds kStopGrace{2};
+constexpr std::chrono::seconds kIdleConnectionMax{5};
+constexpr size_t kIdleHandlesMax = 16;
 
 // One request. It lives in the frame of the task that waits for it.
-struct Job {
-  CurlHandle handle;
-  CurlHeaders headers;
-  std::array<char, CURL_ERROR_SIZE> detail{};
-  std::string body{};
-  bool cut = false;
-  async::Completion<Result<Reply>> done{};
-
-  static size_t on_body(char* data, size_t /*one*/, size_t bytes, void* user) {
-    Job& self = *static_cast<Job*>(user);
-    self.cut = bytes > kReplyBytesMax - self.body.size();
-    if (self.cut) return 0;
-    self.body.append(data, bytes);
-    return bytes;
-  }
-
-  // The request outlives the job.
-  void prepare(const Request& request) {
-    CURL* const curl = handle.get();
-    curl_easy_setopt(curl, CURLOPT_URL, request.url.c_str());
-    curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers.get());
-    curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE_LARGE,
-                     static_cast<curl_off_t>(request.body.size()));
-    curl_easy_setopt(curl, CURLOPT_POSTFIELDS, request.body.c_str());
-    curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, kConnectSeconds);
-    curl_easy_setopt(curl, CURLOPT_TIMEOUT, static_cast<long>(kPostTimeMax.count()));
-#if CURL_AT_LEAST_VERSION(7, 87, 0)
-    // Otherwise a hung DNS lookup blocks all other requests when it times out.
-    curl_easy_setopt(curl, CURLOPT_QUICK_EXIT, 1L);
-#endif
-    curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, detail.data());
-    curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, on_body);
-    curl_easy_setopt(curl, CURLOPT_WRITEDATA, this);
-    if (!request.client_certificate.empty()) {
-      curl_easy_setopt(curl, CURLOPT_SSLCERT, request.client_certificate.c_str());
-    }
-    if (!request.client_key.empty()) {
-      curl_easy_setopt(curl, CURLOPT_SSLKEY, request.client_key.c_str());
-    }
-  }
-
-  [[nodiscard]] Result<Reply> outcome(CURLcode code) {
-    if (code != CURLE_OK && !cut) return transfer_error(code, detail.data());
-    long status = 0;
-    curl_easy_getinfo(handle.get(), CURLINFO_RESPONSE_CODE, &status);
-    return Reply{static_cast<int>(status), std::move(body)};
-  }
+struct Job : Transfer {
+  using Transfer::Transfer;
+  async::Completion<Result<Reply>> done;
 };
 
 }  // namespace
-
-Result<Url> parse_url(std::string_view text) {
-  const ParsedUrl url(curl_url(), curl_url_cleanup);
-  const bool parsed =
-      url && text.size() <= kUrlBytesMax && text.find('\0') == std::string_view::npos &&
-      curl_url_set(url.get(), CURLUPART_URL, std::string(text).c_str(), 0) == CURLUE_OK;
-  const std::string scheme = parsed ? url_part(url, CURLUPART_SCHEME) : "";
-  if (scheme != "http" && scheme != "https") {
-    return Error(Code::kInvalidArgument,
-                 "the address is not of the form http://HOST[:PORT][/PATH] or https://...");
-  }
-  const std::string port = url_part(url, CURLUPART_PORT);
-  return Url{.tls = scheme == "https",
-             .host = url_part(url, CURLUPART_HOST) + (port.empty() ? "" : ":" + port),
-             .path = url_part(url, CURLUPART_PATH),
-             .query = url_part(url, CURLUPART_QUERY)};
-}
 
 class HttpClient::Engine {
  public:
@@ -142,15 +62,65 @@ class HttpClient::Engine {
     return {};
   }
 
+  // Runs on the caller's thread, so that bulk transfers use several cores.
+  [[nodiscard]] Result<Reply> send(const Request& request) {
+    TRY_ASSIGN(CurlHandle handle, take_handle());
+    Transfer transfer(std::move(handle), request);
+    transfer.must_abort = [this, began = std::chrono::steady_clock::now()] {
+      const MutexLock lock(mutex_);
+      if (stopped_ && std::chrono::steady_clock::now() > std::max(began, *stopped_) + kStopGrace) {
+        aborted_ = true;
+      }
+      return aborted_;
+    };
+    TRY(transfer.prepare(authorities_));
+    Result<Reply> reply = transfer.outcome(curl_easy_perform(transfer.handle.get()));
+    // Drops the options, which point into the request; the connection stays.
+    curl_easy_reset(transfer.handle.get());
+    const MutexLock lock(mutex_);
+    if (idle_.size() < kIdleHandlesMax) {
+      idle_.push_back({std::move(transfer.handle), std::chrono::steady_clock::now()});
+    }
+    return reply;
+  }
+
+  void close_idle() {
+    const SteadyTime limit = std::chrono::steady_clock::now() - kIdleConnectionMax;
+    const MutexLock lock(mutex_);
+    std::erase_if(idle_, [limit](const Idle& one) { return one.since < limit; });
+  }
+
+  [[nodiscard]] bool pause(Duration time) {
+    UniqueLock lock(mutex_);
+    return !stopping_.wait_for(lock, time,
+                               [this]() REQUIRES(mutex_) { return stopped_.has_value(); });
+  }
+
   void stop() {
     const MutexLock lock(mutex_);
-    stopped_ = true;
+    if (!stopped_) stopped_ = std::chrono::steady_clock::now();
+    stopping_.notify_all();
     if (multi_ != nullptr) curl_multi_wakeup(multi_);
   }
 
   [[nodiscard]] const std::string& ca_bundle() const { return authorities_; }
 
  private:
+  // A handle of send(), with its connection.
+  struct Idle {
+    CurlHandle handle;
+    SteadyTime since;
+  };
+
+  [[nodiscard]] Result<CurlHandle> take_handle() {
+    const MutexLock lock(mutex_);
+    if (aborted_) return client_stopped();
+    if (idle_.empty()) return new_handle();
+    CurlHandle handle = std::move(idle_.back().handle);
+    idle_.pop_back();
+    return handle;
+  }
+
   // For the thread, which needs no lock: multi_ is set once, before the thread starts.
   [[nodiscard]] CURLM* multi() const NO_THREAD_SAFETY_ANALYSIS { return multi_; }
 
@@ -200,7 +170,10 @@ class HttpClient::Engine {
   Mutex mutex_;
   std::vector<Job*> new_ GUARDED_BY(mutex_);
   size_t jobs_ GUARDED_BY(mutex_) = 0;
-  bool stopped_ GUARDED_BY(mutex_) = false;
+  std::condition_variable stopping_;
+  std::optional<SteadyTime> stopped_ GUARDED_BY(mutex_);
+  bool aborted_ GUARDED_BY(mutex_) = false;  // a send() has outlasted kStopGrace
+  std::vector<Idle> idle_ GUARDED_BY(mutex_);
   CURLM* multi_ GUARDED_BY(mutex_) = nullptr;
   ThreadChecker own_thread_;
   std::vector<Job*> running_ GUARDED_BY(own_thread_);
@@ -211,12 +184,14 @@ HttpClient::HttpClient() : engine_(std::make_unique<Engine>()) {}
 HttpClient::~HttpClient() = default;
 
 async::Task<Result<Reply>> HttpClient::post(Request request) {
-  CO_TRY_ASSIGN(const Url url, parse_url(request.url));
+  CO_TRY(parse_url(request.url));
   CO_TRY_ASSIGN(CurlHandle handle, new_handle());
-  CO_TRY_ASSIGN(CurlHeaders headers, header_list(request.headers));
-  set_common_options(handle.get(), engine_->ca_bundle(), url.tls, names_this_machine(url));
-  Job job{.handle = std::move(handle), .headers = std::move(headers)};
-  job.prepare(request);
+#if CURL_AT_LEAST_VERSION(7, 87, 0)
+  // Otherwise a hung DNS lookup blocks all other requests when it times out.
+  curl_easy_setopt(handle.get(), CURLOPT_QUICK_EXIT, 1L);
+#endif
+  Job job(std::move(handle), request);
+  CO_TRY(job.prepare(engine_->ca_bundle()));
   CO_TRY(engine_->submit(job));
   async::Completion<Result<Reply>>& done = job.done;
   co_return co_await done;
@@ -228,6 +203,18 @@ async::Task<Status> HttpClient::deliver(Request request) {
   co_return Error(Code::kIo,
                   fmt::format("it answers with status {}{}", reply.status,
                               reply.status / 100 == 3 ? "; no redirect is followed" : ""));
+}
+
+Result<Reply> HttpClient::send(const Request& request) {
+  return engine_->send(request);
+}
+
+bool HttpClient::pause(Duration time) {
+  return engine_->pause(time);
+}
+
+void HttpClient::close_idle() {
+  engine_->close_idle();
 }
 
 void HttpClient::stop() {

@@ -1,9 +1,9 @@
-// HttpClient: HTTP and HTTPS POST requests for coroutines, through libcurl on one thread of its
-// own, which starts with the first request. Connections are reused. Certificates are verified, no
-// redirect is followed, and only HTTPS to another machine goes through a proxy of the environment.
+// HttpClient: HTTP and HTTPS requests to other servers, through libcurl. Connections are reused.
+// Certificates are verified, no redirect is followed, and only HTTPS to another machine goes
+// through a proxy of the environment.
 //
-// Thread rule: post() and deliver() on any event loop, stop() on any thread. It must outlive all
-// pending requests.
+// Thread rule: post() and deliver() on any event loop; they share one thread, which starts with the
+// first of them. The rest on any thread. It must outlive all pending requests.
 #pragma once
 
 #include <chrono>
@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "common/base/bytes.h"
+#include "common/base/deadline.h"
 #include "common/base/result.h"
 #include "common/runtime/async/task.h"
 
@@ -33,7 +34,13 @@ struct Url {
 };
 // kInvalidArgument for all but http:// and https://. The error does not repeat the address, of
 // which any part may be a secret.
-[[nodiscard]] Result<Url> parse_url(std::string_view text);
+[[nodiscard]] Result<Url> parse_url(std::string_view text, size_t bytes_max = kUrlBytesMax);
+
+struct Timeouts {
+  std::chrono::seconds connect{5};
+  std::chrono::seconds total = kPostTimeMax;
+  std::chrono::seconds stall{0};  // spent below 1 KiB/s; 0: no limit
+};
 
 struct Request {
   std::string url{};
@@ -41,11 +48,16 @@ struct Request {
   std::string body{};
   std::string client_certificate{};  // files in PEM; empty: none
   std::string client_key{};
+  std::string method = "POST";  // only POST and PUT have a body
+  Bytes borrowed_body{};        // in place of `body`, to save a copy
+  size_t reply_bytes_max = kReplyBytesMax;
+  Timeouts timeouts{};
 };
 
 struct Reply {
   int status = 0;
   std::string body{};
+  bool too_large = false;  // `body` holds only the beginning
 };
 
 class HttpClient {
@@ -60,7 +72,14 @@ class HttpClient {
   [[nodiscard]] async::Task<Result<Reply>> post(Request request);
   // The same, but a status outside 200 to 299 is kIo.
   [[nodiscard]] async::Task<Status> deliver(Request request);
-  // Aborts the requests in flight. Later ones fail at once.
+  // Like post(), but it blocks.
+  [[nodiscard]] Result<Reply> send(const Request& request);
+  // Blocks between two attempts. False, at once, after stop().
+  [[nodiscard]] bool pause(Duration time);
+  // Closes the connections that send() has not used for some seconds.
+  void close_idle();
+  // Aborts the posts in flight; later ones fail at once. From now on a send() has two seconds, and
+  // once one has taken longer, all fail.
   void stop();
 
  private:

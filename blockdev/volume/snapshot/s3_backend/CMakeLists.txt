@@ -1,3 +1,2 @@
-find_package(CURL REQUIRED)
 strata_library(blockdev_volume_snapshot_s3_backend DEPS blockdev_volume_snapshot_repository common_net_http_client
-  common_auth_sigv4 common_runtime_io common_base_digest common_base_codec common_base fmt::fmt CURL::libcurl)
+  common_auth_sigv4 common_runtime_io common_base_digest common_base_codec common_base fmt::fmt)

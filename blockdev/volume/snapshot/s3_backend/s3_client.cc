@@ -9,6 +9,7 @@
 #include "common/base/codec/text.h"
 #include "common/base/codec/xml.h"
 #include "common/base/digest/checksum.h"
+#include "common/base/parse.h"
 #include "common/base/random.h"
 
 namespace strata::s3_backend {
@@ -17,6 +18,9 @@ namespace {
 constexpr uint64_t kS3AttemptsDefault = 10;
 constexpr uint64_t kBackoffMsFirst = 100;
 constexpr uint64_t kBackoffMsMax = 2000;
+constexpr http_client::Timeouts kS3Timeouts{.connect = std::chrono::seconds(10),
+                                            .total = std::chrono::seconds(600),
+                                            .stall = std::chrono::seconds(20)};
 // No attempt begins later than this after the first.
 constexpr std::chrono::seconds kRetryTimeMax{30};
 // Less than a chunk, so that a volume's bytes are never taken for an error document.
@@ -54,7 +58,6 @@ S3Client::S3Client(S3Endpoint endpoint, const io::Clock& clock)
     : endpoint_(std::move(endpoint)),
       clock_(clock),
       attempts_max_(s3_attempts_max()),
-      http_(endpoint_.address, endpoint_.tls),
       keys_(endpoint_.keys) {}
 
 std::string S3Client::name() const {
@@ -98,17 +101,21 @@ Result<S3Client::Reply> S3Client::attempt(const Call& call, const sigv4::Keys& k
   request.path = "/" + codec::uri_encode(endpoint_.bucket, true);
   if (!call.key.empty()) request.path += "/" + codec::uri_encode(prefix() + call.key, false);
   request.query = call.query;
-  request.headers = {{"host", http_.host()}};
+  std::string host = endpoint_.address.to_string();
+  if (endpoint_.address.port == (endpoint_.tls ? 443 : 80)) host.resize(host.rfind(':'));
+  request.headers = {{"host", host}};
   if (call.if_absent) request.headers.emplace_back("if-none-match", "*");
   const auto now = std::chrono::floor<std::chrono::seconds>(clock_.wall_now());
   TRY(sigv4::sign_request(request, keys, endpoint_.region, now,
                           codec::to_hex(digest::sha256(call.body))));
+  const std::string target = call.query.empty() ? request.path : request.path + "?" + call.query;
   auto response =
-      http_.send({.method = call.method,
-                  .target = call.query.empty() ? request.path : request.path + "?" + call.query,
+      http_.send({.url = (endpoint_.tls ? "https://" : "http://") + host + target,
                   .headers = std::move(request.headers),
-                  .body = call.body,
-                  .response_bytes_max = std::max(call.response_bytes_max, kErrorDocumentBytesMax)});
+                  .method = call.method,
+                  .borrowed_body = call.body,
+                  .reply_bytes_max = std::max(call.response_bytes_max, kErrorDocumentBytesMax),
+                  .timeouts = kS3Timeouts});
   if (!response.ok()) return response.error().with_context(name());
   Reply reply{std::move(response).value()};
   const auto xml = codec::parse_xml(reply.body, {.bytes_max = kErrorDocumentBytesMax});

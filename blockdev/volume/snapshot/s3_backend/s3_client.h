@@ -5,9 +5,9 @@
 
 #include <string>
 
-#include "blockdev/volume/snapshot/s3_backend/http_client.h"
 #include "blockdev/volume/snapshot/s3_backend/s3_backend.h"
 #include "common/base/mutex.h"
+#include "common/net/http_client/http_client.h"
 
 namespace strata::s3_backend {
 
@@ -21,7 +21,7 @@ class S3Client {
     bool if_absent = false;
     size_t response_bytes_max = 0;  // an error document is accepted regardless
   };
-  struct Reply : HttpClient::Response {
+  struct Reply : http_client::Reply {
     // From S3's error document, which may come with any status. Empty if the body is not one.
     std::string code = {};
     std::string message = {};
@@ -36,7 +36,7 @@ class S3Client {
   // Repeats the call while it fails in a way that may be temporary. Returns the last response,
   // whatever its status, or why there was none: never kNotFound.
   [[nodiscard]] Result<Reply> call(const Call& call);
-  [[nodiscard]] HttpClient& http() noexcept { return http_; }
+  [[nodiscard]] http_client::HttpClient& http() noexcept { return http_; }
   [[nodiscard]] const std::string& prefix() const noexcept { return endpoint_.prefix; }
   // For messages.
   [[nodiscard]] std::string name() const;
@@ -50,7 +50,7 @@ class S3Client {
   const S3Endpoint endpoint_;
   const io::Clock& clock_;
   const uint64_t attempts_max_;
-  HttpClient http_;
+  http_client::HttpClient http_;
   Mutex mutex_;
   sigv4::Keys keys_ GUARDED_BY(mutex_);
 };
