@@ -5,8 +5,8 @@
 #include <string>
 
 #include "common/base/codec/http_date.h"
-#include "common/gateway/parameters.h"
 #include "objstore/api/gcs/call/bucket_resource.h"
+#include "objstore/api/gcs/call/json_members.h"
 #include "objstore/api/gcs/request/errors.h"
 #include "objstore/object/records/retention_policy.h"
 #include "objstore/object/records/soft_delete.h"
@@ -24,12 +24,7 @@ constexpr const char* kSoftDeleteSince = "softDeleteSince";
 
 // A number of seconds, as a number or as text.
 Result<seconds> seconds_in(const Json& object, const char* name) {
-  const auto found = object.find(name);
-  std::optional<uint64_t> number;
-  if (found != object.end() && found->is_number_unsigned()) number = found->get<uint64_t>();
-  if (found != object.end() && found->is_string()) {
-    number = gateway::parse_long(found->get_ref<const std::string&>());
-  }
+  TRY_ASSIGN(const std::optional<uint64_t> number, long_in(object, name));
   const auto most = static_cast<uint64_t>(object::kRetentionPeriodMax.count());
   if (!number || *number > most) return invalid("Invalid value for " + std::string(name) + ".");
   return seconds(static_cast<int64_t>(*number));

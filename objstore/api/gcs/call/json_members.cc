@@ -20,6 +20,15 @@ Result<std::vector<std::string>> texts_in(const Json& object, const char* name) 
   return texts;
 }
 
+Result<std::optional<uint64_t>> long_in(const Json& object, const char* name) {
+  const auto found = object.find(name);
+  if (found == object.end() || found->is_null()) return std::optional<uint64_t>();
+  if (found->is_number_unsigned()) return std::optional<uint64_t>(found->get<uint64_t>());
+  const std::optional<uint64_t> number = gateway::parse_long(text_in(object, name));
+  if (!number) return invalid("Invalid value for " + std::string(name) + ".");
+  return number;
+}
+
 Result<std::optional<int64_t>> number_in(const Json& object, const char* name) {
   const auto found = object.find(name);
   if (found == object.end() || found->is_null()) return std::optional<int64_t>();

@@ -15,7 +15,9 @@ inline constexpr size_t kTextsMax = 1000;  // strings per list; Google's limit f
 
 // Empty if absent or null. `invalid` unless it is a list of at most kTextsMax strings.
 [[nodiscard]] Result<std::vector<std::string>> texts_in(const Json& object, const char* name);
-// Reads a 32-bit number, which some libraries send as a string.
+// Reads a number, which may be sent as a string. nullopt if absent or null.
+[[nodiscard]] Result<std::optional<uint64_t>> long_in(const Json& object, const char* name);
+// The same, up to 2^31 - 1.
 [[nodiscard]] Result<std::optional<int64_t>> number_in(const Json& object, const char* name);
 // Reads a boolean, which may be sent as a string. nullopt if absent or null.
 [[nodiscard]] Result<std::optional<bool>> flag_in(const Json& object, const char* name);

@@ -22,13 +22,8 @@ using object::BucketSettings;
 
 constexpr const char* kDefaultMember = "defaultObjectAcl";
 
-bool is_stated(const Json& document, const char* name) {
-  const auto found = document.find(name);
-  return found != document.end();
-}
-
 bool has_nonempty_member(const Json& document, const char* name) {
-  return is_stated(document, name) && !document[name].empty();
+  return document.contains(name) && !document[name].empty();
 }
 
 Error uniform() {
@@ -50,7 +45,7 @@ Result<std::optional<access::Acl>> stated(std::string_view predefined, const Jso
     TRY_ASSIGN(access::Acl acl, predefined_acl(predefined, of, owner_id, bucket_owner_id));
     return std::optional<access::Acl>(std::move(acl));
   }
-  if (!is_stated(document, member)) return std::optional<access::Acl>();
+  if (!document.contains(member)) return std::optional<access::Acl>();
   TRY_ASSIGN(access::Acl acl, acl_of_json(document[member], of, owner_id));
   return std::optional<access::Acl>(std::move(acl));
 }
@@ -150,7 +145,7 @@ Status apply_new_acl(const Call& call, std::string_view predefined, const Json& 
   access::Acl acl = access::private_acl(owner);
   if (!extras.acl.empty()) {
     TRY_ASSIGN(acl, access::decode_acl(extras.acl));
-  } else if (predefined.empty() && !is_stated(document, "acl")) {
+  } else if (predefined.empty() && !document.contains("acl")) {
     TRY_ASSIGN(access::Acl usual, default_object_acl(*call.bucket.settings, bucket_owner));
     if (usual != access::private_acl(bucket_owner)) {
       if (owner != bucket_owner) usual.grants.push_back(acl.grants.front());

@@ -4,6 +4,7 @@
 
 #include "common/gateway/parameters.h"
 #include "objstore/api/gcs/call/customer_key.h"
+#include "objstore/api/gcs/call/json_members.h"
 #include "objstore/api/gcs/call/object_response.h"
 #include "objstore/api/gcs/call/operations.h"
 #include "objstore/api/gcs/call/permission.h"
@@ -26,15 +27,6 @@ struct ComposeSource {
   std::optional<uint64_t> if_generation;
 };
 
-Result<std::optional<uint64_t>> long_member(const Json& object, const char* name) {
-  const auto found = object.find(name);
-  if (found == object.end() || found->is_null()) return std::optional<uint64_t>();
-  if (found->is_number_unsigned()) return std::optional<uint64_t>(found->get<uint64_t>());
-  const std::optional<uint64_t> number = gateway::parse_long(text_in(object, name));
-  if (!number) return invalid("Invalid value for " + std::string(name) + ".");
-  return number;
-}
-
 Result<std::vector<ComposeSource>> parse_sources(const Json& document) {
   const auto list = document.find("sourceObjects");
   if (list == document.end() || !list->is_array() || list->empty()) {
@@ -50,10 +42,10 @@ Result<std::vector<ComposeSource>> parse_sources(const Json& document) {
     ComposeSource source;
     source.name = text_in(item, "name");
     if (source.name.empty()) return invalid("A source component has no name.");
-    TRY_ASSIGN(source.generation, long_member(item, "generation"));
+    TRY_ASSIGN(source.generation, long_in(item, "generation"));
     const auto conditions = item.find("objectPreconditions");
     if (conditions != item.end() && conditions->is_object()) {
-      TRY_ASSIGN(source.if_generation, long_member(*conditions, "ifGenerationMatch"));
+      TRY_ASSIGN(source.if_generation, long_in(*conditions, "ifGenerationMatch"));
     }
     sources.push_back(std::move(source));
   }
