@@ -15,23 +15,18 @@ Error bad_query(std::string why) {
   return {Code::kInvalidArgument, std::move(why)};
 }
 
-struct Pair {
-  std::optional<std::string> name;  // absent for a bad escape, as is the value
-  std::optional<std::string> value;
-  bool has_value = false;
-};
+}  // namespace
 
-// Takes "name=value" off the front, with the '&' after it.
-Pair take_pair(std::string_view& text) {
+std::optional<QueryPair> take_pair(std::string_view& text) {
   const std::string_view piece = text.substr(0, text.find('&'));
   text.remove_prefix(std::min(text.find_first_not_of('&', piece.size()), text.size()));
   const size_t equals = piece.find('=');
   const bool has_value = equals != std::string_view::npos;
-  return {codec::uri_decode(piece.substr(0, equals), true),
-          codec::uri_decode(has_value ? piece.substr(equals + 1) : "", true), has_value};
+  auto name = codec::uri_decode(piece.substr(0, equals), true);
+  auto value = codec::uri_decode(has_value ? piece.substr(equals + 1) : "", true);
+  if (!name || !value) return std::nullopt;
+  return QueryPair{std::move(*name), std::move(*value), has_value};
 }
-
-}  // namespace
 
 Result<Parameters> Parameters::parse(std::string_view raw_query, std::string_view list) {
   constexpr size_t kUsualParameters = 8;  // what a signed URL has
@@ -43,36 +38,18 @@ Result<Parameters> Parameters::parse(std::string_view raw_query, std::string_vie
   Parameters parsed;
   if (!raw_query.empty()) parsed.parameters_.reserve(kUsualParameters);
   while (!raw_query.empty()) {
-    Pair pair = take_pair(raw_query);
-    if (!pair.name || !pair.value)
-      return unreadable("The query string holds a bad percent escape.");
+    std::optional<QueryPair> pair = take_pair(raw_query);
+    if (!pair) return unreadable("The query string holds a bad percent escape.");
     if (parsed.parameters_.size() == kQueryParametersMax) {
       return unreadable("The query string has too many parameters.");
     }
-    if (parsed.has(*pair.name) && (list.empty() || *pair.name != list)) {
-      return bad_query("The query parameter " + *pair.name + " is given more than once.");
+    if (parsed.has(pair->name) && (list.empty() || pair->name != list)) {
+      return bad_query("The query parameter " + pair->name + " is given more than once.");
     }
-    parsed.with_value_[parsed.parameters_.size()] = pair.has_value;
-    parsed.parameters_.emplace_back(std::move(*pair.name), std::move(*pair.value));
+    parsed.with_value_[parsed.parameters_.size()] = pair->has_value;
+    parsed.parameters_.emplace_back(std::move(pair->name), std::move(pair->value));
   }
   return parsed;
-}
-
-Result<Form> parse_form(std::string_view text, size_t parameters_max) {
-  if (text.size() > kFormBytesMax) return Error(Code::kTooLarge, "A request has at most 256 KiB.");
-  while (text.starts_with('&')) text.remove_prefix(1);
-  Form form;
-  while (!text.empty()) {
-    const Pair pair = take_pair(text);
-    if (!pair.name || !pair.value || !codec::is_utf8(*pair.name) || !codec::is_utf8(*pair.value)) {
-      return bad_query("The request is not a percent-encoded UTF-8 form.");
-    }
-    if (form.size() == parameters_max || !form.emplace(*pair.name, *pair.value).second) {
-      return bad_query("The parameter " + pair.name->substr(0, 64) +
-                       " comes twice, or there are too many.");
-    }
-  }
-  return form;
 }
 
 const std::string* Parameters::find(std::string_view name) const noexcept {

@@ -1,9 +1,8 @@
-// Decodes URL query strings and form bodies, with size limits.
+// Decodes URL query strings, with size limits.
 #pragma once
 
 #include <bitset>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -47,10 +46,13 @@ class Parameters {
   std::vector<std::pair<std::string, std::string>> parameters_;
 };
 
-// A form of AWS's query protocol. kInvalidArgument for invalid percent-encoded UTF-8, duplicate
-// names or too many parameters.
-using Form = std::map<std::string, std::string, std::less<>>;
-[[nodiscard]] Result<Form> parse_form(std::string_view text, size_t parameters_max);
+struct QueryPair {
+  std::string name;
+  std::string value;
+  bool has_value = false;
+};
+// Decodes and removes the first "name=value", and the '&' after it. nullopt for a bad escape.
+[[nodiscard]] std::optional<QueryPair> take_pair(std::string_view& text);
 
 // A number of 63 bits, in decimal digits.
 [[nodiscard]] std::optional<uint64_t> parse_long(std::string_view text) noexcept;

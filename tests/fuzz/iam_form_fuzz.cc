@@ -5,7 +5,7 @@
 #include <cstdint>
 
 #include "common/base/check.h"
-#include "common/gateway/parameters.h"
+#include "common/gateway/aws_query.h"
 #include "objstore/services/iam/query_api.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -17,6 +17,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   for (const char kind : {'a', 'u', 'g', 'r', 'p', 's', 'x'}) {
     (void)state.load(std::string(1, kind) + "/x", text).ok();
   }
-  (void)index_credentials(state).size();
+  for (const auto& row : state.accounts) (void)credential_of(state, row.second->root_key.id);
+  for (const auto& row : state.sessions) (void)credential_of(state, row.second->key.id);
+  for (const auto& row : state.users) {
+    for (const AccessKey& key : row.second->keys) (void)credential_of(state, key.id);
+  }
   return 0;
 }

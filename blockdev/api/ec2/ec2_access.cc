@@ -161,9 +161,7 @@ Result<std::vector<Ec2Resource>> resources_of(const Ec2Call& call, Ec2Target tar
 
 CloudTags requested_tags(const Ec2Call& call) {
   CloudTags out = call.tags("Tag");
-  for (size_t i = 1; i <= kEc2ListMax; ++i) {
-    const std::string item = "TagSpecification." + std::to_string(i);
-    if (call.find(item + ".ResourceType") == nullptr) break;
+  for (const std::string& item : call.items("TagSpecification", ".ResourceType")) {
     out.merge(call.tags(item + ".Tag"));
   }
   return out;

@@ -2,7 +2,6 @@
 #include "blockdev/api/ec2/ec2_call.h"
 
 #include <algorithm>
-#include <map>
 
 #include "blockdev/api/resources/cloud_errors.h"
 #include "common/base/codec/text.h"
@@ -10,25 +9,6 @@
 #include "common/base/parse.h"
 
 namespace strata::cloud {
-namespace {
-
-// Dot-separated parts of a parameter name: "Filter.1.Value.2" has four.
-constexpr size_t kNamePartsMax = 8;
-
-// Calls visit(prefix, part, number) for each dot-separated part of a parameter name. `number` is
-// set for a numeric part. Part number kNamePartsMax holds all the rest of the name.
-template <typename Visit>
-void each_part(std::string_view name, Visit visit) {
-  for (size_t at = 0, parts = 1; at <= name.size(); ++parts) {
-    const size_t end =
-        parts == kNamePartsMax ? name.size() : std::min(name.find('.', at), name.size());
-    const std::string_view part = name.substr(at, end - at);
-    visit(name.substr(0, at), part, at == 0 ? std::nullopt : parse_u64(part));
-    at = end + 1;
-  }
-}
-
-}  // namespace
 
 bool is_among(std::string_view words, std::string_view word) noexcept {
   while (!words.empty()) {
@@ -37,32 +17,6 @@ bool is_among(std::string_view words, std::string_view word) noexcept {
     words.remove_prefix(std::min(end + 1, words.size()));
   }
   return false;
-}
-
-gateway::Form renumbered(const gateway::Form& parameters) {
-  // By list, then by number and its spelling: the new number.
-  std::map<std::string_view, std::map<std::pair<uint64_t, std::string_view>, size_t>> lists;
-  for (const auto& parameter : parameters) {
-    each_part(parameter.first,
-              [&](std::string_view list, std::string_view part, std::optional<uint64_t> number) {
-                if (number) lists[list][{*number, part}] = 0;
-              });
-  }
-  for (auto& [list, items] : lists) {
-    size_t next = 1;
-    for (auto& item : items) item.second = next++;
-  }
-  gateway::Form out;
-  for (const auto& [name, value] : parameters) {
-    std::string now;
-    each_part(name,
-              [&](std::string_view list, std::string_view part, std::optional<uint64_t> number) {
-                if (!list.empty()) now += '.';
-                now += number ? std::to_string(lists[list][{*number, part}]) : std::string(part);
-              });
-    out.emplace(std::move(now), value);
-  }
-  return out;
 }
 
 Result<std::vector<CloudVolume>> Ec2Call::volumes_in_region() const {
@@ -83,16 +37,6 @@ Result<std::vector<CloudInstance>> Ec2Call::instances_in_region() const {
   TRY_ASSIGN(auto all, cloud_instances(deps(), account()));
   std::erase_if(all, [&](const CloudInstance& one) { return !one.is_in(connection.region); });
   return all;
-}
-
-const std::string* Ec2Call::find(std::string_view name) const {
-  const auto found = parameters.find(name);
-  return found == parameters.end() ? nullptr : &found->second;
-}
-
-std::string Ec2Call::text(std::string_view name) const {
-  const std::string* const value = find(name);
-  return value == nullptr ? std::string() : *value;
 }
 
 Result<std::string> Ec2Call::need(std::string_view name) const {
@@ -129,38 +73,24 @@ Result<EncryptionSpec> Ec2Call::encryption_spec(const std::string& prefix) const
 }
 
 std::vector<std::string> Ec2Call::list(std::string_view name) const {
-  std::vector<std::string> out;
-  if (const std::string* const alone = find(name); alone != nullptr && !alone->empty()) {
-    out.push_back(*alone);
-  }
-  for (size_t i = 1; i <= kEc2ListMax; ++i) {
-    const std::string* const value = find(std::string(name) + "." + std::to_string(i));
-    if (value == nullptr) break;
-    out.push_back(*value);
-  }
+  std::vector<std::string> out = parameters.values(name, "", kEc2ListMax);
+  if (!text(name).empty()) out.insert(out.begin(), text(name));
   return out;
 }
 
 CloudTags Ec2Call::tags(const std::string& prefix) const {
   CloudTags out;
-  for (size_t i = 1; i <= kEc2ListMax; ++i) {
-    const std::string item = prefix + "." + std::to_string(i);
-    const std::string* const key = find(item + ".Key");
-    if (key == nullptr) break;
-    out[*key] = text(item + ".Value");
-  }
+  for (const auto& [key, value] : parameters.tags(prefix, kEc2ListMax)) out[key] = value;
   return out;
 }
 
 Result<CloudTags> Ec2Call::new_tags(std::string_view resource_type, std::string_view others) const {
   CloudTags out;
-  for (size_t i = 1; i <= kEc2ListMax; ++i) {
-    const std::string item = "TagSpecification." + std::to_string(i);
-    const std::string* const type = find(item + ".ResourceType");
-    if (type == nullptr) break;
-    if (is_among(others, *type)) continue;
-    if (*type != resource_type) {
-      return cloud::error(cloud::kValue, "'" + type->substr(0, 64) +
+  for (const std::string& item : items("TagSpecification", ".ResourceType")) {
+    const std::string type = text(item + ".ResourceType");
+    if (is_among(others, type)) continue;
+    if (type != resource_type) {
+      return cloud::error(cloud::kValue, "'" + type.substr(0, 64) +
                                              "' is not a valid taggable resource type for this "
                                              "operation.");
     }

@@ -16,7 +16,7 @@
 #include "common/auth/access/caller.h"
 #include "common/auth/access/global_context.h"
 #include "common/base/codec/xml.h"
-#include "common/gateway/parameters.h"
+#include "common/gateway/aws_query.h"
 
 namespace strata::cloud {
 
@@ -26,8 +26,6 @@ inline constexpr std::chrono::seconds kEc2SnapshotWait{20};
 
 // words: separated by spaces.
 [[nodiscard]] bool is_among(std::string_view words, std::string_view word) noexcept;
-// Renumbers each list from 1 without gaps, since EC2 accepts any numbers.
-[[nodiscard]] gateway::Form renumbered(const gateway::Form& parameters);
 
 struct Ec2Call {
   const gateway::Form& parameters;
@@ -53,9 +51,13 @@ struct Ec2Call {
   [[nodiscard]] Result<std::vector<CloudSnapshot>> snapshots_in_region() const;
   [[nodiscard]] Result<std::vector<CloudInstance>> instances_in_region() const;
 
-  [[nodiscard]] const std::string* find(std::string_view name) const;
+  [[nodiscard]] const std::string* find(std::string_view name) const {
+    return parameters.get(name);
+  }
   // A parameter's value; empty if it is absent.
-  [[nodiscard]] std::string text(std::string_view name) const;
+  [[nodiscard]] std::string text(std::string_view name) const {
+    return std::string(parameters.text(name));
+  }
   // A required parameter's value; MissingParameter if it is absent.
   [[nodiscard]] Result<std::string> need(std::string_view name) const;
   [[nodiscard]] Result<std::optional<uint64_t>> number(std::string_view name) const;
@@ -65,6 +67,11 @@ struct Ec2Call {
   // A master key's ARN, for responses.
   [[nodiscard]] std::string key_arn(std::string_view master) const {
     return CloudEncryption::key_arn(account(), region(), master);
+  }
+  // See Form::items().
+  [[nodiscard]] std::vector<std::string> items(std::string_view name,
+                                               std::string_view member) const {
+    return parameters.items(name, member, kEc2ListMax);
   }
   // NAME.1, NAME.2 ...
   [[nodiscard]] std::vector<std::string> list(std::string_view name) const;

@@ -27,10 +27,6 @@ gateway::ApiError signature_failure(const Error& error) {
   return {error.code == Code::kPermissionDenied ? 403 : 400, "AuthFailure", error.message};
 }
 
-bool is_ec2_code(std::string_view reason) {
-  return !reason.empty() && reason.front() >= 'A' && reason.front() <= 'Z';
-}
-
 gateway::ApiError failure_of(const Error& error) {
   constexpr std::string_view kOfSignatures[] = {"InvalidAccessKeyId", "InvalidToken",
                                                 "ExpiredToken", "SignatureDoesNotMatch"};
@@ -41,7 +37,7 @@ gateway::ApiError failure_of(const Error& error) {
   if (error.reason == cloud::kKeyUnavailable) {
     return {400, "InvalidKMSKey.InvalidState", error.message};
   }
-  if (is_ec2_code(error.reason)) {
+  if (gateway::is_aws_code(error.reason)) {
     return {error.code == Code::kPermissionDenied ? 403 : 400, error.reason, error.message};
   }
   switch (error.code) {
@@ -84,19 +80,6 @@ Status check_parameters(const gateway::Form& parameters, const Ec2Operation& ope
   return {};
 }
 
-// Merges the query with the body, so that a DryRun in the URL is not lost.
-Result<gateway::Form> read_form(std::string_view query, std::string_view body) {
-  TRY_ASSIGN(gateway::Form form, gateway::parse_form(body, kEc2ParametersMax));
-  TRY_ASSIGN(gateway::Form of_url, gateway::parse_form(query, kEc2ParametersMax));
-  form.merge(of_url);
-  for (const auto& [name, value] : of_url) {
-    if (form.at(name) == value) continue;
-    return Error(Code::kInvalidArgument,
-                 "The URL and the body differ in " + name.substr(0, 64) + ".");
-  }
-  return form;
-}
-
 }  // namespace
 
 class Ec2Protocol::Handler final : public AwsApiHandler {
@@ -125,9 +108,11 @@ class Ec2Protocol::Handler final : public AwsApiHandler {
 
  private:
   Status understand() {
-    Result<gateway::Form> parsed = read_form(request_.head.query, body_);
+    // The URL counts too, so that a DryRun in it is not lost.
+    Result<gateway::Form> parsed =
+        gateway::parse_forms(request_.head.query, body_, kEc2ParametersMax);
     if (!parsed.ok()) return cloud::error("MalformedQueryString", parsed.error().message);
-    form_ = renumbered(*parsed);
+    form_ = gateway::renumbered(*parsed);
     const auto action = form_.find("Action");
     if (action == form_.end()) return cloud::error("MissingAction", "The request names no Action.");
     const std::span<const Ec2Operation> all = ec2_operations();

@@ -37,12 +37,9 @@ bool is_public(const CloudImage& image) {
 Result<std::vector<ImageDevice>> mapped_devices(const Ec2Call& call) {
   TRY(call.check_members(kMapping, kMappingParts));
   std::vector<ImageDevice> out;
-  for (size_t i = 1; i <= kEc2ListMax; ++i) {
-    const std::string item = std::string(kMapping) + "." + std::to_string(i);
-    const std::string* const device = call.find(item + ".DeviceName");
-    if (device == nullptr) break;
+  for (const std::string& item : call.items(kMapping, ".DeviceName")) {
     ImageDevice one;
-    one.device = *device;
+    one.device = call.text(item + ".DeviceName");
     one.snapshot = call.text(item + ".Ebs.SnapshotId");
     if (one.snapshot.empty()) {
       return cloud::error("InvalidBlockDeviceMapping",

@@ -63,13 +63,10 @@ Status create_tags(Ec2Call& call) {
 Status delete_tags(Ec2Call& call) {
   return edit_tags(call, [&](CloudTags& tags) {
     if (call.find("Tag.1.Key") == nullptr) tags.clear();
-    for (size_t i = 1; i <= kEc2ListMax; ++i) {
-      const std::string item = "Tag." + std::to_string(i);
-      const std::string* const key = call.find(item + ".Key");
-      if (key == nullptr) break;
+    for (const std::string& item : call.items("Tag", ".Key")) {
       // If a value is given, the tag must have that value.
       const std::string* const value = call.find(item + ".Value");
-      const auto found = tags.find(*key);
+      const auto found = tags.find(call.text(item + ".Key"));
       if (found == tags.end() || (value != nullptr && *value != found->second)) continue;
       tags.erase(found);
     }

@@ -3,8 +3,8 @@
 #include <charconv>
 #include <nlohmann/json.hpp>
 
-#include "common/base/codec/text.h"
 #include "common/base/parse.h"
+#include "common/gateway/aws_query.h"
 #include "objstore/api/sqs_sns/deps.h"
 #include "objstore/api/sqs_sns/query_codec.h"
 
@@ -119,18 +119,12 @@ Result<Json> read_form(std::string_view text) {
   Json tree = Json::object();
   size_t values = 1;
   for (size_t count = 0; !text.empty(); ++count) {
-    const std::string_view field = text.substr(0, text.find('&'));
-    text.remove_prefix(std::min(text.size(), field.size() + 1));
-    const std::string_view raw_name = field.substr(0, field.find('='));
-    const std::optional<std::string> name = codec::uri_decode(raw_name, true);
-    std::optional<std::string> value =
-        codec::uri_decode(field.substr(std::min(field.size(), raw_name.size() + 1)), true);
-    if (!name || !value || !codec::is_utf8(*name) || !codec::is_utf8(*value) ||
-        name->size() > kFormNameBytesMax || count == kFormFieldsMax) {
+    Result<gateway::QueryPair> field = gateway::take_form_field(text);
+    if (!field.ok() || field->name.size() > kFormNameBytesMax || count == kFormFieldsMax) {
       return refusal("MalformedQueryString",
                      "The request is not a percent-encoded UTF-8 form of at most 2000 parameters.");
     }
-    if (!name->empty()) TRY(put_field(tree, values, *name, std::move(*value)));
+    if (!field->name.empty()) TRY(put_field(tree, values, field->name, std::move(field->value)));
   }
   return reshaped(std::move(tree));
 }

@@ -4,6 +4,7 @@
 
 #include "common/base/codec/json.h"
 #include "common/base/codec/xml.h"
+#include "common/gateway/aws_query.h"
 #include "objstore/api/sqs_sns/deps.h"
 #include "objstore/api/sqs_sns/query_codec.h"
 
@@ -86,13 +87,8 @@ class ResultWriter {
   const std::string_view operation_;
 };
 
-// Whether the reason is an AWS error code, as set by refusal() and signature verification.
-bool is_aws_code(std::string_view reason) {
-  return !reason.empty() && reason.front() >= 'A' && reason.front() <= 'Z';
-}
-
 gateway::ApiError map_client_error(bool sqs, const Error& error) {
-  std::string_view code = is_aws_code(error.reason) ? error.reason : kBadParameter;
+  std::string_view code = gateway::is_aws_code(error.reason) ? error.reason : kBadParameter;
   if (!sqs && code == kBadParameter) code = "InvalidParameter";
   for (const auto& names : kSqsErrorNames) {
     if (sqs && names.first == code) code = names.second;
@@ -104,14 +100,9 @@ gateway::ApiError map_client_error(bool sqs, const Error& error) {
 
 std::string render_xml(bool sqs, std::string_view operation, const Json& result,
                        std::string_view request_id) {
-  codec::XmlWriter xml(std::string(operation) + "Response", xml_namespace(sqs));
-  if (!result.is_null()) {
-    xml.open(std::string(operation) + "Result");
-    ResultWriter(xml, sqs, operation).members(result);
-    xml.close();
-  }
-  xml.open("ResponseMetadata").element("RequestId", request_id);
-  return xml.finish();
+  gateway::QueryResponse xml(operation, xml_namespace(sqs), !result.is_null());
+  ResultWriter(xml, sqs, operation).members(result);
+  return xml.finish(request_id);
 }
 
 gateway::ApiError to_api_error(bool sqs, const Error& error) {
@@ -120,7 +111,7 @@ gateway::ApiError to_api_error(bool sqs, const Error& error) {
     case Code::kUnauthenticated:
     case Code::kPermissionDenied:
       if (error.reason == "InvalidAccessKeyId") return {403, "InvalidClientTokenId", error.message};
-      if (is_aws_code(error.reason)) return {403, error.reason, error.message};
+      if (gateway::is_aws_code(error.reason)) return {403, error.reason, error.message};
       if (error.code == Code::kUnauthenticated)
         return {403, "SignatureDoesNotMatch", error.message};
       return {403, sqs ? "AccessDenied" : "AuthorizationError", error.message};
@@ -141,12 +132,9 @@ gateway::ApiError to_api_error(bool sqs, const Error& error) {
 
 gateway::Response render_error(bool sqs, bool as_json, const gateway::ApiError& error,
                                std::string_view request_id) {
-  const char* const side = error.status >= 500 ? "Receiver" : "Sender";
   if (!as_json) {
-    codec::XmlWriter xml("ErrorResponse", xml_namespace(sqs));
-    xml.open("Error").element("Type", side).element("Code", error.code);
-    xml.element("Message", error.message).close().element("RequestId", request_id);
-    return gateway::text_response(error.status, "text/xml", xml.finish());
+    return gateway::text_response(error.status, "text/xml",
+                                  gateway::query_error(xml_namespace(sqs), error, request_id));
   }
   std::string type(error.code);
   for (const auto& names : kSqsErrorNames) {
@@ -155,7 +143,8 @@ gateway::Response render_error(bool sqs, bool as_json, const gateway::ApiError& 
   const Json body{{"__type", "com.amazonaws.sqs#" + type}, {"message", error.message}};
   gateway::Response response =
       gateway::text_response(error.status, kJsonType, codec::dump_json(body));
-  response.head.headers.add("x-amzn-query-error", std::string(error.code) + ";" + side);
+  response.head.headers.add("x-amzn-query-error",
+                            std::string(error.code) + ";" + gateway::side_at_fault(error));
   return response;
 }
 

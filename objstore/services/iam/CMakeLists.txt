@@ -1,2 +1,2 @@
 strata_library(objstore_services_iam DEPS objstore_store common_auth_access common_runtime_async common_runtime_io
-  common_base_digest common_base_codec common_base common_gateway)
+  common_base_digest common_base_codec common_base common_gateway fmt::fmt)

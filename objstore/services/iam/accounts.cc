@@ -1,7 +1,6 @@
 // Validates and creates accounts, and deletes them with their entities.
 #include "objstore/services/iam/accounts.h"
 
-#include <algorithm>
 #include <array>
 
 #include "common/base/codec/text.h"
@@ -13,13 +12,7 @@ namespace strata::iam {
 namespace {
 
 Status check_new_account(const NewAccount& wanted) {
-  constexpr std::string_view kOthers = "+=,.@_-";
-  const bool good = !wanted.name.empty() && wanted.name.size() <= kAccountNameBytesMax &&
-                    std::all_of(wanted.name.begin(), wanted.name.end(), [kOthers](char c) {
-                      return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-                             (c >= '0' && c <= '9') || kOthers.find(c) != std::string_view::npos;
-                    });
-  if (!good) {
+  if (!is_name(wanted.name, kAccountNameBytesMax)) {
     return Error(Code::kInvalidArgument,
                  "an account's name has 1 to 64 letters, digits and +=,.@_-");
   }
@@ -47,22 +40,17 @@ std::string random_canonical_id(RandomSource& random) {
 }
 
 void erase_all(State& draft, const std::string& account) {
-  std::vector<std::string> rows;
-  const auto collect = [&](const auto& table, const std::string& prefix) {
-    for (auto at = table.lower_bound(prefix); at != table.end() && at->first.starts_with(prefix);
-         ++at) {
-      rows.push_back(at->first);
-    }
+  const auto erase = [&](const auto& table, const std::string& prefix) {
+    for (const auto& row : table.with_prefix(prefix)) draft.erase(row.first);
   };
-  collect(draft.users, rows::user(account, ""));
-  collect(draft.users, rows::user(account_of_root_keys(account), ""));
-  collect(draft.groups, rows::group(account, ""));
-  collect(draft.roles, rows::role(account, ""));
-  collect(draft.policies, rows::policy(account, ""));
+  erase(draft.users, rows::user(account, ""));
+  erase(draft.users, rows::user(account_of_root_keys(account), ""));
+  erase(draft.groups, rows::group(account, ""));
+  erase(draft.roles, rows::role(account, ""));
+  erase(draft.policies, rows::policy(account, ""));
   for (const auto& [row, session] : draft.sessions) {
-    if (session->account == account) rows.push_back(row);
+    if (session->account == account) draft.erase(row);
   }
-  for (const std::string& row : rows) draft.erase(row);
   draft.erase(rows::account(account));
 }
 

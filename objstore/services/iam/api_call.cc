@@ -8,7 +8,6 @@
 #include "common/base/codec/http_date.h"
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
-#include "objstore/services/iam/entity_codec.h"
 
 namespace strata::iam {
 
@@ -16,7 +15,6 @@ namespace {
 
 constexpr uint64_t kPageMax = 1000;
 constexpr uint64_t kPageUsual = 100;
-constexpr size_t kMembersMax = 100;
 
 bool is_name_letter(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
@@ -41,9 +39,17 @@ Error no_such(std::string_view what, std::string_view name) {
   return {Code::kNotFound, code::kNoSuchEntity, std::move(text)};
 }
 
-const std::string* ApiCall::find(std::string_view name) const {
-  const auto found = parameters.find(name);
-  return found == parameters.end() ? nullptr : &found->second;
+Error already_exists(const std::string& what, const std::string& name) {
+  return {Code::kAlreadyExists, code::kEntityAlreadyExists,
+          what + " with name " + name + " already exists."};
+}
+
+bool is_name(std::string_view text, size_t bytes_max) {
+  return !text.empty() && text.size() <= bytes_max && std::ranges::all_of(text, is_name_letter);
+}
+
+std::string lower_name(const Identity* identity) {
+  return ascii_lower(identity->name);
 }
 
 Result<std::string> ApiCall::need(std::string_view name, size_t bytes_max) const {
@@ -58,7 +64,7 @@ Result<std::string> ApiCall::need(std::string_view name, size_t bytes_max) const
 
 Result<std::string> ApiCall::need_name(std::string_view parameter, size_t bytes_max) const {
   TRY_ASSIGN(std::string name, need(parameter, bytes_max));
-  if (!std::all_of(name.begin(), name.end(), is_name_letter)) {
+  if (!is_name(name, bytes_max)) {
     return error(code::kValidationError, "The specified value for " + std::string(parameter) +
                                              " is invalid. It must contain only alphanumeric "
                                              "characters and/or the following: +=,.@_-");
@@ -78,18 +84,6 @@ Result<std::string> ApiCall::path(std::string_view parameter) const {
                  "contain only printable ASCII characters, at most 512.");
   }
   return *path;
-}
-
-std::vector<std::string> ApiCall::members(std::string_view name, std::string_view field) const {
-  std::vector<std::string> out;
-  for (size_t i = 1; i <= kMembersMax; ++i) {
-    std::string parameter = std::string(name) + ".member." + std::to_string(i);
-    if (!field.empty()) parameter.append(".").append(field);
-    const std::string* value = find(parameter);
-    if (value == nullptr) break;
-    out.push_back(*value);
-  }
-  return out;
 }
 
 Result<Page> page_of(const ApiCall& call, const std::vector<std::string>& names) {

@@ -5,7 +5,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -16,6 +15,7 @@
 #include "common/base/codec/xml.h"
 #include "common/base/random.h"
 #include "common/base/result.h"
+#include "common/gateway/aws_query.h"
 #include "common/runtime/io/clock.h"
 #include "objstore/services/iam/state.h"
 
@@ -35,8 +35,7 @@ inline constexpr std::string_view kPackedPolicyTooLarge = "PackedPolicyTooLarge"
 inline constexpr std::string_view kValidationError = "ValidationError";
 }  // namespace code
 
-// The parameters of a query call: each name once.
-using Parameters = std::map<std::string, std::string, std::less<>>;
+using Parameters = gateway::Form;
 
 struct ApiCall {
   const Parameters& parameters;
@@ -53,16 +52,15 @@ struct ApiCall {
 
   [[nodiscard]] const std::string& account() const noexcept { return caller.account; }
   [[nodiscard]] int64_t now_ms() const noexcept { return now.time_since_epoch().count(); }
-  [[nodiscard]] const std::string* find(std::string_view name) const;
+  [[nodiscard]] const std::string* find(std::string_view name) const {
+    return parameters.get(name);
+  }
   // A required parameter. ValidationError if it is absent or too long.
   [[nodiscard]] Result<std::string> need(std::string_view name, size_t bytes_max) const;
-  // A name of a user, role, group, policy: [A-Za-z0-9+=,.@_-]; ValidationError otherwise.
+  // A name of a user, role, group or policy. ValidationError unless is_name().
   [[nodiscard]] Result<std::string> need_name(std::string_view parameter, size_t bytes_max) const;
   // The parameter Path, "/" where it is absent.
   [[nodiscard]] Result<std::string> path(std::string_view parameter = "Path") const;
-  // The strings of NAME.member.1, NAME.member.2 ...; with `field`, of NAME.member.1.FIELD.
-  [[nodiscard]] std::vector<std::string> members(std::string_view name,
-                                                 std::string_view field = {}) const;
 };
 
 // One page of a listing: everything after Marker, at most MaxItems.
@@ -76,7 +74,37 @@ struct Page {
 // IsTruncated and Marker.
 void write_page_end(const ApiCall& call, const Page& page, const std::vector<std::string>& names);
 
+// Writes the requested page of `items` in `element`. They ascend by name_of(item).
+template <typename Item, typename NameOf, typename Write>
+[[nodiscard]] Status write_page(const ApiCall& call, std::string_view element,
+                                const std::vector<Item>& items, NameOf name_of, Write write) {
+  std::vector<std::string> names;
+  names.reserve(items.size());
+  for (const Item& item : items) names.push_back(name_of(item));
+  TRY_ASSIGN(const Page page, page_of(call, names));
+  call.xml.open(element);
+  for (size_t i = page.begin; i < page.end; ++i) write(items[i]);
+  call.xml.close();
+  write_page_end(call, page, names);
+  return {};
+}
+[[nodiscard]] std::string lower_name(const Identity* identity);
+
+// The entities with the prefix of row keys whose path begins with the parameter PathPrefix.
+template <typename Entity>
+[[nodiscard]] std::vector<const Entity*> under_path(const ApiCall& call, const Table<Entity>& table,
+                                                    const std::string& prefix) {
+  std::vector<const Entity*> found = of_account(table, prefix);
+  const std::string_view path = call.parameters.text("PathPrefix");
+  std::erase_if(found, [path](const Entity* one) { return !one->path.starts_with(path); });
+  return found;
+}
+
+// Whether it has 1 to bytes_max of [A-Za-z0-9+=,.@_-].
+[[nodiscard]] bool is_name(std::string_view text, size_t bytes_max);
+
 [[nodiscard]] Error error(std::string_view code, std::string text);
+[[nodiscard]] Error already_exists(const std::string& what, const std::string& name);
 [[nodiscard]] Error no_such(std::string_view what, std::string_view name);
 
 [[nodiscard]] std::string iso_time(int64_t time_ms);
@@ -101,6 +129,7 @@ inline constexpr size_t kGroupNameBytesMax = 128;
 inline constexpr size_t kRoleNameBytesMax = 64;
 inline constexpr size_t kPolicyNameBytesMax = 128;
 inline constexpr size_t kArnBytesMax = 2048;
+inline constexpr size_t kListItemsMax = 100;  // of a list parameter
 
 // A policy document of a parameter; MalformedPolicyDocument or LimitExceeded.
 [[nodiscard]] Result<Document> need_document(const ApiCall& call, std::string_view parameter,

@@ -1,4 +1,6 @@
 // Managed policies attached to users, groups and roles.
+#include <functional>
+
 #include "common/base/parse.h"
 #include "objstore/services/iam/operations.h"
 
@@ -42,15 +44,10 @@ Status list_attached(ApiCall& call, const Identity& holder) {
     if (policy == nullptr) continue;
     if (prefix == nullptr || policy->path.starts_with(*prefix)) arns.push_back(arn);
   }
-  TRY_ASSIGN(const Page page, page_of(call, arns));
-  call.xml.open("AttachedPolicies");
-  for (size_t i = page.begin; i < page.end; ++i) {
-    const std::string name = arns[i].substr(arns[i].rfind('/') + 1);
-    call.xml.open("member").element("PolicyName", name).element("PolicyArn", arns[i]).close();
-  }
-  call.xml.close();
-  write_page_end(call, page, arns);
-  return {};
+  return write_page(call, "AttachedPolicies", arns, std::identity(), [&](const std::string& arn) {
+    const std::string name = arn.substr(arn.rfind('/') + 1);
+    call.xml.open("member").element("PolicyName", name).element("PolicyArn", arn).close();
+  });
 }
 
 }  // namespace

@@ -1,8 +1,6 @@
 // The documents of the built-in AWS managed policies.
 #include "objstore/services/iam/aws_policies.h"
 
-#include "objstore/services/iam/entity_codec.h"
-
 namespace strata::iam {
 
 namespace {

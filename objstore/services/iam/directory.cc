@@ -1,9 +1,12 @@
 // Loads and commits directory rows, and keeps peers in sync.
 #include "objstore/services/iam/directory.h"
 
+#include <algorithm>
+#include <sstream>
 #include <utility>
 
 #include "common/base/log.h"
+#include "common/base/parse.h"
 #include "common/runtime/async/event_loop.h"
 #include "objstore/store/lease_wait.h"
 
@@ -12,15 +15,29 @@ namespace {
 
 constexpr std::string_view kTopic = "directory";
 constexpr Duration kReadAgainAfter = std::chrono::milliseconds(200);
+// After a larger change, peers read all rows.
+constexpr size_t kNoticeRowsMax = 128;
+
+std::shared_ptr<const access::Credential> owner_credential(const State& state,
+                                                           const OwnerKey& owner,
+                                                           std::string_view access_key) {
+  const std::string* secret = nullptr;
+  for (const auto& other : owner.others) {
+    if (other.first == access_key) secret = &other.second;
+  }
+  if (owner.access_key == access_key) secret = &owner.secret;
+  if (secret == nullptr) return nullptr;
+  return std::make_shared<const access::Credential>(
+      access::Credential{*secret, access::Caller::of(root_principal(state, owner.account))});
+}
 
 }  // namespace
 
 Directory::Directory(store::Store& store, OwnerKey owner)
     : store_(store), owner_(std::move(owner)) {
-  publish(std::make_shared<State>());
   if (store::Coordinator* const others = store.coordinator()) {
     others->subscribe(std::string(kTopic),
-                      [this](std::string revision) { return read_again(std::move(revision)); });
+                      [this](std::string notice) { return catch_up(std::move(notice)); });
   }
 }
 
@@ -31,81 +48,89 @@ Directory::~Directory() {
   }
 }
 
-std::shared_ptr<const Directory::View> Directory::view() const {
-  const MutexLock lock(mutex_);
-  return view_;
-}
-
 std::shared_ptr<const State> Directory::state() const {
-  return view()->state;
-}
-
-void Directory::publish(std::shared_ptr<const State> state) {
-  auto next = std::make_shared<View>();
-  next->credentials = index_credentials(*state);
-  const access::Caller owner = access::Caller::of(root_principal(*state, owner_.account));
-  // The options win over a key of the same name in the store.
-  const auto add = [&](const std::string& access_key, const std::string& secret) {
-    auto credential = std::make_shared<access::Credential>();
-    credential->secret = secret;
-    credential->caller = owner;
-    next->credentials[access_key] = std::move(credential);
-  };
-  for (const auto& [access_key, secret] : owner_.others) add(access_key, secret);
-  add(owner_.access_key, owner_.secret);
-  next->state = std::move(state);
   const MutexLock lock(mutex_);
-  view_ = std::move(next);
+  return state_;
 }
 
-async::Task<Result<Directory::Rows>> Directory::read_rows() {
-  Rows rows{std::make_shared<State>(), {}};
-  std::string from(1, kRowKind);
-  const std::string end(1, static_cast<char>(kRowKind + 1));
+void Directory::publish(State state, std::string revision) {
+  revision_ = std::move(revision);
+  uncertain_ = false;
+  // The old ones are freed outside the lock.
+  auto next = std::make_shared<const State>(std::move(state));
+  Credentials none;
+  const MutexLock lock(mutex_);
+  state_.swap(next);
+  credentials_.swap(none);
+}
+
+async::Task<Result<std::optional<store::Row>>> Directory::get_row(std::string_view key) {
+  return store_.get(std::string(kPlacement), std::string(key));
+}
+
+async::Task<Status> Directory::reload() {
+  State loaded;
+  std::string revision;  // its row sorts first, so no row that is read is older
+  store::ScanRequest request;
+  request.from = kRowKind;
+  request.to = static_cast<char>(kRowKind + 1);
+  request.rows_max = store::kScanRowsMax;
+  request.placement = kPlacement;
   while (true) {
-    store::ScanRequest request;
-    request.from = from;
-    request.to = end;
-    request.rows_max = store::kScanRowsMax;
-    request.placement = std::string(kPlacement);
-    CO_TRY_ASSIGN(const std::vector<store::Row> found, co_await store_.scan(std::move(request)));
+    CO_TRY_ASSIGN(const std::vector<store::Row> found, co_await store_.scan(request));
     for (const store::Row& row : found) {
       if (row.key == kRevisionRow) {
-        rows.revision = row;
+        revision = row.value;
         continue;
       }
-      CO_TRY(rows.state->load(std::string_view(row.key).substr(1), row.value));
+      CO_TRY(loaded.load(row.key.substr(1), row.value));
     }
     if (found.size() < store::kScanRowsMax) break;
-    from = found.back().key + '\0';
+    request.from = found.back().key + '\0';
   }
-  co_return std::move(rows);
+  publish(std::move(loaded), std::move(revision));
+  co_return Status();
 }
 
-async::Task<Result<std::optional<store::Row>>> Directory::publish_rows() {
-  CO_TRY_ASSIGN(Rows rows, co_await read_rows());
-  publish(std::move(rows.state));
-  revision_ = rows.revision ? rows.revision->value : std::string();
-  uncertain_ = false;
-  co_return std::move(rows.revision);
+async::Task<Status> Directory::reload_rows(std::string revision,
+                                           std::span<const std::string> keys) {
+  State next = *state();
+  for (const std::string& key : keys) {
+    const std::string stored_key = kRowKind + key;
+    CO_TRY_ASSIGN(const std::optional<store::Row> row, co_await get_row(stored_key));
+    std::optional<std::string_view> value;
+    if (row) value = row->value;
+    CO_TRY(next.load(key, value));
+  }
+  CO_TRY_ASSIGN(const std::optional<store::Row> now, co_await get_row(kRevisionRow));
+  if (!now || now->value != revision) co_return Error(Code::kConflict, "a later change exists");
+  publish(std::move(next), std::move(revision));
+  co_return Status();
 }
 
 async::Task<Status> Directory::load() {
   // Peers may already trigger reloads, and this read must not overwrite a newer one.
   const async::KeyMutex::Guard alone = co_await changing_.lock("directory");
-  CO_TRY(co_await publish_rows());
+  CO_TRY(co_await reload());
   co_return Status();
 }
 
-async::Task<void> Directory::read_again(std::string revision) {
+async::Task<void> Directory::catch_up(std::string notice) {
+  std::vector<std::string> lines;
+  std::istringstream text(notice);
+  for (std::string line; std::getline(text, line);) lines.push_back(line);
   // Wait for any local change, whose read may predate the peer's commit.
   const async::KeyMutex::Guard alone = co_await changing_.lock("directory");
-  if (!revision.empty() && revision == revision_) co_return;
+  if (!lines.empty() && lines[0] == revision_) co_return;
+  if (lines.size() > 2 && lines[1] == revision_) {
+    const Status followed = co_await reload_rows(lines[0], std::span(lines).subspan(2));
+    if (followed.ok()) co_return;
+  }
   // The peer that made the change waits for this reply, so do not return before the change is in
   // effect here.
   const Deadline end = Deadline::after(store::kLeaseWaitMax);
   while (true) {
-    const Result<std::optional<store::Row>> loaded = co_await publish_rows();
+    const Status loaded = co_await reload();
     if (loaded.ok()) co_return;
     log::error("directory.load", {{"error", loaded.error().to_string()}});
     // kClosed: disconnected from the store. Reconnecting triggers another reload.
@@ -126,47 +151,54 @@ async::Task<Status> Directory::change(Edit edit) {
   }
   const async::KeyMutex::Guard alone = co_await changing_.lock("directory");
   std::optional<store::Row> revision;
-  if (uncertain_ || others != nullptr) {
-    CO_TRY_ASSIGN(revision, co_await publish_rows());
+  if (others != nullptr) {
+    CO_TRY_ASSIGN(revision, co_await get_row(kRevisionRow));
+    if (!revision || revision->value != revision_) uncertain_ = true;
   }
-  auto draft = std::make_shared<State>(*state());
-  Status edited = edit(*draft);
-  if (edited.ok()) CO_TRY(co_await commit(std::move(draft), std::move(revision)));
+  if (uncertain_) CO_TRY(co_await reload());
+  State draft = *state();
+  Status edited = edit(draft);
+  std::string notice = revision_;
+  if (edited.ok()) {
+    CO_TRY_ASSIGN(notice, co_await commit(std::move(draft), std::move(revision)));
+  }
   // The change must be in effect on all peers on return. Notify them even if nothing changed: this
   // may retry a change whose process died between committing and notifying.
   if (others == nullptr) co_return edited;
   std::string topic(kTopic);
-  std::string now = revision_;
-  CO_TRY(co_await others->call(std::move(topic), std::move(now)));
+  CO_TRY(co_await others->call(std::move(topic), std::move(notice)));
   co_return edited;
 }
 
-async::Task<Status> Directory::commit(std::shared_ptr<State> draft,
-                                      std::optional<store::Row> revision) {
+async::Task<Result<std::string>> Directory::commit(State draft, std::optional<store::Row> seen) {
+  State::Changes changes = draft.take_changes();
+  if (changes.empty()) co_return revision_;
   store::Mutation mutation;
   mutation.placement = std::string(kPlacement);
-  for (auto& [key, value] : draft->take_changes()) {
-    std::string row(1, kRowKind);
-    row += key;
+  for (auto& [key, value] : changes) {
     if (value) {
-      mutation.puts.push_back({std::move(row), std::move(*value)});
+      mutation.puts.push_back({kRowKind + key, std::move(*value)});
     } else {
-      mutation.deletes.push_back(std::move(row));
+      mutation.deletes.push_back(kRowKind + key);
     }
   }
-  if (mutation.puts.empty() && mutation.deletes.empty()) co_return Status();
-  std::string next_edition;
+  std::string next;
   if (store_.coordinator() != nullptr) {
-    next_edition = std::to_string(store_.next_stamp().value());
-    mutation.seen.push_back({std::string(kRevisionRow), std::move(revision)});
-    mutation.puts.push_back({std::string(kRevisionRow), next_edition});
+    // No revision comes twice, even if the peers' clocks differ.
+    next =
+        std::to_string(std::max(store_.next_stamp().value(), parse_u64(revision_).value_or(0) + 1));
+    mutation.seen.push_back({std::string(kRevisionRow), std::move(seen)});
+    mutation.puts.push_back({std::string(kRevisionRow), next});
+  }
+  std::string notice = next;
+  if (!revision_.empty() && changes.size() <= kNoticeRowsMax) {
+    notice += '\n' + revision_;
+    for (const auto& row : changes) notice += '\n' + row.first;
   }
   uncertain_ = true;
   CO_TRY(co_await store_.commit(std::move(mutation)));
-  uncertain_ = false;
-  publish(std::move(draft));
-  revision_ = std::move(next_edition);
-  co_return Status();
+  publish(std::move(draft), std::move(next));
+  co_return std::move(notice);
 }
 
 async::Task<Status> Directory::wipe() {
@@ -193,9 +225,17 @@ async::Task<Status> Directory::wipe() {
 }
 
 std::shared_ptr<const access::Credential> Directory::find(std::string_view access_key) const {
-  const std::shared_ptr<const View> now = view();
-  const auto found = now->credentials.find(std::string(access_key));
-  return found == now->credentials.end() ? nullptr : found->second;
+  std::string key(access_key);
+  UniqueLock lock(mutex_);
+  if (const auto known = credentials_.find(key); known != credentials_.end()) return known->second;
+  const std::shared_ptr<const State> now = state_;
+  lock.unlock();
+  // The options win over a key of the same name in the store.
+  std::shared_ptr<const access::Credential> found = owner_credential(*now, owner_, key);
+  if (found == nullptr) found = credential_of(*now, key);
+  lock.lock();
+  if (found != nullptr && state_ == now) credentials_.emplace(std::move(key), found);
+  return found;
 }
 
 std::string Directory::canonical_id(std::string_view account) const {

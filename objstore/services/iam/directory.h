@@ -13,8 +13,10 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -75,32 +77,32 @@ class Directory final : public access::CredentialSource {
   [[nodiscard]] std::string account_of(std::string_view canonical_id) const;
 
  private:
-  struct View {
-    std::shared_ptr<const State> state;
-    CredentialIndex credentials;
-  };
-  [[nodiscard]] std::shared_ptr<const View> view() const;
-  void publish(std::shared_ptr<const State> state);
-  struct Rows {
-    std::shared_ptr<State> state;
-    std::optional<store::Row> revision;
-  };
-  [[nodiscard]] async::Task<Result<Rows>> read_rows();
-  // Both require changing_ to be held. The Row is the revision row.
-  [[nodiscard]] async::Task<Result<std::optional<store::Row>>> publish_rows();
-  [[nodiscard]] async::Task<Status> commit(std::shared_ptr<State> draft,
-                                           std::optional<store::Row> revision);
-  // Reloads after a peer has seen or made that revision. Empty: anything may have changed.
-  [[nodiscard]] async::Task<void> read_again(std::string revision);
+  // All of these require changing_ to be held.
+  void publish(State state, std::string revision);
+  [[nodiscard]] async::Task<Result<std::optional<store::Row>>> get_row(std::string_view key);
+  [[nodiscard]] async::Task<Status> reload();
+  // Rereads only the rows that the next revision changed. Fails if the store has moved on again.
+  [[nodiscard]] async::Task<Status> reload_rows(std::string revision,
+                                                std::span<const std::string> keys);
+  // Returns the notice for peers. seen: the revision row.
+  [[nodiscard]] async::Task<Result<std::string>> commit(State draft,
+                                                        std::optional<store::Row> seen);
+
+  // Handles a peer's notice. Its lines are the current revision and, after a small change, the
+  // revision before and the changed row keys. Empty: anything may have changed.
+  [[nodiscard]] async::Task<void> catch_up(std::string notice);
 
   store::Store& store_;
   const OwnerKey owner_;
   async::KeyMutex changing_;
   std::atomic<bool> ending_{false};
-  bool uncertain_ = false;  // guarded by changing_: a commit failed, so reload the rows
+  bool uncertain_ = false;  // guarded by changing_: the rows may differ from the state
   std::string revision_;    // guarded by changing_: of the published state
   mutable Mutex mutex_;
-  std::shared_ptr<const View> view_ GUARDED_BY(mutex_);
+  std::shared_ptr<const State> state_ GUARDED_BY(mutex_) = std::make_shared<State>();
+  // The valid keys that have been looked up in state_.
+  using Credentials = std::unordered_map<std::string, std::shared_ptr<const access::Credential>>;
+  mutable Credentials credentials_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::iam

@@ -1,9 +1,11 @@
-// Builds entity ARNs and looks up policy versions.
+// Builds entity ARNs, reads documents and tags, and looks up policy versions.
 #include "objstore/services/iam/entities.h"
 
 namespace strata::iam {
 
 namespace {
+
+constexpr std::string_view kOfRoot = ":root";
 
 std::string arn(const std::string& account, std::string_view type, const std::string& path,
                 const std::string& name) {
@@ -14,16 +16,33 @@ std::string arn(const std::string& account, std::string_view type, const std::st
 
 }  // namespace
 
+Result<Document> read_document(std::string_view text, access::PolicyKind kind) {
+  TRY_ASSIGN(access::Policy policy, access::parse_policy(text, kind));
+  return Document{std::string(text), std::make_shared<const access::Policy>(std::move(policy))};
+}
+
+Status TagsCodec::read(const codec::JsonInput& in, Tags& tags) {
+  std::vector<std::vector<std::string>> pairs;
+  TRY(JsonCodec::read(in, pairs));
+  for (const auto& pair : pairs) {
+    if (pair.size() != 2) return in.must_be("a list of pairs");
+    tags.emplace_back(pair[0], pair[1]);
+  }
+  return {};
+}
+
+void TagsCodec::write(const Tags& tags, nlohmann::json& out) {
+  std::vector<std::vector<std::string>> pairs;
+  for (const auto& [key, value] : tags) pairs.push_back({key, value});
+  JsonCodec::write(pairs, out);
+}
+
 const PolicyVersion* ManagedPolicy::find(uint32_t number) const noexcept {
   for (const PolicyVersion& version : versions) {
     if (version.number == number) return &version;
   }
   return nullptr;
 }
-
-namespace {
-constexpr std::string_view kOfRoot = ":root";
-}  // namespace
 
 std::string account_of_root_keys(std::string_view account) {
   return std::string(account) + std::string(kOfRoot);

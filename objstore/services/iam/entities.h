@@ -1,5 +1,6 @@
 // IAM entity types: accounts, users, groups, roles, managed policies and sessions. Each is plain
-// data stored in one row. Limits are IAM's where it has them.
+// data, stored as JSON in one row. Every member is required but the tags, which older rows lack.
+// Limits are IAM's where it has them.
 // Source: IAM user guide, "IAM and STS quotas".
 #pragma once
 
@@ -8,10 +9,12 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "common/auth/access/policy.h"
+#include "common/base/codec/json_fields.h"
 
 namespace strata::iam {
 
@@ -41,11 +44,42 @@ struct Document {
   std::shared_ptr<const access::Policy> policy;
 };
 
+// kInvalidArgument/kMalformedPolicy unless the text is a policy of that kind.
+[[nodiscard]] Result<Document> read_document(std::string_view text, access::PolicyKind kind);
+
+// A document is stored as its text.
+template <access::PolicyKind kKind>
+struct DocumentCodec : codec::JsonCodec<std::string> {
+  static Status read(const codec::JsonInput& in, Document& document) {
+    TRY(JsonCodec::read(in, document.text));
+    TRY_ASSIGN(document, read_document(document.text, kKind));
+    return {};
+  }
+  static void write(const Document& document, nlohmann::json& out) {
+    JsonCodec::write(document.text, out);
+  }
+};
+
+// Tags are stored as [[key, value], ...].
+struct TagsCodec : codec::JsonCodec<std::vector<std::vector<std::string>>> {
+  static Status read(const codec::JsonInput& in, Tags& tags);
+  static void write(const Tags& tags, nlohmann::json& out);
+};
+
+}  // namespace strata::iam
+
+template <>
+struct strata::codec::JsonCodec<strata::iam::Document>
+    : strata::iam::DocumentCodec<strata::access::PolicyKind::kIdentity> {};
+
+namespace strata::iam {
+
 struct AccessKey {
   std::string id;
   std::string secret;  // never logged, sent once when it is made
   bool active = true;
   int64_t created_ms = 0;
+  JSON_FIELDS(AccessKey, required(id), required(secret), required(active), required(created_ms))
 };
 
 struct Account {
@@ -54,6 +88,8 @@ struct Account {
   std::string canonical_id;  // 64 hex digits
   AccessKey root_key;
   int64_t created_ms = 0;
+  JSON_FIELDS(Account, required(id), required(name), required(canonical_id), required(root_key),
+              required(created_ms))
 };
 
 // The common part of users, groups and roles: a name and policies.
@@ -65,12 +101,15 @@ struct Identity {
   int64_t created_ms = 0;
   std::map<std::string, Document> inline_policies;  // by name
   std::set<std::string> attached;                   // ARNs of managed policies
+  JSON_FIELDS(Identity, required(account), required(name), required(path), required(id),
+              required(created_ms), required(named("inline", inline_policies)), required(attached))
 };
 
 struct User : Identity {
   Tags tags;
   std::vector<AccessKey> keys;
   std::set<std::string> groups;  // names, in lower case
+  JSON_FIELDS(User, flat<Identity>(*this), via<TagsCodec>(tags), required(keys), required(groups))
 };
 
 // Keys that a root creates for itself belong to a hidden user under this pseudo-account, so that
@@ -87,12 +126,16 @@ struct Role : Identity {
   Document trust;
   std::string description;
   uint32_t session_seconds_max = 3600;
+  JSON_FIELDS(Role, flat<Identity>(*this), via<TagsCodec>(tags),
+              required(via<DocumentCodec<access::PolicyKind::kTrust>>(trust)),
+              required(description), required(session_seconds_max))
 };
 
 struct PolicyVersion {
   uint32_t number = 1;  // "v1"
   Document document;
   int64_t created_ms = 0;
+  JSON_FIELDS(PolicyVersion, required(number), required(document), required(created_ms))
 };
 
 struct ManagedPolicy {
@@ -108,6 +151,10 @@ struct ManagedPolicy {
   std::vector<PolicyVersion> versions;  // ascending
   Tags tags;
   [[nodiscard]] const PolicyVersion* find(uint32_t number) const noexcept;
+  JSON_FIELDS(ManagedPolicy, required(account), required(name), required(path), required(id),
+              required(description), required(created_ms), required(updated_ms),
+              required(default_version), required(last_version), required(versions),
+              via<TagsCodec>(tags))
 };
 
 struct Session {
@@ -122,6 +169,9 @@ struct Session {
   bool narrowed = false;
   Tags tags;  // the role's and those that were passed
   int64_t expires_ms = 0;
+  JSON_FIELDS(Session, required(key), required(token), required(account), required(role),
+              required(user), required(holder_id), required(name), required(policies),
+              required(narrowed), via<TagsCodec>(tags), required(expires_ms))
 };
 
 [[nodiscard]] std::string user_arn(const User& user);

@@ -12,25 +12,9 @@ void write_group(codec::XmlWriter& xml, const UserGroup& group, std::string_view
   xml.element("CreateDate", iso_time(group.created_ms)).close();
 }
 
-std::vector<const User*> members_of(const ApiCall& call, const UserGroup& group) {
-  std::vector<const User*> members;
-  const std::string name = ascii_lower(group.name);
-  for (const User* user : of_account(call.state.users, rows::user(call.account(), ""))) {
-    if (user->groups.contains(name)) members.push_back(user);
-  }
-  return members;
-}
-
 Status write_groups(ApiCall& call, const std::vector<const UserGroup*>& groups) {
-  std::vector<std::string> names;
-  names.reserve(groups.size());
-  for (const UserGroup* group : groups) names.push_back(ascii_lower(group->name));
-  TRY_ASSIGN(const Page page, page_of(call, names));
-  call.xml.open("Groups");
-  for (size_t i = page.begin; i < page.end; ++i) write_group(call.xml, *groups[i], "member");
-  call.xml.close();
-  write_page_end(call, page, names);
-  return {};
+  return write_page(call, "Groups", groups, lower_name,
+                    [&](const UserGroup* group) { write_group(call.xml, *group, "member"); });
 }
 
 }  // namespace
@@ -38,11 +22,8 @@ Status write_groups(ApiCall& call, const std::vector<const UserGroup*>& groups) 
 Status create_group(ApiCall& call) {
   TRY_ASSIGN(const std::string name, call.need_name("GroupName", kGroupNameBytesMax));
   TRY_ASSIGN(std::string path, call.path());
-  if (call.state.group(call.account(), name) != nullptr) {
-    return Error(Code::kAlreadyExists, code::kEntityAlreadyExists,
-                 "Group with name " + name + " already exists.");
-  }
-  if (of_account(call.state.groups, rows::group(call.account(), "")).size() >= kGroupsMax) {
+  if (call.state.group(call.account(), name) != nullptr) return already_exists("Group", name);
+  if (call.state.groups.with_prefix(rows::group(call.account(), "")).size() >= kGroupsMax) {
     return error(code::kLimitExceeded, "Cannot exceed quota for GroupsPerAccount: 300");
   }
   UserGroup group;
@@ -58,31 +39,17 @@ Status create_group(ApiCall& call) {
 
 Status get_group(ApiCall& call) {
   TRY_ASSIGN(const UserGroup group, need_group(call));
-  const std::vector<const User*> members = members_of(call, group);
-  std::vector<std::string> names;
-  names.reserve(members.size());
-  for (const User* user : members) names.push_back(ascii_lower(user->name));
-  TRY_ASSIGN(const Page page, page_of(call, names));
-  write_group(call.xml, group, "Group");
-  call.xml.open("Users");
-  for (size_t i = page.begin; i < page.end; ++i) {
-    const User& user = *members[i];
-    call.xml.open("member").element("Path", user.path).element("UserName", user.name);
-    call.xml.element("UserId", user.id).element("Arn", user_arn(user));
-    call.xml.element("CreateDate", iso_time(user.created_ms)).close();
+  std::vector<const User*> members;
+  for (const auto& [entry, row] : call.state.members_of(group.account, group.name)) {
+    members.push_back(find_in(call.state.users, row));
   }
-  call.xml.close();
-  write_page_end(call, page, names);
-  return {};
+  write_group(call.xml, group, "Group");
+  return write_page(call, "Users", members, lower_name,
+                    [&](const User* user) { write_user(call.xml, *user, "member"); });
 }
 
 Status list_groups(ApiCall& call) {
-  const std::string* prefix = call.find("PathPrefix");
-  std::vector<const UserGroup*> groups;
-  for (const UserGroup* group : of_account(call.state.groups, rows::group(call.account(), ""))) {
-    if (prefix == nullptr || group->path.starts_with(*prefix)) groups.push_back(group);
-  }
-  return write_groups(call, groups);
+  return write_groups(call, under_path(call, call.state.groups, rows::group(call.account(), "")));
 }
 
 Status update_group(ApiCall& call) {
@@ -98,13 +65,10 @@ Status update_group(ApiCall& call) {
   const std::string new_key = ascii_lower(group.name);
   if (new_key != old_key) {
     if (call.state.group(call.account(), group.name) != nullptr) {
-      return Error(Code::kAlreadyExists, code::kEntityAlreadyExists,
-                   "Group with name " + group.name + " already exists.");
+      return already_exists("Group", group.name);
     }
-    UserGroup named_before = group;
-    named_before.name = old_name;
-    for (const User* member : members_of(call, named_before)) {
-      User user = *member;
+    for (const auto& [entry, row] : call.state.members_of(group.account, old_name)) {
+      User user = *find_in(call.state.users, row);
       user.groups.erase(old_key);
       user.groups.insert(new_key);
       call.draft->put(std::move(user));
@@ -118,7 +82,7 @@ Status update_group(ApiCall& call) {
 Status delete_group(ApiCall& call) {
   TRY_ASSIGN(const UserGroup group, need_group(call));
   std::string_view what;
-  if (!members_of(call, group).empty()) what = "users in group";
+  if (call.state.members_of(group.account, group.name).size() != 0) what = "users in group";
   if (!group.inline_policies.empty()) what = "policies";
   if (!group.attached.empty()) what = "attached policies";
   if (!what.empty()) {

@@ -1,4 +1,6 @@
 // Policies that belong to one user, group or role alone.
+#include <functional>
+
 #include "common/auth/access/policy_syntax.h"
 #include "common/base/codec/text.h"
 #include "objstore/services/iam/operations.h"
@@ -49,12 +51,8 @@ Status list_inline(ApiCall& call, const Identity& holder) {
   std::vector<std::string> names;
   names.reserve(holder.inline_policies.size());
   for (const auto& [name, document] : holder.inline_policies) names.push_back(name);
-  TRY_ASSIGN(const Page page, page_of(call, names));
-  call.xml.open("PolicyNames");
-  for (size_t i = page.begin; i < page.end; ++i) call.xml.element("member", names[i]);
-  call.xml.close();
-  write_page_end(call, page, names);
-  return {};
+  return write_page(call, "PolicyNames", names, std::identity(),
+                    [&](const std::string& name) { call.xml.element("member", name); });
 }
 
 template <typename Entity>

@@ -15,6 +15,10 @@ std::string version_id(uint32_t number) {
   return "v" + std::to_string(number);
 }
 
+size_t attachment_count(const ApiCall& call, const ManagedPolicy& policy) {
+  return call.state.attachments_of(call.account(), policy_arn(policy)).size();
+}
+
 // Lists leave the tags out.
 void write_policy(const ApiCall& call, const ManagedPolicy& policy, std::string_view element,
                   const Tags& tags = {}) {
@@ -22,8 +26,7 @@ void write_policy(const ApiCall& call, const ManagedPolicy& policy, std::string_
   call.xml.open(element).element("PolicyName", policy.name).element("PolicyId", policy.id);
   call.xml.element("Arn", arn).element("Path", policy.path);
   call.xml.element("DefaultVersionId", version_id(policy.default_version));
-  call.xml.element("AttachmentCount",
-                   static_cast<uint64_t>(attachments_of(call.state, call.account(), arn)));
+  call.xml.element("AttachmentCount", uint64_t{attachment_count(call, policy)});
   call.xml.element("PermissionsBoundaryUsageCount", uint64_t{0}).element("IsAttachable", true);
   if (!policy.description.empty()) call.xml.element("Description", policy.description);
   call.xml.element("CreateDate", iso_time(policy.created_ms));
@@ -65,20 +68,6 @@ Result<ManagedPolicy> need_own_policy(const ApiCall& call) {
 
 }  // namespace
 
-size_t attachments_of(const State& state, const std::string& account, const std::string& arn) {
-  size_t count = 0;
-  for (const User* user : of_account(state.users, rows::user(account, ""))) {
-    count += user->attached.count(arn);
-  }
-  for (const UserGroup* group : of_account(state.groups, rows::group(account, ""))) {
-    count += group->attached.count(arn);
-  }
-  for (const Role* role : of_account(state.roles, rows::role(account, ""))) {
-    count += role->attached.count(arn);
-  }
-  return count;
-}
-
 Status check_usage_filter(const std::string* usage) {
   if (usage == nullptr || *usage == kBoundaryUsage || *usage == "PermissionsPolicy") return {};
   return error(code::kValidationError,
@@ -92,11 +81,11 @@ Status create_policy(ApiCall& call) {
                                               kManagedPolicyBytesMax));
   TRY_ASSIGN(Tags tags, stated_tags(call));
   const std::string key = rows::policy(call.account(), name);
-  if (call.state.policies.contains(key)) {
+  if (call.state.policies.find(key) != nullptr) {
     return Error(Code::kAlreadyExists, code::kEntityAlreadyExists,
                  "A policy called " + name + " already exists. Duplicate names are not allowed.");
   }
-  if (of_account(call.state.policies, rows::policy(call.account(), "")).size() >= kPoliciesMax) {
+  if (call.state.policies.with_prefix(rows::policy(call.account(), "")).size() >= kPoliciesMax) {
     return error(code::kLimitExceeded, "Cannot exceed quota for PoliciesPerAccount: 1500");
   }
   ManagedPolicy policy;
@@ -127,19 +116,15 @@ Status list_policies(ApiCall& call) {
   if (scope != nullptr && *scope != "All" && *scope != "AWS" && *scope != "Local") {
     return error(code::kValidationError, "Scope must be All, AWS or Local.");
   }
-  const std::string* only_attached = call.find("OnlyAttached");
   const std::string* usage = call.find("PolicyUsageFilter");
   TRY(check_usage_filter(usage));
-  const std::string* prefix = call.find("PathPrefix");
   std::vector<const ManagedPolicy*> policies;
   const auto add = [&](const ManagedPolicy& policy) {
-    if (prefix != nullptr && !policy.path.starts_with(*prefix)) return;
+    if (!policy.path.starts_with(call.parameters.text("PathPrefix"))) return;
     // Permissions boundaries are not supported, so no policy is used as one.
     if (usage != nullptr && *usage == kBoundaryUsage) return;
-    if (only_attached != nullptr && *only_attached == "true" &&
-        attachments_of(call.state, call.account(), policy_arn(policy)) == 0) {
+    if (call.parameters.text("OnlyAttached") == "true" && attachment_count(call, policy) == 0)
       return;
-    }
     policies.push_back(&policy);
   };
   if (scope == nullptr || *scope != "AWS") {
@@ -151,22 +136,15 @@ Status list_policies(ApiCall& call) {
   if (scope == nullptr || *scope != "Local") {
     for (const ManagedPolicy& policy : aws_policies()) add(policy);
   }
-  std::sort(policies.begin(), policies.end(),
-            [](const auto* a, const auto* b) { return policy_arn(*a) < policy_arn(*b); });
-  std::vector<std::string> names;
-  names.reserve(policies.size());
-  for (const ManagedPolicy* policy : policies) names.push_back(policy_arn(*policy));
-  TRY_ASSIGN(const Page page, page_of(call, names));
-  call.xml.open("Policies");
-  for (size_t i = page.begin; i < page.end; ++i) write_policy(call, *policies[i], "member");
-  call.xml.close();
-  write_page_end(call, page, names);
-  return {};
+  const auto arn = [](const ManagedPolicy* policy) { return policy_arn(*policy); };
+  std::ranges::sort(policies, {}, arn);
+  return write_page(call, "Policies", policies, arn,
+                    [&](const ManagedPolicy* policy) { write_policy(call, *policy, "member"); });
 }
 
 Status delete_policy(ApiCall& call) {
   TRY_ASSIGN(const ManagedPolicy policy, need_own_policy(call));
-  if (attachments_of(call.state, call.account(), policy_arn(policy)) > 0) {
+  if (attachment_count(call, policy) > 0) {
     return Error(Code::kConflict, code::kDeleteConflict,
                  "Cannot delete a policy attached to entities.");
   }
@@ -189,8 +167,7 @@ Status create_policy_version(ApiCall& call) {
   TRY_ASSIGN(Document document, need_document(call, "PolicyDocument", access::PolicyKind::kIdentity,
                                               kManagedPolicyBytesMax));
   PolicyVersion version{++policy.last_version, std::move(document), call.now_ms()};
-  const std::string* as_default = call.find("SetAsDefault");
-  if (as_default != nullptr && *as_default == "true") policy.default_version = version.number;
+  if (call.parameters.text("SetAsDefault") == "true") policy.default_version = version.number;
   policy.updated_ms = call.now_ms();
   write_version(call, policy, version, "PolicyVersion", false);
   policy.versions.push_back(std::move(version));

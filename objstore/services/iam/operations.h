@@ -9,6 +9,9 @@ namespace strata::iam {
 using OperationFunction = Status (*)(ApiCall& call);
 
 // users.cc
+// Lists leave the tags out.
+void write_user(codec::XmlWriter& xml, const User& user, std::string_view element,
+                const Tags& tags = {});
 [[nodiscard]] Status create_user(ApiCall& call);
 [[nodiscard]] Status get_user(ApiCall& call);
 [[nodiscard]] Status list_users(ApiCall& call);
@@ -71,9 +74,6 @@ using OperationFunction = Status (*)(ApiCall& call);
 // Validates PolicyUsageFilter (null if absent). ValidationError for an unknown value.
 [[nodiscard]] Status check_usage_filter(const std::string* usage);
 inline constexpr std::string_view kBoundaryUsage = "PermissionsBoundary";
-// How many users, groups and roles a policy is attached to.
-[[nodiscard]] size_t attachments_of(const State& state, const std::string& account,
-                                    const std::string& arn);
 
 // tags.cc
 [[nodiscard]] Status tag_user(ApiCall& call);

@@ -1,6 +1,8 @@
 // Collects the policies and tags of roots, users, roles and sessions.
 #include "objstore/services/iam/principals.h"
 
+#include <fmt/format.h>
+
 #include "common/auth/access/federated.h"
 #include "common/auth/access/policy_syntax.h"
 #include "common/base/codec/text.h"
@@ -10,25 +12,17 @@ namespace strata::iam {
 
 namespace {
 
-std::string policy_of(std::string_view what, std::string_view name, std::string_view whose) {
-  std::string text(what);
-  text += name;
-  text += " of ";
-  text += whose;
-  return text;
-}
-
 void add_policies(const State& state, const Identity& holder, const std::string& whose,
                   std::vector<access::NamedPolicy>& into) {
   for (const auto& [name, document] : holder.inline_policies) {
-    into.push_back({policy_of("inline policy ", name, whose), document.policy});
+    into.push_back({fmt::format("inline policy {} of {}", name, whose), document.policy});
   }
   for (const std::string& arn : holder.attached) {
     const ManagedPolicy* policy = state.policy_by_arn(arn);
     if (policy == nullptr) continue;
     const PolicyVersion* version = policy->find(policy->default_version);
     if (version == nullptr) continue;
-    into.push_back({policy_of("policy ", arn, whose), version->document.policy});
+    into.push_back({fmt::format("policy {} of {}", arn, whose), version->document.policy});
   }
 }
 
@@ -41,7 +35,21 @@ std::shared_ptr<access::Principal> make(const State& state, access::CallerKind k
   return principal;
 }
 
-std::shared_ptr<access::Principal> make_user(const State& state, const User& user) {
+std::shared_ptr<access::Credential> credential(const AccessKey& key,
+                                               std::shared_ptr<const access::Principal> who) {
+  if (!key.active || who == nullptr) return nullptr;
+  return std::make_shared<access::Credential>(
+      access::Credential{key.secret, access::Caller::of(std::move(who))});
+}
+
+}  // namespace
+
+std::string canonical_id_of(const State& state, std::string_view account) {
+  if (const Account* known = state.account(account)) return known->canonical_id;
+  return codec::to_hex(digest::sha256(as_bytes("canonical user of " + std::string(account))));
+}
+
+std::shared_ptr<access::Principal> user_principal(const State& state, const User& user) {
   auto principal = make(state, access::CallerKind::kUser, user.account);
   principal->arn = user_arn(user);
   principal->user_id = user.id;
@@ -57,15 +65,15 @@ std::shared_ptr<access::Principal> make_user(const State& state, const User& use
   return principal;
 }
 
-std::shared_ptr<access::Principal> make_root(const State& state, const std::string& account) {
+std::shared_ptr<access::Principal> root_principal(const State& state, const std::string& account) {
   auto principal = make(state, access::CallerKind::kRoot, account);
   principal->arn = "arn:aws:iam::" + account + ":root";
   principal->user_id = account;
   return principal;
 }
 
-std::shared_ptr<access::Principal> make_role(const State& state, const Role& role,
-                                             const std::string& session) {
+std::shared_ptr<access::Principal> role_principal(const State& state, const Role& role,
+                                                  const std::string& session) {
   auto principal = make(state, access::CallerKind::kRole, role.account);
   principal->arn = "arn:aws:sts::" + role.account + ":assumed-role/" + role.name + "/" + session;
   principal->role_arn = role_arn(role);
@@ -75,49 +83,18 @@ std::shared_ptr<access::Principal> make_role(const State& state, const Role& rol
   return principal;
 }
 
-void add(CredentialIndex& index, const AccessKey& key,
-         std::shared_ptr<const access::Principal> who) {
-  if (!key.active || who == nullptr) return;
-  auto credential = std::make_shared<access::Credential>();
-  credential->secret = key.secret;
-  credential->caller = access::Caller::of(std::move(who));
-  index[key.id] = std::move(credential);
-}
-
-}  // namespace
-
-std::string canonical_id_of(const State& state, std::string_view account) {
-  if (const Account* known = state.account(account)) return known->canonical_id;
-  return codec::to_hex(digest::sha256(as_bytes("canonical user of " + std::string(account))));
-}
-
-std::shared_ptr<const access::Principal> root_principal(const State& state,
-                                                        const std::string& account) {
-  return make_root(state, account);
-}
-
-std::shared_ptr<const access::Principal> user_principal(const State& state, const User& user) {
-  return make_user(state, user);
-}
-
-std::shared_ptr<const access::Principal> role_principal(const State& state, const Role& role,
-                                                        const std::string& session) {
-  return make_role(state, role, session);
-}
-
-std::shared_ptr<const access::Principal> session_principal(const State& state,
-                                                           const Session& session) {
+std::shared_ptr<access::Principal> session_principal(const State& state, const Session& session) {
   std::shared_ptr<access::Principal> principal;
   if (!session.role.empty()) {
     const Role* role = state.role(session.account, session.role);
     if (role == nullptr || role->id != session.holder_id) return nullptr;
-    principal = make_role(state, *role, session.name);
+    principal = role_principal(state, *role, session.name);
   } else if (!session.user.empty()) {
     const User* user = state.user(session.account, session.user);
     if (user == nullptr || user->id != session.holder_id) return nullptr;
-    principal = make_user(state, *user);
+    principal = user_principal(state, *user);
   } else {
-    principal = make_root(state, session.account);
+    principal = root_principal(state, session.account);
   }
   if (session.role.empty() && !session.name.empty()) {
     // Bucket policy statements about the user also apply to the user's session.
@@ -160,28 +137,28 @@ bool is_known_principal(const State& state, std::string_view arn) {
   return true;
 }
 
-CredentialIndex index_credentials(const State& state) {
-  CredentialIndex index;
-  for (const auto& [row, account] : state.accounts) {
-    add(index, account->root_key, make_root(state, account->id));
+std::shared_ptr<const access::Credential> credential_of(const State& state,
+                                                        std::string_view access_key) {
+  for (const auto& [entry, row] : state.holders_of_key(access_key)) {
+    if (const Account* const account = find_in(state.accounts, row)) {
+      return credential(account->root_key, root_principal(state, account->id));
+    }
+    if (const Session* const session = find_in(state.sessions, row)) {
+      auto temporary = credential(session->key, session_principal(state, *session));
+      if (temporary == nullptr) return nullptr;
+      temporary->session_token = session->token;
+      temporary->expires_ms = session->expires_ms;
+      return temporary;
+    }
+    const User& user = *find_in(state.users, row);
+    const std::string root_of(account_of_root(user));
+    for (const AccessKey& key : user.keys) {
+      if (key.id != access_key) continue;
+      return credential(
+          key, root_of.empty() ? user_principal(state, user) : root_principal(state, root_of));
+    }
   }
-  for (const auto& [row, user] : state.users) {
-    if (user->keys.empty()) continue;
-    const std::string root_of(account_of_root(*user));
-    const auto principal = root_of.empty() ? make_user(state, *user) : make_root(state, root_of);
-    for (const AccessKey& key : user->keys) add(index, key, principal);
-  }
-  for (const auto& [row, session] : state.sessions) {
-    auto principal = session_principal(state, *session);
-    if (principal == nullptr) continue;
-    auto credential = std::make_shared<access::Credential>();
-    credential->secret = session->key.secret;
-    credential->caller = access::Caller::of(std::move(principal));
-    credential->session_token = session->token;
-    credential->expires_ms = session->expires_ms;
-    index[session->key.id] = std::move(credential);
-  }
-  return index;
+  return nullptr;
 }
 
 }  // namespace strata::iam

@@ -121,9 +121,7 @@ std::string_view code_of(const Error& error, int status) {
 }  // namespace
 
 QueryService service_of(const Parameters& parameters) noexcept {
-  const auto version = parameters.find("Version");
-  return version != parameters.end() && version->second.starts_with("2011-") ? QueryService::kSts
-                                                                             : QueryService::kIam;
+  return parameters.text("Version").starts_with("2011-") ? QueryService::kSts : QueryService::kIam;
 }
 
 gateway::ApiError to_api_error(const Error& failure) {
@@ -134,11 +132,7 @@ gateway::ApiError to_api_error(const Error& failure) {
 
 std::string render_error(QueryService service, const gateway::ApiError& failure,
                          std::string_view request_id) {
-  codec::XmlWriter xml("ErrorResponse", namespace_of(service));
-  xml.open("Error").element("Type", failure.status >= 500 ? "Receiver" : "Sender");
-  xml.element("Code", failure.code).element("Message", failure.message);
-  xml.close().element("RequestId", request_id);
-  return xml.finish();
+  return gateway::query_error(namespace_of(service), failure, request_id);
 }
 
 async::Task<Status> QueryApi::make_account(std::string id) {
@@ -179,14 +173,11 @@ async::Task<Result<std::string>> QueryApi::handle(const Parameters& parameters,
   std::string body;
   const auto run = [&](const State& state, State* draft) -> Status {
     TRY(check_allowed(*operation, caller, parameters, state, request_info));
-    codec::XmlWriter xml(name + "Response", namespace_of(operation->service));
-    if (operation->has_result) xml.open(name + "Result");
+    gateway::QueryResponse xml(name, namespace_of(operation->service), operation->has_result);
     ApiCall call{parameters, caller, request_info, now, random_, state, draft, xml, any_role_};
     call.clock_offset = io::offset_of(clock_);
     TRY(operation->run(call));
-    if (operation->has_result) xml.close();
-    xml.open("ResponseMetadata").element("RequestId", request_id).close();
-    body = xml.finish();
+    body = xml.finish(request_id);
     return {};
   };
   if (operation->is_read_only()) {

@@ -51,11 +51,8 @@ Status create_role(ApiCall& call) {
                                        access::kTrustPolicyBytesMax));
   TRY(read_settings(call, role));
   TRY_ASSIGN(role.tags, stated_tags(call));
-  if (call.state.role(call.account(), name) != nullptr) {
-    return Error(Code::kAlreadyExists, code::kEntityAlreadyExists,
-                 "Role with name " + name + " already exists.");
-  }
-  if (of_account(call.state.roles, rows::role(call.account(), "")).size() >= kRolesMax) {
+  if (call.state.role(call.account(), name) != nullptr) return already_exists("Role", name);
+  if (call.state.roles.with_prefix(rows::role(call.account(), "")).size() >= kRolesMax) {
     return error(code::kLimitExceeded, "Cannot exceed quota for RolesPerAccount: 1000");
   }
   role.account = call.account();
@@ -75,20 +72,9 @@ Status get_role(ApiCall& call) {
 }
 
 Status list_roles(ApiCall& call) {
-  const std::string* prefix = call.find("PathPrefix");
-  std::vector<const Role*> roles;
-  std::vector<std::string> names;
-  for (const Role* role : of_account(call.state.roles, rows::role(call.account(), ""))) {
-    if (prefix != nullptr && !role->path.starts_with(*prefix)) continue;
-    roles.push_back(role);
-    names.push_back(ascii_lower(role->name));
-  }
-  TRY_ASSIGN(const Page page, page_of(call, names));
-  call.xml.open("Roles");
-  for (size_t i = page.begin; i < page.end; ++i) write_role(call.xml, *roles[i], "member");
-  call.xml.close();
-  write_page_end(call, page, names);
-  return {};
+  const auto roles = under_path(call, call.state.roles, rows::role(call.account(), ""));
+  return write_page(call, "Roles", roles, lower_name,
+                    [&](const Role* role) { write_role(call.xml, *role, "member"); });
 }
 
 Status delete_role(ApiCall& call) {
@@ -99,11 +85,7 @@ Status delete_role(ApiCall& call) {
                      ? "Cannot delete entity, must detach all policies first."
                      : "Cannot delete entity, must delete policies first.");
   }
-  std::vector<std::string> sessions;
-  for (const auto& [row, session] : call.state.sessions) {
-    if (session->holder_id == role.id) sessions.push_back(row);
-  }
-  for (const std::string& row : sessions) call.draft->erase(row);
+  for (const auto& [entry, row] : call.state.sessions_of(role)) call.draft->erase(row);
   call.draft->erase(rows::role(role.account, role.name));
   return {};
 }

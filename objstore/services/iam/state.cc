@@ -1,9 +1,13 @@
-// Row keys, entity lookup and change tracking.
+// Row keys, entity lookup, the index and change tracking.
 #include "objstore/services/iam/state.h"
 
+#include <fmt/format.h>
+
+#include <tuple>
+
+#include "common/base/check.h"
 #include "common/base/parse.h"
 #include "objstore/services/iam/aws_policies.h"
-#include "objstore/services/iam/entity_codec.h"
 
 namespace strata::iam {
 
@@ -17,32 +21,42 @@ constexpr char kPolicyKind = 'p';
 constexpr char kSessionKind = 's';
 
 std::string key_of(char kind, std::string_view account, std::string_view name) {
-  std::string key(1, kind);
-  key += '/';
-  key += account;
-  key += '/';
-  return key + ascii_lower(name);
+  return fmt::format("{}/{}/{}", kind, account, ascii_lower(name));
 }
 
 template <typename Entity>
-const Entity* find_in(const Table<Entity>& table, std::string_view key) {
-  const auto found = table.find(key);
-  return found == table.end() ? nullptr : found->second.get();
+std::string row_of(const Entity& one) {
+  if constexpr (std::same_as<Entity, Account>) return rows::account(one.id);
+  if constexpr (std::same_as<Entity, User>) return rows::user(one.account, one.name);
+  if constexpr (std::same_as<Entity, UserGroup>) return rows::group(one.account, one.name);
+  if constexpr (std::same_as<Entity, Role>) return rows::role(one.account, one.name);
+  if constexpr (std::same_as<Entity, ManagedPolicy>) return rows::policy(one.account, one.name);
+  if constexpr (std::same_as<Entity, Session>) return rows::session(one.key.id);
 }
 
-template <typename Entity>
-Status load_into(Table<Entity>& table, std::string_view key, std::string_view value) {
-  auto entity = std::make_shared<Entity>();
-  TRY(decode(value, *entity));
-  table[std::string(key)] = std::move(entity);
-  return {};
+std::string term(std::string_view kind, std::string_view value) {
+  return fmt::format("{} {}\n", kind, value);
 }
 
+// The terms under which the index lists an entity.
 template <typename Entity>
-std::optional<std::string> encoded(const Table<Entity>& table, const std::string& key) {
-  const auto found = table.find(key);
-  if (found == table.end()) return std::nullopt;
-  return encode(*found->second);
+std::vector<std::string> terms_of([[maybe_unused]] const Entity& one) {
+  std::vector<std::string> terms;
+  if constexpr (std::same_as<Entity, Account>) terms = {term("key", one.root_key.id)};
+  if constexpr (std::same_as<Entity, Session>) {
+    terms = {term("key", one.key.id), term("holder", one.holder_id),
+             term("expiry", fmt::format("{:020}", one.expires_ms))};
+  }
+  if constexpr (std::derived_from<Entity, Identity>) {
+    for (const std::string& arn : one.attached) terms.push_back(term("policy", one.account + arn));
+  }
+  if constexpr (std::same_as<Entity, User>) {
+    for (const AccessKey& key : one.keys) terms.push_back(term("key", key.id));
+    for (const std::string& name : one.groups) {
+      terms.push_back(term("group", rows::group(one.account, name)));
+    }
+  }
+  return terms;
 }
 
 }  // namespace
@@ -95,106 +109,84 @@ const ManagedPolicy* State::policy_by_arn(std::string_view arn) const {
 }
 
 bool State::key_is_taken(std::string_view access_key) const {
-  if (sessions.contains(rows::session(access_key))) return true;
-  for (const auto& [row, account] : accounts) {
-    if (account->root_key.id == access_key) return true;
-  }
-  for (const auto& [row, user] : users) {
-    for (const AccessKey& key : user->keys) {
-      if (key.id == access_key) return true;
-    }
-  }
-  return false;
+  return holders_of_key(access_key).size() != 0;
 }
 
-void State::put(Account entity) {
-  const std::string key = rows::account(entity.id);
-  touched_.insert(key);
-  accounts[key] = std::make_shared<const Account>(std::move(entity));
+State::Found State::holders_of_key(std::string_view access_key) const {
+  return index_.with_prefix(term("key", access_key));
 }
-void State::put(User entity) {
-  const std::string key = rows::user(entity.account, entity.name);
-  touched_.insert(key);
-  users[key] = std::make_shared<const User>(std::move(entity));
+State::Found State::attachments_of(const std::string& account, const std::string& arn) const {
+  return index_.with_prefix(term("policy", account + arn));
 }
-void State::put(UserGroup entity) {
-  const std::string key = rows::group(entity.account, entity.name);
-  touched_.insert(key);
-  groups[key] = std::make_shared<const UserGroup>(std::move(entity));
+State::Found State::members_of(std::string_view account, std::string_view group) const {
+  return index_.with_prefix(term("group", rows::group(account, group)));
 }
-void State::put(Role entity) {
-  const std::string key = rows::role(entity.account, entity.name);
-  touched_.insert(key);
-  roles[key] = std::make_shared<const Role>(std::move(entity));
+State::Found State::sessions_of(const Identity& holder) const {
+  return index_.with_prefix(term("holder", holder.id));
 }
-void State::put(ManagedPolicy entity) {
-  const std::string key = rows::policy(entity.account, entity.name);
-  touched_.insert(key);
-  policies[key] = std::make_shared<const ManagedPolicy>(std::move(entity));
+State::Found State::sessions_by_expiry() const {
+  return index_.with_prefix("expiry ");
 }
-void State::put(Session entity) {
-  const std::string key = rows::session(entity.key.id);
-  touched_.insert(key);
-  sessions[key] = std::make_shared<const Session>(std::move(entity));
+
+template <typename Entity>
+void State::set(const std::string& row_key, std::shared_ptr<const Entity> entity) {
+  const auto tables = std::tie(accounts, users, groups, roles, policies, sessions);
+  auto& table = std::get<Table<Entity>&>(tables);
+  if (const Entity* const old = find_in(table, row_key)) {
+    for (const std::string& one : terms_of(*old)) index_.erase(one + row_key);
+  }
+  if (entity == nullptr) return table.erase(row_key);
+  for (const std::string& one : terms_of(*entity)) index_.put(one + row_key, row_key);
+  table.put(row_key, std::move(entity));
 }
+
+template <typename Entity>
+void State::put(Entity entity) {
+  const std::string row_key = row_of(entity);
+  changes_[row_key] = codec::encode_json(entity);
+  set(row_key, std::make_shared<const Entity>(std::move(entity)));
+}
+template void State::put(Account);
+template void State::put(User);
+template void State::put(UserGroup);
+template void State::put(Role);
+template void State::put(ManagedPolicy);
+template void State::put(Session);
 
 void State::erase(const std::string& row_key) {
-  touched_.insert(row_key);
-  accounts.erase(row_key);
-  users.erase(row_key);
-  groups.erase(row_key);
-  roles.erase(row_key);
-  policies.erase(row_key);
-  sessions.erase(row_key);
+  changes_[row_key] = std::nullopt;
+  CHECK(load(row_key, std::nullopt).ok());
 }
 
-Status State::load(std::string_view row_key, std::string_view value) {
+template <typename Entity>
+Status State::load_as(const std::string& row_key, std::optional<std::string_view> value) {
+  std::shared_ptr<const Entity> entity;
+  if (value) {
+    Result<Entity> read = codec::decode_json<Entity>(*value, codec::kOwnJson);
+    if (!read.ok()) return Error(Code::kCorrupt, "a row of the directory: " + read.error().message);
+    entity = std::make_shared<const Entity>(std::move(*read));
+  }
+  set(row_key, std::move(entity));
+  return {};
+}
+
+Status State::load(const std::string& row_key, std::optional<std::string_view> value) {
   switch (row_key.empty() ? '\0' : row_key.front()) {
     case kAccountKind:
-      return load_into(accounts, row_key, value);
+      return load_as<Account>(row_key, value);
     case kUserKind:
-      return load_into(users, row_key, value);
+      return load_as<User>(row_key, value);
     case kGroupKind:
-      return load_into(groups, row_key, value);
+      return load_as<UserGroup>(row_key, value);
     case kRoleKind:
-      return load_into(roles, row_key, value);
+      return load_as<Role>(row_key, value);
     case kPolicyKind:
-      return load_into(policies, row_key, value);
+      return load_as<ManagedPolicy>(row_key, value);
     case kSessionKind:
-      return load_into(sessions, row_key, value);
+      return load_as<Session>(row_key, value);
     default:
       return Error(Code::kCorrupt, "a row of the directory has an unknown kind");
   }
-}
-
-std::vector<std::pair<std::string, std::optional<std::string>>> State::take_changes() {
-  std::vector<std::pair<std::string, std::optional<std::string>>> changes;
-  for (const std::string& key : touched_) {
-    std::optional<std::string> value;
-    switch (key.front()) {
-      case kAccountKind:
-        value = encoded(accounts, key);
-        break;
-      case kUserKind:
-        value = encoded(users, key);
-        break;
-      case kGroupKind:
-        value = encoded(groups, key);
-        break;
-      case kRoleKind:
-        value = encoded(roles, key);
-        break;
-      case kPolicyKind:
-        value = encoded(policies, key);
-        break;
-      default:
-        value = encoded(sessions, key);
-        break;
-    }
-    changes.emplace_back(key, std::move(value));
-  }
-  touched_.clear();
-  return changes;
 }
 
 }  // namespace strata::iam

@@ -1,17 +1,18 @@
 // State: a snapshot of the IAM directory, or a draft of the next one.
 //
-// A published state is immutable. A change copies it (the tables hold pointers), edits the copy,
+// A published state is immutable. A change copies it (in constant time), edits the copy,
 // and publishes the copy once its rows are durable.
 #pragma once
 
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
+#include "common/base/persistent_map.h"
 #include "common/base/result.h"
 #include "objstore/services/iam/entities.h"
 
@@ -19,7 +20,14 @@ namespace strata::iam {
 
 // Entities by row key, in order.
 template <typename Entity>
-using Table = std::map<std::string, std::shared_ptr<const Entity>, std::less<>>;
+using Table = PersistentMap<std::shared_ptr<const Entity>>;
+
+// Null if there is no such row.
+template <typename Entity>
+[[nodiscard]] const Entity* find_in(const Table<Entity>& table, std::string_view row_key) {
+  const auto* const found = table.find(row_key);
+  return found == nullptr ? nullptr : found->get();
+}
 
 // The keys of rows: a letter for the kind, the account, the name in lower case, separated by '/'.
 namespace rows {
@@ -33,6 +41,7 @@ namespace rows {
 
 class State {
  public:
+  // Change them only through put() and erase(), which keep the index.
   Table<Account> accounts;
   Table<User> users;
   Table<UserGroup> groups;
@@ -49,23 +58,36 @@ class State {
   // "" is nobody's key.
   [[nodiscard]] bool key_is_taken(std::string_view access_key) const;
 
+  // Look-ups in the index. The value of each entry is a row key.
+  using Found = PersistentMap<std::string>::Range;
+  [[nodiscard]] Found holders_of_key(std::string_view access_key) const;
+  // The account's groups, roles and users that the policy is attached to.
+  [[nodiscard]] Found attachments_of(const std::string& account, const std::string& arn) const;
+  [[nodiscard]] Found members_of(std::string_view account, std::string_view group) const;
+  [[nodiscard]] Found sessions_of(const Identity& holder) const;
+  [[nodiscard]] Found sessions_by_expiry() const;
+
   // Edits of a draft. put() replaces the entity of the same row key.
-  void put(Account entity);
-  void put(User entity);
-  void put(UserGroup entity);
-  void put(Role entity);
-  void put(ManagedPolicy entity);
-  void put(Session entity);
+  template <typename Entity>
+  void put(Entity entity);
   void erase(const std::string& row_key);
 
-  // Reads a row that a change has written. kCorrupt for anything else.
-  [[nodiscard]] Status load(std::string_view row_key, std::string_view value);
+  // Takes over a stored row; nullopt: it was deleted. kCorrupt if it cannot be understood: a partly
+  // readable directory is never served, because a lost Deny would grant access.
+  [[nodiscard]] Status load(const std::string& row_key, std::optional<std::string_view> value);
 
   // The rows edited since the copy was made: the value to write, or nullopt to delete.
-  [[nodiscard]] std::vector<std::pair<std::string, std::optional<std::string>>> take_changes();
+  using Changes = std::map<std::string, std::optional<std::string>>;
+  [[nodiscard]] Changes take_changes() { return std::exchange(changes_, {}); }
 
  private:
-  std::set<std::string> touched_;
+  template <typename Entity>
+  void set(const std::string& row_key, std::shared_ptr<const Entity> entity);
+  template <typename Entity>
+  [[nodiscard]] Status load_as(const std::string& row_key, std::optional<std::string_view> value);
+
+  PersistentMap<std::string> index_;  // a term followed by a row key, to that row key
+  Changes changes_;
 };
 
 // The entities of one account, in the order of their names.
@@ -73,10 +95,7 @@ template <typename Entity>
 [[nodiscard]] std::vector<const Entity*> of_account(const Table<Entity>& table,
                                                     const std::string& prefix) {
   std::vector<const Entity*> found;
-  for (auto at = table.lower_bound(prefix); at != table.end() && at->first.starts_with(prefix);
-       ++at) {
-    found.push_back(at->second.get());
-  }
+  for (const auto& [row, entity] : table.with_prefix(prefix)) found.push_back(entity.get());
   return found;
 }
 

@@ -54,13 +54,12 @@ Result<uint64_t> duration(const ApiCall& call, uint64_t usual, uint64_t longest)
 }
 
 Status sweep_expired(ApiCall& call) {
-  std::vector<std::string> expired;
-  for (const auto& [row, session] : call.state.sessions) {
-    if (session->expires_ms > call.now_ms()) continue;
-    expired.push_back(row);
-    if (expired.size() == kExpiredAtOnce) break;
+  size_t expired = 0;
+  for (const auto& [entry, row] : call.state.sessions_by_expiry()) {
+    if (find_in(call.state.sessions, row)->expires_ms > call.now_ms()) break;
+    call.draft->erase(row);
+    if (++expired == kExpiredAtOnce) break;
   }
-  for (const std::string& row : expired) call.draft->erase(row);
   if (call.state.sessions.size() >= kSessionsMax) {
     return error(code::kLimitExceeded,
                  "There are 10,000 live sessions already: wait for some to "
@@ -98,7 +97,8 @@ Status narrow(const ApiCall& call, Session& session) {
     session.policies.push_back(std::move(*document));
     session.narrowed = true;
   }
-  const std::vector<std::string> arns = call.members("PolicyArns", "arn");
+  const std::vector<std::string> arns =
+      call.parameters.values("PolicyArns.member", ".arn", kListItemsMax);
   if (arns.size() > kSessionPolicyArnsMax) {
     return error(code::kPackedPolicyTooLarge, "A session has at most 10 policy ARNs.");
   }

@@ -85,7 +85,7 @@ Status tag(ApiCall& call, Result<Entity> entity) {
 template <typename Entity>
 Status untag(ApiCall& call, Result<Entity> entity) {
   if (!entity.ok()) return std::move(entity).error();
-  for (const std::string& key : call.members("TagKeys")) {
+  for (const std::string& key : call.parameters.values("TagKeys.member", "", kListItemsMax)) {
     const auto found = position_of(entity->tags, key);
     if (found != entity->tags.end()) entity->tags.erase(found);
   }
@@ -106,24 +106,15 @@ Result<ManagedPolicy> need_policy_to_tag(const ApiCall& call) {
 }  // namespace
 
 Tags requested_tags(const Parameters& parameters) {
-  Tags tags;
   // Read one past the limit to detect too many tags.
-  for (size_t i = 1; i <= kTagsMax + 1; ++i) {
-    const auto key = parameters.find(fmt::format("Tags.member.{}.Key", i));
-    if (key == parameters.end()) break;
-    const auto value = parameters.find(fmt::format("Tags.member.{}.Value", i));
-    tags.emplace_back(key->second, value == parameters.end() ? std::string() : value->second);
-  }
-  return tags;
+  return parameters.tags("Tags.member", kTagsMax + 1);
 }
 
 std::vector<std::string> requested_tag_keys(const Parameters& parameters) {
   std::vector<std::string> keys;
   for (auto& [key, value] : requested_tags(parameters)) keys.push_back(key);
-  for (size_t i = 1; i <= kTagsMax; ++i) {
-    const auto key = parameters.find(fmt::format("TagKeys.member.{}", i));
-    if (key == parameters.end()) break;
-    keys.push_back(key->second);
+  for (const std::string& key : parameters.values("TagKeys.member", "", kListItemsMax)) {
+    keys.push_back(key);
   }
   return keys;
 }

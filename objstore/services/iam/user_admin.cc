@@ -11,13 +11,7 @@ namespace strata::iam {
 namespace {
 
 Status check_new_user(const NewUser& wanted) {
-  constexpr std::string_view kOthers = "+=,.@_-";
-  const bool good = !wanted.name.empty() && wanted.name.size() <= kUserNameBytesMax &&
-                    std::all_of(wanted.name.begin(), wanted.name.end(), [kOthers](char c) {
-                      return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-                             (c >= '0' && c <= '9') || kOthers.find(c) != std::string_view::npos;
-                    });
-  if (!good) {
+  if (!is_name(wanted.name, kUserNameBytesMax)) {
     return Error(Code::kInvalidArgument, "a user's name has 1 to 64 letters, digits and +=,.@_-");
   }
   if (wanted.policies.size() > kAttachedMax) {
@@ -78,7 +72,7 @@ async::Task<Result<User>> make_user(Directory& directory, NewUser wanted, io::Wa
     if (draft.user(wanted.account, wanted.name) != nullptr) {
       return Error(Code::kAlreadyExists, "there is a user of this name: choose another");
     }
-    if (of_account(draft.users, rows::user(wanted.account, "")).size() >= kUsersMax) {
+    if (draft.users.with_prefix(rows::user(wanted.account, "")).size() >= kUsersMax) {
       return Error(Code::kTooLarge, "there are 5,000 users already: delete one first");
     }
     const int64_t now_ms = now.time_since_epoch().count();

@@ -4,11 +4,8 @@
 
 namespace strata::iam {
 
-namespace {
-
-// Lists leave the tags out.
 void write_user(codec::XmlWriter& xml, const User& user, std::string_view element,
-                const Tags& tags = {}) {
+                const Tags& tags) {
   xml.open(element).element("Path", user.path).element("UserName", user.name);
   xml.element("UserId", user.id).element("Arn", user_arn(user));
   xml.element("CreateDate", iso_time(user.created_ms));
@@ -16,19 +13,12 @@ void write_user(codec::XmlWriter& xml, const User& user, std::string_view elemen
   xml.close();
 }
 
-Error user_exists(const std::string& name) {
-  return {Code::kAlreadyExists, code::kEntityAlreadyExists,
-          "User with name " + name + " already exists."};
-}
-
-}  // namespace
-
 Status create_user(ApiCall& call) {
   TRY_ASSIGN(const std::string name, call.need_name("UserName", kUserNameBytesMax));
   TRY_ASSIGN(std::string path, call.path());
   TRY_ASSIGN(Tags tags, stated_tags(call));
-  if (call.state.user(call.account(), name) != nullptr) return user_exists(name);
-  if (of_account(call.state.users, rows::user(call.account(), "")).size() >= kUsersMax) {
+  if (call.state.user(call.account(), name) != nullptr) return already_exists("User", name);
+  if (call.state.users.with_prefix(rows::user(call.account(), "")).size() >= kUsersMax) {
     return error(code::kLimitExceeded, "Cannot exceed quota for UsersPerAccount: 5000");
   }
   User user;
@@ -57,21 +47,10 @@ Status get_user(ApiCall& call) {
 }
 
 Status list_users(ApiCall& call) {
-  const std::string* prefix = call.find("PathPrefix");
-  std::vector<const User*> users;
-  std::vector<std::string> names;
-  const std::string all = rows::user(call.account(), "");
-  for (const User* user : of_account(call.state.users, all)) {
-    if (prefix != nullptr && !user->path.starts_with(*prefix)) continue;
-    users.push_back(user);
-    names.push_back(rows::user("", user->name));
-  }
-  TRY_ASSIGN(const Page page, page_of(call, names));
-  call.xml.open("Users");
-  for (size_t i = page.begin; i < page.end; ++i) write_user(call.xml, *users[i], "member");
-  call.xml.close();
-  write_page_end(call, page, names);
-  return {};
+  return write_page(
+      call, "Users", under_path(call, call.state.users, rows::user(call.account(), "")),
+      [](const User* user) { return rows::user("", user->name); },
+      [&](const User* user) { write_user(call.xml, *user, "member"); });
 }
 
 Status update_user(ApiCall& call) {
@@ -89,18 +68,16 @@ Status update_user(ApiCall& call) {
     TRY_ASSIGN(const std::string name, call.need_name("NewUserName", kUserNameBytesMax));
     const std::string new_key = rows::user(user.account, name);
     if (new_key != old_key && call.state.user(user.account, name) != nullptr) {
-      return user_exists(name);
+      return already_exists("User", name);
     }
     user.name = name;
     if (new_key != old_key) {
       // The user's sessions continue under the new name.
-      std::vector<Session> renamed;
-      for (const auto& [row, session] : call.state.sessions) {
-        if (session->holder_id != user.id) continue;
-        renamed.push_back(*session);
-        renamed.back().user = name;
+      for (const auto& [entry, row] : call.state.sessions_of(user)) {
+        Session session = *find_in(call.state.sessions, row);
+        session.user = name;
+        call.draft->put(std::move(session));
       }
-      for (Session& session : renamed) call.draft->put(std::move(session));
       call.draft->erase(old_key);
     }
   }
@@ -120,11 +97,7 @@ Status delete_user(ApiCall& call) {
                  "Cannot delete entity, must remove " + std::string(what) + " first.");
   }
   call.draft->erase(rows::user(user.account, user.name));
-  std::vector<std::string> sessions;
-  for (const auto& [row, session] : call.state.sessions) {
-    if (session->holder_id == user.id) sessions.push_back(row);
-  }
-  for (const std::string& row : sessions) call.draft->erase(row);
+  for (const auto& [entry, row] : call.state.sessions_of(user)) call.draft->erase(row);
   return {};
 }
 
@@ -136,13 +109,13 @@ Status get_account_summary(ApiCall& call) {
     call.xml.close();
   };
   call.xml.open("SummaryMap");
-  entry("Users", of_account(state.users, rows::user(account, "")).size());
+  entry("Users", state.users.with_prefix(rows::user(account, "")).size());
   entry("UsersQuota", kUsersMax);
-  entry("Groups", of_account(state.groups, rows::group(account, "")).size());
+  entry("Groups", state.groups.with_prefix(rows::group(account, "")).size());
   entry("GroupsQuota", kGroupsMax);
-  entry("Roles", of_account(state.roles, rows::role(account, "")).size());
+  entry("Roles", state.roles.with_prefix(rows::role(account, "")).size());
   entry("RolesQuota", kRolesMax);
-  entry("Policies", of_account(state.policies, rows::policy(account, "")).size());
+  entry("Policies", state.policies.with_prefix(rows::policy(account, "")).size());
   entry("PoliciesQuota", kPoliciesMax);
   entry("PolicySizeQuota", kManagedPolicyBytesMax);
   entry("UserPolicySizeQuota", kUserInlineBytesMax);

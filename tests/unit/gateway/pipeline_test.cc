@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "common/gateway/aws_query.h"
 #include "common/gateway/parameters.h"
 #include "tests/support/fake_exchange.h"
 
@@ -127,6 +128,15 @@ TEST_F(PipelineTest, a_public_request_needs_no_caller_but_meets_the_rules) {
 
 TEST_F(PipelineTest, a_stream_that_fails_before_its_first_byte_becomes_an_error) {
   EXPECT_EQ(ask("stream"), "refused by stream");
+}
+
+TEST(Form, a_list_ends_at_a_gap_or_its_limit_unless_it_is_renumbered) {
+  const Form form =
+      parse_forms("T.1.Key=a&T.10.Key=c", "T.1.Key=a&T.2.Key=b&T.2.Value=v", 5).value();
+  EXPECT_EQ(form.tags("T", 9), (Form::Tags{{"a", ""}, {"b", "v"}}));
+  EXPECT_EQ(form.items("T", ".Key", 1), std::vector<std::string>{"T.1"});
+  EXPECT_EQ(renumbered(form).values("T", ".Key", 9), (std::vector<std::string>{"a", "b", "c"}));
+  EXPECT_FALSE(parse_forms("a=1", "a=2", 5).ok());
 }
 
 TEST(Form, is_decoded_once_and_every_name_comes_once) {

@@ -1,2 +1,2 @@
 strata_tests(test_iam LABELS unit DEPS objstore_services_iam common_gateway common_auth_access common_base_codec
-  common_base_digest common_runtime_async common_runtime_ring common_runtime_io common_base)
+  common_base_digest common_runtime_async common_runtime_ring common_runtime_io common_base nlohmann_json::nlohmann_json)

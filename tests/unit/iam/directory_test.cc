@@ -118,5 +118,28 @@ TEST_F(DirectoryTest, an_account_goes_with_all_that_is_in_it) {
   EXPECT_EQ(store_.rows(), 0U);
 }
 
+TEST_F(DirectoryTest, peers_read_all_rows_only_after_they_missed_a_change) {
+  testing::MemoryStore peer_store(&store_);
+  Directory peer(peer_store, {kOwner, "ROOTKEY", "rootsecret"});
+  ASSERT_TRUE(run(peer.load()).ok());
+  user("alice");
+  const size_t scanned = store_.rows_scanned();
+  user("bob");
+  ASSERT_TRUE(peer.find(keys_["bob"])->caller.principal->policies.empty());
+  ASSERT_TRUE(run(attach_policies(directory_, kOwner, "bob", {"readonly"})).ok());
+  EXPECT_EQ(peer.find(keys_["bob"])->caller.principal->policies.size(), 1U);
+  ASSERT_TRUE(run(remove_user(directory_, kOwner, "bob")).ok());
+  EXPECT_EQ(peer.find(keys_["bob"]), nullptr);
+  EXPECT_EQ(store_.rows_scanned(), scanned);
+
+  bool& mute = static_cast<testing::MemoryGateways*>(store_.coordinator())->mute;
+  mute = true;
+  ASSERT_TRUE(run(remove_user(directory_, kOwner, "alice")).ok());
+  ASSERT_NE(peer.find(keys_["alice"]), nullptr);
+  mute = false;
+  user("carol");
+  EXPECT_EQ(peer.find(keys_["alice"]), nullptr);
+}
+
 }  // namespace
 }  // namespace strata::iam

@@ -1,7 +1,6 @@
 // Tags of users, roles, policies and sessions, and what policies ask about them.
 #include "objstore/services/iam/tags.h"
 
-#include "objstore/services/iam/entity_codec.h"
 #include "objstore/services/iam/principals.h"
 #include "tests/unit/iam/iam_fixture.h"
 
@@ -166,15 +165,13 @@ TEST(TagRows, that_are_older_than_tags_have_none) {
   user.account = kOwner;
   user.name = "alice";
   user.tags = {{"team", "blue"}};
-  std::string row = encode(user);
-  User back;
-  ASSERT_TRUE(decode(row, back).ok());
+  std::string row = codec::encode_json(user);
+  const User back = codec::decode_json<User>(row, codec::kOwnJson).value();
   EXPECT_EQ(back.tags, user.tags);
   const std::string tags = R"(,"tags":[["team","blue"]])";
   ASSERT_NE(row.find(tags), std::string::npos) << row;
   row.erase(row.find(tags), tags.size());
-  User old;
-  ASSERT_TRUE(decode(row, old).ok());
+  const User old = codec::decode_json<User>(row, codec::kOwnJson).value();
   EXPECT_TRUE(old.tags.empty());
 }
 
@@ -185,6 +182,16 @@ TEST_F(TagsTest, what_would_take_rights_away_is_refused_and_not_passed_over) {
                 .code(),
             "ValidationError");
   EXPECT_EQ(ask({{"Action", "GetUser"}, {"UserName", "bounded"}}).code(), "NoSuchEntity");
+}
+
+TEST_F(TagsTest, a_condition_sees_every_key_that_is_to_be_removed) {
+  const access::Caller alice = user("alice", R"({"Statement":{"Effect":"Allow","Action":"*",
+      "Resource":"*","Condition":{"ForAllValues:StringEquals":{"aws:TagKeys":"free"}}}})");
+  Parameters untag{{"Action", "UntagUser"}, {"UserName", "alice"}};
+  for (int i = 1; i <= 50; ++i) untag["TagKeys.member." + std::to_string(i)] = "free";
+  EXPECT_EQ(ask(alice, untag).status, 200);
+  untag["TagKeys.member.51"] = "guarded";
+  EXPECT_EQ(ask(alice, untag).status, 403);
 }
 
 TEST_F(TagsTest, what_nobody_has_is_listed_as_nothing) {
