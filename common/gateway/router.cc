@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/codec/json.h"
+#include "common/base/parse.h"
 
 namespace strata::gateway {
 namespace {
@@ -17,7 +18,7 @@ Result<nlohmann::json> request_json(const Router::Entry& entry, const ControlCal
   const bool takes_body =
       entry.request != &codec::kJsonType<Empty> &&
       (entry.request != &codec::kJsonType<Named> || entry.info.path.find('{') == std::string::npos);
-  if (takes_body && !call.body.empty()) {
+  if (entry.info.needs_body || (takes_body && !trim(call.body).empty())) {
     TRY_ASSIGN(request, codec::parse_json(call.body, codec::kJsonRequestBytesMax));
   }
   for (const auto& [name, value] : match_path(entry.info, call.path).value_or(PathParameters())) {
@@ -52,11 +53,24 @@ Result<const Router::Entry*> Router::find(const ControlCall& call) const {
   for (const auto& [prefix, why] : refusals_) {
     if (call.channel != Channel::kNetwork && (call.path + '/').starts_with(prefix)) return why;
   }
-  return Error(Code::kNotFound, "the control API has no " + call.path);
+  return Error(
+      Code::kNotFound,
+      fmt::format("the control API has no {}; /v1/openapi.json lists its paths", call.path));
+}
+
+Result<const Router::Entry*> Router::find_action(ControlCall& call) const {
+  if (call.method != "POST") return Error(Code::kUnsupported, call.path + " takes POST");
+  TRY_ASSIGN(const nlohmann::json body, codec::parse_json(call.body, codec::kJsonRequestBytesMax));
+  TRY_ASSIGN(const std::string action, codec::json_string(body, "action"));
+  call.path += '/' + action;
+  Result<const Entry*> found = find(call);
+  if (!found.ok()) return Error(Code::kInvalidArgument, "there is no such action");
+  return found;
 }
 
 async::Task<ControlResponse> Router::run(ControlCall call) const {
-  const Result<const Entry*> found = find(call);
+  const bool by_action = std::ranges::count(action_paths_, call.path) != 0;
+  const Result<const Entry*> found = by_action ? find_action(call) : find(call);
   if (!found.ok()) co_return control_error(found.error());
   const Entry& entry = **found;
   const Result<nlohmann::json> request = request_json(entry, call);

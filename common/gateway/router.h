@@ -21,6 +21,11 @@ struct ControlCall {
   Channel channel = Channel::kNetwork;
 };
 
+// A body that a handler has encoded by itself, and returns in place of its route's Response.
+struct EncodedResponse {
+  std::string body;
+};
+
 class Router {
  public:
   struct Entry {
@@ -63,6 +68,9 @@ class Router {
     };
   }
 
+  // Runs a POST to `path` with {"action": "NAME", ...} as a POST to path/NAME.
+  void add_action_path(std::string path) { action_paths_.push_back(std::move(path)); }
+
   // Refuses `prefix` and every path below it, in place of routes that this server lacks.
   void refuse(std::string prefix, Error why);
 
@@ -84,6 +92,11 @@ class Router {
     if (!response.ok()) return response.error();
     return codec::encode_json(*response);
   }
+  template <typename Response>
+  static Result<std::string> encode(Result<EncodedResponse> response) {
+    if (!response.ok()) return response.error();
+    return std::move(response->body);
+  }
   template <std::same_as<Empty> Response>
   static Result<std::string> encode(const Status& status) {
     if (!status.ok()) return status.error();
@@ -96,14 +109,17 @@ class Router {
     Request request{};
     CO_TRY(codec::JsonCodec<Request>::read(in, request));
     auto task = handler(std::move(request));
-    const auto response = co_await std::move(task);
-    co_return encode<Response>(response);
+    auto response = co_await std::move(task);
+    co_return encode<Response>(std::move(response));
   }
 
   [[nodiscard]] Result<const Entry*> find(const ControlCall& call) const;
+  // Also appends the action to the call's path.
+  [[nodiscard]] Result<const Entry*> find_action(ControlCall& call) const;
 
   async::BlockingPool& pool_;
   std::vector<Entry> entries_;
+  std::vector<std::string> action_paths_;
   std::vector<std::pair<std::string, Error>> refusals_;
 };
 

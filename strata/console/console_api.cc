@@ -8,13 +8,13 @@
 
 #include "common/base/codec/json.h"
 #include "common/gateway/parameters.h"
-#include "strata/base/control_paths.h"
 #include "strata/console/comparison_calls.h"
 #include "strata/console/console_response.h"
 #include "strata/console/presign.h"
 #include "strata/console/volume_images.h"
 #include "strata/console/web_origin.h"
 #include "strata/console/zip_download.h"
+#include "strata/routes/volumes.h"
 
 namespace strata::app {
 namespace {
@@ -35,6 +35,11 @@ bool is_page_file(std::string_view path) {
   return path.find('/') == std::string_view::npos && path.find('.') != std::string_view::npos;
 }
 
+struct ShownRequest : gateway::JournalRecord {
+  JSON_FIELDS(ShownRequest, id, time_ms, api, method, path, operation, status, error,
+              named("duration_us", elapsed_us), bytes_in, bytes_out, access_key, caller)
+};
+
 nlohmann::json requests_after(const gateway::Journal& requests, std::string_view query) {
   const Result<gateway::Parameters> asked = gateway::Parameters::parse(query);
   const uint64_t seen = asked.ok() ? parse_u64(asked->get("after")).value_or(0) : 0;
@@ -42,19 +47,7 @@ nlohmann::json requests_after(const gateway::Journal& requests, std::string_view
   const gateway::JournalPage page = requests.after(std::max(seen, older), kRequestsShown);
   nlohmann::json list = nlohmann::json::array();
   for (const gateway::JournalRecord& one : page.records) {
-    list.push_back({{"id", one.id},
-                    {"time_ms", one.time_ms},
-                    {"api", one.api},
-                    {"method", one.method},
-                    {"path", one.path},
-                    {"operation", one.operation},
-                    {"status", one.status},
-                    {"error", one.error},
-                    {"duration_us", one.elapsed_us},
-                    {"bytes_in", one.bytes_in},
-                    {"bytes_out", one.bytes_out},
-                    {"access_key", one.access_key},
-                    {"caller", one.caller}});
+    list.push_back(codec::write_json(ShownRequest{one}));
   }
   return {{"requests", std::move(list)}, {"last", page.last_id}};
 }
@@ -68,7 +61,7 @@ gateway::ResponseTask at_once(Result<gateway::Response> response) {
 class ConsoleApi::Handler final : public ControlApiHandler {
  public:
   Handler(gateway::Request& request, ConsoleApi& console)
-      : ControlApiHandler(request, "console"),
+      : ControlApiHandler(request, gateway::kConsoleApi),
         console_(console),
         info_(console.info_),
         head_(request.head),
@@ -112,7 +105,7 @@ class ConsoleApi::Handler final : public ControlApiHandler {
                       "this is for administrators: the server's own key, or one whose policies "
                       "allow strata:Administer");
     }
-    if (is_below(path_, std::string(kControlPrefix) + kImageFilesPath)) {
+    if (is_below(path_, std::string(kControlPrefix).append(routes::kAddImageFile.info.path))) {
       co_return Error(Code::kPermissionDenied,
                       "files of the server's machine become volumes by its command line only");
     }

@@ -94,7 +94,7 @@ nlohmann::json status_json(const ServerStatus& status) {
   for (const store::DriveStatus& drive : status.store.drives) drives.push_back(drive_json(drive));
   nlohmann::json& volumes = out["volumes"] = nlohmann::json::array();
   for (const volume::VolumeInfo& volume : status.volumes) {
-    volumes.push_back(volume_json(volume));
+    volumes.push_back(codec::write_json(describe_volume(volume)));
     if (status.store.cluster) volumes.back()["local"] = !volume.in_cluster;
   }
   out["warnings"] = status.warnings;
@@ -164,7 +164,8 @@ std::string status_text(const nlohmann::json& status) {
                        problem_suffix(volume));
   }
   out += events::events_status_text(status);
-  out += faults::emulation_text(status);
+  const auto emulation = codec::read_json<faults::EmulationStatus>(status);
+  if (emulation.ok()) out += faults::emulation_text(*emulation);
   for (const nlohmann::json& warning : member(status, "warnings", nlohmann::json::array())) {
     out += fmt::format("warning: {}\n", warning.get<std::string>());
   }

@@ -8,7 +8,6 @@
 
 #include "common/base/codec/json.h"
 #include "common/base/escape.h"
-#include "common/gateway/faults/json_members.h"
 
 namespace strata::faults {
 namespace {
@@ -26,10 +25,9 @@ bool is_plain_word(std::string_view name) noexcept {
 
 }  // namespace
 
-Profiles::Profiles(const std::vector<ApiNames>& apis) {
-  for (const ApiNames& one : apis) {
-    if (!is_object_api(one.api)) continue;
-    for (const std::string_view name : one.operations) operations_.push_back(normalized_name(name));
+Profiles::Profiles(const gateway::OperationList& operations) {
+  for (const gateway::ListedOperation& one : operations) {
+    if (one.api->has_buckets) operations_.push_back(normalized_name(one.row->name));
   }
   define(codec::parse_json(built_in_profiles(), codec::kJsonBytesMax).value()).value();
   save_as_initial();
@@ -106,20 +104,18 @@ Duration Profiles::draw(const LatencySettings& latency) noexcept {
   return LatencySampler(mix_bits(draws_.fetch_add(1, std::memory_order_relaxed))).sample(latency);
 }
 
-nlohmann::json Profiles::known_json() const {
-  nlohmann::json out = nlohmann::json::object();
+ProfileList Profiles::describe() const {
   const MutexLock lock(mutex_);
+  ProfileList out{{}, now_.in_use};
   for (const auto& [name, profile] : now_.known) {
-    out[name] = codec::parse_json(profile->definition, codec::kJsonBytesMax).value();
+    out.profiles[name].json = codec::parse_json(profile->definition, codec::kJsonBytesMax).value();
   }
   return out;
 }
 
-nlohmann::json Profiles::in_use_json() const {
-  nlohmann::json out = nlohmann::json::object();
+ProfilesInUse Profiles::in_use() const {
   const MutexLock lock(mutex_);
-  for (const auto& [bucket, name] : now_.in_use) out[bucket] = name;
-  return out;
+  return now_.in_use;
 }
 
 }  // namespace strata::faults

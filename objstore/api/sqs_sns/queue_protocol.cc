@@ -25,7 +25,7 @@ constexpr gateway::DocumentLimits kSnsCall{
 class QueueProtocol::Handler final : public gateway::Handler {
  public:
   Handler(gateway::Request& request, const QueueProtocol& protocol)
-      : gateway::Handler(request, protocol.service_),
+      : gateway::Handler(request, api_of_service(protocol.service_)),
         protocol_(protocol),
         sqs_(protocol.service_ == "sqs"),
         json_(sqs_ && request.head.headers.get("x-amz-target").starts_with(kSqsTarget)),
@@ -63,9 +63,7 @@ class QueueProtocol::Handler final : public gateway::Handler {
 
   gateway::ResponseTask run() override {
     call_.address = http::address_of_request(request_.head);
-    if (http::Exchange* const exchange = request_.exchange) {
-      call_.pause = [exchange](Duration length) { return exchange->pause(length, true); };
-    }
+    call_.exchange = request_.exchange;
     CO_TRY_ASSIGN(const Json result, co_await call_.operation->run(call_));
     gateway::Response response = make_response(result);
     body_.memory = MemoryLease();
@@ -103,7 +101,7 @@ class QueueProtocol::Handler final : public gateway::Handler {
         json_ ? std::string(head.headers.get("x-amz-target").substr(kSqsTarget.size()))
               : call_.text("Action");
     TRY_ASSIGN(call_.operation, find_operation(call_.service, name));
-    request_.summary.operation = call_.operation->name;
+    request_.set_operation(*call_.operation);
     // Older clients post to the queue's URL.
     if (sqs_ && head.path.size() > 1) call_.input.emplace("QueueUrl", head.path);
     return {};

@@ -43,8 +43,11 @@ class Delivery : public ::testing::Test {
   void put(const std::string& key, const std::string& text) {
     ASSERT_TRUE(finish(server.put(key, text)).ok());
   }
+  Result<faults::FaultRule> parse_fault(const nlohmann::json& rule) {
+    return faults.parse(codec::read_json<faults::RuleSpec>(rule).value());
+  }
   void add_fault(const nlohmann::json& rule) {
-    ASSERT_TRUE(faults.add({{faults.parse(rule).value(), {}}}).ok());
+    ASSERT_TRUE(faults.add({{parse_fault(rule).value(), {}}}).ok());
   }
   std::vector<store::Row> waiting_rows() { return finish(store.scan({"e", "g"})).value(); }
   // Of all kinds, as "KIND REQUEST-OF-THE-VERSION".
@@ -193,8 +196,8 @@ TEST_F(Delivery, fault_rules_repeat_reorder_and_delay) {
   server.deliver({}, &faults);
   EXPECT_EQ(requests_of(one->events(5)), (Texts{"2", "1", "twice", "twice", "slow"}));
   EXPECT_TRUE(server.drains());
-  EXPECT_FALSE(faults.parse({{"effect", "duplicate"}, {"api", "s3"}}).ok());
-  EXPECT_FALSE(faults.parse({{"effect", "cut"}, {"api", "events"}}).ok());
+  EXPECT_FALSE(parse_fault({{"effect", "duplicate"}, {"api", "s3"}}).ok());
+  EXPECT_FALSE(parse_fault({{"effect", "cut"}, {"api", "events"}}).ok());
 }
 
 TEST_F(Delivery, a_slow_listener_learns_how_many_it_missed) {
@@ -208,6 +211,39 @@ TEST_F(Delivery, a_slow_listener_learns_how_many_it_missed) {
   EXPECT_EQ(heard.events.size() + heard.missed, kChanges);
   server.hub.feed.close();
   EXPECT_FALSE(finish(listener->next(Deadline::never())).ok());
+}
+
+TEST_F(Delivery, only_events_from_before_a_target_was_found_missing_are_orphans) {
+  put("k", "unchecked, as of older releases");
+  Subscription checked = puts_and_deletes("one");
+  checked.extras[kExtraChecked] = "";
+  ASSERT_TRUE(finish(server.subscribe({checked})).ok());
+  put("k", "orphan");
+  server.dispatcher = Dispatcher::open(server.hub, {}, nullptr).value();
+  KeepingTarget& target = *targets.at("one");
+  const auto drop = [&](Orphans which) {
+    return finish(server.dispatcher->drop_orphans("test:one", which)).ok();
+  };
+  EXPECT_TRUE(drop(Orphans::kAll));
+  target.missing = [] { return Error(Code::kIo, "unknown"); };
+  EXPECT_FALSE(drop(Orphans::kAll));
+  target.missing = [] { return true; };
+  store.fail = [](StoreCall call) {
+    return call == StoreCall::kCommit ? std::optional(Error(Code::kIo, "cut")) : std::nullopt;
+  };
+  EXPECT_FALSE(drop(Orphans::kAll));
+  store.fail = nullptr;
+  EXPECT_EQ(waiting_rows().size(), 2U);
+  target.missing = [this] {
+    std::thread([this] { put("k", "for the new target"); }).join();
+    return true;
+  };
+  EXPECT_TRUE(drop(Orphans::kOfCheckedRules));
+  server.dispatcher->begin();
+  ASSERT_TRUE(server.drains());
+  EXPECT_EQ(requests_of(target.events()),
+            (Texts{"unchecked, as of older releases", "for the new target"}));
+  EXPECT_EQ(server.dispatcher->state().dropped, 1U);
 }
 
 TEST_F(Delivery, rows_are_known_to_inspection_moves_and_resets) {
