@@ -36,8 +36,8 @@ Status copy_image(io::File& from, uint64_t size_bytes, ClusterWriter& into) {
 Status Catalog::use_cluster(ClusterVolumes& cluster) {
   impl_->cluster = &cluster;
   TRY(impl_->refresh_cluster());
-  TRY_ASSIGN(impl_->catching_up,
-             CoalescingRunner::start([impl = impl_.get()] { return impl->refresh_cluster(); }));
+  impl_->catching_up =
+      std::make_unique<CoalescingRunner>([impl = impl_.get()] { return impl->refresh_cluster(); });
   cluster.on_change([impl = impl_.get()] {
     const Status fresh = impl->refresh_cluster();
     if (!fresh.ok()) log::warning("volume.cluster_unread", {{"error", fresh.error().to_string()}});

@@ -7,40 +7,32 @@
 #include <condition_variable>
 #include <cstdint>
 #include <functional>
-#include <memory>
 #include <optional>
-#include <thread>
 
 #include "common/base/deadline.h"
 #include "common/base/mutex.h"
 #include "common/base/result.h"
+#include "common/runtime/worker/job_queue.h"
 
 namespace strata::volume {
 
 class CoalescingRunner {
  public:
-  [[nodiscard]] static Result<std::unique_ptr<CoalescingRunner>> start(
-      std::function<Status()> work);
-  ~CoalescingRunner();
-  CoalescingRunner(const CoalescingRunner&) = delete;
-  CoalescingRunner& operator=(const CoalescingRunner&) = delete;
+  explicit CoalescingRunner(std::function<Status()> work) : work_(std::move(work)) {}
 
   // The result of a run that began after this call; nullopt if the deadline passes first.
   [[nodiscard]] std::optional<Status> await(Deadline deadline);
 
  private:
-  explicit CoalescingRunner(std::function<Status()> work) : work_(std::move(work)) {}
-  void run();
+  [[nodiscard]] bool run();
 
   const std::function<Status()> work_;
   Mutex mutex_;
   std::condition_variable changed_;
-  uint64_t wanted_ GUARDED_BY(mutex_) = 0;  // sequence numbers of runs
-  uint64_t begun_ GUARDED_BY(mutex_) = 0;
+  uint64_t begun_ GUARDED_BY(mutex_) = 0;  // sequence numbers of runs
   uint64_t ended_ GUARDED_BY(mutex_) = 0;
   Status last_ GUARDED_BY(mutex_);
-  bool stopping_ GUARDED_BY(mutex_) = false;
-  std::thread thread_;
+  worker::JobQueue runs_{"reading the list of volumes"};
 };
 
 }  // namespace strata::volume

@@ -5,7 +5,7 @@
 
 #include "blockdev/volume/catalog_state.h"
 #include "common/base/mutex.h"
-#include "common/base/thread.h"
+#include "common/runtime/worker/job_queue.h"
 
 namespace strata::volume {
 namespace {
@@ -98,18 +98,12 @@ Status Catalog::end_move() {
     if (there.ok() && !there->image_missing) all.push_back(std::move(*there));
   }
   std::vector<Status> outcomes(all.size());
-  std::atomic<size_t> next{0};
-  const auto work = [&] {
-    for (size_t at = next++; at < all.size(); at = next++) {
-      outcomes[at] = impl_->end_move_snapshots(all[at], {});
-    }
-  };
-  std::vector<std::thread> threads;
-  for (size_t more = 1; more < std::min(all.size(), kRemovalsAtOnce); ++more) {
-    if (auto one = start_thread("move", work); one.ok()) threads.push_back(std::move(*one));
+  worker::JobQueue removals("move", kRemovalsAtOnce);
+  for (size_t at = 0; at < all.size(); ++at) {
+    const auto work = [&, at] { outcomes[at] = impl_->end_move_snapshots(all[at], {}); };
+    if (!removals.post(work).ok()) work();
   }
-  work();
-  for (std::thread& thread : threads) thread.join();
+  removals.stop();
   for (const Status& outcome : outcomes) TRY(outcome);
   return {};
 }

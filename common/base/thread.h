@@ -14,6 +14,9 @@ namespace strata {
 // A kBusy error that names the work, the cause and the limits to check.
 [[nodiscard]] Error thread_refused(std::string_view what, const std::system_error& refusal);
 
+// Sets the name that `top` and debuggers show: its first 15 bytes.
+void name_this_thread(std::string_view name);
+
 // what: the work, for the error: "an event loop".
 template <typename Work>
 [[nodiscard]] Result<std::thread> start_thread(std::string_view what, Work work) {

@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <utility>
 
 #include "common/base/log.h"
@@ -17,8 +16,6 @@ namespace {
 
 constexpr std::string_view kLeaseName = "buckets";
 constexpr Duration kPeerCheckInterval = std::chrono::seconds(2);
-constexpr Duration kPauseMin = std::chrono::milliseconds(2);
-constexpr Duration kPauseMax = std::chrono::milliseconds(100);
 
 Error others_too_long() {
   return {Code::kBusy, "another server has been changing buckets for too long; try again"};
@@ -28,9 +25,8 @@ Error others_too_long() {
 
 async::Task<Result<BucketChange>> BucketChange::begin_new(store::Store& store) {
   BucketChange change(store);
-  if (store.coordinator() == nullptr) co_return std::move(change);
   CO_TRY_ASSIGN(change.lease_,
-                co_await store::wait_for_lease(*store.coordinator(), std::string(kLeaseName)));
+                co_await store::wait_for_lease(store.peers(), std::string(kLeaseName)));
   co_return std::move(change);
 }
 
@@ -47,7 +43,7 @@ async::Task<Result<BucketChange>> BucketChange::begin(store::Store& store, std::
   CO_TRY_ASSIGN(change.mark_.sequence, co_await commit_without_event(store, std::move(mutation)));
   std::string topic(kBucketTopic);
   std::string text = change.bucket_;
-  const Status notified = co_await store.coordinator()->call(std::move(topic), std::move(text));
+  const Status notified = co_await store.peers().call(std::move(topic), std::move(text));
   if (!notified.ok()) {
     co_await change.cancel();
     co_return notified.error();
@@ -78,17 +74,16 @@ ChangeWait::ChangeWait(store::Store& store, std::string bucket)
       bucket_(std::move(bucket)),
       end_(Deadline::after(store::kLeaseWaitMax)),
       next_peer_check_(Deadline::after(kPeerCheckInterval)),
-      pause_(kPauseMin) {}
+      pauses_(store::kLeasePauses) {}
 
 async::Task<Status> ChangeWait::next() {
   if (end_.passed(std::chrono::steady_clock::now())) co_return others_too_long();
-  co_await async::sleep_until(Deadline::after(pause_));
-  pause_ = std::min(pause_ * 2, kPauseMax);
+  co_await async::sleep_until(Deadline::after(pauses_.next()));
   if (!next_peer_check_.passed(std::chrono::steady_clock::now())) co_return Status();
   next_peer_check_ = Deadline::after(kPeerCheckInterval);
   std::string name(kLeaseName);
   const Result<std::unique_ptr<store::Lease>> lease =
-      co_await store_.coordinator()->lease(std::move(name));
+      co_await store_.peers().lease(std::move(name));
   // A live server holds the lease throughout its change.
   if (!lease.ok()) co_return Status();
   store::Mutation mutation;

@@ -9,6 +9,7 @@
 #include <memory>
 #include <string>
 
+#include "common/base/backoff.h"
 #include "common/base/deadline.h"
 #include "common/base/result.h"
 #include "common/runtime/async/task.h"
@@ -53,7 +54,7 @@ class ChangeWait {
   std::string bucket_;
   Deadline end_;
   Deadline next_peer_check_;  // when to check that the peer is still alive
-  Duration pause_;
+  Backoff pauses_;
 };
 
 // kReasonBucketChanging if another process changes the bucket now.

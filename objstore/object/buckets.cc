@@ -52,19 +52,15 @@ Error no_such_bucket(std::string_view name) {
 
 Buckets::Buckets(store::Store& store, const io::Clock& clock)
     : store_(store), clock_(clock), outbox_(store, clock) {
-  store::Coordinator* const others = store.coordinator();
-  if (others == nullptr) return;
-  others->subscribe(std::string(kBucketTopic),
-                    [this](std::string name) { return invalidate(std::move(name)); });
-  others->subscribe(std::string(kNewBucketTopic),
-                    [this](std::string name) { return on_peer_creation(std::move(name)); });
+  store.peers().subscribe(std::string(kBucketTopic),
+                          [this](std::string name) { return invalidate(std::move(name)); });
+  store.peers().subscribe(std::string(kNewBucketTopic),
+                          [this](std::string name) { return on_peer_creation(std::move(name)); });
 }
 
 Buckets::~Buckets() {
-  if (store::Coordinator* const others = store_.coordinator()) {
-    others->subscribe(std::string(kBucketTopic), nullptr);
-    others->subscribe(std::string(kNewBucketTopic), nullptr);
-  }
+  store_.peers().subscribe(std::string(kBucketTopic), nullptr);
+  store_.peers().subscribe(std::string(kNewBucketTopic), nullptr);
 }
 
 async::Task<void> Buckets::invalidate(std::string name) {

@@ -28,7 +28,7 @@ struct Change {
 // For commits of parts, blocks and uploads, and removals of snapshots or soft-deleted versions.
 inline constexpr Change kNoChange{};
 
-// For commits that change no object, such as those of buckets and metadata records.
+// For commits that change no object, such as those of buckets.
 [[nodiscard]] inline async::Task<Result<store::Sequence>> commit_without_event(
     store::Store& store, store::Mutation mutation) {
   return store.commit(std::move(mutation));

@@ -1,7 +1,6 @@
 // ObjectStore's construction, metadata records and forwarding methods.
 #include "objstore/object/object_store.h"
 
-#include "objstore/object/records/row_keys.h"
 #include "objstore/object/store_impl.h"
 
 namespace strata::object {
@@ -39,30 +38,16 @@ async::Task<Result<std::vector<BucketInfo>>> ObjectStore::list_buckets() {
 }
 
 async::Task<Result<std::optional<std::string>>> ObjectStore::metadata_record(std::string name) {
-  std::string row_key = rows::metadata_record(name);
-  std::string placement(rows::kMetadataPlacement);
-  CO_TRY_ASSIGN(std::optional<store::Row> row,
-                co_await impl_->store.get(std::move(placement), std::move(row_key)));
-  if (!row) co_return std::optional<std::string>();
-  co_return std::optional<std::string>(std::move(row->value));
+  return impl_->metadata_records->get(std::move(name));
 }
 
 async::Task<Status> ObjectStore::replace_metadata_record(std::string name,
                                                          std::optional<std::string> before,
                                                          std::string text) {
   if (text.size() > kBucketSettingBytesMax) co_return Error(Code::kTooLarge, "the document");
-  store::Mutation mutation;
-  mutation.placement = rows::kMetadataPlacement;
-  const std::string row_key = rows::metadata_record(name);
-  const async::KeyMutex::Guard alone = co_await impl_->keys.lock(mutation.placement);
-  CO_TRY_ASSIGN(const std::optional<store::Row> row,
-                co_await impl_->read_row(mutation.placement, row_key, &mutation));
-  if (row ? before != row->value : before.has_value()) {
-    co_return Error(Code::kBusy, store::kReasonRaced, "the document was just changed; try again");
-  }
-  mutation.puts.push_back({row_key, std::move(text)});
-  CO_TRY(co_await commit_without_event(impl_->store, std::move(mutation)));
-  co_return Status();
+  auto swapping =
+      impl_->metadata_records->swap(std::move(name), std::move(before), std::move(text));
+  co_return co_await std::move(swapping);
 }
 
 async::Task<Status> ObjectStore::delete_bucket(std::string name, Markers markers) {

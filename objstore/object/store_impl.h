@@ -14,7 +14,9 @@
 #include "objstore/object/md5_batcher.h"
 #include "objstore/object/object_store.h"
 #include "objstore/object/records/record_format.h"
+#include "objstore/object/records/row_keys.h"
 #include "objstore/store/absence_hint.h"
+#include "objstore/store/row_records.h"
 
 namespace strata::object {
 
@@ -39,6 +41,9 @@ struct ObjectStore::Impl {
   ArchiveRules archives;
   // Per-key locks, by placement. They serialize changes to a key and its uploads.
   async::KeyMutex keys;
+  const std::unique_ptr<records::RecordStore> metadata_records =
+      store::make_row_records(store, {.key_prefix = rows::metadata_record(""),
+                                      .placement = std::string(rows::kMetadataPlacement)});
 
   [[nodiscard]] uint64_t random_u64() {
     const MutexLock lock(random_mutex_);

@@ -4,57 +4,43 @@
 #include "common/base/crypto/secret.h"
 #include "common/base/log.h"
 #include "objstore/object/object_store.h"
+#include "objstore/store/row_records.h"
 
 namespace strata::object {
 namespace {
 
 constexpr std::string_view kKeysTopic = "keys";
-constexpr std::string_view kKeysPlacement = "strata:keys";
-constexpr std::string_view kKeysRow = "k";
-
-async::Task<Result<std::optional<store::Row>>> read_keys(store::Store& store) {
-  return store.get(std::string(kKeysPlacement), std::string(kKeysRow));
-}
-
-async::Task<Status> write_keys(store::Store& store, std::optional<store::Row> before,
-                               std::string text) {
-  store::Mutation mutation;
-  mutation.placement = kKeysPlacement;
-  mutation.seen.push_back({std::string(kKeysRow), std::move(before)});
-  mutation.puts.push_back({std::string(kKeysRow), std::move(text)});
-  const Result<store::Sequence> done = co_await store.commit(std::move(mutation));
-  if (!done.ok() && done.error().reason == store::kReasonRaced) {
-    co_return Error(Code::kConflict, "another server has written the keys");
-  }
-  if (!done.ok()) co_return done.error();
-  co_return Status();
-}
+constexpr const char* kKeysRow = "k";
 
 class KeysInRow final : public encryption::KeyStorage {
  public:
-  KeysInRow(store::Store& store, async::LoopThreads& loops) : store_(store), loops_(loops) {}
+  KeysInRow(store::Store& store, async::LoopThreads& loops)
+      : rows_(store::make_row_records(store, {.key_prefix = "", .placement = "strata:keys"})),
+        loops_(loops) {}
   [[nodiscard]] Result<ByteVector> read() override {
-    TRY_ASSIGN(before_, loops_.run(read_keys(store_)));
+    TRY_ASSIGN(before_, loops_.run(rows_->get(kKeysRow)));
     if (!before_) return Error(Code::kNotFound, "there are no keys yet");
-    const Bytes text = as_bytes(before_->value);
+    const Bytes text = as_bytes(*before_);
     return ByteVector(text.begin(), text.end());
   }
   [[nodiscard]] Status write(Bytes text) override {
-    return loops_.run(write_keys(store_, before_, to_string(text)));
+    Status done = loops_.run(rows_->swap(kKeysRow, before_, to_string(text)));
+    if (!records::was_raced(done)) return done;
+    return Error(Code::kConflict, "another server has written the keys");
   }
   [[nodiscard]] std::string name() const override { return "the keys in the store"; }
 
  private:
-  store::Store& store_;
+  const std::unique_ptr<records::RecordStore> rows_;
   async::LoopThreads& loops_;
-  std::optional<store::Row> before_;
+  records::Value before_;
 };
 
 // Tells the other servers, if there are any, of each write, so that they stop encrypting with an
 // older generation.
 class AnnouncedKeys final : public encryption::KeyStorage {
  public:
-  AnnouncedKeys(std::unique_ptr<KeyStorage> storage, store::Coordinator* others,
+  AnnouncedKeys(std::unique_ptr<KeyStorage> storage, store::Coordinator& others,
                 async::LoopThreads& loops, const std::atomic<bool>& refuses)
       : storage_(std::move(storage)), others_(others), loops_(loops), refuses_(refuses) {}
   [[nodiscard]] Result<ByteVector> read() override { return storage_->read(); }
@@ -63,14 +49,13 @@ class AnnouncedKeys final : public encryption::KeyStorage {
       return Error(Code::kBusy, "the data is being moved to another place: try again there");
     }
     TRY(storage_->write(text));
-    if (others_ == nullptr) return {};
-    return loops_.run(others_->call(std::string(kKeysTopic), std::string()));
+    return loops_.run(others_.call(std::string(kKeysTopic), std::string()));
   }
   [[nodiscard]] std::string name() const override { return storage_->name(); }
 
  private:
   const std::unique_ptr<KeyStorage> storage_;
-  store::Coordinator* const others_;
+  store::Coordinator& others_;
   async::LoopThreads& loops_;
   const std::atomic<bool>& refuses_;
 };
@@ -88,22 +73,18 @@ Result<std::unique_ptr<StoreKeys>> StoreKeys::open(store::Store& store,
                                                    const io::Clock& clock, RandomSource& random) {
   std::unique_ptr<encryption::KeyStorage> storage = std::move(file);
   if (!storage) storage = std::make_unique<KeysInRow>(store, loops);
-  store::Coordinator* const others = store.coordinator();
+  store::Coordinator& others = store.peers();
   std::unique_ptr<StoreKeys> keys(new StoreKeys(store, loops));
   storage =
       std::make_unique<AnnouncedKeys>(std::move(storage), others, loops, keys->refuses_changes_);
   TRY_ASSIGN(keys->ring_, encryption::KeyRing::load(std::move(storage), clock, random));
-  if (others != nullptr) {
-    others->subscribe(std::string(kKeysTopic),
-                      [&ring = *keys->ring_](const std::string&) { return on_keys_changed(ring); });
-  }
+  others.subscribe(std::string(kKeysTopic),
+                   [&ring = *keys->ring_](const std::string&) { return on_keys_changed(ring); });
   return keys;
 }
 
 StoreKeys::~StoreKeys() {
-  if (store::Coordinator* const others = store_.coordinator()) {
-    others->subscribe(std::string(kKeysTopic), nullptr);
-  }
+  store_.peers().subscribe(std::string(kKeysTopic), nullptr);
 }
 
 Status StoreKeys::copy_to(encryption::KeyStorage& storage) {

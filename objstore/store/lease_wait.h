@@ -3,11 +3,10 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <memory>
 #include <string>
 
-#include "common/base/deadline.h"
+#include "common/base/backoff.h"
 #include "common/runtime/async/event_loop.h"
 #include "common/runtime/async/task.h"
 #include "objstore/store/store.h"
@@ -16,14 +15,13 @@ namespace strata::store {
 
 // Longer than the lease of a process that died.
 inline constexpr Duration kLeaseWaitMax = std::chrono::seconds(40);
+inline constexpr Backoff kLeasePauses(std::chrono::milliseconds(2), std::chrono::milliseconds(100));
 
 // kBusy if the lease is still held after kLeaseWaitMax.
 [[nodiscard]] inline async::Task<Result<std::unique_ptr<Lease>>> wait_for_lease(Coordinator& others,
                                                                                 std::string name) {
-  constexpr Duration kPauseFirst = std::chrono::milliseconds(2);
-  constexpr Duration kPauseLongest = std::chrono::milliseconds(100);
   const Deadline end = Deadline::after(kLeaseWaitMax);
-  Duration pause = kPauseFirst;
+  Backoff pauses = kLeasePauses;
   while (true) {
     Result<std::unique_ptr<Lease>> lease = co_await others.lease(name);
     if (lease.ok() || lease.error().code != Code::kBusy) co_return std::move(lease);
@@ -31,8 +29,7 @@ inline constexpr Duration kLeaseWaitMax = std::chrono::seconds(40);
       co_return Error(Code::kBusy,
                       fmt::format("another server keeps changing the {}; try again", name));
     }
-    co_await async::sleep_until(Deadline::after(pause));
-    pause = std::min(pause * 2, kPauseLongest);
+    co_await async::sleep_until(Deadline::after(pauses.next()));
   }
 }
 

@@ -98,6 +98,7 @@ Status ImageJobs::start(uint64_t number, ImageJobSpec spec) {
   }
   Running next;
   next.job.number = number;
+  next.job.what = spec.is_export ? "Export" : "Import";
   next.log = io::join_path(data_, fmt::format("image-job-{}.log", next.job.number));
   (void)files_.remove_file(next.log);  // of a server that was killed
   TRY_ASSIGN(next.program, host::ChildProgram::start(command(spec), next.log));
@@ -137,14 +138,7 @@ std::vector<sessions::Job> ImageJobs::list() {
     const ImageJob& job = one.job;
     out.push_back({job.number,
                    job.ended ? sessions::JobState::kEnded : sessions::JobState::kRunning,
-                   codec::dump_json({{"job", job.number},
-                                     {"what", job.spec.is_export ? "Export" : "Import"},
-                                     {"volume", job.spec.volume},
-                                     {"ended", job.ended},
-                                     {"failed", job.failed},
-                                     {"message", job.message},
-                                     {"done_bytes", job.done_bytes},
-                                     {"total_bytes", job.spec.total_bytes}})});
+                   codec::encode_json(job)});
   }
   return out;
 }

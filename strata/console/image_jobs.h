@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "blockdev/export/host/child_program.h"
+#include "common/base/codec/json_fields.h"
 #include "common/base/mutex.h"
 #include "common/runtime/io/file_system.h"
 #include "objstore/services/sessions/job_list.h"
@@ -30,13 +31,17 @@ struct ImageJobSpec {
 // "file", "format", "while_in_use"}; kInvalidArgument says what is wrong.
 [[nodiscard]] Result<ImageJobSpec> parse_image_job(std::string_view json);
 
+// A job's state, as the page gets it.
 struct ImageJob {
   uint64_t number = 0;
   ImageJobSpec spec;
+  std::string what;  // "Import" or "Export"
   bool ended = false;
   bool failed = false;
   std::string message;  // the last message of its process
   uint64_t done_bytes = 0;
+  JSON_FIELDS(ImageJob, named("job", number), what, spec.volume, ended, failed, message, done_bytes,
+              spec.total_bytes)
 };
 
 class ImageJobs {

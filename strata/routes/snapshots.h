@@ -77,7 +77,7 @@ struct SnapshotJobId {
   JSON_FIELDS(SnapshotJobId, required(job))
 };
 
-struct SnapshotJob : snapshot::JobStatus {
+struct SnapshotJob : worker::JobStatus {
   std::string error_code;  // empty unless it failed
   JSON_FIELDS(SnapshotJob, named("job", id), what, ended, failed, message,
               named("code", error_code), done_bytes, total_bytes)

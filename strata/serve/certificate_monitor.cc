@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "common/base/log.h"
-#include "common/base/thread.h"
 #include "common/runtime/io/text_file.h"
 
 namespace strata::app {
@@ -85,29 +84,8 @@ Result<std::unique_ptr<CertificateMonitor>> CertificateMonitor::start(
   std::unique_ptr<CertificateMonitor> self(
       new CertificateMonitor(files, std::move(paths), std::move(alpn), std::move(first)));
   self->seen_ = std::move(seen);
-  if (period.count() > 0) {
-    TRY_ASSIGN(self->thread_, start_thread("looking at a certificate",
-                                           [watch = self.get(), period] { watch->run(period); }));
-  }
+  if (period.count() > 0) TRY(self->polls_.every(period, [raw = self.get()] { raw->poll(); }));
   return self;
-}
-
-CertificateMonitor::~CertificateMonitor() {
-  {
-    const MutexLock lock(mutex_);
-    stopping_ = true;
-  }
-  stopped_.notify_all();
-  if (thread_.joinable()) thread_.join();
-}
-
-void CertificateMonitor::run(std::chrono::milliseconds period) {
-  UniqueLock lock(mutex_);
-  while (!stopped_.wait_for(lock, period, [this]() REQUIRES(mutex_) { return stopping_; })) {
-    lock.unlock();
-    poll();
-    lock.lock();
-  }
 }
 
 bool CertificateMonitor::poll() {

@@ -5,15 +5,13 @@
 #pragma once
 
 #include <chrono>
-#include <condition_variable>
 #include <memory>
 #include <string>
-#include <thread>
 #include <vector>
 
-#include "common/base/mutex.h"
 #include "common/net/tls/current_context.h"
 #include "common/runtime/io/file_system.h"
+#include "common/runtime/worker/job_queue.h"
 #include "strata/options/tls_files.h"
 
 namespace strata::app {
@@ -26,9 +24,6 @@ class CertificateMonitor {
   [[nodiscard]] static Result<std::unique_ptr<CertificateMonitor>> start(
       io::FileSystem& files, TlsFiles paths, std::vector<std::string> alpn,
       std::chrono::milliseconds period = std::chrono::seconds(2));
-  ~CertificateMonitor();
-  CertificateMonitor(const CertificateMonitor&) = delete;
-  CertificateMonitor& operator=(const CertificateMonitor&) = delete;
 
   [[nodiscard]] const tls::CurrentContext& current() const noexcept { return current_; }
 
@@ -38,17 +33,13 @@ class CertificateMonitor {
  private:
   CertificateMonitor(io::FileSystem& files, TlsFiles paths, std::vector<std::string> alpn,
                      std::shared_ptr<const tls::Context> first);
-  void run(std::chrono::milliseconds period);
 
   io::FileSystem& files_;
   const TlsFiles paths_;
   const std::vector<std::string> alpn_;
   tls::CurrentContext current_;
   std::string seen_;  // the files' fingerprint when they were last read
-  Mutex mutex_;
-  std::condition_variable stopped_;
-  bool stopping_ GUARDED_BY(mutex_) = false;
-  std::thread thread_;
+  worker::JobQueue polls_{"certificates"};
 };
 
 }  // namespace strata::app

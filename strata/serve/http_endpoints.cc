@@ -145,15 +145,16 @@ Status HttpEndpoints::open_admin(const AccessDeps& access) {
                                                io::join_path(options_.data, "compare"));
     images_ = std::make_unique<ImageJobs>(runtime_.files, options_.data);
     console_ = std::make_unique<ConsoleApi>(
-        ConsoleDeps{admin_api_, services_.objects->s3(), control_, services_.journal,
-                    runtime_.clock, runtime_.random, *runtime_.pool, *comparison_, *images_,
-                    runtime_.files, options_.data, std::move(administers),
-                    [this](const std::string& volume) {
-                      return exports::open_volume_file(services_.blocks->catalog(), volume);
-                    },
-                    *runtime_.loops,
-                    sessions::make_key_value_store(services_.objects->store(), runtime_.clock),
-                    owner_secrets(runtime_.credentials, any_key)},
+        ConsoleDeps{
+            admin_api_, services_.objects->s3(), control_, services_.journal, runtime_.clock,
+            runtime_.random, *runtime_.pool, *comparison_, *images_, runtime_.files, options_.data,
+            std::move(administers),
+            [this](const std::string& volume) {
+              return exports::open_volume_file(services_.blocks->catalog(), volume);
+            },
+            *runtime_.loops,
+            std::make_shared<sessions::KeyValueStore>(runtime_.clock, &services_.objects->store()),
+            owner_secrets(runtime_.credentials, any_key)},
         std::move(info));
     row.protocol = console_.get();
     row.more.admit = services_.objects->admission();

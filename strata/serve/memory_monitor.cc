@@ -1,7 +1,5 @@
-// The thread that samples memory use and releases the allocator's free memory.
+// Samples memory use and releases the allocator's free memory.
 #include "strata/serve/memory_monitor.h"
-
-#include <pthread.h>
 
 #include <algorithm>
 #include <ctime>
@@ -22,47 +20,30 @@ constexpr int kIdleSamples = 8;
 constexpr std::clock_t kIdleCpu =
     CLOCKS_PER_SEC * kIdleSamples * kMemorySampleInterval.count() / 1000 / 10;
 
-}  // namespace
-
-MemoryMonitor::MemoryMonitor(MemoryAccount& account, uint64_t expected_bytes)
-    : account_(account), expected_bytes_(expected_bytes) {
-  poll();
-  thread_ = std::thread([this] { work(); });
-}
-
-MemoryMonitor::~MemoryMonitor() {
-  {
-    const MutexLock lock(mutex_);
-    stopping_ = true;
-  }
-  changed_.notify_all();
-  thread_.join();
-}
-
-void MemoryMonitor::work() {
-  pthread_setname_np(pthread_self(), "memory");
-  UniqueLock lock(mutex_);
-  std::clock_t cpu = std::clock();
-  const auto stops = [this]() REQUIRES(mutex_) { return stopping_; };
-  for (int samples = 1; !changed_.wait_for(lock, kMemorySampleInterval, stops); ++samples) {
-    if (samples == kIdleSamples) {
-      const std::clock_t before = std::exchange(cpu, std::clock());
-      if (cpu - before < kIdleCpu) release_free_memory();
-      samples = 0;
-    }
-    poll();
-  }
-}
-
-void MemoryMonitor::poll() {
+void sample_memory(MemoryAccount& account, uint64_t expected_bytes) {
   uint64_t own = own_bytes();
-  if (own > account_.limit() / kNearWhole * kNearParts) {
+  if (own > account.limit() / kNearWhole * kNearParts) {
     release_free_memory();
     own = own_bytes();
   }
   // Reserved memory that is still untouched is not resident.
-  const uint64_t taken = std::min(own, account_.taken());
-  account_.set_untracked(std::max(own - taken, expected_bytes_));
+  const uint64_t taken = std::min(own, account.taken());
+  account.set_untracked(std::max(own - taken, expected_bytes));
+}
+
+}  // namespace
+
+Status monitor_memory(worker::JobQueue& queue, MemoryAccount& account, uint64_t expected_bytes) {
+  sample_memory(account, expected_bytes);
+  const auto sample = [&account, expected_bytes, cpu = std::clock(), samples = 0]() mutable {
+    if (++samples == kIdleSamples) {
+      const std::clock_t before = std::exchange(cpu, std::clock());
+      if (cpu - before < kIdleCpu) release_free_memory();
+      samples = 0;
+    }
+    sample_memory(account, expected_bytes);
+  };
+  return queue.every(kMemorySampleInterval, sample);
 }
 
 }  // namespace strata::app

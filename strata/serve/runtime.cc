@@ -55,11 +55,12 @@ Status Runtime::open_data_folder() {
 }
 
 Status Runtime::start_threads() {
+  const uint64_t writes = options.index_write_bytes * options.drives.size();
+  TRY(monitor_memory(
+      memory_monitor, memory,
+      kProgramBytes + options.index_cache_bytes + std::min(writes, kIndexWritesLikely)));
   TRY_ASSIGN(std::thread trial, start_thread("the server", [] {}));
   trial.join();
-  const uint64_t writes = options.index_write_bytes * options.drives.size();
-  memory_monitor = std::make_unique<MemoryMonitor>(
-      memory, kProgramBytes + options.index_cache_bytes + std::min(writes, kIndexWritesLikely));
   store_pool = std::make_unique<async::BlockingPool>("pool", kPoolThreads);
   TRY_ASSIGN(trial, start_thread("the server", [] {}));
   trial.join();

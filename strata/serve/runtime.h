@@ -43,7 +43,7 @@ struct Runtime {
   metrics::Registry registry;
   MemoryAccount memory;
   faults::Emulator emulator;
-  std::unique_ptr<MemoryMonitor> memory_monitor;
+  worker::JobQueue memory_monitor{"memory checks"};
   std::unique_ptr<DataFolder> data_folder;
   std::unique_ptr<DriveList> drive_list;
   gateway::PauseBarrier barrier;      // holds the clouds' requests back during a reset

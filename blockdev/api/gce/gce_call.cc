@@ -127,8 +127,7 @@ json GceCall::changed_in(const std::string& zone, const std::string& target, uin
                                                  .request = std::string(query.get("requestId")),
                                                  .digest = digest(),
                                                  .begun_ms = now,
-                                                 .ended_ms = snapshot.empty() ? now : 0,
-                                                 .percent = snapshot.empty() ? 100U : 0U});
+                                                 .ended_ms = snapshot.empty() ? now : 0});
   return operation_json(*this, awaited(*this, made, kGceSnapshotWait));
 }
 

@@ -1,13 +1,11 @@
-// Encodes, stores, finds and trims operation records.
+// Stores, finds and trims operation records.
 #include "blockdev/api/gce/gce_operations.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "blockdev/api/gce/gce_names.h"
-#include "common/base/codec/json.h"
 #include "common/base/codec/text.h"
 #include "common/base/digest/checksum.h"
 
@@ -16,17 +14,8 @@ namespace {
 
 constexpr std::string_view kOperationsPrefix = "gce-operations/";
 constexpr size_t kOperationDigits = 16;
-constexpr size_t kOperationBytesMax = 64 * kKiB;
 constexpr uint64_t kTrimEvery = 32;  // new operations
 constexpr size_t kTrimmedAtOnce = 4 * kTrimEvery;
-
-constexpr std::pair<const char*, std::string GceOperation::*> kOperationTexts[] = {
-    {"name", &GceOperation::name},       {"type", &GceOperation::type},
-    {"account", &GceOperation::account}, {"user", &GceOperation::user},
-    {"project", &GceOperation::project}, {"zone", &GceOperation::zone},
-    {"target", &GceOperation::target},   {"snapshot", &GceOperation::snapshot},
-    {"request", &GceOperation::request}, {"digest", &GceOperation::digest},
-    {"problem", &GceOperation::problem}};
 
 // An operation's storage key: the end of its name.
 std::string operation_digits(const std::string& name) {
@@ -39,43 +28,22 @@ std::string request_digits(const std::string& account, const std::string& reques
       .substr(0, kOperationDigits);
 }
 
-std::string encode_operation(const GceOperation& operation) {
-  nlohmann::json out = {{"target_id", operation.target_id},
-                        {"begun_ms", operation.begun_ms},
-                        {"ended_ms", operation.ended_ms}};
-  for (const auto& [name, member] : kOperationTexts) out[name] = operation.*member;
-  return codec::dump_json(out);
-}
-
-Result<GceOperation> decode_operation(Bytes text) {
-  TRY_ASSIGN(const nlohmann::json in, codec::parse_json(as_text(text), kOperationBytesMax));
-  GceOperation out;
-  for (const auto& [name, member] : kOperationTexts) {
-    TRY_ASSIGN(out.*member, codec::json_string(in, name));
-  }
-  TRY_ASSIGN(out.target_id, codec::json_u64(in, "target_id"));
-  TRY_ASSIGN(const uint64_t begun, codec::json_u64(in, "begun_ms"));
-  TRY_ASSIGN(const uint64_t ended, codec::json_u64(in, "ended_ms"));
-  out.id = google_number(operation_digits(out.name));
-  out.begun_ms = static_cast<int64_t>(begun);
-  out.ended_ms = static_cast<int64_t>(ended);
-  if (ended == 0) out.percent = 0;
-  return out;
-}
-
 }  // namespace
+
+uint64_t GceOperation::id() const {
+  return google_number(operation_digits(name));
+}
 
 GceOperations::GceOperations(const CloudDeps& deps)
     : deps_(deps),
       stored_([this] { return deps_.snapshots.repository(local_repository_name()); },
-              std::string(kOperationsPrefix), {encode_operation, decode_operation}) {}
+              std::string(kOperationsPrefix)) {}
 
 GceOperation GceOperations::add(GceOperation operation) {
   const std::string digits = operation.request.empty()
                                  ? deps_.random_id().substr(0, kOperationDigits)
                                  : request_digits(operation.account, operation.request);
   operation.name = fmt::format("operation-{}-{}", operation.begun_ms, digits);
-  operation.id = google_number(digits);
   if (!stored_.put(digits, operation).ok()) {
     const MutexLock lock(mutex_);
     unstored_.push_back(operation);

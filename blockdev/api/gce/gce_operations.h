@@ -14,6 +14,7 @@
 
 #include "blockdev/api/resources/cloud_deps.h"
 #include "blockdev/api/resources/record_store.h"
+#include "common/base/codec/json_fields.h"
 #include "common/base/mutex.h"
 
 namespace strata::cloud {
@@ -22,7 +23,6 @@ inline constexpr size_t kGceOperationsMax = 2000;
 
 struct GceOperation {
   std::string name = {};  // given by add()
-  uint64_t id = 0;        // the same
   std::string type = {};  // "insert"
   std::string account = {};
   std::string user = {};
@@ -34,9 +34,15 @@ struct GceOperation {
   std::string request = {};   // requestId; empty: none
   std::string digest = {};    // of the request's parameters
   int64_t begun_ms = 0;
-  int64_t ended_ms = 0;  // 0: not yet
-  unsigned percent = 100;
+  int64_t ended_ms = 0;      // 0: not yet
+  unsigned percent = 0;      // while it runs; not stored
   std::string problem = {};  // empty: no failure
+
+  [[nodiscard]] uint64_t id() const;
+  JSON_FIELDS(GceOperation, required(name), required(type), required(account), required(user),
+              required(project), required(zone), required(target), required(target_id),
+              required(snapshot), required(request), required(digest), required(begun_ms),
+              required(ended_ms), required(problem))
 };
 
 class GceOperations {

@@ -62,7 +62,6 @@ GceOperation with_current_state(const GceCall& call, GceOperation operation) {
   const bool of_clone = operation.snapshot.starts_with(kVolumePrefix);
   if (!(of_clone ? clone_ended(call, operation) : snapshot_ended(call, operation)))
     return operation;
-  operation.percent = 100;
   operation.ended_ms = call.disks().now_ms();
   return call.deps.operations.end(std::move(operation));
 }
@@ -96,14 +95,14 @@ json operation_json(const GceCall& call, const GceOperation& operation) {
   const std::string path = call.path(operation.zone, "operations", operation.name);
   const bool done = operation.ended_ms != 0;
   json out = {{"kind", "compute#operation"},
-              {"id", std::to_string(operation.id)},
+              {"id", std::to_string(operation.id())},
               {"name", operation.name},
               {"operationType", operation.type},
               {"targetLink", call.link(operation.target)},
               {"targetId", std::to_string(operation.target_id)},
               {"status", done ? "DONE" : "RUNNING"},
               {"user", operation.user},
-              {"progress", operation.percent},
+              {"progress", operation.ended_ms != 0 ? 100 : operation.percent},
               {"insertTime", gce_time(operation.begun_ms)},
               {"startTime", gce_time(operation.begun_ms)},
               {"selfLink", call.link(path)}};

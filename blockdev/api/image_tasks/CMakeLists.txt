@@ -1,2 +1,3 @@
 strata_library(blockdev_api_image_tasks DEPS blockdev_api_resources blockdev_device_image blockdev_volume_snapshot
-  common_base_codec common_runtime_io common_base common_auth_access nlohmann_json::nlohmann_json fmt::fmt)
+  common_base_codec common_runtime_io common_base common_auth_access nlohmann_json::nlohmann_json fmt::fmt
+  common_runtime_worker common_runtime_records)

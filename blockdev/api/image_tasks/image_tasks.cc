@@ -3,11 +3,11 @@
 
 #include <algorithm>
 
-#include "blockdev/api/image_tasks/task_record.h"
 #include "blockdev/api/resources/cloud_errors.h"
 #include "common/base/log.h"
 #include "common/base/parse.h"
 #include "common/runtime/io/quarantine.h"
+#include "common/runtime/records/list_file.h"
 
 namespace strata::cloud {
 namespace {
@@ -15,7 +15,6 @@ namespace {
 constexpr std::string_view kTasksPrefix = "image-tasks/";
 constexpr std::string_view kTasksFile = "image-tasks.json";
 constexpr size_t kTasksBytesMax = 4 * kMiB;
-constexpr unsigned kAll = 100;
 // The interval between scans for tasks whose server has died.
 constexpr std::chrono::seconds kTaskScanInterval{5};
 // The retry queue's item that scans for abandoned tasks.
@@ -37,7 +36,7 @@ ImageTasks::ImageTasks(CloudSnapshots& snapshots, const BucketFiles& files)
       files_(files),
       path_(io::join_path(snapshots.deps().data, std::string(kTasksFile))),
       stored_([this] { return snapshots_.deps().snapshots.repository(local_repository_name()); },
-              std::string(kTasksPrefix), {encode_task, decode_task}),
+              std::string(kTasksPrefix)),
       retries_([this](const std::string& item) {
         return item == kScanItem ? scan_for_work() : report(item);
       }) {}
@@ -52,12 +51,15 @@ Result<std::unique_ptr<ImageTasks>> ImageTasks::open(CloudSnapshots& snapshots,
 }
 
 Status ImageTasks::load() {
-  const auto bytes = io::read_file(snapshots_.deps().files, path_, kTasksBytesMax);
-  if (!bytes.ok()) return bytes.error().code == Code::kNotFound ? Status() : bytes.error();
-  TRY_ASSIGN(const std::vector<ImageTask> all, decode_task_list(*bytes));
+  const records::ListFile<ImageTask> file{.files = snapshots_.deps().files,
+                                          .path = path_,
+                                          .member = "tasks",
+                                          .bytes_max = kTasksBytesMax};
+  std::vector<ImageTask> all;
+  TRY(file.read(all));
   const MutexLock lock(mutex_);
   for (const ImageTask& one : all) unstored_.emplace(one.id, one);
-  has_file_ = true;
+  has_file_ = file.files.info(path_).ok();
   return {};
 }
 
@@ -75,7 +77,6 @@ Status ImageTasks::clear() {
   retries_.clear();
   running_.clear();
   const MutexLock lock(mutex_);
-  jobs_.clear();
   unstored_.clear();
   return std::exchange(has_file_, false) ? snapshots_.deps().files.remove_file(path_) : Status();
 }
@@ -141,48 +142,26 @@ Status ImageTasks::resume() {
 }
 
 Status ImageTasks::run(const std::string& id, std::shared_ptr<worker::PeerLock> mine) {
-  UniqueLock lock(mutex_);
-  TRY_ASSIGN(const uint64_t job,
-             running_.begin(id, [this, id, mine](snapshot::JobProgress& progress) {
-               auto done = work(id, *mine, progress);
-               const MutexLock known(mutex_);
-               jobs_.erase(id);
-               return done;
-             }));
-  jobs_[id] = job;
-  lock.unlock();
+  auto job = [this, id, lock = std::move(mine)](worker::JobProgress& progress) {
+    return work(id, *lock, progress);
+  };
+  TRY(running_.begin(id, std::move(job)));
   if (snapshots_.deps().peers().shared()) retries_.add(id);
   return {};
 }
 
-std::optional<unsigned> ImageTasks::local_percent(const std::string& id) const {
-  const MutexLock lock(mutex_);
-  const auto job = jobs_.find(id);
-  if (job == jobs_.end()) return std::nullopt;
-  const auto status = running_.show(job->second);
-  if (!status.ok() || status->total_bytes == 0) return 0;
-  return static_cast<unsigned>(
-      std::min<uint64_t>(status->done_bytes * kAll / status->total_bytes, kAll - 1));
-}
-
-void ImageTasks::cancel_local(const std::string& id) {
-  const MutexLock lock(mutex_);
-  const auto job = jobs_.find(id);
-  if (job != jobs_.end()) (void)running_.cancel(job->second);
-}
-
 bool ImageTasks::report(const std::string& id) {
-  const std::optional<unsigned> percent = local_percent(id);
-  if (!percent) return true;
+  const std::optional<worker::JobStatus> job = running_.find_running(id);
+  if (!job) return true;
   const auto task = stored_.find(id);
   if (!task.ok()) return false;
   if (*task == nullptr || (*task)->state != TaskState::kActive) {
-    cancel_local(id);
+    (void)running_.cancel(job->id);
     return true;
   }
-  if (*percent <= (*task)->percent) return false;
-  (void)stored_.update(id, [&percent](ImageTask& going) {
-    going.percent = *percent;
+  if (job->percent() <= (*task)->percent) return false;
+  (void)stored_.update(id, [&job](ImageTask& going) {
+    going.percent = job->percent();
     return Status();
   });
   return false;
@@ -234,7 +213,9 @@ Result<std::vector<ImageTask>> ImageTasks::list(const std::string& account, bool
   for (auto& [id, task] : tasks) {
     if (task.account != account || task.is_import() != import) continue;
     // With peers, every server reports the stored progress, so that it never goes back.
-    if (!snapshots_.deps().peers().shared()) task.percent = local_percent(id).value_or(0);
+    if (!snapshots_.deps().peers().shared()) {
+      task.percent = running_.find_running(id).value_or(worker::JobStatus()).percent();
+    }
     out.push_back(std::move(task));
   }
   std::ranges::sort(out, {}, [](const ImageTask& one) { return std::pair(one.made_ms, one.id); });
@@ -256,7 +237,7 @@ Result<ImageTask> ImageTasks::cancel(const std::string& account, const std::stri
   });
   if (!marked.ok())
     return marked.error().code == Code::kNotFound ? unknown_task(id) : marked.error();
-  cancel_local(id);
+  if (const auto job = running_.find_running(id)) (void)running_.cancel(job->id);
   // Remove the import's snapshot here, since the task's server may be dead.
   if (before.is_import() && !before.snapshot.empty()) {
     (void)snapshots_.remove(account, before.snapshot);

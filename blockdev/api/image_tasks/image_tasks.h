@@ -17,8 +17,9 @@
 #include "blockdev/api/image_tasks/bucket_files.h"
 #include "blockdev/api/resources/cloud_snapshots.h"
 #include "blockdev/device/image/disk_image.h"
-#include "blockdev/volume/snapshot/jobs.h"
+#include "common/base/codec/json_fields.h"
 #include "common/base/mutex.h"
+#include "common/runtime/worker/jobs.h"
 
 namespace strata::cloud {
 
@@ -27,6 +28,7 @@ inline constexpr std::string_view kImportPrefix = "import-snap-";
 inline constexpr std::string_view kExportPrefix = "export-ami-";
 
 enum class TaskState : uint8_t { kActive, kCompleted, kFailed, kCancelled };
+JSON_NAMES(TaskState, "active", "completed", "failed", "cancelled")
 
 struct ImageTask {
   std::string id;  // its prefix says whether it is an import
@@ -49,6 +51,12 @@ struct ImageTask {
   unsigned percent = 0;      // progress of a running task
 
   [[nodiscard]] bool is_import() const { return id.starts_with(kImportPrefix); }
+  // Tasks of older releases lack the members that are not required.
+  JSON_FIELDS(ImageTask, required(id), required(account), required(description), tags,
+              required(token), required(request), required(format), required(file.bucket),
+              required(file.key), required(prefix), required(image), required(snapshot),
+              required(disk_description), master, required(made_ms), required(state),
+              required(problem), required(file_bytes), percent)
 };
 
 class ImageTasks {
@@ -94,17 +102,14 @@ class ImageTasks {
   [[nodiscard]] bool report(const std::string& id);
   [[nodiscard]] Status resume();
   [[nodiscard]] Status run(const std::string& id, std::shared_ptr<worker::PeerLock> mine);
-  // The task's progress; nullopt if it does not run on this server.
-  [[nodiscard]] std::optional<unsigned> local_percent(const std::string& id) const;
-  void cancel_local(const std::string& id);
 
   // On the job's thread (task_work.cc).
   [[nodiscard]] Result<std::string> work(const std::string& id, const worker::PeerLock& mine,
-                                         snapshot::JobProgress& progress);
-  [[nodiscard]] Status import_disk(ImageTask& task, snapshot::JobProgress& progress);
+                                         worker::JobProgress& progress);
+  [[nodiscard]] Status import_disk(ImageTask& task, worker::JobProgress& progress);
   [[nodiscard]] Status copy_disk(const CloudSnapshot& into, image::DiskImage& disk,
-                                 snapshot::JobProgress& progress);
-  [[nodiscard]] Status export_disk(ImageTask& task, snapshot::JobProgress& progress);
+                                 worker::JobProgress& progress);
+  [[nodiscard]] Status export_disk(ImageTask& task, worker::JobProgress& progress);
 
   CloudSnapshots& snapshots_;
   const BucketFiles& files_;
@@ -112,12 +117,11 @@ class ImageTasks {
   RecordStore<ImageTask> stored_;
   mutable Mutex mutex_;
   Tasks unstored_ GUARDED_BY(mutex_);
-  bool has_file_ GUARDED_BY(mutex_) = false;                 // an older release's task list
-  std::map<std::string, uint64_t> jobs_ GUARDED_BY(mutex_);  // of those in flight, by task
+  bool has_file_ GUARDED_BY(mutex_) = false;  // an older release's task list
   std::atomic<bool> stopping_{false};
   SteadyTime next_scan_{};  // used only by the retry queue's thread
   RetryQueue retries_;
-  snapshot::Jobs running_;  // last: its threads use all of the above
+  worker::Jobs running_{"snapshot.job_failed"};  // last: its threads use all of the above
 };
 
 }  // namespace strata::cloud

@@ -19,7 +19,7 @@ constexpr std::chrono::minutes kUploadIdleTimeout{60};
 class SnapshotContent final : public image::DiskContent {
  public:
   SnapshotContent(std::shared_ptr<const OpenSnapshot> snapshot, CloudSnapshots& snapshots,
-                  snapshot::JobProgress& progress)
+                  worker::JobProgress& progress)
       : snapshot_(std::move(snapshot)), snapshots_(snapshots), progress_(progress) {}
   [[nodiscard]] uint64_t disk_bytes() const override { return snapshot_->manifest->size_bytes; }
   [[nodiscard]] bool has(uint64_t piece) const override {
@@ -34,19 +34,21 @@ class SnapshotContent final : public image::DiskContent {
  private:
   const std::shared_ptr<const OpenSnapshot> snapshot_;
   CloudSnapshots& snapshots_;
-  snapshot::JobProgress& progress_;
+  worker::JobProgress& progress_;
 };
 static_assert(image::kPieceBytes == repository::kChunkBytes);
 
 }  // namespace
 
 Result<std::string> ImageTasks::work(const std::string& id, const worker::PeerLock& mine,
-                                     snapshot::JobProgress& progress) {
+                                     worker::JobProgress& progress) {
   // Read the task under its lock: its previous server may just have finished it.
-  TRY_ASSIGN(const Tasks tasks, all());
-  const auto found = tasks.find(id);
-  if (found == tasks.end() || found->second.state != TaskState::kActive) return id + " has ended";
-  ImageTask task = found->second;
+  UniqueLock lock(mutex_);
+  const bool ended_here = unstored_.contains(id) && unstored_.at(id).state != TaskState::kActive;
+  lock.unlock();
+  TRY_ASSIGN(const auto found, stored_.find(id));
+  if (ended_here || !found || found->state != TaskState::kActive) return id + " has ended";
+  ImageTask task = *found;
   const Status done = task.is_import() ? import_disk(task, progress) : export_disk(task, progress);
   // After a lost lock or a shutdown the task stays active, and restarts here or on a peer.
   TRY(worker::check_held(&mine));
@@ -69,7 +71,7 @@ Result<std::string> ImageTasks::work(const std::string& id, const worker::PeerLo
   return id + " is done";
 }
 
-Status ImageTasks::import_disk(ImageTask& task, snapshot::JobProgress& progress) {
+Status ImageTasks::import_disk(ImageTask& task, worker::JobProgress& progress) {
   // An earlier attempt may have left a snapshot.
   if (!task.snapshot.empty()) {
     const auto before = snapshots_.find_own(task.account, task.snapshot);
@@ -103,7 +105,7 @@ Status ImageTasks::import_disk(ImageTask& task, snapshot::JobProgress& progress)
 }
 
 Status ImageTasks::copy_disk(const CloudSnapshot& into, image::DiskImage& disk,
-                             snapshot::JobProgress& progress) {
+                             worker::JobProgress& progress) {
   const uint64_t end = disk.disk_bytes();
   progress.total_bytes.store(end);
   snapshot::UploadSummary claim;
@@ -123,7 +125,7 @@ Status ImageTasks::copy_disk(const CloudSnapshot& into, image::DiskImage& disk,
   return snapshots_.complete_upload(into, claim);
 }
 
-Status ImageTasks::export_disk(ImageTask& task, snapshot::JobProgress& progress) {
+Status ImageTasks::export_disk(ImageTask& task, worker::JobProgress& progress) {
   TRY_ASSIGN(const auto open, snapshots_.open(task.account, task.snapshot));
   progress.total_bytes.store(open->manifest->chunks.size() * image::kPieceBytes);
   SnapshotContent disk(open, snapshots_, progress);

@@ -26,12 +26,6 @@ std::string job_lock(const std::string& name) {
   return "snapshot/" + name;
 }
 
-unsigned percent_done(const snapshot::JobStatus& job) {
-  if (job.total_bytes == 0) return 0;
-  return static_cast<unsigned>(
-      std::min<uint64_t>(job.done_bytes * 100 / job.total_bytes, kPendingPercentMax));
-}
-
 }  // namespace
 
 CloudSnapshots::~CloudSnapshots() {
@@ -42,7 +36,7 @@ CloudSnapshots::~CloudSnapshots() {
   job_ended_.wait(lock, [this]() REQUIRES(mutex_) { return jobs_running_ == 0; });
 }
 
-std::optional<snapshot::JobStatus> CloudSnapshots::job_of(const std::string& name) const {
+std::optional<worker::JobStatus> CloudSnapshots::job_of(const std::string& name) const {
   const MutexLock lock(mutex_);
   const auto found = jobs_.find(name);
   if (found == jobs_.end()) return std::nullopt;
@@ -76,7 +70,7 @@ Status CloudSnapshots::begin_locked(const std::string& name, const SharedLock& a
     return job.error();
   }
   // Drop the jobs whose status is no longer kept.
-  if (jobs_.size() > 4 * snapshot::kEndedJobsKept) {
+  if (jobs_.size() > 4 * worker::kEndedJobsKept) {
     std::erase_if(jobs_,
                   [&](const auto& one) { return !deps_.snapshots.jobs().show(one.second).ok(); });
   }
@@ -149,7 +143,7 @@ bool CloudSnapshots::report(const std::string& name) {
     (void)deps_.snapshots.jobs().cancel(job->id);
     return true;
   }
-  const unsigned percent = percent_done(*job);
+  const unsigned percent = job->percent();
   if (percent <= (*metadata)->percent) return false;
   (void)metadata_.update(name, [percent](CloudMetadata& going) {
     going.percent = percent;
@@ -184,7 +178,7 @@ Result<bool> CloudSnapshots::is_in_progress(CloudSnapshot& snapshot) {
   if (!snapshot.metadata.problem.empty()) return false;
   // With peers, every server reports the stored progress, so that it never goes back.
   if (const auto job = job_of(snapshot.name); job && !deps_.peers().shared()) {
-    snapshot.percent = percent_done(*job);
+    snapshot.percent = job->percent();
   }
   return deps_.peers().is_locked(job_lock(snapshot.name));
 }
@@ -285,7 +279,7 @@ void CloudSnapshots::settle(const std::vector<std::string>& ids) {
 }
 
 Status CloudSnapshots::wait_for_instant(const CloudSnapshot& made) {
-  std::optional<snapshot::JobStatus> job;
+  std::optional<worker::JobStatus> job;
   const bool past = wait_until(
       [&] {
         job = job_of(made.name);

@@ -188,7 +188,7 @@ class CloudSnapshots {
   // False if it cannot be resumed, now or later.
   [[nodiscard]] Result<bool> resume(const std::string& name, const CloudMetadata& metadata);
   // Finds only this server's jobs.
-  [[nodiscard]] std::optional<snapshot::JobStatus> job_of(const std::string& name) const;
+  [[nodiscard]] std::optional<worker::JobStatus> job_of(const std::string& name) const;
   // Publishes a job's progress and checks whether a peer has deleted it. True once it has ended.
   [[nodiscard]] bool report(const std::string& name);
   [[nodiscard]] static CloudSnapshot pending(const std::string& name,

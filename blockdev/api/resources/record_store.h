@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "blockdev/volume/snapshot/repository.h"
+#include "common/base/codec/json_fields.h"
 #include "common/base/log.h"
 #include "common/base/mutex.h"
 
@@ -29,7 +30,7 @@ class RecordStore {
   };
 
   // prefix: the key prefix of the records.
-  RecordStore(FindRepository repository, std::string prefix, Format format)
+  RecordStore(FindRepository repository, std::string prefix, Format format = {to_json, from_json})
       : repository_(std::move(repository)), prefix_(std::move(prefix)), format_(format) {}
 
   // Lists the records without reading them; the keys are their names.
@@ -128,6 +129,12 @@ class RecordStore {
   static constexpr uint64_t kRecordBytesMax = 256 * kKiB;
   static constexpr size_t kRecordsMax = 200'000;
   using Known = std::map<std::string, std::pair<repository::BackendObject, One>>;
+
+  // The default format: the record's JSON_FIELDS.
+  static std::string to_json(const Record& record) { return codec::encode_json(record); }
+  static Result<Record> from_json(Bytes text) {
+    return codec::decode_json<Record>(as_text(text), codec::kOwnJson);
+  }
 
   const FindRepository repository_;
   const std::string prefix_;

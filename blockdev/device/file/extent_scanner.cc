@@ -1,4 +1,4 @@
-// ExtentScanner: the worker thread, and the scan with SEEK_DATA, SEEK_HOLE and FIEMAP.
+// ExtentScanner: the scan with SEEK_DATA, SEEK_HOLE and FIEMAP.
 #include "blockdev/device/file/extent_scanner.h"
 
 #include <linux/fiemap.h>
@@ -9,10 +9,6 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <utility>
-
-#include "common/base/check.h"
-#include "common/base/thread.h"
 
 namespace strata::device {
 namespace {
@@ -92,48 +88,12 @@ int32_t ExtentScanner::scan(int fd, IoRequest& request) noexcept {
   return 0;
 }
 
-ExtentScanner::~ExtentScanner() {
-  if (!thread_.joinable()) return;
-  {
-    const MutexLock lock(mutex_);
-    CHECK(first_ == nullptr, "a device was destroyed before its requests completed");
-    stopping_ = true;
-  }
-  changed_.notify_one();
-  thread_.join();
-}
-
 void ExtentScanner::submit(IoRequest& request) noexcept {
-  {
-    const MutexLock lock(mutex_);
-    if (!thread_.joinable()) {
-      auto thread = start_thread("the extents of a volume", [this] { run(); });
-      if (thread.ok()) thread_ = std::move(thread).value();
-    }
-    if (thread_.joinable()) {
-      request.state.next_queued = nullptr;
-      (first_ == nullptr ? first_ : last_->state.next_queued) = &request;
-      last_ = &request;
-      changed_.notify_one();
-      return;
-    }
-  }
-  request.state.error = scan(fd_, request);
-  on_done_(request);
-}
-
-void ExtentScanner::run() noexcept {
-  while (true) {
-    IoRequest* request = nullptr;
-    {
-      UniqueLock lock(mutex_);
-      changed_.wait(lock, [this]() REQUIRES(mutex_) { return first_ != nullptr || stopping_; });
-      if (first_ == nullptr) return;
-      request = std::exchange(first_, std::exchange(first_->state.next_queued, nullptr));
-    }
-    request->state.error = scan(fd_, *request);
-    on_done_(*request);
-  }
+  const auto serve = [this, &request] {
+    request.state.error = scan(fd_, request);
+    on_done_(request);
+  };
+  if (!scans_.post(serve).ok()) serve();
 }
 
 }  // namespace strata::device

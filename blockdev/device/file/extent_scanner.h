@@ -8,11 +8,8 @@
 // Thread rule: submit() from any thread. The callback runs on the scanner's thread.
 #pragma once
 
-#include <condition_variable>
-#include <thread>
-
 #include "blockdev/device/block_device.h"
-#include "common/base/mutex.h"
+#include "common/runtime/worker/job_queue.h"
 
 namespace strata::device {
 
@@ -21,11 +18,7 @@ class ExtentScanner {
   // Called on the scanner's thread, or inside submit(), with the extents and state.error set.
   using Callback = void (*)(IoRequest& request) noexcept;
 
-  ExtentScanner(int fd, Callback on_done) noexcept : fd_(fd), on_done_(on_done) {}
-  // All requests must have completed.
-  ~ExtentScanner();
-  ExtentScanner(const ExtentScanner&) = delete;
-  ExtentScanner& operator=(const ExtentScanner&) = delete;
+  ExtentScanner(int fd, Callback on_done) : fd_(fd), on_done_(on_done) {}
 
   // Requests are served in order. The first call starts the thread; if that fails, it scans inline.
   void submit(IoRequest& request) noexcept;
@@ -34,16 +27,9 @@ class ExtentScanner {
   [[nodiscard]] static int32_t scan(int fd, IoRequest& request) noexcept;
 
  private:
-  void run() noexcept;
-
   const int fd_;
   const Callback on_done_;
-  Mutex mutex_;
-  std::condition_variable changed_;
-  IoRequest* first_ GUARDED_BY(mutex_) = nullptr;  // by state.next_queued
-  IoRequest* last_ GUARDED_BY(mutex_) = nullptr;
-  bool stopping_ GUARDED_BY(mutex_) = false;
-  std::thread thread_ GUARDED_BY(mutex_);
+  worker::JobQueue scans_{"file extents"};
 };
 
 }  // namespace strata::device

@@ -86,15 +86,7 @@ std::optional<Format> format_of(std::string_view name) {
 }
 
 std::string_view format_name(Format format) noexcept {
-  switch (format) {
-    case Format::kVhd:
-      return "VHD";
-    case Format::kVmdk:
-      return "VMDK";
-    case Format::kRaw:
-      break;
-  }
-  return "RAW";
+  return codec::json_name(format);
 }
 
 Result<Format> detect_format(ImageFile& file, std::string_view name) {

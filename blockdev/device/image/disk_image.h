@@ -10,12 +10,14 @@
 #include <string_view>
 
 #include "common/base/bytes.h"
+#include "common/base/codec/json_codec.h"
 #include "common/base/random.h"
 #include "common/base/result.h"
 
 namespace strata::image {
 
 enum class Format : uint8_t { kRaw, kVhd, kVmdk };
+JSON_NAMES(Format, "RAW", "VHD", "VMDK")
 // Parses "raw", "vhd" or "vmdk", ignoring case; nullopt for any other name.
 [[nodiscard]] std::optional<Format> format_of(std::string_view name);
 [[nodiscard]] std::string_view format_name(Format format) noexcept;

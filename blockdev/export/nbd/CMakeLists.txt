@@ -1,2 +1,2 @@
 strata_library(blockdev_export_nbd DEPS blockdev_device common_runtime_ring common_net_tls common_base_metrics
-  common_base)
+  common_base common_runtime_worker)

@@ -1,22 +1,9 @@
-// AsyncLeases: the on-demand worker threads and their queue.
+// AsyncLeases: the jobs that acquire and release leases.
 #include "blockdev/export/nbd/async_leases.h"
 
 #include <utility>
 
-#include "common/base/thread.h"
-
 namespace strata::nbd {
-
-void AsyncLeases::stop() {
-  std::vector<std::thread> threads;
-  {
-    const MutexLock lock(mutex_);
-    stopping_ = true;
-    threads.swap(threads_);
-  }
-  changed_.notify_all();
-  for (std::thread& thread : threads) thread.join();
-}
 
 std::shared_ptr<AsyncLeases::PendingLease> AsyncLeases::acquire(std::string name,
                                                                 std::string client) {
@@ -40,36 +27,8 @@ void AsyncLeases::give_back(Lease lease) {
 }
 
 void AsyncLeases::run(std::function<void()> work) {
-  {
-    const MutexLock lock(mutex_);
-    if (!stopping_ && idle_ <= waiting_.size() && threads_.size() < kThreadsMax) {
-      auto thread = start_thread("opening a volume", [this] { work_on(); });
-      if (thread.ok()) threads_.push_back(std::move(thread).value());
-    }
-    if (!threads_.empty()) {
-      waiting_.push_back(std::move(work));
-      changed_.notify_one();
-      return;
-    }
-  }
-  // No thread could be started: run inline.
-  work();
-}
-
-void AsyncLeases::work_on() {
-  UniqueLock lock(mutex_);
-  for (;;) {
-    ++idle_;
-    changed_.wait(lock, [this]() REQUIRES(mutex_) { return stopping_ || !waiting_.empty(); });
-    --idle_;
-    if (waiting_.empty()) return;
-    std::function<void()> work = std::move(waiting_.front());
-    waiting_.pop_front();
-    lock.unlock();
-    work();
-    work = nullptr;
-    lock.lock();
-  }
+  // NOLINTNEXTLINE(bugprone-use-after-move): a refused job is not moved from, and runs inline
+  if (!queue_.post(std::move(work)).ok()) work();
 }
 
 }  // namespace strata::nbd

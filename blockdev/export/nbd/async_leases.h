@@ -4,17 +4,14 @@
 // Thread rule: from any thread. stop() and the destructor wait for all that is in progress.
 #pragma once
 
-#include <condition_variable>
-#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
-#include <thread>
-#include <vector>
 
 #include "blockdev/device/export_table.h"
 #include "common/base/mutex.h"
+#include "common/runtime/worker/job_queue.h"
 
 namespace strata::nbd {
 
@@ -42,30 +39,21 @@ class AsyncLeases {
 
   // The table outlives this.
   explicit AsyncLeases(device::ExportTable& exports) : exports_(exports) {}
-  ~AsyncLeases() { stop(); }
-  AsyncLeases(const AsyncLeases&) = delete;
-  AsyncLeases& operator=(const AsyncLeases&) = delete;
 
   [[nodiscard]] std::shared_ptr<PendingLease> acquire(std::string name, std::string client);
   // Releases a lease that is no longer needed, pending or not.
   void give_back(std::shared_ptr<PendingLease> wanted);
   void give_back(Lease lease);
   // Call after the last acquire(). Later calls of give_back() release synchronously.
-  void stop();
+  void stop() { queue_.stop(); }
 
  private:
   // Threads start on demand. Further work is queued: a lease takes a few seconds at most.
   static constexpr size_t kThreadsMax = 8;
   void run(std::function<void()> work);
-  void work_on();
 
   device::ExportTable& exports_;
-  Mutex mutex_;
-  std::condition_variable changed_;
-  std::deque<std::function<void()>> waiting_ GUARDED_BY(mutex_);
-  size_t idle_ GUARDED_BY(mutex_) = 0;  // threads
-  bool stopping_ GUARDED_BY(mutex_) = false;
-  std::vector<std::thread> threads_ GUARDED_BY(mutex_);
+  worker::JobQueue queue_{"opening a volume", kThreadsMax};
 };
 
 }  // namespace strata::nbd

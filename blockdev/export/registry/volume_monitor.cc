@@ -1,9 +1,5 @@
-// VolumeMonitor: the polling thread, and the metrics for failed volumes.
+// VolumeMonitor: the periodic check, and the metrics for failed volumes.
 #include "blockdev/export/registry/volume_monitor.h"
-
-#include <pthread.h>
-
-#include "common/base/thread.h"
 
 namespace strata::exports {
 namespace {
@@ -18,29 +14,12 @@ Result<std::unique_ptr<VolumeMonitor>> VolumeMonitor::start(volume::Catalog& cat
   registry.gauge("strata_volumes_failed", "Volumes that are impaired, failed or missing.", {},
                  [&catalog] { return static_cast<double>(catalog.unhealthy().size()); });
   self->publish();
-  TRY_ASSIGN(self->thread_,
-             start_thread("watching the volumes", [watch = self.get()] { watch->work(); }));
+  const auto check = [&catalog, monitor = self.get()] {
+    catalog.examine();
+    monitor->publish();
+  };
+  TRY(self->checks_.every(kExamineEvery, check));
   return self;
-}
-
-VolumeMonitor::~VolumeMonitor() {
-  {
-    const MutexLock lock(mutex_);
-    stopping_ = true;
-  }
-  changed_.notify_all();
-  if (thread_.joinable()) thread_.join();
-}
-
-void VolumeMonitor::work() {
-  pthread_setname_np(pthread_self(), "volumes");
-  UniqueLock lock(mutex_);
-  while (!changed_.wait_for(lock, kExamineEvery, [this]() REQUIRES(mutex_) { return stopping_; })) {
-    lock.unlock();
-    catalog_.examine();
-    publish();
-    lock.lock();
-  }
 }
 
 void VolumeMonitor::publish() {

@@ -1,1 +1,2 @@
-strata_library(blockdev_volume_rbd DEPS blockdev_volume blockdev_device common_net_ceph common_base)
+strata_library(blockdev_volume_rbd DEPS blockdev_volume blockdev_device common_net_ceph common_base
+  common_runtime_worker)

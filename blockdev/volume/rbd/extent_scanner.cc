@@ -1,4 +1,4 @@
-// ExtentScanner: the thread, and the conversion of allocated ranges to extents.
+// ExtentScanner: the scan, and the conversion of allocated ranges to extents.
 #include "blockdev/volume/rbd/extent_scanner.h"
 
 #include <algorithm>
@@ -7,7 +7,6 @@
 
 #include "blockdev/volume/rbd/disk.h"
 #include "blockdev/volume/rbd/disk_queue.h"
-#include "common/base/thread.h"
 
 namespace strata::rbd {
 namespace {
@@ -42,37 +41,10 @@ size_t describe_extents(uint64_t offset, uint64_t length,
   return count;
 }
 
-ExtentScanner::~ExtentScanner() {
-  {
-    const MutexLock lock(mutex_);
-    stopping_ = true;
-  }
-  changed_.notify_one();
-  if (thread_.joinable()) thread_.join();
-}
-
 void ExtentScanner::submit(device::IoRequest& request) noexcept {
-  const MutexLock lock(mutex_);
-  if (!thread_.joinable()) {
-    auto thread = start_thread("looking for the extents of an image", [this] { run(); });
-    if (!thread.ok()) return DiskQueue::served(request, -EAGAIN);
-    thread_ = std::move(thread).value();
-  }
-  request.state.next_queued = std::exchange(first_, &request);
-  changed_.notify_one();
-}
-
-void ExtentScanner::run() noexcept {
-  UniqueLock lock(mutex_);
-  for (;;) {
-    changed_.wait(lock, [this]() REQUIRES(mutex_) { return stopping_ || first_ != nullptr; });
-    if (first_ == nullptr) return;
-    device::IoRequest& request = *first_;
-    first_ = std::exchange(request.state.next_queued, nullptr);
-    lock.unlock();
-    DiskQueue::served(request, scan(request));
-    lock.lock();
-  }
+  const Status posted =
+      scans_.post([this, &request] { DiskQueue::served(request, scan(request)); });
+  if (!posted.ok()) DiskQueue::served(request, -EAGAIN);
 }
 
 int32_t ExtentScanner::scan(device::IoRequest& request) noexcept {

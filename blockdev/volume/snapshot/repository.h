@@ -5,17 +5,15 @@
 #pragma once
 
 #include <atomic>
-#include <condition_variable>
-#include <deque>
 #include <memory>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "blockdev/volume/snapshot/chunk_fetcher.h"
 #include "blockdev/volume/snapshot/repository/chunk_store.h"
 #include "blockdev/volume/snapshot/repository/claims.h"
 #include "common/base/mutex.h"
+#include "common/runtime/worker/job_queue.h"
 
 namespace strata::snapshot {
 
@@ -26,26 +24,18 @@ inline constexpr size_t kFetchThreads = 6;
 class FetchPool final : public ChunkFetcher {
  public:
   explicit FetchPool(repository::ChunkStore& store) : store_(store) {}
-  ~FetchPool() override;
+  ~FetchPool() override { stopping_ = true; }
   FetchPool(const FetchPool&) = delete;
   FetchPool& operator=(const FetchPool&) = delete;
 
   void fetch(const repository::ChunkId& id, Done done) override;
 
  private:
-  struct Job {
-    repository::ChunkId id;
-    Done done;
-  };
-  void work();
   [[nodiscard]] Result<ChunkBuffer> fetch_now(const repository::ChunkId& id);
 
   repository::ChunkStore& store_;
-  Mutex mutex_;
-  std::condition_variable wake_;
-  std::deque<Job> jobs_ GUARDED_BY(mutex_);
-  bool stopping_ GUARDED_BY(mutex_) = false;
-  std::vector<std::thread> threads_ GUARDED_BY(mutex_);  // begun by the first fetch
+  std::atomic<bool> stopping_{false};
+  worker::JobQueue queue_{"fetching chunks", kFetchThreads};
 };
 
 class Repository {

@@ -20,13 +20,14 @@
 #include "blockdev/volume/catalog.h"
 #include "blockdev/volume/snapshot/collect_worker.h"
 #include "blockdev/volume/snapshot/hydrator.h"
-#include "blockdev/volume/snapshot/jobs.h"
 #include "blockdev/volume/snapshot/open_volumes.h"
 #include "blockdev/volume/snapshot/repository.h"
 #include "blockdev/volume/snapshot/snapshot_device.h"
+#include "blockdev/volume/snapshot/snapshotter.h"
 #include "blockdev/volume/snapshot/tracked_device.h"
 #include "common/base/mutex.h"
 #include "common/base/random.h"
+#include "common/runtime/worker/jobs.h"
 #include "common/runtime/worker/peers.h"
 
 namespace strata::snapshot {
@@ -136,7 +137,7 @@ class SnapshotService final : public volume::VolumeHooks {
   [[nodiscard]] Result<uint64_t> collect(const std::string& location, bool forget_missing = false);
   // Removes the claim of a snapshot job that is known to be dead, so its chunks become garbage.
   [[nodiscard]] Status drop_claim(const std::string& server_id, const std::string& id);
-  [[nodiscard]] Jobs& jobs() noexcept { return jobs_; }
+  [[nodiscard]] worker::Jobs& jobs() noexcept { return jobs_; }
 
   [[nodiscard]] Result<std::vector<SnapshotInfo>> list(const std::string& location);
   [[nodiscard]] Result<SnapshotInfo> show(const std::string& name, const std::string& location);
@@ -233,7 +234,7 @@ class SnapshotService final : public volume::VolumeHooks {
   std::map<std::string, SnapshotInfo> known_ GUARDED_BY(mutex_);  // by location and name
   Hydrator hydrator_;
   CollectWorker collector_;
-  Jobs jobs_;
+  worker::Jobs jobs_{"snapshot.job_failed"};
 };
 
 }  // namespace strata::snapshot

@@ -25,17 +25,13 @@
 #include "blockdev/volume/snapshot/repository.h"
 #include "blockdev/volume/snapshot/slow_path.h"
 #include "common/base/mutex.h"
+#include "common/runtime/worker/jobs.h"
 #include "common/runtime/worker/peers.h"
 #include "common/runtime/worker/token_bucket.h"
 
 namespace strata::snapshot {
 
-struct JobProgress {
-  std::atomic<uint64_t> done_bytes{0};
-  std::atomic<uint64_t> total_bytes{0};  // 0: not known yet
-  std::atomic<bool> instant{false};      // once set, new writes are not in the snapshot
-  std::atomic<bool> cancelled{false};
-};
+using worker::JobProgress;
 
 class Snapshotter {
  public:

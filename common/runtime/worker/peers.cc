@@ -4,13 +4,14 @@
 #include <algorithm>
 #include <thread>
 
+#include "common/base/backoff.h"
+
 namespace strata::worker {
 namespace {
 
 // A lock appears held briefly after its release, and while another server queries it.
 constexpr Duration kLockGrace = std::chrono::milliseconds(300);
-constexpr Duration kLockPauseMin = std::chrono::milliseconds(4);
-constexpr Duration kLockPauseMax = std::chrono::milliseconds(100);
+constexpr Backoff kLockPauses(std::chrono::milliseconds(4), std::chrono::milliseconds(100));
 
 Error lock_taken() {
   return {Code::kBusy, kLockTaken, "another request is working on the same thing; try again"};
@@ -45,11 +46,11 @@ Result<std::unique_ptr<PeerLock>> Peers::lock(const std::string& name, Duration 
     names_.insert(name);
   }
   auto held = std::make_unique<Held>(*this, name);
-  for (Duration pause = kLockPauseMin; shared(); pause = std::min(2 * pause, kLockPauseMax)) {
+  for (Backoff pauses = kLockPauses; shared();) {
     TRY_ASSIGN(held->everywhere, take(name));
     if (held->everywhere) break;
     if (end.passed(std::chrono::steady_clock::now())) return lock_taken();
-    std::this_thread::sleep_for(pause);
+    std::this_thread::sleep_for(pauses.next());
   }
   return std::unique_ptr<PeerLock>(std::move(held));
 }

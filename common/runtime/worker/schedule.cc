@@ -30,13 +30,12 @@ void Schedule::step_ended(const Result<Step>& step, SteadyTime now) {
   if (!step.ok()) {
     more_ = false;
     reason_ = step.error().to_string();
-    Duration backoff = kBackoffFirst;
-    for (uint32_t i = 0; i < failures_ && backoff < kBackoffLast; ++i) backoff *= 2;
     ++failures_;
-    due_ = now + std::min(backoff, kBackoffLast);
+    due_ = now + backoff_.next();
     return;
   }
   failures_ = 0;
+  backoff_.reset();
   reason_.clear();
   bytes_ += step->bytes;
   bucket_.take(step->bytes, now);

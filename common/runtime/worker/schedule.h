@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include "common/base/backoff.h"
 #include "common/runtime/worker/token_bucket.h"
 #include "common/runtime/worker/worker.h"
 
@@ -56,6 +57,7 @@ class Schedule {
   bool more_ = false;
   bool woken_ = false;  // while stepping
   uint32_t failures_ = 0;
+  Backoff backoff_{kBackoffFirst, kBackoffLast};
   std::string reason_;
   uint64_t bytes_ = 0;
   SteadyTime due_{};

@@ -2,19 +2,12 @@
 #include "common/runtime/worker/scheduler.h"
 
 #include <fmt/format.h>
-#include <pthread.h>
 
 #include "common/base/check.h"
 #include "common/base/log.h"
 #include "common/base/thread.h"
 
 namespace strata::worker {
-namespace {
-
-// The kernel's limit for a thread's name.
-constexpr size_t kThreadNameBytes = 15;
-
-}  // namespace
 
 struct Scheduler::Slot {
   Slot(Worker& who, uint64_t its_default_rate, const Settings& settings)
@@ -71,8 +64,7 @@ Status Scheduler::start() {
   started_ = true;
   for (const std::unique_ptr<Slot>& slot : slots_) {
     const auto run = [this, target = slot.get()] {
-      const std::string name(target->worker.name().substr(0, kThreadNameBytes));
-      pthread_setname_np(pthread_self(), name.c_str());
+      name_this_thread(target->worker.name());
       work(*target);
     };
     TRY_ASSIGN(slot->thread, start_thread(fmt::format("the worker {}", slot->worker.name()), run));
@@ -189,50 +181,33 @@ Status Scheduler::begin(std::string_view name) {
 }
 
 // A setting is saved before it takes effect; an unsaved one would be lost at the next start.
-Status Scheduler::keep(const Slot& slot, const Settings& settings) {
+Status Scheduler::change(std::string_view name, const std::function<void(Settings&)>& edit) {
+  TRY_ASSIGN(Slot* const slot, find(name));
+  const MutexLock settings_lock(settings_mutex_);
   SettingsByName all = settings_;
-  all.insert_or_assign(std::string(slot.worker.name()), settings);
-  const std::string text = render_settings(all);
-  TRY(io::write_file_atomic(files_, path_, as_bytes(text)));
-  settings_ = std::move(all);
+  Settings& settings = all[std::string(name)];
+  edit(settings);
+  TRY(io::write_file_atomic(files_, path_, as_bytes(render_settings(all))));
+  settings_ = all;
+  const MutexLock lock(mutex_);
+  slot->schedule.set_paused(settings.paused);
+  slot->rate_is_default = !settings.rate;
+  const uint64_t rate = settings.rate.value_or(slot->default_rate);
+  if (rate != slot->schedule.rate()) slot->schedule.set_rate(rate, clock_.steady_now());
+  changed_.notify_all();
   return {};
 }
 
 Status Scheduler::pause(std::string_view name) {
-  TRY_ASSIGN(Slot* const slot, find(name));
-  const MutexLock settings_lock(settings_mutex_);
-  Settings settings = settings_[std::string(name)];
-  settings.paused = true;
-  TRY(keep(*slot, settings));
-  const MutexLock lock(mutex_);
-  slot->schedule.set_paused(true);
-  changed_.notify_all();
-  return {};
+  return change(name, [](Settings& settings) { settings.paused = true; });
 }
 
 Status Scheduler::resume(std::string_view name) {
-  TRY_ASSIGN(Slot* const slot, find(name));
-  const MutexLock settings_lock(settings_mutex_);
-  Settings settings = settings_[std::string(name)];
-  settings.paused = false;
-  TRY(keep(*slot, settings));
-  const MutexLock lock(mutex_);
-  slot->schedule.set_paused(false);
-  changed_.notify_all();
-  return {};
+  return change(name, [](Settings& settings) { settings.paused = false; });
 }
 
 Status Scheduler::set_rate(std::string_view name, std::optional<uint64_t> rate) {
-  TRY_ASSIGN(Slot* const slot, find(name));
-  const MutexLock settings_lock(settings_mutex_);
-  Settings settings = settings_[std::string(name)];
-  settings.rate = rate;
-  TRY(keep(*slot, settings));
-  const MutexLock lock(mutex_);
-  slot->rate_is_default = !rate;
-  slot->schedule.set_rate(rate.value_or(slot->default_rate), clock_.steady_now());
-  changed_.notify_all();
-  return {};
+  return change(name, [rate](Settings& settings) { settings.rate = rate; });
 }
 
 void Scheduler::clock_moved() {

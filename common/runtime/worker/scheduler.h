@@ -6,6 +6,7 @@
 #pragma once
 
 #include <condition_variable>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -80,7 +81,7 @@ class Scheduler {
   [[nodiscard]] Result<Slot*> find(std::string_view name) const;
   [[nodiscard]] WorkerStatus status_of(const Slot& slot) const REQUIRES(mutex_);
   void load();
-  [[nodiscard]] Status keep(const Slot& slot, const Settings& settings) REQUIRES(settings_mutex_);
+  [[nodiscard]] Status change(std::string_view name, const std::function<void(Settings&)>& edit);
   void work(Slot& slot);
 
   io::FileSystem& files_;

@@ -35,17 +35,13 @@ std::shared_ptr<const access::Credential> owner_credential(const State& state,
 
 Directory::Directory(store::Store& store, OwnerKey owner)
     : store_(store), owner_(std::move(owner)) {
-  if (store::Coordinator* const others = store.coordinator()) {
-    others->subscribe(std::string(kTopic),
-                      [this](std::string notice) { return catch_up(std::move(notice)); });
-  }
+  store.peers().subscribe(std::string(kTopic),
+                          [this](std::string notice) { return catch_up(std::move(notice)); });
 }
 
 Directory::~Directory() {
   ending_ = true;
-  if (store::Coordinator* const others = store_.coordinator()) {
-    others->subscribe(std::string(kTopic), nullptr);
-  }
+  store_.peers().subscribe(std::string(kTopic), nullptr);
 }
 
 std::shared_ptr<const State> Directory::state() const {

@@ -14,17 +14,13 @@ constexpr const char* kMoveTopic = "move";
 }  // namespace
 
 CutoverFence::~CutoverFence() {
-  if (store::Coordinator* const others = deps_.store.coordinator()) {
-    others->subscribe(kMoveTopic, nullptr);
-  }
+  deps_.store.peers().subscribe(kMoveTopic, nullptr);
 }
 
 Status CutoverFence::open() {
   // Subscribe first, so that a marker written after the read is not missed.
-  if (store::Coordinator* const others = deps_.store.coordinator()) {
-    others->subscribe(kMoveTopic,
-                      [this](std::string text) { return on_broadcast(std::move(text)); });
-  }
+  deps_.store.peers().subscribe(kMoveTopic,
+                                [this](std::string text) { return on_broadcast(std::move(text)); });
   Status read = refresh(true);
   // Without replication the marker may be on a missing drive; the other drives still serve.
   const bool away = !read.ok() && read.error().reason == store::kReasonTooFewDrives;
@@ -85,9 +81,7 @@ Result<std::optional<CutoverMarker>> CutoverFence::change(
 
 Status CutoverFence::settle() {
   const std::optional<CutoverMarker> mark = now();
-  if (store::Coordinator* const others = deps_.store.coordinator()) {
-    TRY(deps_.loops.run(others->call(kMoveTopic, mark ? mark->to : std::string())));
-  }
+  TRY(deps_.loops.run(deps_.store.peers().call(kMoveTopic, mark ? mark->to : std::string())));
   return mark ? deps_.settle() : Status();
 }
 

@@ -1,2 +1,3 @@
 strata_library(objstore_services_sessions DEPS objstore_store objstore_object_records common_auth_sigv4
-  common_runtime_async common_runtime_io common_base_digest common_base_crypto common_base_codec common_base)
+  common_runtime_async common_runtime_io common_base_digest common_base_crypto common_base_codec common_base
+  common_runtime_records common_runtime_worker)

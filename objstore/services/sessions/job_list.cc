@@ -6,45 +6,34 @@
 #include <ranges>
 
 #include "common/base/parse.h"
-#include "common/base/thread.h"
 
 namespace strata::sessions {
 namespace {
 
 constexpr std::string_view kJobNames = "job/";
 constexpr const char* kLastJobName = "last-job";
-constexpr std::chrono::seconds kJobsWrittenEvery{1};
+constexpr Backoff kEverySecond(std::chrono::seconds(1), std::chrono::seconds(1));
 
 }  // namespace
 
 JobList::~JobList() {
-  {
-    const MutexLock lock(mutex_);
-    ending_ = true;
-  }
-  ended_.notify_all();
-  if (writer_.joinable()) writer_.join();
+  writer_.stop();
   (void)write_own();  // else they count as lost
 }
 
-async::Task<Result<uint64_t>> JobList::next_number() {
-  const std::string name = kLastJobName;
-  for (int attempt = 0; attempt < kSwapsMax; ++attempt) {
-    CO_TRY_ASSIGN(const std::optional<Record> last, co_await kv_store_.find(name));
-    const uint64_t number = (last ? parse_u64(last->text).value_or(0) : 0) + 1;
-    const std::optional<std::string> text = std::to_string(number);
-    CO_TRY_ASSIGN(const bool taken, co_await kv_store_.swap(name, last, text));
-    if (taken) co_return number;
-  }
-  co_return too_many_swaps();
-}
-
 Result<uint64_t> JobList::add(const std::function<Status(uint64_t number)>& start) {
-  TRY_ASSIGN(const uint64_t number, loops_.run(next_number()));
+  uint64_t number = 0;
+  const auto count = [&number](const std::optional<Record>& last) {
+    number = (last ? parse_u64(last->text).value_or(0) : 0) + 1;
+    return std::to_string(number);
+  };
+  TRY(loops_.run(kv_store_.update(kLastJobName, count)));
+  const auto all_ended = [this] {
+    const MutexLock writing(mutex_);
+    return write_own().ok() && open_.empty();
+  };
   const MutexLock lock(mutex_);
-  if (!writer_.joinable()) {
-    TRY_ASSIGN(writer_, start_thread("the console's jobs", [this] { keep_writing(); }));
-  }
+  TRY(writer_.retry("publish", kEverySecond, all_ended));
   TRY(start(number));
   open_.insert(number);
   // The job runs even if these fail; the next write catches up.
@@ -64,7 +53,6 @@ Result<std::vector<Job>> JobList::list() {
 // Also deletes the jobs that are no longer kept.
 async::Task<Result<std::vector<Job>>> JobList::read() {
   const std::string names(kJobNames);
-  const std::optional<std::string> nothing;
   CO_TRY_ASSIGN(const std::vector<Record> records, co_await kv_store_.list(names));
   std::vector<Job> jobs;
   for (const Record& record : records | std::views::reverse) {
@@ -77,8 +65,7 @@ async::Task<Result<std::vector<Job>>> JobList::read() {
     if (jobs.size() < kKeptMax || job.state == JobState::kRunning) {
       jobs.push_back(std::move(job));
     } else {
-      const std::optional<Record> seen = record;
-      (void)co_await kv_store_.swap(record.name, seen, nothing);
+      (void)co_await kv_store_.remove(record);
     }
   }
   co_return std::move(jobs);
@@ -95,13 +82,6 @@ Status JobList::write_own() {
   }
   open_ = std::move(running);
   return {};
-}
-
-void JobList::keep_writing() {
-  UniqueLock lock(mutex_);
-  while (!ended_.wait_for(lock, kJobsWrittenEvery, [this]() REQUIRES(mutex_) { return ending_; })) {
-    (void)write_own();
-  }
 }
 
 }  // namespace strata::sessions

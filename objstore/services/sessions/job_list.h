@@ -4,15 +4,14 @@
 // Thread rule: any thread that may block.
 #pragma once
 
-#include <condition_variable>
 #include <functional>
 #include <set>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "common/base/mutex.h"
 #include "common/runtime/async/loop_threads.h"
+#include "common/runtime/worker/job_queue.h"
 #include "objstore/services/sessions/key_value_store.h"
 
 namespace strata::sessions {
@@ -48,10 +47,8 @@ class JobList {
   [[nodiscard]] Result<std::vector<Job>> list();
 
  private:
-  [[nodiscard]] async::Task<Result<uint64_t>> next_number();
   [[nodiscard]] async::Task<Result<std::vector<Job>>> read();
   [[nodiscard]] Status write_own() REQUIRES(mutex_);
-  void keep_writing();
 
   KeyValueStore& kv_store_;
   async::LoopThreads& loops_;
@@ -59,9 +56,7 @@ class JobList {
 
   Mutex mutex_;                                 // held while jobs are written
   std::set<uint64_t> open_ GUARDED_BY(mutex_);  // own jobs whose end is not written yet
-  bool ending_ GUARDED_BY(mutex_) = false;
-  std::condition_variable ended_;
-  std::thread writer_ GUARDED_BY(mutex_);  // from the first job on
+  worker::JobQueue writer_{"the console's jobs"};
 };
 
 }  // namespace strata::sessions

@@ -1,4 +1,4 @@
-// KeyValueStore: small records with compare-and-swap, for the console's state. A single server
+// KeyValueStore: the console's records, each with the time of its last write. A single server
 // keeps them in memory; servers that share a store keep them in its rows.
 //
 // Thread rule: any loop.
@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "common/runtime/io/clock.h"
+#include "common/runtime/records/record_store.h"
 #include "objstore/store/store.h"
 
 namespace strata::sessions {
@@ -18,45 +19,38 @@ namespace strata::sessions {
 // A time from KeyValueStore::now(). Only differences are meaningful.
 using Timestamp = std::chrono::nanoseconds;
 
-// Limit on the attempts of a contended compare-and-swap.
-inline constexpr int kSwapsMax = 50;
-
 struct Record {
   std::string name;
   Timestamp written{};
   std::string text;
-  store::Sequence version;
 };
 
 class KeyValueStore {
  public:
-  virtual ~KeyValueStore() = default;
+  // The arguments outlive this.
+  explicit KeyValueStore(const io::Clock& clock, store::Store* store = nullptr);
 
-  [[nodiscard]] virtual bool is_shared() const noexcept = 0;
-  [[nodiscard]] virtual Timestamp now() const = 0;
+  [[nodiscard]] bool is_shared() const noexcept { return shared_; }
+  [[nodiscard]] Timestamp now() const;
 
-  [[nodiscard]] virtual async::Task<Result<std::optional<Record>>> find(std::string name) = 0;
+  [[nodiscard]] async::Task<Result<std::optional<Record>>> find(std::string name);
   // The records with this prefix, by name; store::kScanRowsMax at most.
-  [[nodiscard]] virtual async::Task<Result<std::vector<Record>>> list(std::string prefix) = 0;
-  // Writes the record with the current time, or removes it if `text` is absent. Returns false and
-  // changes nothing if the record no longer matches `seen`.
-  [[nodiscard]] virtual async::Task<Result<bool>> swap(std::string name, std::optional<Record> seen,
-                                                       std::optional<std::string> text) = 0;
+  [[nodiscard]] async::Task<Result<std::vector<Record>>> list(std::string prefix);
 
-  // Writes unconditionally. kBusy if others keep changing it.
-  [[nodiscard]] async::Task<Status> set(std::string name, std::optional<std::string> text);
+  // As in records::RecordStore. An absent text removes the record.
+  using Edit = std::function<records::Value(const std::optional<Record>& before)>;
+  [[nodiscard]] async::Task<Status> update(const std::string& name, Edit edit);
+  [[nodiscard]] async::Task<Status> set(const std::string& name, const records::Value& text);
+  [[nodiscard]] async::Task<Status> swap(const Record& seen, const records::Value& text);
+  [[nodiscard]] async::Task<Status> remove(const Record& seen) { return swap(seen, std::nullopt); }
   // Among the records with this prefix, removes the ones that were not written for `age`, and all
   // but the `count` that were written last.
   [[nodiscard]] async::Task<Status> trim(std::string prefix, Timestamp age, size_t count);
+
+ private:
+  const io::Clock& clock_;
+  const bool shared_;
+  const std::unique_ptr<records::RecordStore> records_;
 };
-
-// The arguments outlive the result.
-[[nodiscard]] std::unique_ptr<KeyValueStore> make_memory_key_value_store(const io::Clock& clock);
-// In the store if other servers share it, else in memory.
-[[nodiscard]] std::unique_ptr<KeyValueStore> make_key_value_store(store::Store& store,
-                                                                  const io::Clock& clock);
-
-// The error to return after kSwapsMax attempts.
-[[nodiscard]] Error too_many_swaps();
 
 }  // namespace strata::sessions

@@ -82,7 +82,7 @@ async::Task<Result<std::shared_ptr<const SignedIn>>> Sessions::find(std::string 
   }
   // Failure is harmless: a concurrent request has refreshed or closed the session, and a store that
   // rejects writes should not lock readers out.
-  (void)co_await kv_store_.swap(name, record, kept);
+  (void)co_await kv_store_.swap(*record, kept);
   co_return who;
 }
 

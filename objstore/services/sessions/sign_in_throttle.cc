@@ -32,15 +32,14 @@ async::Task<Result<std::chrono::seconds>> SignInThrottle::delay_for(std::string 
 async::Task<Status> SignInThrottle::failed(std::string address) {
   const std::string names = kTriesNames;
   const std::string name = names + address;
-  for (int attempt = 0; attempt < kSwapsMax; ++attempt) {
-    CO_TRY_ASSIGN(const std::optional<Record> record, co_await kv_store_.find(name));
-    const std::optional<std::string> count = std::to_string(failures_in(record) + 1);
-    CO_TRY_ASSIGN(const bool counted, co_await kv_store_.swap(name, record, count));
-    if (!counted) continue;
-    if (!record) CO_TRY(co_await kv_store_.trim(names, kForgetAfter, kAddressesMax));
-    co_return Status();
-  }
-  co_return too_many_swaps();
+  bool is_new = false;
+  const KeyValueStore::Edit count = [this, &is_new](const std::optional<Record>& before) {
+    is_new = !before;
+    return std::to_string(failures_in(before) + 1);
+  };
+  CO_TRY(co_await kv_store_.update(name, count));
+  if (is_new) CO_TRY(co_await kv_store_.trim(names, kForgetAfter, kAddressesMax));
+  co_return Status();
 }
 
 async::Task<Status> SignInThrottle::succeeded(std::string address) {

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "common/base/thread.h"
 #include "common/net/ceph/health.h"
 #include "objstore/store/ceph/data_pool.h"
 #include "objstore/store/ceph/notify.h"
@@ -40,30 +39,16 @@ store::DriveStatus pool_status(const std::string& name, const ceph::PoolInfo& in
 
 Status StatusMonitor::start() {
   poll_cluster();
-  TRY_ASSIGN(thread_, start_thread("cluster-status", [this] { run(); }));
-  return {};
-}
-
-void StatusMonitor::run() {
-  int ticks = 0;
-  UniqueLock lock(mutex_);
-  while (!stopped_.wait_for(lock, kStatusTick, [this]() REQUIRES(mutex_) { return stopping_; })) {
-    const bool has_space = !core_.full && seen_.status.cluster->available_bytes > 0;
-    if (++ticks < kTicksPerPoll && has_space) continue;
+  return polls_.every(kStatusTick, [this, ticks = 0]() mutable {
+    if (++ticks < kTicksPerPoll && has_space()) return;
     ticks = 0;
-    lock.unlock();
     poll_cluster();
-    lock.lock();
-  }
+  });
 }
 
-void StatusMonitor::stop() {
-  {
-    const MutexLock lock(mutex_);
-    stopping_ = true;
-    stopped_.notify_all();
-  }
-  if (thread_.joinable()) thread_.join();
+bool StatusMonitor::has_space() const {
+  const MutexLock lock(mutex_);
+  return !core_.full && seen_.status.cluster->available_bytes > 0;
 }
 
 // Counts the servers that respond, since a killed one stays registered for a while. Silent servers

@@ -6,11 +6,10 @@
 // Thread rule: start and stop by one thread; now() from any thread.
 #pragma once
 
-#include <condition_variable>
 #include <string>
-#include <thread>
 
 #include "common/base/mutex.h"
+#include "common/runtime/worker/job_queue.h"
 #include "objstore/store/ceph/core.h"
 
 namespace strata::ceph_store {
@@ -20,13 +19,10 @@ class StatusMonitor {
   // volume_pool: is shown too; may be empty, or the store's.
   StatusMonitor(Core& core, std::string volume_pool)
       : core_(core), volume_pool_(std::move(volume_pool)) {}
-  ~StatusMonitor() { stop(); }
-  StatusMonitor(const StatusMonitor&) = delete;
-  StatusMonitor& operator=(const StatusMonitor&) = delete;
 
   // Polls once, then periodically.
   [[nodiscard]] Status start();
-  void stop();
+  void stop() { polls_.stop(); }
   [[nodiscard]] store::StoreStatus now() const;
 
  private:
@@ -34,18 +30,16 @@ class StatusMonitor {
     store::StoreStatus status;
     size_t body_pool = 0;  // of status.drives: the one for large bodies; the index comes first
   };
-  void run();
+  [[nodiscard]] bool has_space() const;
   void poll_cluster();
   [[nodiscard]] Status query_cluster(ceph::PoolConnection& connection, Seen& next);
   [[nodiscard]] Status query_pools(ceph::PoolConnection& connection, Seen& next);
   [[nodiscard]] async::Task<Status> count_peers(uint64_t& servers);
   Core& core_;
   const std::string volume_pool_;
-  std::thread thread_;
   mutable Mutex mutex_;
-  std::condition_variable stopped_;
-  bool stopping_ GUARDED_BY(mutex_) = false;
   Seen seen_ GUARDED_BY(mutex_);
+  worker::JobQueue polls_{"cluster-status"};
 };
 
 }  // namespace strata::ceph_store

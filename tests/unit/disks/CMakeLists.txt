@@ -1,4 +1,4 @@
 strata_tests(test_disks LABELS unit DEPS blockdev_api_gce blockdev_api_ec2 blockdev_api_ebs blockdev_api_resources
   objstore_object_encryption common_gateway common_auth_access blockdev_volume_snapshot
   blockdev_volume_snapshot_repository blockdev_volume blockdev_device common_runtime_worker common_runtime_async
-  common_runtime_ring common_base_codec common_runtime_io common_base)
+  common_runtime_ring common_base_codec common_runtime_io common_base blockdev_api_image_tasks)

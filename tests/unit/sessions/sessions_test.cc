@@ -48,9 +48,9 @@ class Boards : public ::testing::TestWithParam<bool> {
   strata::testing::MemoryStore store;
   const std::unique_ptr<strata::testing::MemoryStore> other_store =
       GetParam() ? std::make_unique<strata::testing::MemoryStore>(&store) : nullptr;
-  const std::shared_ptr<KeyValueStore> kv_store = make_key_value_store(store, clock);
+  const std::shared_ptr<KeyValueStore> kv_store = std::make_shared<KeyValueStore>(clock, &store);
   const std::shared_ptr<KeyValueStore> other_board =
-      other_store ? make_key_value_store(*other_store, clock) : kv_store;
+      other_store ? std::make_shared<KeyValueStore>(clock, other_store.get()) : kv_store;
   Sessions here{*kv_store, random, "owner"};
   Sessions there{*other_board, random, "owner"};
 };
@@ -73,8 +73,18 @@ TEST_P(Boards, a_use_does_not_bring_back_what_is_closed_meanwhile) {
   const std::string token = done(here.open(somebody("ann")));
   const Record seen = done(kv_store->list("")).at(0);
   done(there.close(token));
-  EXPECT_FALSE(done(kv_store->swap(seen.name, seen, seen.text)));
+  EXPECT_TRUE(records::was_raced(loops->run(kv_store->swap(seen, seen.text))));
   EXPECT_EQ(done(here.find(token, true)), nullptr);
+}
+
+TEST_P(Boards, a_row_has_the_format_the_time_and_the_text) {
+  clock.move(-1h);
+  done(kv_store->set("last-job", "7"));
+  std::string stored;
+  for (const store::Row& row : done(store.scan({"", "", 9, "strata:console"}))) {
+    stored += row.key + "=" + row.value;
+  }
+  EXPECT_EQ(stored, GetParam() ? std::string("wlast-job=\1\0\0017", 14) : "");
 }
 
 TEST_P(Boards, an_open_page_alone_keeps_no_session_alive) {
