@@ -13,11 +13,6 @@ namespace strata::object {
 
 namespace {
 
-// Among fewer buckets, a server with peers counts them for each creation and waits for no peer.
-// Among more, it announces each creation beforehand, so that all servers keep an upper bound.
-constexpr size_t kAnnouncedBucketsMin = 256;
-constexpr std::string_view kNewBucketTopic = "new bucket";
-
 BucketInfo info_of(std::string name, BucketRecord record) {
   return {std::move(name), record.created, std::move(record.region), std::move(record.owner),
           std::make_shared<const BucketSettings>(std::move(record.settings))};
@@ -54,13 +49,10 @@ Buckets::Buckets(store::Store& store, const io::Clock& clock)
     : store_(store), clock_(clock), outbox_(store, clock) {
   store.peers().subscribe(std::string(kBucketTopic),
                           [this](std::string name) { return invalidate(std::move(name)); });
-  store.peers().subscribe(std::string(kNewBucketTopic),
-                          [this](std::string name) { return on_peer_creation(std::move(name)); });
 }
 
 Buckets::~Buckets() {
   store_.peers().subscribe(std::string(kBucketTopic), nullptr);
-  store_.peers().subscribe(std::string(kNewBucketTopic), nullptr);
 }
 
 async::Task<void> Buckets::invalidate(std::string name) {
@@ -161,19 +153,8 @@ async::Task<Status> Buckets::commit(std::string bucket, store::Mutation mutation
   co_return Status();
 }
 
-async::Task<void> Buckets::on_peer_creation(std::string name) {
-  // An empty name means that any number of announcements may have been missed.
-  peer_creations_ += name.empty() ? kBucketsMax : 1;
-  co_return;
-}
-
 async::Task<Result<size_t>> Buckets::count() {
   if (count_ && store_.coordinator() == nullptr) co_return *count_;
-  const size_t announced = peer_creations_.exchange(0);
-  if (count_ && *count_ >= kAnnouncedBucketsMin) {
-    *count_ += announced;
-    if (*count_ < kBucketsMax) co_return *count_;
-  }
   store::ScanRequest request;
   request.from = rows::buckets_prefix();
   request.to = rows::prefix_end(request.from);
@@ -193,12 +174,6 @@ async::Task<Status> Buckets::create(CreateBucketRequest request) {
   }
   const AsyncSharedMutex::Guard administration = co_await administration_.lock_exclusive();
   CO_TRY_ASSIGN(const BucketChange change, co_await BucketChange::begin_new(store_));
-  CO_TRY_ASSIGN(const size_t buckets, co_await count());
-  // Before the bucket's lock is taken: other buckets share it, and a peer may be slow.
-  if (store_.coordinator() != nullptr && buckets >= kAnnouncedBucketsMin && !known(name)) {
-    std::string topic(kNewBucketTopic);
-    CO_TRY(co_await store_.coordinator()->call(std::move(topic), name));
-  }
   const AsyncSharedMutex::Guard guard = co_await locks_.of(name).lock_exclusive();
   Result<BucketInfo> existing = co_await find_to_change(name);
   if (existing.ok()) {
@@ -210,6 +185,7 @@ async::Task<Status> Buckets::create(CreateBucketRequest request) {
                     fmt::format("the bucket {} exists already and is yours", name));
   }
   if (existing.error().code != Code::kNotFound) co_return std::move(existing).error();
+  CO_TRY_ASSIGN(const size_t buckets, co_await count());
   if (buckets >= kBucketsMax) {
     co_return Error(Code::kTooLarge, reason::kTooManyBuckets,
                     fmt::format("there are {} buckets already: delete one first", buckets));

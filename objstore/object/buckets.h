@@ -1,7 +1,6 @@
 // Buckets: stores and caches bucket records, and serializes commits against bucket deletion.
 #pragma once
 
-#include <atomic>
 #include <optional>
 #include <string>
 #include <unordered_map>
@@ -88,10 +87,8 @@ class Buckets {
   [[nodiscard]] async::Task<Result<bool>> has_rows(std::string head);
   // Rewrites a bucket's record. The caller holds the bucket's lock exclusively.
   [[nodiscard]] async::Task<Status> replace(BucketInfo info, const BucketChange& change);
-  // The number of buckets. With peers it may be too high, but only below kBucketsMax. The caller
-  // holds administration_.
+  // The number of buckets. The caller holds administration_.
   [[nodiscard]] async::Task<Result<size_t>> count();
-  [[nodiscard]] async::Task<void> on_peer_creation(std::string name);
 
   store::Store& store_;
   const io::Clock& clock_;
@@ -100,8 +97,7 @@ class Buckets {
   // Serializes creation and deletion, to enforce the limit on buckets; in a shared store, all
   // bucket changes. Taken before a bucket's own lock.
   AsyncSharedMutex administration_;
-  std::optional<size_t> count_;            // guarded by administration_; absent: must be recounted
-  std::atomic<size_t> peer_creations_{0};  // announced, and not yet in count_
+  std::optional<size_t> count_;  // guarded by administration_; absent: must be recounted
 
   // Buckets that exist. Entries change only under the bucket's lock, so that none outlives its
   // bucket; at most kBucketsMax.

@@ -54,7 +54,6 @@ class SeveralServers : public ::testing::Test {
   ObjectStore b{second_, clock_, random_};
   [[nodiscard]] size_t blobs() const { return first_.all_blobs(); }
   [[nodiscard]] size_t rows() const { return first_.rows(); }
-  [[nodiscard]] size_t rows_scanned() const { return first_.rows_scanned(); }
 };
 
 PutRequest request_of(std::string key) {
@@ -280,22 +279,6 @@ TEST_F(SeveralServers, an_upload_is_completed_with_the_part_that_was_named_or_no
     }
     EXPECT_EQ(blobs(), 0u);
   }
-}
-
-TEST_F(SeveralServers, keep_the_limit_of_buckets_without_counting_many) {
-  const auto create = [&](ObjectStore& server, size_t number) {
-    return run(server.create_bucket({.name = "many-" + std::to_string(number), .region = "x"}));
-  };
-  for (size_t i = 1; i < 500; ++i) ASSERT_TRUE(create(b, i).ok());
-  ASSERT_TRUE(create(a, 500).ok());
-  const size_t before = rows_scanned();
-  for (size_t i = 501; i < kBucketsMax; ++i) ASSERT_TRUE(create(i % 3 == 0 ? a : b, i).ok());
-  EXPECT_EQ(rows_scanned(), before);
-  EXPECT_FAILS(create(a, 0), Code::kTooLarge, reason::kTooManyBuckets);
-  EXPECT_FAILS(create(b, 0), Code::kTooLarge, reason::kTooManyBuckets);
-  ASSERT_TRUE(run(a.delete_bucket("many-1")).ok());
-  EXPECT_TRUE(create(b, 0).ok());
-  EXPECT_FAILS(create(a, 1), Code::kTooLarge, reason::kTooManyBuckets);
 }
 
 }  // namespace
