@@ -82,7 +82,8 @@ class ResponseReader final : public BeastParser<false> {
         error.clear();
         received.erase(0, feed(received, error));
       }
-      if (std::max<uint64_t>(announced_bytes_, response_.body.size()) > bytes_max_) {
+      const uint64_t announced = is_header_done() && !is_done() ? content_length().value_or(0) : 0;
+      if (std::max<uint64_t>(announced, response_.body.size()) > bytes_max_) {
         return Error(Code::kTooLarge, "the server's answer is too large");
       }
       if (!error) continue;
@@ -112,9 +113,6 @@ class ResponseReader final : public BeastParser<false> {
       error = boost::beast::http::error::bad_transfer_encoding;
     }
   }
-  void on_body_init_impl(const boost::optional<uint64_t>& length, ErrorCode& /*error*/) override {
-    announced_bytes_ = length.value_or(0);
-  }
   size_t on_body_impl(Text body, ErrorCode& /*error*/) override {
     response_.body += to_std(body);
     return body.size();
@@ -124,7 +122,6 @@ class ResponseReader final : public BeastParser<false> {
   }
 
   const size_t bytes_max_;
-  uint64_t announced_bytes_ = 0;
   ClientResponse response_;
 };
 

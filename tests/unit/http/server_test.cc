@@ -2,9 +2,11 @@
 #include "common/net/http/server.h"
 
 #include <gtest/gtest.h>
+#include <sys/socket.h>
 
 #include <set>
 
+#include "common/net/http/client.h"
 #include "tests/support/temp_folder.h"
 #include "tests/unit/http/test_server.h"
 
@@ -288,6 +290,18 @@ TEST(Server, listens_on_unix_sockets_too) {
   EXPECT_EQ(request_over_unix(path, "GET", "/a b", "", 30s).error().code, Code::kInvalidArgument);
   server.stop();
   EXPECT_FALSE(request_over_unix(path, "GET", "/a", "", 30s).ok());
+}
+
+TEST(CallOver, refuses_a_large_answer_by_its_head) {
+  int ends[2] = {};
+  ASSERT_EQ(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends), 0);
+  const UniqueFd server(ends[1]);
+  const std::string head = "HTTP/1.1 200 OK\r\nContent-Length: 99999999999\r\n\r\n";
+  ASSERT_GT(::send(server.get(), head.data(), head.size(), 0), 0);
+  ASSERT_EQ(::shutdown(server.get(), SHUT_WR), 0);
+  const ClientCall call{
+      .method = "GET", .target = "/", .headers = {}, .body = {}, .deadline = Deadline::after(30s)};
+  EXPECT_EQ(call_over(UniqueFd(ends[0]), call).error().code, Code::kTooLarge);
 }
 
 TEST(Server, read_all_stops_at_its_limit) {
