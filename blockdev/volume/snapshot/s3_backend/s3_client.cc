@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "common/base/backoff.h"
 #include "common/base/codec/text.h"
 #include "common/base/codec/xml.h"
 #include "common/base/digest/checksum.h"
@@ -16,8 +17,7 @@ namespace strata::s3_backend {
 namespace {
 
 constexpr uint64_t kS3AttemptsDefault = 10;
-constexpr uint64_t kBackoffMsFirst = 100;
-constexpr uint64_t kBackoffMsMax = 2000;
+constexpr Backoff kS3Pauses(std::chrono::milliseconds(100), std::chrono::seconds(2));
 constexpr http_client::Timeouts kS3Timeouts{.connect = std::chrono::seconds(10),
                                             .total = std::chrono::seconds(600),
                                             .stall = std::chrono::seconds(20)};
@@ -82,16 +82,16 @@ bool S3Client::reload_keys(const sigv4::Keys& refused) {
 
 Result<S3Client::Reply> S3Client::call(const Call& call) {
   const SteadyTime last = std::chrono::steady_clock::now() + kRetryTimeMax;
-  uint64_t backoff_ms = kBackoffMsFirst;
+  Backoff pauses = kS3Pauses;
   for (uint64_t attempts = 1;; ++attempts) {
     const sigv4::Keys used = keys();
     Result<Reply> reply = attempt(call, used);
     const bool denied = reply.ok() && (reply->status == 400 || reply->status == 403);
     if (!is_temporary(call, reply) && !(denied && reload_keys(used))) return reply;
     if (attempts >= attempts_max_ || std::chrono::steady_clock::now() > last) return reply;
-    const std::chrono::milliseconds pause(backoff_ms - SystemRandom().below(backoff_ms / 2));
-    if (!http_.pause(pause)) return reply;
-    backoff_ms = std::min(2 * backoff_ms, kBackoffMsMax);
+    const Duration pause = pauses.next();
+    const Duration jitter(SystemRandom().below(static_cast<uint64_t>(pause.count() / 2)));
+    if (!http_.pause(pause - jitter)) return reply;
   }
 }
 
