@@ -3,6 +3,11 @@
 
 namespace strata::volume {
 
+CoalescingRunner::CoalescingRunner(std::function<Status()> work) : work_(std::move(work)) {
+  // Starts the thread now, since the system may refuse one later. After a failure await() retries.
+  (void)runs_.post([] {});
+}
+
 std::optional<Status> CoalescingRunner::await(Deadline deadline) {
   UniqueLock lock(mutex_);
   const uint64_t round = begun_ + 1;

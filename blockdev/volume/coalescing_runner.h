@@ -18,7 +18,7 @@ namespace strata::volume {
 
 class CoalescingRunner {
  public:
-  explicit CoalescingRunner(std::function<Status()> work) : work_(std::move(work)) {}
+  explicit CoalescingRunner(std::function<Status()> work);
 
   // The result of a run that began after this call; nullopt if the deadline passes first.
   [[nodiscard]] std::optional<Status> await(Deadline deadline);
