@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "common/base/bytes.h"
+#include "common/base/codec/json_codec.h"
 #include "common/base/result.h"
 #include "objstore/store/store.h"
 
@@ -35,6 +36,7 @@ struct CopyReport {
   int64_t verified_ms = 0;  // a scrub verified it after this time; 0: none did since it was written
   std::optional<std::string> value;  // of a good row
 };
+JSON_NAMES(CopyReport::State, "good", "bad", "missing", "unavailable")
 
 // A drive that a start would find damaged.
 struct DriveDamage {

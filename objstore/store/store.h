@@ -32,6 +32,7 @@
 #include <vector>
 
 #include "common/base/bytes.h"
+#include "common/base/codec/json_fields.h"
 #include "common/base/result.h"
 #include "common/base/strong_int.h"
 #include "common/runtime/async/byte_source.h"
@@ -156,6 +157,8 @@ struct DriveStatus {
   uint64_t available_bytes = 0;
   uint64_t filesystem = 0;  // the same number for all drives of one filesystem
   uint64_t position = 0;    // the last sequence this drive has
+  JSON_FIELDS(DriveStatus, path, id, slot, weight, in_service, state, joining, leaving, full,
+              suspect, percent, capacity_bytes, available_bytes, position)
 };
 // The state of the Ceph cluster under a store.
 struct ClusterStatus {
@@ -168,6 +171,8 @@ struct ClusterStatus {
   uint64_t stored_bytes = 0;
   uint64_t available_bytes = 0;
   uint64_t servers = 0;  // processes that serve this store, including this one
+  JSON_FIELDS(ClusterStatus, name, serves, state, findings, drives, drives_up, stored_bytes,
+              available_bytes, named("gateways", servers))
 };
 struct StoreStatus {
   std::vector<DriveStatus> drives;

@@ -11,24 +11,14 @@
 
 #include <cerrno>
 #include <memory>
-#include <nlohmann/json.hpp>
 
 #include "common/base/codec/text.h"
 #include "common/runtime/async/socket.h"
 #include "common/runtime/io/file_system.h"
 #include "strata/base/control_client.h"
+#include "strata/routes/status.h"
 
 namespace strata::app {
-namespace {
-
-// The socket's path. The percent-encoded form can carry bytes that JSON cannot.
-std::string socket_of(const nlohmann::json& status) {
-  const std::string encoded = status.value("nbd_socket_encoded", "");
-  if (const auto path = codec::uri_decode(encoded); path && !path->empty()) return *path;
-  return status.value("listeners", nlohmann::json::object()).value("nbd_socket", "");
-}
-
-}  // namespace
 
 std::string nbd_unix_uri(const std::string& export_name, const std::string& socket) {
   return fmt::format("nbd+unix:///{}?socket={}", codec::uri_encode(export_name, true),
@@ -51,11 +41,12 @@ Result<NbdAddress> NbdAddress::of_socket(std::string path) {
 }
 
 Result<NbdAddress> NbdAddress::find(const std::string& data) {
-  TRY_ASSIGN(const nlohmann::json status, call_server(data, "GET", "/v1/status", ""));
-  if (std::string socket = socket_of(status); !socket.empty()) return of_socket(std::move(socket));
-  const nlohmann::json listeners = status.value("listeners", nlohmann::json::object());
-  if (const std::string address = listeners.value("nbd", ""); !address.empty()) {
-    if (status.value("nbd_tls", "") == "required") {
+  TRY_ASSIGN(routes::ServerStatus status, call_route(data, routes::kGetStatus));
+  std::string socket = codec::uri_decode(status.nbd_socket_encoded).value_or("");
+  if (socket.empty()) socket = status.listeners["nbd_socket"];
+  if (!socket.empty()) return of_socket(std::move(socket));
+  if (const std::string& address = status.listeners["nbd"]; !address.empty()) {
+    if (status.nbd_tls == "required") {
       return Error(Code::kUnsupported,
                    "the server takes NBD over TCP with TLS only; start it with --nbd-socket to use "
                    "its volumes from this machine");

@@ -43,6 +43,11 @@ void print_error(std::string_view message) {
   std::cerr << "strata: " << escape_text(message) << '\n';
 }
 
+ExitCode report_usage(std::string_view message) {
+  print_error(message);
+  return ExitCode::kUsage;
+}
+
 void print_progress(std::string_view line) {
   if (isatty(STDERR_FILENO) != 0) std::cerr << '\r' << escape_text(line) << "   " << std::flush;
 }

@@ -13,6 +13,7 @@
 #include <type_traits>
 
 #include "common/base/escape.h"
+#include "strata/base/exit_codes.h"
 
 namespace strata::app {
 
@@ -26,6 +27,8 @@ void print_exact(std::string_view text);
 // A line on standard error, print_error() with "strata: " before it.
 void print_note(std::string_view line);
 void print_error(std::string_view message);
+// Prints the error, and returns kUsage.
+[[nodiscard]] ExitCode report_usage(std::string_view message);
 // Overwrites the previous progress line, if standard error is a terminal. end_progress() moves to
 // the next line.
 void print_progress(std::string_view line);

@@ -1,29 +1,26 @@
 // strata account and strata user: manage accounts and their users.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 #include <memory>
-#include <nlohmann/json.hpp>
 
-#include "common/base/codec/json.h"
 #include "common/runtime/io/posix_file_system.h"
 #include "common/runtime/io/text_file.h"
-#include "strata/base/control_paths.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
+#include "strata/routes/access.h"
 
 namespace strata::app {
 namespace {
 
-struct AccountArguments {
-  std::string data;
+struct AccountArguments : ClientArguments {
   std::string name;
   std::string account = "-";
   std::string access_key;
   std::string secret;
   std::string secret_file;
   std::vector<std::string> policies;
-  bool json = false;
 };
 using SharedAccountArguments = std::shared_ptr<AccountArguments>;
 
@@ -56,113 +53,86 @@ std::string check_account_name(const std::string& name) {
   return good ? std::string() : "a name has 1 to 64 letters, digits and +=,.@_-";
 }
 
-Result<nlohmann::json> new_request(const AccountArguments& arguments) {
-  nlohmann::json request = {{"name", arguments.name}, {"policies", arguments.policies}};
-  if (!arguments.access_key.empty()) request["access_key"] = arguments.access_key;
-  if (!arguments.secret.empty()) request["secret"] = arguments.secret;
+// Fills in the name and the keys of a new account or user.
+template <typename Request>
+Status set_name_and_keys(const AccountArguments& arguments, Request& request) {
+  request.name = arguments.name;
+  if (!arguments.access_key.empty()) request.access_key = arguments.access_key;
+  if (!arguments.secret.empty()) request.secret = arguments.secret;
   if (!arguments.secret_file.empty()) {
     io::PosixFileSystem files;
-    TRY_ASSIGN(request["secret"], io::read_secret_file(files, arguments.secret_file));
+    TRY_ASSIGN(request.secret, io::read_secret_file(files, arguments.secret_file));
   }
-  if (request.contains("access_key") == request.contains("secret")) return request;
+  if (request.access_key.has_value() == request.secret.has_value()) return {};
   return Error(Code::kInvalidArgument, "--access-key requires --secret-key or --secret-key-file");
 }
 
-ExitCode request_creation(const AccountArguments& arguments, const std::string& target,
-                          std::string (*text)(const nlohmann::json&)) {
-  const Result<nlohmann::json> request = new_request(arguments);
-  if (!request.ok()) {
-    print_error(request.error().message);
-    return ExitCode::kUsage;
-  }
-  return call_and_print(arguments.data, "POST", target, codec::dump_json(*request), arguments.json,
-                        text);
+std::string credentials_text(const routes::NewKeys& keys) {
+  return fmt::format("access key  {}\nsecret key  {}\n", keys.access_key, keys.secret);
 }
 
-std::string credentials_text(const nlohmann::json& made) {
-  return fmt::format("access key  {}\nsecret key  {}\n", made.value("access_key", ""),
-                     made.value("secret", ""));
+template <typename List>
+std::string joined(const List& list) {
+  return list.empty() ? "-" : fmt::format("{}", fmt::join(list, ", "));
 }
 
-std::string account_text(const nlohmann::json& made) {
-  return fmt::format("account     {}\nnumber      {}\ncanonical   {}\n", made.value("name", ""),
-                     made.value("id", ""), made.value("canonical_id", "")) +
-         credentials_text(made);
-}
-
-std::string user_text(const nlohmann::json& made) {
-  return fmt::format("user        {}\n", made.value("arn", "")) + credentials_text(made);
-}
-
-std::string accounts_text(const nlohmann::json& response) {
-  std::string out = fmt::format("{:<14} {}\n", "NUMBER", "NAME");
-  for (const nlohmann::json& account : response.value("accounts", nlohmann::json::array())) {
-    out += fmt::format("{:<14} {}\n", account.value("id", ""), account.value("name", ""));
+std::string users_text(const routes::UserList& list) {
+  if (list.users.empty()) return "no users; make one with: strata user create NAME\n";
+  constexpr auto kRow = "{:<24} {:<44} {}\n";
+  std::string out = fmt::format(kRow, "NAME", "ACCESS KEYS", "POLICIES");
+  for (const routes::User& user : list.users) {
+    out += fmt::format(kRow, user.name, joined(user.access_keys), joined(user.policies));
   }
   return out;
-}
-
-std::string joined(const nlohmann::json& list) {
-  std::string out;
-  for (const nlohmann::json& one : list) {
-    if (!out.empty()) out += ", ";
-    out += one.get<std::string>();
-  }
-  return out.empty() ? "-" : out;
-}
-
-std::string users_text(const nlohmann::json& response) {
-  const nlohmann::json users = response.value("users", nlohmann::json::array());
-  if (users.empty()) return "no users; make one with: strata user create NAME\n";
-  std::string out = fmt::format("{:<24} {:<44} {}\n", "NAME", "ACCESS KEYS", "POLICIES");
-  for (const nlohmann::json& user : users) {
-    out += fmt::format("{:<24} {:<44} {}\n", user.value("name", ""),
-                       joined(user.value("access_keys", nlohmann::json::array())),
-                       joined(user.value("policies", nlohmann::json::array())));
-  }
-  return out;
-}
-
-std::string users_target(const AccountArguments& arguments) {
-  return std::string(kUsersPath) + "/" + arguments.account;
 }
 
 ExitCode create_account(const AccountArguments& arguments) {
-  return request_creation(arguments, kAccountsPath, account_text);
+  routes::NewAccount request;
+  const Status set = set_name_and_keys(arguments, request);
+  if (!set.ok()) return report_usage(set.error().message);
+  return call_and_print(arguments, routes::kCreateAccount, request, [](const auto& made) {
+    return fmt::format("account     {}\nnumber      {}\ncanonical   {}\n{}", made.name, made.id,
+                       made.canonical_id, credentials_text(made.keys));
+  });
 }
 
 ExitCode list_accounts(const AccountArguments& arguments) {
-  return call_and_print(arguments.data, "GET", kAccountsPath, "", arguments.json, accounts_text);
+  return call_and_print(arguments, routes::kListAccounts, {}, [](const routes::AccountList& list) {
+    std::string out = fmt::format("{:<14} {}\n", "NUMBER", "NAME");
+    for (const auto& one : list.accounts) out += fmt::format("{:<14} {}\n", one.id, one.name);
+    return out;
+  });
 }
 
 ExitCode remove_account(const AccountArguments& arguments) {
-  return call_and_print(arguments.data, "DELETE", std::string(kAccountsPath) + "/" + arguments.name,
-                        "", arguments.json, [&](const nlohmann::json&) {
-                          return fmt::format("account {} is deleted\n", arguments.name);
-                        });
+  const auto text = [&](auto) { return lines("account {} is deleted\n", arguments.name); };
+  return call_and_print(arguments, routes::kDeleteAccount, {arguments.name}, text);
 }
 
 ExitCode create_user(const AccountArguments& arguments) {
-  return request_creation(arguments, users_target(arguments), user_text);
+  routes::NewUser request;
+  request.account = arguments.account;
+  request.policies = arguments.policies;
+  const Status set = set_name_and_keys(arguments, request);
+  if (!set.ok()) return report_usage(set.error().message);
+  return call_and_print(arguments, routes::kCreateUser, request, [](const routes::User& made) {
+    return fmt::format("user        {}\n{}", made.arn, credentials_text(made.keys));
+  });
 }
 
 ExitCode attach_to_user(const AccountArguments& arguments) {
-  return call_and_print(arguments.data, "POST", users_target(arguments) + "/" + arguments.name,
-                        codec::dump_json({{"policies", arguments.policies}}), arguments.json,
-                        [](const nlohmann::json& user) {
-                          return users_text({{"users", nlohmann::json::array({user})}});
-                        });
+  return call_and_print(arguments, routes::kAttachPolicies,
+                        {{arguments.account, arguments.name}, arguments.policies},
+                        [](const routes::User& user) { return users_text({{user}}); });
 }
 
 ExitCode list_users(const AccountArguments& arguments) {
-  return call_and_print(arguments.data, "GET", users_target(arguments), "", arguments.json,
-                        users_text);
+  return call_and_print(arguments, routes::kListUsers, {arguments.account}, users_text);
 }
 
 ExitCode delete_user(const AccountArguments& arguments) {
-  return call_and_print(
-      arguments.data, "DELETE", users_target(arguments) + "/" + arguments.name, "", arguments.json,
-      [&](const nlohmann::json&) { return fmt::format("user {} is deleted\n", arguments.name); });
+  const auto text = [&](auto) { return lines("user {} is deleted\n", arguments.name); };
+  return call_and_print(arguments, routes::kDeleteUser, {arguments.account, arguments.name}, text);
 }
 
 void add_account_name(CLI::App& action, const SharedAccountArguments& arguments, const char* what) {
@@ -183,14 +153,6 @@ void add_keys(CLI::App& action, const SharedAccountArguments& arguments) {
       ->excludes(secret);
 }
 
-CLI::App* add_json_action(CLI::App& command, const char* name, const char* help,
-                          const SharedAccountArguments& arguments, CommandAction& chosen,
-                          ExitCode (*run)(const AccountArguments&)) {
-  CLI::App* action = add_action(command, name, help, arguments, chosen, run);
-  add_json_flag(*action, arguments);
-  return action;
-}
-
 }  // namespace
 
 void add_account_command(CLI::App& program, CommandAction& chosen) {
@@ -198,13 +160,13 @@ void add_account_command(CLI::App& program, CommandAction& chosen) {
   command->require_subcommand(1);
   command->footer(kAccountFooter);
   const auto arguments = std::make_shared<AccountArguments>();
-  CLI::App* create = add_json_action(*command, "create", "Make an account and its root keys",
-                                     arguments, chosen, create_account);
+  CLI::App* create = add_action(*command, "create", "Make an account and its root keys", arguments,
+                                chosen, create_account);
   add_account_name(*create, arguments, "Name of the account");
   add_keys(*create, arguments);
-  (void)add_json_action(*command, "list", "List the accounts", arguments, chosen, list_accounts);
-  CLI::App* remove = add_json_action(*command, "delete", "Delete an account that owns no bucket",
-                                     arguments, chosen, remove_account);
+  add_action(*command, "list", "List the accounts", arguments, chosen, list_accounts);
+  CLI::App* remove = add_action(*command, "delete", "Delete an account that owns no bucket",
+                                arguments, chosen, remove_account);
   add_account_name(*remove, arguments, "Name or number of the account");
 }
 
@@ -214,21 +176,20 @@ void add_user_command(CLI::App& program, CommandAction& chosen) {
   command->footer(kUserFooter);
   const auto arguments = std::make_shared<AccountArguments>();
   CLI::App* create =
-      add_json_action(*command, "create", "Make a user with a key", arguments, chosen, create_user);
+      add_action(*command, "create", "Make a user with a key", arguments, chosen, create_user);
   add_account_name(*create, arguments, "Name of the user");
   add_keys(*create, arguments);
   create->add_option("--policy", arguments->policies, "A policy that it gets; may be repeated")
       ->allow_extra_args(false);
-  CLI::App* attach = add_json_action(*command, "attach", "Give a user more policies", arguments,
-                                     chosen, attach_to_user);
+  CLI::App* attach = add_action(*command, "attach", "Give a user more policies", arguments, chosen,
+                                attach_to_user);
   add_account_name(*attach, arguments, "Name of the user");
   attach->add_option("--policy", arguments->policies, "A policy that it gets; may be repeated")
       ->allow_extra_args(false)
       ->required();
-  CLI::App* list =
-      add_json_action(*command, "list", "List the users", arguments, chosen, list_users);
-  CLI::App* remove = add_json_action(*command, "delete", "Delete a user with its keys", arguments,
-                                     chosen, delete_user);
+  CLI::App* list = add_action(*command, "list", "List the users", arguments, chosen, list_users);
+  CLI::App* remove =
+      add_action(*command, "delete", "Delete a user with its keys", arguments, chosen, delete_user);
   add_account_name(*remove, arguments, "Name of the user");
   for (CLI::App* action : {create, attach, list, remove}) {
     action->add_option("--account", arguments->account,

@@ -2,27 +2,23 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
-#include <nlohmann/json.hpp>
 
-#include "common/base/codec/json.h"
 #include "objstore/object/records/names.h"
 #include "strata/base/control_client.h"
-#include "strata/base/control_paths.h"
 #include "strata/base/terminal.h"
 #include "strata/base/time_text.h"
 #include "strata/cli/client_command.h"
+#include "strata/routes/buckets.h"
 
 namespace strata::app {
 namespace {
 
-struct BucketArguments {
-  std::string data;
+struct BucketArguments : ClientArguments {
   std::string name;
   bool everybody = false;
   bool write = false;
   bool if_absent = false;
   bool force = false;
-  bool json = false;
 };
 using SharedBucketArguments = std::shared_ptr<BucketArguments>;
 
@@ -43,86 +39,56 @@ std::string check_bucket(const std::string& name) {
   return checked.ok() ? std::string() : checked.error().message;
 }
 
-std::string bucket_target(const BucketArguments& arguments, const char* rest = "") {
-  return fmt::format("{}/{}{}", kBucketsPath, arguments.name, rest);
-}
-
 ExitCode create_bucket(const BucketArguments& arguments) {
-  nlohmann::json request = {{"name", arguments.name}, {"if_absent", arguments.if_absent}};
-  if (arguments.everybody) request["access"] = "read";
-  return call_and_print(arguments.data, "POST", kBucketsPath, codec::dump_json(request), false,
-                        [](const nlohmann::json& response) {
-                          return fmt::format(
-                              "the bucket {} is {}\n", response.value("name", ""),
-                              response.value("made", true) ? "made" : "there already");
-                        });
-}
-
-std::string buckets_text(const nlohmann::json& response) {
-  const nlohmann::json buckets = response.value("buckets", nlohmann::json::array());
-  if (buckets.empty()) return "no buckets; make one with: strata bucket create NAME\n";
-  std::string out = fmt::format("{:<40} {:<21} {:<16} {}\n", "NAME", "CREATED", "REGION", "PUBLIC");
-  for (const nlohmann::json& bucket : buckets) {
-    out += fmt::format("{:<40} {:<21} {:<16} {}\n", bucket.value("name", ""),
-                       utc_time(bucket.value("created_ms", int64_t{0})), bucket.value("region", ""),
-                       bucket.value("access", ""));
-  }
-  return out;
+  const PublicAccess access = arguments.everybody ? PublicAccess::kRead : PublicAccess::kNone;
+  const routes::NewBucket request{arguments.name, access, arguments.if_absent};
+  return call_and_print(arguments, routes::kCreateBucket, request, [](const auto& one) {
+    return fmt::format("the bucket {} is {}\n", one.name, one.made ? "made" : "there already");
+  });
 }
 
 ExitCode list_buckets(const BucketArguments& arguments) {
-  return call_and_print(arguments.data, "GET", kBucketsPath, "", arguments.json, buckets_text);
-}
-
-// Repeats the request until the bucket is empty; each request deletes one batch.
-Result<uint64_t> empty_bucket(const BucketArguments& arguments) {
-  const std::string data = arguments.data;
-  uint64_t deleted = 0;
-  for (bool more = true; more;) {
-    TRY_ASSIGN(const nlohmann::json response,
-               call_server(data, "POST", bucket_target(arguments, "/empty"), ""));
-    TRY_ASSIGN(const uint64_t count, codec::json_u64(response, "deleted"));
-    TRY_ASSIGN(more, codec::json_flag(response, "more"));
-    deleted += count;
-    if (more) print_progress(fmt::format("{} objects and versions deleted", deleted));
-  }
-  end_progress();
-  return deleted;
+  return call_and_print(arguments, routes::kListBuckets, {}, [](const auto& list) -> std::string {
+    if (list.buckets.empty()) return "no buckets; make one with: strata bucket create NAME\n";
+    std::string out =
+        fmt::format("{:<40} {:<21} {:<16} {}\n", "NAME", "CREATED", "REGION", "PUBLIC");
+    for (const routes::Bucket& one : list.buckets) {
+      out += fmt::format("{:<40} {:<21} {:<16} {}\n", one.name, utc_time(one.created_ms),
+                         one.region, one.access);
+    }
+    return out;
+  });
 }
 
 ExitCode delete_bucket(const BucketArguments& arguments) {
-  uint64_t objects = 0;
-  if (arguments.force) {
-    const Result<uint64_t> emptied = empty_bucket(arguments);
-    if (!emptied.ok()) return report(emptied.error());
-    objects = *emptied;
+  uint64_t deleted = 0;
+  for (bool more = arguments.force; more;) {
+    const auto batch = call_route(arguments.data, routes::kEmptyBucket, {arguments.name});
+    if (!batch.ok()) return report(batch.error());
+    deleted += batch->deleted;
+    more = batch->more;
+    if (more) print_progress(fmt::format("{} objects and versions deleted", deleted));
   }
-  const Result<nlohmann::json> response =
-      call_server(arguments.data, "DELETE", bucket_target(arguments), "");
-  if (!response.ok()) return report(response.error());
-  const std::string with =
-      objects == 0 ? std::string() : fmt::format(", with {} objects and versions", objects);
-  print(lines("the bucket {} is deleted{}\n", arguments.name, with));
-  return ExitCode::kOk;
+  if (arguments.force) end_progress();
+  return call_and_print(arguments, routes::kDeleteBucket, {arguments.name}, [&](auto) {
+    return lines("the bucket {} is deleted{}\n", arguments.name,
+                 deleted == 0 ? "" : fmt::format(", with {} objects and versions", deleted));
+  });
 }
 
-ExitCode request_bucket_access(const BucketArguments& arguments, const char* access,
-                               std::string_view words) {
-  const nlohmann::json request = {{"access", access}};
-  return call_and_print(arguments.data, "POST", bucket_target(arguments, "/access"),
-                        codec::dump_json(request), false, [&](const nlohmann::json&) {
-                          return fmt::format("the bucket {} is {}\n", arguments.name, words);
-                        });
+ExitCode set_access(const BucketArguments& arguments, PublicAccess access, std::string_view words) {
+  const auto text = [&](auto) { return lines("the bucket {} is {}\n", arguments.name, words); };
+  return call_and_print(arguments, routes::kSetBucketAccess, {arguments.name, access}, text);
 }
 
 ExitCode make_public(const BucketArguments& arguments) {
   return arguments.write
-             ? request_bucket_access(arguments, "write", "open: everybody may read and write")
-             : request_bucket_access(arguments, "read", "public: everybody may read");
+             ? set_access(arguments, PublicAccess::kWrite, "open: everybody may read and write")
+             : set_access(arguments, PublicAccess::kRead, "public: everybody may read");
 }
 
 ExitCode make_private(const BucketArguments& arguments) {
-  return request_bucket_access(arguments, "none", "private");
+  return set_access(arguments, PublicAccess::kNone, "private");
 }
 
 CLI::App* add_bucket_action(CLI::App& command, const char* name, const char* help,
@@ -148,9 +114,7 @@ void add_bucket_command(CLI::App& program, CommandAction& chosen) {
                         chosen, create_bucket);
   create->add_flag("--public", arguments->everybody, "Everybody may list and read it");
   create->add_flag("--if-absent", arguments->if_absent, "Succeed if it is there");
-  CLI::App* list = add_action(*command, "list", "List the buckets of all accounts", arguments,
-                              chosen, list_buckets);
-  add_json_flag(*list, arguments);
+  add_action(*command, "list", "List the buckets of all accounts", arguments, chosen, list_buckets);
   CLI::App* remove = add_bucket_action(*command, "delete", "Delete a bucket that is empty",
                                        arguments, chosen, delete_bucket);
   remove->add_flag("--force", arguments->force,

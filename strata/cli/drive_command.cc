@@ -3,26 +3,22 @@
 
 #include <CLI/CLI.hpp>
 #include <memory>
-#include <nlohmann/json.hpp>
 
-#include "common/base/codec/json.h"
 #include "common/base/parse.h"
-#include "strata/base/control_paths.h"
 #include "strata/base/drive_list.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
 #include "strata/offline/salvage_command.h"
+#include "strata/routes/drives.h"
 
 namespace strata::app {
 namespace {
 
-struct DriveArguments {
-  std::string data;
+struct DriveArguments : ClientArguments {
   std::string drive;
   std::string path;
-  bool json = false;
 };
-using SharedDriveArguments = std::shared_ptr<DriveArguments>;
+using routes::DriveAction;
 
 constexpr const char* kDriveFooter =
     "A DRIVE is its id, the first digits of it, or its path, as `strata drive list` shows them.\n"
@@ -38,21 +34,17 @@ constexpr const char* kDriveFooter =
     "  strata drive salvage /mnt/disk2/strata /mnt/disk5/strata    # with the server stopped\n"
     "  strata drive accept-loss 3f2a91c0    # of one that is gone, with the only copies of things";
 
-std::string drives_text(const nlohmann::json& response) {
+std::string drives_text(const routes::Drives& response) {
   std::string out =
       fmt::format("{:<12} {:>10} {:>10}  {:<28} {}\n", "ID", "SIZE", "FREE", "PATH", "STATE");
-  for (const nlohmann::json& drive : response.value("drives", nlohmann::json::array())) {
-    const std::string path = drive.value("path", "");
-    out += fmt::format("{:<12} {:>10} {:>10}  {} {}\n", drive.value("id", "").substr(0, 12),
-                       format_size(drive.value("capacity_bytes", uint64_t{0})),
-                       format_size(drive.value("available_bytes", uint64_t{0})),
-                       pad_to_columns(path.empty() ? "-" : path, 28), drive.value("state", ""));
+  for (const store::DriveStatus& drive : response.drives) {
+    out += fmt::format("{:<12} {:>10} {:>10}  {} {}\n", drive.id.substr(0, 12),
+                       format_size(drive.capacity_bytes), format_size(drive.available_bytes),
+                       pad_to_columns(drive.path.empty() ? "-" : drive.path, 28), drive.state);
   }
-  const uint32_t replicas = response.value("replicas", 0U);
+  const uint32_t replicas = response.replicas;
   out += fmt::format("{} {} of everything", replicas, replicas == 1 ? "copy" : "copies");
-  out += response.value("durability", "strict") == "relaxed"
-             ? "; relaxed: a success is flushed within 1 s\n"
-             : "\n";
+  out += response.durability == "relaxed" ? "; relaxed: a success is flushed within 1 s\n" : "\n";
   return out;
 }
 
@@ -63,55 +55,54 @@ std::string drive_name(const std::string& given) {
 }
 
 ExitCode list_drives(const DriveArguments& arguments) {
-  return call_and_print(arguments.data, "GET", kDrivesPath, "", arguments.json, drives_text);
+  return call_and_print(arguments, routes::kListDrives, {}, drives_text);
 }
 
 // Sends the action and prints what happens next.
-ExitCode send_drive_action(const DriveArguments& arguments, const nlohmann::json& request,
+ExitCode send_drive_action(const DriveArguments& arguments, const routes::DriveChange& request,
                            const std::string& what) {
-  const auto text = [&](const nlohmann::json& drives) {
+  const auto text = [&](const routes::Drives& drives) {
     std::string out = lines("{}; `strata drive list` shows how far it is\n", what);
-    if (drives.value("remembered", false)) {
+    if (drives.remembered.value_or(false)) {
       out += lines(
           "{} is remembered in the data folder: the next start finds it without "
           "--drive\n",
-          request.value("path", ""));
+          request.path);
     }
     return out;
   };
-  return call_and_print(arguments.data, "POST", kDrivesPath, codec::dump_json(request),
-                        arguments.json, text);
+  return call_and_print(arguments, routes::kChangeDrive, request, text);
 }
 
 ExitCode add_drive(const DriveArguments& arguments) {
   const std::string path = absolute_path(arguments.path);
-  return send_drive_action(arguments, {{"action", "add"}, {"path", path}}, path + " joins");
+  return send_drive_action(arguments, {DriveAction::kAdd, {}, path}, path + " joins");
 }
 
 ExitCode drain_drive(const DriveArguments& arguments) {
   const std::string drive = drive_name(arguments.drive);
-  return send_drive_action(arguments, {{"action", "drain"}, {"drive", drive}},
+  return send_drive_action(arguments, {DriveAction::kDrain, drive},
                            drive + " is being emptied and leaves when nothing is on it any more");
 }
 
 ExitCode replace_drive(const DriveArguments& arguments) {
   const std::string drive = drive_name(arguments.drive);
   const std::string path = absolute_path(arguments.path);
-  return send_drive_action(arguments, {{"action", "replace"}, {"drive", drive}, {"path", path}},
+  return send_drive_action(arguments, {DriveAction::kReplace, drive, path},
                            fmt::format("{} takes the place of {}", path, drive));
 }
 
 ExitCode return_drive(const DriveArguments& arguments) {
   const std::string path = absolute_path(arguments.path);
-  return send_drive_action(arguments, {{"action", "return"}, {"path", path}}, path + " comes back");
+  return send_drive_action(arguments, {DriveAction::kReturn, {}, path}, path + " comes back");
 }
 
 ExitCode accept_loss(const DriveArguments& arguments) {
   const std::string drive = drive_name(arguments.drive);
-  const auto text = [&](const nlohmann::json& response) {
-    for (const nlohmann::json& one : response.value("drives", nlohmann::json::array())) {
-      const bool named = one.value("path", "") == drive || one.value("id", "").starts_with(drive);
-      if (named && one.value("in_service", false)) {
+  const auto text = [&](const routes::Drives& response) {
+    for (const store::DriveStatus& one : response.drives) {
+      const bool named = one.path == drive || one.id.starts_with(drive);
+      if (named && one.in_service) {
         return lines("the move goes on; `strata drive list` shows whether it waits again\n");
       }
     }
@@ -120,17 +111,7 @@ ExitCode accept_loss(const DriveArguments& arguments) {
         "with its place\n",
         drive);
   };
-  const nlohmann::json request = {{"action", "accept_loss"}, {"drive", drive}};
-  return call_and_print(arguments.data, "POST", kDrivesPath, codec::dump_json(request),
-                        arguments.json, text);
-}
-
-CLI::App* add_drive_action(CLI::App& command, const char* name, const char* help,
-                           const SharedDriveArguments& arguments, CommandAction& chosen,
-                           ExitCode (*run)(const DriveArguments&)) {
-  CLI::App* action = add_action(command, name, help, arguments, chosen, run);
-  add_json_flag(*action, arguments);
-  return action;
+  return call_and_print(arguments, routes::kChangeDrive, {DriveAction::kAcceptLoss, drive}, text);
 }
 
 }  // namespace
@@ -142,26 +123,25 @@ void add_drive_command(CLI::App& program, CommandAction& chosen) {
   command->require_subcommand(1);
   command->footer(kDriveFooter);
   const auto arguments = std::make_shared<DriveArguments>();
-  (void)add_drive_action(*command, "list", "List the drives", arguments, chosen, list_drives);
-  CLI::App* add = add_drive_action(*command, "add", "Make an empty folder one more drive",
-                                   arguments, chosen, add_drive);
+  add_action(*command, "list", "List the drives", arguments, chosen, list_drives);
+  CLI::App* add = add_action(*command, "add", "Make an empty folder one more drive", arguments,
+                             chosen, add_drive);
   add->add_option("PATH", arguments->path, "Folder of the new drive")->required();
-  CLI::App* drain =
-      add_drive_action(*command, "drain",
-                       "Move everything off a drive, and let it go; also gives up an add "
-                       "or replace under way",
-                       arguments, chosen, drain_drive);
+  CLI::App* drain = add_action(*command, "drain",
+                               "Move everything off a drive, and let it go; also gives up an add "
+                               "or replace under way",
+                               arguments, chosen, drain_drive);
   drain->add_option("DRIVE", arguments->drive, "Id or path of the drive")->required();
   CLI::App* replace =
-      add_drive_action(*command, "replace", "Fill an empty folder in the place of a drive",
-                       arguments, chosen, replace_drive);
+      add_action(*command, "replace", "Fill an empty folder in the place of a drive", arguments,
+                 chosen, replace_drive);
   replace->add_option("OLD", arguments->drive, "Id or path of the drive to replace")->required();
   replace->add_option("PATH", arguments->path, "Folder of the new drive")->required();
-  CLI::App* back = add_drive_action(
-      *command, "return", "Bring back a drive that was away or out; also gives up its drain",
-      arguments, chosen, return_drive);
+  CLI::App* back = add_action(*command, "return",
+                              "Bring back a drive that was away or out; also gives up its drain",
+                              arguments, chosen, return_drive);
   back->add_option("PATH", arguments->path, "Folder of the drive")->required();
-  CLI::App* loss = add_drive_action(
+  CLI::App* loss = add_action(
       *command, "accept-loss",
       "Say that a drive which is not in service is gone for good: what only it had is lost. "
       "Or let a move go on without what cannot be read on this drive",

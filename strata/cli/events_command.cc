@@ -1,9 +1,6 @@
 // strata events: list, retry and drop undelivered bucket events.
 #include <fmt/format.h>
 
-#include <nlohmann/json.hpp>
-
-#include "common/base/codec/json.h"
 #include "objstore/services/events/report.h"
 #include "strata/cli/client_command.h"
 
@@ -12,29 +9,23 @@ namespace {
 
 constexpr std::chrono::seconds kDropTimeout{3600};
 
-struct BacklogArguments {
-  std::string data;
+struct BacklogArguments : ClientArguments {
   std::string target;
-  bool json = false;
 };
 
 ExitCode list_backlogs(const BacklogArguments& arguments) {
-  return call_and_print(arguments.data, "GET", events::kEventsPath, "", arguments.json,
-                        events::events_text);
+  return call_and_print(arguments, events::kListEvents, {}, events::events_text);
 }
 
 ExitCode retry_backlogs(const BacklogArguments& arguments) {
-  return call_and_print(arguments.data, "POST", std::string(events::kEventsPath) + "/retry", "{}",
-                        arguments.json, events::events_text);
+  return call_and_print(arguments, events::kRetryEvents, {}, events::events_text);
 }
 
 ExitCode drop_backlog(const BacklogArguments& arguments) {
-  const auto text = [](const nlohmann::json& done) {
-    return fmt::format("events dropped: {}\n", done.value("dropped", uint64_t{0}));
+  const auto text = [](const events::DroppedEvents& done) {
+    return fmt::format("events dropped: {}\n", done.dropped);
   };
-  return call_and_print(arguments.data, "POST", std::string(events::kEventsPath) + "/drop",
-                        codec::dump_json({{"target", arguments.target}}), arguments.json, text,
-                        kDropTimeout);
+  return call_and_print(arguments, events::kDropEvents, {arguments.target}, text, kDropTimeout);
 }
 
 }  // namespace
@@ -49,9 +40,7 @@ void add_events_command(CLI::App& program, CommandAction& chosen) {
       "  strata events drop webhook:primary");
   const auto arguments = std::make_shared<BacklogArguments>();
   const auto add = [&](const char* name, const char* help, auto run) {
-    CLI::App* action = add_action(command, name, help, arguments, chosen, run);
-    add_json_flag(*action, arguments);
-    return action;
+    return add_action(command, name, help, arguments, chosen, run);
   };
   add("list", "How many events wait for which target, and why", list_backlogs);
   add("retry", "Try failing targets now", retry_backlogs);

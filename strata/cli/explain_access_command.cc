@@ -3,23 +3,16 @@
 
 #include <CLI/CLI.hpp>
 #include <memory>
-#include <nlohmann/json.hpp>
 
-#include "common/base/codec/json.h"
-#include "strata/base/control_paths.h"
 #include "strata/cli/client_command.h"
+#include "strata/routes/access.h"
 
 namespace strata::app {
 namespace {
 
-struct ExplainArguments {
-  std::string data;
-  std::string user;
-  std::string action;
-  std::string resource;
-  std::string account = "-";
+struct ExplainArguments : ClientArguments {
+  routes::AccessQuery query;
   std::vector<std::string> with;
-  bool json = false;
 };
 
 constexpr const char* kExplainAccessFooter =
@@ -34,27 +27,17 @@ constexpr const char* kExplainAccessFooter =
     "  strata explain-access anonymous s3:ListBucket photos\n"
     "  strata explain-access alice s3:GetObject photos/cat.jpg --with aws:SecureTransport=false";
 
-std::string response_text(const nlohmann::json& response) {
-  std::string out;
-  for (const nlohmann::json& line : response.value("trace", nlohmann::json::array())) {
-    out += fmt::format("  {}\n", line.get<std::string>());
-  }
-  return out + response.value("decision", "") + "\n";
-}
-
 ExitCode explain_access(const ExplainArguments& arguments) {
-  nlohmann::json context = nlohmann::json::object();
+  routes::AccessQuery query = arguments.query;
   for (const std::string& pair : arguments.with) {
     const size_t equals = pair.find('=');  // there is one: see the option's check
-    context[pair.substr(0, equals)].push_back(pair.substr(equals + 1));
+    query.context[pair.substr(0, equals)].push_back(pair.substr(equals + 1));
   }
-  const nlohmann::json request = {{"user", arguments.user},
-                                  {"action", arguments.action},
-                                  {"resource", arguments.resource},
-                                  {"account", arguments.account},
-                                  {"context", context}};
-  return call_and_print(arguments.data, "POST", kExplainAccessPath, codec::dump_json(request),
-                        arguments.json, response_text);
+  return call_and_print(arguments, routes::kExplainAccess, query, [](const auto& explanation) {
+    std::string out;
+    for (const std::string& line : explanation.trace) out += fmt::format("  {}\n", line);
+    return out + explanation.decision + "\n";
+  });
 }
 
 }  // namespace
@@ -65,10 +48,11 @@ void add_explain_access_command(CLI::App& program, CommandAction& chosen) {
   command->footer(kExplainAccessFooter);
   const auto arguments = std::make_shared<ExplainArguments>();
   make_client_command(*command, arguments, chosen, explain_access);
-  command->add_option("USER", arguments->user, "A user, role/NAME, root or anonymous")->required();
-  command->add_option("ACTION", arguments->action, "As policies name it: s3:GetObject")->required();
-  command->add_option("RESOURCE", arguments->resource, "bucket, bucket/key or an ARN")->required();
-  command->add_option("--account", arguments->account,
+  routes::AccessQuery& query = arguments->query;
+  command->add_option("USER", query.user, "A user, role/NAME, root or anonymous")->required();
+  command->add_option("ACTION", query.action, "As policies name it: s3:GetObject")->required();
+  command->add_option("RESOURCE", query.resource, "bucket, bucket/key or an ARN")->required();
+  command->add_option("--account", query.account,
                       "Account of the user; the server's own keys' otherwise");
   command
       ->add_option("--with", arguments->with,
@@ -77,7 +61,6 @@ void add_explain_access_command(CLI::App& program, CommandAction& chosen) {
       ->check([](const std::string& pair) {
         return pair.find('=') == std::string::npos ? "--with takes KEY=VALUE" : std::string();
       });
-  add_json_flag(*command, arguments);
 }
 
 }  // namespace strata::app

@@ -1,17 +1,13 @@
 // strata verify: check every copy of an object, or of all objects in a bucket.
-#include <fmt/format.h>
-
 #include <CLI/CLI.hpp>
 #include <memory>
-#include <nlohmann/json.hpp>
 
-#include "common/base/codec/json.h"
 #include "common/base/parse.h"
 #include "strata/base/control_client.h"
-#include "strata/base/control_paths.h"
 #include "strata/base/terminal.h"
 #include "strata/base/time_text.h"
 #include "strata/cli/client_command.h"
+#include "strata/routes/drives.h"
 
 namespace strata::app {
 namespace {
@@ -21,10 +17,8 @@ constexpr std::chrono::seconds kVerifyTimeout = std::chrono::hours(24);
 // The limit on requests for one bucket. Each verifies 1 to 100 objects.
 constexpr uint64_t kRequestsMax = 1'000'000'000;
 
-struct VerifyArguments {
-  std::string data;
+struct VerifyArguments : ClientArguments {
   std::string name;
-  bool json = false;
 };
 
 constexpr const char* kVerifyFooter =
@@ -50,89 +44,72 @@ struct Tally {
   uint64_t bad_drives = 0;
 };
 
-std::string copy_text(const nlohmann::json& copy) {
-  const auto verified = copy.value("verified_ms", int64_t{0});
-  std::string out = fmt::format(
+std::string copy_text(const routes::VerifiedCopy& copy) {
+  const auto verified = copy.verified_ms;
+  std::string out = lines(
       "  {}\n    drive      {}\n    record     {}  xxh3 {}\n    data       {}  xxh3 {}\n"
       "    sequence   {}{}\n    scrubbed   {}\n",
-      copy.value("drive", ""), copy.value("drive_id", ""), copy.value("row", ""),
-      copy.value("row_xxh3", "-"), copy.value("data", ""), copy.value("data_xxh3", "-"),
-      copy.value("sequence", uint64_t{0}),
-      copy.value("flushed", true) ? "" : ", NOT flushed yet: a power cut may take it",
+      copy.drive_path, copy.drive_id, codec::json_name(copy.row), copy.row_xxh3.value_or("-"),
+      codec::json_name(copy.data), copy.data_xxh3.value_or("-"), copy.sequence,
+      copy.flushed ? "" : ", NOT flushed yet: a power cut may take it",
       verified == 0 ? "not since it was written" : "after " + utc_time(verified));
-  if (const std::string error = copy.value("error", ""); !error.empty()) {
-    out += fmt::format("    error      {}\n", error);
-  }
+  if (!copy.error.empty()) out += lines("    error      {}\n", copy.error);
   return out;
 }
 
-std::string receipt_text(const nlohmann::json& receipt) {
-  std::string out = fmt::format(
-      "{}/{}\n  etag {}, {} bytes: {}{}\n", receipt.value("bucket", ""), receipt.value("key", ""),
-      receipt.value("etag", ""), receipt.value("size_bytes", uint64_t{0}),
-      receipt.value("good", false) ? "all copies are good" : "NOT all copies are good",
-      receipt.value("durability", "strict") == "relaxed"
-          ? "; relaxed durability: a success is flushed within 1 s"
-          : "");
-  if (const std::string error = receipt.value("error", ""); !error.empty()) {
-    out += "  error: " + error + "\n";
-  }
-  for (const nlohmann::json& copy : receipt.value("copies", nlohmann::json::array())) {
-    out += copy_text(copy);
-  }
+std::string receipt_text(const routes::Receipt& receipt) {
+  std::string out = lines(
+      "{}/{}\n  etag {}, {} bytes: {}{}\n", receipt.bucket, receipt.key, receipt.etag,
+      receipt.size_bytes, receipt.good ? "all copies are good" : "NOT all copies are good",
+      receipt.durability == "relaxed" ? "; relaxed durability: a success is flushed within 1 s"
+                                      : "");
+  if (!receipt.error.empty()) out += lines("  error: {}\n", receipt.error);
+  for (const routes::VerifiedCopy& copy : receipt.copies) out += copy_text(copy);
   return out;
 }
 
-// Formats the receipts, and counts them in `tally`.
-std::string receipts_text(const nlohmann::json& response, bool json, bool whole_bucket,
+// Formats the receipts, as JSON or escaped for a terminal, and counts them in `tally`.
+std::string receipts_text(const routes::Receipts& response, bool json, bool whole_bucket,
                           Tally& tally) {
   std::string out;
-  for (const nlohmann::json& receipt : response.value("objects", nlohmann::json::array())) {
-    const bool good = receipt.value("good", false);
+  for (const routes::Receipt& receipt : response.objects) {
     ++tally.objects;
-    tally.bytes += receipt.value("size_bytes", uint64_t{0});
-    tally.copies += receipt.value("copies", nlohmann::json::array()).size();
-    if (!good) ++tally.bad_objects;
+    tally.bytes += receipt.size_bytes;
+    tally.copies += receipt.copies.size();
+    if (!receipt.good) ++tally.bad_objects;
     if (json) {
-      out += codec::dump_json(receipt) + "\n";
-    } else if (!whole_bucket || !good) {
+      out += codec::encode_json(receipt) + "\n";
+    } else if (!whole_bucket || !receipt.good) {
       out += receipt_text(receipt);  // of a bucket only what needs attention
     }
   }
-  for (const nlohmann::json& drive : response.value("damaged_drives", nlohmann::json::array())) {
+  for (const routes::DamagedDrive& drive : response.damaged_drives) {
     ++tally.bad_drives;
-    out += json ? codec::dump_json(drive) + "\n"
-                : fmt::format("drive {}\n  its index is damaged: {}\n", drive.value("drive", ""),
-                              drive.value("error", ""));
+    out += json ? codec::encode_json(drive) + "\n"
+                : lines("drive {}\n  its index is damaged: {}\n", drive.drive_path, drive.error);
   }
   return out;
 }
 
 std::string summary_of(const Tally& tally) {
-  if (tally.bad_objects > 0) return fmt::format("{} objects need attention", tally.bad_objects);
-  if (tally.bad_drives > 0) return fmt::format("{} drives need attention", tally.bad_drives);
+  if (tally.bad_objects > 0) return lines("{} objects need attention", tally.bad_objects);
+  if (tally.bad_drives > 0) return lines("{} drives need attention", tally.bad_drives);
   return "all are good";
 }
 
 ExitCode print_receipts(const VerifyArguments& arguments) {
   const size_t slash = arguments.name.find('/');
   const bool whole_bucket = slash == std::string::npos || slash + 1 == arguments.name.size();
-  nlohmann::json request;
-  request["bucket"] = arguments.name.substr(0, slash);
-  if (!whole_bucket) request["key"] = arguments.name.substr(slash + 1);
+  routes::VerifyRequest request{arguments.name.substr(0, slash)};
+  if (!whole_bucket) request.key = arguments.name.substr(slash + 1);
   Tally tally;
   for (uint64_t i = 0; i < kRequestsMax; ++i) {
-    const Result<nlohmann::json> response =
-        call_server(arguments.data, "POST", kVerifyPath, codec::dump_json(request), kVerifyTimeout);
-    if (!response.ok()) return report(response.error());
-    const Reader reader = arguments.json ? Reader::kProgram : Reader::kPerson;
-    const ExitCode printed = print_response(*response, reader, [&](const nlohmann::json& receipts) {
-      return receipts_text(receipts, arguments.json, whole_bucket, tally);
-    });
-    if (printed != ExitCode::kOk) return printed;
-    const auto next = response->find("next");
-    if (next == response->end() || !next->is_string()) break;
-    request["after"] = *next;
+    const auto page = call_route(arguments.data, routes::kVerify, request, kVerifyTimeout);
+    if (!page.ok()) return report(page.error());
+    print_exact(receipts_text(*page, arguments.json, whole_bucket, tally));
+    const std::optional<std::string>& next = page->next;
+    if (!next) break;
+    request.after = *next;
   }
   if (whole_bucket && !arguments.json) {
     print(lines("{} objects, {}, {} copies read: {}\n", tally.objects, format_size(tally.bytes),
@@ -150,7 +127,7 @@ void add_verify_command(CLI::App& program, CommandAction& chosen) {
   const auto arguments = std::make_shared<VerifyArguments>();
   make_client_command(*command, arguments, chosen, print_receipts);
   command->add_option("NAME", arguments->name, "BUCKET or BUCKET/KEY")->required();
-  command->add_flag("--json", arguments->json, "Print JSON, one line an object");
+  command->get_option("--json")->description("Print JSON, one line an object");
 }
 
 }  // namespace strata::app

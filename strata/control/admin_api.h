@@ -14,16 +14,11 @@
 
 #include "common/base/metrics/metrics.h"
 #include "common/gateway/protocol.h"
+#include "strata/routes/status.h"
 
 namespace strata::app {
 
-struct Readiness {
-  bool ready = false;
-  std::string why;                               // for people
-  bool readable = ready;                         // whether reads can succeed
-  std::vector<std::string> drives_away = {};     // a line for each that is not in use, and why
-  std::vector<std::string> volumes_failed = {};  // a line for each that is not ok, and why
-};
+using routes::Readiness;
 
 // Thread rule: as gateway::Protocol; `readiness` is called on the loops and must not block.
 class AdminApi final : public gateway::Protocol {

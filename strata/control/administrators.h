@@ -4,7 +4,7 @@
 #include <string>
 
 #include "common/net/http/message.h"
-#include "strata/control/control_access.h"
+#include "strata/control/object_routes.h"
 
 namespace strata::app {
 

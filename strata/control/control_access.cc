@@ -1,15 +1,12 @@
 // Handles /v1/explain-access by evaluating policies for a simulated request.
-#include "strata/control/control_access.h"
-
 #include <map>
-#include <nlohmann/json.hpp>
 
 #include "common/auth/access/authorize.h"
-#include "common/base/codec/json.h"
 #include "common/base/parse.h"
 #include "objstore/api/shared/permission.h"
 #include "objstore/services/iam/principals.h"
-#include "strata/control/control_accounts.h"
+#include "strata/control/object_routes.h"
+#include "strata/routes/access.h"
 
 namespace strata::app {
 namespace {
@@ -49,23 +46,17 @@ class SimulatedContext final : public access::Context {
   const Stated stated_;
 };
 
-// {"aws:SourceIp": "10.0.0.1", "aws:TagKeys": ["a", "b"]}, with the keys in lower case.
-Result<Stated> stated_context(const nlohmann::json& request) {
+// The condition keys are in lower case.
+Result<Stated> stated_context(const routes::AccessQuery& query) {
   Stated stated;
-  if (!request.contains("context")) return stated;
-  const nlohmann::json& context = request["context"];
-  if (!context.is_object()) return Error(Code::kInvalidArgument, "\"context\" is no JSON object");
-  for (const auto& [name, value] : context.items()) {
+  for (const auto& [name, value] : query.context) {
     const std::string key = ascii_lower(name);
     if (!access::is_condition_key(key)) {
       return Error(Code::kInvalidArgument, name + " is no condition key that policies may name");
     }
-    for (const nlohmann::json& one : value.is_array() ? value : nlohmann::json::array({value})) {
-      if (!one.is_string()) {
-        return Error(Code::kInvalidArgument, "the value of " + name + " is no text");
-      }
-      stated[key].push_back(one.get<std::string>());
-    }
+    std::vector<std::string> values;
+    TRY(routes::OneOrMore::read({value, name}, values));
+    for (std::string& one : values) stated[key].push_back(std::move(one));
   }
   return stated;
 }
@@ -104,38 +95,22 @@ Result<access::Decision> decide(const AccessDeps& deps, const access::Caller& ca
       &object, &trace);
 }
 
-Result<nlohmann::json> explain(const AccessDeps& deps, const std::string& text) {
-  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
-  TRY_ASSIGN(const std::string user, codec::json_string(request, "user"));
-  TRY_ASSIGN(const std::string action, codec::json_string(request, "action"));
-  TRY_ASSIGN(const std::string named, codec::json_string(request, "resource"));
-  std::string account = "-";
-  if (request.contains("account")) {
-    TRY_ASSIGN(account, codec::json_string(request, "account"));
-  }
-  TRY_ASSIGN(account, account_id(deps.directory, account));
-  TRY_ASSIGN(const access::Caller caller, find_caller(deps.directory, account, user));
-  TRY_ASSIGN(Stated stated, stated_context(request));
+Result<routes::AccessExplanation> explain(const AccessDeps& deps,
+                                          const routes::AccessQuery& query) {
+  TRY_ASSIGN(const std::string account, account_id(deps.directory, query.account));
+  TRY_ASSIGN(const access::Caller caller, find_caller(deps.directory, account, query.user));
+  TRY_ASSIGN(Stated stated, stated_context(query));
   const SimulatedContext overrides(std::move(stated));
-
   access::Trace trace;
   TRY_ASSIGN(const access::Decision decision,
-             decide(deps, caller, action, resource_of(named), overrides, trace));
-  return nlohmann::json{
-      {"allowed", decision.allowed}, {"decision", decision.explain()}, {"trace", trace}};
+             decide(deps, caller, query.action, resource_of(query.resource), overrides, trace));
+  return routes::AccessExplanation{decision.allowed, decision.explain(), std::move(trace)};
 }
 
 }  // namespace
 
-ControlRoute explain_access_route(AccessDeps deps) {
-  return [deps](const std::string& method, const std::string& path, const std::string& body) {
-    if (method != "POST") {
-      return control_error(Error(Code::kUnsupported, path + " takes POST"));
-    }
-    const Result<nlohmann::json> response = explain(deps, body);
-    if (!response.ok()) return control_error(response.error());
-    return ControlResponse{200, codec::dump_json(*response)};
-  };
+void add_explain_access_route(gateway::Router& router, const AccessDeps& deps) {
+  router.add(routes::kExplainAccess, std::bind_front(explain, deps));
 }
 
 }  // namespace strata::app

@@ -1,9 +1,7 @@
 // Dispatches control requests to the mounted routes, and renders their errors.
 #include "strata/control/control_api.h"
 
-#include <fmt/format.h>
-
-#include <nlohmann/json.hpp>
+#include <algorithm>
 
 #include "common/base/codec/json.h"
 
@@ -37,28 +35,12 @@ bool is_under(std::string_view path, std::string_view prefix) {
 
 }  // namespace
 
-ControlApi::ControlApi(async::BlockingPool& pool, std::function<nlohmann::json()> status)
-    : pool_(pool), status_(std::move(status)) {}
-
 void ControlApi::mount(std::string prefix, ControlRoute route) {
   routes_.emplace_back(std::move(prefix), std::move(route));
 }
 
 void ControlApi::mount_waiting(std::string prefix, gateway::AsyncControlRoute route) {
   waiting_routes_.emplace_back(std::move(prefix), std::move(route));
-}
-
-ControlResponse ControlApi::handle(const std::string& method, const std::string& path,
-                                   const std::string& body) const {
-  if (path == "/v1/status") {
-    if (method == "GET") return {200, codec::dump_json(status_())};
-  } else {
-    for (const auto& [prefix, route] : routes_) {
-      if (is_under(path, prefix)) return route(method, path, body);
-    }
-    return control_error(Error(Code::kNotFound, "the control socket has no " + path));
-  }
-  return control_error(Error(Code::kUnsupported, path + " does not take " + method));
 }
 
 std::unique_ptr<gateway::Handler> ControlApi::begin(gateway::Request& request) {
@@ -75,13 +57,13 @@ gateway::ResponseTask ControlApi::call(gateway::Channel channel, std::string met
     co_return gateway::text_response(reply.status, "application/json", std::move(reply.body));
   }
   const auto is_mounted = [&](const auto& route) { return is_under(path, route.first); };
-  if (channel == gateway::Channel::kNetwork ||
-      (path != "/v1/status" && std::ranges::none_of(routes_, is_mounted))) {
+  const auto mounted = std::ranges::find_if(routes_, is_mounted);
+  if (channel == gateway::Channel::kNetwork || mounted == routes_.end()) {
     async::Task<ControlResponse> task = router_.run({method, path, text, channel});
     ControlResponse reply = co_await std::move(task);
     co_return gateway::text_response(reply.status, "application/json", std::move(reply.body));
   }
-  auto work = [&] { return handle(method, path, text); };
+  auto work = [&] { return mounted->second(method, path, text); };
   ControlResponse out = co_await pool_.run(std::move(work));
   co_return gateway::text_response(out.status, "application/json", std::move(out.body));
 }

@@ -1,14 +1,12 @@
 // ControlApi: the HTTP API on the control socket, by which commands manage the running server.
 //
-//   GET    /v1/status          the server, its drives, volumes and listeners
-//   and what other files mount: control_volumes.h, control_workers.h, control_scrub.h ...
+// strata/routes declares its routes.
 // A failure is {"error": {"code": "not_found", "message": "..."}}.
 //
 // Who may connect is decided by the socket's mode (0600): the user who runs the server.
 #pragma once
 
 #include <functional>
-#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <utility>
 #include <vector>
@@ -35,12 +33,11 @@ class ControlApiHandler : public gateway::Handler {
                                          const http::Headers& headers) const override;
 };
 
-// Thread rule: mounted before it serves; then as gateway::Protocol; `status` is called on a pool
-// thread.
+// Thread rule: mounted before it serves; then as gateway::Protocol.
 class ControlApi final : public gateway::Protocol {
  public:
   // pool outlives the handler.
-  ControlApi(async::BlockingPool& pool, std::function<nlohmann::json()> status);
+  explicit ControlApi(async::BlockingPool& pool) : pool_(pool) {}
 
   [[nodiscard]] gateway::Router& router() noexcept { return router_; }
 
@@ -54,13 +51,8 @@ class ControlApi final : public gateway::Protocol {
                                            std::string path, async::ByteSource& body) const;
 
  private:
-  // Blocks on files.
-  [[nodiscard]] ControlResponse handle(const std::string& method, const std::string& path,
-                                       const std::string& body) const;
-
   async::BlockingPool& pool_;
   gateway::Router router_{pool_};
-  const std::function<nlohmann::json()> status_;
   std::vector<std::pair<std::string, ControlRoute>> routes_;  // fixed once it serves
   std::vector<std::pair<std::string, gateway::AsyncControlRoute>> waiting_routes_;
 };

@@ -1,11 +1,9 @@
 // Handles /v1/drives, and keeps the DriveList in step with the store.
-#include "strata/control/control_drives.h"
-
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "common/base/codec/json.h"
+#include "strata/control/object_routes.h"
 #include "strata/options/drive_paths.h"
+#include "strata/routes/drives.h"
 
 namespace strata::app {
 namespace {
@@ -16,13 +14,8 @@ struct DriveRouteDeps {
   DriveList& list;
 };
 
-nlohmann::json drives_json(const store::StoreStatus& status) {
-  nlohmann::json body;
-  body["replicas"] = status.replicas;
-  body["durability"] = status.relaxed ? "relaxed" : "strict";
-  nlohmann::json& drives = body["drives"] = nlohmann::json::array();
-  for (const store::DriveStatus& drive : status.drives) drives.push_back(drive_json(drive));
-  return body;
+routes::Drives describe_drives(const store::StoreStatus& status, std::optional<bool> remembered) {
+  return {status.replicas, status.relaxed ? "relaxed" : "strict", status.drives, remembered};
 }
 
 // Whether a drive is listed by that very path.
@@ -40,92 +33,44 @@ std::string name_in_store(const DriveRouteDeps& deps, const std::string& given) 
   return given;
 }
 
-// Records the folder in the drive list before it becomes a drive. A crash in between leaves an
-// extra entry, which the next start skips.
-Status with_new_folder(const DriveRouteDeps& deps, const std::string& path, bool& remembered,
-                       const std::function<Status(store::local::DriveFolderOption)>& begin) {
-  TRY(check_one_drive(path));
-  TRY_ASSIGN(remembered, deps.list.remember(path));
-  Status begun = begin({.files = &deps.files, .path = name_in_store(deps, path)});
-  if (begun.ok() || !remembered) return begun;
-  remembered = false;
-  TRY(deps.list.forget(path));
-  return begun;
-}
-
-Status apply_drive_action(const DriveRouteDeps& deps, const std::string& text, bool& remembered) {
-  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
-  TRY_ASSIGN(const std::string action, codec::json_string(request, "action"));
-  if (action == "drain") {
-    TRY_ASSIGN(const std::string drive, codec::json_string(request, "drive"));
-    return deps.store.drain_drive(name_in_store(deps, drive));
+Result<routes::Drives> change_drive(const DriveRouteDeps& deps, const routes::DriveChange& change) {
+  using Action = routes::DriveAction;
+  const Action action = change.action;
+  if (!change.drive && action != Action::kAdd && action != Action::kReturn) {
+    return Error(Code::kInvalidArgument, "the member 'drive' must be a string");
   }
-  if (action == "accept_loss") {
-    TRY_ASSIGN(const std::string drive, codec::json_string(request, "drive"));
-    return deps.store.accept_drive_loss(name_in_store(deps, drive));
+  const std::string drive = change.drive ? name_in_store(deps, *change.drive) : "";
+  if (action == Action::kDrain || action == Action::kAcceptLoss) {
+    TRY(action == Action::kDrain ? deps.store.drain_drive(drive)
+                                 : deps.store.accept_drive_loss(drive));
+    return describe_drives(deps.store.status(), false);
   }
-  TRY_ASSIGN(std::string path, codec::json_string(request, "path"));
-  if (!path.starts_with('/') && names_a_drive(deps, path)) path = absolute_path(path);
+  std::string path = change.path;
+  if (!path.empty() && path[0] != '/' && names_a_drive(deps, path)) path = absolute_path(path);
   if (!path.starts_with('/')) {
     return Error(Code::kInvalidArgument, "the path of a drive begins with /");
   }
-  if (action == "add") {
-    return with_new_folder(deps, path, remembered, [&](store::local::DriveFolderOption folder) {
-      return deps.store.add_drive(std::move(folder));
-    });
-  }
-  if (action == "replace") {
-    TRY_ASSIGN(const std::string drive, codec::json_string(request, "drive"));
-    const std::string old = name_in_store(deps, drive);
-    return with_new_folder(deps, path, remembered, [&](store::local::DriveFolderOption folder) {
-      return deps.store.replace_drive(old, std::move(folder));
-    });
-  }
-  if (action == "return") {
-    return with_new_folder(deps, path, remembered,
-                           [&](const store::local::DriveFolderOption& folder) {
-                             return deps.store.return_drive(folder);
-                           });
-  }
-  return Error(Code::kInvalidArgument, "an action is add, drain, replace, return or accept_loss");
+  TRY(check_one_drive(path));
+  // The folder is recorded before it becomes a drive. A crash in between leaves an extra entry,
+  // which the next start skips.
+  TRY_ASSIGN(const bool remembered, deps.list.remember(path));
+  const store::local::DriveFolderOption folder{.files = &deps.files,
+                                               .path = name_in_store(deps, path)};
+  const Status begun = action == Action::kAdd       ? deps.store.add_drive(folder)
+                       : action == Action::kReplace ? deps.store.replace_drive(drive, folder)
+                                                    : deps.store.return_drive(folder);
+  if (begun.ok()) return describe_drives(deps.store.status(), remembered);
+  if (remembered) TRY(deps.list.forget(path));
+  return begun.error();
 }
 
 }  // namespace
 
-nlohmann::json drive_json(const store::DriveStatus& drive) {
-  return {{"path", drive.path},
-          {"id", drive.id},
-          {"slot", drive.slot},
-          {"weight", drive.weight},
-          {"in_service", drive.in_service},
-          {"state", drive.state},
-          {"joining", drive.joining},
-          {"leaving", drive.leaving},
-          {"full", drive.full},
-          {"suspect", drive.suspect},
-          {"percent", drive.percent},
-          {"capacity_bytes", drive.capacity_bytes},
-          {"available_bytes", drive.available_bytes},
-          {"position", drive.position}};
-}
-
-ControlRoute drives_route(store::local::ReplicaSet& store, io::FileSystem& files, DriveList& list) {
-  const DriveRouteDeps deps{store, files, list};
-  return [deps](const std::string& method, const std::string& path, const std::string& body) {
-    if (path != kDrivesPath) {
-      return control_error(Error(Code::kNotFound, "the control socket has no " + path));
-    }
-    bool remembered = false;
-    if (method == "POST") {
-      const Status applied = apply_drive_action(deps, body, remembered);
-      if (!applied.ok()) return control_error(applied.error());
-    } else if (method != "GET") {
-      return control_error(Error(Code::kUnsupported, path + " takes GET and POST"));
-    }
-    nlohmann::json response = drives_json(deps.store.status());
-    if (method == "POST") response["remembered"] = remembered;
-    return ControlResponse{200, codec::dump_json(response)};
-  };
+void add_drive_routes(gateway::Router& router, store::local::ReplicaSet& store,
+                      io::FileSystem& files, DriveList& list) {
+  router.add(routes::kListDrives, [&store] { return describe_drives(store.status(), {}); });
+  router.add(routes::kChangeDrive,
+             std::bind_front(change_drive, DriveRouteDeps{store, files, list}));
 }
 
 }  // namespace strata::app

@@ -1,6 +1,5 @@
 // Handles /v1/keys: list, create and rotate master keys.
-#include "strata/control/control_keys.h"
-
+#include "strata/control/object_routes.h"
 #include "strata/routes/keys.h"
 
 namespace strata::app {

@@ -6,7 +6,7 @@
 
 #include "blockdev/volume/catalog.h"
 #include "common/gateway/protocol.h"
-#include "strata/control/control_access.h"
+#include "strata/control/object_routes.h"
 #include "strata/options/credentials.h"
 
 namespace strata::events {

@@ -1,4 +1,4 @@
-strata_library(strata_move DEPS strata_control strata_base strata_options objstore_services_migration
+strata_library(strata_move DEPS common_gateway strata_base strata_options objstore_services_migration
   objstore_store_ceph objstore_store_local_members objstore_object objstore_object_encryption
   blockdev_volume_migration blockdev_volume_rbd blockdev_volume common_runtime_worker common_runtime_async
-  common_runtime_io common_base common_base_codec nlohmann_json::nlohmann_json fmt::fmt)
+  common_runtime_io common_base common_base_codec fmt::fmt)

@@ -18,6 +18,7 @@
 
 #include "blockdev/export/nbd/negotiation.h"
 #include "common/base/bytes.h"
+#include "common/base/codec/json_codec.h"
 #include "common/base/log.h"
 #include "common/base/network.h"
 #include "common/base/parse.h"
@@ -47,6 +48,7 @@ inline constexpr size_t kPasswordBytesMin = 8;
 
 // Anonymous access to a bucket.
 enum class PublicAccess : uint8_t { kNone, kRead, kWrite, kUpload };  // kUpload: write, not read
+JSON_NAMES(PublicAccess, "none", "read", "write", "upload")
 
 // Whether clients of Google Cloud Storage on this machine may do without credentials. kAuto: where
 // the owner's are the built-in ones.

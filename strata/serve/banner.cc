@@ -9,7 +9,6 @@
 #include "objstore/store/ceph/status_text.h"
 #include "strata/base/nbd_address.h"
 #include "strata/base/terminal.h"
-#include "strata/control/server_status.h"
 
 namespace strata::app {
 namespace {
@@ -134,7 +133,8 @@ std::string shared_disk_lines(const store::StoreStatus& store) {
 }
 
 std::string drive_lines(const BannerInfo& info) {
-  std::string out = fmt::format("  I/O          {}\n", engine_description(info.io));
+  std::string out =
+      fmt::format("  I/O          {} ({})\n", ring::engine_name(info.io.engine), info.io.reason);
   out += lines("  Data         {}\n", info.data);
   if (!info.testing.empty()) out += fmt::format("  Testing      {}\n", info.testing);
   for (const std::string& warning : info.warnings) out += lines("  Warning      {}\n", warning);
@@ -196,6 +196,13 @@ std::string banner(const BannerInfo& info) {
   return fmt::format("strata {} is ready after {} ms\n", info.version, info.ready_ms) +
          endpoints(info) + credentials_line(info.credentials) + drive_lines(info) +
          paste_lines(info) + "\nStop it with Ctrl-C.\n";
+}
+
+std::string_view durability_description(const store::StoreStatus& store) noexcept {
+  if (store.cluster) return "strict: a success is flushed to the drives of the Ceph cluster";
+  return store.relaxed ? "relaxed: a success is in the logs of the drives, and flushed within 1 s; "
+                         "a power cut may take what is not flushed yet"
+                       : "strict: a success is flushed to the drives";
 }
 
 }  // namespace strata::app

@@ -49,5 +49,7 @@ struct BannerInfo {
 
 // Whole lines. Holds the secret key only if it is the built-in one.
 [[nodiscard]] std::string banner(const BannerInfo& info);
+// Describes the guarantee for acknowledged writes; begins with "strict" or "relaxed".
+[[nodiscard]] std::string_view durability_description(const store::StoreStatus& store) noexcept;
 
 }  // namespace strata::app

@@ -4,16 +4,11 @@
 #include <fmt/format.h>
 
 #include "objstore/api/s3/s3_protocol.h"
-#include "strata/base/control_paths.h"
 #include "strata/base/nbd_address.h"
-#include "strata/control/control_access.h"
-#include "strata/control/control_buckets.h"
-#include "strata/control/control_drives.h"
-#include "strata/control/control_keys.h"
-#include "strata/control/control_scrub.h"
-#include "strata/control/control_verify.h"
 #include "strata/control/control_volumes.h"
-#include "strata/control/control_workers.h"
+#include "strata/control/object_routes.h"
+#include "strata/routes/drives.h"
+#include "strata/routes/workers.h"
 #include "strata/serve/banner.h"
 
 namespace strata::app {
@@ -23,19 +18,17 @@ namespace {
 void mount_drives(Runtime& runtime, Services& services, ControlApi& control) {
   store::local::ReplicaSet* const drives = services.objects->drives();
   if (drives != nullptr) {
-    control.mount(kVerifyPath, verify_route(drives->inspector(), runtime.draining));
-    control.mount(kScrubPath, scrub_route(*services.scheduler, drives->scrub()));
-    control.mount(kDrivesPath, drives_route(*drives, runtime.files, *runtime.drive_list));
+    add_verify_route(control.router(), drives->inspector(), runtime.draining);
+    add_scrub_routes(control.router(), *services.scheduler, drives->scrub());
+    add_drive_routes(control.router(), *drives, runtime.files, *runtime.drive_list);
     return;
   }
-  const ControlRoute refuse = [](const std::string&, const std::string&, const std::string&) {
-    return control_error(
-        Error(Code::kUnsupported,
-              "the objects are in a Ceph cluster, which looks after its drives and "
-              "copies itself: see `ceph status`"));
-  };
-  for (const auto& path : {kVerifyPath, kScrubPath, kDrivesPath}) {
-    control.mount(std::string(path), refuse);
+  const Error why(Code::kUnsupported,
+                  "the objects are in a Ceph cluster, which looks after its drives and "
+                  "copies itself: see `ceph status`");
+  for (const auto& info :
+       {routes::kVerify.info, routes::kGetScrub.info, routes::kListDrives.info}) {
+    control.router().refuse(std::string(info.path), why);
   }
 }
 
@@ -62,17 +55,15 @@ void add_block_routes(gateway::Router& router, const Runtime& runtime, Services&
 
 void mount_control_routes(Runtime& runtime, Services& services, ControlApi& control) {
   add_block_routes(control.router(), runtime, services);
-  control.mount(kWorkersPath, workers_route(*services.scheduler));
   mount_drives(runtime, services, control);
   const AccessDeps access = services.access_deps();
-  control.mount(kExplainAccessPath, explain_access_route(access));
-  control.mount(kAccountsPath, accounts_route(access));
-  control.mount(kUsersPath, users_route(access));
+  add_explain_access_route(control.router(), access);
+  add_account_routes(control.router(), access);
+  add_worker_routes(control.router(), *services.scheduler);
   add_key_routes(control.router(), services.objects->keys());
-  control.mount(kBucketsPath,
-                buckets_route({services.objects->objects(), *runtime.loops, runtime.options.region,
-                               runtime.options.new_buckets_open ? s3::NewBuckets::kOpen
-                                                                : s3::NewBuckets::kClosed}));
+  add_bucket_routes(
+      control.router(), access,
+      runtime.options.new_buckets_open ? s3::NewBuckets::kOpen : s3::NewBuckets::kClosed);
 }
 
 }  // namespace strata::app

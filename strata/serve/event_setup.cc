@@ -25,8 +25,7 @@ Status add_s3_targets(Runtime& runtime, Services& services, ControlApi& control)
       hub.formats, {runtime.options.any_region ? "" : runtime.options.region, canonical_id});
   hub.targets.add("webhook", notifications::webhook_resolver(runtime.options.webhooks, hub.formats,
                                                              runtime.http_client));
-  control.mount_waiting(notifications::kWatchesPath,
-                        notifications::watch_route(hub.feed, services.objects->objects()));
+  notifications::add_watch_routes(control.router(), hub.feed, services.objects->objects());
   if (runtime.options.sqs_endpoint.empty()) return {};
   const Result<sigv4::Keys> keys = find_s3_keys();
   if (!keys.ok()) return keys.error().with_context("--sqs-endpoint");
@@ -51,7 +50,7 @@ Result<std::unique_ptr<events::Dispatcher>> open_events(Runtime& runtime, Servic
   }
   TRY_ASSIGN(auto dispatcher,
              events::Dispatcher::open(hub, std::move(group_of), &runtime.emulator.faults));
-  control.mount(events::kEventsPath, events::events_route(*dispatcher));
+  events::add_event_routes(control.router(), *dispatcher);
   events::add_event_gauges(*dispatcher, runtime.registry);
   return dispatcher;
 }

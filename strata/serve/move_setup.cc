@@ -45,7 +45,7 @@ Status open_move(Runtime& runtime, Services& services, ControlApi& control) {
           },
       .unpack = [&instances] { instances.refuse_changes(false); }});
   services.scheduler->add(*services.move, 0);
-  control.mount(kMovePath, move_route(*services.move, deps, *services.scheduler));
+  add_move_routes(control.router(), *services.move, deps, *services.scheduler);
   return services.move->open();
 }
 

@@ -4,14 +4,13 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
+#include "common/base/codec/text.h"
 #include "common/base/log.h"
 #include "objstore/services/events/hub.h"
 #include "objstore/services/events/report.h"
-#include "strata/base/control_paths.h"
 #include "strata/base/version.h"
-#include "strata/control/control_health.h"
+#include "strata/control/control_volumes.h"
 #include "strata/serve/control_routes.h"
 #include "strata/serve/event_setup.h"
 #include "strata/serve/gauges.h"
@@ -58,13 +57,9 @@ Status Server::open_storage() {
 }
 
 Status Server::open_control() {
-  control_ = std::make_unique<ControlApi>(*runtime_.pool, [this] {
-    nlohmann::json out = status_json(status());
-    out.update(codec::write_json(runtime_.emulator.status()));
-    events::describe_events(*dispatcher_, out);
-    return out;
-  });
-  control_->mount(kHealthPath, health_route([this] { return health_.readiness(); }));
+  control_ = std::make_unique<ControlApi>(*runtime_.pool);
+  control_->router().add(routes::kGetStatus, [this] { return status(); });
+  control_->router().add(routes::kGetHealth, [this] { return health_.readiness(); });
   mount_control_routes(runtime_, services_, *control_);
   TRY(add_testing_routes(control_->router(), runtime_, services_, testing_));
   TRY(services_.open_queues([this] { return endpoints_->s3_url(); }));
@@ -112,40 +107,44 @@ void Server::stop(Deadline deadline) {
   endpoints_->stop_admin(deadline);
 }
 
-std::vector<ListenerStatus> Server::listeners() const {
-  std::vector<ListenerStatus> out;
-  for (const char* api : {"s3", "website", "gcs", "azure", "gce", "admin"}) {
-    if (const auto address = endpoints_->listeners().address(api))
-      out.push_back({api, address->to_string()});
-  }
-  if (const auto address = services_.blocks->tcp()) out.push_back({"nbd", address->to_string()});
-  if (const auto path = services_.blocks->socket()) out.push_back({"nbd_socket", *path});
-  out.push_back({"control", control_socket_path(options_.data)});
-  return out;
-}
-
-ServerStatus Server::status() const {
-  ServerStatus out;
+routes::ServerStatus Server::status() const {
+  routes::ServerStatus out;
   out.version = kVersion;
-  out.process_id = getpid();
+  out.pid = getpid();
   out.data = options_.data;
   out.resident_bytes = resident_bytes();
-  out.memory_limit_bytes = runtime_.memory.limit();
-  out.memory_used_bytes = own_bytes();
-  out.memory_requests_bytes = runtime_.memory.taken();
+  out.memory.limit_bytes = runtime_.memory.limit();
+  out.memory.used_bytes = own_bytes();
+  out.memory.requests_bytes = runtime_.memory.taken();
   out.ready_ms = ready_ms_.load(std::memory_order_relaxed);
   out.uptime_ms = process_age().count();
-  out.store = services_.objects->status();
+  const store::StoreStatus store = services_.objects->status();
+  out.store = {store, store.drives_in_service()};
   out.clock_offset_seconds = services_.objects->clock().offset().count();
-  out.io = ring::engine_in_use();
+  const ring::EngineInUse io = ring::engine_in_use();
+  out.io = {std::string(ring::engine_name(io.engine)), io.reason};
   out.durability = durability_description(out.store);
-  out.volumes = services_.blocks->catalog().list();
+  for (const volume::VolumeInfo& volume : services_.blocks->catalog().list()) {
+    out.volumes.push_back(describe_volume(volume));
+    if (store.cluster) out.volumes.back().local = !volume.in_cluster;
+  }
+  out.emulation = runtime_.emulator.status();
+  out.events = dispatcher_->state();
   out.warnings = health_.warnings();
+  events::add_event_warnings(out.events, out.warnings);
   out.testing = testing_.describe();
-  out.listeners = listeners();
+  for (const char* api : {"s3", "website", "gcs", "azure", "gce", "admin"}) {
+    if (const auto at = endpoints_->listeners().address(api)) out.listeners[api] = at->to_string();
+  }
+  if (const auto at = services_.blocks->tcp()) out.listeners["nbd"] = at->to_string();
+  if (const auto path = services_.blocks->socket()) {
+    out.listeners["nbd_socket"] = *path;
+    out.nbd_socket_encoded = codec::uri_encode(*path, false);
+  }
+  out.listeners["control"] = control_socket_path(options_.data);
   out.nbd_tls = nbd_tls_name(options_.nbd_tls);
-  out.http_connections = endpoints_->listeners().connections();
-  out.nbd_connections = services_.blocks->connections();
+  out.connections.http = endpoints_->listeners().connections();
+  out.connections.nbd = services_.blocks->connections();
   return out;
 }
 

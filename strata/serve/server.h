@@ -4,7 +4,7 @@
 #include <atomic>
 #include <memory>
 
-#include "strata/control/server_status.h"
+#include "strata/routes/status.h"
 #include "strata/serve/banner.h"
 #include "strata/serve/http_endpoints.h"
 #include "strata/serve/runtime.h"
@@ -29,7 +29,7 @@ class Server {
   // Accepts no new requests, finishes those in flight until the deadline, and stops the services.
   void stop(Deadline deadline);
 
-  [[nodiscard]] ServerStatus status() const;
+  [[nodiscard]] routes::ServerStatus status() const;
   [[nodiscard]] BannerInfo banner_info() const;
   [[nodiscard]] const ServerHealth& health() const noexcept { return health_; }
 
@@ -38,7 +38,6 @@ class Server {
   [[nodiscard]] Status open_storage();
   [[nodiscard]] Status open_control();
   [[nodiscard]] Status bind_and_serve();
-  [[nodiscard]] std::vector<ListenerStatus> listeners() const;
 
   // Destroyed in reverse.
   Runtime runtime_;

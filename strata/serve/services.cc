@@ -2,7 +2,6 @@
 #include "strata/serve/services.h"
 
 #include "objstore/api/s3/s3_protocol.h"
-#include "strata/control/control_workers.h"
 #include "strata/serve/snapshot_backends.h"
 
 namespace strata::app {

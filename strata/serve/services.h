@@ -10,7 +10,7 @@
 #include "objstore/api/sqs_sns/service.h"
 #include "objstore/object/encryption/volume_keys.h"
 #include "objstore/services/migration/move_worker.h"
-#include "strata/control/control_access.h"
+#include "strata/control/object_routes.h"
 #include "strata/serve/block_server.h"
 #include "strata/serve/disk_apis.h"
 #include "strata/serve/object_server.h"

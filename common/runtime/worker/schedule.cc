@@ -5,20 +5,6 @@
 
 namespace strata::worker {
 
-std::string_view state_name(State state) noexcept {
-  switch (state) {
-    case State::kIdle:
-      return "idle";
-    case State::kRunning:
-      return "running";
-    case State::kPaused:
-      return "paused";
-    case State::kFailed:
-      return "failed";
-  }
-  return "unknown";
-}
-
 std::optional<SteadyTime> Schedule::due() const noexcept {
   if (paused_ || stepping_) return std::nullopt;
   return std::max(due_, bucket_.ready());

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "common/base/backoff.h"
+#include "common/base/codec/json_codec.h"
 #include "common/runtime/worker/token_bucket.h"
 #include "common/runtime/worker/worker.h"
 
@@ -27,7 +28,7 @@ enum class State {
   kPaused,   // by a person, until resumed
   kFailed,   // its last step failed; it is tried again
 };
-[[nodiscard]] std::string_view state_name(State state) noexcept;
+JSON_NAMES(State, "idle", "running", "paused", "failed")
 
 class Schedule {
  public:

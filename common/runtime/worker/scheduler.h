@@ -14,6 +14,7 @@
 #include <thread>
 #include <vector>
 
+#include "common/base/codec/json_fields.h"
 #include "common/base/deadline.h"
 #include "common/base/mutex.h"
 #include "common/runtime/io/clock.h"
@@ -39,6 +40,8 @@ struct WorkerStatus {
   std::string reason;     // of the last failure, while failures > 0
   // Until the next step; absent while it is paused or stepping.
   std::optional<std::chrono::milliseconds> next;
+  JSON_FIELDS(WorkerStatus, name, purpose, state, rate, rate_is_default, progress, bytes, failures,
+              reason, nullable(named("next_ms", next)))
 };
 
 class Scheduler {

@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include "common/base/codec/json_fields.h"
 #include "common/base/deadline.h"
 #include "common/base/result.h"
 
@@ -23,6 +24,7 @@ struct Progress {
   int64_t pass_started_ms = 0;   // wall time, milliseconds since 1970; 0: no pass was begun yet
   int64_t pass_finished_ms = 0;  // of the last whole pass; 0: never
   std::string note;              // a one-line status for the operator
+  JSON_FIELDS(WorkerProgress, done, total, unit, findings, pass_started_ms, pass_finished_ms, note)
 };
 
 // What a step did, and when the next one is wanted.

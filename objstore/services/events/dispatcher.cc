@@ -234,6 +234,7 @@ DispatcherState Dispatcher::state() const {
     TargetState state = failing == failing_.end() ? TargetState() : failing->second;
     state.target = target;
     state.waiting = backlog.waiting;
+    state.full = backlog.waiting >= out.limit;
     state.refused = backlog.refused;
     out.waiting += backlog.waiting;
     out.targets.push_back(std::move(state));

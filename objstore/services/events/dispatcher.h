@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "common/base/codec/json_fields.h"
 #include "common/base/mutex.h"
 #include "common/base/thread_checker.h"
 #include "common/runtime/async/loop_thread.h"
@@ -20,6 +21,8 @@ struct TargetState {
   uint64_t refused = 0;   // writes rejected since the backlog was last empty
   uint64_t failures = 0;  // consecutive
   std::string error;      // of the last one
+  bool full = false;      // `waiting` has reached the limit
+  JSON_FIELDS(TargetState, target, waiting, refused, failures, error, full)
 };
 // The counters are cumulative since the server started.
 struct DispatcherState {
@@ -30,6 +33,7 @@ struct DispatcherState {
   uint64_t refused = 0;
   uint64_t dropped = 0;
   std::vector<TargetState> targets;  // those with pending events, sorted by name
+  JSON_FIELDS(DispatcherState, limit, waiting, delivered, failures, refused, dropped, targets)
 };
 
 // Thread rule: any thread that is no event loop; all but state() block.

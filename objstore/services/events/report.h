@@ -1,32 +1,40 @@
 // Administration of event delivery: control API route, server status and metrics.
 #pragma once
 
-#include <nlohmann/json_fwd.hpp>
 #include <string>
 
-#include "common/gateway/control_route.h"
-
-namespace strata::metrics {
-class Registry;
-}  // namespace strata::metrics
+#include "common/base/metrics/metrics.h"
+#include "common/gateway/router.h"
+#include "objstore/services/events/dispatcher.h"
 
 namespace strata::events {
 
-class Dispatcher;
+struct TargetName {
+  std::string target;
+  JSON_FIELDS(TargetName, required(target))
+};
 
-inline constexpr const char* kEventsPath = "/v1/events";
+struct DroppedEvents {
+  std::string target;
+  uint64_t dropped = 0;
+  JSON_FIELDS(DroppedEvents, target, dropped)
+};
 
-// GET: the state. POST .../drop {"target": NAME}, POST .../retry. The dispatcher outlives the
-// route.
-[[nodiscard]] gateway::ControlRoute events_route(Dispatcher& dispatcher);
-// Adds "events" to the server's status, and to its "warnings" one for each target in trouble.
-void describe_events(const Dispatcher& dispatcher, nlohmann::json& status);
+inline constexpr gateway::Route<gateway::Empty, DispatcherState> kListEvents{
+    {"listEvents", "GET", "/v1/events", "Count the events that wait for each target"}};
+inline constexpr gateway::Route<gateway::Empty, DispatcherState> kRetryEvents{
+    {"retryEvents", "POST", "/v1/events/retry", "Try failing targets now"}};
+inline constexpr gateway::Route<TargetName, DroppedEvents> kDropEvents{
+    {"dropEvents", "POST", "/v1/events/drop", "Remove the events that wait for a target"}};
+
+// The dispatcher outlives the router.
+void add_event_routes(gateway::Router& router, Dispatcher& dispatcher);
+// Appends a warning for each target in trouble.
+void add_event_warnings(const DispatcherState& state, std::vector<std::string>& warnings);
 // The dispatcher outlives every scrape.
 void add_event_gauges(const Dispatcher& dispatcher, metrics::Registry& registry);
 
 // Formats the route's response: a line of totals, and one per target with pending events.
-[[nodiscard]] std::string events_text(const nlohmann::json& state);
-// The same from the server's status; empty until there has been an event.
-[[nodiscard]] std::string events_status_text(const nlohmann::json& status);
+[[nodiscard]] std::string events_text(const DispatcherState& state);
 
 }  // namespace strata::events

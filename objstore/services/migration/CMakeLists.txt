@@ -1,2 +1,2 @@
 strata_library(objstore_services_migration DEPS objstore_store objstore_object_records common_runtime_worker
-  common_runtime_io common_base_digest common_runtime_async common_base fmt::fmt)
+  common_runtime_io common_base_digest common_runtime_async common_base_codec common_base fmt::fmt)

@@ -21,11 +21,6 @@ constexpr std::chrono::milliseconds kCommitsPollInterval{2};
 
 }  // namespace
 
-std::string_view move_state_name(State state) noexcept {
-  constexpr std::string_view kNames[] = {"none", "copying", "in step", "finishing", "finished"};
-  return kNames[static_cast<size_t>(state)];
-}
-
 MoveWorker::MoveWorker(Deps deps)
     : deps_(std::move(deps)),
       fence_({deps_.store, deps_.loops, deps_.pool, deps_.refuse_changes,
@@ -257,7 +252,7 @@ worker::Progress MoveWorker::progress() const {
   progress.unit = "rows";
   progress.note = now.state == State::kNone
                       ? std::string()
-                      : fmt::format("{}: {}", now.to, move_state_name(now.state));
+                      : fmt::format("{}: {}", now.to, codec::json_name(now.state));
   return progress;
 }
 

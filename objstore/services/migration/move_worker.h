@@ -12,6 +12,7 @@
 #include <memory>
 #include <string>
 
+#include "common/base/codec/json_codec.h"
 #include "common/base/mutex.h"
 #include "common/runtime/io/clock.h"
 #include "common/runtime/worker/worker.h"
@@ -31,7 +32,7 @@ struct MoveStatus {
   uint64_t failures = 0;     // of steps; only a cancel resets it
   bool interrupted = false;  // finishing, but not by this process
 };
-[[nodiscard]] std::string_view move_state_name(MoveStatus::State state) noexcept;
+JSON_NAMES(MoveStatus::State, "none", "copying", "in step", "finishing", "finished")
 
 // The destination of a move, opened exclusively. Thread rule: by one thread at a time.
 class MoveTarget {

@@ -1,53 +1,60 @@
-// `strata watch`: its part of the control API (docs/reference/events.md), and its client.
-//
-//   POST   /v1/watches      begins to listen
-//   POST   /v1/watches/ID   the events since the last call; waits up to a second for one
-//   DELETE /v1/watches/ID   ends it
+// The control API's routes for `strata watch` (docs/reference/events.md).
 #pragma once
 
-#include <cstdint>
-#include <functional>
-#include <nlohmann/json_fwd.hpp>
-#include <string>
-#include <string_view>
-#include <vector>
-
-#include "common/base/result.h"
-#include "common/gateway/journal_route.h"
-
-namespace strata::events {
-class Feed;
-}  // namespace strata::events
-namespace strata::object {
-class ObjectStore;
-}  // namespace strata::object
+#include "common/gateway/router.h"
+#include "objstore/object/object_store.h"
+#include "objstore/services/events/feed.h"
 
 namespace strata::notifications {
 
-inline constexpr const char* kWatchesPath = "/v1/watches";
-
-// Both outlive the route.
-[[nodiscard]] gateway::AsyncControlRoute watch_route(events::Feed& feed,
-                                                     object::ObjectStore& store);
-
-struct WatchOptions {
+struct NewWatch {
   std::string bucket;
   std::string prefix;
   std::string suffix;
   std::vector<std::string> events;  // empty: all
-  uint64_t count = 0;               // 0: no end
-  uint64_t timeout_ms = 0;          // 0: none
+  JSON_FIELDS(NewWatch, required(bucket), prefix, suffix, events)
 };
-struct WatchCallbacks {
-  std::function<Result<nlohmann::json>(std::string_view method, const std::string& path,
-                                       const std::string& body)>
-      ask;
-  std::function<void(const nlohmann::json& event)> show;
-  std::function<void(std::string_view line)> note;
+
+struct WatchId {
+  std::string id;
+  JSON_FIELDS(WatchId, id)
 };
-// Prints events until the count or the timeout is reached. kTimeout if too few arrived.
-[[nodiscard]] Status follow_watch(const WatchOptions& options, const WatchCallbacks& callbacks);
-// Formats an event as a human-readable line.
-[[nodiscard]] std::string watch_line(const nlohmann::json& event);
+
+struct Watch {
+  std::string id;
+  bool all_servers = true;
+  JSON_FIELDS(Watch, id, all_servers)
+};
+
+struct WatchedEvent {
+  std::string time;
+  std::string event;
+  std::string bucket;
+  std::string key;
+  std::optional<std::string> version_id;
+  uint64_t size = 0;
+  std::string etag;
+  std::string sequencer;
+  object::Cause cause;
+  JSON_FIELDS(WatchedEvent, time, event, bucket, key, nullable(version_id), size, etag, sequencer,
+              cause.api, cause.operation, cause.request_id, cause.principal, cause.address)
+};
+
+struct WatchedEvents {
+  std::vector<WatchedEvent> events;  // since the last poll
+  uint64_t missed = 0;
+  JSON_FIELDS(WatchedEvents, events, missed)
+};
+
+inline constexpr gateway::Route<NewWatch, Watch> kCreateWatch{
+    {"createWatch", "POST", "/v1/watches", "Begin to follow a bucket's events",
+     gateway::Channel::kConsole, 200, codec::UnknownMembers::kRefuse}};
+inline constexpr gateway::Route<WatchId, WatchedEvents> kPollWatch{
+    {"pollWatch", "POST", "/v1/watches/{id}", "Fetch new events, waiting up to a second for one"}};
+inline constexpr gateway::Route<WatchId, gateway::Empty> kDeleteWatch{
+    {"deleteWatch", "DELETE", "/v1/watches/{id}", "End a watch"}};
+
+// Feed and store outlive the router.
+void add_watch_routes(gateway::Router& router, events::Feed& feed, object::ObjectStore& store);
 
 }  // namespace strata::notifications

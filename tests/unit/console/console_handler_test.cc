@@ -76,7 +76,7 @@ class Console : public s3::S3Fixture {
   AdminApi others_{registry_, [] { return Readiness(); }};
   gateway::Journal requests_;
   async::BlockingPool pool_{"test", 1};
-  ControlApi control_{pool_, [] { return nlohmann::json(); }};
+  ControlApi control_{pool_};
   Comparison comparison_{files_, clock_, folder_.path() + "/compare"};
   ImageJobs images_{files_, folder_.path()};
   const std::unique_ptr<async::LoopThreads> loops_ = async::LoopThreads::start(1).value();

@@ -12,6 +12,7 @@
 #include "strata/control/admin_api.h"
 #include "strata/control/control_api.h"
 #include "strata/control/control_volumes.h"
+#include "strata/routes/status.h"
 #include "tests/support/temp_folder.h"
 
 namespace strata::app {
@@ -25,7 +26,8 @@ class Control : public ::testing::Test {
   void SetUp() override {
     catalog_ = *volume::Catalog::open(files_, volumes_path(folder_.path()), clock_, random_);
     loops_ = *async::LoopThreads::start(2);
-    handler_ = std::make_unique<ControlApi>(pool_, [] { return nlohmann::json{{"version", "0"}}; });
+    handler_ = std::make_unique<ControlApi>(pool_);
+    handler_->router().add(routes::kGetStatus, [] { return routes::ServerStatus(); });
     add_volume_routes(handler_->router(), exports::VolumeService(*catalog_), {});
     server_ = std::make_unique<gateway::WebServer>(
         "control", *loops_, *async::Listener::unix_socket(control_socket_path(folder_.path())),

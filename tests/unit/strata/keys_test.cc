@@ -3,8 +3,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "strata/control/control_keys.h"
+#include "strata/control/object_routes.h"
 #include "tests/disk/memory_file_system.h"
+#include "tests/support/control_router.h"
 #include "tests/support/manual_clock.h"
 
 namespace strata::app {
@@ -16,11 +17,11 @@ class Keys : public ::testing::Test {
     auto ring = encryption::KeyRing::open(files_, "/keys", clock_, random_);
     ASSERT_TRUE(ring.ok()) << ring.error().to_string();
     ring_ = std::move(*ring);
-    route_ = keys_route(*ring_);
+    add_key_routes(route_.router, *ring_);
   }
   nlohmann::json ask(const std::string& method, const std::string& path, const std::string& body,
                      int status) {
-    const ControlResponse answer = route_(method, path, body);
+    const gateway::ControlResponse answer = route_(method, path, body);
     EXPECT_EQ(answer.status, status) << answer.body;
     return nlohmann::json::parse(answer.body);
   }
@@ -28,7 +29,7 @@ class Keys : public ::testing::Test {
   io::ManualClock clock_;
   SystemRandom random_;
   std::unique_ptr<encryption::KeyRing> ring_;
-  ControlRoute route_;
+  tests::ControlRouter route_;
 };
 
 TEST_F(Keys, are_listed_without_their_secrets) {

@@ -36,6 +36,7 @@ nlohmann::json tricky_answer() {
   }
   one["access_keys"] = one["policies"] = one["trace"] = {kTrick};
   one["copies"] = nlohmann::json::array({one});
+  one["copies"][0].update({{"row", "bad"}, {"data", "bad"}});  // these are no free text
   nlohmann::json all = one;
   for (const char* name : {"drives", "volumes", "snapshots", "keys", "workers", "accounts", "users",
                            "exports", "objects", "findings", "buckets"}) {
@@ -43,7 +44,9 @@ nlohmann::json tricky_answer() {
   }
   all["listeners"] = {{kTrick, kTrick}};
   all["store"] = {{"drives", nlohmann::json::array({one})}};
-  all["worker"] = one;
+  all["workers"][0].update({{"state", "failed"}, {"failures", 1}, {"progress", one}});
+  all["worker"] = all["workers"][0];
+  all["volumes"][0]["device"] = {{"identity", kTrick}};
   return all;
 }
 
@@ -51,7 +54,7 @@ class Terminal : public ::testing::Test {
  protected:
   void SetUp() override {
     loops_ = *async::LoopThreads::start(1);
-    handler_ = std::make_unique<ControlApi>(pool_, tricky_answer);
+    handler_ = std::make_unique<ControlApi>(pool_);
     handler_->mount("/v1/scrub", [](const auto&, const auto&, const auto&) {
       nlohmann::json answer = tricky_answer();
       answer["findings"] = {{kTrick, 1}};

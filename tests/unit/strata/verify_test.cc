@@ -10,8 +10,9 @@
 #include "objstore/object/object_store.h"
 #include "objstore/store/inspector.h"
 #include "objstore/store/local/scrub/scrub.h"
-#include "strata/control/control_verify.h"
+#include "strata/control/object_routes.h"
 #include "tests/disk/memory_file_system.h"
+#include "tests/support/control_router.h"
 #include "tests/support/index_access.h"
 #include "tests/support/manual_clock.h"
 #include "tests/support/replica_fixture.h"
@@ -34,7 +35,7 @@ class Verify : public ::testing::Test {
   void open() {
     EXPECT_TRUE(fixture_.start().ok());
     objects_ = std::make_unique<object::ObjectStore>(fixture_.store(), clock_, random_);
-    route_ = verify_route(fixture_.store().inspector(), stopping_);
+    add_verify_route(route_.emplace().router, fixture_.store().inspector(), stopping_);
   }
   void close() {
     objects_.reset();
@@ -48,7 +49,7 @@ class Verify : public ::testing::Test {
     ASSERT_TRUE(fixture_.run(objects_->put(std::move(request), body)).ok());
   }
   nlohmann::json ask(const nlohmann::json& request, int status = 200) {
-    const ControlResponse answer = route_("POST", kVerifyPath, request.dump());
+    const gateway::ControlResponse answer = (*route_)("POST", "/v1/verify", request.dump());
     EXPECT_EQ(answer.status, status) << answer.body;
     return nlohmann::json::parse(answer.body);
   }
@@ -86,7 +87,7 @@ class Verify : public ::testing::Test {
   tests::ReplicaFixture fixture_;
   std::unique_ptr<object::ObjectStore> objects_;
   std::atomic<bool> stopping_{false};
-  ControlRoute route_;
+  std::optional<tests::ControlRouter> route_;
 };
 
 TEST_F(Verify, a_receipt_names_every_copy_with_the_checksum_of_its_bytes) {

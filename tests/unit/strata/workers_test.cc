@@ -3,8 +3,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "strata/control/control_workers.h"
+#include "strata/control/object_routes.h"
 #include "tests/disk/memory_file_system.h"
+#include "tests/support/control_router.h"
 #include "tests/support/manual_clock.h"
 
 namespace strata::app {
@@ -27,10 +28,13 @@ class Idler final : public worker::Worker {
 
 class Workers : public ::testing::Test {
  protected:
-  Workers() { crew_.add(idler_, 1000); }
+  Workers() {
+    crew_.add(idler_, 1000);
+    add_worker_routes(route_.router, crew_);
+  }
   nlohmann::json ask(const std::string& method, const std::string& path, const std::string& body,
                      int status) {
-    const ControlResponse answer = route_(method, path, body);
+    const gateway::ControlResponse answer = route_(method, path, body);
     EXPECT_EQ(answer.status, status) << answer.body;
     return nlohmann::json::parse(answer.body);
   }
@@ -38,7 +42,7 @@ class Workers : public ::testing::Test {
   io::ManualClock clock_;
   Idler idler_;
   worker::Scheduler crew_{files_, "/workers", clock_};  // not started: nothing moves
-  ControlRoute route_ = workers_route(crew_);
+  tests::ControlRouter route_;
 };
 
 TEST_F(Workers, are_listed_and_shown) {

@@ -1,0 +1,54 @@
+// Serves the control API's routes for the object server and the workers. All that these functions
+// take by reference outlives the router.
+#pragma once
+
+#include <atomic>
+
+#include "common/base/random.h"
+#include "common/gateway/router.h"
+#include "common/runtime/async/loop_threads.h"
+#include "common/runtime/worker/scheduler.h"
+#include "objstore/api/s3/call/new_bucket.h"
+#include "objstore/object/encryption/key_ring.h"
+#include "objstore/object/object_store.h"
+#include "objstore/services/iam/directory.h"
+#include "objstore/store/inspector.h"
+#include "objstore/store/local/members/replica_set.h"
+#include "objstore/store/local/scrub/scrub.h"
+#include "strata/base/drive_list.h"
+
+namespace strata::app {
+
+struct AccessDeps {
+  iam::Directory& directory;
+  object::ObjectStore& objects;
+  async::LoopThreads& loops;
+  const io::Clock& clock;
+  RandomSource& random;
+  std::string region;
+};
+
+// The number of an account: "-" is the server's own, else a name or a number. kNotFound.
+[[nodiscard]] Result<std::string> account_id(const iam::Directory& directory,
+                                             const std::string& name);
+
+void add_account_routes(gateway::Router& router, const AccessDeps& deps);
+void add_explain_access_route(gateway::Router& router, const AccessDeps& deps);
+void add_bucket_routes(gateway::Router& router, const AccessDeps& deps, s3::NewBuckets new_buckets);
+void add_key_routes(gateway::Router& router, encryption::KeyRing& keys);
+void add_worker_routes(gateway::Router& router, worker::Scheduler& scheduler);
+void add_scrub_routes(gateway::Router& router, worker::Scheduler& scheduler,
+                      const store::local::Scrub& scrub);
+void add_drive_routes(gateway::Router& router, store::local::ReplicaSet& store,
+                      io::FileSystem& files, DriveList& list);
+
+// Limits of one response of /v1/verify for a bucket: whichever is reached first ends it.
+inline constexpr size_t kReceiptsMax = 100;
+inline constexpr uint64_t kReceiptBytesMax = 256 * kMiB;
+inline constexpr std::chrono::seconds kReceiptTime{2};
+
+// One request at a time: kBusy for a second one. Ends early when stopping becomes true.
+void add_verify_route(gateway::Router& router, store::Inspector& inspector,
+                      const std::atomic<bool>& stopping);
+
+}  // namespace strata::app
