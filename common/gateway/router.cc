@@ -77,14 +77,15 @@ async::Task<ControlResponse> Router::run(ControlCall call) const {
   if (!request.ok()) co_return control_error(request.error());
   const codec::JsonInput input{*request, {}, entry.info.unknown};
   Result<std::string> body = std::string();
+  int status = entry.info.status;
   if (entry.waiting) {
     body = co_await entry.waiting(input);
   } else {
-    auto work = [&] { return entry.blocking(input, call.channel); };
+    auto work = [&] { return entry.blocking(input, call.channel, status); };
     body = co_await pool_.run(std::move(work));
   }
   if (!body.ok()) co_return control_error(body.error());
-  ControlResponse response{entry.info.status, std::move(*body)};
+  ControlResponse response{status, std::move(*body)};
   co_return std::move(response);
 }
 

@@ -33,7 +33,7 @@ class Router {
     const codec::JsonType* request = nullptr;
     const codec::JsonType* response = nullptr;
     // One of these is set. They return the response's JSON.
-    std::function<Result<std::string>(const codec::JsonInput&, Channel)> blocking{};
+    std::function<Result<std::string>(const codec::JsonInput&, Channel, int& status)> blocking{};
     std::function<async::Task<Result<std::string>>(const codec::JsonInput&)> waiting{};
   };
 
@@ -41,15 +41,20 @@ class Router {
   explicit Router(async::BlockingPool& pool) : pool_(pool) {}
 
   // The handler runs on a pool thread and may block. It takes (), (request) or (request, Channel),
-  // and returns Response, Result<Response> or, for an Empty response, Status.
+  // and returns Response, Result<Response> or, for an Empty response, Status. A Response with
+  // http_status() overrides the route's status.
   template <typename Request, typename Response, typename Handler>
   void add(const Route<Request, Response>& route, Handler handler) {
     add_entry(route).blocking = [handler = std::move(handler)](
-                                    const codec::JsonInput& in,
-                                    [[maybe_unused]] Channel channel) -> Result<std::string> {
+                                    const codec::JsonInput& in, [[maybe_unused]] Channel channel,
+                                    [[maybe_unused]] int& status) -> Result<std::string> {
       Request request{};
       TRY(codec::JsonCodec<Request>::read(in, request));
-      if constexpr (std::invocable<Handler, Request&>) {
+      if constexpr (kHasStatus<Response>) {
+        TRY_ASSIGN(const Response response, handler(request));
+        status = response.http_status();
+        return codec::encode_json(response);
+      } else if constexpr (std::invocable<Handler, Request&>) {
         return encode<Response>(handler(request));
       } else if constexpr (std::invocable<Handler, Request&, Channel>) {
         return encode<Response>(handler(request, channel));
@@ -81,6 +86,9 @@ class Router {
   [[nodiscard]] const std::vector<Entry>& entries() const noexcept { return entries_; }
 
  private:
+  template <typename Response>
+  static constexpr bool kHasStatus = requires { &Response::http_status; };
+
   template <typename Request, typename Response>
   Entry& add_entry(const Route<Request, Response>& route) {
     return entries_.emplace_back(
