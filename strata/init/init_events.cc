@@ -1,4 +1,4 @@
-// Validates the event entries of an `--init` document, and applies them.
+// Applies the event entries of an `--init` document.
 #include "strata/init/init_events.h"
 
 #include <fmt/format.h>
@@ -11,7 +11,6 @@
 #include "objstore/api/gcs/call/notifications.h"
 #include "objstore/api/sqs_sns/service.h"
 #include "objstore/services/events/hub.h"
-#include "strata/init/init_fields.h"
 
 namespace strata::app {
 namespace {
@@ -19,30 +18,6 @@ namespace {
 using nlohmann::json;
 using object::PayloadFormat;
 using object::Subscription;
-
-Result<InitNotification> read_notification(const std::string& what, const json& entry) {
-  TRY(check_keys(
-      what, entry,
-      {"queue", "topic", "webhook", "pubsub", "event_grid", "events", "prefix", "suffix"}));
-  InitNotification read;
-  int named = 0;
-  for (const char* kind : {"queue", "topic", "webhook", "pubsub", "event_grid"}) {
-    if (!entry.contains(kind)) continue;
-    ++named;
-    read.kind = kind;
-    TRY_ASSIGN(read.name, text_key(what, entry, kind));
-  }
-  if (named != 1) {
-    return bad_init(what + " needs exactly one of queue, topic, webhook, pubsub and event_grid");
-  }
-  TRY_ASSIGN(read.events, texts_key(what, entry, "events"));
-  TRY_ASSIGN(read.prefix, text_key(what, entry, "prefix"));
-  TRY_ASSIGN(read.suffix, text_key(what, entry, "suffix"));
-  if (read.kind == "pubsub" && !read.suffix.empty()) {
-    return bad_init(what + ": Google's notifications have no suffix");
-  }
-  return read;
-}
 
 Result<json> call_queue_service(const InitDeps& deps, const char* service, const char* operation,
                                 json input) {
@@ -150,42 +125,6 @@ Status set_notifications(const InitDeps& deps, const InitNotifications& wanted,
 }
 
 }  // namespace
-
-Status plan_queue(InitPlan& plan, const json& entry) {
-  TRY(check_keys("a queue", entry, {"name", "attributes"}));
-  InitQueue& queue = plan.queues.emplace_back();
-  TRY_ASSIGN(queue.name, text_key("a queue", entry, "name", true));
-  const json attributes = entry.value("attributes", json::object());
-  if (!attributes.is_object()) {
-    return bad_init(fmt::format("queue {}: 'attributes' must be a table", queue.name));
-  }
-  for (const auto& [name, value] : attributes.items()) {
-    queue.attributes[name] = value.is_string() ? value.get<std::string>() : value.dump();
-  }
-  return {};
-}
-
-Status plan_topic(InitPlan& plan, const json& entry) {
-  TRY(check_keys("a topic", entry, {"name", "subscribers", "raw"}));
-  InitTopic& topic = plan.topics.emplace_back();
-  TRY_ASSIGN(topic.name, text_key("a topic", entry, "name", true));
-  TRY_ASSIGN(topic.subscribers, texts_key("topic " + topic.name, entry, "subscribers"));
-  TRY_ASSIGN(topic.raw, switch_key("topic " + topic.name, entry, "raw"));
-  return {};
-}
-
-Status plan_notifications(InitPlan& plan, const std::string& bucket, const json& list) {
-  if (!list.is_array()) {
-    return bad_init(fmt::format("bucket {}: 'notifications' must be a list of tables", bucket));
-  }
-  InitNotifications& planned = plan.notifications.emplace_back();
-  planned.bucket = bucket;
-  for (const json& entry : list) {
-    TRY_ASSIGN(planned.list.emplace_back(),
-               read_notification("a notification of bucket " + bucket, entry));
-  }
-  return {};
-}
 
 Status set_up_events(const InitPlan& plan, const InitDeps& deps,
                      const std::function<Status(const InitCall&)>& carry_out) {

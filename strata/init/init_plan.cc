@@ -16,9 +16,7 @@
 #include "common/base/codec/toml_reader.h"
 #include "common/base/parse.h"
 #include "common/base/user_input.h"
-#include "strata/control/control_volumes.h"
-#include "strata/init/init_events.h"
-#include "strata/init/init_fields.h"
+#include "strata/routes/volumes.h"
 
 namespace strata::app {
 namespace {
@@ -28,6 +26,56 @@ using nlohmann::json;
 constexpr codec::JsonLimits kInitJson{.bytes_max = kInitBytesMax,
                                       .depth_max = codec::kJsonDepthMax,
                                       .values_max = codec::kTomlValuesMax};
+
+// The entries as the document has them.
+struct NotificationEntry : InitNotification {
+  std::optional<std::string> queue, topic, webhook, pubsub, event_grid;
+  JSON_FIELDS(NotificationEntry, queue, topic, webhook, pubsub, event_grid, events, prefix, suffix)
+};
+
+struct BucketEntry {
+  std::string name;
+  std::optional<bool> versioning;
+  bool object_lock = false;
+  std::string open;
+  json cors, lifecycle, policy, encryption, website;  // null: absent
+  std::optional<std::map<std::string, json>> tags;
+  std::optional<std::vector<NotificationEntry>> notifications;
+  JSON_FIELDS(BucketEntry, required(name), versioning, object_lock, named("public", open), cors,
+              lifecycle, policy, encryption, website, tags, notifications)
+};
+
+struct UserEntry {
+  InitUser user;
+  std::optional<std::string> secret_key;
+  std::vector<std::string> buckets;
+  json policy;
+  JSON_FIELDS(UserEntry, required(user.name), required(user.access_key), secret_key,
+              user.secret_key_file, user.policies, buckets, policy)
+};
+
+struct VolumeEntry {
+  std::string name;
+  std::string size;
+  routes::VolumeLocation on{};
+  JSON_FIELDS(VolumeEntry, required(name), required(size), on)
+};
+
+struct QueueEntry {
+  std::string name;
+  std::map<std::string, json> attributes;
+  JSON_FIELDS(QueueEntry, required(name), attributes)
+};
+
+// The entries are read one by one, so that an error can name its entry.
+struct InitDocument {
+  std::vector<json> buckets, users, volumes, objects, queues, topics;
+  JSON_FIELDS(InitDocument, buckets, users, volumes, objects, queues, topics)
+};
+
+Error bad_init(std::string text) {
+  return {Code::kInvalidArgument, std::move(text)};
+}
 
 // The parser's own text is left out: it may quote a secret.
 std::string json_syntax_error(std::string_view text, const Error& error) {
@@ -57,9 +105,9 @@ Result<json> parse_document(std::string_view text, std::string_view name) {
   return codec::parse_json(as_json.str(), 2 * kInitBytesMax);
 }
 
-// A policy may be written as text, as it was copied, or as a table.
-std::string policy_text(const json& policy) {
-  return policy.is_string() ? policy.get<std::string>() : codec::dump_json(policy);
+// A policy or an attribute may be written as text, as it was copied, or as a table.
+std::string as_init_text(const json& value) {
+  return value.is_string() ? value.get<std::string>() : codec::dump_json(value);
 }
 
 json public_read_policy(const std::string& bucket) {
@@ -97,13 +145,12 @@ class BucketCalls {
     call.body = std::move(body);
     return call;
   }
-  // A document of AWS's JSON under `key`, if the entry has one.
-  Status document(const json& entry, const char* key, const char* root, const char* query) {
-    const auto found = entry.find(key);
-    if (found == entry.end()) return {};
-    Result<std::string> xml = codec::aws_json_to_xml(root, *found);
-    if (!xml.ok()) return xml.error().with_context(fmt::format("{}: '{}'", what_, key));
-    add(key, "PUT", query, std::move(*xml));
+  // Sets the subresource `key` to a document of AWS's JSON, unless that is null.
+  Status document(const std::string& key, const char* root, const json& value) {
+    if (value.is_null()) return {};
+    Result<std::string> xml = codec::aws_json_to_xml(root, value);
+    if (!xml.ok()) return xml.error().with_context(fmt::format("'{}'", key));
+    add(key, "PUT", key + "=", std::move(*xml));
     return {};
   }
 
@@ -113,31 +160,34 @@ class BucketCalls {
   const std::string what_;
 };
 
-Status add_public_access(BucketCalls& calls, const json& entry, const std::string& what,
-                         const std::string& name) {
-  TRY_ASSIGN(const std::string open, text_key(what, entry, "public"));
-  if (open.empty()) return {};
-  if (open != "read") return bad_init(fmt::format("{}: 'public' can be \"read\"", what));
-  calls.add("public", "DELETE", "publicAccessBlock=", "");
-  if (!entry.contains("policy")) {
-    calls.add("public", "PUT", "policy=", codec::dump_json(public_read_policy(name)));
+Status plan_notification(InitNotifications& planned, const NotificationEntry& entry) {
+  InitNotification& one = planned.list.emplace_back(entry);
+  int targets = 0;
+  for (const auto& [kind, name] : {std::pair{"queue", entry.queue},
+                                   {"topic", entry.topic},
+                                   {"webhook", entry.webhook},
+                                   {"pubsub", entry.pubsub},
+                                   {"event_grid", entry.event_grid}}) {
+    if (!name) continue;
+    ++targets;
+    one.kind = kind;
+    one.name = *name;
   }
+  if (targets != 1) {
+    return bad_init(
+        "a notification needs exactly one of queue, topic, webhook, pubsub and event_grid");
+  }
+  if (entry.pubsub && !one.suffix.empty()) return bad_init("Google's notifications have no suffix");
   return {};
 }
 
-Status plan_bucket(InitPlan& plan, const json& entry) {
-  TRY(check_keys("a bucket", entry,
-                 {"name", "versioning", "object_lock", "public", "cors", "lifecycle", "policy",
-                  "encryption", "website", "tags", "notifications"}));
-  TRY_ASSIGN(const std::string name, text_key("a bucket", entry, "name", true));
-  const std::string what = "bucket " + name;
-  BucketCalls calls(plan, name);
-  TRY_ASSIGN(const bool locked, switch_key(what, entry, "object_lock"));
+Status plan_entry(InitPlan& plan, const BucketEntry& entry) {
+  BucketCalls calls(plan, entry.name);
   InitCall& made = calls.add("", "PUT", "", "");
   made.fine = "BucketAlreadyOwnedByYou";
-  if (locked) made.headers.emplace_back("x-amz-bucket-object-lock-enabled", "true");
-  TRY_ASSIGN(const bool versioned, switch_key(what, entry, "versioning"));
-  if (entry.contains("versioning") && (versioned || !locked)) {
+  if (entry.object_lock) made.headers.emplace_back("x-amz-bucket-object-lock-enabled", "true");
+  const bool versioned = entry.versioning.value_or(false);
+  if (entry.versioning.has_value() && (versioned || !entry.object_lock)) {
     TRY_ASSIGN(std::string xml,
                codec::aws_json_to_xml("VersioningConfiguration",
                                       {{"Status", versioned ? "Enabled" : "Suspended"}}));
@@ -145,27 +195,33 @@ Status plan_bucket(InitPlan& plan, const json& entry) {
     // Do not set "Suspended" on a bucket that was never versioned: the two states differ.
     if (!versioned) call.only_if = "Enabled";
   }
-  if (const auto cors = entry.find("cors"); cors != entry.end()) {
-    Result<std::string> xml = cors_document(*cors);
-    if (!xml.ok()) return xml.error().with_context(what + ": 'cors'");
+  if (!entry.cors.is_null()) {
+    Result<std::string> xml = cors_document(entry.cors);
+    if (!xml.ok()) return xml.error().with_context("'cors'");
     calls.add("cors", "PUT", "cors=", std::move(*xml));
   }
-  TRY(calls.document(entry, "lifecycle", "LifecycleConfiguration", "lifecycle="));
-  TRY(calls.document(entry, "encryption", "ServerSideEncryptionConfiguration", "encryption="));
-  TRY(calls.document(entry, "website", "WebsiteConfiguration", "website="));
-  if (const auto tags = entry.find("tags"); tags != entry.end()) {
-    if (!tags->is_object()) return bad_init(what + ": 'tags' must be a table of keys and values");
+  TRY(calls.document("lifecycle", "LifecycleConfiguration", entry.lifecycle));
+  TRY(calls.document("encryption", "ServerSideEncryptionConfiguration", entry.encryption));
+  TRY(calls.document("website", "WebsiteConfiguration", entry.website));
+  if (entry.tags) {
     json set = json::array();
-    for (const auto& [key, value] : tags->items()) set.push_back({{"Key", key}, {"Value", value}});
+    for (const auto& [key, value] : *entry.tags) set.push_back({{"Key", key}, {"Value", value}});
     TRY_ASSIGN(std::string xml, codec::aws_json_to_xml("Tagging", {{"TagSet", set}}));
     calls.add("tags", "PUT", "tagging=", std::move(xml));
   }
-  TRY(add_public_access(calls, entry, what, name));
-  if (const auto policy = entry.find("policy"); policy != entry.end()) {
-    calls.add("policy", "PUT", "policy=", policy_text(*policy));
+  if (!entry.open.empty()) {
+    if (entry.open != "read") return bad_init("'public' can be \"read\"");
+    calls.add("public", "DELETE", "publicAccessBlock=", "");
   }
-  const auto notifications = entry.find("notifications");
-  return notifications == entry.end() ? Status() : plan_notifications(plan, name, *notifications);
+  if (!entry.policy.is_null()) {
+    calls.add("policy", "PUT", "policy=", as_init_text(entry.policy));
+  } else if (!entry.open.empty()) {
+    calls.add("public", "PUT", "policy=", codec::dump_json(public_read_policy(entry.name)));
+  }
+  if (!entry.notifications) return {};
+  InitNotifications& planned = plan.notifications.emplace_back(InitNotifications{entry.name, {}});
+  for (const NotificationEntry& one : *entry.notifications) TRY(plan_notification(planned, one));
+  return {};
 }
 
 json buckets_policy(const std::vector<std::string>& buckets) {
@@ -178,21 +234,15 @@ json buckets_policy(const std::vector<std::string>& buckets) {
           {"Statement", {{{"Effect", "Allow"}, {"Action", "s3:*"}, {"Resource", resources}}}}};
 }
 
-Status plan_user(InitPlan& plan, const json& entry) {
-  TRY(check_keys(
-      "a user", entry,
-      {"name", "access_key", "secret_key", "secret_key_file", "policies", "buckets", "policy"}));
-  InitUser user;
-  TRY_ASSIGN(user.name, text_key("a user", entry, "name", true));
-  const std::string what = "user " + user.name;
-  TRY_ASSIGN(user.access_key, text_key(what, entry, "access_key", true));
-  TRY_ASSIGN(user.secret_key_file, text_key(what, entry, "secret_key_file"));
-  TRY_ASSIGN(user.secret_key, text_key(what, entry, "secret_key", user.secret_key_file.empty()));
-  TRY_ASSIGN(user.policies, texts_key(what, entry, "policies"));
-  TRY_ASSIGN(const std::vector<std::string> buckets, texts_key(what, entry, "buckets"));
+Status plan_entry(InitPlan& plan, const UserEntry& entry) {
+  InitUser& user = plan.users.emplace_back(entry.user);
+  if (!entry.secret_key && user.secret_key_file.empty()) {
+    return bad_init("it needs the key 'secret_key'");
+  }
+  user.secret_key = entry.secret_key.value_or("");
   const auto add_policy = [&](const char* name, const std::string& document) {
     InitCall& call = plan.user_policies.emplace_back();
-    call.what = what + ", policy";
+    call.what = "user " + user.name + ", policy";
     call.method = "POST";
     call.service = "iam";
     call.headers.emplace_back("content-type", "application/x-www-form-urlencoded");
@@ -200,64 +250,61 @@ Status plan_user(InitPlan& plan, const json& entry) {
         "Action=PutUserPolicy&Version=2010-05-08&UserName={}&PolicyName={}&PolicyDocument={}",
         codec::uri_encode(user.name, true), name, codec::uri_encode(document, true));
   };
-  if (!buckets.empty()) add_policy("buckets", codec::dump_json(buckets_policy(buckets)));
-  if (const auto policy = entry.find("policy"); policy != entry.end()) {
-    add_policy("policy", policy_text(*policy));
+  if (!entry.buckets.empty()) add_policy("buckets", as_init_text(buckets_policy(entry.buckets)));
+  if (!entry.policy.is_null()) add_policy("policy", as_init_text(entry.policy));
+  return {};
+}
+
+Status plan_entry(InitPlan& plan, const VolumeEntry& entry) {
+  TRY_ASSIGN(const uint64_t bytes, parse_size(entry.size));
+  plan.volumes.push_back({entry.name, bytes, entry.on == routes::VolumeLocation::kCeph});
+  return {};
+}
+
+Status plan_entry(InitPlan& plan, const QueueEntry& entry) {
+  InitQueue& queue = plan.queues.emplace_back(InitQueue{entry.name, {}});
+  for (const auto& [name, value] : entry.attributes) queue.attributes[name] = as_init_text(value);
+  return {};
+}
+
+// An entry that is its own plan.
+template <typename Entry>
+Status plan_entry(std::vector<Entry>& planned, const Entry& entry) {
+  planned.push_back(entry);
+  return {};
+}
+
+// kind: "bucket" for the list "buckets".
+template <typename Entry, typename Plan>
+Status plan_each(Plan& plan, const std::string& kind, const std::vector<json>& list) {
+  if (list.size() > kInitItemsMax) {
+    return bad_init(fmt::format("'{}s' has more than {} entries", kind, kInitItemsMax));
   }
-  plan.users.push_back(std::move(user));
-  return {};
-}
-
-Status plan_volume(InitPlan& plan, const json& entry) {
-  TRY(check_keys("a volume", entry, {"name", "size", "on"}));
-  InitVolume volume;
-  TRY_ASSIGN(volume.name, text_key("a volume", entry, "name", true));
-  TRY_ASSIGN(const std::string size, text_key("volume " + volume.name, entry, "size", true));
-  Result<uint64_t> bytes = parse_size(size);
-  if (!bytes.ok()) return bytes.error().with_context("volume " + volume.name);
-  volume.size_bytes = *bytes;
-  const Result<bool> in_cluster = wants_ceph(entry);
-  if (!in_cluster.ok()) return in_cluster.error().with_context("volume " + volume.name);
-  volume.in_cluster = *in_cluster;
-  plan.volumes.push_back(std::move(volume));
-  return {};
-}
-
-Status plan_upload(InitPlan& plan, const json& entry) {
-  TRY(check_keys("an entry of 'objects'", entry, {"bucket", "folder", "prefix"}));
-  InitUpload upload;
-  TRY_ASSIGN(upload.bucket, text_key("an entry of 'objects'", entry, "bucket", true));
-  TRY_ASSIGN(upload.folder, text_key("an entry of 'objects'", entry, "folder", true));
-  TRY_ASSIGN(upload.prefix, text_key("an entry of 'objects'", entry, "prefix"));
-  plan.uploads.push_back(std::move(upload));
-  return {};
-}
-
-Status add_each(InitPlan& plan, const json& document, const char* key,
-                Status (*add)(InitPlan&, const json&)) {
-  const auto list = document.find(key);
-  if (list == document.end()) return {};
-  if (!list->is_array()) return bad_init(fmt::format("'{}' must be a list of tables", key));
-  if (list->size() > kInitItemsMax) {
-    return bad_init(fmt::format("'{}' has more than {} entries", key, kInitItemsMax));
+  for (const json& item : list) {
+    const Result<std::string> name = codec::json_string(item, "name");
+    const std::string what =
+        name.ok() ? fmt::format("{} {}", kind, *name) : fmt::format("an entry of '{}s'", kind);
+    if (!item.is_object()) return bad_init(what + " must be a table of keys");
+    const Result<Entry> entry = codec::read_json<Entry>(item, codec::UnknownMembers::kRefuse);
+    const Status planned = entry.ok() ? plan_entry(plan, *entry) : Status(entry.error());
+    if (!planned.ok()) return planned.error().with_context(what);
   }
-  for (const json& entry : *list) TRY(add(plan, entry));
   return {};
 }
 
 }  // namespace
 
 Result<InitPlan> read_init_document(std::string_view text, std::string_view name) {
-  TRY_ASSIGN(const json document, parse_document(text, name));
-  TRY(check_keys(std::string(name), document,
-                 {"buckets", "users", "volumes", "objects", "queues", "topics"}));
+  TRY_ASSIGN(const json tree, parse_document(text, name));
+  const auto document = codec::read_json<InitDocument>(tree, codec::UnknownMembers::kRefuse);
+  if (!document.ok()) return document.error().with_context(name);
   InitPlan plan;
-  TRY(add_each(plan, document, "buckets", plan_bucket));
-  TRY(add_each(plan, document, "queues", plan_queue));
-  TRY(add_each(plan, document, "topics", plan_topic));
-  TRY(add_each(plan, document, "users", plan_user));
-  TRY(add_each(plan, document, "volumes", plan_volume));
-  TRY(add_each(plan, document, "objects", plan_upload));
+  TRY(plan_each<BucketEntry>(plan, "bucket", document->buckets));
+  TRY(plan_each<QueueEntry>(plan, "queue", document->queues));
+  TRY(plan_each<InitTopic>(plan.topics, "topic", document->topics));
+  TRY(plan_each<UserEntry>(plan, "user", document->users));
+  TRY(plan_each<VolumeEntry>(plan, "volume", document->volumes));
+  TRY(plan_each<InitUpload>(plan.uploads, "object", document->objects));
   return plan;
 }
 

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/codec/json_fields.h"
 #include "common/base/result.h"
 
 namespace strata::app {
@@ -48,6 +49,7 @@ struct InitUpload {
   std::string bucket;
   std::string folder;
   std::string prefix;
+  JSON_FIELDS(InitUpload, required(bucket), required(folder), prefix)
 };
 
 struct InitQueue {
@@ -59,6 +61,7 @@ struct InitTopic {
   std::string name;
   std::vector<std::string> subscribers;  // names of queues, and URLs
   bool raw = false;
+  JSON_FIELDS(InitTopic, required(name), subscribers, raw)
 };
 
 struct InitNotification {

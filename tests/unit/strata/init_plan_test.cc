@@ -83,10 +83,11 @@ TEST(InitPlan, takes_the_documents_of_the_aws_cli) {
 
 TEST(InitPlan, what_is_wrong_is_named) {
   const std::vector<std::pair<std::string, std::string>> wrong = {
-      {"[[buckets]]\nversioning = true", "needs the key 'name'"},
-      {"[[buckets]]\nname = \"a\"\nversionning = true", "unknown key 'versionning'"},
-      {"[[buckets]]\nname = 7", "must be a text"},
-      {"[[bucket]]\nname = \"a\"", "unknown key 'bucket'"},
+      {"[[buckets]]\nversioning = true", "'buckets': the member 'name' must be"},
+      {"[[buckets]]\nname = \"a\"\nversionning = true",
+       "bucket a: there is no member 'versionning'"},
+      {"[[buckets]]\nname = 7", "'name' must be a string"},
+      {"[[bucket]]\nname = \"a\"", "no member 'bucket'"},
       {"buckets = \"a\"", "must be a list"},
       {"buckets = [\"a\"]", "must be a table"},
       {"[[buckets]]\nname = \"a\"\npublic = \"write\"", "'public' can be"},
