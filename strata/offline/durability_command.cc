@@ -19,10 +19,7 @@ struct DurabilityCommand {
 
 ExitCode run_durability(const DurabilityCommand& arguments) {
   const Result<loss_model::DurabilityInput> input = loss_model::parse_durability(arguments.input);
-  if (!input.ok()) {
-    print_error(input.error().message);
-    return ExitCode::kUsage;
-  }
+  if (!input.ok()) return report_usage(input.error().message);
   if (arguments.table) {
     print(loss_model::durability_table(input->model));
     return ExitCode::kOk;

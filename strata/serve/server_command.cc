@@ -30,8 +30,7 @@ struct ServerArguments {
 };
 
 ExitCode wrong_usage(const Error& error) {
-  print_error(error.message);
-  return ExitCode::kUsage;
+  return report_usage(error.message);
 }
 
 // Fills in settings that the command line omits from the MINIO_* variables.
