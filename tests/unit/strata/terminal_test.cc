@@ -50,31 +50,45 @@ nlohmann::json tricky_answer() {
   return all;
 }
 
+nlohmann::json tricky_answer(std::string_view path) {
+  nlohmann::json answer = tricky_answer();
+  if (path == "/v1/scrub") answer["findings"] = {{kTrick, 1}};
+  if (path.starts_with("/v1/volumes/db")) {
+    answer["device"] = {{"identity", kTrick}};
+    answer["layers"] = {kTrick};
+  }
+  return answer;
+}
+
+class TrickyHandler final : public ControlApiHandler {
+ public:
+  explicit TrickyHandler(gateway::Request& request)
+      : ControlApiHandler(request, gateway::kControlApi) {}
+  async::Task<Status> identify() override {
+    request_.is_public = true;
+    co_return Status();
+  }
+  gateway::ResponseTask run() override {
+    CO_TRY(co_await http::read_all(request_.body, kMiB));
+    if (request_.head.path == "/v1/volumes/missing") co_return Error(Code::kNotFound, kTrick);
+    co_return gateway::text_response(200, "application/json",
+                                     tricky_answer(request_.head.path).dump());
+  }
+};
+
+struct TrickyApi final : gateway::Protocol {
+  std::unique_ptr<gateway::Handler> begin(gateway::Request& request) override {
+    return std::make_unique<TrickyHandler>(request);
+  }
+};
+
 class Terminal : public ::testing::Test {
  protected:
   void SetUp() override {
     loops_ = *async::LoopThreads::start(1);
-    handler_ = std::make_unique<ControlApi>(pool_);
-    handler_->mount("/v1/scrub", [](const auto&, const auto&, const auto&) {
-      nlohmann::json answer = tricky_answer();
-      answer["findings"] = {{kTrick, 1}};
-      return ControlResponse{200, answer.dump()};
-    });
-    handler_->mount("/v1/volumes/missing", [](const auto&, const auto&, const auto&) {
-      return control_error(Error(Code::kNotFound, kTrick));
-    });
-    handler_->mount("/v1/volumes/db", [](const auto&, const auto&, const auto&) {
-      nlohmann::json answer = tricky_answer();
-      answer["device"] = {{"identity", kTrick}};
-      answer["layers"] = {kTrick};
-      return ControlResponse{200, answer.dump()};
-    });
-    handler_->mount("/v1", [](const auto&, const auto&, const auto&) {
-      return ControlResponse{200, tricky_answer().dump()};
-    });
     server_ = std::make_unique<gateway::WebServer>(
         "control", *loops_, *async::Listener::unix_socket(control_socket_path(folder_.path())),
-        *handler_, registry_, http::ServerLimits{});
+        api_, registry_, http::ServerLimits{});
     server_->start();
   }
   void TearDown() override {
@@ -93,9 +107,8 @@ class Terminal : public ::testing::Test {
 
   testing::TempFolder folder_;
   metrics::Registry registry_;
-  async::BlockingPool pool_{"test", 1};
   std::unique_ptr<async::LoopThreads> loops_;
-  std::unique_ptr<ControlApi> handler_;
+  TrickyApi api_;
   std::unique_ptr<gateway::WebServer> server_;
 };
 
