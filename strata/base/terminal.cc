@@ -43,8 +43,8 @@ void print_error(std::string_view message) {
   std::cerr << "strata: " << escape_text(message) << '\n';
 }
 
-ExitCode report_usage(std::string_view message) {
-  print_error(message);
+ExitCode report_usage(const Error& error) {
+  print_error(error.message);
   return ExitCode::kUsage;
 }
 

@@ -13,6 +13,7 @@
 #include <type_traits>
 
 #include "common/base/escape.h"
+#include "common/base/result.h"
 #include "strata/base/exit_codes.h"
 
 namespace strata::app {
@@ -28,7 +29,7 @@ void print_exact(std::string_view text);
 void print_note(std::string_view line);
 void print_error(std::string_view message);
 // Prints the error, and returns kUsage.
-[[nodiscard]] ExitCode report_usage(std::string_view message);
+[[nodiscard]] ExitCode report_usage(const Error& error);
 // Overwrites the previous progress line, if standard error is a terminal. end_progress() moves to
 // the next line.
 void print_progress(std::string_view line);

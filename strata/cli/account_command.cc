@@ -89,7 +89,7 @@ std::string users_text(const routes::UserList& list) {
 ExitCode create_account(const AccountArguments& arguments) {
   routes::NewAccount request;
   const Status set = set_name_and_keys(arguments, request);
-  if (!set.ok()) return report_usage(set.error().message);
+  if (!set.ok()) return report_usage(set.error());
   return call_and_print(arguments, routes::kCreateAccount, request, [](const auto& made) {
     return fmt::format("account     {}\nnumber      {}\ncanonical   {}\n{}", made.name, made.id,
                        made.canonical_id, credentials_text(made.keys));
@@ -114,7 +114,7 @@ ExitCode create_user(const AccountArguments& arguments) {
   request.account = arguments.account;
   request.policies = arguments.policies;
   const Status set = set_name_and_keys(arguments, request);
-  if (!set.ok()) return report_usage(set.error().message);
+  if (!set.ok()) return report_usage(set.error());
   return call_and_print(arguments, routes::kCreateUser, request, [](const routes::User& made) {
     return fmt::format("user        {}\n{}", made.arn, credentials_text(made.keys));
   });

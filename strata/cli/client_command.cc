@@ -19,7 +19,7 @@ void find_server_first(CLI::App& command, std::string& data, CommandAction& chos
       ->type_name("FILE");
   const CommandAction found_and_run = [&data, config, run = std::move(run)] {
     Result<std::string> found = find_data_folder(data, *config);
-    if (!found.ok()) return report_usage(found.error().message);
+    if (!found.ok()) return report_usage(found.error());
     data = std::move(*found);
     return run();
   };

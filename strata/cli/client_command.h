@@ -24,6 +24,14 @@ struct ClientArguments {
 
 ExitCode print_json(const nlohmann::json& value);
 
+// Prints the result as JSON, or else the text, whose strings are escaped already.
+template <typename T>
+ExitCode print_json_or(const ClientArguments& arguments, const T& result, std::string_view text) {
+  if (arguments.json) return print_json(codec::write_json(result));
+  print(text);
+  return ExitCode::kOk;
+}
+
 // Calls a route and prints the response: as JSON, or as `text` formats it. The strings that `text`
 // gets are escaped for a terminal.
 template <typename Route, std::invocable<typename Route::Response> Text>

@@ -11,6 +11,7 @@
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
 #include "strata/cli/volume_command.h"
+#include "strata/routes/drives.h"
 #include "strata/routes/snapshots.h"
 
 namespace strata::app {
@@ -42,7 +43,7 @@ Result<routes::Volume> create_now(const VolumeArguments& arguments,
 
 // Such a server has no drives. The status would tell too, but it describes every volume.
 bool store_is_ceph(const std::string& data) {
-  const auto drives = call_server(data, "GET", "/v1/drives", "");
+  const auto drives = call_route(data, routes::kListDrives);
   return !drives.ok() && drives.error().code == Code::kUnsupported;
 }
 
@@ -145,11 +146,6 @@ void add_volume_encryption(CLI::App& action, const SharedVolumeArguments& argume
                   "The master key, by its name in the key file; one that is not there is made")
       ->type_name("NAME")
       ->needs(encrypted);
-}
-
-ExitCode report_usage(const Error& error) {
-  print_error(error.message);
-  return ExitCode::kUsage;
 }
 
 void add_create_action(CLI::App& command, const SharedVolumeArguments& arguments,

@@ -87,7 +87,7 @@ ExitCode show_health(const ClientArguments& arguments) {
   std::string text = lines("{}\n", health->why);
   for (const std::string& line : health->drives_away) text += lines("{}\n", line);
   for (const std::string& line : health->volumes_failed) text += lines("{}\n", line);
-  print_exact(arguments.json ? codec::encode_json(*health, 2) + "\n" : text);
+  print_json_or(arguments, *health, text);
   return health->ready ? ExitCode::kOk : ExitCode::kFailed;
 }
 

@@ -65,17 +65,6 @@ CLI::Option* add_enum_option(CLI::App& action, const char* name, Target& target,
       ->transform(one_of({names.begin(), names.end()}));
 }
 
-// Says what is wrong with the arguments.
-[[nodiscard]] ExitCode report_usage(const Error& error);
-
-// Prints the result as JSON, or else the text, whose strings are escaped already.
-template <typename T>
-ExitCode print_json_or(const ClientArguments& arguments, const T& result, std::string_view text) {
-  if (arguments.json) return print_json(codec::write_json(result));
-  print(text);
-  return ExitCode::kOk;
-}
-
 // Creates a volume from the image at `source`, a file or URL. Atomic: the volume
 // never holds a partial image, and an interrupted copy leaves nothing.
 [[nodiscard]] Result<routes::Volume> import_image(const VolumeArguments& arguments,

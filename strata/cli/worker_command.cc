@@ -62,8 +62,10 @@ ExitCode change_worker(const WorkerArguments& arguments) {
   } else if (kAction == WorkerAction::kRate && arguments.rate != "default") {
     const Result<uint64_t> rate = parse_size(arguments.rate);
     if (!rate.ok() || *rate == 0) {
-      return report_usage(fmt::format(
-          "'{}' is not a rate: bytes a second as in 20M, 'none' or 'default'", arguments.rate));
+      return report_usage(
+          {Code::kInvalidArgument,
+           fmt::format("'{}' is not a rate: bytes a second as in 20M, 'none' or 'default'",
+                       arguments.rate)});
     }
     change.rate = *rate;
   }

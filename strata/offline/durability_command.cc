@@ -19,7 +19,7 @@ struct DurabilityCommand {
 
 ExitCode run_durability(const DurabilityCommand& arguments) {
   const Result<loss_model::DurabilityInput> input = loss_model::parse_durability(arguments.input);
-  if (!input.ok()) return report_usage(input.error().message);
+  if (!input.ok()) return report_usage(input.error());
   if (arguments.table) {
     print(loss_model::durability_table(input->model));
     return ExitCode::kOk;

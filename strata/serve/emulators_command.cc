@@ -16,7 +16,7 @@ using Translate = Result<EmulatorCommand> (*)(const std::vector<std::string>&, c
 ExitCode serve_as_emulator(Translate translate_words, const std::vector<std::string>& words) {
   Result<EmulatorCommand> command =
       translate_words(words, [](const char* name) -> const char* { return std::getenv(name); });
-  if (!command.ok()) return report_usage(command.error().message);
+  if (!command.ok()) return report_usage(command.error());
   if (!command->in_memory) return serve(command->arguments);
   std::error_code ignored;
   std::string folder = std::filesystem::temp_directory_path(ignored) / "strata-XXXXXX";

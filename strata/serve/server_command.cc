@@ -29,10 +29,6 @@ struct ServerArguments {
   bool json = false;
 };
 
-ExitCode wrong_usage(const Error& error) {
-  return report_usage(error.message);
-}
-
 // Fills in settings that the command line omits from the MINIO_* variables.
 void read_variables(const MinioVariables& variables, bool address_given, MinioCommand& command) {
   if (command.folders.empty() && variables.find("MINIO_VOLUMES") != nullptr) {
@@ -61,11 +57,11 @@ void warn_about_data(io::FileSystem& files, const std::vector<std::string>& fold
 ExitCode serve_as_minio(ServerArguments arguments, bool address_given) {
   io::PosixFileSystem files;
   const Result<MinioVariables> variables = MinioVariables::read(files, minio_environment());
-  if (!variables.ok()) return wrong_usage(variables.error());
+  if (!variables.ok()) return report_usage(variables.error());
   read_variables(*variables, address_given, arguments.command);
   ServeArguments options = *arguments.options;
   if (const Status done = translate(arguments.command, options); !done.ok()) {
-    return wrong_usage(done.error());
+    return report_usage(done.error());
   }
   const Result<std::vector<std::string>> folders = expand_folders(arguments.command.folders);
   if (folders.ok()) warn_about_data(files, *folders);
