@@ -1,0 +1,76 @@
+"""Every command that prints a result can print it as JSON."""
+
+import contextlib
+import http.client
+import json
+import re
+import socket
+import subprocess
+import unittest
+
+from strata_server import BINARY, StrataServer
+
+WITHOUT_JSON = {
+    "serve": "runs the server; its log has --log-format json",
+    "azurite": "runs the server with another program's options",
+    "fake-gcs-server": "runs the server with another program's options",
+    "compare": "writes report.json into its folder",
+    "completion": "prints a shell script",
+    "manual": "prints manual pages",
+    "help": "prints text for people",
+}
+
+
+def output(*words):
+    return subprocess.run([BINARY, *words], capture_output=True, text=True, timeout=60, check=True).stdout
+
+
+def leaf_commands(*words):
+    """Each command without subcommands, with its help."""
+    if " ".join(words) in WITHOUT_JSON:
+        yield " ".join(words), ""
+        return
+    text = output(*words, "--help")
+    listed = text.partition("\nSubcommands:\n")[2].partition("\n\n")[0]
+    if not listed:
+        yield " ".join(words), text
+    for name in re.findall(r"^  ([a-z][-a-z]*)", listed, re.M):
+        yield from leaf_commands(*words, name)
+
+
+class JsonOutput(unittest.TestCase):
+    def test_every_command_has_the_option(self):
+        helps = dict(leaf_commands())
+        self.assertLessEqual({"version", "drive salvage", "volume list"}, set(helps))
+        self.assertEqual({name for name, text in helps.items() if not re.search(r"^  --json\b", text, re.M)},
+                         set(WITHOUT_JSON))
+
+    def test_version(self):
+        self.assertEqual(json.loads(output("version", "--json")), {"version": output("version").split()[1]})
+
+    def test_health_buckets_and_workers(self):
+        with StrataServer() as server:
+            def result(*words):
+                return json.loads(server.run_verb(*words, "--json").stdout)
+
+            self.assertEqual(result("health"), {"ready": True, "state": "ready", "drives_away": [], "volumes_failed": []})
+            for made in (True, False):
+                self.assertEqual(result("bucket", "create", "abc", "--if-absent"), {"name": "abc", "made": made})
+            self.assertEqual(result("bucket", "public", "abc"), {})
+            self.assertEqual(result("bucket", "list")["buckets"][0]["access"], "read")
+            self.assertEqual(result("bucket", "delete", "abc", "--force"), {})
+            self.assertEqual(result("worker", "rate", "scrub", "1M")["rate"], 1 << 20)
+
+    def test_a_bucket_that_exists_is_not_answered_with_created(self):
+        with StrataServer() as server:
+            for status in (201, 200):
+                with contextlib.closing(http.client.HTTPConnection("localhost")) as connection:
+                    connection.sock = socket.socket(socket.AF_UNIX)
+                    connection.sock.settimeout(60)
+                    connection.sock.connect(str(server.data / "control.sock"))
+                    connection.request("POST", "/v1/buckets", json.dumps({"name": "abc", "if_absent": True}))
+                    self.assertEqual(connection.getresponse().status, status)
+
+
+if __name__ == "__main__":
+    unittest.main()
