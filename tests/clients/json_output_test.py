@@ -14,6 +14,7 @@ WITHOUT_JSON = {
     "serve": "runs the server; its log has --log-format json",
     "azurite": "runs the server with another program's options",
     "fake-gcs-server": "runs the server with another program's options",
+    "clock advance": "takes the options of `clock`, so its own help lacks them; it is run below",
     "compare": "writes report.json into its folder",
     "completion": "prints a shell script",
     "manual": "prints manual pages",
@@ -48,8 +49,8 @@ class JsonOutput(unittest.TestCase):
     def test_version(self):
         self.assertEqual(json.loads(output("version", "--json")), {"version": output("version").split()[1]})
 
-    def test_health_buckets_and_workers(self):
-        with StrataServer() as server:
+    def test_health_buckets_workers_and_clock(self):
+        with StrataServer(arguments=["--testing"]) as server:
             def result(*words):
                 return json.loads(server.run_verb(*words, "--json").stdout)
 
@@ -60,6 +61,7 @@ class JsonOutput(unittest.TestCase):
             self.assertEqual(result("bucket", "list")["buckets"][0]["access"], "read")
             self.assertEqual(result("bucket", "delete", "abc", "--force"), {})
             self.assertEqual(result("worker", "rate", "scrub", "1M")["rate"], 1 << 20)
+            self.assertEqual(result("clock", "advance", "5s")["offset_seconds"], 5)
 
     def test_a_bucket_that_exists_is_not_answered_with_created(self):
         with StrataServer() as server:
