@@ -113,6 +113,9 @@ class WithoutTesting(unittest.TestCase):
                 self.assertIn("<Error>", ask(server.s3_address, "POST", path)[1])
             for path in GCS_DOORS:
                 self.assertGreaterEqual(ask(server.status()["listeners"]["gcs"], "POST", path)[0], 400)
+            for path in ("/_strata/v1/chaos/effects", "/_strata/v1/retry_test"):
+                self.assertIn("not_found", signed(server, path))
+            self.assertIn("<Error>", signed(server, "/_localstack/chaos/effects"))
             self.assertIn("--testing", server.run_verb("reset", check=False).stderr)
             self.assertEqual(buckets(server), ["made", "real"])
             self.assertNotIn("testing", server.status())
