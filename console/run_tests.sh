@@ -1,6 +1,7 @@
 #!/bin/sh
 # Checks the types, then runs the tests of tests/ in Node: run_tests.sh [FOLDER for the bundled tests]
 set -eu
+"$(dirname "$0")/../tools/openapi.py" --console
 cd "$(dirname "$0")"
 out=${1:-$(mktemp -d)}
 [ $# -gt 0 ] || trap 'rm -r "$out"' EXIT

@@ -19,7 +19,7 @@ file(GLOB folders CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*/CMakeLists.txt
   ${CMAKE_CURRENT_SOURCE_DIR}/unit/*/CMakeLists.txt)
 # The web console's page: its types, and its own logic in Node.
 add_test(NAME page.logic COMMAND ${CMAKE_SOURCE_DIR}/console/run_tests.sh)
-set_tests_properties(page.logic PROPERTIES LABELS unit TIMEOUT 120)
+set_tests_properties(page.logic PROPERTIES LABELS unit TIMEOUT 300 ENVIRONMENT "STRATA_BINARY=${CMAKE_BINARY_DIR}/strata")
 foreach(file ${folders})
   cmake_path(GET file PARENT_PATH folder)
   add_subdirectory(${folder})

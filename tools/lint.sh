@@ -5,7 +5,7 @@ set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 source tools/packages.sh
 source tools/build.sh
-ensure_packages build test lint scripts fuzz page
+ensure_packages build test lint scripts fuzz
 mapfile -t sources < <(git ls-files --cached --others --exclude-standard -- '*.h' '*.cc')
 existing=()
 for file in "${sources[@]}"; do [ -f "$file" ] && existing+=("$file"); done
@@ -20,7 +20,6 @@ mkdir -p build
 # Each of the first checks uses one core, so they run side by side.
 background=()
 tools/lint_scripts.sh & background+=($!)
-tsc -p console & background+=($!)
 if ! clang-format-19 --dry-run -Werror "${sources[@]}" >build/format.log 2>&1; then
   failed=1
   grep -E 'error:' build/format.log | head -n 20 || tail -n 5 build/format.log

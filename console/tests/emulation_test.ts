@@ -1,15 +1,15 @@
 // Fault rules, the journal and the bill, as the page words them.
 import { assert, test } from "./check";
-import { Bill, Fault, Found, Request, TrafficBill } from "../src/api/emulation";
+import type { Bill, FaultInfo, JournalMatches, JournalRecord, TrafficBill } from "control-api";
 import { decimalsFor, dollarsText, monthGroups, trafficGroups } from "../src/emulation/bill";
 import { inForce, oddsText, profileText, ruleOf, settingsText } from "../src/emulation/rules";
 import { follow, matches, notFollowed, toggled } from "../src/server/journal";
 
-const fault = (more: Partial<Fault>): Fault => ({ id: "1", effect: "error", matched: 0, hits: 0, ...more });
-const request = (more: Partial<Request>): Request => ({
+const fault = (more: Partial<FaultInfo>): FaultInfo => ({ id: "1", effect: "error", matched: 0, hits: 0, ...more });
+const request = (more: Partial<JournalRecord>): JournalRecord => ({
   id: 1, time_ms: 0, api: "s3", operation: "GetObject", method: "GET", path: "/photos/cat.jpg", bucket: "photos",
   key: "cat.jpg", caller: "user/ann", access_key: "KEY", status: 404, error: "NoSuchKey", rule: "",
-  bytes_in: 0, bytes_out: 0, elapsed_us: 1, held_us: 0, ...more,
+  bytes_in: 0, bytes_out: 0, elapsed_us: 1, held_us: 0, peer: "", request_id: "", ...more,
 });
 const each = (value: number) => ({ aws: value, gcp: value, azure: value });
 
@@ -26,6 +26,7 @@ test("rules and profiles in words", () => {
   assert.equal(oddsText(fault({ probability: 0.07, after: 2, times: 1, seed: 0 })), "7%, after 2, 1 time, seed 0");
   assert.equal(profileText("x", { first_byte_ms: { "*": { median: 5 }, write: { median: 8 } } }),
     "reads 5 ms, writes 8 ms");
+  assert.equal(profileText("x", { first_byte_ms: { read: { median: "2s" } } }), "reads 2s");
 });
 
 test("only what changes answers is announced", () => {
@@ -34,7 +35,7 @@ test("only what changes answers is announced", () => {
   assert.deepEqual(texts({ faults: [fault({ times: 2, hits: 1 })], object_profiles: { box: "gcs" },
     clock_offset_seconds: 40 * 86400 }),
   ["1 fault rule is active", "1 bucket has a profile", "The clock is 40 days ahead"]);
-  assert.deepEqual(texts({ object_profiles: { "*": "azure", box: "none" } }),
+  assert.deepEqual(texts({ faults: [], object_profiles: { "*": "azure", box: "none" } }),
     ["Buckets have the profile azure, except 1"]);
 });
 
@@ -57,10 +58,10 @@ test("the filter of requests", () => {
 test("following the journal keeps the newest and counts the rest", async () => {
   let newest = 5000;
   let gone = 0;
-  const find = async (after: number, limit: number): Promise<Found> => {
+  const find = async (after: number, limit: number): Promise<JournalMatches> => {
     const from = Math.max(Math.min(after, newest), gone);
     const requests = Array.from({ length: Math.min(limit, newest - from) }, (_, at) => request({ id: from + at + 1 }));
-    return { requests, last_id: from + requests.length, lost: Math.max(0, gone - after) };
+    return { requests, count: newest - from, last_id: from + requests.length, lost: Math.max(0, gone - after) };
   };
   let now = await follow(notFollowed, find);
   assert.deepEqual([now.list.length, now.list[0]?.id, now.lost], [1000, 5000, 0]);

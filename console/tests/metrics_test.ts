@@ -5,7 +5,7 @@ import { niceTop } from "../src/ui/chart";
 import { shareDone } from "../src/compare/page";
 import { attachLines, shellWord } from "../src/volumes/attach";
 import { limitsOf, emptyDraft } from "../src/volumes/limits";
-import { Status } from "../src/api/control";
+import type { ServerStatus } from "control-api";
 
 test("lines with labels and without", () => {
   const samples = parseMetrics('# HELP x y\nx{a="1",b="q\\"\\\\"} 2\nx{a="2",b=""} 3\nplain 4.5e-3\nbroken\n');
@@ -29,7 +29,7 @@ test("lines to paste survive a shell", () => {
   assert.equal(shellWord("/srv/strata-data"), "/srv/strata-data");
   assert.equal(shellWord("it's $(x)"), "'it'\\''s $(x)'");
   const status = { data: "x", listeners: { nbd: "127.0.0.1:10809",
-    nbd_socket: "/srv/my data/nbd.sock" } } as unknown as Status;
+    nbd_socket: "/srv/my data/nbd.sock" } } as unknown as ServerStatus;
   const lines = attachLines("db", status);
   assert.equal(lines.here[0], "strata volume attach db --data '/srv/my data'");
   assert.equal(lines.far[0], "nbd-client 127.0.0.1 10809 -N db -b 512 -C 4 /dev/nbd0");

@@ -60,10 +60,10 @@ export function useLoad<T>(load: (signal: AbortSignal) => Promise<T>, on: readon
 
 // For a button: runs the work, keeps its error, and says whether it is under way.
 export function useAction(): { busy: boolean; error: string; clear: () => void;
-                               run: (work: () => Promise<void>) => Promise<boolean> } {
+                               run: (work: () => Promise<unknown>) => Promise<boolean> } {
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState("");
-  const run = useCallback(async (work: () => Promise<void>) => {
+  const run = useCallback(async (work: () => Promise<unknown>) => {
     setBusy(true);
     setError("");
     try {

@@ -1,7 +1,7 @@
 // All buckets that this key may see.
 import { useEffect, useMemo, useState } from "react";
 import { createBucket, listBuckets } from "../api/s3";
-import { control } from "../api/control";
+import { listBucketAccess } from "../api/control";
 import { useAction, useLoad } from "../app/load";
 import { bucketAddress, go } from "../app/route";
 import { session } from "../app/session";
@@ -79,7 +79,7 @@ function NewBucket({ onClose }: { onClose: () => void }) {
 export function Buckets() {
   const who = useStore(session);
   const { data, error } = useLoad(listBuckets, []);
-  const loaded = useLoad(async () => (who?.administrator ? control.bucketAccess() : []), [who?.user]);
+  const loaded = useLoad(async () => (who?.administrator ? listBucketAccess() : []), [who?.user]);
   const [making, setMaking] = useState(false);
   const [filter, setFilter] = useState("");
   useShortcuts([{ keys: "n", text: "New bucket", run: () => setMaking(true) }]);

@@ -4,7 +4,7 @@ import { useLoad, useAction } from "../app/load";
 import { bucketAddress, go } from "../app/route";
 import { useStore } from "../app/store";
 import { session } from "../app/session";
-import { control } from "../api/control";
+import { control, listBucketAccess } from "../api/control";
 import { s3 } from "../api/s3";
 import { emptyBucket, work, workText } from "../objects/actions";
 import { DocumentForm } from "./document_form";
@@ -26,16 +26,16 @@ const accessTexts: Record<string, string> = {
 
 function OpenToAll({ bucket, changed }: { bucket: string; changed: () => void }) {
   const { data, error, reload } = useLoad(async () =>
-    (await control.bucketAccess()).find((one) => one.name === bucket)?.access ?? "custom", [bucket]);
+    (await listBucketAccess()).find((one) => one.name === bucket)?.access ?? "custom", [bucket]);
   const { busy, error: problem, run } = useAction();
   if (!data) return error ? <Problem text={error} /> : <Loading />;
-  const set = async (access: string) => {
+  const set = async (access: "none" | "read" | "write") => {
     if (access !== "none" && !await confirm({
       title: "Open the bucket to everybody?", action: "Open it",
       text: <p>Whoever reaches this server, also without a key: {accessTexts[access]?.toLowerCase()}.</p>,
     })) return;
     await run(async () => {
-      await control.openBucket(bucket, access);
+      await control("POST /v1/buckets/{name}/access", { name: bucket, access });
       tell(access === "none" ? "The bucket is private" : "The bucket is public");
       reload();
       changed();

@@ -13,7 +13,7 @@ export function emulationChanged(): void {
 }
 
 export function EmulationBanner() {
-  const { data, reload } = useLoad(control.status, [], 5000);
+  const { data, reload } = useLoad(() => control("GET /v1/status"), [], 5000);
   useEffect(() => changes.subscribe(reload), [reload]);
   const lines = data ? inForce(data) : [];
   if (lines.length === 0) return null;

@@ -1,6 +1,8 @@
 // The server's bill as groups of lines, the dearest first, and dollars as people read them.
-import { Bill, clouds, Dollars, OperationCost, TrafficBill } from "../api/emulation";
+import type { Bill, Dollars, OperationCost, TrafficBill } from "control-api";
 import { bytes, plural } from "../ui/format";
+
+export const clouds = ["aws", "gcp", "azure"] as const;
 
 export interface Line { name: string; note: string; dollars: Dollars }
 export interface Group { name: string; dollars: Dollars; lines: Line[] }

@@ -1,7 +1,7 @@
 // One part of the bill: its total at each cloud, then groups with their lines.
 import { ReactNode, useState } from "react";
-import { clouds, Dollars, TrafficBill } from "../api/emulation";
-import { decimalsFor, dollarsText, Group } from "./bill";
+import type { Dollars, TrafficBill } from "control-api";
+import { clouds, decimalsFor, dollarsText, Group } from "./bill";
 import { count } from "../ui/format";
 import { Button, Name } from "../ui/parts";
 

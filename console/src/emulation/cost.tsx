@@ -1,7 +1,8 @@
 // What the traffic and the stored data would cost at each cloud.
-import { Bill, clouds, emulation, TrafficBill } from "../api/emulation";
+import type { Bill, TrafficBill } from "control-api";
+import { control } from "../api/control";
 import { useAction, useLoad } from "../app/load";
-import { monthGroups, trafficGroups } from "./bill";
+import { clouds, monthGroups, trafficGroups } from "./bill";
 import { BillTable } from "./bill_table";
 import { duration, fullTime } from "../ui/format";
 import { Badge, Button, Facts, Loading, Problem } from "../ui/parts";
@@ -23,12 +24,12 @@ function Prices({ traffic, stored }: { traffic: TrafficBill; stored: Bill | unde
 }
 
 export function Cost() {
-  const traffic = useLoad(emulation.traffic, [], 3000);
+  const traffic = useLoad(() => control("GET /v1/cost/traffic"), [], 3000);
   // The server walks all buckets for this, so it has no beat.
-  const stored = useLoad(emulation.bill, []);
+  const stored = useLoad(() => control("GET /v1/cost"), []);
   const { busy, error, run } = useAction();
   const mark = () => run(async () => {
-    await emulation.mark();
+    await control("POST /v1/cost/mark");
     traffic.reload();
   });
   return (

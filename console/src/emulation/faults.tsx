@@ -1,6 +1,7 @@
 // The fault rules, with how often each has hit.
 import { useState } from "react";
-import { emulation, Fault } from "../api/emulation";
+import type { FaultInfo } from "control-api";
+import { control } from "../api/control";
 import { useAction, useLoad } from "../app/load";
 import { emulationChanged } from "./banner";
 import { NewFault } from "./new_fault";
@@ -10,7 +11,7 @@ import { confirm } from "../ui/confirm";
 import { count, plural } from "../ui/format";
 import { Badge, Button, Empty, Loading, Name, Problem } from "../ui/parts";
 
-function Row({ one, busy, onRemove }: { one: Fault; busy: boolean; onRemove: () => void }) {
+function Row({ one, busy, onRemove }: { one: FaultInfo; busy: boolean; onRemove: () => void }) {
   const patterns = patternsOf(one);
   return (
     <tr>
@@ -28,7 +29,7 @@ function Row({ one, busy, onRemove }: { one: Fault; busy: boolean; onRemove: () 
 }
 
 export function Faults() {
-  const { data, error, reload } = useLoad(emulation.faults, [], 2000);
+  const { data, error, reload } = useLoad(async () => (await control("GET /v1/faults")).faults, [], 2000);
   const [adding, setAdding] = useState(false);
   const { busy, error: problem, run } = useAction();
   const changed = () => {
@@ -38,7 +39,7 @@ export function Faults() {
   const removeAll = async () => {
     if (!await confirm({ title: "Remove all rules?", action: "Remove the rules",
       text: <p>This includes the rules of tests that are running now.</p> })) return;
-    await run(emulation.removeFaults);
+    await run(() => control("DELETE /v1/faults"));
     changed();
   };
   return (
@@ -58,7 +59,7 @@ export function Faults() {
         <thead><tr><th scope="col">Rule</th><th scope="col">Matches</th><th scope="col">How often</th>
           <th scope="col">Hits</th><th /></tr></thead>
         <tbody>{data.map((one) => <Row key={one.id} one={one} busy={busy}
-          onRemove={() => void run(() => emulation.removeFault(one.id)).then(changed)} />)}</tbody>
+          onRemove={() => void run(() => control("DELETE /v1/faults/{id}", { id: one.id })).then(changed)} />)}</tbody>
       </table>}
       {adding && <NewFault onClose={() => { setAdding(false); changed(); }} />}
     </>

@@ -1,6 +1,6 @@
 // The form for a fault rule. It shows the settings that the chosen effect takes.
 import { useState } from "react";
-import { emulation } from "../api/emulation";
+import { control } from "../api/control";
 import { useAction, useLoad } from "../app/load";
 import { effects, Field, ruleOf, Setting, Draft } from "./rules";
 import { SelectField, TextField } from "../ui/fields";
@@ -25,9 +25,9 @@ function lookOf(setting: Setting, effect: string): Look {
 
 export function NewFault({ onClose }: { onClose: () => void }) {
   const [draft, setDraft] = useState<Draft>({ effect: "error" });
-  const { data: apis = {}, error: unlisted } = useLoad(emulation.operations, []);
+  const { data: apis = {}, error: unlisted } = useLoad(() => control("GET /v1/faults/operations"), []);
   const { busy, error, run } = useAction();
-  const add = async () => { if (await run(async () => { await emulation.addFault(ruleOf(draft)); })) onClose(); };
+  const add = async () => { if (await run(() => control("POST /v1/faults", ruleOf(draft)))) onClose(); };
   const field = (name: Field, look: Look) =>
     <TextField key={name} {...look} value={draft[name] ?? ""} onChange={(text) => setDraft({ ...draft, [name]: text })} />;
   const operations = [...new Set(draft.api ? apis[draft.api] : Object.values(apis).flat())];

@@ -1,15 +1,15 @@
 // Which bucket is as slow as which cloud.
 import { useState } from "react";
-import { control } from "../api/control";
-import { emulation, everyBucket, Profiles } from "../api/emulation";
+import type { ProfileList } from "control-api";
+import { control, listBucketAccess } from "../api/control";
 import { useAction, useLoad } from "../app/load";
 import { emulationChanged } from "./banner";
-import { profileText } from "./rules";
+import { everyBucket, profileText } from "./rules";
 import { Choice, SelectField, TextField } from "../ui/fields";
 import { FormDialog } from "../ui/form_dialog";
 import { Button, Loading, Name, Problem } from "../ui/parts";
 
-function choicesOf({ profiles }: Profiles): Choice[] {
+function choicesOf({ profiles }: ProfileList): Choice[] {
   return ["none", ...Object.keys(profiles)].map((value) =>
     ({ value, text: [value, profileText(value, profiles[value])].filter(Boolean).join(": ") }));
 }
@@ -17,10 +17,10 @@ function choicesOf({ profiles }: Profiles): Choice[] {
 function ForBucket({ choices, onClose }: { choices: Choice[]; onClose: () => void }) {
   const [bucket, setBucket] = useState("");
   const [profile, setProfile] = useState("s3-standard");
-  const { data: buckets } = useLoad(control.bucketAccess, []);
+  const { data: buckets } = useLoad(listBucketAccess, []);
   const { busy, error, run } = useAction();
   const choose = async () => {
-    if (await run(async () => { await emulation.chooseProfile(bucket.trim(), profile); })) onClose();
+    if (await run(() => control("POST /v1/profiles", { bucket: bucket.trim(), profile }))) onClose();
   };
   return (
     <FormDialog title="Profile for a bucket" action="Choose" busy={busy} error={error}
@@ -33,7 +33,7 @@ function ForBucket({ choices, onClose }: { choices: Choice[]; onClose: () => voi
 }
 
 export function ObjectProfiles() {
-  const { data, error, reload } = useLoad(emulation.profiles, [], 5000);
+  const { data, error, reload } = useLoad(() => control("GET /v1/profiles"), [], 5000);
   const [adding, setAdding] = useState(false);
   const { busy, error: problem, run } = useAction();
   if (!data) return error ? <Problem text={error} /> : <Loading />;
@@ -42,7 +42,7 @@ export function ObjectProfiles() {
     emulationChanged();
   };
   const choose = (bucket?: string, profile?: string) =>
-    void run(async () => { await emulation.chooseProfile(bucket, profile); }).then(changed);
+    void run(() => control("POST /v1/profiles", { bucket, profile })).then(changed);
   const choices = choicesOf(data);
   const select = (bucket: string | undefined, value: string) => (
     <select aria-label={`Profile of ${bucket ?? "all buckets"}`} value={value}

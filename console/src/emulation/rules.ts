@@ -1,7 +1,9 @@
 // Fault rules and profiles in words, and the rule that a form asks for.
-import { Status } from "../api/control";
-import { everyBucket, Fault, Profile } from "../api/emulation";
+import type { FaultInfo, ProfileList, ServerStatus } from "control-api";
+import { RequestOf } from "../api/control";
 import { bytes, count, duration, latency, plural } from "../ui/format";
+
+export const everyBucket = "*";
 
 export type Setting = "error" | "status" | "delay" | "p99" | "bytes" | "entries";
 export const effects: Record<string, { text: string; takes: Setting[] }> = {
@@ -26,8 +28,8 @@ export type Field = Setting | typeof patterns[number] | typeof odds[number];
 export type Draft = { effect: string } & Partial<Record<Field, string>>;
 
 // Leaves out what is empty, and what was typed for another effect. The server checks the rest.
-export function ruleOf(draft: Draft): Record<string, string> {
-  const rule: Record<string, string> = { effect: draft.effect };
+export function ruleOf(draft: Draft): RequestOf<"POST /v1/faults"> {
+  const rule: RequestOf<"POST /v1/faults"> = { effect: draft.effect as FaultInfo["effect"] };
   for (const name of [...patterns, ...odds, ...effects[draft.effect]?.takes ?? []]) {
     // A key may begin or end with a space.
     const value = name === "key" ? draft.key : draft[name]?.trim();
@@ -36,7 +38,7 @@ export function ruleOf(draft: Draft): Record<string, string> {
   return rule;
 }
 
-export function patternsOf(one: Fault): [string, string][] {
+export function patternsOf(one: FaultInfo): [string, string][] {
   return patterns.flatMap((name): [string, string][] => {
     const value = one[name];
     return value ? [[name, value]] : [];
@@ -46,7 +48,7 @@ export function patternsOf(one: Fault): [string, string][] {
 const ofMs = (ms: number) => latency(ms / 1000);
 const listed = (parts: unknown[]) => parts.filter(Boolean).join(", ");
 
-export function settingsText(one: Fault): string {
+export function settingsText(one: FaultInfo): string {
   return listed([
     [one.status, one.error].filter(Boolean).join(" "),
     one.delay && ofMs(one.delay), one.p99 && `p99 ${ofMs(one.p99)}`,
@@ -55,7 +57,7 @@ export function settingsText(one: Fault): string {
   ]);
 }
 
-export function oddsText(one: Fault): string {
+export function oddsText(one: FaultInfo): string {
   return listed([
     one.probability !== undefined && `${Number((one.probability * 100).toFixed(4))}%`,
     one.after && `after ${count(one.after)}`, one.times && plural(one.times, "time"),
@@ -63,27 +65,27 @@ export function oddsText(one: Fault): string {
   ]) || "always";
 }
 
-export function isUsedUp(one: Fault): boolean {
+export function isUsedUp(one: FaultInfo): boolean {
   return one.times !== undefined && one.hits >= one.times;
 }
 
-export function profileText(name: string, profile: Profile | undefined): string {
+export function profileText(name: string, profile: ProfileList["profiles"][string] | undefined): string {
   if (name === "none") return "as fast as the server";
   const times = profile?.first_byte_ms ?? {};
   return listed(["read", "write"].map((kind) => {
     const median = (times[kind] ?? times["*"])?.median;
-    return median && `${kind}s ${ofMs(median)}`;
+    return median && `${kind}s ${typeof median === "string" ? median : ofMs(median)}`;
   }));
 }
 
-type Emulated = Pick<Status, "faults" | "object_profiles" | "clock_offset_seconds">;
+type Emulated = Pick<ServerStatus, "faults" | "object_profiles" | "clock_offset_seconds">;
 export function inForce(status: Emulated): { text: string; to: string }[] {
   const lines = [];
-  const active = (status.faults ?? []).filter((one) => !isUsedUp(one)).length;
+  const active = status.faults.filter((one) => !isUsedUp(one)).length;
   if (active) {
     lines.push({ text: `${plural(active, "fault rule is", "fault rules are")} active`, to: "#/emulation" });
   }
-  const { [everyBucket]: all, ...own } = status.object_profiles ?? {};
+  const { [everyBucket]: all, ...own } = status.object_profiles;
   const names = Object.values(own);
   const slowed = names.filter((one) => one !== "none").length;
   const profiles = all ? `Buckets have the profile ${all}${names.length ? `, except ${count(names.length)}` : ""}`

@@ -1,6 +1,7 @@
 // Whether every stored copy of an object is good: read and verified now.
 import { useState } from "react";
-import { control, Receipt } from "../api/control";
+import type { Receipt } from "control-api";
+import { control } from "../api/control";
 import { session } from "../app/session";
 import { useStore } from "../app/store";
 import { useAction } from "../app/load";
@@ -15,7 +16,8 @@ export function Copies({ bucket, name }: { bucket: string; name: string }) {
     <section className="block">
       <h3>Stored copies</h3>
       <p className="muted">Reads every copy from its drive and compares the checksums.</p>
-      <Button busy={busy} onClick={() => void run(async () => setReceipt(await control.verify(bucket, name)))}>
+      <Button busy={busy} onClick={() => void run(async () =>
+        setReceipt((await control("POST /v1/verify", { bucket, key: name })).objects[0]))}>
         Verify now</Button>
       <Problem text={error} />
       {receipt && <ul className="plain">{receipt.copies.map((one) => {

@@ -1,6 +1,6 @@
 // Users of an account.
 import { useState } from "react";
-import { control } from "../api/control";
+import { listAccounts, listUsers } from "../api/control";
 import { useLoad } from "../app/load";
 import { address, go, useRoute } from "../app/route";
 import { useShortcuts } from "../app/keys";
@@ -24,8 +24,8 @@ export function Access({ name }: { name: string | undefined }) {
 }
 
 function Users({ account }: { account: string }) {
-  const { data, error, reload } = useLoad(() => control.users(account), [account]);
-  const { data: accounts } = useLoad(control.accounts, []);
+  const { data, error, reload } = useLoad(() => listUsers(account), [account]);
+  const { data: accounts } = useLoad(listAccounts, []);
   const [making, setMaking] = useState(false);
   useShortcuts([{ keys: "n", text: "New user", run: () => setMaking(true) }]);
   const of = account === "-" ? undefined : account;

@@ -1,9 +1,10 @@
 // Accounts, each with buckets and users of its own.
 import { useState } from "react";
-import { Account, control, NewKeys } from "../api/control";
+import type { Account } from "control-api";
+import { control, listAccounts } from "../api/control";
 import { useAction, useLoad } from "../app/load";
 import { address } from "../app/route";
-import { ShownKeys } from "./new_user";
+import { NewKeys, ShownKeys } from "./new_user";
 import { Button, Loading, Problem } from "../ui/parts";
 import { TextField } from "../ui/fields";
 import { confirm } from "../ui/confirm";
@@ -13,7 +14,7 @@ function NewAccount({ onClose }: { onClose: () => void }) {
   const [name, setName] = useState("");
   const [keys, setKeys] = useState<NewKeys | null>(null);
   const { busy, error, run } = useAction();
-  const make = () => run(async () => setKeys(await control.createAccount(name)));
+  const make = () => run(async () => setKeys(await control("POST /v1/accounts", { name })));
   if (keys) return <ShownKeys keys={keys} onClose={onClose} title={`Root keys of ${name}`} />;
   return (
     <FormDialog title="New account" action="Make account" busy={busy} error={error}
@@ -25,14 +26,14 @@ function NewAccount({ onClose }: { onClose: () => void }) {
 }
 
 export function Accounts() {
-  const { data, error, reload } = useLoad(control.accounts, []);
+  const { data, error, reload } = useLoad(listAccounts, []);
   const [making, setMaking] = useState(false);
   const { busy, error: problem, run } = useAction();
   const remove = async (one: Account) => {
     if (await confirm({
       title: `Delete the account ${one.name}?`, action: "Delete it", typed: one.name,
       text: <p>Its users and keys go too. It may own no bucket.</p>,
-    })) await run(async () => { await control.deleteAccount(one.name); reload(); });
+    })) await run(async () => { await control("DELETE /v1/accounts/{name}", { name: one.name }); reload(); });
   };
   return (
     <>

@@ -1,6 +1,7 @@
 // Drives: their state and space, and what to do with one that fails.
 import { useState } from "react";
-import { control, Drive } from "../api/control";
+import type { DriveStatus } from "control-api";
+import { control, RequestOf } from "../api/control";
 import { useAction, useLoad } from "../app/load";
 import { Badge, Button, Loading, Meter, Notice, Problem, tell } from "../ui/parts";
 import { TextField } from "../ui/fields";
@@ -8,12 +9,12 @@ import { confirm } from "../ui/confirm";
 import { bytes, plural } from "../ui/format";
 import { FormDialog } from "../ui/form_dialog";
 
-type Move = { action: "add" | "replace"; drive?: Drive };
+type Move = { action: "add" | "replace"; drive?: DriveStatus };
 
-const nameOf = (one: Drive) => one.path || one.id.slice(0, 8);
+const nameOf = (one: DriveStatus) => one.path || one.id.slice(0, 8);
 
 // The first thing to try, by how it is.
-function adviceFor(one: Drive): string {
+function adviceFor(one: DriveStatus): string {
   if (one.in_service && one.full) return "Its disk is full: new data is refused. Delete something, or add a drive.";
   if (one.in_service && one.suspect) return "Its reads take long. Other drives answer first; look at the disk's health.";
   if (one.in_service || one.joining || one.leaving) return "";
@@ -28,7 +29,7 @@ function MoveDialog({ move, onClose }: { move: Move; onClose: () => void }) {
   const { busy, error, run } = useAction();
   const begin = async () => {
     if (await run(async () => {
-      await control.drive(move.action, { path, drive: move.drive?.id });
+      await control("POST /v1/drives", { action: move.action, path, drive: move.drive?.id });
       tell("The drive joins. It is filled in the background.");
     })) onClose();
   };
@@ -44,20 +45,20 @@ function MoveDialog({ move, onClose }: { move: Move; onClose: () => void }) {
 }
 
 export function Drives() {
-  const { data, error, reload } = useLoad(control.drives, [], 2000);
+  const { data, error, reload } = useLoad(() => control("GET /v1/drives"), [], 2000);
   const [move, setMove] = useState<Move | null>(null);
   const { busy, error: problem, run } = useAction();
-  const act = (action: string, drive: Drive) => run(async () => {
-    await control.drive(action, action === "return" ? { path: drive.path } : { drive: drive.id });
+  const act = (action: RequestOf<"POST /v1/drives">["action"], drive: DriveStatus) => run(async () => {
+    await control("POST /v1/drives", { action, ...action === "return" ? { path: drive.path } : { drive: drive.id } });
     reload();
   });
-  const drain = async (one: Drive) => {
+  const drain = async (one: DriveStatus) => {
     if (await confirm({
       title: `Drain ${nameOf(one)}?`, action: "Drain it",
       text: <p>Its content is copied to the other drives, then it leaves. Return undoes this while it runs.</p>,
     })) await act("drain", one);
   };
-  const giveUp = async (one: Drive) => {
+  const giveUp = async (one: DriveStatus) => {
     if (await confirm({
       title: `Is ${nameOf(one)} gone for good?`, action: "It is gone for good", typed: one.id.slice(0, 8),
       text: <p>What only this drive had is lost then. If the disk can come back, wait for it.</p>,

@@ -1,6 +1,7 @@
 // "Why is this denied?": the same decision as the S3 port's, with every rule that was looked at.
 import { useEffect, useState } from "react";
-import { control, Explanation } from "../api/control";
+import type { AccessExplanation } from "control-api";
+import { control, listUsers } from "../api/control";
 import { sentence } from "../api/http";
 import { Pair } from "../api/objects";
 import { useAction, useLoad } from "../app/load";
@@ -21,18 +22,18 @@ export function Explain() {
   const { query } = useRoute();
   const account = query.get("account") ?? undefined;
   const key = query.get("key");
-  const { data: users } = useLoad(() => control.users(account ?? "-"), [account]);
+  const { data: users } = useLoad(() => listUsers(account ?? "-"), [account]);
   const [asked, setAsked] = useState<Question>({
     user: query.get("user") ?? "", action: query.get("action") ?? "s3:GetObject",
       resource: query.get("resource") ?? "",
   });
   const [context, setContext] = useState<Pair[]>([]);
-  const [answer, setAnswer] = useState<Explanation | null>(null);
+  const [answer, setAnswer] = useState<AccessExplanation | null>(null);
   const { busy, error, run } = useAction();
 
   const ask = (question: Question) => run(async () => {
     setAnswer(null);
-    setAnswer(await control.explain({ ...question, account, context: contextOf(context) }));
+    setAnswer(await control("POST /v1/explain-access", { ...question, account, context: contextOf(context) }));
     go(address(["server", "denied"], { account, ...question }), true);
   });
 

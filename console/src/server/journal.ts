@@ -1,11 +1,11 @@
 // Follows the server's journal of requests, and filters what has come.
-import { Found, Request } from "../api/emulation";
+import type { JournalMatches, JournalRecord } from "control-api";
 import { address } from "../app/route";
 
 export const keptMost = 1000;
 
 export interface Followed {
-  list: Request[]; // the newest first
+  list: JournalRecord[]; // the newest first
   last: number | null; // the newest id that was asked for
   lost: number; // requests that came between two looks and were never in the list
 }
@@ -13,7 +13,7 @@ export const notFollowed: Followed = { list: [], last: null, lost: 0 };
 
 // The journal gives its oldest records first, so its end is asked for before them.
 export async function follow(before: Followed,
-                             find: (after: number, limit: number) => Promise<Found>): Promise<Followed> {
+                             find: (after: number, limit: number) => Promise<JournalMatches>): Promise<Followed> {
   const newest = (await find(Number.MAX_SAFE_INTEGER, 0)).last_id;
   if (newest === before.last) return before;
   const after = Math.max(before.last ?? 0, newest - keptMost);
@@ -28,7 +28,7 @@ export function requestsAddress(filter: string): string {
   return address(["server", "requests"], { filter: filter || undefined });
 }
 
-function fits(one: Request, word: string, line: string): boolean {
+function fits(one: JournalRecord, word: string, line: string): boolean {
   const [, name, value = ""] = /^(rule|bucket|key|is):(.*)$/.exec(word) ?? [];
   if (name === "rule") return value ? one.rule.toLowerCase() === value : one.rule !== "";
   if (name === "bucket") return value ? one.bucket.toLowerCase() === value : one.bucket !== "";
@@ -40,7 +40,7 @@ function fits(one: Request, word: string, line: string): boolean {
 
 // Every word has to be somewhere in the line; a status such as 4xx means all of them.
 // rule:ID, bucket:NAME, key:PREFIX, is:held and is:reset look at one member.
-export function matches(one: Request, filter: string): boolean {
+export function matches(one: JournalRecord, filter: string): boolean {
   const line = [one.method, one.path, one.bucket, one.key, one.operation, one.access_key, one.api, one.caller,
     one.error, one.rule.startsWith("profile:") ? one.rule : "", one.status ? "" : "reset"].join(" ").toLowerCase();
   return filter.toLowerCase().split(/\s+/).filter(Boolean).every((word) => fits(one, word, line));

@@ -1,6 +1,7 @@
 // Master keys, with which objects are encrypted.
 import { useState } from "react";
-import { control, MasterKey } from "../api/control";
+import type { Key } from "control-api";
+import { control } from "../api/control";
 import { useAction, useLoad } from "../app/load";
 import { Button, Empty, Loading, Name, Problem, tell } from "../ui/parts";
 import { TextField } from "../ui/fields";
@@ -10,7 +11,7 @@ import { FormDialog } from "../ui/form_dialog";
 function NewKey({ onClose }: { onClose: () => void }) {
   const [name, setName] = useState("");
   const { busy, error, run } = useAction();
-  const make = async () => { if (await run(async () => { await control.key("create", name); })) onClose(); };
+  const make = async () => { if (await run(() => control("POST /v1/keys", { action: "create", name }))) onClose(); };
   return (
     <FormDialog title="New key" action="Make key" busy={busy} error={error}
                 onClose={onClose} onSubmit={make}>
@@ -21,11 +22,11 @@ function NewKey({ onClose }: { onClose: () => void }) {
 }
 
 export function Keys() {
-  const { data, error, reload } = useLoad(control.keys, []);
+  const { data, error, reload } = useLoad(async () => (await control("GET /v1/keys")).keys, []);
   const [making, setMaking] = useState(false);
   const { busy, error: problem, run } = useAction();
-  const rotate = (one: MasterKey) => run(async () => {
-    await control.key("rotate", one.name);
+  const rotate = (one: Key) => run(async () => {
+    await control("POST /v1/keys", { action: "rotate", name: one.name });
     tell(`${one.name} has a new generation. Older objects stay readable.`);
     reload();
   });

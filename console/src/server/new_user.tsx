@@ -1,17 +1,20 @@
 // A new user with its keys, and the one moment at which the secret is shown.
 import { useState } from "react";
-import { control, NewKeys } from "../api/control";
+import type { User } from "control-api";
+import { control } from "../api/control";
 import { useAction } from "../app/load";
 import { Button, CopyLine, Dialog, Notice } from "../ui/parts";
 import { FormFoot, SelectField, TextField } from "../ui/fields";
 import { FormDialog } from "../ui/form_dialog";
 
+export type NewKeys = Pick<User, "access_key" | "secret">;
+
 export function ShownKeys({ keys, onClose, title }: { keys: NewKeys; onClose: () => void; title: string }) {
   return (
     <Dialog title={title} onClose={onClose}>
       <Notice kind="warning">Copy the secret now: it is not shown again.</Notice>
-      <CopyLine label="Access key" text={keys.access_key} />
-      <CopyLine label="Secret key" text={keys.secret} />
+      <CopyLine label="Access key" text={keys.access_key ?? ""} />
+      <CopyLine label="Secret key" text={keys.secret ?? ""} />
       <FormFoot><Button kind="primary" onClick={onClose}>I have copied it</Button></FormFoot>
     </Dialog>
   );
@@ -30,7 +33,7 @@ export function NewUser({ account, onClose }: { account: string; onClose: () => 
   const [keys, setKeys] = useState<NewKeys | null>(null);
   const { busy, error, run } = useAction();
   const make = () => run(async () => {
-    setKeys(await control.createUser(account, name, policy ? [policy] : []));
+    setKeys(await control("POST /v1/users/{account}", { account, name, policies: policy ? [policy] : [] }));
   });
   if (keys) return <ShownKeys keys={keys} onClose={onClose} title={`Keys of ${name}`} />;
   return (

@@ -50,7 +50,7 @@ function Charts() {
 }
 
 export function Overview() {
-  const { data, error } = useLoad(control.status, [], 5000);
+  const { data, error } = useLoad(() => control("GET /v1/status"), [], 5000);
   const wires: Record<string, string> = {
     s3: "S3", admin: "Console and metrics", nbd: "NBD", nbd_socket: "NBD socket", control: "Command line",
     website: "Websites",

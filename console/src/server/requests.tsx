@@ -1,6 +1,7 @@
 // The last requests to the clouds' APIs, as they come.
 import { useEffect, useRef, useState } from "react";
-import { emulation, Request } from "../api/emulation";
+import type { JournalRecord } from "control-api";
+import { control } from "../api/control";
 import { reasonOf } from "../api/http";
 import { address, go, useRoute } from "../app/route";
 import { follow, Followed, keptMost, matches, notFollowed, requestsAddress, toggled } from "./journal";
@@ -19,14 +20,14 @@ const actions: Record<string, string> = {
   CompleteMultipartUpload: "PutObject", CopyObject: "PutObject", UploadPartCopy: "PutObject",
   DeleteObjects: "DeleteObject", ListBuckets: "ListAllMyBuckets",
 };
-function whyAddress(one: Request): string {
+function whyAddress(one: JournalRecord): string {
   const resource = one.key ? `${one.bucket}/${one.key}` : one.bucket;
   return address(["server", "denied"], {
     key: one.access_key, action: `s3:${actions[one.operation] ?? one.operation}`, resource,
   });
 }
 
-function Row({ one }: { one: Request }) {
+function Row({ one }: { one: JournalRecord }) {
   return (
     <tr>
       <td>{clock.format(one.time_ms)}</td>
@@ -60,7 +61,8 @@ function useFollowed(paused: boolean): Followed & { error: string } {
     // One look at a time: two would get the same requests.
     const read = async () => {
       try {
-        const next = document.hidden ? latest.current : await follow(latest.current, emulation.requests);
+        const next = document.hidden ? latest.current
+          : await follow(latest.current, (after, limit) => control("POST /v1/requests/find", { after, limit }));
         if (ended) return;
         latest.current = next;
         setFollowed(next);

@@ -1,11 +1,11 @@
 // One user: keys, policies, and why it may or may not do something.
 import { useState } from "react";
-import { control, NewKeys } from "../api/control";
+import { control } from "../api/control";
 import { iam, iamList, listKeys, listPolicies } from "../api/iam";
 import { textAt } from "../api/xml";
 import { useAction, useLoad } from "../app/load";
 import { address, go } from "../app/route";
-import { ShownKeys } from "./new_user";
+import { NewKeys, ShownKeys } from "./new_user";
 import { InlinePolicy } from "./inline_policy";
 import { Badge, Button, LinkButton, Loading, Name, Notice, Problem, tell } from "../ui/parts";
 import { Icon } from "../ui/icons";
@@ -96,7 +96,7 @@ export function UserPage({ account, name }: { account: string; name: string }) {
       text: <p>Its keys stop working at once. What it stored stays.</p>,
     })) return;
     await run(async () => {
-      await control.deleteUser(account, name);
+      await control("DELETE /v1/users/{account}/{name}", { account, name });
       tell(`${name} is deleted`);
       go(address(["server", "users"], { account: of }));
     });

@@ -1,6 +1,7 @@
 // The scrub and the other workers: how far they are, and how fast they may be.
 import { useState } from "react";
-import { control, Worker } from "../api/control";
+import type { WorkerStatus } from "control-api";
+import { control, RequestOf } from "../api/control";
 import { useAction, useLoad } from "../app/load";
 import { Badge, Button, Facts, Loading, Meter, Notice, Problem } from "../ui/parts";
 import { bytes, count, duration, fullTime, parseSize, plural } from "../ui/format";
@@ -12,7 +13,7 @@ const findingTexts: Record<string, string> = {
   unreadable: "unreadable indexes",
 };
 
-function progressText(one: Worker): string {
+function progressText(one: WorkerStatus): string {
   const { done, total, unit } = one.progress;
   if (one.state !== "running" || !total) return one.progress.note;
   const text = unit === "bytes" ? `${bytes(done)} of ${bytes(total)}`
@@ -20,7 +21,7 @@ function progressText(one: Worker): string {
   return one.progress.note ? `${text}, ${one.progress.note}` : text;
 }
 
-function Rate({ worker, changed }: { worker: Worker; changed: () => void }) {
+function Rate({ worker, changed }: { worker: WorkerStatus; changed: () => void }) {
   const [editing, setEditing] = useState(false);
   const [text, setText] = useState("");
   const { busy, error, run } = useAction();
@@ -28,7 +29,7 @@ function Rate({ worker, changed }: { worker: Worker; changed: () => void }) {
     if (await run(async () => {
       const rate = text.trim() === "" ? undefined : /^none$/i.test(text) ? 0 : parseSize(text);
       if (rate === null) throw new Error("A rate is a size, such as 20M.");
-      await control.worker(worker.name, "rate", rate);
+      await control("POST /v1/workers/{name}", { name: worker.name, action: "rate", rate });
       changed();
     })) setEditing(false);
   };
@@ -49,7 +50,7 @@ function Rate({ worker, changed }: { worker: Worker; changed: () => void }) {
 }
 
 function ScrubState() {
-  const { data, error, reload } = useLoad(control.scrub, [], 2000);
+  const { data, error, reload } = useLoad(() => control("GET /v1/scrub"), [], 2000);
   const { busy, error: problem, run } = useAction();
   if (!data) return error ? <Problem text={error} /> : <Loading />;
   const found = Object.entries(data.findings).filter(([, number]) => number > 0);
@@ -60,7 +61,7 @@ function ScrubState() {
       <div className="bar">
         <h2>Scrub</h2>
         <div className="actions"><Button busy={busy} disabled={running} onClick={() => void run(async () => {
-          await control.beginScrub();
+          await control("POST /v1/scrub");
           reload();
         })}>{running ? "Under way" : "Verify everything now"}</Button></div>
       </div>
@@ -83,10 +84,10 @@ function ScrubState() {
 }
 
 export function Workers() {
-  const { data, error, reload } = useLoad(control.workers, [], 2000);
+  const { data, error, reload } = useLoad(async () => (await control("GET /v1/workers")).workers, [], 2000);
   const { busy, error: problem, run } = useAction();
-  const act = (one: Worker, action: string) => run(async () => {
-    await control.worker(one.name, action);
+  const act = (one: WorkerStatus, action: RequestOf<"POST /v1/workers/{name}">["action"]) => run(async () => {
+    await control("POST /v1/workers/{name}", { name: one.name, action });
     reload();
   });
   return (

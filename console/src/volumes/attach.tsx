@@ -1,5 +1,6 @@
 // The lines that make a volume a disk: on this server, on another host, in a virtual machine.
-import { control, Status, Volume } from "../api/control";
+import type { ServerStatus, Volume } from "control-api";
+import { control } from "../api/control";
 import { useLoad } from "../app/load";
 import { CopyLine, Loading, Notice, Problem } from "../ui/parts";
 
@@ -14,7 +15,7 @@ function hostOf(listener: string): string {
   return any ? location.hostname : host;
 }
 
-export function attachLines(volume: string, status: Status): { here: string[]; socket: string; far: string[] } {
+export function attachLines(volume: string, status: ServerStatus): { here: string[]; socket: string; far: string[] } {
   const { nbd, nbd_socket: socket } = status.listeners;
   const name = shellWord(volume);
   // The command finds a server in ./strata-data by itself; others it has to be told.
@@ -35,7 +36,7 @@ export function attachLines(volume: string, status: Status): { here: string[]; s
 }
 
 export function Attach({ volume }: { volume: Volume }) {
-  const { data, error } = useLoad(control.status, []);
+  const { data, error } = useLoad(() => control("GET /v1/status"), []);
   if (!data) return error ? <Problem text={error} /> : <Loading />;
   const { here, far, socket } = attachLines(volume.name, data);
   const near = /^(127\.|localhost|\[::1\])/.test(data.listeners["nbd"] ?? "");

@@ -1,6 +1,7 @@
 // Where two snapshots differ, as a map of the volume.
 import { useState } from "react";
-import { control, Diff, Snapshot } from "../api/control";
+import type { Snapshot } from "control-api";
+import { control } from "../api/control";
 import { useLoad } from "../app/load";
 import { Dialog, Loading, Name, Problem } from "../ui/parts";
 import { SelectField } from "../ui/fields";
@@ -10,7 +11,7 @@ export function Difference({ of, others, onClose }: { of: Snapshot; others: Snap
   const before = others.find((one) => one.id === of.parent_id) ?? others[0];
   const [other, setOther] = useState(before?.name ?? "");
   const { data, error } = useLoad(() =>
-    control.snapshot<Diff>("diff", { from: other, to: of.name }), [other, of.name]);
+    control("POST /v1/snapshots/diff", { from: other, to: of.name }), [other, of.name]);
   const size = of.size_bytes;
   return (
     <Dialog title={<>What changed in <Name>{of.name}</Name></>} onClose={onClose} wide>

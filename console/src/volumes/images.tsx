@@ -1,7 +1,7 @@
 // A volume as an image file: to this computer, or to a file of the server.
 import { useEffect, useState } from "react";
 import { callJson, postJson } from "../api/http";
-import { Volume } from "../api/control";
+import type { Volume } from "control-api";
 import { useAction, useLoad } from "../app/load";
 import { Button, Meter, Notice, Problem } from "../ui/parts";
 import { Icon } from "../ui/icons";

@@ -1,9 +1,10 @@
 // Jobs that the server does for this page. They go on when it is closed; a reload finds them again.
-import { control, Job } from "../api/control";
+import type { SnapshotJob } from "control-api";
+import { control } from "../api/control";
 import { reasonOf } from "../api/http";
 import { Store } from "../app/store";
 
-export interface Watched { id: number; volume: string; title: string; now: Job | null; lost: string }
+export interface Watched { id: number; volume: string; title: string; now: SnapshotJob | null; lost: string }
 
 const place = "strata-jobs";
 export const jobs = new Store<Watched[]>([]);
@@ -23,7 +24,7 @@ async function look(): Promise<void> {
   const next = await Promise.all(jobs.now().map(async (one) => {
     if (one.now?.ended || one.lost) return one;
     try {
-      return { ...one, now: await control.job(one.id) };
+      return { ...one, now: await control("POST /v1/snapshots/job", { job: one.id }) };
     } catch (error) {
       return { ...one, lost: reasonOf(error) };
     }

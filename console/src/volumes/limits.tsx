@@ -1,10 +1,13 @@
 // How fast a volume may be, and the layers between its clients and its disk.
 import { useEffect, useState } from "react";
-import { control, Limits, Volume } from "../api/control";
+import type { Volume } from "control-api";
+import { control, RequestOf } from "../api/control";
 import { useAction } from "../app/load";
 import { Button, tell } from "../ui/parts";
 import { Choice, FormFoot, SelectField, TextField } from "../ui/fields";
 import { parseSize } from "../ui/format";
+
+type Limits = Omit<RequestOf<"POST /v1/volumes/{name}/set">, "name">;
 
 export const profiles: Choice[] = [
   { value: "local", text: "local: as fast as the disk" },
@@ -101,13 +104,13 @@ export function LimitsForm({ volume, changed }: { volume: Volume; changed: () =>
     const limits = limitsOf(draft);
     // The profile's numbers begin anew with each change of it, so it is sent only then.
     if (draft.profile === volume.profile) delete limits.profile;
-    await control.actOnVolume(volume.name, "set", { ...limits, layers: layers.filter(Boolean) });
+    await control("POST /v1/volumes/{name}/set", { name: volume.name, ...limits, layers: layers.filter(Boolean) });
     tell("The limits are in force");
     setDraft((before) => ({ ...emptyDraft, profile: before.profile }));
     changed();
   });
   const free = () => run(async () => {
-    await control.actOnVolume(volume.name, "set", { iops: 0, throughput: 0, latency: "profile" });
+    await control("POST /v1/volumes/{name}/set", { name: volume.name, iops: 0, throughput: 0, latency: "profile" });
     changed();
   });
   return (

@@ -1,6 +1,7 @@
 // All volumes.
 import { useState } from "react";
-import { control, Volume } from "../api/control";
+import type { Volume } from "control-api";
+import { control } from "../api/control";
 import { useLoad } from "../app/load";
 import { address } from "../app/route";
 import { useShortcuts } from "../app/keys";
@@ -31,7 +32,7 @@ export function VolumeProblems({ volumes }: { volumes: Volume[] }) {
 }
 
 export function Volumes() {
-  const { data, error, reload } = useLoad(control.volumes, [], 5000);
+  const { data, error, reload } = useLoad(async () => (await control("GET /v1/volumes")).volumes, [], 5000);
   const [making, setMaking] = useState(false);
   useShortcuts([{ keys: "n", text: "New volume", run: () => setMaking(true) }]);
   return (

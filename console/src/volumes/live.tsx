@@ -1,5 +1,6 @@
 // What a volume does now: operations, throughput, latency.
-import { control, Volume } from "../api/control";
+import type { Volume } from "control-api";
+import { control } from "../api/control";
 import { histogram, quantile, sum } from "../api/metrics";
 import { useAction } from "../app/load";
 import { beatSeconds, useReadings } from "../server/readings";
@@ -48,7 +49,7 @@ export function Live({ volume, changed }: { volume: Volume; changed: () => void 
   const { busy, error, run } = useAction();
   if (volume.layers.includes("meter")) return <Charts name={volume.name} />;
   const measure = () => run(async () => {
-    await control.actOnVolume(volume.name, "set", { layers: ["meter", ...volume.layers] });
+    await control("POST /v1/volumes/{name}/set", { name: volume.name, layers: ["meter", ...volume.layers] });
     changed();
   });
   return (

@@ -1,6 +1,6 @@
 // A new volume: empty, or with what a snapshot, an image or a device of the server holds.
 import { useRef, useState } from "react";
-import { control, Volume } from "../api/control";
+import { control, listSnapshots } from "../api/control";
 import { postJson } from "../api/http";
 import { send } from "../objects/request";
 import { useAction, useLoad } from "../app/load";
@@ -36,7 +36,7 @@ export function NewVolume({ onClose }: { onClose: () => void }) {
   const [source, setSource] = useState("");
   const [sent, setSent] = useState(0);
   const stop = useRef(new AbortController());
-  const { data: snapshots } = useLoad(control.snapshots, []);
+  const { data: snapshots } = useLoad(listSnapshots, []);
   const { place, field } = usePlace();
   const { busy, error, run } = useAction();
 
@@ -48,10 +48,11 @@ export function NewVolume({ onClose }: { onClose: () => void }) {
     }
     const chosen = snapshot || snapshots?.[0]?.name;
     if (from === "snapshot") {
-      await control.snapshot<Volume>("restore",
+      if (!chosen) throw new Error("There is no snapshot yet. Take one of a volume first.");
+      await control("POST /v1/snapshots/restore",
         { name: chosen, volume: name, size_bytes: wanted, ...limits, ...place });
     } else if (from === "device") {
-      await control.volumeOfDevice(name, device, adopt, limits);
+      await control("POST /v1/volumes", { name, device, adopt, ...limits });
     } else if (from === "file" && file) {
       await sendImage(name, file, wanted, place.on, stop.current.signal, setSent);
     } else if (from === "source") {
@@ -59,7 +60,7 @@ export function NewVolume({ onClose }: { onClose: () => void }) {
       onClose();
       return;
     } else {
-      await control.createVolume(name, wanted ?? 0, { ...limits, ...place });
+      await control("POST /v1/volumes", { name, size_bytes: wanted ?? 0, ...limits, ...place });
     }
     onClose();
     go(address(["volumes", name]));

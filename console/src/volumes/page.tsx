@@ -1,6 +1,7 @@
 // One volume.
 import { ReactNode, useState } from "react";
-import { control, Hydration, Volume } from "../api/control";
+import type { HydrationInfo, Volume } from "control-api";
+import { control } from "../api/control";
 import { useLoad } from "../app/load";
 import { address, useRoute } from "../app/route";
 import { useShortcuts } from "../app/keys";
@@ -14,8 +15,8 @@ import { Upkeep } from "./upkeep";
 import { Button, Facts, Head, Loading, Meter, Name, Problem, Tabs } from "../ui/parts";
 import { bytes, count, fullTime } from "../ui/format";
 
-async function fetched(name: string): Promise<Hydration | null> {
-  const { volumes } = await control.snapshot<{ volumes: Hydration[] }>("hydration", {});
+async function fetched(name: string): Promise<HydrationInfo | null> {
+  const { volumes } = await control("POST /v1/snapshots/hydration");
   return volumes.find((one) => one.volume === name) ?? null;
 }
 
@@ -54,7 +55,7 @@ function Overview({ volume, changed }: { volume: Volume; changed: () => void }) 
 export function VolumePage({ name }: { name: string }) {
   const { query } = useRoute();
   const tab = query.get("tab") ?? "state";
-  const { data, error, reload } = useLoad(() => control.volume(name), [name], 3000);
+  const { data, error, reload } = useLoad(() => control("GET /v1/volumes/{name}", { name }), [name], 3000);
   const [taking, setTaking] = useState(false);
   useShortcuts([{ keys: "p", text: "Take a snapshot", run: () => setTaking(true) }]);
   const place = (id?: string) => address(["volumes", name], { tab: id });

@@ -1,6 +1,7 @@
 // A snapshot becomes a new volume, which can be used at once.
 import { useState } from "react";
-import { control, Snapshot, Volume } from "../api/control";
+import type { Snapshot } from "control-api";
+import { control } from "../api/control";
 import { useAction } from "../app/load";
 import { address, go } from "../app/route";
 import { Name } from "../ui/parts";
@@ -17,7 +18,7 @@ export function Restore({ snapshot, onClose }: { snapshot: Snapshot; onClose: ()
   const make = () => run(async () => {
     const size_bytes = size ? parseSize(size) : undefined;
     if (size_bytes === null) throw new Error("The size is a number with a unit, such as 10G.");
-    const made = await control.snapshot<Volume>("restore",
+    const made = await control("POST /v1/snapshots/restore",
       { name: snapshot.name, volume: name, size_bytes, ...place });
     go(address(["volumes", made.name]));
   });

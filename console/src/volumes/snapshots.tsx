@@ -1,6 +1,7 @@
 // Snapshots of one volume: take, restore, compare, verify, delete.
 import { useEffect, useState } from "react";
-import { control, Snapshot, Volume } from "../api/control";
+import type { Snapshot, Volume } from "control-api";
+import { control, listSnapshots } from "../api/control";
 import { sentence } from "../api/http";
 import { useAction, useLoad } from "../app/load";
 import { useStore } from "../app/store";
@@ -18,7 +19,7 @@ export function TakeSnapshot({ volume, onClose }: { volume: string; onClose: () 
   const { busy, error, run } = useAction();
   const take = async () => {
     const begun = await run(async () => {
-      const { job } = await control.createSnapshot(volume, name);
+      const { job } = await control("POST /v1/snapshots/create", { volume, name });
       watchJob(job, volume, name ? `Snapshot ${name}` : "Snapshot");
     });
     if (begun) onClose();
@@ -54,7 +55,7 @@ export function Jobs({ volume, ended }: { volume: string; ended: () => void }) {
             <span>{title}{now && now.total_bytes > 0
               && `: ${bytes(now.done_bytes)} of ${bytes(now.total_bytes)}`}</span>
             <Meter share={share} text={title} />
-            <Button kind="quiet" onClick={() => void control.snapshot("cancel",
+            <Button kind="quiet" onClick={() => void control("POST /v1/snapshots/cancel",
               { job: id }).catch(() => undefined)}>Stop</Button>
           </div>
         );
@@ -64,7 +65,7 @@ export function Jobs({ volume, ended }: { volume: string; ended: () => void }) {
 }
 
 export function Snapshots({ volume, take }: { volume: Volume; take: () => void }) {
-  const { data, error, reload } = useLoad(control.snapshots, [volume.id]);
+  const { data, error, reload } = useLoad(listSnapshots, [volume.id]);
   const [restoring, setRestoring] = useState<Snapshot | null>(null);
   const [comparing, setComparing] = useState<Snapshot | null>(null);
   const { busy, error: problem, run } = useAction();
@@ -76,12 +77,12 @@ export function Snapshots({ volume, take }: { volume: Volume; take: () => void }
       text: <p>What other snapshots need stays. The state of {fullTime(one.created_ms)} cannot be brought back.</p>,
     })) return;
     await run(async () => {
-      await control.snapshot("delete", { name: one.name });
+      await control("POST /v1/snapshots/delete", { name: one.name });
       reload();
     });
   };
   const verify = (one: Snapshot) => run(async () => {
-    const { job } = await control.snapshot<{ job: number }>("verify", { name: one.name });
+    const { job } = await control("POST /v1/snapshots/verify", { name: one.name });
     watchJob(job, volume.name, `Verifying ${one.name}`);
   });
   return (

@@ -1,6 +1,7 @@
 // Resize, rename, check and delete a volume.
 import { useState } from "react";
-import { control, Volume } from "../api/control";
+import type { Volume } from "control-api";
+import { control } from "../api/control";
 import { useAction } from "../app/load";
 import { address, go } from "../app/route";
 import { Button, Notice, Problem, tell } from "../ui/parts";
@@ -14,7 +15,7 @@ function Resize({ volume, changed }: { volume: Volume; changed: () => void }) {
   const grow = () => run(async () => {
     const size_bytes = parseSize(size);
     if (size_bytes === null) throw new Error("The size is a number with a unit, such as 20G.");
-    await control.actOnVolume(volume.name, "resize", { size_bytes });
+    await control("POST /v1/volumes/{name}/resize", { name: volume.name, size_bytes });
     tell(`${volume.name} has ${bytes(size_bytes)} now`);
     setSize("");
     changed();
@@ -35,7 +36,7 @@ function Rename({ volume }: { volume: Volume }) {
   const [name, setName] = useState("");
   const { busy, error, run } = useAction();
   const rename = () => run(async () => {
-    await control.actOnVolume(volume.name, "rename", { to: name });
+    await control("POST /v1/volumes/{name}/rename", { name: volume.name, to: name });
     go(address(["volumes", name]), true);
   });
   return (
@@ -52,7 +53,7 @@ function Check({ volume }: { volume: Volume }) {
   const [found, setFound] = useState<string[] | null>(null);
   const { busy, error, run } = useAction();
   const check = (repair: boolean) => run(async () => {
-    const report = await control.checkVolume(volume.name, repair, true);
+    const report = await control("POST /v1/volumes/{name}/fsck", { name: volume.name, repair, read: true });
     setFound(report.findings.map((one) => `${one.what}${one.repaired ? ": repaired" : ""}`));
   });
   return (
@@ -81,7 +82,7 @@ function Delete({ volume }: { volume: Volume }) {
         Its snapshots stay.</p>,
     })) return;
     await run(async () => {
-      await control.deleteVolume(volume.name);
+      await control("DELETE /v1/volumes/{name}", { name: volume.name });
       tell(`${volume.name} is deleted`);
       go("#/volumes");
     });
