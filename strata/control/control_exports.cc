@@ -101,6 +101,7 @@ void add_instance_routes(gateway::Router& router, const volume::Catalog& catalog
              });
   router.add(routes::kRemoveInstance, [&, owner](const gateway::Named& request) -> Status {
     TRY(instances.refresh());
+    if (instances.is_shared()) (void)catalog.catch_up(volume::kClusterShortTimeout);
     for (const exports::Instance& one : instances.list()) {
       if (one.id == request.name || (one.name == request.name && one.account == owner)) {
         return instances.remove(one.id, catalog);

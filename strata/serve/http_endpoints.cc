@@ -82,6 +82,7 @@ std::string HttpEndpoints::s3_url() const {
 void HttpEndpoints::add_test_api() {
   const test_api::Config config{
       .testing = options_.testing,
+      .disposable = testing_.is_set(),
       .local = {.anywhere = options_.weak_credentials_anywhere, .domains = options_.domains},
       .authenticate = services_.objects->s3().authenticate_for("s3", false),
       .owner = services_.objects->directory().owner_account(),

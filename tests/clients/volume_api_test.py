@@ -99,6 +99,17 @@ class WithoutTesting(unittest.TestCase):
             for path in ["volumes", "snapshots/list", "volumes/db/power-cut"]:
                 self.assertEqual(call("POST", f"{server.endpoint}/_strata/v1/{path}", DB)[0], 403)
 
+    def test_testing_does_not_open_data_that_may_be_real(self):
+        with StrataServer() as server:
+            server.run_verb("volume", "create", "db", "1M")
+            server.stop()
+            server.arguments.append("--testing")
+            server.start()
+            api = f"{server.endpoint}/_strata/v1"
+            self.assertEqual(call("DELETE", f"{api}/volumes/db")[0], 403)
+            self.assertEqual(call("POST", f"{api}/snapshots", {"action": "list"})[0], 403)
+            self.assertEqual(call("GET", f"{api}/faults")[0], 200)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -109,6 +109,13 @@ class EndpointHandler final : public gateway::Handler {
     why_signed_ = config_.testing ? api::why_not_local(config_.local, head)
                                   : "Sign this request with the owner's key (curl --aws-sigv4 "
                                     "aws:amz:us-east-1:s3), or start the server with --testing.";
+    const bool reaches_data =
+        is_at_or_below(route_, "/v1/volumes") || is_at_or_below(route_, "/v1/snapshots");
+    if (why_signed_.empty() && reaches_data && !config_.disposable) {
+      why_signed_ =
+          "This server's data may be real. Sign this request with the owner's key, or start the "
+          "server with --testing on a new data folder.";
+    }
     request_.is_public = why_signed_.empty();
     CO_TRY_ASSIGN(body_, co_await http::read_all(request_.body, codec::kJsonRequestBytesMax));
     co_return Status();
