@@ -42,10 +42,6 @@ inline constexpr Route<JournalQuery, JournalMatches> kFindRequests{
     {"findRequests", "POST", "/v1/requests/find", "Filter the recent requests, or wait for some",
      Channel::kNetwork, 200, codec::UnknownMembers::kRefuse}};
 
-// Like ControlRoute, but runs on the caller's loop, so it can wait without holding a thread.
-using AsyncControlRoute = std::function<async::Task<ControlResponse>(
-    std::string method, std::string path, std::string body)>;
-
 // The arguments outlive the routes. Waiting requests return at once when `stopping` is set.
 void add_journal_routes(Router& router, Journal& journal, async::BlockingPool& pool,
                         const std::atomic<bool>& stopping);

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "common/gateway/control_route.h"
+#include "common/gateway/control_response.h"
 #include "common/gateway/route.h"
 #include "common/runtime/async/blocking_pool.h"
 #include "common/runtime/async/task.h"

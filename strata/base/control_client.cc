@@ -76,23 +76,6 @@ Error not_understood(const Error& why) {
           why.message)};
 }
 
-ExitCode print_response(const nlohmann::json& reply, Reader reader,
-                        const std::function<std::string(const nlohmann::json&)>& text) {
-  constexpr const char* kAdvice =
-      "the server's answer is not understood: use the client of the server's own version";
-  if (!reply.is_object()) return report(Error(Code::kInternal, kAdvice));
-  try {
-    if (reader == Reader::kProgram) {
-      print_exact(text(reply));
-    } else {
-      print(text(shown_json(reply)));
-    }
-  } catch (const nlohmann::json::exception& error) {
-    return report(Error(Code::kInternal, fmt::format("{} ({})", kAdvice, error.what())));
-  }
-  return ExitCode::kOk;
-}
-
 ExitCode report(const Error& error) {
   print_error(error.message);
   if (error.reason == kUnreachable) return ExitCode::kUnreachable;

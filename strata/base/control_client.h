@@ -49,16 +49,6 @@ template <typename Route>
   return read_response<typename Route::Response>(json);
 }
 
-// The audience of the output. Programs get text verbatim; for people, user-supplied text is escaped
-// (terminal.h).
-enum class Reader { kPerson, kProgram };
-
-// Formats the response, which must be an object, with `text` and prints it. Catches nlohmann's type
-// errors.
-[[nodiscard]] ExitCode print_response(
-    const nlohmann::json& response, Reader reader,
-    const std::function<std::string(const nlohmann::json&)>& text);
-
 // Prints "strata: message" to standard error and gives the exit status that fits.
 [[nodiscard]] ExitCode report(const Error& error);
 

@@ -35,16 +35,4 @@ ExitCode print_json(const nlohmann::json& value) {
   return ExitCode::kOk;
 }
 
-ExitCode call_and_print(const std::string& data, std::string_view method, std::string_view target,
-                        std::string_view body, bool json,
-                        const std::function<std::string(const nlohmann::json&)>& text,
-                        std::chrono::seconds timeout) {
-  const Result<nlohmann::json> response = call_server(data, method, target, body, timeout);
-  if (!response.ok()) return report(response.error());
-  if (!json) return print_response(*response, Reader::kPerson, text);
-  return print_response(*response, Reader::kProgram, [](const nlohmann::json& value) {
-    return codec::dump_json(value, 2) + "\n";
-  });
-}
-
 }  // namespace strata::app

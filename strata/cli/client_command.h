@@ -47,12 +47,6 @@ template <typename Route, std::invocable<typename Route::Response> Text>
   return ExitCode::kOk;
 }
 
-// Calls the data folder's server and prints the response, as JSON or formatted by `text`.
-[[nodiscard]] ExitCode call_and_print(const std::string& data, std::string_view method,
-                                      std::string_view target, std::string_view body, bool json,
-                                      const std::function<std::string(const nlohmann::json&)>& text,
-                                      std::chrono::seconds timeout = kResponseTimeout);
-
 // Adds --data and --config, and sets `run` as the command's action. `data`, which must live as long
 // as `run`, is resolved to the server's data folder first.
 void find_server_first(CLI::App& command, std::string& data, CommandAction& chosen,
@@ -79,11 +73,6 @@ CLI::App* add_action(CLI::App& command, const char* name, const char* help,
   CLI::App* action = command.add_subcommand(name, help);
   make_client_command(*action, arguments, chosen, run);
   return action;
-}
-
-template <typename Arguments>
-void add_json_flag(CLI::App& action, const std::shared_ptr<Arguments>& arguments) {
-  action.add_flag("--json", arguments->json, "Print JSON");
 }
 
 }  // namespace strata::app

@@ -1,7 +1,5 @@
-// Dispatches control requests to the mounted routes, and renders their errors.
+// Dispatches control requests to the router, and renders their errors.
 #include "strata/control/control_api.h"
-
-#include <algorithm>
 
 #include "common/base/codec/json.h"
 
@@ -28,20 +26,7 @@ class ControlSocketHandler final : public ControlApiHandler {
   const ControlApi& handler_;
 };
 
-// Whether the path is the prefix or below it.
-bool is_under(std::string_view path, std::string_view prefix) {
-  return path.starts_with(prefix) && (path.size() == prefix.size() || path[prefix.size()] == '/');
-}
-
 }  // namespace
-
-void ControlApi::mount(std::string prefix, ControlRoute route) {
-  routes_.emplace_back(std::move(prefix), std::move(route));
-}
-
-void ControlApi::mount_waiting(std::string prefix, gateway::AsyncControlRoute route) {
-  waiting_routes_.emplace_back(std::move(prefix), std::move(route));
-}
 
 std::unique_ptr<gateway::Handler> ControlApi::begin(gateway::Request& request) {
   return std::make_unique<ControlSocketHandler>(request, *this);
@@ -49,22 +34,10 @@ std::unique_ptr<gateway::Handler> ControlApi::begin(gateway::Request& request) {
 
 gateway::ResponseTask ControlApi::call(gateway::Channel channel, std::string method,
                                        std::string path, async::ByteSource& body) const {
-  CO_TRY_ASSIGN(const std::string text, co_await http::read_all(body, codec::kJsonRequestBytesMax));
-  for (const auto& waiting : waiting_routes_) {
-    if (channel == gateway::Channel::kNetwork || !is_under(path, waiting.first)) continue;
-    async::Task<ControlResponse> task = waiting.second(method, path, text);
-    ControlResponse reply = co_await std::move(task);
-    co_return gateway::text_response(reply.status, "application/json", std::move(reply.body));
-  }
-  const auto is_mounted = [&](const auto& route) { return is_under(path, route.first); };
-  const auto mounted = std::ranges::find_if(routes_, is_mounted);
-  if (channel == gateway::Channel::kNetwork || mounted == routes_.end()) {
-    async::Task<ControlResponse> task = router_.run({method, path, text, channel});
-    ControlResponse reply = co_await std::move(task);
-    co_return gateway::text_response(reply.status, "application/json", std::move(reply.body));
-  }
-  auto work = [&] { return mounted->second(method, path, text); };
-  ControlResponse out = co_await pool_.run(std::move(work));
+  gateway::ControlCall request{std::move(method), std::move(path), {}, channel};
+  CO_TRY_ASSIGN(request.body, co_await http::read_all(body, codec::kJsonRequestBytesMax));
+  async::Task<ControlResponse> task = router_.run(std::move(request));
+  ControlResponse out = co_await std::move(task);
   co_return gateway::text_response(out.status, "application/json", std::move(out.body));
 }
 

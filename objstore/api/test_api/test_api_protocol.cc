@@ -6,7 +6,7 @@
 
 #include "common/auth/access/owner.h"
 #include "common/base/codec/json.h"
-#include "common/gateway/control_route.h"
+#include "common/gateway/control_response.h"
 #include "objstore/api/s3/request/parsed_request.h"
 
 namespace strata::test_api {

@@ -22,9 +22,9 @@ class Console : public s3::S3Fixture {
     facts_.version = "1";
     facts_.region = "us-east-1";
     facts_.s3 = HostPort{"0.0.0.0", 9000};
-    control_.mount("/v1", [](const std::string&, const std::string& path, const std::string&) {
-      return ControlResponse{200, "control " + path};
-    });
+    control_.router().add(
+        gateway::Route<gateway::Named, gateway::Named>{{"echo", "GET", "/v1/{name}", ""}},
+        [](const gateway::Named& request) { return request; });
     begin();
   }
   void begin() {
@@ -225,7 +225,7 @@ TEST_F(Console, browsers_that_come_in_the_clear_are_sent_to_tls_where_it_is) {
 
 TEST_F(Console, only_administrators_reach_the_control_api) {
   sign_in();
-  EXPECT_EQ(ask("GET", "/console/control/v1/volumes").body, "control /v1/volumes");
+  EXPECT_EQ(ask("GET", "/console/control/v1/volumes").body, R"({"name":"volumes"})");
   EXPECT_EQ(ask("GET", "/console/requests?after=0").status, 200);
   EXPECT_EQ(ask("GET", "/console/none").status, 404);
   administers_ = false;

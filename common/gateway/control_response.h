@@ -1,7 +1,6 @@
-// ControlRoute: a JSON-in, JSON-out handler that the server mounts under a control API path.
+// A response of the control API, and the form of its errors.
 #pragma once
 
-#include <functional>
 #include <string>
 #include <string_view>
 
@@ -14,11 +13,6 @@ struct ControlResponse {
   std::string body;  // JSON
 };
 [[nodiscard]] ControlResponse control_error(const Error& error);
-
-// Handles all requests under one prefix. `path` is the full path without the query. Runs on a pool
-// thread and may block.
-using ControlRoute = std::function<ControlResponse(
-    const std::string& method, const std::string& path, const std::string& body)>;
 
 // Maps an error code to the control API's HTTP status.
 [[nodiscard]] int control_status(Code code) noexcept;

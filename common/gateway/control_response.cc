@@ -1,5 +1,5 @@
 // Maps errors to control API statuses and JSON bodies.
-#include "common/gateway/control_route.h"
+#include "common/gateway/control_response.h"
 
 #include <nlohmann/json.hpp>
 
