@@ -56,7 +56,7 @@ inline constexpr Api kNoApi{};  // of a request that reached no handler
   return summary.api != nullptr ? *summary.api : kNoApi;
 }
 
-// The traits of a request's row. A request without a row is free: the real cloud lacks that call.
+// The traits of a request's row. A request without a row counts as free.
 [[nodiscard]] inline OperationTraits traits_of(const http::Summary& summary,
                                                std::string_view method) noexcept {
   if (summary.row == nullptr) return {};

@@ -18,7 +18,7 @@ constexpr uint64_t kReceivedBytesEnough = kMiB;
 constexpr uint64_t kDeadHiddenMs = 30'000;
 constexpr std::chrono::milliseconds kStorePollInterval{250};
 constexpr uint64_t kNextCheckMsMax = 3'600'000;
-constexpr size_t kStatesMax = 10'000;
+constexpr size_t kStatesMax = 40'000;  // the most queues and topics together
 constexpr size_t kCheckedMax = 250'000;
 
 bool needs_repair(const Status& done) {
