@@ -117,7 +117,8 @@ def batches_of(entries):
     """The files of a folder together, the largest batches first, so that all cores are busy to the end. Files of
     different folders may give one name to two things."""
     batches = []
-    for _, group in itertools.groupby(sorted(entries, key=lambda e: e["file"]), lambda e: os.path.dirname(e["file"])):
+    by_folder = sorted(entries, key=lambda e: os.path.split(e["file"]))
+    for _, group in itertools.groupby(by_folder, lambda e: os.path.dirname(e["file"])):
         files = list(group)
         count = -(-len(files) // BATCH_FILES_MAX)
         edges = [len(files) * i // count for i in range(count + 1)]
