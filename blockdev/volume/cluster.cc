@@ -40,8 +40,8 @@ Status copy_image(io::File& from, uint64_t size_bytes, ClusterWriter& into) {
 Status Catalog::use_cluster(ClusterVolumes& cluster) {
   impl_->cluster = &cluster;
   TRY(impl_->refresh({}));
-  TRY_ASSIGN(impl_->catching_up,
-             CoalescingRunner::start([impl = impl_.get()] { return impl->refresh_awaited(); }));
+  impl_->catching_up =
+      std::make_unique<CoalescingRunner>([impl = impl_.get()] { return impl->refresh_awaited(); });
   cluster.on_change([impl = impl_.get()] {
     const Status fresh = impl->refresh({});
     if (!fresh.ok()) log::warning("volume.cluster_unread", {{"error", fresh.error().to_string()}});

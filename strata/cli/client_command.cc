@@ -19,10 +19,7 @@ void find_server_first(CLI::App& command, std::string& data, CommandAction& chos
       ->type_name("FILE");
   const CommandAction found_and_run = [&data, config, run = std::move(run)] {
     Result<std::string> found = find_data_folder(data, *config);
-    if (!found.ok()) {
-      print_error(found.error().message);
-      return ExitCode::kUsage;
-    }
+    if (!found.ok()) return report_usage(found.error());
     data = std::move(*found);
     return run();
   };
@@ -36,18 +33,6 @@ CLI::Validator one_of(std::vector<std::string> words) {
 ExitCode print_json(const nlohmann::json& value) {
   print_exact(codec::dump_json(value, 2) + "\n");
   return ExitCode::kOk;
-}
-
-ExitCode call_and_print(const std::string& data, std::string_view method, std::string_view target,
-                        std::string_view body, bool json,
-                        const std::function<std::string(const nlohmann::json&)>& text,
-                        std::chrono::seconds timeout) {
-  const Result<nlohmann::json> response = call_server(data, method, target, body, timeout);
-  if (!response.ok()) return report(response.error());
-  if (!json) return print_response(*response, Reader::kPerson, text);
-  return print_response(*response, Reader::kProgram, [](const nlohmann::json& value) {
-    return codec::dump_json(value, 2) + "\n";
-  });
 }
 
 }  // namespace strata::app

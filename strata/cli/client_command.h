@@ -24,6 +24,14 @@ struct ClientArguments {
 
 ExitCode print_json(const nlohmann::json& value);
 
+// Prints the result as JSON, or else the text, whose strings are escaped already.
+template <typename T>
+ExitCode print_json_or(const ClientArguments& arguments, const T& result, std::string_view text) {
+  if (arguments.json) return print_json(codec::write_json(result));
+  print(text);
+  return ExitCode::kOk;
+}
+
 // Calls a route and prints the response: as JSON, or as `text` formats it. The strings that `text`
 // gets are escaped for a terminal.
 template <typename Route, std::invocable<typename Route::Response> Text>
@@ -38,12 +46,6 @@ template <typename Route, std::invocable<typename Route::Response> Text>
   print(text(*response));
   return ExitCode::kOk;
 }
-
-// Calls the data folder's server and prints the response, as JSON or formatted by `text`.
-[[nodiscard]] ExitCode call_and_print(const std::string& data, std::string_view method,
-                                      std::string_view target, std::string_view body, bool json,
-                                      const std::function<std::string(const nlohmann::json&)>& text,
-                                      std::chrono::seconds timeout = kResponseTimeout);
 
 // Adds --data and --config, and sets `run` as the command's action. `data`, which must live as long
 // as `run`, is resolved to the server's data folder first.
@@ -71,11 +73,6 @@ CLI::App* add_action(CLI::App& command, const char* name, const char* help,
   CLI::App* action = command.add_subcommand(name, help);
   make_client_command(*action, arguments, chosen, run);
   return action;
-}
-
-template <typename Arguments>
-void add_json_flag(CLI::App& action, const std::shared_ptr<Arguments>& arguments) {
-  action.add_flag("--json", arguments->json, "Print JSON");
 }
 
 }  // namespace strata::app

@@ -1,20 +1,14 @@
 // ControlApi: the HTTP API on the control socket, by which commands manage the running server.
 //
-//   GET    /v1/status          the server, its drives, volumes and listeners
-//   and what other files mount: control_volumes.h, control_workers.h, control_scrub.h ...
+// strata/routes declares its routes.
 // A failure is {"error": {"code": "not_found", "message": "..."}}.
 //
 // Who may connect is decided by the socket's mode (0600): the user who runs the server.
 #pragma once
 
-#include <functional>
-#include <nlohmann/json_fwd.hpp>
 #include <string>
-#include <utility>
-#include <vector>
 
-#include "common/gateway/control_route.h"
-#include "common/gateway/journal_route.h"
+#include "common/gateway/control_response.h"
 #include "common/gateway/protocol.h"
 #include "common/gateway/router.h"
 #include "common/runtime/async/blocking_pool.h"
@@ -24,7 +18,6 @@ namespace strata::app {
 using gateway::control_error;
 using gateway::control_status;
 using gateway::ControlResponse;
-using gateway::ControlRoute;
 
 // A base handler that renders errors in this API's format. The console uses it too.
 class ControlApiHandler : public gateway::Handler {
@@ -35,18 +28,13 @@ class ControlApiHandler : public gateway::Handler {
                                          const http::Headers& headers) const override;
 };
 
-// Thread rule: mounted before it serves; then as gateway::Protocol; `status` is called on a pool
-// thread.
+// Thread rule: routes are added before it serves; then as gateway::Protocol.
 class ControlApi final : public gateway::Protocol {
  public:
   // pool outlives the handler.
-  ControlApi(async::BlockingPool& pool, std::function<nlohmann::json()> status);
+  explicit ControlApi(async::BlockingPool& pool) : router_(pool) {}
 
   [[nodiscard]] gateway::Router& router() noexcept { return router_; }
-
-  // The route handles `prefix` and everything below it ("/v1/workers", "/v1/workers/scrub").
-  void mount(std::string prefix, ControlRoute route);
-  void mount_waiting(std::string prefix, gateway::AsyncControlRoute route);
 
   [[nodiscard]] std::unique_ptr<gateway::Handler> begin(gateway::Request& request) override;
   // Runs a request that the caller has already authorized. The body outlives the task.
@@ -54,15 +42,7 @@ class ControlApi final : public gateway::Protocol {
                                            std::string path, async::ByteSource& body) const;
 
  private:
-  // Blocks on files.
-  [[nodiscard]] ControlResponse handle(const std::string& method, const std::string& path,
-                                       const std::string& body) const;
-
-  async::BlockingPool& pool_;
-  gateway::Router router_{pool_};
-  const std::function<nlohmann::json()> status_;
-  std::vector<std::pair<std::string, ControlRoute>> routes_;  // fixed once it serves
-  std::vector<std::pair<std::string, gateway::AsyncControlRoute>> waiting_routes_;
+  gateway::Router router_;
 };
 
 }  // namespace strata::app

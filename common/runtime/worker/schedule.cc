@@ -5,20 +5,6 @@
 
 namespace strata::worker {
 
-std::string_view state_name(State state) noexcept {
-  switch (state) {
-    case State::kIdle:
-      return "idle";
-    case State::kRunning:
-      return "running";
-    case State::kPaused:
-      return "paused";
-    case State::kFailed:
-      return "failed";
-  }
-  return "unknown";
-}
-
 std::optional<SteadyTime> Schedule::due() const noexcept {
   if (paused_ || stepping_) return std::nullopt;
   return std::max(due_, bucket_.ready());
@@ -30,13 +16,12 @@ void Schedule::step_ended(const Result<Step>& step, SteadyTime now) {
   if (!step.ok()) {
     more_ = false;
     reason_ = step.error().to_string();
-    Duration backoff = kBackoffFirst;
-    for (uint32_t i = 0; i < failures_ && backoff < kBackoffLast; ++i) backoff *= 2;
     ++failures_;
-    due_ = now + std::min(backoff, kBackoffLast);
+    due_ = now + backoff_.next();
     return;
   }
   failures_ = 0;
+  backoff_.reset();
   reason_.clear();
   bytes_ += step->bytes;
   bucket_.take(step->bytes, now);

@@ -9,6 +9,8 @@
 #include <string>
 #include <string_view>
 
+#include "common/base/backoff.h"
+#include "common/base/codec/json_codec.h"
 #include "common/runtime/worker/token_bucket.h"
 #include "common/runtime/worker/worker.h"
 
@@ -26,7 +28,7 @@ enum class State {
   kPaused,   // by a person, until resumed
   kFailed,   // its last step failed; it is tried again
 };
-[[nodiscard]] std::string_view state_name(State state) noexcept;
+JSON_NAMES(State, "idle", "running", "paused", "failed")
 
 class Schedule {
  public:
@@ -56,6 +58,7 @@ class Schedule {
   bool more_ = false;
   bool woken_ = false;  // while stepping
   uint32_t failures_ = 0;
+  Backoff backoff_{kBackoffFirst, kBackoffLast};
   std::string reason_;
   uint64_t bytes_ = 0;
   SteadyTime due_{};

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <condition_variable>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -13,6 +14,7 @@
 #include <thread>
 #include <vector>
 
+#include "common/base/codec/json_fields.h"
 #include "common/base/deadline.h"
 #include "common/base/mutex.h"
 #include "common/runtime/io/clock.h"
@@ -38,6 +40,8 @@ struct WorkerStatus {
   std::string reason;     // of the last failure, while failures > 0
   // Until the next step; absent while it is paused or stepping.
   std::optional<std::chrono::milliseconds> next;
+  JSON_FIELDS(WorkerStatus, name, purpose, state, rate, rate_is_default, progress, bytes, failures,
+              reason, nullable(named("next_ms", next)))
 };
 
 class Scheduler {
@@ -80,7 +84,7 @@ class Scheduler {
   [[nodiscard]] Result<Slot*> find(std::string_view name) const;
   [[nodiscard]] WorkerStatus status_of(const Slot& slot) const REQUIRES(mutex_);
   void load();
-  [[nodiscard]] Status keep(const Slot& slot, const Settings& settings) REQUIRES(settings_mutex_);
+  [[nodiscard]] Status change(std::string_view name, const std::function<void(Settings&)>& edit);
   void work(Slot& slot);
 
   io::FileSystem& files_;

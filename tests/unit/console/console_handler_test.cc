@@ -22,9 +22,9 @@ class Console : public s3::S3Fixture {
     facts_.version = "1";
     facts_.region = "us-east-1";
     facts_.s3 = HostPort{"0.0.0.0", 9000};
-    control_.mount("/v1", [](const std::string&, const std::string& path, const std::string&) {
-      return ControlResponse{200, "control " + path};
-    });
+    control_.router().add(
+        gateway::Route<gateway::Named, gateway::Named>{{"echo", "GET", "/v1/{name}", ""}},
+        [](const gateway::Named& request) { return request; });
     begin();
   }
   void begin() {
@@ -37,7 +37,7 @@ class Console : public s3::S3Fixture {
                     [](const std::string& volume) -> Result<std::unique_ptr<io::File>> {
                       return Error(Code::kNotFound, volume);
                     },
-                    *loops_, sessions::make_memory_key_value_store(clock_), "owner"},
+                    *loops_, std::make_shared<sessions::KeyValueStore>(clock_), "owner"},
         facts_);
   }
   // As the page asks.
@@ -76,7 +76,7 @@ class Console : public s3::S3Fixture {
   AdminApi others_{registry_, [] { return Readiness(); }};
   gateway::Journal requests_;
   async::BlockingPool pool_{"test", 1};
-  ControlApi control_{pool_, [] { return nlohmann::json(); }};
+  ControlApi control_{pool_};
   Comparison comparison_{files_, clock_, folder_.path() + "/compare"};
   ImageJobs images_{files_, folder_.path()};
   const std::unique_ptr<async::LoopThreads> loops_ = async::LoopThreads::start(1).value();
@@ -225,7 +225,7 @@ TEST_F(Console, browsers_that_come_in_the_clear_are_sent_to_tls_where_it_is) {
 
 TEST_F(Console, only_administrators_reach_the_control_api) {
   sign_in();
-  EXPECT_EQ(ask("GET", "/console/control/v1/volumes").body, "control /v1/volumes");
+  EXPECT_EQ(ask("GET", "/console/control/v1/volumes").body, R"({"name":"volumes"})");
   EXPECT_EQ(ask("GET", "/console/requests?after=0").status, 200);
   EXPECT_EQ(ask("GET", "/console/none").status, 404);
   administers_ = false;
