@@ -69,6 +69,7 @@ Result<const Router::Entry*> Router::find_action(ControlCall& call) const {
 }
 
 async::Task<ControlResponse> Router::run(ControlCall call) const {
+  if (call.path.ends_with('/')) call.path.pop_back();
   const bool by_action = std::ranges::count(action_paths_, call.path) != 0;
   const Result<const Entry*> found = by_action ? find_action(call) : find(call);
   if (!found.ok()) co_return control_error(found.error());

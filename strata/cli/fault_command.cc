@@ -59,7 +59,7 @@ ExitCode list_rules(const RuleArguments& arguments) {
 
 ExitCode remove_rules(const RuleArguments& arguments) {
   const auto id = arguments.given.find("id");
-  if (id == arguments.given.end()) {
+  if (id == arguments.given.end() || id->second.empty()) {
     print_error("name the ID of a rule, or --all");
     return ExitCode::kUsage;
   }

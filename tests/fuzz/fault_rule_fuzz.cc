@@ -31,8 +31,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   for (const gateway::Router::Entry& entry : router.entries()) {
     nlohmann::json request = *given;
     if (request.is_object() && entry.info.path.ends_with("{name}")) request["name"] = "own";
+    int status = 0;
     const auto response =
-        entry.blocking({request, {}, entry.info.unknown}, gateway::Channel::kSocket);
+        entry.blocking({request, {}, entry.info.unknown}, gateway::Channel::kSocket, status);
     CHECK(response.ok() || gateway::control_status(response.error().code) < 500);
   }
   const auto parse = [&emulator](const nlohmann::json& json) -> Result<faults::FaultRule> {

@@ -102,7 +102,6 @@ class EndpointHandler final : public gateway::Handler {
       co_return Error(Code::kPermissionDenied, "Web pages may not call this API.");
     }
     route_ = std::string(endpoint_.route) + head.path.substr(endpoint_.path.size());
-    if (route_.ends_with('/')) route_.pop_back();
     if (endpoint_.reach == Reach::kOwn && !head.query.empty()) {
       co_return Error(Code::kInvalidArgument, "This API takes no query: send JSON in the body.");
     }

@@ -93,6 +93,12 @@ TEST_F(ControlRouter, ALessTrustedChannelDoesNotHaveTheRoute) {
   EXPECT_EQ(call("GET", "/v1/disks/a", "", Channel::kNetwork).status, 200);
 }
 
+TEST_F(ControlRouter, ATrailingSlashIsIgnored) {
+  EXPECT_EQ(call("GET", "/v1/disks/a/").body, R"({"name":"a"})");
+  EXPECT_EQ(call("POST", "/v1/files/", R"({"name":"f"})").status, 200);
+  EXPECT_EQ(call("POST", "/v1/files/", R"({"name":"f"})", Channel::kNetwork).status, 404);
+}
+
 TEST_F(ControlRouter, ARefusalCoversItsPrefix) {
   EXPECT_EQ(call("GET", "/v1/drives").status, 405);
   EXPECT_EQ(call("GET", "/v1/drives/a").status, 405);
