@@ -27,6 +27,8 @@ template <typename Route>
     std::chrono::seconds timeout = kResponseTimeout) {
   const gateway::EncodedRequest encoded =
       gateway::encode_request(route.info, codec::kJsonType<typename Route::Request>, &request);
+  // The server would take the path for that of the whole list.
+  if (encoded.path.ends_with('/')) return Error(Code::kInvalidArgument, "the name is empty");
   return call_server(data, route.info.method, encoded.path, encoded.body, timeout);
 }
 

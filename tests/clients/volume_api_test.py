@@ -54,6 +54,10 @@ class WithTesting(unittest.TestCase):
         self.api("GET", "snapshots", status=405)
         self.api("DELETE", "volumes/db", status=403, headers={"Origin": self.server.endpoint})
 
+    def test_an_empty_name_is_not_the_whole_list(self):
+        for command in ("volume", "worker"):
+            self.assertNotEqual(self.server.run_verb(command, "show", "", check=False).returncode, 0)
+
     def test_files_of_the_host_are_out_of_reach(self):
         image = self.server.folder / "disk.raw"
         image.write_bytes(bytes(MIB))
