@@ -10,6 +10,7 @@
 
 #include "common/base/codec/json.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 
 namespace strata::crash_test {
 namespace {
@@ -90,9 +91,7 @@ std::string describe_workload(const Recording& recording) {
 std::string indented(std::string_view lines) {
   std::string out;
   while (!lines.empty()) {
-    const size_t end = std::min(lines.find('\n'), lines.size());
-    out += fmt::format("  {}\n", lines.substr(0, end));
-    lines.remove_prefix(std::min(end + 1, lines.size()));
+    out += fmt::format("  {}\n", take_until(lines, '\n'));
   }
   std::ranges::replace(out, '\t', ' ');
   return out;

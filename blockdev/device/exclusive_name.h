@@ -10,6 +10,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "common/base/strings.h"
+
 namespace strata::device {
 
 inline constexpr size_t kClientIdBytesMax = 64;  // letters, digits, '.', '_' and '-'
@@ -31,8 +33,7 @@ struct ExclusiveName {
   if (!ending.starts_with(kWithId)) return {.plain = name};
   const std::string_view id = ending.substr(kWithId.size());
   const auto is_allowed = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
-           c == '_' || c == '-';
+    return is_alphanumeric(c) || c == '.' || c == '_' || c == '-';
   };
   if (id.empty() || id.size() > kClientIdBytesMax || !std::ranges::all_of(id, is_allowed)) {
     return {.plain = name};

@@ -11,6 +11,7 @@
 #include "blockdev/volume/record_text.h"
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 
 namespace strata::volume {
 namespace {
@@ -146,7 +147,7 @@ bool take_change(std::string_view& rest, Metadata& into) {
 
 bool is_volume_id(std::string_view text) noexcept {
   return text.size() == kIdBytes && std::all_of(text.begin(), text.end(), [](char c) {
-           return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
+           return is_digit(c) || (c >= 'a' && c <= 'f');
          });
 }
 

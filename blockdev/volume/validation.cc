@@ -6,15 +6,9 @@
 #include "blockdev/volume/catalog.h"
 #include "blockdev/volume/metadata.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 
 namespace strata::volume {
-namespace {
-
-bool is_alphanumeric(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-}
-
-}  // namespace
 
 Status check_volume_name(std::string_view name) {
   const bool good =

@@ -124,4 +124,9 @@ std::optional<std::string> nearest_name(std::string_view word, std::span<const s
   return best;
 }
 
+std::string environment_variable(const char* name) {
+  const char* const value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): nobody sets any
+  return value == nullptr ? std::string() : value;
+}
+
 }  // namespace strata

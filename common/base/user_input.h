@@ -29,4 +29,7 @@ namespace strata {
 [[nodiscard]] std::optional<std::string> nearest_name(std::string_view word,
                                                       std::span<const std::string> names);
 
+// Empty if it is not set.
+[[nodiscard]] std::string environment_variable(const char* name);
+
 }  // namespace strata

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "common/gateway/pipeline.h"
 #include "common/net/http/multipart.h"
 #include "common/runtime/async/take_memory.h"
@@ -36,9 +37,7 @@ bool is_of_connection(std::string_view name) {
 
 // Takes a line off the front, without its end.
 std::string_view take_line(std::string_view& text) {
-  const size_t end = std::min(text.find('\n'), text.size());
-  std::string_view line = text.substr(0, end);
-  text.remove_prefix(std::min(end + 1, text.size()));
+  std::string_view line = take_until(text, '\n');
   if (line.ends_with('\r')) line.remove_suffix(1);
   return line;
 }

@@ -38,7 +38,7 @@ Result<Parameters> parse_url_query(std::string_view raw_query, IsKnownName known
   return parsed;
 }
 
-bool is_among(std::string_view name, std::string_view words) noexcept {
+bool has_word_any_case(std::string_view words, std::string_view name) noexcept {
   while (!words.empty()) {
     const std::string_view word = words.substr(0, words.find(' '));
     if (ascii_iequals(word, name)) return true;

@@ -17,6 +17,6 @@ using IsKnownName = bool (*)(std::string_view name);
                                                  std::string_view list = {});
 
 // Whether `name` is in the list `words`, separated by single spaces. Ignores case.
-[[nodiscard]] bool is_among(std::string_view name, std::string_view words) noexcept;
+[[nodiscard]] bool has_word_any_case(std::string_view words, std::string_view name) noexcept;
 
 }  // namespace strata::gateway

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "objstore/object/records/retention_policy.h"
 #include "objstore/object/records/versioning.h"
 
@@ -26,13 +27,6 @@ Error no_lock() {
           "Bucket is missing Object Lock Configuration"};
 }
 
-std::string_view next_word(std::string_view& line) {
-  const size_t end = std::min(line.find(' '), line.size());
-  const std::string_view word = line.substr(0, end);
-  line.remove_prefix(std::min(end + 1, line.size()));
-  return word;
-}
-
 bool in_bounds(const DefaultRetention& retention) {
   if ((retention.days == 0) == (retention.years == 0)) return false;
   return retention.days <= kRetentionDaysMax && retention.years <= kRetentionYearsMax;
@@ -40,9 +34,9 @@ bool in_bounds(const DefaultRetention& retention) {
 
 std::optional<DefaultRetention> parse_default(std::string_view line) {
   DefaultRetention retention;
-  const std::string_view mode = next_word(line);
-  const auto number = parse_u64(next_word(line));
-  const std::string_view unit = next_word(line);
+  const std::string_view mode = take_until(line, ' ');
+  const auto number = parse_u64(take_until(line, ' '));
+  const std::string_view unit = take_until(line, ' ');
   if (mode != kGovernance && mode != kCompliance) return std::nullopt;
   if (!number || *number > kRetentionDaysMax || !line.empty()) return std::nullopt;
   if (unit != kDays && unit != kYears) return std::nullopt;

@@ -7,6 +7,7 @@
 #include <array>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/base/user_input.h"
 
 namespace strata::app {
@@ -30,10 +31,6 @@ constexpr auto kGuessedVariables = std::to_array<std::pair<std::string_view, std
     {"SECRET_ACCESS_KEY", "ROOT_PASSWORD"},
     {"DEFAULT_BUCKETS", "BUCKETS"},
 });
-
-bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words) {
-  return std::ranges::find(words, word) != words.end();
-}
 
 std::string without_carriage_return(std::string value) {
   if (value.ends_with('\r')) value.pop_back();

@@ -5,6 +5,7 @@
 #include <array>
 #include <utility>
 
+#include "common/base/strings.h"
 #include "common/net/http/site.h"
 #include "objstore/store/local/membership.h"
 #include "strata/options/drive_paths.h"
@@ -153,7 +154,7 @@ Status apply_io(ServeOptions& into, Values values) {
 Status apply_region(ServeOptions& into, Values values) {
   const std::string& region = values.front();
   const bool good = region.size() <= 64 && std::all_of(region.begin(), region.end(), [](char c) {
-                      return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-';
+                      return is_lower(c) || is_digit(c) || c == '-';
                     });
   if (!good) return bad_value(fmt::format("'{}' is not a region name, as in us-east-1", region));
   into.region = region;

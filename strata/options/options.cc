@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "blockdev/export/nbd/protocol.h"
+#include "common/base/strings.h"
 #include "common/base/user_input.h"
 #include "common/runtime/io/file_system.h"
 #include "common/runtime/io/text_file.h"
@@ -174,7 +175,7 @@ bool ServeOptions::only_loopback() const {
 std::string OptionSpec::variable() const {
   std::string out = "STRATA_";
   for (const char c : name) {
-    out.push_back(c == '-' ? '_' : (c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c));
+    out.push_back(c == '-' ? '_' : (is_lower(c) ? static_cast<char>(c - 32) : c));
   }
   return out;
 }

@@ -15,6 +15,7 @@
 #include "blockdev/volume/rbd/volumes.h"
 #include "common/base/codec/text.h"
 #include "common/base/log.h"
+#include "common/base/user_input.h"
 #include "common/runtime/async/socket.h"
 #include "common/runtime/async/socket_activation.h"
 #include "strata/attach/attach.h"
@@ -22,11 +23,6 @@
 
 namespace strata::app {
 namespace {
-
-std::string_view variable(const char* name) {
-  const char* const value = std::getenv(name);
-  return value == nullptr ? std::string_view() : value;
-}
 
 constexpr size_t kServerIdBytes = 8;
 
@@ -211,7 +207,8 @@ Status BlockServer::listen(const ServeOptions& options) {
   }
   TRY_ASSIGN(
       std::vector<UniqueFd> activated,
-      async::take_activated_sockets({variable("LISTEN_PID"), variable("LISTEN_FDS")}, getpid()));
+      async::take_activated_sockets(
+          {environment_variable("LISTEN_PID"), environment_variable("LISTEN_FDS")}, getpid()));
   for (UniqueFd& one : activated) {
     const nbd::TlsMode tls = is_unix_socket(one.get()) ? unix_tls : options.nbd_tls;
     // Report the first inherited socket if the server has bound none itself.

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 
+#include "common/base/strings.h"
 #include "common/base/user_input.h"
 #include "common/runtime/io/text_file.h"
 
@@ -37,11 +38,6 @@ constexpr std::array<std::string_view, 4> kOfServerCommand = {
 constexpr std::string_view kMetricsAuth = "MINIO_PROMETHEUS_AUTH_TYPE";
 constexpr std::string_view kDefaultBuckets = "MINIO_DEFAULT_BUCKETS";
 constexpr std::string_view kEnvironmentFile = "MINIO_CONFIG_ENV_FILE";
-
-template <typename Names>
-bool is_among(const Names& names, std::string_view name) {
-  return std::find(std::begin(names), std::end(names), name) != std::end(names);
-}
 
 // What follows the = of a line: in quotes, or up to a comment.
 std::string_view line_value(std::string_view value) {
@@ -147,10 +143,10 @@ std::vector<std::string> MinioVariables::unused(bool as_server) const {
     if (of_webhooks.contains(name)) continue;
     if (is_off(value) || name == kDefaultBuckets || name == kEnvironmentFile) continue;
     if (name == kMetricsAuth && public_metrics()) continue;
-    if (as_server && is_among(kOfServerCommand, name)) continue;
+    if (as_server && is_one_of(name, kOfServerCommand)) continue;
     std::string_view credential = name;
     if (credential.ends_with("_FILE")) credential.remove_suffix(5);
-    if (is_among(kCredentialNames, credential)) continue;
+    if (is_one_of(credential, kCredentialNames)) continue;
     const bool option = std::any_of(kSameOptions.begin(), kSameOptions.end(),
                                     [&](const SameOption& same) { return same.variable == name; });
     if (!option) names.push_back(name);

@@ -6,6 +6,7 @@
 #include <cstdlib>
 
 #include "common/base/parse.h"
+#include "common/base/user_input.h"
 #include "common/runtime/io/posix_file_system.h"
 #include "common/runtime/io/text_file.h"
 #include "strata/options/credentials.h"
@@ -14,11 +15,6 @@ namespace strata::app {
 namespace {
 
 constexpr uint64_t kFileBytesMax = 256 * kKiB;
-
-std::string text_variable(const char* name) {
-  const char* value = std::getenv(name);
-  return value == nullptr ? std::string() : std::string(value);
-}
 
 // The keys of one "[profile]" of the file.
 sigv4::Keys read_profile(std::string_view text, std::string_view profile) {
@@ -51,9 +47,9 @@ Result<sigv4::Keys> find_s3_keys() {
   TRY_ASSIGN(keys.secret, secret_variable("AWS_SECRET_ACCESS_KEY"));
   TRY_ASSIGN(keys.session_token, secret_variable("AWS_SESSION_TOKEN"));
   if (!keys.access_key.empty() && !keys.secret.empty()) return keys;
-  std::string path = text_variable("AWS_SHARED_CREDENTIALS_FILE");
-  if (path.empty()) path = text_variable("HOME") + "/.aws/credentials";
-  std::string profile = text_variable("AWS_PROFILE");
+  std::string path = environment_variable("AWS_SHARED_CREDENTIALS_FILE");
+  if (path.empty()) path = environment_variable("HOME") + "/.aws/credentials";
+  std::string profile = environment_variable("AWS_PROFILE");
   if (profile.empty()) profile = "default";
   io::PosixFileSystem files;
   const auto text = io::read_text_file(files, path, kFileBytesMax);

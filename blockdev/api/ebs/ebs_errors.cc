@@ -5,6 +5,7 @@
 
 #include "blockdev/api/resources/cloud_errors.h"
 #include "blockdev/volume/snapshot/uploads.h"
+#include "common/base/strings.h"
 
 namespace strata::cloud {
 namespace {
@@ -36,7 +37,7 @@ constexpr EbsErrorMapping kEbsErrorMappings[] = {
 
 bool is_ebs_reason(std::string_view reason) {
   return !reason.empty() &&
-         std::ranges::all_of(reason, [](char c) { return (c >= 'A' && c <= 'Z') || c == '_'; });
+         std::ranges::all_of(reason, [](char c) { return is_upper(c) || c == '_'; });
 }
 
 }  // namespace

@@ -7,17 +7,9 @@
 #include "common/base/codec/text.h"
 #include "common/base/digest/checksum.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 
 namespace strata::cloud {
-
-bool is_among(std::string_view words, std::string_view word) noexcept {
-  while (!words.empty()) {
-    const size_t end = std::min(words.find(' '), words.size());
-    if (words.substr(0, end) == word) return true;
-    words.remove_prefix(std::min(end + 1, words.size()));
-  }
-  return false;
-}
 
 Result<std::string> Ec2Call::need(std::string_view name) const {
   const std::string* const value = find(name);
@@ -68,7 +60,7 @@ Result<CloudTags> Ec2Call::new_tags(std::string_view resource_type, std::string_
   CloudTags out;
   for (const std::string& item : items("TagSpecification", ".ResourceType")) {
     const std::string type = text(item + ".ResourceType");
-    if (is_among(others, type)) continue;
+    if (has_word(others, type)) continue;
     if (type != resource_type) {
       return cloud::error(cloud::kValue, "'" + type.substr(0, 64) +
                                              "' is not a valid taggable resource type for this "
@@ -84,7 +76,7 @@ Status Ec2Call::check_members(std::string_view list_name, std::string_view serve
   for (auto at = parameters.lower_bound(prefix);
        at != parameters.end() && at->first.starts_with(prefix); ++at) {
     const size_t dot = at->first.find('.', prefix.size());
-    if (dot != std::string::npos && is_among(served, std::string_view(at->first).substr(dot + 1)))
+    if (dot != std::string::npos && has_word(served, std::string_view(at->first).substr(dot + 1)))
       continue;
     return cloud::error("UnknownParameter",
                         "The parameter " + at->first.substr(0, 64) + " is not served here.");

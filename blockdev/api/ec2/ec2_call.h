@@ -24,9 +24,6 @@ inline constexpr size_t kEc2ListMax = 1000;
 // How long a call waits for its turn to make a snapshot; clients wait for a minute.
 inline constexpr std::chrono::seconds kEc2SnapshotWait{20};
 
-// words: separated by spaces.
-[[nodiscard]] bool is_among(std::string_view words, std::string_view word) noexcept;
-
 struct Ec2Call {
   const gateway::Form& parameters;
   const access::Caller& caller;

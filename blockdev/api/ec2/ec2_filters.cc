@@ -7,6 +7,7 @@
 #include "blockdev/api/resources/cloud_errors.h"
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 
 namespace strata::cloud {
 namespace {
@@ -69,7 +70,7 @@ Result<Ec2Filters> Ec2Filters::parse(const Ec2Call& call, std::string_view known
     const std::string* const name = call.find(item + ".Name");
     if (name == nullptr) break;
     const bool good = name->starts_with(kTagFilter) || *name == "tag-key" || *name == "tag-value" ||
-                      is_among(known, *name);
+                      has_word(known, *name);
     if (!good) {
       return cloud::error(cloud::kValue, "The filter '" + name->substr(0, 64) + "' is invalid");
     }

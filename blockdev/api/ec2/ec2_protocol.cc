@@ -7,6 +7,7 @@
 #include "blockdev/api/ec2/ec2_operations.h"
 #include "blockdev/api/ec2/ec2_zones.h"
 #include "blockdev/api/resources/cloud_errors.h"
+#include "common/base/strings.h"
 
 namespace strata::cloud {
 namespace {
@@ -73,7 +74,7 @@ std::string_view first_part(std::string_view parameter) {
 Status check_parameters(const gateway::Form& parameters, const Ec2Operation& operation) {
   for (const auto& [name, value] : parameters) {
     const std::string_view part = first_part(name);
-    if (is_among("Action DryRun Version", part) || is_among(operation.parameters, part)) continue;
+    if (has_word("Action DryRun Version", part) || has_word(operation.parameters, part)) continue;
     return cloud::error("UnknownParameter", "The parameter " + std::string(part.substr(0, 64)) +
                                                 " is not served here.");
   }

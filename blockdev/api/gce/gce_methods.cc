@@ -8,6 +8,7 @@
 #include "blockdev/api/gce/gce_names.h"
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 
 namespace strata::cloud {
 namespace {
@@ -104,7 +105,7 @@ constexpr std::string_view kCommonMembers = "kind";
 bool is_project(std::string_view text) {
   constexpr size_t kProjectMax = 100;
   return !text.empty() && text.size() <= kProjectMax && std::ranges::all_of(text, [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '.' || c == ':';
+    return is_lower(c) || is_digit(c) || c == '-' || c == '.' || c == ':';
   });
 }
 
@@ -114,9 +115,7 @@ std::optional<std::vector<std::string>> names_in(std::string_view pattern,
   std::vector<std::string> names;
   for (const std::string& part : parts) {
     if (pattern.empty()) return std::nullopt;
-    const size_t end = std::min(pattern.find('/'), pattern.size());
-    const std::string_view expected = pattern.substr(0, end);
-    pattern.remove_prefix(std::min(end + 1, pattern.size()));
+    const std::string_view expected = take_until(pattern, '/');
     if (expected == "*") {
       names.push_back(part);
     } else if (expected != part) {
@@ -124,15 +123,6 @@ std::optional<std::vector<std::string>> names_in(std::string_view pattern,
     }
   }
   return pattern.empty() ? std::optional(std::move(names)) : std::nullopt;
-}
-
-bool has_word(std::string_view words, std::string_view word) {
-  while (!words.empty()) {
-    const size_t end = std::min(words.find(' '), words.size());
-    if (words.substr(0, end) == word) return true;
-    words.remove_prefix(std::min(end + 1, words.size()));
-  }
-  return false;
 }
 
 // Client libraries send members with empty values, which count as absent.

@@ -8,6 +8,7 @@
 #include "blockdev/api/gce/gce_errors.h"
 #include "common/base/codec/text.h"
 #include "common/base/digest/checksum.h"
+#include "common/base/strings.h"
 
 namespace strata::cloud {
 namespace {
@@ -18,9 +19,6 @@ constexpr size_t kReferenceMax = 1024;
 
 bool is_lower(char c) noexcept {
   return c >= 'a' && c <= 'z';
-}
-bool is_digit(char c) noexcept {
-  return c >= '0' && c <= '9';
 }
 
 // Letters of other scripts are allowed in labels; here they are bytes beyond ASCII.

@@ -8,6 +8,7 @@
 #include "blockdev/api/gce/gce_names.h"
 #include "blockdev/api/gce/google_instances.h"
 #include "blockdev/api/gce/name_lookup.h"
+#include "common/base/strings.h"
 
 namespace strata::cloud {
 namespace {
@@ -52,10 +53,8 @@ json changed_instance(const GceCall& call, const CloudInstance& instance) {
 
 bool fits_device_name(const std::string& name) {
   return !name.empty() && name.size() <= kGceDeviceNameMax && name.front() != '.' &&
-         std::ranges::all_of(name, [](char c) {
-           return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                  c == '-' || c == '_' || c == '.';
-         });
+         std::ranges::all_of(
+             name, [](char c) { return is_alphanumeric(c) || c == '-' || c == '_' || c == '.'; });
 }
 
 // Google's default device names: "persistent-disk-1" and so on.

@@ -7,6 +7,7 @@
 #include "blockdev/api/resources/cloud_volumes.h"
 #include "blockdev/volume/export_name.h"
 #include "common/base/log.h"
+#include "common/base/strings.h"
 #include "common/base/wait_until.h"
 
 namespace strata::cloud {
@@ -69,9 +70,8 @@ exports::HostOrder order_for(const std::string& server, const std::string& accou
 
 Status check_device_name(const std::string& name) {
   const bool good =
-      !name.empty() && name.size() <= kDeviceNameMax && std::ranges::all_of(name, [](char c) {
-        return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '/';
-      });
+      !name.empty() && name.size() <= kDeviceNameMax &&
+      std::ranges::all_of(name, [](char c) { return is_lower(c) || is_digit(c) || c == '/'; });
   if (good) return {};
   return cloud::error(cloud::kValue, "Value (" + name.substr(0, kDeviceNameMax) +
                                          ") for parameter device is invalid. It is not a valid "

@@ -8,6 +8,7 @@
 
 #include "blockdev/api/resources/cloud_errors.h"
 #include "blockdev/api/resources/volume_types.h"
+#include "common/base/strings.h"
 
 namespace strata::cloud {
 namespace {
@@ -26,8 +27,7 @@ Status check_image_name(const std::string& name) {
   constexpr std::string_view kAlso = "()[] ./-'@_";
   const bool good = name.size() >= kImageNameMin && name.size() <= kImageNameMax &&
                     std::ranges::all_of(name, [&](char c) {
-                      return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-                             (c >= '0' && c <= '9') || kAlso.find(c) != std::string_view::npos;
+                      return is_alphanumeric(c) || kAlso.find(c) != std::string_view::npos;
                     });
   if (good) return {};
   return cloud::error(cloud::kImageName,

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/codec/json.h"
+#include "common/base/strings.h"
 
 namespace strata::exports {
 namespace {
@@ -54,8 +55,7 @@ bool is_within_limits(const InstanceList& list) {
 Status check_instance_name(const std::string& name) {
   const bool good =
       !name.empty() && name.size() <= kInstanceNameMax && std::ranges::all_of(name, [](char c) {
-        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-               c == '.' || c == '_' || c == '-';
+        return is_alphanumeric(c) || c == '.' || c == '_' || c == '-';
       });
   if (good) return {};
   return Error(Code::kInvalidArgument,

@@ -8,6 +8,7 @@
 #include "blockdev/volume/record_text.h"
 #include "blockdev/volume/snapshot/repository/manifest.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 
 namespace strata::snapshot {
 namespace {
@@ -35,7 +36,7 @@ std::vector<std::string_view> words(std::string_view text) {
 
 bool is_id(std::string_view text) {
   return text.size() == repository::kIdDigits && std::all_of(text.begin(), text.end(), [](char c) {
-           return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
+           return is_digit(c) || (c >= 'a' && c <= 'f');
          });
 }
 

@@ -4,6 +4,7 @@
 #include <iterator>
 
 #include "common/auth/access/condition.h"
+#include "common/base/strings.h"
 
 namespace strata::access {
 
@@ -112,9 +113,8 @@ bool is_key_of_other_service(std::string_view key) {
   const size_t colon = key.find(':');
   if (colon == std::string_view::npos || colon == 0 || colon + 1 == key.size()) return false;
   const std::string_view service = key.substr(0, colon);
-  const bool is_name = std::all_of(service.begin(), service.end(), [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-';
-  });
+  const bool is_name = std::all_of(service.begin(), service.end(),
+                                   [](char c) { return is_lower(c) || is_digit(c) || c == '-'; });
   return is_name && std::find(std::begin(kOurs), std::end(kOurs), service) == std::end(kOurs);
 }
 

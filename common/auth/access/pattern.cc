@@ -2,13 +2,14 @@
 #include "common/auth/access/pattern.h"
 
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 
 namespace strata::access {
 
 namespace {
 
 char lower(char c) {
-  return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  return is_upper(c) ? static_cast<char>(c - 'A' + 'a') : c;
 }
 
 bool is_continuation(char c) {

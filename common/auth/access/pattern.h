@@ -50,7 +50,6 @@ class Pattern {
   [[nodiscard]] const std::string& text() const noexcept { return text_; }
   // Whether it stands for one value and no other.
   [[nodiscard]] bool is_fixed() const noexcept { return fixed_; }
-  [[nodiscard]] bool matches_everything() const noexcept { return text_ == "*" && !fixed_; }
   // The value with variables replaced; nullopt when one has no value. For operators that compare
   // other things than text.
   [[nodiscard]] std::optional<std::string> expand(const Context* context) const;

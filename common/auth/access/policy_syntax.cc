@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "common/base/bytes.h"
+#include "common/base/strings.h"
 
 namespace strata::access {
 
@@ -14,12 +15,6 @@ constexpr size_t kCanonicalDigits = 64;
 
 bool is_white(char c) {
   return c == ' ' || c == '\n' || c == '\t' || c == '\r';
-}
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
-bool is_letter(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
 
 }  // namespace
@@ -61,7 +56,7 @@ bool is_action_pattern(std::string_view text) noexcept {
   const size_t colon = text.find(':');
   if (colon == std::string_view::npos || colon == 0 || colon + 1 == text.size()) return false;
   return std::all_of(text.begin(), text.end(), [](char c) {
-    return is_letter(c) || is_digit(c) || c == ':' || c == '*' || c == '?' || c == '-' || c == '_';
+    return is_alphanumeric(c) || c == ':' || c == '*' || c == '?' || c == '-' || c == '_';
   });
 }
 
@@ -73,7 +68,7 @@ bool is_resource_pattern(std::string_view text) noexcept {
 }
 
 bool is_plain_sid(std::string_view text) noexcept {
-  return std::all_of(text.begin(), text.end(), [](char c) { return is_letter(c) || is_digit(c); });
+  return std::all_of(text.begin(), text.end(), is_alphanumeric);
 }
 
 size_t counted_characters(std::string_view text) noexcept {

@@ -5,6 +5,7 @@
 
 #include "common/auth/sigv4/grammar.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 
 namespace strata::sigv4 {
 namespace {
@@ -25,7 +26,7 @@ bool take_hex(std::string_view& text, uint64_t& value) {
   for (; digits < text.size(); ++digits) {
     const char c = text[digits];
     uint64_t digit = 0;
-    if (c >= '0' && c <= '9') {
+    if (is_digit(c)) {
       digit = static_cast<uint64_t>(c - '0');
     } else if (c >= 'a' && c <= 'f') {
       digit = static_cast<uint64_t>(c - 'a') + 10;
@@ -39,12 +40,6 @@ bool take_hex(std::string_view& text, uint64_t& value) {
   }
   text.remove_prefix(digits);
   return digits > 0;
-}
-
-bool has_control(std::string_view value) {
-  return std::any_of(value.begin(), value.end(), [](char c) {
-    return (static_cast<unsigned char>(c) < 0x20 && c != '\t') || c == 0x7f;
-  });
 }
 
 }  // namespace
@@ -182,7 +177,7 @@ Status ChunkedDecoder::parse_trailer() {
     return refuse(kReasonBadTrailer, "a trailer must be NAME:VALUE");
   }
   const std::string_view value = trim(std::string_view(line_).substr(colon + 1));
-  if (has_control(value)) {
+  if (has_control_character(value)) {
     return refuse(kReasonBadTrailer, "the trailer " + name + " has a control character");
   }
   if (!trailer_signature_.empty()) {

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "common/base/byte_scan.h"
+#include "common/base/strings.h"
 
 namespace strata::sigv4 {
 
@@ -32,7 +33,7 @@ inline constexpr size_t kSignatureBytes = 64;
 // A field name in lower case: RFC 9110 token characters without upper case, at least one.
 [[nodiscard]] inline bool is_lower_token(std::string_view name) noexcept {
   return !name.empty() && std::all_of(name.begin(), name.end(), [](char c) {
-    return (c >= 'a' && c <= 'z') || c == '-' || (c >= '0' && c <= '9') ||
+    return is_lower(c) || c == '-' || is_digit(c) ||
            std::string_view("!#$%&'*+.^_`|~").find(c) != std::string_view::npos;
   });
 }

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "common/auth/sigv4/grammar.h"
+#include "common/base/strings.h"
 
 namespace strata::sigv4 {
 namespace {
@@ -13,17 +14,11 @@ namespace {
 constexpr std::string_view kTerminator = "aws4_request";
 constexpr size_t kDateBytes = 8;
 
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
-
 // Letters, digits and '-': what regions and services are made of.
 bool is_label(std::string_view text, size_t bytes_max) {
   return !text.empty() && text.size() <= bytes_max &&
-         std::all_of(text.begin(), text.end(), [](char c) {
-           return is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '-' ||
-                  c == '_';
-         });
+         std::all_of(text.begin(), text.end(),
+                     [](char c) { return is_alphanumeric(c) || c == '-' || c == '_'; });
 }
 
 // Printable ASCII without the characters that separate fields.

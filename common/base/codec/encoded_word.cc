@@ -9,20 +9,6 @@ namespace strata::codec {
 
 namespace {
 
-std::string from_latin1(std::string_view text) {
-  std::string utf8;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte < 0x80) {
-      utf8 += c;
-    } else {
-      utf8 += static_cast<char>(0xc0U | (byte >> 6U));
-      utf8 += static_cast<char>(0x80U | (byte & 0x3fU));
-    }
-  }
-  return utf8;
-}
-
 void append_q_byte(std::string& out, char c) {
   constexpr std::string_view kDigits = "0123456789ABCDEF";
   const auto byte = static_cast<unsigned char>(c);

@@ -1,6 +1,8 @@
 // Hex, base64 and percent codecs, and UTF-8 validation.
 #include "common/base/codec/text.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <cstdint>
@@ -8,6 +10,7 @@
 #include <utility>
 
 #include "common/base/byte_scan.h"
+#include "common/base/random.h"
 
 namespace strata::codec {
 namespace {
@@ -252,6 +255,31 @@ bool is_utf8(std::string_view text) noexcept {
     text.remove_prefix(length);
   }
   return true;
+}
+
+std::string from_latin1(std::string_view text) {
+  std::string utf8;
+  for (const char c : text) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (byte < 0x80) {
+      utf8 += c;
+    } else {
+      utf8 += static_cast<char>(0xc0U | (byte >> 6U));
+      utf8 += static_cast<char>(0x80U | (byte & 0x3fU));
+    }
+  }
+  return utf8;
+}
+
+std::string format_uuid(std::string_view hex) {
+  return fmt::format("{}-{}-{}-{}-{}", hex.substr(0, 8), hex.substr(8, 4), hex.substr(12, 4),
+                     hex.substr(16, 4), hex.substr(20, 12));
+}
+
+std::string make_uuid(RandomSource& random) {
+  const uint64_t high = (random.next_u64() & ~uint64_t{0xf000}) | 0x4000;
+  const uint64_t low = (random.next_u64() & ~(uint64_t{3} << 62)) | uint64_t{1} << 63;
+  return format_uuid(fmt::format("{:016x}{:016x}", high, low));
 }
 
 }  // namespace strata::codec

@@ -1,4 +1,4 @@
-// Hex, base64 and percent encoding.
+// Hex, base64, percent encoding, UTF-8 and UUIDs.
 #pragma once
 
 #include <optional>
@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "common/base/bytes.h"
+#include "common/base/random.h"
 
 namespace strata::codec {
 
@@ -32,5 +33,13 @@ void append_uri_encoded(std::string& out, std::string_view raw, bool encode_slas
                                                               bool plus_is_space = false);
 
 [[nodiscard]] bool is_utf8(std::string_view text) noexcept;
+
+// The same text in UTF-8.
+[[nodiscard]] std::string from_latin1(std::string_view text);
+
+// Groups the first 32 hex digits as 8-4-4-4-12.
+[[nodiscard]] std::string format_uuid(std::string_view hex);
+// A random UUID: version 4 of RFC 9562.
+[[nodiscard]] std::string make_uuid(RandomSource& random);
 
 }  // namespace strata::codec

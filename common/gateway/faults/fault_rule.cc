@@ -12,6 +12,7 @@
 #include "common/base/codec/text.h"
 #include "common/base/escape.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "common/gateway/faults/event_faults.h"
 #include "common/gateway/journal.h"
 
@@ -59,9 +60,7 @@ bool pattern_takes(std::string_view pattern, std::string_view value) {
 
 // Removes and returns the first name of a comma-separated list.
 std::string next_name(std::string_view& list) {
-  const size_t end = std::min(list.find(','), list.size());
-  std::string name = normalized_name(list.substr(0, end));
-  list.remove_prefix(std::min(end + 1, list.size()));
+  std::string name = normalized_name(take_until(list, ','));
   return name;
 }
 

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/escape.h"
+#include "common/base/strings.h"
 
 namespace strata::faults {
 namespace {
@@ -15,8 +16,7 @@ constexpr size_t kOwnCodesMax = 4096;
 constexpr size_t kCodeBytesMax = 64;
 
 bool may_be_in_code(char c) noexcept {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
-         c == '_' || c == '-';
+  return is_alphanumeric(c) || c == '.' || c == '_' || c == '-';
 }
 
 }  // namespace

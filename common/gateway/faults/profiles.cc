@@ -8,6 +8,7 @@
 
 #include "common/base/codec/json.h"
 #include "common/base/escape.h"
+#include "common/base/strings.h"
 
 namespace strata::faults {
 namespace {
@@ -19,7 +20,7 @@ constexpr size_t kNameBytesMax = 63;
 
 bool is_plain_word(std::string_view name) noexcept {
   return !name.empty() && name.size() <= kNameBytesMax && std::ranges::all_of(name, [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '.' || c == '_';
+    return is_lower(c) || is_digit(c) || c == '-' || c == '.' || c == '_';
   });
 }
 

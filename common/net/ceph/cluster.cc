@@ -10,17 +10,14 @@
 #include <sstream>
 #include <utility>
 
+#include "common/base/user_input.h"
+
 namespace strata::ceph {
 namespace {
 
 // How long a client stays blocklisted. Its sessions have ended by then, so it cannot write later.
 constexpr uint32_t kFenceSeconds = 7 * 24 * 3600;
 constexpr std::chrono::seconds kMonitorTimeout{10};
-
-std::string environment(const char* name) {
-  const char* const value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): nobody sets any
-  return value == nullptr ? std::string() : value;
-}
 
 Error not_connected(int error, const std::string& user) {
   Error failed = errno_error(-error, "connecting");
@@ -105,7 +102,7 @@ void Pool::end_unused() {
 Result<std::shared_ptr<Cluster>> Cluster::connect(std::chrono::seconds timeout,
                                                   std::span<const Preference> preferences) {
   TRY_ASSIGN(const RadosFunctions* const api, rados_functions());
-  const std::string user = user_of_arguments(environment("CEPH_ARGS"));
+  const std::string user = user_of_arguments(environment_variable("CEPH_ARGS"));
   rados_t handle = nullptr;
   int error = api->create(&handle, user.c_str());
   if (error < 0) return not_connected(error, user);

@@ -6,12 +6,13 @@
 #include <optional>
 
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 
 namespace strata::tls {
 namespace {
 
 int digit_of(char c) noexcept {
-  if (c >= '0' && c <= '9') return c - '0';
+  if (is_digit(c)) return c - '0';
   if (c >= 'a' && c <= 'f') return c - 'a' + 10;
   if (c >= 'A' && c <= 'F') return c - 'A' + 10;
   return -1;

@@ -39,18 +39,6 @@ class FileAwaiter : public ring::Operation {
   int32_t result_ = 0;
 };
 
-class ReadAwaiter final : public FileAwaiter {
- public:
-  ReadAwaiter(int fd, MutableBytes into, uint64_t offset) noexcept
-      : fd_(fd), into_(into), offset_(offset) {}
-
- private:
-  void start(ring::Ring& ring) noexcept override { ring.read(*this, fd_, into_, offset_); }
-  int fd_;
-  MutableBytes into_;
-  uint64_t offset_;
-};
-
 class WriteAwaiter final : public FileAwaiter {
  public:
   WriteAwaiter(int fd, Bytes from, uint64_t offset, int flags) noexcept
@@ -91,31 +79,6 @@ bool had_no_thread(int32_t result) {
 }
 
 }  // namespace
-
-Task<Result<size_t>> read_file_at(BlockingPool& pool, io::File& file, uint64_t offset,
-                                  MutableBytes out) {
-  if (file.descriptor() < 0) {
-    auto read = [&file, offset, out] { return file.read_at(offset, out); };
-    co_return co_await pool.run(std::move(read));
-  }
-  size_t done = 0;
-  while (done < out.size()) {
-    ReadAwaiter read(file.descriptor(), out.subspan(done), offset + done);
-    const int32_t got = co_await read;
-    if (try_again(got)) continue;
-    if (had_no_thread(got)) {
-      auto rest = [&file, at = offset + done, out = out.subspan(done)] {
-        return file.read_at(at, out);
-      };
-      CO_TRY_ASSIGN(const size_t more, co_await pool.run(std::move(rest)));
-      co_return done + more;
-    }
-    if (got < 0) co_return errno_error(-got, "read");
-    if (got == 0) break;
-    done += static_cast<size_t>(got);
-  }
-  co_return done;
-}
 
 Task<std::optional<size_t>> try_read_file_at(io::File& file, uint64_t offset, MutableBytes out,
                                              Deadline deadline,

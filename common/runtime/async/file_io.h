@@ -14,10 +14,6 @@
 
 namespace strata::async {
 
-// As io::File::read_at: fewer bytes than asked only at the end of the file.
-[[nodiscard]] Task<Result<size_t>> read_file_at(BlockingPool& pool, io::File& file, uint64_t offset,
-                                                MutableBytes out);
-
 // One read on the ring, abandoned at the deadline. Returns the bytes read, or nullopt on timeout or
 // failure. The file must have a descriptor. `keep_alive` owns the file and `out`, and is held until
 // the read completes.

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 
 namespace strata::worker {
 namespace {
@@ -47,9 +48,7 @@ Result<Settings> parse_words(std::string_view line, std::string_view words) {
 
 bool is_worker_name(std::string_view name) noexcept {
   return !name.empty() && name.size() <= kWorkerNameBytesMax &&
-         std::ranges::all_of(name, [](char c) {
-           return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-';
-         });
+         std::ranges::all_of(name, [](char c) { return is_lower(c) || is_digit(c) || c == '-'; });
 }
 
 std::string render_settings(const SettingsByName& settings) {

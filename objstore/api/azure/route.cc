@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "objstore/api/azure/operation_table.h"
 #include "objstore/api/azure/request/errors.h"
 
@@ -26,9 +27,7 @@ bool is_selected(std::string_view selector, const http::Headers& headers,
            (equals == selector.size() || ascii_iequals(*value, selector.substr(equals + 1)));
   }
   while (!selector.empty()) {
-    const size_t end = std::min(selector.find('+'), selector.size());
-    if (headers.find(selector.substr(0, end)) == nullptr) return false;
-    selector.remove_prefix(std::min(end + 1, selector.size()));
+    if (headers.find(take_until(selector, '+')) == nullptr) return false;
   }
   return true;
 }

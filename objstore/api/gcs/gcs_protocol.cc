@@ -31,13 +31,13 @@ namespace {
 
 // Whether repeating the parameter is an error.
 bool is_single_valued(std::string_view name) {
-  return gateway::is_among(
-      name,
+  return gateway::has_word_any_case(
       "Expires GoogleAccessId Signature acl alt continuation-token delimiter destinationKmsKeyName "
       "destinationPredefinedAcl endOffset fields generation kmsKeyName list-type marker matchGlob "
       "max-keys maxResults name overrideUnlockedRetention pageToken partNumber permissions "
       "predefinedAcl predefinedDefaultObjectAcl prefix project projection rewriteToken softDeleted "
-      "sourceGeneration startOffset uploadId uploadType upload_id versions");
+      "sourceGeneration startOffset uploadId uploadType upload_id versions",
+      name);
 }
 
 // A batch holds calls of the JSON API that move no data.

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/strings.h"
 #include "common/gateway/parameters.h"
 #include "objstore/api/gcs/operation_table.h"
 #include "objstore/api/gcs/request/errors.h"
@@ -59,19 +60,14 @@ constexpr std::string_view kXmlSubresources[] = {
     "website",    "websiteConfig", "encryptionConfig", "object-lock",  "customPlacementConfig",
 };
 
-template <size_t N>
-bool is_one_of(const std::string_view (&names)[N], std::string_view name) {
-  return std::find(std::begin(names), std::end(names), name) != std::end(names);
-}
-
 // A request for a subresource must never be applied to the whole object or bucket.
 Status check_subresources(const OperationInfo& row, const gateway::Parameters& query) {
   for (const auto& [name, value] : query.all()) {
     const bool signature = name.starts_with("X-Goog-") || name.starts_with("X-Amz-");
-    if (name == row.selector || signature || is_one_of(kXmlModifiers, name)) continue;
+    if (name == row.selector || signature || is_one_of(name, kXmlModifiers)) continue;
     // Web pages append a number or hash to an object's URL as a cache buster.
     const bool reads_object = row.method == "GET" && row.pattern == "*/*";
-    if ((value.empty() && !reads_object) || is_one_of(kXmlSubresources, name)) {
+    if ((value.empty() && !reads_object) || is_one_of(name, kXmlSubresources)) {
       return not_implemented("The subresource " + name);
     }
   }

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "objstore/api/s3/query_parameters.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/api/s3/request/limits.h"
@@ -60,9 +61,7 @@ Status check_operation_id(const OperationInfo& row, std::string_view id) {
 
 // Subresource names consist of letters and dashes. Other bare names in a read are cache busters.
 bool may_be_subresource(std::string_view name) {
-  return std::all_of(name.begin(), name.end(), [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '-';
-  });
+  return std::all_of(name.begin(), name.end(), [](char c) { return is_letter(c) || c == '-'; });
 }
 
 // The error for a selector that the matched row does not handle.

@@ -5,15 +5,14 @@
 
 #include <algorithm>
 
+#include "common/base/codec/text.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 
 namespace strata::queues {
 
 std::string Deps::new_uuid() const {
-  const uint64_t high = random.next_u64();
-  const uint64_t low = random.next_u64();
-  return fmt::format("{:08x}-{:04x}-4{:03x}-{:04x}-{:012x}", high >> 32U, (high >> 16U) & 0xffffU,
-                     high & 0xfffU, 0x8000U | (low >> 50U), low & 0xffff'ffff'ffffU);
+  return codec::make_uuid(random);
 }
 
 std::string Deps::now_seconds() const {
@@ -22,8 +21,7 @@ std::string Deps::now_seconds() const {
 
 bool is_plain_name(std::string_view name, size_t length_max) {
   return !name.empty() && name.size() <= length_max && std::ranges::all_of(name, [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
-           c == '_';
+    return is_alphanumeric(c) || c == '-' || c == '_';
   });
 }
 

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "common/gateway/aws_query.h"
 #include "objstore/api/sqs_sns/deps.h"
 #include "objstore/api/sqs_sns/query_codec.h"
@@ -13,10 +14,6 @@ namespace {
 
 constexpr size_t kFormFieldsMax = 2000;
 constexpr size_t kFormNameBytesMax = 160;  // also bounds the nesting depth
-
-bool is_among(std::string_view name, std::initializer_list<std::string_view> names) {
-  return std::ranges::find(names, name) != names.end();
-}
 
 // values: the running count of values in the tree.
 Status put_field(Json& tree, size_t& values, std::string_view name, std::string value) {
@@ -70,7 +67,8 @@ Json reshaped(Json tree) {
     if (name == "entry") return as_map(as_list(std::move(value)));
     if (name.ends_with("BatchRequestEntry")) {
       out["Entries"] = as_list(std::move(value));
-    } else if (is_among(name, {"Attribute", "MessageAttribute", "MessageSystemAttribute", "Tag"})) {
+    } else if (is_one_of(name,
+                         {"Attribute", "MessageAttribute", "MessageSystemAttribute", "Tag"})) {
       out[name + "s"] = as_map(as_list(std::move(value)));
     } else if (value.is_object() && (name.ends_with("AttributeName") || name == "TagKey")) {
       out[name + "s"] = as_list(std::move(value));
@@ -91,12 +89,12 @@ bool settle_number(Json& value) {
 }
 
 bool settle_member(const std::string& name, Json& value) {
-  if (is_among(name, {"DelaySeconds", "MaxNumberOfMessages", "VisibilityTimeout", "WaitTimeSeconds",
-                      "MaxResults"})) {
+  if (is_one_of(name, {"DelaySeconds", "MaxNumberOfMessages", "VisibilityTimeout",
+                       "WaitTimeSeconds", "MaxResults"})) {
     return settle_number(value);
   }
   const bool of_texts = name.ends_with("AttributeNames") || name == "TagKeys" ||
-                        is_among(name, {"Attributes", "Tags", "tags"});
+                        is_one_of(name, {"Attributes", "Tags", "tags"});
   const bool is_list = name.ends_with("Names") || name == "TagKeys" || name.ends_with("Entries");
   if (!of_texts && !is_list && !name.ends_with("Attributes")) {
     if (value.is_boolean()) value = value.get<bool>() ? "true" : "false";

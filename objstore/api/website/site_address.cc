@@ -5,6 +5,7 @@
 
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "common/net/http/site.h"
 
 namespace strata::website {
@@ -12,8 +13,7 @@ namespace {
 
 bool is_address(std::string_view host) {
   if (host.starts_with('[')) return true;
-  return std::all_of(host.begin(), host.end(),
-                     [](char c) { return (c >= '0' && c <= '9') || c == '.'; });
+  return std::all_of(host.begin(), host.end(), [](char c) { return is_digit(c) || c == '.'; });
 }
 
 // Strips the ".s3-website..." suffix from the part of the host before the domain.

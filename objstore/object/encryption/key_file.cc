@@ -4,6 +4,7 @@
 #include "common/base/codec/http_date.h"
 #include "common/base/codec/text.h"
 #include "common/base/digest/checksum.h"
+#include "common/base/strings.h"
 #include "objstore/object/encryption/envelope.h"
 #include "objstore/object/encryption/key_ring.h"
 
@@ -23,8 +24,7 @@ Error damaged(std::string_view what) {
 }
 
 bool is_name_character(char c) noexcept {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '/' ||
-         c == '_' || c == '-';
+  return is_alphanumeric(c) || c == '/' || c == '_' || c == '-';
 }
 
 // The text up to the next separator, which is removed too; all of it if there is none.

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "common/base/codec/text.h"
+#include "common/base/strings.h"
 
 namespace strata::object {
 namespace {
@@ -20,7 +21,7 @@ constexpr std::string_view kReservedSuffixes[] = {"-s3alias", "--ol-s3", ".mrap"
                                                   "--table-s3"};
 
 bool is_letter_or_digit(char c) noexcept {
-  return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9');
+  return is_lower(c) || is_digit(c);
 }
 
 // Four runs of digits between three dots, whatever their values.

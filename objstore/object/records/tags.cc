@@ -6,6 +6,7 @@
 #include <set>
 
 #include "common/base/codec/text.h"
+#include "common/base/strings.h"
 
 namespace strata::object {
 namespace {
@@ -18,7 +19,7 @@ Error invalid_tag(std::string why) {
 bool is_allowed(char c) noexcept {
   const auto byte = static_cast<unsigned char>(c);
   if (byte >= 0x80) return true;
-  if ((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9')) return true;
+  if (is_alphanumeric(c)) return true;
   return std::string_view(" +-=._:/@").find(c) != std::string_view::npos;
 }
 

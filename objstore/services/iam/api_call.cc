@@ -8,6 +8,7 @@
 #include "common/base/codec/http_date.h"
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 
 namespace strata::iam {
 
@@ -17,8 +18,7 @@ constexpr uint64_t kPageMax = 1000;
 constexpr uint64_t kPageUsual = 100;
 
 bool is_name_letter(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-         std::string_view("+=,.@_-").find(c) != std::string_view::npos;
+  return is_alphanumeric(c) || std::string_view("+=,.@_-").find(c) != std::string_view::npos;
 }
 
 Error invalid(std::string_view parameter, std::string_view rule) {

@@ -6,6 +6,7 @@
 
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "objstore/services/iam/operations.h"
 
 namespace strata::iam {
@@ -29,8 +30,7 @@ size_t characters(std::string_view text) {
 bool is_tag_text(std::string_view text) {
   const bool letters = std::all_of(text.begin(), text.end(), [](char c) {
     const bool ascii = static_cast<unsigned char>(c) < 0x80;
-    return !ascii || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-           kSigns.find(c) != std::string_view::npos;
+    return !ascii || is_alphanumeric(c) || kSigns.find(c) != std::string_view::npos;
   });
   return letters && codec::is_utf8(text);
 }

@@ -9,6 +9,7 @@
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
 #include "common/base/random.h"
+#include "common/base/strings.h"
 #include "objstore/services/notifications/event_names.h"
 #include "objstore/services/notifications/webhook_list.h"
 
@@ -46,8 +47,7 @@ Error rule_not_served(std::string text) {
 
 bool is_arn_word(std::string_view text) {
   return !text.empty() && std::ranges::all_of(text, [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
-           c == '-';
+    return is_alphanumeric(c) || c == '_' || c == '-';
   });
 }
 

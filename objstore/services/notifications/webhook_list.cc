@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "common/base/user_input.h"
 #include "common/net/http_client/http_client.h"
 
@@ -40,10 +41,8 @@ bool fits_in_a_header(std::string_view token) {
 
 bool is_webhook_id(std::string_view text) noexcept {
   return !text.empty() && text.size() <= kWebhookIdBytesMax &&
-         std::ranges::all_of(text, [](char c) {
-           return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                  c == '_' || c == '-' || c == '.';
-         });
+         std::ranges::all_of(
+             text, [](char c) { return is_alphanumeric(c) || c == '_' || c == '-' || c == '.'; });
 }
 
 Status add_webhook(Webhooks& into, std::string_view text) {

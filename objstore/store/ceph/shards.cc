@@ -8,6 +8,7 @@
 #include <charconv>
 
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "common/runtime/async/event_loop.h"
 #include "objstore/store/ceph/ceph_coordinator.h"
 #include "objstore/store/ceph/rados_ops.h"
@@ -28,9 +29,7 @@ constexpr Duration kClosedMax = std::chrono::seconds(10);
 std::vector<std::string_view> words_of(std::string_view line) {
   std::vector<std::string_view> words;
   while (!line.empty()) {
-    const size_t end = std::min(line.find(' '), line.size());
-    words.push_back(line.substr(0, end));
-    line.remove_prefix(std::min(end + 1, line.size()));
+    words.push_back(take_until(line, ' '));
   }
   return words;
 }

@@ -6,16 +6,13 @@
 #include <algorithm>
 
 #include "common/base/log.h"
+#include "common/base/strings.h"
 
 namespace strata::store::local {
 
 namespace {
 // Health checks per drive timeout.
 constexpr int kPollsPerTimeout = 8;
-
-bool contains(const std::vector<size_t>& list, size_t number) {
-  return std::ranges::find(list, number) != list.end();
-}
 
 // Whether the drive is marked as holding misplaced rows. True if the mark cannot be read.
 bool may_have_strays(const Member& member) {
@@ -209,7 +206,7 @@ std::vector<size_t> Core::writers(uint64_t hash) const {
   const auto add = [&](const Plan& plan) {
     for (const size_t slot : plan.placement.targets(hash)) {
       const size_t number = plan.assignments[slot].instance;
-      if (instance(number).in_service() && !contains(instances, number))
+      if (instance(number).in_service() && !is_one_of(number, instances))
         instances.push_back(number);
     }
   };

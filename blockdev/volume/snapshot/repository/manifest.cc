@@ -9,6 +9,7 @@
 #include "common/base/codec/text.h"
 #include "common/base/digest/checksum.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 
 namespace strata::repository {
 namespace {
@@ -20,10 +21,6 @@ constexpr size_t kTrailerBytes = kHashBytes;
 
 Error corrupt(std::string_view what) {
   return Error(Code::kCorrupt, "snapshot_manifest", std::string(what));
-}
-
-bool is_alphanumeric(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
 }
 
 bool is_name(std::string_view name, size_t bytes_max) {

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/base/codec/http_date.h"
+#include "common/base/codec/text.h"
 #include "common/base/parse.h"
 #include "objstore/api/azure/call/blob_headers.h"
 #include "objstore/api/azure/call/conditions.h"
@@ -258,7 +259,7 @@ ResponseTask lease_blob(const Call& call) {
   CO_TRY_ASSIGN(const LeaseRequest request, parse_lease_request(call.headers()));
   CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
   conditions.lease_id.clear();  // here the id is an argument, not a precondition
-  const std::string new_id = make_uuid(call.service.random);
+  const std::string new_id = codec::make_uuid(call.service.random);
   LeaseOutcome outcome;
   Lease lease;
   object::Conditions rules;

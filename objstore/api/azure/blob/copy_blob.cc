@@ -174,7 +174,7 @@ ResponseTask copy_blob(const Call& call) {
   CO_TRY_ASSIGN(const Source source, co_await find_source(call, Archived::kFound));
   CO_TRY(check_rehydration(call.headers(), source));
   CO_TRY_ASSIGN(const http::Headers confirmed, co_await verify_source(call, source));
-  const std::string copy_id = make_uuid(call.service.random);
+  const std::string copy_id = codec::make_uuid(call.service.random);
   CO_TRY_ASSIGN(const NewBlob blob, copied_blob(call, source, copy_id));
   Result<object::ObjectInfo> copied = Error(Code::kInternal, "not copied");
   if (source.state.type != BlobType::kBlock) {

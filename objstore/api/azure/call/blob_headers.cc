@@ -9,6 +9,7 @@
 #include "common/base/codec/http_date.h"
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "objstore/api/azure/call/customer_key.h"
 #include "objstore/api/azure/call/lease_headers.h"
 #include "objstore/api/azure/call/rehydration.h"
@@ -53,9 +54,8 @@ constexpr Tier kTiers[] = {{"Hot", ""},
 // Azure requires metadata names to be C# identifiers.
 bool is_identifier(std::string_view name) noexcept {
   if (name.empty() || (name.front() >= '0' && name.front() <= '9')) return false;
-  return std::all_of(name.begin(), name.end(), [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
-  });
+  return std::all_of(name.begin(), name.end(),
+                     [](char c) { return is_alphanumeric(c) || c == '_'; });
 }
 
 bool is_page_tier(std::string_view tier) noexcept {

@@ -1,4 +1,4 @@
-// Account URLs, XML responses, request documents and UUIDs for Azure operations.
+// Account URLs, XML responses and request documents for Azure operations.
 #include "objstore/api/azure/call/call.h"
 
 #include <fmt/format.h>
@@ -27,14 +27,6 @@ async::Task<Result<gateway::Document>> read_document(const Call& call, size_t by
   const gateway::DocumentLimits limits{bytes_max,
                                        codec::XmlLimits().elements_max * gateway::kXmlElementBytes};
   return gateway::read_document(call.body, call.head.content_length, limits, call.service.memory);
-}
-
-std::string make_uuid(RandomSource& random) {
-  // Version 4, variant 1, as RFC 9562 has them.
-  const uint64_t high = (random.next_u64() & ~uint64_t{0xf000}) | 0x4000;
-  const uint64_t low = (random.next_u64() & ~(uint64_t{3} << 62)) | uint64_t{1} << 63;
-  return fmt::format("{:08x}-{:04x}-{:04x}-{:04x}-{:012x}", high >> 32, high >> 16 & 0xffff,
-                     high & 0xffff, low >> 48, low & 0xffffffffffff);
 }
 
 }  // namespace strata::azure

@@ -63,7 +63,4 @@ struct Call {
 [[nodiscard]] async::Task<Result<gateway::Document>> read_document(const Call& call,
                                                                    size_t bytes_max);
 
-// An id that nobody can guess: 8-4-4-4-12 hex digits.
-[[nodiscard]] std::string make_uuid(RandomSource& random);
-
 }  // namespace strata::azure

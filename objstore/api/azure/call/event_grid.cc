@@ -38,8 +38,7 @@ std::string grid_id(const object::Event& event, const object::Subscription& subs
       fmt::format("{}/{}/{}/{}/{}", event.bucket, event.sequencer, static_cast<int>(event.kind),
                   subscription.id, event.object.key);
   const std::string hex = codec::to_hex(digest::sha256(as_bytes(named)));
-  return fmt::format("{}-{}-{}-{}-{}", hex.substr(0, 8), hex.substr(8, 4), hex.substr(12, 4),
-                     hex.substr(16, 4), hex.substr(20, 12));
+  return codec::format_uuid(hex);
 }
 
 // The Azure operation equivalent to the change, whichever API made it.

@@ -5,6 +5,7 @@
 #include <chrono>
 
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "objstore/api/azure/request/errors.h"
 
 namespace strata::azure {
@@ -24,7 +25,7 @@ bool has_shape(std::string_view text, std::string_view shape, std::string& digit
     const char c = text[i];
     if (shape[i] != '#') {
       if (c != shape[i]) return false;
-    } else if ((c >= '0' && c <= '9') || (c >= 'a' && c <= 'f')) {
+    } else if (is_digit(c) || (c >= 'a' && c <= 'f')) {
       digits += c;
     } else {
       return false;

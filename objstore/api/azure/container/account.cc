@@ -20,9 +20,10 @@ constexpr auto kKeyLifeMax = std::chrono::days(7);
 
 // Accounts have no Azure id, so one is derived from the name.
 std::string uuid_of(std::string_view text) {
-  const std::string hex = codec::to_hex(std::string_view(digest::sha256(as_bytes(text))));
-  return fmt::format("{}-{}-4{}-8{}-{}", hex.substr(0, 8), hex.substr(8, 4), hex.substr(13, 3),
-                     hex.substr(17, 3), hex.substr(20, 12));
+  std::string hex = codec::to_hex(std::string_view(digest::sha256(as_bytes(text))));
+  hex[12] = '4';  // version
+  hex[16] = '8';  // variant
+  return codec::format_uuid(hex);
 }
 
 std::string iso8601_seconds(io::WallTime time) {

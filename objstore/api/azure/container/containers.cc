@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/base/codec/http_date.h"
+#include "common/base/codec/text.h"
 #include "common/runtime/async/when_all.h"
 #include "objstore/api/azure/call/container_state.h"
 #include "objstore/api/azure/call/lease_headers.h"
@@ -180,7 +181,7 @@ ResponseTask set_container_metadata(const Call& call) {
 
 ResponseTask lease_container(const Call& call) {
   CO_TRY_ASSIGN(const LeaseRequest request, parse_lease_request(call.headers()));
-  const std::string new_id = make_uuid(call.service.random);
+  const std::string new_id = codec::make_uuid(call.service.random);
   LeaseOutcome outcome;
   ContainerEdit edit = [&](ContainerState& state) -> Status {
     TRY_ASSIGN(outcome, act_on_lease(request, call.now(), new_id, state.lease));

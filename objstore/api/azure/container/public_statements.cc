@@ -7,6 +7,7 @@
 
 #include "common/auth/access/bucket_policy.h"
 #include "common/base/codec/json_reader.h"
+#include "common/base/strings.h"
 
 namespace strata::azure {
 
@@ -29,9 +30,7 @@ Json statement_json(const PublicStatement& statement, const std::string& bucket)
   Json actions = Json::array();
   std::string_view left = statement.actions;
   while (!left.empty()) {
-    const size_t end = std::min(left.find(' '), left.size());
-    actions.push_back(left.substr(0, end));
-    left.remove_prefix(std::min(end + 1, left.size()));
+    actions.push_back(take_until(left, ' '));
   }
   const std::string arn = "arn:aws:s3:::" + bucket;
   return {{"Sid", statement.sid},

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/codec/text.h"
+#include "common/base/strings.h"
 #include "objstore/api/azure/call/permission.h"
 #include "objstore/api/azure/request/errors.h"
 #include "objstore/object/conditions.h"
@@ -59,9 +60,7 @@ Status require_below(const Call& call, const Identity& who, const std::string& p
 Result<std::vector<std::pair<std::string, std::string>>> parse_properties(std::string_view text) {
   std::vector<std::pair<std::string, std::string>> properties;
   while (!text.empty()) {
-    const size_t end = std::min(text.find(','), text.size());
-    const std::string_view item = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
+    const std::string_view item = take_until(text, ',');
     const size_t equals = item.find('=');
     if (item.empty()) continue;
     if (equals == std::string_view::npos || equals == 0) return refuse(code::kInvalidMetadata);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "objstore/api/azure/request/errors.h"
 
 namespace strata::azure {
@@ -20,7 +21,7 @@ constexpr size_t kTagNameMax = 128;
 constexpr size_t kTagValueMax = 256;
 
 bool is_word(char c) noexcept {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
+  return is_alphanumeric(c) || c == '_';
 }
 
 bool is_tag_text(std::string_view text) noexcept {

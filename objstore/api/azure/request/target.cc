@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/codec/text.h"
+#include "common/base/strings.h"
 #include "common/gateway/url_query.h"
 #include "objstore/api/azure/request/errors.h"
 
@@ -48,12 +49,12 @@ void take_account(std::string name, Target& target) {
 
 // Whether repeating the parameter is an error.
 bool is_single_valued(std::string_view name) {
-  return gateway::is_among(
-      name,
+  return gateway::has_word_any_case(
       "action blockid blocklisttype comp continuation delimiter deletetype directory flush include "
       "marker maxresults position prefix prevsnapshot recursive resource restype rscc rscd rsce "
       "rscl rsct sdd se ses si sig sip ske skoid sks skt sktid skv snapshot sp spr sr srt ss st sv "
-      "versionid where");
+      "versionid where",
+      name);
 }
 
 }  // namespace
@@ -82,7 +83,7 @@ Result<gateway::Parameters> parse_query(std::string_view raw_query) {
   bool in_name = true;
   for (char& c : query) {
     if (c == '&' || c == '=') in_name = c == '&';
-    if (in_name && c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+    if (in_name && is_upper(c)) c = static_cast<char>(c - 'A' + 'a');
   }
   return gateway::parse_url_query(query, is_single_valued);
 }
@@ -113,9 +114,8 @@ Status check_container_name(std::string_view name) {
     return refuse("OutOfRangeInput",
                   "The specified resource name length is not within the permissible limits.");
   }
-  const bool plain = std::all_of(name.begin(), name.end(), [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-';
-  });
+  const bool plain = std::all_of(name.begin(), name.end(),
+                                 [](char c) { return is_lower(c) || is_digit(c) || c == '-'; });
   if (!plain || name.front() == '-' || name.back() == '-' ||
       name.find("--") != std::string_view::npos) {
     return refuse(code::kInvalidResourceName);

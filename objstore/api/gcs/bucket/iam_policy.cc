@@ -14,6 +14,7 @@
 #include "common/base/codec/json_reader.h"
 #include "common/base/codec/text.h"
 #include "common/base/digest/checksum.h"
+#include "common/base/strings.h"
 #include "objstore/api/gcs/bucket/iam_condition.h"
 #include "objstore/api/gcs/call/bucket_resource.h"
 #include "objstore/api/gcs/call/json_members.h"
@@ -206,9 +207,7 @@ Json statement_of(const Role& role, std::string_view tail, Json principal,
   Json actions = Json::array();
   std::string_view left = role.actions;
   while (!left.empty()) {
-    const size_t end = std::min(left.find(' '), left.size());
-    actions.push_back(left.substr(0, end));
-    left.remove_prefix(std::min(end + 1, left.size()));
+    actions.push_back(take_until(left, ' '));
   }
   const std::string arn = "arn:aws:s3:::" + bucket;
   return {{"Sid", std::string(role.sid) + std::string(tail)},

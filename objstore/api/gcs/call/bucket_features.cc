@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/codec/http_date.h"
+#include "common/base/strings.h"
 #include "objstore/api/gcs/call/json_members.h"
 #include "objstore/api/gcs/request/errors.h"
 
@@ -40,9 +41,8 @@ std::string_view location_type(const Json& own) {
 
 Result<std::string> checked_location(std::string stated) {
   std::string location = upper_case(std::move(stated));
-  const bool plain = std::ranges::all_of(location, [](char c) {
-    return (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '+';
-  });
+  const bool plain = std::ranges::all_of(
+      location, [](char c) { return is_upper(c) || is_digit(c) || c == '-' || c == '+'; });
   if (plain && location.size() <= kLocationBytesMax) return location;
   return invalid("The specified location constraint is not valid.");
 }

@@ -1,6 +1,7 @@
 // Reads string lists, numbers, flags and objects from JSON members.
 #include "objstore/api/gcs/call/json_members.h"
 
+#include "common/base/strings.h"
 #include "common/gateway/parameters.h"
 #include "objstore/api/gcs/request/errors.h"
 
@@ -59,7 +60,7 @@ Result<Json> object_in(const Json& object, const char* name) {
 }
 
 std::string upper_case(std::string text) {
-  for (char& c : text) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+  for (char& c : text) c = is_lower(c) ? static_cast<char>(c - 'a' + 'A') : c;
   return text;
 }
 

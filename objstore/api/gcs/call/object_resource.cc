@@ -8,6 +8,7 @@
 #include "common/base/codec/text.h"
 #include "common/base/digest/checksum.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "objstore/api/gcs/call/access_lists.h"
 #include "objstore/api/gcs/call/customer_key.h"
 #include "objstore/api/gcs/call/json_members.h"
@@ -39,14 +40,8 @@ constexpr TextMember kTexts[] = {
 
 bool is_field_name(std::string_view name) noexcept {
   return !name.empty() && std::all_of(name.begin(), name.end(), [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+    return is_alphanumeric(c) ||
            std::string_view("!#$%&'*+-.^_`|~").find(c) != std::string_view::npos;
-  });
-}
-
-bool has_control_character(std::string_view text) noexcept {
-  return std::any_of(text.begin(), text.end(), [](char c) {
-    return (static_cast<unsigned char>(c) < 0x20 && c != '\t') || c == 0x7f;
   });
 }
 

@@ -38,20 +38,6 @@ void append_escaped(std::string& out, char c) {
   out += kHex[byte & 15];
 }
 
-std::string from_latin1(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte < 0x80) {
-      out += c;
-    } else {
-      out += static_cast<char>(0xc0 | byte >> 6);
-      out += static_cast<char>(0x80 | (byte & 0x3f));
-    }
-  }
-  return out;
-}
-
 }  // namespace
 
 Result<Json> parse_json_object(std::string_view text) {
@@ -78,7 +64,7 @@ void JsonWriter::comma() {
 
 void JsonWriter::quoted(std::string_view value) {
   if (!codec::is_utf8(value)) {
-    const std::string converted = from_latin1(value);
+    const std::string converted = codec::from_latin1(value);
     return quoted(converted);
   }
   out_ += '"';

@@ -13,6 +13,7 @@
 #include "common/base/codec/text.h"
 #include "common/base/digest/checksum.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "common/gateway/parameters.h"
 #include "common/runtime/io/movable_clock.h"
 #include "objstore/api/gcs/request/errors.h"
@@ -40,9 +41,7 @@ Error expired() {
 std::vector<std::string> split_names(std::string_view list) {
   std::vector<std::string> names;
   while (!list.empty() && names.size() <= sigv4::kSignedHeadersMax) {
-    const size_t end = std::min(list.find(';'), list.size());
-    names.push_back(ascii_lower(list.substr(0, end)));
-    list.remove_prefix(std::min(end + 1, list.size()));
+    names.push_back(ascii_lower(take_until(list, ';')));
   }
   return names;
 }

@@ -102,13 +102,6 @@ Result<std::optional<Choice>> stated_choice(Service& service, const http::Header
 
 }  // namespace
 
-bool is_encryption_header(std::string_view name) noexcept {
-  return name == kEncryptionPrefix || name == kKeyId || name == kContext || name == kBucketKey ||
-         name == kKeyOfObject.algorithm || name == kKeyOfObject.key ||
-         name == kKeyOfObject.key_md5 || name == kKeyOfCopySource.algorithm ||
-         name == kKeyOfCopySource.key || name == kKeyOfCopySource.key_md5;
-}
-
 bool carries_customer_key(const http::Headers& headers) noexcept {
   return headers.find(kKeyOfObject.key) != nullptr || headers.find(kKeyOfCopySource.key) != nullptr;
 }

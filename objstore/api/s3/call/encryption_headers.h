@@ -29,8 +29,6 @@ enum class KeyOf { kObject, kCopySource };
 // the encryption context.
 void add_encryption_headers(http::Headers& headers, const object::Extras& extras, bool written);
 
-// Whether the header is one of those above.
-[[nodiscard]] bool is_encryption_header(std::string_view name) noexcept;
 // Whether the request carries a customer's key.
 [[nodiscard]] bool carries_customer_key(const http::Headers& headers) noexcept;
 

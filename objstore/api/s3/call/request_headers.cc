@@ -7,6 +7,7 @@
 
 #include "common/base/codec/http_date.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "objstore/api/s3/request/amz_headers.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/api/s3/request/limits.h"
@@ -32,10 +33,6 @@ constexpr api::GuardedHeader kWriteConditions[] = {{"if-match", kConditionalWrit
                                                    {"if-none-match", kConditionalWrites},
                                                    {"if-modified-since"},
                                                    {"if-unmodified-since"}};
-
-bool contains(std::span<const std::string_view> names, std::string_view name) {
-  return std::find(names.begin(), names.end(), name) != names.end();
-}
 
 bool is_for(const AmzHeader& header, std::string_view operation) {
   if (header.operations.empty()) return true;
@@ -241,7 +238,7 @@ Result<object::Attributes> parse_attributes(const http::Headers& headers) {
   }
   const std::string* storage_class = headers.find("x-amz-storage-class");
   if (storage_class != nullptr) {
-    if (!contains(kStorageClasses, *storage_class)) {
+    if (!is_one_of(*storage_class, kStorageClasses)) {
       return Error(Code::kInvalidArgument, code::kInvalidStorageClass,
                    "The storage class you specified is not valid");
     }

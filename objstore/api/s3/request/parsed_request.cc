@@ -46,12 +46,12 @@ bool stands_for_header(std::string_view given) {
 bool has_meaning(std::string_view name) {
   return is_selector(name) || name.starts_with("response-") || name.starts_with("max-") ||
          name.ends_with("marker") ||
-         gateway::is_among(
-             name,
+         gateway::has_word_any_case(
              "AWSAccessKeyId Action Expires Signature annotation-prefix annotationName "
              "bucket-region content-md5 content-type continuation-token delimiter "
              "encoding-type fetch-owner id partNumber prefix select-type start-after "
-             "versionId");
+             "versionId",
+             name);
 }
 
 // SDKs that presign a URL before the body exists add the checksum of an empty body. S3 ignores it
