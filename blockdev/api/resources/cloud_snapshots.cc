@@ -133,6 +133,8 @@ Result<CloudSnapshot> CloudSnapshots::describe(const std::string& account, const
 Result<CloudSnapshot> CloudSnapshots::find(const std::string& account, const std::string& id) {
   TRY_ASSIGN(CloudSnapshot found, describe(account, id));
   if (found.damage) return *found.damage;
+  // With a damaged record it is listed as the root account's, but may be another's.
+  if (found.metadata.owner.empty()) TRY(metadata_.find(id));
   return found;
 }
 

@@ -103,6 +103,17 @@ TEST_F(CloudGrowth, a_large_repository_is_collected_once_enough_was_deleted) {
   EXPECT_TRUE(finish(service().verify(kept.name, "own")).ok());
 }
 
+TEST_F(CloudGrowth, a_damaged_record_does_not_give_a_snapshot_to_another_account) {
+  const SnapshotSpec spec{.description = "", .tags = {}};
+  const auto made =
+      snapshots_.begin_upload(kTeam, kGiB, "", std::chrono::minutes(10), spec).value();
+  ASSERT_TRUE(snapshots_.complete_upload(made, {0, {}}).ok());
+  ASSERT_TRUE(place().put("notes/" + made.id, as_bytes(std::string_view("{")), false).ok());
+  EXPECT_FALSE(snapshots_.find(kOwner, made.id).ok());
+  EXPECT_FALSE(snapshots_.remove(kOwner, made.id).ok());
+  EXPECT_EQ(place().count("snapshots/"), 1U);
+}
+
 TEST(CloudMetadataFormat, stored_text_reads_and_writes_unchanged) {
   for (const std::string_view text :
        {R"({"attached_ms":0,"description":"","device":"","host":"","id":"","key":"","made_ms":0,)"
