@@ -36,6 +36,7 @@ struct SnapshotCall {
   }
 
   [[nodiscard]] Result<routes::SnapshotJobId> create(const routes::NewSnapshot& request) const {
+    (void)catalog.catch_up({.name = request.volume}, volume::kClusterShortTimeout);
     TRY(check_volume_access(catalog, request.volume, channel));
     return job_begun(snapshots.create(request.volume, request.name, request.location, request.rate,
                                       {.full = request.full, .urgent = request.urgent}));
