@@ -149,8 +149,10 @@ async::Task<void> Dispatcher::drop_rows(const std::string& target, Result<uint64
   on_loop_.check();
   if (stopped_) co_return;
   tasks_.enter();
-  const bool& stopped = stopped_;
-  PendingEvents::Filter all = [&stopped](const auto& /*page*/) { return check_running(stopped); };
+  PendingEvents::Filter all = [this](const auto& /*page*/) {
+    on_loop_.check();
+    return check_running(stopped_);
+  };
   dropped = co_await rows_.remove_all(target, std::move(all));
   restart(target);
   tasks_.leave();
