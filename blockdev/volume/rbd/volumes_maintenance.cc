@@ -13,7 +13,7 @@ constexpr std::chrono::seconds kMaintenanceInterval{5};
 // The interval while a peer is silent: only continuously observed silence counts.
 constexpr std::chrono::seconds kSilentPeerInterval{1};
 // A round lists all volumes, so it is followed by this pause for each. Changes made meanwhile share
-// the next round.
+// the next round. Evictions wait for it too, so it lasts kSilentPeerInterval at most.
 constexpr std::chrono::microseconds kPausePerVolume{400};
 // Interval and batch size for measuring the space usage of volumes.
 constexpr std::chrono::seconds kMeasure{30};
@@ -82,7 +82,7 @@ void RbdVolumes::run() {
     disk_connections_.close_spare();
     const bool in_doubt = failure_detector_.in_doubt(std::chrono::steady_clock::now());
     const Duration interval = in_doubt ? kSilentPeerInterval : kMaintenanceInterval;
-    pause = std::min(pause, interval);
+    pause = std::min<Duration>(pause, kSilentPeerInterval);
     lock.lock();
     wanted_.wait_for(lock, pause, [this]() REQUIRES(mutex_) { return ends_; });
     wanted_.wait_for(lock, interval - pause,
