@@ -33,7 +33,11 @@ EncodedRequest encode_request(const RouteInfo& route, const codec::JsonType& typ
     out.path += '/';
     if (segment.starts_with('{')) {
       const std::string name = parameter_name(segment);
-      out.path += codec::uri_encode(body.value(name, ""), true);
+      // The punctuation of IAM's names is valid in a path, and older servers do not decode it.
+      for (const char c : body.value(name, "")) {
+        const std::string one(1, c);
+        out.path += one.find_first_of("+=,@") == 0 ? one : codec::uri_encode(one, true);
+      }
       body.erase(name);
     } else {
       out.path += segment;

@@ -68,9 +68,9 @@ TEST(RoutePath, AParameterIsOneSegment) {
 }
 
 TEST_F(ControlRouter, TheHandlerGetsWhatTheClientEncoded) {
-  const Disk disk{"a/b c%", 7};
+  const Disk disk{"a/b c%+@", 7};
   const EncodedRequest sent = encode_request(kPutDisk.info, codec::kJsonType<Disk>, &disk);
-  EXPECT_EQ(sent.path, "/v1/disks/a%2Fb%20c%25");
+  EXPECT_EQ(sent.path, "/v1/disks/a%2Fb%20c%25+@");
   EXPECT_EQ(sent.body, R"({"bytes":7})");
   const ControlResponse response = call("PUT", sent.path, sent.body);
   EXPECT_EQ(response.status, 201);
