@@ -21,9 +21,11 @@ routes::UblkDevice describe_ublk(const exports::UblkStatus& one) {
 // The names of the attached volumes, by the id of their instance.
 auto attached_volumes(const volume::Catalog& catalog, const exports::Instances& instances) {
   std::map<std::string, std::vector<std::string>> out;
-  if (instances.is_shared()) (void)catalog.catch_up(volume::kClusterShortTimeout);
+  bool ask_cluster = instances.is_shared();  // until it fails to respond
   for (const exports::Reservation& one : instances.reservations()) {
-    if (const auto key = catalog.key({.id = one.volume})) out[one.instance].push_back(key->name);
+    const volume::VolumeRef wanted{.id = one.volume};
+    if (ask_cluster) ask_cluster = catalog.catch_up(wanted, volume::kClusterShortTimeout).ok();
+    if (const auto key = catalog.key(wanted)) out[one.instance].push_back(key->name);
   }
   return out;
 }
