@@ -54,7 +54,8 @@ class JsonOutput(unittest.TestCase):
             def result(*words):
                 return json.loads(server.run_verb(*words, "--json").stdout)
 
-            self.assertEqual(result("health"), {"ready": True, "state": "ready", "drives_away": [], "volumes_failed": []})
+            self.assertEqual(result("health"),
+                             {"ready": True, "state": "ready", "drives_away": [], "volumes_failed": []})
             for made in (True, False):
                 self.assertEqual(result("bucket", "create", "abc", "--if-absent"), {"name": "abc", "made": made})
             self.assertEqual(result("bucket", "public", "abc"), {})

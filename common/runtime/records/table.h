@@ -25,8 +25,8 @@ class Table {
                                                          size_t count) {
     CO_TRY_ASSIGN(std::vector<Record> listed, co_await untyped().list(prefix, after, count));
     std::vector<T> found;
-    for (Record& record : listed) {
-      CO_TRY_ASSIGN(std::optional<T> one, decode(record.name, std::move(record.value)));
+    for (const Record& record : listed) {
+      CO_TRY_ASSIGN(std::optional<T> one, decode(record.name, record.value));
       if (one) found.push_back(std::move(*one));
     }
     co_return std::move(found);
