@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "common/base/parse.h"
+#include "common/base/user_input.h"
 
 namespace strata::app {
 namespace {
@@ -14,13 +15,18 @@ std::string pid_path(const std::string& data) {
   return io::join_path(data, "server.pid");
 }
 
+std::string server_lock_path(const std::string& data) {
+  return io::join_path(data, "server.lock");
+}
+
+std::optional<uint64_t> noted_pid(io::FileSystem& files, const std::string& data) {
+  const Result<ByteVector> text = read_file(files, pid_path(data), kPidFileBytesMax);
+  return text.ok() ? parse_u64(trim_lines(as_text(*text))) : std::nullopt;
+}
+
 // " (process 123)", or nothing when the file does not say.
 std::string holder(io::FileSystem& files, const std::string& data) {
-  const Result<ByteVector> text = read_file(files, pid_path(data), kPidFileBytesMax);
-  if (!text.ok()) return {};
-  std::string_view digits = as_text(*text);
-  if (digits.ends_with('\n')) digits.remove_suffix(1);
-  const auto pid = parse_u64(digits);
+  const auto pid = noted_pid(files, data);
   return pid ? fmt::format(" (process {})", *pid) : std::string();
 }
 
@@ -38,6 +44,15 @@ std::string workers_path(const std::string& data) {
   return io::join_path(data, "workers");
 }
 
+bool is_data_folder(io::FileSystem& files, const std::string& folder) {
+  return files.info(server_lock_path(folder)).ok();
+}
+
+bool has_running_server(io::FileSystem& files, const std::string& data) {
+  const auto pid = noted_pid(files, data);
+  return pid && files.info(fmt::format("/proc/{}", *pid)).ok();
+}
+
 DataFolder::DataFolder(io::FileSystem& files, std::string data, std::unique_ptr<io::FileLock> lock)
     : files_(files), data_(std::move(data)), lock_(std::move(lock)) {}
 
@@ -51,7 +66,7 @@ Result<std::unique_ptr<DataFolder>> DataFolder::open(io::FileSystem& files, cons
   if (const Status made = create_directories(files, data); !made.ok()) {
     return made.error().with_context(fmt::format("cannot make the data folder {}", data));
   }
-  Result<std::unique_ptr<io::FileLock>> lock = files.lock(io::join_path(data, "server.lock"));
+  Result<std::unique_ptr<io::FileLock>> lock = files.lock(server_lock_path(data));
   if (!lock.ok()) {
     if (lock.error().code != Code::kConflict) {
       return lock.error().with_context(fmt::format("cannot lock the data folder {}", data));

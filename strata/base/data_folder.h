@@ -15,6 +15,7 @@
 //   testing            marks a folder only ever used with --testing (strata/serve/testing_mark.h)
 //   reset.begun        a reset has not ended; the next start finishes it
 //   clock              how far the clock was advanced (common/runtime/io/movable_clock.h)
+//   started-in         the working directory of a temporary server (find_server.h)
 //   compare/           reports of comparisons that were started in the web console
 //   drive1/ ...        the drives, unless --drive names others
 #pragma once
@@ -32,6 +33,10 @@ inline constexpr std::string_view kDataInUseReason = "data_in_use";
 [[nodiscard]] std::string control_socket_path(const std::string& data);
 [[nodiscard]] std::string volumes_path(const std::string& data);
 [[nodiscard]] std::string workers_path(const std::string& data);
+// Whether a server has ever used the folder.
+[[nodiscard]] bool is_data_folder(io::FileSystem& files, const std::string& folder);
+// Whether the process that server.pid names exists.
+[[nodiscard]] bool has_running_server(io::FileSystem& files, const std::string& data);
 
 // Held while the server runs. The kernel drops it when the process dies, so nothing that a killed
 // server leaves behind keeps the next one from starting.

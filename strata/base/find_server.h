@@ -8,14 +8,18 @@
 namespace strata::app {
 
 // The first of: `data` (--data); the folder that the server noted in STRATA_SERVER_FILE;
-// STRATA_DATA; the key `data` of `config` (--config) or STRATA_CONFIG; ./strata-data if it is
-// there; the key `data` of /etc/strata/strata.toml; ./strata-data. An error if a configuration file
-// that was named cannot be read.
+// STRATA_DATA; the key `data` of `config` (--config) or STRATA_CONFIG; ./strata-data if its server
+// runs; that of a temporary server that was started in this working directory; ./strata-data if it
+// is there; the key `data` of /etc/strata/strata.toml; ./strata-data. A named folder that holds a
+// temporary server's stands for that. An error if a configuration file that was named cannot be
+// read, or if several temporary servers fit.
 [[nodiscard]] Result<std::string> find_data_folder(const std::string& data,
                                                    const std::string& config);
 
 // Writes the server's data folder into the file that STRATA_SERVER_FILE names, if it names one. The
 // container images set it, so that a health check finds a server whose command names its folder.
 void record_data_folder(const std::string& data);
+// For a temporary server: lets commands in the same working directory find its folder.
+[[nodiscard]] Status record_working_directory(const std::string& data);
 
 }  // namespace strata::app

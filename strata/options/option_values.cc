@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/strings.h"
+#include "common/base/user_input.h"
 #include "common/net/http/site.h"
 #include "objstore/store/local/membership.h"
 #include "strata/options/drive_paths.h"
@@ -63,11 +64,11 @@ Status apply_lifecycle_day(ServeOptions& into, Values values) {
   return {};
 }
 
-Status apply_testing(ServeOptions& into, Values values) {
-  const std::string word = ascii_lower(values.front());
-  into.testing = word == "on" || word == "true" || word == "1" || word == "yes";
-  if (into.testing || word == "off" || word == "false" || word == "0" || word == "no") return {};
-  return bad_value(fmt::format("'{}' is neither on nor off", values.front()));
+Status read_switch(bool& into, Values values) {
+  const std::optional<bool> on = parse_switch(values.front());
+  if (!on) return bad_value(fmt::format("'{}' is neither on nor off", values.front()));
+  into = *on;
+  return {};
 }
 
 Status apply_object_profiles(ServeOptions& into, Values values) {

@@ -19,7 +19,6 @@ using Values = std::span<const std::string>;
 
 [[nodiscard]] Status apply_lifecycle_day(ServeOptions& into, Values values);
 [[nodiscard]] Status apply_cloud_state_delay(ServeOptions& into, Values values);
-[[nodiscard]] Status apply_testing(ServeOptions& into, Values values);
 [[nodiscard]] Status apply_object_profiles(ServeOptions& into, Values values);
 [[nodiscard]] Status apply_console(ServeOptions& into, Values values);
 [[nodiscard]] Status apply_drives(ServeOptions& into, Values values);
@@ -52,6 +51,12 @@ using Values = std::span<const std::string>;
 [[nodiscard]] Status apply_volume_cache(ServeOptions& into, Values values);
 [[nodiscard]] Status apply_root_user(ServeOptions& into, Values values);
 [[nodiscard]] Status apply_root_password(ServeOptions& into, Values values);
+
+[[nodiscard]] Status read_switch(bool& into, Values values);
+template <auto Member>
+Status apply_switch(ServeOptions& into, Values values) {
+  return read_switch(into.*Member, values);
+}
 
 template <auto Member>
 Status apply_text(ServeOptions& into, Values values) {

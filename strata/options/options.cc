@@ -88,6 +88,21 @@ Status check_cluster(const ServeOptions& options) {
                   other));
 }
 
+Status derive_temporary(ServeOptions& options) {
+  const char* const other = options.drives_given          ? "--drive"
+                            : options.replicas > 1        ? "--replicas"
+                            : options.relaxed             ? "--durability relaxed"
+                            : !options.store_pool.empty() ? "--store"
+                            : !options.rbd_pool.empty()   ? "--rbd-pool"
+                                                          : nullptr;
+  if (other != nullptr) {
+    return bad_value(fmt::format(
+        "{} says how data is kept, and --temporary keeps none: leave one of them out", other));
+  }
+  options.drives.resize(1);
+  return {};
+}
+
 Status derive_other_clouds(ServeOptions& options) {
   // With S3 switched off, the other object APIs listen only where explicitly configured.
   for (const ListenerSpec& listener : kListeners) {
@@ -114,6 +129,7 @@ Status derive(ServeOptions& options) {
       options.drives.push_back(io::join_path(options.data, name));
     }
   }
+  if (options.temporary) TRY(derive_temporary(options));
   if (!options.store_pool.empty()) TRY(check_cluster(options));
   if (!options.data_pool.empty() &&
       (options.store_pool.empty() || options.store_pool == options.data_pool)) {
@@ -298,6 +314,7 @@ Result<ServeOptions> OptionValues::resolve() const {
     }
   }
   TRY(derive(options));
+  if (options.temporary && given("testing").empty()) options.testing = options.only_loopback();
   return options;
 }
 

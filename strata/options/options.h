@@ -71,6 +71,7 @@ enum class ConsoleUse : uint8_t { kOff, kOn, kInsecure };
 // The options, parsed and complete. A listener that is absent is switched off.
 struct ServeOptions {
   std::string data;
+  bool temporary = false;                // `data` is never flushed, and is removed at the end
   std::vector<std::string> drives;       // folders; never empty
   bool drives_given = false;             // else they are the data folder's own
   uint32_t replicas = 0;                 // 1 to the number of drives
@@ -189,7 +190,7 @@ struct OptionSpec {
 // Position in the table, or nullopt. `key` is the TOML key.
 [[nodiscard]] std::optional<size_t> find_option_by_key(std::string_view key) noexcept;
 
-inline constexpr size_t kOptionCount = 74;
+inline constexpr size_t kOptionCount = 75;
 
 // Values as text, each from the highest layer that gave one.
 class OptionValues {

@@ -127,7 +127,7 @@ std::string drive_lines(const BannerInfo& info) {
                : fmt::format(", {} free\n", format_size(drive.available_bytes));
   }
   out += shared_disk_lines(info.store);
-  out += fmt::format("  Durability   {}\n", durability_description(info.store));
+  out += fmt::format("  Durability   {}\n", durability_description(info.store, info.temporary));
   for (const std::string& missing : info.durability_warnings) {
     out += fmt::format("  Warning      {}\n", missing);
   }
@@ -175,7 +175,8 @@ std::string banner(const BannerInfo& info) {
          paste_lines(info) + "\nStop it with Ctrl-C.\n";
 }
 
-std::string_view durability_description(const store::StoreStatus& store) noexcept {
+std::string_view durability_description(const store::StoreStatus& store, bool temporary) noexcept {
+  if (temporary) return "none: nothing is flushed, and all data is removed when the server ends";
   if (store.cluster) return "strict: a success is flushed to the drives of the Ceph cluster";
   return store.relaxed ? "relaxed: a success is in the logs of the drives, and flushed within 1 s; "
                          "a power cut may take what is not flushed yet"

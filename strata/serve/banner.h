@@ -17,6 +17,7 @@ struct BannerInfo {
   std::string program = "strata";  // as it was called, so that the lines can be pasted
   std::string version;
   std::string data;
+  bool temporary = false;
   std::optional<HostPort> s3;  // with the ports that were really bound
   bool s3_tls = false;
   std::optional<HostPort> website;  // where buckets are websites; absent: off, and no line
@@ -49,7 +50,8 @@ struct BannerInfo {
 
 // Whole lines. Holds the secret key only if it is the built-in one.
 [[nodiscard]] std::string banner(const BannerInfo& info);
-// Describes the guarantee for acknowledged writes; begins with "strict" or "relaxed".
-[[nodiscard]] std::string_view durability_description(const store::StoreStatus& store) noexcept;
+// Describes the guarantee for acknowledged writes; begins with "strict", "relaxed" or "none".
+[[nodiscard]] std::string_view durability_description(const store::StoreStatus& store,
+                                                      bool temporary) noexcept;
 
 }  // namespace strata::app

@@ -1,10 +1,9 @@
 // strata azurite and strata fake-gcs-server: the server, started by those programs' command lines.
 #include <CLI/CLI.hpp>
-#include <cerrno>
 #include <cstdlib>
-#include <filesystem>
 
 #include "strata/base/commands.h"
+#include "strata/base/temporary_folder.h"
 #include "strata/base/terminal.h"
 #include "strata/serve/emulator_arguments.h"
 
@@ -17,18 +16,18 @@ ExitCode serve_as_emulator(Translate translate_words, const std::vector<std::str
   Result<EmulatorCommand> command =
       translate_words(words, [](const char* name) -> const char* { return std::getenv(name); });
   if (!command.ok()) return report_usage(command.error());
-  if (!command->in_memory) return serve(command->arguments);
-  std::error_code ignored;
-  std::string folder = std::filesystem::temp_directory_path(ignored) / "strata-XXXXXX";
-  if (mkdtemp(folder.data()) == nullptr) {
-    print_error(errno_error(errno, "making the temporary folder " + folder).message);
-    return ExitCode::kFailed;
+  ServeArguments& arguments = command->arguments;
+  if (command->in_memory) {
+    const auto set = [&](std::string_view key, std::string value) {
+      arguments.values.at(find_option_by_key(key).value()) = {std::move(value)};
+    };
+    set("temporary", "on");
+    set("data", temporary_directory());
+    set("replicas", "1");
+    set("durability", "strict");
+    arguments.defaults.emplace("testing", "off");
   }
-  command->arguments.values.at(find_option_by_key("data").value()) = {folder};
-  command->arguments.defaults["replicas"] = "1";
-  const ExitCode status = serve(command->arguments);
-  std::filesystem::remove_all(folder, ignored);
-  return status;
+  return serve(arguments);
 }
 
 // The flags are the emulator's own, which the parser could not read: some have a single dash.

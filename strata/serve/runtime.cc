@@ -29,6 +29,7 @@ constexpr uint64_t kIndexWritesLikely = 64 * kMiB;
 Runtime::Runtime(ServeOptions given_options, Credentials given_credentials)
     : options(std::move(given_options)),
       credentials(std::move(given_credentials)),
+      files(options.temporary ? options.data : std::string()),
       memory(options.memory_bytes),
       emulator(all_operations(), options.testing) {}
 

@@ -20,6 +20,7 @@
 #include "strata/base/find_server.h"
 #include "strata/base/git_ignore.h"
 #include "strata/base/short_help.h"
+#include "strata/base/temporary_folder.h"
 #include "strata/base/terminal.h"
 #include "strata/init/pid1.h"
 #include "strata/options/credentials.h"
@@ -29,6 +30,7 @@
 #include "strata/serve/bucket_folders.h"
 #include "strata/serve/minio_variables.h"
 #include "strata/serve/process.h"
+#include "strata/serve/ready_fd.h"
 #include "strata/serve/serve.h"
 #include "strata/serve/server.h"
 
@@ -41,12 +43,13 @@ constexpr std::chrono::seconds kDrainTime{25};
 constexpr std::chrono::seconds kStopBound{30};
 
 constexpr const char* kServeFooter =
-    "Every option but --config is also a key of the TOML file and a STRATA_* variable; the\n"
-    "command line wins over the environment, the environment over the file.\n"
+    "Every option but --config and --ready-fd is also a key of the TOML file and a STRATA_*\n"
+    "variable; the command line wins over the environment, the environment over the file.\n"
     "docs/reference/configuration.md has the table. Credentials come from STRATA_ROOT_USER and\n"
     "STRATA_ROOT_PASSWORD.\n"
     "Examples:\n"
     "  strata serve\n"
+    "  strata serve --temporary\n"
     "  strata serve --drive /disk1/strata --drive /disk2/strata --replicas 2\n"
     "  strata serve --config /etc/strata.toml --log-format json\n"
     "  STRATA_BUCKETS=photos STRATA_VOLUMES=db:10G strata serve --data /srv/strata";
@@ -62,7 +65,23 @@ const char* get_variable(const char* name) {
   return std::getenv(name);
 }
 
-Result<ServeOptions> gather_options(const ServeArguments& arguments, const MinioVariables& minio) {
+// Makes the folder of --temporary below `parent`, or below TMPDIR if that is empty.
+Result<std::unique_ptr<TemporaryFolder>> make_temporary_data(const std::string& parent) {
+  io::PosixFileSystem files;
+  if (!parent.empty() && is_data_folder(files, parent)) {
+    return Error(Code::kInvalidArgument,
+                 fmt::format("{} holds a server's data, and --temporary starts empty: name another "
+                             "folder with --data, or leave out --temporary",
+                             parent));
+  }
+  TRY_ASSIGN(std::unique_ptr<TemporaryFolder> folder, TemporaryFolder::create(parent));
+  TRY(record_working_directory(folder->path()));
+  return folder;
+}
+
+// `temporary` receives the data folder of --temporary.
+Result<ServeOptions> gather_options(const ServeArguments& arguments, const MinioVariables& minio,
+                                    std::unique_ptr<TemporaryFolder>& temporary) {
   io::PosixFileSystem files;
   OptionValues values;
   minio.read_into(values);
@@ -84,6 +103,11 @@ Result<ServeOptions> gather_options(const ServeArguments& arguments, const Minio
   }
   TRY(values.read_secret_files(files));
   TRY_ASSIGN(ServeOptions options, values.resolve());
+  if (options.temporary) {
+    TRY_ASSIGN(temporary, make_temporary_data(values.given("data").empty() ? "" : options.data));
+    values.set(*find_option_by_key("data"), Layer::kCommandLine, {temporary->path()});
+    TRY_ASSIGN(options, values.resolve());  // other paths derive from it
+  }
   // Unless MinIO was asked for, its variables may be meant for another program: they add to what is
   // served and take nothing away.
   if (options.like != Like::kMinio) {
@@ -213,10 +237,15 @@ void warn_about_attached_volumes(const ServeOptions& options) {
 
 ExitCode serve(const ServeArguments& arguments) {
   if (const std::optional<int> status = run_as_pid1()) return static_cast<ExitCode>(*status);
+  if (const Status claimed = arguments.ready_fd ? claim_ready_fd(*arguments.ready_fd) : Status();
+      !claimed.ok()) {
+    return fail(claimed.error(), ExitCode::kUsage);
+  }
   io::PosixFileSystem files;
   const Result<MinioVariables> minio = MinioVariables::read(files, minio_environment());
   if (!minio.ok()) return fail(minio.error(), ExitCode::kUsage);
-  Result<ServeOptions> options = gather_options(arguments, *minio);
+  std::unique_ptr<TemporaryFolder> temporary;  // outlives the server
+  Result<ServeOptions> options = gather_options(arguments, *minio, temporary);
   if (!options.ok()) return fail(options.error(), ExitCode::kUsage);
   log::start(options->log_level, options->log_format);
   if (const Status engine = ring::choose_engine(options->io); !engine.ok()) {
@@ -247,6 +276,7 @@ ExitCode serve(const ServeArguments& arguments) {
   info.program = program_called_as();
   info.can_compare = comparison_package().ok();
   std::ranges::move((*server)->health().broken_attachments(), std::back_inserter(info.warnings));
+  if (arguments.ready_fd) report_ready(*arguments.ready_fd, (*server)->status());
   if (!arguments.quiet) print(banner(info));
   announce_ready(options->like, info);
   log::info("server.ready", {{"data", options->data},
@@ -268,6 +298,11 @@ void add_serve_options(CLI::App& command, const std::shared_ptr<ServeArguments>&
   shorten_help(command);
   command.add_option("--config", arguments->config, "TOML file with options (or STRATA_CONFIG)")
       ->type_name("FILE");
+  command
+      .add_option("--ready-fd", arguments->ready_fd,
+                  "Once ready, write the status as a line of JSON to this descriptor")
+      ->type_name("N")
+      ->group(kMoreOptions);
   for (size_t i = 0; i < option_table().size(); ++i) {
     const OptionSpec& spec = option_table()[i];
     if (!spec.on_command_line) continue;

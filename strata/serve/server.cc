@@ -120,7 +120,7 @@ routes::ServerStatus Server::status() const {
   out.clock_offset_seconds = services_.objects->clock().offset().count();
   const ring::EngineInUse io = ring::engine_in_use();
   out.io = {std::string(ring::engine_name(io.engine)), io.reason};
-  out.durability = durability_description(out.store);
+  out.durability = durability_description(out.store, options_.temporary);
   for (const volume::VolumeInfo& volume : services_.blocks->catalog().list()) {
     out.volumes.push_back(describe_volume(volume));
     if (store.cluster) out.volumes.back().local = !volume.in_cluster;
@@ -150,6 +150,7 @@ BannerInfo Server::banner_info() const {
   BannerInfo out;
   out.version = kVersion;
   out.data = options_.data;
+  out.temporary = options_.temporary;
   out.s3 = endpoints_->listeners().address("s3");
   out.website = endpoints_->listeners().address("website");
   out.gcs = endpoints_->listeners().address("gcs");

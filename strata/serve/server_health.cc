@@ -108,6 +108,7 @@ void ServerHealth::check_for_lost_folders() {
 }
 
 void ServerHealth::check_filesystems() {
+  if (options_.temporary) return;
   std::vector<std::string> folders = {options_.data};
   for (const std::string& drive : runtime_.drive_list->paths()) {
     // Drives inside the data folder are mostly on its filesystem, and reported with it.

@@ -14,6 +14,7 @@ void FileQueue::join_sync(IoRequest& request) noexcept {
   // Release the range and the bounce buffer first, so that other requests do not wait for the sync.
   device_.guard_.leave(guard_state_, request);
   if (request.state.bounce != nullptr) release_bounce(request);
+  if (device_.file_->is_temporary()) return finish(request, device_.failed_.load() ? -EIO : 0);
   switch (device_.syncs_.join(request, ring_)) {
     case SharedSyncs::Role::kCovered:
       return finish_sync(request, 0);

@@ -104,6 +104,8 @@ Task<Status> write_file_at(BlockingPool& pool, io::File& file, uint64_t offset, 
                                   : file.write_at(offset, data);
   };
   if (file.descriptor() < 0) co_return co_await pool.run(std::move(blocking));
+  // This is only a copy into the page cache, for which io_uring would wake one of its threads.
+  if (file.is_temporary()) co_return file.write_at(offset, data);
   const int flags = stable == Stable::kYes ? RWF_DSYNC : 0;
   while (!data.empty()) {
     WriteAwaiter write(file.descriptor(), data, offset, flags);

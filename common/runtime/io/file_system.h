@@ -52,6 +52,9 @@ class File {
   [[nodiscard]] virtual Result<uint64_t> size() = 0;
   // The kernel's descriptor for use in an io_uring, or -1 where there is none.
   [[nodiscard]] virtual int descriptor() const noexcept { return -1; }
+  // Whether the file is thrown away with the process. Its flushes then do nothing, and whoever uses
+  // the descriptor should make none either.
+  [[nodiscard]] virtual bool is_temporary() const noexcept { return false; }
 };
 
 // Held for as long as the lock; released by the destructor and by the death of the process.

@@ -28,8 +28,11 @@ Status check_file_range(uint64_t offset, uint64_t length, const std::string& pat
 
 class PosixFile final : public File {
  public:
-  PosixFile(UniqueFd fd, std::string path, bool direct)
-      : fd_(std::move(fd)), path_(std::move(path)), direct_(direct) {}
+  PosixFile(UniqueFd fd, std::string path, Caching caching)
+      : fd_(std::move(fd)),
+        path_(std::move(path)),
+        temporary_(caching == Caching::kNeverFlushed),
+        direct_(caching == Caching::kDirect) {}
 
   Result<size_t> read_at(uint64_t offset, MutableBytes out) override {
     TRY(check_file_range(offset, out.size(), path_));
@@ -67,6 +70,7 @@ class PosixFile final : public File {
 
   Status write_at(uint64_t offset, Bytes data) override { return write_all(offset, data, 0); }
   Status write_stable_at(uint64_t offset, Bytes data) override {
+    if (temporary_) return write_at(offset, data);
     if (flag_ == Flag::kUnknown) {
       flag_ = flushes_flagged_writes(fd_.get()) ? Flag::kFlushes : Flag::kDoesNot;
     }
@@ -81,9 +85,11 @@ class PosixFile final : public File {
   }
 
   Status sync_data() override {
+    if (temporary_) return {};
     return done_or_error(retry_on_eintr([&] { return ::fdatasync(fd_.get()); }), "flush", path_);
   }
   Status sync() override {
+    if (temporary_) return {};
     return done_or_error(retry_on_eintr([&] { return ::fsync(fd_.get()); }), "flush", path_);
   }
   Status truncate(uint64_t size_bytes) override {
@@ -109,6 +115,7 @@ class PosixFile final : public File {
     return static_cast<uint64_t>(status.st_size);
   }
   [[nodiscard]] int descriptor() const noexcept override { return fd_.get(); }
+  [[nodiscard]] bool is_temporary() const noexcept override { return temporary_; }
 
  private:
   enum class Flag : uint8_t { kUnknown, kFlushes, kDoesNot };
@@ -149,6 +156,7 @@ class PosixFile final : public File {
 
   UniqueFd fd_;
   std::string path_;
+  const bool temporary_;
   std::atomic<bool> direct_;
   std::atomic<Flag> flag_{Flag::kUnknown};  // RWF_DSYNC
 };
@@ -216,14 +224,15 @@ Status done_or_error(int result, std::string_view action, std::string_view path)
   return path_error(errno, action, path);
 }
 
-Result<std::unique_ptr<File>> make_file(UniqueFd fd, const std::string& path, bool direct) {
+Result<std::unique_ptr<File>> make_file(UniqueFd fd, const std::string& path, Caching caching) {
   struct stat status{};
   if (::fstat(fd.get(), &status) != 0) return path_error(errno, "examine", path);
   if (S_ISDIR(status.st_mode)) return path_error(EISDIR, "open", path);
-  if (direct) {
-    TRY_ASSIGN(direct, make_direct(fd.get(), status, path));
+  if (caching == Caching::kDirect) {
+    TRY_ASSIGN(const bool direct, make_direct(fd.get(), status, path));
+    if (!direct) caching = Caching::kPageCache;
   }
-  return std::unique_ptr<File>(std::make_unique<PosixFile>(std::move(fd), path, direct));
+  return std::unique_ptr<File>(std::make_unique<PosixFile>(std::move(fd), path, caching));
 }
 
 }  // namespace strata::io::posix

@@ -25,8 +25,11 @@ auto retry_on_eintr(Call call) {
 // For a call that returns 0 or sets errno.
 [[nodiscard]] Status done_or_error(int result, std::string_view action, std::string_view path);
 
-// `path` is for messages. kInvalidArgument for a directory. `direct`: as in OpenOptions.
+// kDirect: as OpenOptions::direct. kNeverFlushed: as File::is_temporary.
+enum class Caching : uint8_t { kPageCache, kDirect, kNeverFlushed };
+
+// `path` is for messages. kInvalidArgument for a directory.
 [[nodiscard]] Result<std::unique_ptr<File>> make_file(UniqueFd fd, const std::string& path,
-                                                      bool direct);
+                                                      Caching caching);
 
 }  // namespace strata::io::posix

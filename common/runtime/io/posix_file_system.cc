@@ -14,6 +14,7 @@
 #include <cstdio>
 
 #include "common/base/log.h"
+#include "common/base/strings.h"
 #include "common/runtime/io/posix_file.h"
 
 namespace strata::io {
@@ -72,12 +73,17 @@ Result<PosixFileSystem::Location> PosixFileSystem::locate(const std::string& pat
   return Location{.pinned = std::move(pinned), .name = std::move(*within)};
 }
 
+bool PosixFileSystem::is_temporary(const std::string& path) const {
+  const std::optional<std::string> within = path_within(temporary_folder_, path);
+  return within && !is_one_of("..", split(*within, '/'));
+}
+
 Result<PinnedFolder> PosixFileSystem::pin(const std::string& folder) {
   TRY_ASSIGN(const Location at, locate(folder));
   UniqueFd fd = at.open(O_RDONLY | O_DIRECTORY);
   if (!fd.valid()) return path_error(errno, "open the folder", folder);
   auto handle = std::make_shared<const UniqueFd>(std::move(fd));
-  auto files = std::make_unique<PosixFileSystem>();
+  auto files = std::make_unique<PosixFileSystem>(temporary_folder_);
   files->pinned_path_ = folder;
   files->pinned_ = handle;
   return PinnedFolder{.files = std::move(files), .handle = std::move(handle)};
@@ -92,7 +98,9 @@ Result<std::unique_ptr<File>> PosixFileSystem::open(const std::string& path, Ope
   TRY_ASSIGN(const Location at, locate(path));
   UniqueFd fd = at.open(flags);
   if (!fd.valid()) return path_error(errno, "open", path);
-  return posix::make_file(std::move(fd), path, options.direct);
+  posix::Caching caching = options.direct ? posix::Caching::kDirect : posix::Caching::kPageCache;
+  if (is_temporary(path)) caching = posix::Caching::kNeverFlushed;
+  return posix::make_file(std::move(fd), path, caching);
 }
 
 Status PosixFileSystem::rename(const std::string& from, const std::string& to) {
@@ -172,6 +180,7 @@ Result<FileInfo> PosixFileSystem::info(const std::string& path) {
 }
 
 Status PosixFileSystem::sync_directory(const std::string& path) {
+  if (is_temporary(path)) return {};
   TRY_ASSIGN(const Location at, locate(path));
   const UniqueFd fd = at.open(O_RDONLY | O_DIRECTORY);
   if (!fd.valid()) return path_error(errno, "open the folder", path);

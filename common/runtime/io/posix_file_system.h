@@ -14,6 +14,12 @@ namespace strata::io {
 // Any thread.
 class PosixFileSystem final : public FileSystem {
  public:
+  PosixFileSystem() = default;
+  // What is in that folder stays in the page cache: it is never flushed, nor opened for direct I/O.
+  // Files elsewhere are as durable as ever. Empty: there is no such folder.
+  explicit PosixFileSystem(std::string temporary_folder)
+      : temporary_folder_(std::move(temporary_folder)) {}
+
   [[nodiscard]] Result<std::unique_ptr<File>> open(const std::string& path,
                                                    OpenOptions options) override;
   [[nodiscard]] Status rename(const std::string& from, const std::string& to) override;
@@ -31,7 +37,9 @@ class PosixFileSystem final : public FileSystem {
  private:
   struct Location;
   [[nodiscard]] Result<Location> locate(const std::string& path) const;
+  [[nodiscard]] bool is_temporary(const std::string& path) const;
 
+  std::string temporary_folder_;
   // Both are empty unless pin() made this object.
   std::string pinned_path_;
   std::weak_ptr<const UniqueFd> pinned_;

@@ -208,6 +208,7 @@ Status SegmentWriter::prepare(uint64_t bytes) {
       busy_ ? ahead_max : std::min(std::max(own_end() - started_at_, kPreparedBytesMin), ahead_max);
   const uint64_t from = blocks_up(std::max(prepared_, own_end()));
   prepared_ = blocks_up(std::max(own_end() + bytes, std::min(own_end() + ahead, segment_bytes_)));
+  if (own_file()->is_temporary()) return {};  // it would only make flushes cheaper
   const uint64_t unallocated = segment_bytes_ - std::min(segment_bytes_, allocated_);
   if (reserve_ != nullptr && !reserve_->may_allocate_ahead(unallocated)) return {};
   Status done;

@@ -1,0 +1,148 @@
+// Creates, locks and removes temporary folders.
+#include "strata/base/temporary_folder.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <cstdlib>
+#include <filesystem>
+
+#include "common/base/parse.h"
+#include "common/base/user_input.h"
+#include "common/runtime/io/posix_file_system.h"
+
+namespace strata::app {
+namespace {
+
+// The Python package names and locks its temporary folders in the same way.
+constexpr std::string_view kTemporaryPrefix = "strata-";
+constexpr std::string_view kOwnerLockName = "remove-when-unlocked";
+
+enum class FolderState : uint8_t { kNotOurs, kInUse, kAbandoned };
+
+std::vector<std::string> entries_of(const std::string& folder) {
+  Result<std::vector<std::string>> names = io::PosixFileSystem().list(folder);
+  return names.ok() ? std::move(*names) : std::vector<std::string>();
+}
+
+FolderState folder_state(const std::string& folder) {
+  struct stat status{};
+  if (lstat(folder.c_str(), &status) != 0 || !S_ISDIR(status.st_mode) ||
+      status.st_uid != geteuid() || (status.st_mode & (S_IWGRP | S_IWOTH)) != 0) {
+    return FolderState::kNotOurs;
+  }
+  const std::string path = io::join_path(folder, kOwnerLockName);
+  const UniqueFd lock(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+  if (!lock.valid()) return FolderState::kNotOurs;
+  return flock(lock.get(), LOCK_SH | LOCK_NB) == 0 ? FolderState::kAbandoned : FolderState::kInUse;
+}
+
+std::vector<std::string> folders_in_state(const std::string& parent, FolderState wanted) {
+  std::vector<std::string> found;
+  for (const std::string& name : entries_of(parent)) {
+    if (!name.starts_with(kTemporaryPrefix)) continue;
+    std::string folder = io::join_path(parent, name);
+    if (folder_state(folder) == wanted) found.push_back(std::move(folder));
+  }
+  return found;
+}
+
+// Follows no symbolic link, and enters no mount: rmdir refuses those with other errors. The lock
+// file goes last, so that a removal that is interrupted is taken up again.
+bool remove_folder_tree(const std::string& path) {
+  if (unlink(path.c_str()) == 0 || rmdir(path.c_str()) == 0 || errno == ENOENT) return true;
+  if (errno != ENOTEMPTY && errno != EEXIST) return false;
+  bool emptied = true;
+  for (const std::string& name : entries_of(path)) {
+    if (name != kOwnerLockName && !remove_folder_tree(io::join_path(path, name))) emptied = false;
+  }
+  if (emptied) unlink(io::join_path(path, kOwnerLockName).c_str());
+  return rmdir(path.c_str()) == 0 || errno == ENOENT;
+}
+
+[[noreturn]] void run_cleaner(const std::string& folder, int from_owner) {
+  sigset_t all;
+  sigfillset(&all);
+  sigprocmask(SIG_BLOCK, &all, nullptr);
+  setsid();  // survives a kill of the owner's process group
+  prctl(PR_SET_NAME, "strata-cleaner");
+  // Whoever reads the owner's output must not wait for this process.
+  for (const std::string& name : entries_of("/proc/self/fd")) {
+    const auto fd = static_cast<int>(parse_u64(name).value_or(0));
+    if (fd != from_owner) close(fd);
+  }
+  const std::string parent = io::parent_path(folder);
+  for (const std::string& abandoned : folders_in_state(parent, FolderState::kAbandoned)) {
+    if (abandoned != folder) remove_folder_tree(abandoned);
+  }
+  char nothing = 0;
+  if (read(from_owner, &nothing, 1) == 0) remove_folder_tree(folder);
+  _exit(0);
+}
+
+}  // namespace
+
+std::string temporary_directory() {
+  const std::string named = environment_variable("TMPDIR");
+  return named.empty() ? "/tmp" : named;
+}
+
+Result<std::unique_ptr<TemporaryFolder>> TemporaryFolder::create(const std::string& parent) {
+  const std::string where = parent.empty() ? temporary_directory() : parent;
+  const std::string action = "cannot make a temporary folder in " + where;
+  std::error_code failed;
+  std::filesystem::create_directories(where, failed);
+  if (failed) return errno_error(failed.value(), action);
+  std::string path = std::filesystem::canonical(where, failed) / kTemporaryPrefix;
+  if (failed) return errno_error(failed.value(), action);
+  path += "XXXXXX";
+  if (mkdtemp(path.data()) == nullptr) return errno_error(errno, action);
+  std::unique_ptr<TemporaryFolder> self(new TemporaryFolder(std::move(path)));
+  TRY(self->start_cleaner());
+  TRY(self->lock());
+  return self;
+}
+
+TemporaryFolder::~TemporaryFolder() {
+  remove_folder_tree(path_);
+  if (cleaner_ < 0) return;
+  shutdown(to_cleaner_.get(), SHUT_RDWR);
+  waitpid(cleaner_, nullptr, 0);
+}
+
+std::vector<std::string> TemporaryFolder::in_use(const std::string& parent) {
+  return folders_in_state(parent, FolderState::kInUse);
+}
+
+// The file gets its name only when it is locked. On a filesystem without locks it never does.
+Status TemporaryFolder::lock() {
+  const std::string unlocked = io::join_path(path_, "lock");
+  lock_.reset(open(unlocked.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR));
+  if (!lock_.valid()) return errno_error(errno, "cannot make " + unlocked);
+  if (flock(lock_.get(), LOCK_EX | LOCK_NB) != 0) return {};
+  return io::PosixFileSystem().rename(unlocked, io::join_path(path_, kOwnerLockName));
+}
+
+Status TemporaryFolder::start_cleaner() {
+  constexpr const char* kAction = "cannot start the process that removes the temporary folder";
+  std::array<int, 2> ends{};
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
+    return errno_error(errno, kAction);
+  }
+  to_cleaner_.reset(ends[0]);
+  const UniqueFd from_owner(ends[1]);
+  cleaner_ = fork();
+  if (cleaner_ < 0) return errno_error(errno, kAction);
+  if (cleaner_ > 0) return {};
+  to_cleaner_.reset();
+  run_cleaner(path_, from_owner.get());
+}
+
+}  // namespace strata::app
