@@ -86,7 +86,7 @@ Result<io::SpaceHold> DriveSpace::hold_for_change(const Change& change) {
   const size_t weight = change.weight();
   const auto is_small = [](const Change::Adopt& adopt) { return adopt.blob.in_index; };
   if (std::ranges::any_of(change.adopts, is_small)) return hold(weight);
-  if (reserve_->is_whole() && reserve_->bytes_left() > 0) return share_->hold_always(weight);
+  if (reserve_->is_whole()) return share_->hold_always(weight);
   // Pending writes come first. They use the free space, then the reserve file.
   const uint64_t available = usage().available_bytes;
   const uint64_t pending = share_->pending_bytes();
