@@ -85,6 +85,7 @@ Credentials built_in_pair(Like like) {
     case Like::kMinio:
       return first(minio, {own});
     case Like::kLocalStack:
+    case Like::kMoto:
       return first(localstack, {own, minio});
     case Like::kAws:
       return first(own, {});
@@ -106,7 +107,9 @@ bool Credentials::well_known() const {
 }
 
 bool any_key_is_owner(const ServeOptions& options, const Credentials& credentials) {
-  return options.like == Like::kLocalStack && credentials.built_in && !options.behind_proxy();
+  const LikeTraits traits = traits_of(options.like);
+  return traits.any_key && credentials.built_in &&
+         (traits.keeps_any_key || !options.behind_proxy());
 }
 
 bool Credentials::trusts(LocalClients clients) const {
@@ -138,6 +141,7 @@ Result<Credentials> choose_credentials(
     return Credentials{options.root_user, options.root_password, false, "STRATA_ROOT_*"};
   }
   for (const PairNames& names : kForeignPairs) {
+    if (traits_of(options.like).keeps_any_key) break;
     const auto text = [&](const char* name) {
       const char* value = get_variable(name);
       return std::string(value == nullptr ? "" : value);

@@ -1,4 +1,4 @@
-// The table of defaults for each value of --like.
+// The defaults and traits for each value of --like.
 #include "strata/options/like.h"
 
 #include <fmt/format.h>
@@ -14,11 +14,12 @@ struct LikeName {
   std::string_view name;
   Like like;
 };
-constexpr std::array<LikeName, 4> kLikeNames = {{
+constexpr std::array<LikeName, 5> kLikeNames = {{
     {"strata", Like::kStrata},
     {"aws", Like::kAws},
     {"minio", Like::kMinio},
     {"localstack", Like::kLocalStack},
+    {"moto", Like::kMoto},
 }};
 
 struct LikeDefault {
@@ -26,7 +27,7 @@ struct LikeDefault {
   std::string_view option;
   std::string_view value;  // items of a list are parted by commas
 };
-constexpr std::array<LikeDefault, 12> kLikeDefaults = {{
+constexpr auto kLikeDefaults = std::to_array<LikeDefault>({
     {Like::kAws, "region", "us-east-1"},
     {Like::kAws, "s3-checks", "strict"},
     {Like::kAws, "sigv2", "off"},
@@ -39,9 +40,51 @@ constexpr std::array<LikeDefault, 12> kLikeDefaults = {{
     {Like::kLocalStack, "s3-checks", "strict"},
     {Like::kLocalStack, "new-buckets", "open"},
     {Like::kLocalStack, "account", "000000000000"},
-}};
+    {Like::kMoto, "temporary", "on"},
+    {Like::kMoto, "testing", "on"},
+    {Like::kMoto, "s3", "127.0.0.1:5000"},
+    {Like::kMoto, "admin", "off"},
+    {Like::kMoto, "nbd", "off"},
+    {Like::kMoto, "s3-checks", "strict"},
+    {Like::kMoto, "new-buckets", "open"},
+    {Like::kMoto, "account", "123456789012"},
+});
 
 }  // namespace
+
+LikeTraits traits_of(Like like) noexcept {
+  switch (like) {
+    case Like::kAws:
+      return {.exact_responses = true,
+              .omit_legacy_elements = true,
+              .encrypt_always = true,
+              .block_customer_keys = true,
+              .need_restore = true};
+    case Like::kMinio:
+      return {.any_role = true, .versions_imply_current = true};
+    case Like::kLocalStack:
+      return {.any_key = true,
+              .any_role = true,
+              .any_principal = true,
+              .any_kms_key = true,
+              .exact_responses = true,
+              .omit_legacy_elements = true,
+              .encrypt_always = true,
+              .need_restore = true};
+    case Like::kMoto:
+      return {.any_key = true,
+              .keeps_any_key = true,
+              .any_role = true,
+              .any_principal = true,
+              .any_kms_key = true,
+              .exact_responses = true,
+              .need_restore = true,
+              .restore_at_once = true};
+    case Like::kStrata:
+      break;
+  }
+  return {};
+}
 
 std::optional<Like> parse_like(std::string_view name) noexcept {
   for (const LikeName& row : kLikeNames) {
@@ -64,7 +107,8 @@ std::string like_markdown() {
     for (const LikeDefault& row : kLikeDefaults) {
       if (row.like != name.like) continue;
       for (const std::string& item : split_list(row.value)) {
-        options += fmt::format("{}`--{} {}`", options.empty() ? "" : " ", row.option, item);
+        const std::string value = item == "on" ? "" : " " + item;  // a switch takes none
+        options += fmt::format("{}`--{}{}`", options.empty() ? "" : " ", row.option, value);
       }
     }
     if (options.empty()) options = "the defaults of the table above";

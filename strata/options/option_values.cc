@@ -163,7 +163,8 @@ Status apply_region(ServeOptions& into, Values values) {
 Status apply_like(ServeOptions& into, Values values) {
   const std::optional<Like> like = parse_like(values.front());
   if (!like)
-    return bad_value(fmt::format("'{}' is none of strata, aws, minio, localstack", values.front()));
+    return bad_value(
+        fmt::format("'{}' is none of strata, aws, minio, localstack, moto", values.front()));
   into.like = *like;
   return {};
 }

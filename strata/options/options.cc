@@ -314,7 +314,9 @@ Result<ServeOptions> OptionValues::resolve() const {
     }
   }
   TRY(derive(options));
-  if (options.temporary && given("testing").empty()) options.testing = options.only_loopback();
+  if (options.temporary && given("testing").empty() && options.only_loopback()) {
+    options.testing = true;
+  }
   return options;
 }
 

@@ -67,7 +67,8 @@ constexpr std::array<OptionSpec, kOptionCount> kTable = {{
      .default_note = "as `--nbd-memory`", .help = "Memory for NBD requests of one volume",
      .apply = apply_nbd_memory<&ServeOptions::nbd_export_memory_bytes>},
     {.name = "like", .value_name = "SERVER", .default_value = "strata", .default_note = "",
-     .help = "Use the defaults of strata, aws, minio or localstack; see Defaults of other servers",
+     .help = "Use the defaults of strata, aws, minio, localstack or moto; see Defaults of other "
+             "servers",
      .usual = true, .apply = apply_like},
     {.name = "weak-credentials", .value_name = "WHERE", .default_value = "loopback",
      .default_note = "",

@@ -83,6 +83,7 @@ void HttpEndpoints::add_test_api() {
   const test_api::Config config{
       .testing = options_.testing,
       .disposable = testing_.is_set(),
+      .moto_probes = options_.like == Like::kMoto,
       .local = {.anywhere = options_.weak_credentials_anywhere, .domains = options_.domains},
       .authenticate = services_.objects->s3().authenticate_for("s3", false),
       .owner = services_.objects->directory().owner_account(),

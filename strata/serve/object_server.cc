@@ -108,15 +108,16 @@ store::local::ReplicaSetOptions replica_options(const ServeOptions& options,
 }
 
 s3::Config s3_config(const ServeOptions& options, const Credentials& credentials) {
+  const LikeTraits traits = traits_of(options.like);
   s3::Config config;
   config.new_buckets = options.new_buckets_open ? s3::NewBuckets::kOpen : s3::NewBuckets::kClosed;
   if (options.s3_checks == "lenient") config.checks = s3::Checks::kLenient;
   if (options.s3_checks == "strict") config.checks = s3::Checks::kStrict;
   config.list_usable_buckets = options.list_usable_buckets;
-  config.omit_legacy_elements = options.like == Like::kAws || options.like == Like::kLocalStack;
-  config.exact_responses = config.omit_legacy_elements;
-  config.any_principal = options.like == Like::kLocalStack;
-  config.block_customer_keys = options.like == Like::kAws;
+  config.omit_legacy_elements = traits.omit_legacy_elements;
+  config.exact_responses = traits.exact_responses;
+  config.any_principal = traits.any_principal;
+  config.block_customer_keys = traits.block_customer_keys;
   config.any_region = options.any_region;
   config.domains = options.domains;
   config.signature_version2 = options.sigv2 == SignatureV2::kOn;
@@ -128,12 +129,13 @@ s3::Config s3_config(const ServeOptions& options, const Credentials& credentials
 }
 
 object::ArchiveRules archive_rules(const ServeOptions& options, const ObjectServer::Deps& deps) {
-  const bool localstack = options.like == Like::kLocalStack;
-  const bool all = localstack || options.like == Like::kAws;
+  const LikeTraits traits = traits_of(options.like);
   // LocalStack restores at once, and its users' tests cannot wait without a movable clock.
-  return {.need_restore = [all, slow = deps.has_profile](
+  const bool at_once =
+      traits.restore_at_once || (options.like == Like::kLocalStack && !options.testing);
+  return {.need_restore = [all = traits.need_restore, slow = deps.has_profile](
                               std::string_view bucket) { return all || slow(bucket); },
-          .at_once = localstack && options.object_profiles.empty() && !options.testing};
+          .at_once = at_once && options.object_profiles.empty()};
 }
 
 }  // namespace
@@ -179,9 +181,8 @@ Status ObjectServer::open_layers(const ServeOptions& options, const Credentials&
   if (!loaded.ok()) return without_accounts(loaded.error());
   TRY(store_keys_->make_first_keys(*objects_));
   TRY(deps.loops.run(hide_snapshots(*objects_, options.region, options.account)));
-  const bool localstack = options.like == Like::kLocalStack;
-  query_api_ = std::make_unique<iam::QueryApi>(*directory_, clock_, deps.random,
-                                               localstack || options.like == Like::kMinio,
+  const LikeTraits traits = traits_of(options.like);
+  query_api_ = std::make_unique<iam::QueryApi>(*directory_, clock_, deps.random, traits.any_role,
                                                options.s3_checks == "strict");
   const auto run_on_loop = [&loops = deps.loops](async::Task<Result<worker::Step>> task) {
     return loops.run(std::move(task));
@@ -201,9 +202,9 @@ Status ObjectServer::open_layers(const ServeOptions& options, const Credentials&
   events_ = std::make_unique<events::Hub>(objects_->outbox());
   if (cluster_) TRY(events_->feed.join(cluster_->peer_queries()));
   service_->events = events_.get();
-  service_->versions_imply_current = options.like == Like::kMinio;
-  service_->key_options = {.encrypt_always = config.omit_legacy_elements,
-                           .make_any_key = localstack,
+  service_->versions_imply_current = traits.versions_imply_current;
+  service_->key_options = {.encrypt_always = traits.encrypt_always,
+                           .make_any_key = traits.any_kms_key,
                            .default_key_by_id = config.exact_responses};
   s3_ = std::make_unique<s3::S3Protocol>(served, *query_api_, config, deps.random);
   website_ = std::make_unique<website::WebsiteProtocol>(served, options.domains, deps.random);

@@ -16,8 +16,9 @@ enum class Reach : uint8_t {
   kOwn,    // the path and its subpaths, even without --testing
   kBelow,  // the path and its subpaths
   kExact,
-  kPost,  // a POST without a query, which means nothing to S3: a bucket can have that name
-  kRoot,  // a GET that does not ask for the list of buckets as Google's clients do
+  kPost,       // a POST without a query, which means nothing to S3: a bucket can have that name
+  kRoot,       // a GET that does not ask for the list of buckets as Google's clients do
+  kMotoProbe,  // an unsigned GET or HEAD that is no SDK's, with Config::moto_probes
 };
 
 struct Endpoint {
@@ -33,6 +34,9 @@ constexpr std::string_view kResetRoute = "/v1/reset";
 
 constexpr auto kEndpoints = std::to_array<Endpoint>({
     {Port::kS3, kOwnPaths, Reach::kOwn, "/v1", "Control"},
+    {Port::kS3, "/", Reach::kMotoProbe, "", "Alive"},
+    {Port::kS3, "/moto-api", Reach::kMotoProbe, "", "Alive"},
+    {Port::kS3, "/moto-api/", Reach::kMotoProbe, "", "Alive"},
     {Port::kS3, "/moto-api/reset", Reach::kPost, kResetRoute, "Reset"},
     {Port::kS3, "/_localstack/state/reset", Reach::kExact, kResetRoute, "Reset"},
     {Port::kS3, "/_localstack/state/s3/reset", Reach::kExact, kResetRoute, "Reset"},
@@ -62,6 +66,10 @@ bool matches_endpoint(const Endpoint& endpoint, const http::RequestHead& head) {
   if (endpoint.reach == Reach::kExact) return true;
   if (!head.query.empty()) return false;
   if (endpoint.reach == Reach::kPost) return head.method == "POST";
+  if (endpoint.reach == Reach::kMotoProbe) {
+    return (head.method == "GET" || head.method == "HEAD") && !has_header(head, "authorization") &&
+           !has_header(head, "amz-sdk-invocation-id");
+  }
   return head.method == "GET" && !has_header(head, "authorization") &&
          !has_header(head, "x-goog-project-id");
 }
@@ -69,6 +77,7 @@ bool matches_endpoint(const Endpoint& endpoint, const http::RequestHead& head) {
 const Endpoint* find_endpoint(Port port, const Config& config, const http::RequestHead& head) {
   if (!config.testing && !head.path.starts_with(kOwnPaths)) return nullptr;
   const auto endpoint = std::ranges::find_if(kEndpoints, [&](const Endpoint& one) {
+    if (one.reach == Reach::kMotoProbe && !config.moto_probes) return false;
     return one.port == port && matches_endpoint(one, head);
   });
   if (endpoint == kEndpoints.end()) return nullptr;

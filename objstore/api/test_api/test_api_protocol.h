@@ -19,6 +19,7 @@ enum class Port : uint8_t { kS3, kGcs };
 struct Config {
   bool testing = false;        // serve other emulators' paths; local programs need no key
   bool disposable = false;     // the data was only ever used for testing
+  bool moto_probes = false;    // answer the requests with which suites wait for moto
   api::LocalPrograms local{};  // its key is not used
   gateway::Authenticate authenticate{};
   std::string owner{};  // the account whose own keys may call
