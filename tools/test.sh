@@ -121,19 +121,20 @@ done
 
 # The clients from PyPI, in a folder of their own, made again whenever it differs from the pins.
 ensure_venv() {
-  local venv=$PWD/build/venv pins=tests/clients/requirements.txt
+  local venv=$PWD/build/venv pins=tests/clients/requirements.txt extra
   if [ "$("$venv/bin/python3" -I -m pip freeze 2>/dev/null | sort)" != "$(grep -v '^#' $pins | sort)" ]; then
     echo "Installing the clients of $pins into build/venv"
     /usr/bin/python3 -m venv --clear "$venv"
     "$venv/bin/pip" install --quiet --disable-pip-version-check --no-deps --requirement $pins
   fi
-  pins=tests/clients/requirements-aiobotocore.txt
-  if ! cmp -s $pins build/aiobotocore/pins.txt; then
-    echo "Installing the clients of $pins into build/aiobotocore"
-    rm -rf build/aiobotocore
-    "$venv/bin/pip" install --quiet --disable-pip-version-check --no-deps --target build/aiobotocore --requirement $pins
-    cp $pins build/aiobotocore/pins.txt
-  fi
+  for extra in aiobotocore moto; do
+    pins=tests/clients/requirements-$extra.txt
+    cmp -s $pins build/$extra/pins.txt && continue
+    echo "Installing the clients of $pins into build/$extra"
+    rm -rf build/$extra
+    "$venv/bin/pip" install --quiet --disable-pip-version-check --no-deps --target build/$extra --requirement $pins
+    cp $pins build/$extra/pins.txt
+  done
   export STRATA_CLIENT_PYTHON=$venv/bin/python3 PATH=$venv/bin:$PATH
 }
 

@@ -90,8 +90,8 @@ def build_wheel(wheel_directory: str, config_settings: Settings = None,
         program(bundle)
         for path in sorted(p for p in bundle.rglob("*") if p.is_file()):
             wheel.add(f"{PACKAGE}/bundle/{path.relative_to(bundle)}", path.read_bytes(), path.stat().st_mode & 0o777)
-    for path in [*sorted((HERE / PACKAGE).glob("*.py")), HERE / PACKAGE / "py.typed"]:
-        wheel.add(f"{PACKAGE}/{path.name}", path.read_bytes())
+    for path in [*sorted((HERE / PACKAGE).rglob("*.py")), HERE / PACKAGE / "py.typed"]:
+        wheel.add(f"{PACKAGE}/{path.relative_to(HERE / PACKAGE)}", path.read_bytes())
     wheel.add(f"{wheel.info}/METADATA", metadata().encode())
     wheel.add(f"{wheel.info}/WHEEL",
               f"Wheel-Version: 1.0\nGenerator: strata\nRoot-Is-Purelib: false\nTag: {tag()}\n".encode())

@@ -10,6 +10,9 @@ import tempfile
 import unittest
 from unittest import mock
 
+import boto3
+from botocore.exceptions import ClientError
+
 from python_package import blocks_of, run_pytest, strata_storage, user_environment
 from strata_server import wait_for
 
@@ -17,7 +20,7 @@ Emulator, Server = strata_storage.Emulator, strata_storage.Server
 # Its forked child, which has all its descriptors, lives until stdin is closed.
 PARENT = """
 import os, sys, strata_storage
-with strata_storage.Emulator():
+with strata_storage.Emulator(*sys.argv[1:]):
     if os.fork() == 0:
         os.setsid()
         print("ready", flush=True)
@@ -55,6 +58,10 @@ FIXTURES = """
             strata.s3().create_bucket(Bucket="left-over")
             strata.fault()
 
+        def test_a_server_of_its_own(self, strata_temporary):
+            assert strata_temporary.endpoint not in endpoints
+            assert buckets() == ["seed"]
+
 
     def test_other_arguments(strata):
         assert buckets() == []
@@ -90,18 +97,27 @@ class Lifetime(unittest.TestCase):
         self.tmp = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.enterContext(mock.patch.object(tempfile, "tempdir", str(self.tmp)))
 
-    def start_parent(self):
+    def start_parent(self, *arguments):
         parent = self.enterContext(subprocess.Popen(
-            [sys.executable, "-c", PARENT], env=user_environment(TMPDIR=str(self.tmp)), stdin=subprocess.PIPE,
-            stdout=subprocess.PIPE, start_new_session=True))
+            [sys.executable, "-c", PARENT, *arguments], env=user_environment(TMPDIR=str(self.tmp)),
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True))
         self.assertEqual(parent.stdout.readline(), b"ready\n")
-        return parent, int(next(self.tmp.glob("*/data/server.pid")).read_text())
+        return parent, int(next(self.tmp.rglob("server.pid")).read_text())
 
     def test_a_killed_parent_takes_server_and_folder_with_it(self):
         for kill in (os.kill, os.killpg):
             parent, server = self.start_parent()
             kill(parent.pid, signal.SIGKILL)
             wait_for(lambda: stat_of(server)[0] == "Z" and not any(self.tmp.iterdir()), 60, "the end of both")
+
+    def test_a_temporary_server_needs_no_keeper_for_that(self):
+        parent, server = self.start_parent("--temporary")
+        self.assertEqual(stat_of(server)[1], parent.pid)
+        parent.kill()
+        wait_for(lambda: stat_of(server)[0] == "Z" and not any(self.tmp.iterdir()), 60, "the end of both")
+        with self.assertRaisesRegex(RuntimeError, "--replicas"), Emulator("--temporary", "--replicas", "2"):
+            pass
+        self.assertRaisesRegex(ValueError, "keeps none", Server, "--temporary", folder=self.tmp)
 
     def test_the_next_start_removes_what_was_left_when_all_were_killed(self):
         parent, server = self.start_parent()
@@ -152,10 +168,26 @@ class Lifetime(unittest.TestCase):
                 self.assertNotIn("gcs", server.listeners)
 
 
+class PortAndKeys(unittest.TestCase):
+    def test_a_suite_chooses_them(self):
+        with Emulator("--temporary", "--like", "localstack", "--s3", "127.0.0.1:0") as first, first.exported():
+            first.s3(aws_access_key_id="foo", aws_secret_access_key="bar").list_buckets()
+            self.assertEqual(list(first.azure().list_containers()), [])
+            self.assertTrue(os.path.isfile(os.environ["AWS_CONFIG_FILE"]))
+            earlier = boto3.client("s3")
+        with Emulator("--temporary", "--like", "localstack") as same_keys, same_keys.exported():
+            earlier.list_buckets()
+        with Emulator(port=int(first.endpoint.rpartition(":")[2]), access_key="foo", secret_key="bar") as second:
+            self.assertEqual(second.endpoint, first.endpoint)
+            second.s3(aws_access_key_id="foo", aws_secret_access_key="bar").list_buckets()
+            self.assertRaisesRegex(ClientError, "Signature", second.s3(aws_secret_access_key="baz").list_buckets)
+        self.assertRaisesRegex(ValueError, "--s3", Server, "--s3=127.0.0.1:0", port=0)
+
+
 class Fixtures(unittest.TestCase):
     def test_in_a_users_tests(self):
         results = run_pytest({"test_user.py": FIXTURES}, AWS_PROFILE="production")
-        self.assertEqual(list(results.values()), ["passed"] * 6, results)
+        self.assertEqual(list(results.values()), ["passed"] * 7, results)
 
     def test_the_first_example_of_the_readme(self):
         example = blocks_of("deploy/python/README.md", "python")[0]

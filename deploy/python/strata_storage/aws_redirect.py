@@ -27,13 +27,23 @@ LOOPBACK = re.compile(r"127(\.\d+){3}|::1|0\.0\.0\.0|(.+\.)?localhost")
 
 _lock = threading.RLock()
 _active: list["_Redirect"] = []  # the innermost block is last
-# The clients without an endpoint_url. The value is the access key of the server for which one was made, or empty.
+# The clients without an endpoint_url. The value is the _identity of the server for which one was made, or empty.
 _clients: "weakref.WeakKeyDictionary[Any, str]" = weakref.WeakKeyDictionary()
 # The same for the sessions that were made in a block. They have seen nothing of the user's own configuration.
 _sessions: "weakref.WeakKeyDictionary[Any, str]" = weakref.WeakKeyDictionary()
 
 
-def _fixed_key(credentials: Any) -> Optional[str]:
+def _identity(server: Server) -> str:
+    """Two servers may be given the same keys, or one after the other the same port."""
+    return f"{server.access_key}:{server.secret_key}@{server.endpoint}"
+
+
+def clients_without_endpoint() -> list[Any]:
+    with _lock:
+        return list(_clients)
+
+
+def fixed_key(credentials: Any) -> Optional[str]:
     """None for credentials that expire: reading their key may ask STS, the metadata service or a program."""
     return None if hasattr(credentials, "refresh_needed") else getattr(credentials, "access_key", None)
 
@@ -48,7 +58,7 @@ class _Redirect:
         self._earlier_sessions: set[Any] = set()
 
     def _knows(self, credentials: Any) -> bool:
-        key = _fixed_key(credentials)
+        key = fixed_key(credentials)
         return key is not None and key in self._user_keys()
 
     def take_earlier(self, client: Any) -> None:
@@ -61,7 +71,7 @@ class _Redirect:
         the test chooses stay, also wrong ones."""
         if given.get("aws_access_key_id") is not None or given.get("aws_secret_access_key") is not None:
             return {}
-        if _sessions.get(session) == self.server.access_key:
+        if _sessions.get(session) == _identity(self.server):
             profile = session.get_config_variable("profile")
             if session._credentials is not None or profile is None or profile in session.available_profiles:
                 return {}
@@ -78,7 +88,7 @@ class _Redirect:
         is_local = LOOPBACK.fullmatch(urlsplit(url).hostname or "")
         if url not in set_by_test or (client.meta.service_model.service_name in SERVED and not is_local):
             aws_endpoints.set_endpoint(client, self.server.endpoint, contextlib.ExitStack())
-        _clients[client] = self.server.access_key
+        _clients[client] = _identity(self.server)
 
     def scoped_config(self, original: Any, session: Any) -> Any:
         """The user's files are hidden, and a program that names one of their profiles is to work."""
@@ -95,7 +105,7 @@ class _Redirect:
         """A session keeps the files and keys that it first read, which may have been those of the block."""
         if config is None:
             session._config = session._profile_map = None
-        if _fixed_key(session._credentials) == self.server.access_key:
+        if fixed_key(session._credentials) == self.server.access_key:
             session._credentials = None
 
 
@@ -135,7 +145,7 @@ async def _create_aio_client(original: Any, session: Any, /, *arguments: Any, **
     return making.made(await original(session, *making.arguments, **making.keywords))
 
 
-def _ask_metadata_service(original: Any, fetcher: Any) -> None:
+def ask_metadata_service(original: Any, fetcher: Any) -> None:
     """A fetcher reads the variable only when it is made."""
     if os.environ.get("AWS_EC2_METADATA_DISABLED", "").lower() == "true":
         raise fetcher._RETRIES_EXCEEDED_ERROR_CLS()
@@ -154,18 +164,18 @@ def redirected(server: Server, user_keys: Callable[[], Collection[str]]) -> Iter
     redirect = _Redirect(server, user_keys)
 
     def make_session(original: Any, session: Any, /, *arguments: Any, **keywords: Any) -> None:
-        _sessions.setdefault(session, server.access_key)  # the innermost block is asked first
+        _sessions.setdefault(session, _identity(server))  # the innermost block is asked first
         original(session, *arguments, **keywords)
 
     with contextlib.ExitStack() as stack:
         stack.enter_context(wrapped("botocore.session", "Session.__init__", make_session))
         stack.enter_context(wrapped("botocore.session", "Session.get_scoped_config", redirect.scoped_config))
-        stack.enter_context(wrapped("botocore.utils", "IMDSFetcher._assert_enabled", _ask_metadata_service))
+        stack.enter_context(wrapped("botocore.utils", "IMDSFetcher._assert_enabled", ask_metadata_service))
         stack.enter_context(wrapped("boto3.crt", "get_crt_s3_client", _without_crt))
         try:
             with _lock:
                 _active.append(redirect)
-                running = {one.server.access_key for one in _active}
+                running = {_identity(one.server) for one in _active}
                 for client, made_for in list(_clients.items()):
                     if made_for not in running:
                         redirect.take_earlier(client)

@@ -73,13 +73,17 @@ def azure_client(server: Server, options: Mapping[str, Any]) -> Any:
     return service.from_connection_string(connection_string(server), **{"use_env_settings": False, **options})
 
 
-def environment_for(server: Server, base: Mapping[str, str]) -> dict[str, str]:
-    variables = {name: value for name, value in base.items() if not name.startswith(DISTRACTING)}
+def no_proxy_for_loopback(base: Mapping[str, str]) -> dict[str, str]:
     direct = base.get("no_proxy") or base.get("NO_PROXY") or "localhost"
-    variables.update(dict.fromkeys(("no_proxy", "NO_PROXY"), direct if direct == "*" else direct + ",127.0.0.1"))
+    return dict.fromkeys(("no_proxy", "NO_PROXY"), direct if direct == "*" else direct + ",127.0.0.1")
+
+
+def environment_for(server: Server, base: Mapping[str, str], aws_config: str) -> dict[str, str]:
+    variables = {name: value for name, value in base.items() if not name.startswith(DISTRACTING)}
+    variables.update(no_proxy_for_loopback(base))
     variables.update(
         AWS_ENDPOINT_URL=server.endpoint, AWS_ACCESS_KEY_ID=server.access_key, AWS_SECRET_ACCESS_KEY=server.secret_key,
-        AWS_REGION=server.region, AWS_DEFAULT_REGION=server.region, AWS_CONFIG_FILE=os.devnull,
+        AWS_REGION=server.region, AWS_DEFAULT_REGION=server.region, AWS_CONFIG_FILE=aws_config,
         AWS_SHARED_CREDENTIALS_FILE=os.devnull, AWS_EC2_METADATA_DISABLED="true", GOOGLE_CLOUD_PROJECT=PROJECT,
         CLOUDSDK_CORE_PROJECT=PROJECT, CLOUDSDK_AUTH_DISABLE_CREDENTIALS="true")
     variables[GOOGLE_NO_BACKGROUND_REQUESTS] = "true"
@@ -94,7 +98,7 @@ def environment_for(server: Server, base: Mapping[str, str]) -> dict[str, str]:
 
 
 @contextlib.contextmanager
-def exported(variables: Mapping[str, str]) -> Iterator[None]:
+def exported(variables: Mapping[str, str], new_session: bool = True) -> Iterator[None]:
     """Makes these the environment of this process, and afterwards undoes only what that changed."""
     before = dict(os.environ)
     changed = [name for name in {*before, *variables} if before.get(name) != variables.get(name)]
@@ -106,7 +110,7 @@ def exported(variables: Mapping[str, str]) -> Iterator[None]:
             else:
                 os.environ.pop(name, None)
         # boto3.client() keeps the first keys that it found in this session.
-        if "boto3" in sys.modules:
+        if new_session and "boto3" in sys.modules:
             setattr(sys.modules["boto3"], "DEFAULT_SESSION", session)
 
     session = getattr(sys.modules.get("boto3"), "DEFAULT_SESSION", None)

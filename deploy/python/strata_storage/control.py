@@ -10,6 +10,7 @@ import socket
 from typing import Any, Union
 
 ANSWER_SECONDS = 600
+SOCKET_PATH_BYTES_MAX = 107
 
 # A text such as "250ms" or "40d", a number of seconds, or a timedelta.
 Time = Union[str, float, datetime.timedelta]
@@ -55,8 +56,11 @@ class Control:
         raise StrataError(error["message"], response.status, error["code"])
 
     def _connect(self, connection: socket.socket) -> None:
-        # The folder's own path may be longer than the 107 bytes of a socket's address.
+        path = os.fsencode(f"{self._data}/control.sock")
         try:
+            if len(path) <= SOCKET_PATH_BYTES_MAX:
+                connection.connect(path)  # also under a test's fake filesystem
+                return
             folder = os.open(self._data, os.O_PATH)
             try:
                 connection.connect(f"/proc/self/fd/{folder}/control.sock")

@@ -14,9 +14,13 @@ from strata_storage.faults import Fault, Profile
 from strata_storage.journal import Journal
 from strata_storage.server import FREE_PORTS, Server
 
+BUILT_IN_KEY = "test"  # of --like localstack and --like moto; the secret too
+LISTENERS = ("--s3", "--admin", "--nbd", "--website", "--gcs", "--azure", "--gce")
+
 
 class Emulator(Server):
     """A Server with --testing, always in a temporary folder. arguments: more of `strata serve`, as "--init", FILE.
+    With "--temporary" it is cheap enough to start for each test.
 
     requests(...) lists the journal, and has count(), wait() and clear(). cost() is the bill, and has mark().
     clock has now() and advance()."""
@@ -25,8 +29,11 @@ class Emulator(Server):
     cost: Meter
     clock: Clock
 
-    def __init__(self, *arguments: str) -> None:
-        super().__init__(*arguments)
+    def __init__(self, *arguments: str, port: Optional[int] = None, access_key: Optional[str] = None,
+                 secret_key: Optional[str] = None) -> None:
+        super().__init__(*arguments, port=port, access_key=access_key, secret_key=secret_key)
+        if access_key is None and secret_key is None and self._can_take_any_key():
+            self.access_key = self.secret_key = BUILT_IN_KEY
         if self._option("--tls-cert") is not None:
             raise ValueError("the clients of an Emulator speak plain HTTP; for TLS use Server")
         self.region = self._option("--region") or Server.region
@@ -35,15 +42,33 @@ class Emulator(Server):
 
     def __enter__(self) -> "Emulator":
         super().__enter__()
-        self._control = Control(self._data.absolute() / "data")
+        self._control = Control(self._data)
+        # Not /dev/null: programs that load it themselves, as DVC does, need a regular file.
+        self._aws_config = self._data / "aws-config"
+        self._aws_config.touch()
         self.requests = Journal(self._control)
         self.cost = Meter(self._control)
         self.clock = Clock(self._control)
         return self
 
     def _defaults(self) -> dict[str, str]:
-        return {**FREE_PORTS, "STRATA_TESTING": "on", "STRATA_REPLICAS": "1", "STRATA_DURABILITY": "relaxed",
+        storage = {} if self._is_temporary() else {"STRATA_REPLICAS": "1", "STRATA_DURABILITY": "relaxed"}
+        return {**FREE_PORTS, **storage, "STRATA_TESTING": "on",
                 "STRATA_GCS_CLIENTS": "local", "STRATA_AZURE_CLIENTS": "local"}
+
+    def _can_take_any_key(self) -> bool:
+        """The server does so with its built-in keys, which it refuses if other machines can reach it."""
+        if self._option("--like") not in ("localstack", "moto"):
+            return False
+        if self._option("--weak-credentials") == "anywhere":
+            return True
+        addresses = [address for address in map(self._option, LISTENERS) if address and ":" in address]
+        return (all(address.startswith(("127.", "localhost:", "[::1]:")) for address in addresses)
+                and not any(map(self._option, ("--config", "--public-url", "--trusted-proxy"))))
+
+    def _keys(self) -> dict[str, str]:
+        built_in = self.access_key == self.secret_key == BUILT_IN_KEY and self._can_take_any_key()
+        return {} if built_in else super()._keys()
 
     def s3(self, **options: Any) -> Any:
         """A boto3 client of S3. options: those of boto3.client()."""
@@ -63,7 +88,7 @@ class Emulator(Server):
 
     def environment(self, base: Optional[Mapping[str, str]] = None) -> dict[str, str]:
         """A copy of os.environ, or of base, in which the clouds' clients find this server: for subprocess's env."""
-        return clients.environment_for(self, os.environ if base is None else base)
+        return clients.environment_for(self, os.environ if base is None else base, str(self._aws_config))
 
     @contextlib.contextmanager
     def exported(self) -> Iterator[None]:
@@ -98,3 +123,5 @@ class Emulator(Server):
         while self._watches:
             self._watches.pop().close()
         self._control.call("POST", "reset")
+        with contextlib.suppress(FileNotFoundError):
+            os.truncate(self._aws_config, 0)  # `aws configure` may have written to it

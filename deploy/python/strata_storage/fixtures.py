@@ -1,7 +1,8 @@
 """pytest finds these by itself once the package is installed.
 
 strata            an Emulator in its state after --init; during this test the process's clients are led to it
-strata_arguments  more of `strata serve` for it: define a fixture of this name
+strata_temporary  the same, but a server of this test alone
+strata_arguments  more of `strata serve` for both: define a fixture of this name
 strata_s3         the server of the session, which is empty when the session begins: endpoint, access_key,
                   secret_key, region
 strata_bucket     a new bucket for this test: its name
@@ -26,6 +27,17 @@ from strata_storage.server import Server
 
 EMULATORS_MAX = 4
 _numbers = itertools.count(1)
+
+
+def pytest_addoption(pluginmanager: pytest.PytestPluginManager) -> None:
+    # A plugin of its own, so that its option is added once even if a conftest.py imports all of this module.
+    pluginmanager.import_plugin("strata_storage.moto_option")
+
+
+def _words(strata_arguments: Sequence[str]) -> tuple[str, ...]:
+    if isinstance(strata_arguments, str):
+        raise TypeError('strata_arguments is a list, as in ["--buckets", "photos"]')
+    return tuple(map(os.fspath, strata_arguments))
 
 
 class _Emulators:
@@ -69,10 +81,15 @@ def strata_arguments() -> Sequence[str]:
 @pytest.fixture
 def strata(_strata_emulators: _Emulators, strata_arguments: Sequence[str]) -> Iterator[Emulator]:
     """S3, GCS and Azure in their state after --init, with clients, faults, a journal, a clock and a bill."""
-    if isinstance(strata_arguments, str):
-        raise TypeError('strata_arguments is a list, as in ["--buckets", "photos"]')
-    emulator = _strata_emulators.fresh(tuple(map(os.fspath, strata_arguments)))
+    emulator = _strata_emulators.fresh(_words(strata_arguments))
     with emulator.exported():
+        yield emulator
+
+
+@pytest.fixture
+def strata_temporary(strata_arguments: Sequence[str]) -> Iterator[Emulator]:
+    """As strata, but started for this test and stopped after it, so that no earlier test's thread can reach it."""
+    with Emulator("--temporary", *_words(strata_arguments)) as emulator, emulator.exported():
         yield emulator
 
 

@@ -1,7 +1,7 @@
 """A small process between Python and the server, which ends the server when that Python has ended, however it did.
 
-The kernel's PR_SET_PDEATHSIG alone would not do: it fires when the starting thread ends, and removes no folder. Nor
-would a pipe, which forked children keep open. Server runs this file as a script, and writes its orders to stdin."""
+The kernel's PR_SET_PDEATHSIG alone would not do: it fires when the starting thread ends, and removes no folder.
+launch.py runs this file as a script, and writes its orders to stdin."""
 
 import ctypes
 import json
@@ -17,7 +17,7 @@ PR_SET_PDEATHSIG = 1
 STOP_SIGNALS = {signal.SIGTERM, signal.SIGINT, signal.SIGHUP}
 
 
-def start(command: list[str], environment: dict[str, str]) -> "subprocess.Popen[bytes]":
+def start(command: list[str], environment: dict[str, str], ready_fd: int) -> "subprocess.Popen[bytes]":
     keeper = os.getpid()
     prctl = ctypes.CDLL(None).prctl
 
@@ -27,7 +27,8 @@ def start(command: list[str], environment: dict[str, str]) -> "subprocess.Popen[
             os._exit(1)
         signal.pthread_sigmask(signal.SIG_SETMASK, ())
 
-    return subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, preexec_fn=end_with_keeper)
+    return subprocess.Popen([*command, "--ready-fd", str(ready_fd)], env=environment, stdin=subprocess.DEVNULL,
+                            pass_fds=[ready_fd], preexec_fn=end_with_keeper)
 
 
 def main() -> None:
@@ -35,7 +36,8 @@ def main() -> None:
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)
     signal.pthread_sigmask(signal.SIG_BLOCK, awaited)
     orders = json.load(sys.stdin)
-    server = start(orders["command"], orders["environment"])
+    server = start(orders["command"], orders["environment"], orders["ready_fd"])
+    os.close(orders["ready_fd"])
     while server.poll() is None and os.getppid() == orders["parent"]:
         caught = signal.sigtimedwait(awaited, POLL_SECONDS)
         if caught is not None and caught.si_signo in STOP_SIGNALS:

@@ -60,12 +60,15 @@ def _wrapper(original: Any, choose: Callable[[], Any]) -> Any:
 
 
 @contextlib.contextmanager
-def wrapped(module_name: str, path: str, around: Callable[..., Any]) -> Iterator[None]:
-    """For a `with` block, a call of the module's function or "Class.method" is around(original, *arguments)."""
+def wrapped(module_name: str, path: str, around: Callable[..., Any], optional: bool = False) -> Iterator[None]:
+    """For a `with` block, a call of the module's function or "Class.method" is around(original, *arguments).
+    optional: some versions of the module lack it."""
     *classes, name = path.split(".")
     replaced: list[tuple[Any, Any, Any]] = []
 
     def replace(module: ModuleType) -> None:
+        if optional and not hasattr(module, path.partition(".")[0]):
+            return
         owner = functools.reduce(getattr, classes, module)
         original = getattr(owner, name)
         # Somebody else's patch may keep the wrapper, or put it back, after the block.

@@ -1,0 +1,81 @@
+"""Where a suite notices that Strata is not moto: the table of docs/guides/coming-from.md, as a pytest suite.
+python_moto_option_test.py runs it on both."""
+
+import json
+import os
+
+import boto3
+import pytest
+import requests
+from botocore.exceptions import ClientError
+from moto import mock_aws
+
+session = boto3.Session("any", "keys", region_name="us-east-1")
+s3, sqs, sns = map(session.client, ("s3", "sqs", "sns"))
+CAT = {"Bucket": "photos", "Key": "cat"}
+
+
+@pytest.fixture(autouse=True)
+def cat():
+    with mock_aws():
+        s3.create_bucket(Bucket="photos")
+        s3.put_object(**CAT, Body=b"meow")
+        yield
+
+
+def expected(**by_server):
+    return by_server[os.environ["ANSWERS"]]
+
+
+def error_of(call, **parameters):
+    try:
+        call(**parameters)
+    except ClientError as error:
+        return error.response["Error"]["Code"]
+    return None
+
+
+@pytest.mark.parametrize("name", ["my_bucket", "MyBucket"])
+def test_bucket_names(name):
+    assert error_of(s3.create_bucket, Bucket=name) == expected(moto=None, strata="InvalidBucketName")
+
+
+def test_a_quiet_delete():
+    answer = s3.delete_objects(Bucket="photos", Delete={"Objects": [{"Key": "cat"}], "Quiet": True})
+    assert ("Deleted" in answer) == expected(moto=True, strata=False)
+
+
+def test_the_checksum_type_in_a_listing():
+    assert ("ChecksumType" in s3.list_objects_v2(Bucket="photos")["Contents"][0]) == expected(moto=False, strata=True)
+
+
+def test_a_wrong_digest():
+    assert error_of(s3.put_object, **CAT, ContentMD5="A" * 22 + "==") == expected(moto=None, strata="BadDigest")
+
+
+def test_an_anonymous_write():
+    assert requests.put("https://photos.s3.amazonaws.com/dog", b"woof").status_code == expected(moto=200, strata=403)
+
+
+def test_an_expired_url():
+    url = s3.generate_presigned_url("get_object", CAT, ExpiresIn=-60)
+    assert requests.get(url).status_code == expected(moto=200, strata=403)
+
+
+def test_a_policy_that_denies_listing():
+    s3.put_bucket_policy(Bucket="photos", Policy=json.dumps({"Version": "2012-10-17", "Statement": [
+        {"Effect": "Deny", "Principal": "*", "Action": "s3:ListBucket", "Resource": "arn:aws:s3:::photos"}]}))
+    assert error_of(s3.list_objects_v2, Bucket="photos") == expected(moto=None, strata="AccessDenied")
+
+
+def test_an_http_subscription(closed_port):
+    topic = sns.create_topic(Name="news")["TopicArn"]
+    arn = sns.subscribe(TopicArn=topic, Protocol="http", Endpoint=f"http://127.0.0.1:{closed_port}/")["SubscriptionArn"]
+    assert arn.startswith(expected(moto=topic, strata="pending confirmation"))
+
+
+def test_fifo_queues(monkeypatch):
+    fifo = {"QueueName": "jobs.fifo", "Attributes": {"FifoQueue": "true"}}
+    assert bool(error_of(sqs.create_queue, **fifo)) == expected(moto=False, strata=True)
+    monkeypatch.setenv("MOTO_STRATA_SERVICES", "s3")
+    assert error_of(sqs.create_queue, **fifo) is None
