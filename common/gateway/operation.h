@@ -18,6 +18,7 @@ inline constexpr auto kKindNames =
 enum class PriceClass : uint8_t {
   kFree,
   kWrite,     // of an object, a part or a block; a copy; a new bucket
+  kRestore,   // shown as a write, but an archive may have its own price for it
   kChunk,     // continues a resumable upload or a rewrite, which Google bills once
   kList,      // of buckets, objects, versions, uploads or parts
   kChange,    // of settings or metadata, which Azure bills as "other"
@@ -30,7 +31,7 @@ enum class PriceClass : uint8_t {
   kNotPriced,  // the cloud bills it, but the estimate leaves it out
 };
 inline constexpr auto kPriceClassNames = std::to_array<std::string_view>(
-    {"free", "write", "chunk", "list", "change", "read", "describe", "snapshot_list",
+    {"free", "write", "write", "chunk", "list", "change", "read", "describe", "snapshot_list",
      "snapshot_read", "snapshot_write", "not_priced"});
 
 [[nodiscard]] constexpr std::string_view name_of(OperationKind kind) {

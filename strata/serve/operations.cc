@@ -50,7 +50,7 @@ gateway::OperationShape shape_of(const gcs::OperationInfo& row) {
 }
 
 gateway::OperationShape shape_of(const azure::OperationInfo& row) {
-  const bool any = row.trait == azure::Trait::kAnyLevel;
+  const bool any = row.is(azure::Trait::kAnyLevel);
   return shape_by_method(row.method, any || row.level != azure::Level::kService,
                          any || row.level == azure::Level::kBlob, false);
 }

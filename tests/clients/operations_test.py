@@ -75,7 +75,7 @@ class Listing(unittest.TestCase):
                          {"batch", "preflight", "Blob Batch", "Preflight Blob Request"})
 
     def test_tables_of_guarded_headers_name_only_operations(self):
-        for source in ("s3/call/stray_conditions.cc", "gcs/guarded_headers.cc", "azure/operation_table.cc"):
+        for source in ("gcs/guarded_headers.cc", "azure/operation_table.cc"):
             named = set(re.findall(r'\|(\w[^|"]*)', (ROOT / "objstore/api" / source).read_text()))
             self.assertTrue(named, source)
             self.assertEqual(named - {name.removeprefix("storage.") for name in names(source.split("/")[0])}, set())

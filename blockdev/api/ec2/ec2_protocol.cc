@@ -133,7 +133,8 @@ class Ec2Protocol::Handler final : public AwsApiHandler {
     TRY(check_ec2_access(call, *operation_));
     TRY_ASSIGN(const bool dry, call.flag("DryRun"));
     if (dry) return cloud::error(kDryRun, "Request would have succeeded, but DryRun flag is set.");
-    TRY(check_region(call));
+    // Lists show only the region's resources anyway.
+    if (operation_->kind != gateway::OperationKind::kList) TRY(check_region(call));
     TRY(operation_->run(call));
     return gateway::text_response(200, kEc2Xml, xml.finish());
   }

@@ -125,8 +125,6 @@ Status check_region(const Ec2Call& call) {
   for (const std::string& item : call.items("BlockDeviceMapping", ".DeviceName")) {
     ids.insert(call.text(item + ".Ebs.SnapshotId"));
   }
-  // Describe calls see only the region's resources anyway.
-  if (call.text("Action").starts_with("Describe") && call.find("Attribute") == nullptr) return {};
   for (const std::string& id : ids) {
     if (id.starts_with(kVolumePrefix)) {
       const auto found = call.volumes.find(call.account(), id);

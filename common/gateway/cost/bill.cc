@@ -30,6 +30,8 @@ double per_million(const CloudPrices& cloud, PriceClass price_class, const Price
       return stored.put_per_million;
     case PriceClass::kChunk:
       return cloud.bills_chunks ? stored.put_per_million : 0;
+    case PriceClass::kRestore:
+      return stored.restore_per_million < 0 ? standard.put_per_million : stored.restore_per_million;
     case PriceClass::kList:
       return standard.put_per_million;
     case PriceClass::kChange:
@@ -146,14 +148,6 @@ class Biller {
     return price;
   }
 
-  // An ordinary write, where the class has no price for restores.
-  double restore_per_million(size_t cloud, const Price& stored) {
-    if (stored.restore_per_million < 0)
-      return prices_[cloud].of_class(kStandardClass).put_per_million;
-    if (!stored.restore_checked) unchecked_[cloud].insert("restores from " + stored.name);
-    return stored.restore_per_million;
-  }
-
   const Price& use_own(size_t cloud) {
     if (!prices_[cloud].own.checked) unchecked_[cloud].insert("egress and snapshots");
     return prices_[cloud].own;
@@ -171,8 +165,11 @@ class Biller {
     for (size_t cloud = 0; cloud < kClouds.size() && is_billed; ++cloud) {
       const CloudPrices& prices = prices_[cloud];
       const Price& stored = use(cloud, prices.of_class(storage_class));
-      const double each = operation == "RestoreObject" ? restore_per_million(cloud, stored)
-                                                       : per_million(prices, price_class, stored);
+      if (price_class == PriceClass::kRestore && stored.restore_per_million >= 0 &&
+          !stored.restore_checked) {
+        unchecked_[cloud].insert("restores from " + stored.name);
+      }
+      const double each = per_million(prices, price_class, stored);
       row.cost[cloud] = static_cast<double>(requests_up_to(prices.bills_up_to)) * each / 1e6;
       row.retrieval[cloud] =
           in_gb(static_cast<double>(tally.bytes_retrieved)) * stored.retrieval_gb;

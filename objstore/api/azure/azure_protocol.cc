@@ -80,8 +80,8 @@ class AzureHandler final : public api::ObjectHandler {
   }
 
   async::Task<Status> authorize() override {
-    if (!target_.container.empty() && row_->trait != Trait::kCreatesContainer &&
-        row_->trait != Trait::kAnyLevel) {
+    if (!target_.container.empty() && !row_->is(Trait::kCreatesContainer) &&
+        !row_->is(Trait::kAnyLevel)) {
       CO_TRY(co_await find_bucket(bucket_of_container(target_.container)));
     }
     const Call call = this_call();

@@ -46,7 +46,7 @@ Result<const OperationInfo*> route(const http::RequestHead& head, const gateway:
   bool known = false;
   for (const OperationInfo& row : operations()) {
     if (row.restype != restype || !ascii_iequals(row.comp, comp)) continue;
-    if (row.level != level && row.trait != Trait::kAnyLevel) continue;
+    if (row.level != level && !row.is(Trait::kAnyLevel)) continue;
     known = true;
     if (row.method != head.method || !is_selected(row.selector, head.headers, query)) continue;
     if (level != Level::kBlob || !row.of_data_lake) return &row;

@@ -120,14 +120,14 @@ constexpr OperationInfo kOperations[] = {
     {{"HeadBucket", kDescribes, "s3:ListBucket"}, {"HEAD", kBucket}, head_bucket},
     {{"CreateBucket", kAddsBucket, "s3:CreateBucket"}, {"PUT", kBucket}, create_bucket, kCreatesBucket | kAuthorizesItself},
     {{"DeleteBucket", kRemovesBucket, "s3:DeleteBucket"}, {"DELETE", kBucket}, delete_bucket},
-    {{"PostObject", kWritesObject, "s3:PutObject"}, {"POST", kBucket}, post_object, kForm},
-    // Objects: multipart uploads.
-    {{"CreateMultipartUpload", kWritesObject.not_idempotent(), "s3:PutObject"}, {"POST", kObject, "uploads"}, create_multipart_upload},
-    {{"UploadPartCopy", kWritesPart.with(kErrorIn200), "s3:PutObject"}, {"PUT", kObject, "uploadId", "partNumber", "x-amz-copy-source"}, upload_part_copy},
-    {{"UploadPart", kWritesPart, "s3:PutObject"}, {"PUT", kObject, "uploadId", "partNumber"}, upload_part, kStream | kPart},
+    {{"PostObject", kWritesObject, "s3:PutObject"}, {"POST", kBucket}, post_object, kForm | kConditional},
+    // Objects: multipart uploads. As on MinIO, the start and the parts check conditions too.
+    {{"CreateMultipartUpload", kWritesObject.not_idempotent(), "s3:PutObject"}, {"POST", kObject, "uploads"}, create_multipart_upload, kConditional},
+    {{"UploadPartCopy", kWritesPart.with(kErrorIn200), "s3:PutObject"}, {"PUT", kObject, "uploadId", "partNumber", "x-amz-copy-source"}, upload_part_copy, kConditional},
+    {{"UploadPart", kWritesPart, "s3:PutObject"}, {"PUT", kObject, "uploadId", "partNumber"}, upload_part, kStream | kPart | kConditional},
     {{"GetPart", kReadsObject, "s3:GetObject"}, {"GET", kObject, "part"}, nullptr},
     {{"ListParts", kLists.with(kShortPage), "s3:ListMultipartUploadParts"}, {"GET", kObject, "uploadId"}, list_parts, kPaged},
-    {{"CompleteMultipartUpload", kWritesObject.with(kErrorIn200), "s3:PutObject"}, {"POST", kObject, "uploadId"}, complete_multipart_upload},
+    {{"CompleteMultipartUpload", kWritesObject.with(kErrorIn200), "s3:PutObject"}, {"POST", kObject, "uploadId"}, complete_multipart_upload, kConditional},
     {{"AbortMultipartUpload", kDeletes, "s3:AbortMultipartUpload"}, {"DELETE", kObject, "uploadId"}, abort_multipart_upload},
     // Objects: other subresources. Rows without a function are not implemented.
     {{"GetObjectAcl", kDescribes, "s3:GetObjectAcl"}, {"GET", kObject, "acl"}, get_object_acl},
@@ -146,15 +146,15 @@ constexpr OperationInfo kOperations[] = {
     {{"DeleteObjectAnnotation", kDeletes, "s3:DeleteObjectAnnotation"}, {"DELETE", kObject, "annotation"}, nullptr},
     {{"GetObjectTorrent", kDescribes, "s3:GetObjectTorrent"}, {"GET", kObject, "torrent"}, nullptr},
     {{"RenameObject", kWritesObject, "s3:RenameObject"}, {"PUT", kObject, "renameObject"}, nullptr},
-    {{"RestoreObject", kWritesObject, "s3:RestoreObject"}, {"POST", kObject, "restore"}, restore_object},
+    {{"RestoreObject", kWritesObject.priced(PriceClass::kRestore), "s3:RestoreObject"}, {"POST", kObject, "restore"}, restore_object},
     {{"SelectObjectContent", kReadsObject, "s3:SelectObjectContent"}, {"POST", kObject, "select"}, nullptr},
     {{"UpdateObjectEncryption", kChangesObject, "s3:UpdateObjectEncryption"}, {"PUT", kObject, "encryption"}, nullptr},
     // Objects: requests without a subresource.
-    {{"CopyObject", kWritesObject.with(kErrorIn200), "s3:PutObject"}, {"PUT", kObject, "", "", "x-amz-copy-source"}, copy_object},
-    {{"PutObject", kWritesObject, "s3:PutObject"}, {"PUT", kObject}, put_object, kStream},
+    {{"CopyObject", kWritesObject.with(kErrorIn200), "s3:PutObject"}, {"PUT", kObject, "", "", "x-amz-copy-source"}, copy_object, kConditional},
+    {{"PutObject", kWritesObject, "s3:PutObject"}, {"PUT", kObject}, put_object, kStream | kConditional},
     {{"GetObject", kReadsObject, "s3:GetObject"}, {"GET", kObject}, get_object},
     {{"HeadObject", kDescribes, "s3:GetObject"}, {"HEAD", kObject}, head_object},
-    {{"DeleteObject", kDeletes, "s3:DeleteObject"}, {"DELETE", kObject}, delete_object},
+    {{"DeleteObject", kDeletes, "s3:DeleteObject"}, {"DELETE", kObject}, delete_object, kConditional},
 };
 // clang-format on
 

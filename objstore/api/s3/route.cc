@@ -49,7 +49,8 @@ bool is_read(std::string_view method) {
 
 // Some SDKs name the operation that they intend. A HEAD may carry the name of the matching GET.
 Status check_operation_id(const OperationInfo& row, std::string_view id) {
-  if (id == row.name || (row.name == "HeadObject" && id == "GetObject")) return {};
+  const bool heads_object = row.method == "HEAD" && row.level == Level::kObject;
+  if (id == row.name || (heads_object && id == "GetObject")) return {};
   for (const OperationInfo& other : operations()) {
     if (other.name == id && other.handler == nullptr) return not_implemented(id);
   }

@@ -133,7 +133,8 @@ class QueueProtocol::Handler final : public gateway::Handler {
     TRY_ASSIGN(call_.operation, find_operation(call_.service, name));
     request_.set_operation(*call_.operation);
     // Calls signed in the header are exempt: SDKs may have been given a queue's URL as endpoint.
-    if (at_queue && presigned_ && (name == "CreateQueue" || name == "ListQueues")) {
+    const Subject subject = call_.operation->subject;
+    if (at_queue && presigned_ && (subject == Subject::kNewName || subject == Subject::kAccount)) {
       return invalid_action(name);
     }
     // Older clients post to the queue's URL.

@@ -86,14 +86,10 @@ Result<BlobConditions> parse_conditions(const http::Headers& headers, std::strin
   return conditions;
 }
 
-bool ignores_none_match_any(const OperationInfo& row) noexcept {
-  return row.name == "Delete Blob" || row.name == "Set Blob Properties";
-}
-
 Result<BlobConditions> parse_conditions(const Call& call) {
   const http::Headers& headers = call.headers();
   TRY_ASSIGN(BlobConditions conditions, parse_conditions(headers));
-  if (conditions.if_none_match == "*" && ignores_none_match_any(call.operation)) {
+  if (conditions.if_none_match == "*" && call.operation.is(Trait::kIgnoresNoneMatchAny)) {
     conditions.if_none_match.reset();
   }
   TRY_ASSIGN(conditions.if_tier_modified_since,

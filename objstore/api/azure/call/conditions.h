@@ -34,8 +34,6 @@ struct BlobConditions {
 [[nodiscard]] Result<BlobConditions> parse_conditions(const http::Headers& headers,
                                                       std::string_view prefix = "");
 
-// Delete Blob and Set Blob Properties ignore "If-None-Match: *" on Azure, against its reference.
-[[nodiscard]] bool ignores_none_match_any(const OperationInfo& row) noexcept;
 // The conditions on the call's own blob, without one that its operation ignores.
 [[nodiscard]] Result<BlobConditions> parse_conditions(const Call& call);
 

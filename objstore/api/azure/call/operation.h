@@ -18,11 +18,15 @@ enum class Level : uint8_t { kService, kContainer, kBlob };
 
 enum class Trait : uint8_t {
   kNone = 0,
-  kCreatesContainer = 1,  // its container does not exist yet
-  kAuthorizesItself = 2,  // like kOfVersion, but the handler authorizes by body or query
-  kAnyLevel = 3,          // the same for an account, a container and a blob
-  kOfVersion = 4,         // acts on the version or snapshot in the query, which others ignore
+  kCreatesContainer = 1,      // its container does not exist yet
+  kAuthorizesItself = 2,      // like kOfVersion, but the handler authorizes by body or query
+  kAnyLevel = 4,              // the same for an account, a container and a blob
+  kOfVersion = 8,             // acts on the version or snapshot in the query, which others ignore
+  kIgnoresNoneMatchAny = 16,  // Azure ignores its "If-None-Match: *", against the reference
 };
+[[nodiscard]] constexpr Trait operator|(Trait one, Trait other) noexcept {
+  return static_cast<Trait>(static_cast<uint8_t>(one) | static_cast<uint8_t>(other));
+}
 
 struct OperationInfo : gateway::Operation {
   Level level = Level::kBlob;
@@ -34,12 +38,15 @@ struct OperationInfo : gateway::Operation {
   std::string_view selector{};
   OperationHandler handler = nullptr;  // null: known and refused
   std::string_view sas_permissions;    // a SAS needs one of these letters
-  Trait trait = Trait::kNone;
+  Trait traits = Trait::kNone;
   bool of_data_lake = false;
 
+  [[nodiscard]] constexpr bool is(Trait trait) const noexcept {
+    return (static_cast<uint8_t>(traits) & static_cast<uint8_t>(trait)) != 0;
+  }
   [[nodiscard]] bool reads() const noexcept { return method == "GET" || method == "HEAD"; }
   [[nodiscard]] bool of_version() const noexcept {
-    return trait == Trait::kOfVersion || trait == Trait::kAuthorizesItself;
+    return is(Trait::kOfVersion) || is(Trait::kAuthorizesItself);
   }
 };
 

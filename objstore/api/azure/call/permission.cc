@@ -83,7 +83,7 @@ void add_blob_terms(const Call& call, api::ConditionValues& terms) {
   if (!headers.get("if-match").empty()) terms.add("if-match", headers.find("if-match"));
   // On a write, "*" is the only value that S3 accepts and the only one that prevents an overwrite.
   const std::string_view none_match = headers.get("if-none-match");
-  if (row.reads() || (none_match == "*" && !ignores_none_match_any(row))) {
+  if (row.reads() || (none_match == "*" && !row.is(Trait::kIgnoresNoneMatchAny))) {
     terms.add("if-none-match", headers.find("if-none-match"));
   }
   if (Result<object::Tags> tags = parse_tags_header(headers); tags.ok())
@@ -198,16 +198,15 @@ Status require_of_bucket(const Call& call, std::string_view action,
 async::Task<Status> admit(const Call& call) {
   CO_TRY(authorize_sas(call));
   const OperationInfo& row = call.operation;
-  if (row.trait == Trait::kAnyLevel) co_return Status();
+  if (row.is(Trait::kAnyLevel)) co_return Status();
   if (row.level != Level::kBlob) {
-    co_return row.trait == Trait::kAuthorizesItself ? Status()
-                                                    : require_of_container(call, row.action);
+    co_return row.is(Trait::kAuthorizesItself) ? Status() : require_of_container(call, row.action);
   }
   const api::Requester requester = requester_of(call);
   if (api::owns(requester, call.rules)) co_return Status();
   CO_TRY_ASSIGN(const object::VersionName blob,
                 row.of_version() ? named_version(call) : call.current());
-  if (row.trait != Trait::kAuthorizesItself) CO_TRY(co_await require(call, row.action, blob));
+  if (!row.is(Trait::kAuthorizesItself)) CO_TRY(co_await require(call, row.action, blob));
   for (const ActionOfHeader& more : kActionsOfHeaders) {
     if (!call.headers().get(more.field).empty()) CO_TRY(co_await require(call, more.action, blob));
   }

@@ -13,20 +13,16 @@
 namespace strata::s3 {
 namespace {
 
-// As on MinIO, starting an upload and uploading a part check conditions against the current object.
-constexpr std::string_view kConditionalWrites =
-    "|PutObject|PostObject|CopyObject|DeleteObject|CreateMultipartUpload|UploadPart|"
-    "UploadPartCopy|CompleteMultipartUpload|";
-constexpr api::GuardedHeader kWriteConditions[] = {{"if-match", kConditionalWrites},
-                                                   {"if-none-match", kConditionalWrites},
-                                                   {"if-modified-since"},
-                                                   {"if-unmodified-since"}};
+constexpr api::GuardedHeader kAllConditions[] = {
+    {"if-match"}, {"if-none-match"}, {"if-modified-since"}, {"if-unmodified-since"}};
+constexpr api::GuardedHeader kDateConditions[] = {{"if-modified-since"}, {"if-unmodified-since"}};
 
 }  // namespace
 
 std::string_view stray_condition(const http::Headers& headers, const OperationInfo& operation) {
   if (operation.method == "GET" || operation.method == "HEAD") return {};
-  return api::ignored_header(kWriteConditions, headers, operation.name);
+  return operation.is(Trait::kConditional) ? api::ignored_header(kDateConditions, headers, {})
+                                           : api::ignored_header(kAllConditions, headers, {});
 }
 
 async::Task<Status> check_stray_conditions(const Call& call) {
@@ -34,7 +30,7 @@ async::Task<Status> check_stray_conditions(const Call& call) {
   const std::string_view header = stray_condition(call.request.headers(), operation);
   if (header.empty()) co_return Status();
   if (call.service.checks == Checks::kStrict || operation.selector == "delete" ||
-      kConditionalWrites.find("|" + std::string(operation.name) + "|") != std::string_view::npos) {
+      operation.is(Trait::kConditional)) {
     co_return not_implemented(std::string(header) + " with " + std::string(operation.name));
   }
   if (operation.level != Level::kObject || operation.selector == "uploadId") co_return Status();

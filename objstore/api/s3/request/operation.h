@@ -25,6 +25,7 @@ enum class Trait : uint8_t {
   kStream = 16,           // its body is streamed, never buffered whole
   kPart = 32,             // it writes a part, not an object
   kPaged = 64,            // it returns pages of entries
+  kConditional = 128,     // a write that applies If-Match and If-None-Match to the current object
 };
 [[nodiscard]] constexpr Trait operator|(Trait one, Trait other) noexcept {
   return static_cast<Trait>(static_cast<uint8_t>(one) | static_cast<uint8_t>(other));
