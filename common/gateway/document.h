@@ -18,7 +18,7 @@ inline constexpr uint64_t kDocumentCopies = 4;
 // Upper bound on tree node bytes per byte of text, for JSON, XML and forms.
 inline constexpr uint64_t kTreeBytesPerByte = 64;
 // Upper bound on the size of an element within codec::XmlLimits, with its text and attributes.
-inline constexpr uint64_t kXmlElementBytes = 352;
+inline constexpr uint64_t kXmlElementBytes = 384;
 
 struct DocumentLimits {
   size_t bytes_max = 0;

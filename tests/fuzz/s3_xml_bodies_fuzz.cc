@@ -31,7 +31,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   }
   (void)s3::parse_retention(text).ok();
   (void)s3::parse_legal_hold(text).ok();
-  const auto acl = s3::parse_acl(text);
+  const auto acl = s3::parse_acl(text, s3::Checks::kStrict);
   if (acl.ok()) {
     CHECK(acl->grants.size() <= access::kGrantsMax);
     // What is kept is read back as it was, whatever names were in it.

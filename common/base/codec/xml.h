@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,19 +24,16 @@ struct XmlElement {
   std::string name;
   std::string text;  // of this element's own character data, joined
   std::vector<XmlElement> children;
+  std::string attributes;  // names and values, each ended by a NUL, to bound the memory of a tree
   [[nodiscard]] const XmlElement* child(
       std::string_view child_name) const noexcept;  // first, or null
   [[nodiscard]] std::string_view child_text(std::string_view child_name) const noexcept;
+  [[nodiscard]] std::optional<std::string_view> attribute(
+      std::string_view attribute_name) const noexcept;
 };
 
 // kInvalidArgument if the text is not well-formed, has a DOCTYPE or exceeds a limit.
 [[nodiscard]] Result<XmlElement> parse_xml(std::string_view text, const XmlLimits& limits = {});
-
-// The values of one attribute in all elements of one name; both are local names. Fails as
-// parse_xml().
-[[nodiscard]] Result<std::vector<std::string>> xml_attributes(std::string_view text,
-                                                              std::string_view element,
-                                                              std::string_view attribute);
 
 // Builds a document front to back. Characters that XML 1.0 cannot hold are written as U+FFFD.
 class XmlWriter {

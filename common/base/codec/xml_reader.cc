@@ -183,6 +183,11 @@ std::string local_name(std::string_view name) {
 bool copy_element(const pugi::xml_node& from, XmlElement& to, size_t depth_left) {
   if (depth_left == 0) return false;
   to.name = local_name(from.name());
+  for (const pugi::xml_attribute& one : from.attributes()) {
+    const std::string_view name = one.name();
+    if (name.starts_with("xmlns")) continue;
+    to.attributes += local_name(name) + '\0' + one.value() + '\0';
+  }
   size_t elements = 0;
   for (const pugi::xml_node& node : from.children()) {
     if (node.type() == pugi::node_element) ++elements;
@@ -198,18 +203,6 @@ bool copy_element(const pugi::xml_node& from, XmlElement& to, size_t depth_left)
   return true;
 }
 
-void collect_attributes(const pugi::xml_node& node, std::string_view element,
-                        std::string_view attribute, std::vector<std::string>& values) {
-  for (const pugi::xml_attribute& one : node.attributes()) {
-    if (local_name(node.name()) == element && local_name(one.name()) == attribute) {
-      values.emplace_back(one.value());
-    }
-  }
-  for (const pugi::xml_node& child : node.children()) {
-    collect_attributes(child, element, attribute, values);
-  }
-}
-
 }  // namespace
 
 const XmlElement* XmlElement::child(std::string_view child_name) const noexcept {
@@ -222,6 +215,17 @@ const XmlElement* XmlElement::child(std::string_view child_name) const noexcept 
 std::string_view XmlElement::child_text(std::string_view child_name) const noexcept {
   const XmlElement* const element = child(child_name);
   return element == nullptr ? std::string_view() : std::string_view(element->text);
+}
+
+std::optional<std::string_view> XmlElement::attribute(
+    std::string_view attribute_name) const noexcept {
+  for (size_t at = 0; at < attributes.size();) {
+    const std::string_view key = &attributes[at];
+    const std::string_view value = &attributes[at + key.size() + 1];
+    if (key == attribute_name) return value;
+    at += key.size() + value.size() + 2;
+  }
+  return std::nullopt;
 }
 
 Result<XmlElement> parse_xml(std::string_view text, const XmlLimits& limits) {
@@ -247,18 +251,6 @@ Result<XmlElement> parse_xml(std::string_view text, const XmlLimits& limits) {
     return malformed("it is nested too deeply");
   }
   return element;
-}
-
-Result<std::vector<std::string>> xml_attributes(std::string_view text, std::string_view element,
-                                                std::string_view attribute) {
-  TRY(parse_xml(text));  // bounds the size and the depth
-  pugi::xml_document document;
-  const pugi::xml_parse_result parsed =
-      document.load_buffer(text.data(), text.size(), pugi::parse_escapes, pugi::encoding_utf8);
-  if (!parsed) return malformed(parsed.description());
-  std::vector<std::string> values;
-  collect_attributes(document, element, attribute, values);
-  return values;
 }
 
 }  // namespace strata::codec

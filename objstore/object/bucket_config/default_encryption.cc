@@ -84,10 +84,10 @@ Result<DefaultEncryption> parse_default_encryption(std::string_view xml) {
                     [&blocked](const XmlElement& child) { return parse_blocked(child, blocked); }));
   if (!configuration && !blocked.has_value()) return malformed();
   if (!configuration) configuration.emplace();
-  TRY_ASSIGN(const auto stored, codec::xml_attributes(xml, "Rule", "blocked"));
-  if (!blocked.has_value() && !stored.empty()) {
-    configuration->is_initial = stored.front() == kInitial;
-    blocked = configuration->is_initial || stored.front() == "SSE-C";
+  const auto stored = root.children.front().attribute("blocked");
+  if (!blocked.has_value() && stored) {
+    configuration->is_initial = *stored == kInitial;
+    blocked = configuration->is_initial || *stored == "SSE-C";
   }
   configuration->blocks_customer_keys = blocked;
   configuration->bucket_key = bucket_key.value_or(false);

@@ -136,6 +136,7 @@ ResponseTask put_bucket_encryption(const Call& call) {
   object::BucketEdit edit = [&encryption](const object::BucketInfo& /*bucket*/,
                                           object::BucketSettings& settings) -> Status {
     bucket_config::DefaultEncryption next = encryption;
+    next.is_initial = false;
     // A client that does not know of blocked types must not lift a block.
     const std::string* const before = settings.find(BucketSetting::kEncryption);
     if (before != nullptr && !next.blocks_customer_keys.has_value()) {

@@ -90,7 +90,7 @@ Result<access::Grantee> parse_grantee(const XmlElement& element) {
   return access::Grantee{{}, group};
 }
 
-Result<access::Grant> parse_grant(const XmlElement& element) {
+Result<access::Grant> parse_grant(const XmlElement& element, Checks checks) {
   const XmlElement* const grantee = element.child("Grantee");
   if (element.name != "Grant" || grantee == nullptr || element.children.size() != 2) {
     return malformed_acl();
@@ -98,6 +98,11 @@ Result<access::Grant> parse_grant(const XmlElement& element) {
   const auto permission = access::parse_permission(trim(element.child_text("Permission")));
   if (!permission) return malformed_acl();
   TRY_ASSIGN(access::Grantee who, parse_grantee(*grantee));
+  const auto type = grantee->attribute("type");
+  if (checks == Checks::kStrict && type &&
+      !is_one_of(*type, {"CanonicalUser", "Group", "AmazonCustomerByEmail"})) {
+    return malformed_acl();
+  }
   return access::Grant{std::move(who), *permission};
 }
 
@@ -157,7 +162,7 @@ Result<std::optional<access::Acl>> acl_of_headers(const http::Headers& headers,
   return acl;
 }
 
-Result<access::Acl> parse_acl(std::string_view xml) {
+Result<access::Acl> parse_acl(std::string_view xml, Checks checks) {
   // A grant has at most six elements.
   const Result<XmlElement> root =
       parse_root(xml, "AccessControlPolicy", kConfigurationXmlBytesMax, access::kGrantsMax * 8);
@@ -170,19 +175,10 @@ Result<access::Acl> parse_acl(std::string_view xml) {
   if (acl.owner_id.empty() || list->children.size() > access::kGrantsMax) return malformed_acl();
   acl.grants.reserve(list->children.size());
   for (const XmlElement& element : list->children) {
-    TRY_ASSIGN(access::Grant grant, parse_grant(element));
+    TRY_ASSIGN(access::Grant grant, parse_grant(element, checks));
     acl.grants.push_back(std::move(grant));
   }
   return acl;
-}
-
-Status check_grantee_types(std::string_view xml) {
-  TRY_ASSIGN(const std::vector<std::string> types, codec::xml_attributes(xml, "Grantee", "type"));
-  for (const std::string& type : types) {
-    if (!is_one_of(type, {"CanonicalUser", "Group", "AmazonCustomerByEmail"}))
-      return malformed_acl();
-  }
-  return {};
 }
 
 Status check_acl(const access::Acl& acl, std::string_view owner_id,

@@ -10,6 +10,7 @@
 
 #include "common/auth/access/acl.h"
 #include "common/base/result.h"
+#include "objstore/api/s3/call/checks.h"
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/services/iam/directory.h"
 
@@ -34,10 +35,9 @@ struct AclTarget {
                                                                 const AclTarget& target,
                                                                 const iam::Directory& directory);
 
-// Parses an AccessControlPolicy. MalformedACLError if it violates the schema.
-[[nodiscard]] Result<access::Acl> parse_acl(std::string_view xml);
-// MalformedACLError for an unknown xsi:type, which parse_acl() ignores.
-[[nodiscard]] Status check_grantee_types(std::string_view xml);
+// Parses an AccessControlPolicy. MalformedACLError if it violates the schema. Only strict checks
+// look at xsi:type.
+[[nodiscard]] Result<access::Acl> parse_acl(std::string_view xml, Checks checks);
 // InvalidArgument for an unknown id; AccessDenied if the owner is not `owner_id`.
 [[nodiscard]] Status check_acl(const access::Acl& acl, std::string_view owner_id,
                                const iam::Directory& directory);

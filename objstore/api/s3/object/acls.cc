@@ -35,8 +35,7 @@ async::Task<Result<access::Acl>> stated_acl(const Call& call, const AclTarget& t
     co_return Error(Code::kInvalidArgument, code::kMissingSecurityHeader,
                     "Your request was missing a required header: x-amz-acl");
   }
-  CO_TRY_ASSIGN(access::Acl acl, parse_acl(document));
-  if (call.service.checks == Checks::kStrict) CO_TRY(check_grantee_types(document));
+  CO_TRY_ASSIGN(access::Acl acl, parse_acl(document, call.service.checks));
   CO_TRY(check_acl(acl, target.owner_id, call.service.directory));
   co_return std::move(acl);
 }
