@@ -203,6 +203,7 @@ Status ObjectServer::open_layers(const ServeOptions& options, const Credentials&
   if (cluster_) TRY(events_->feed.join(cluster_->peer_queries()));
   service_->events = events_.get();
   service_->versions_imply_current = traits.versions_imply_current;
+  service_->allows_cors_credentials = config.checks != s3::Checks::kStrict;
   service_->key_options = {.encrypt_always = traits.encrypt_always,
                            .make_any_key = traits.any_kms_key,
                            .default_key_by_id = config.exact_responses};

@@ -126,7 +126,7 @@ class Rules(Served):
         self.assertEqual(self.patch({"cors": rules})["cors"], rules)
         told = self.xml("OPTIONS", "k", {"origin": "https://a.test", "access-control-request-method": "PUT"}).headers
         self.assertEqual((told["access-control-max-age"], told["access-control-expose-headers"]), ("3600", "X-B, *"))
-        self.assertNotIn("access-control-allow-credentials", told)
+        self.assertEqual(told.get("access-control-allow-credentials"), "true")
         self.s3.delete_bucket_cors(Bucket=self.name)
         self.assertNotIn("cors", self.ask("GET").json())
 
@@ -170,6 +170,17 @@ class Rules(Served):
         for method in ("PUT", "PUT", "DELETE"):
             self.xml(method, "k")
         self.assertEqual(self.listed("items", versions="true"), self.ask("GET", "/o?versions=true").json()["items"])
+
+
+class Strict(unittest.TestCase):
+    def test_cors_allows_no_credentials(self) -> None:
+        with StrataServer(arguments=["--gcs", "127.0.0.1:0", "--s3-checks", "strict", "--buckets", "box"]) as server:
+            rule = {"AllowedOrigins": ["https://a.test"], "AllowedMethods": ["PUT"]}
+            server.boto3().put_bucket_cors(Bucket="box", CORSConfiguration={"CORSRules": [rule]})
+            asked = {"origin": "https://a.test", "access-control-request-method": "PUT"}
+            told = requests.options(f"http://{server.status()['listeners']['gcs']}/box/k", headers=asked).headers
+            self.assertEqual(told["access-control-allow-origin"], "https://a.test")
+            self.assertNotIn("access-control-allow-credentials", told)
 
 
 class WithTesting(unittest.TestCase):

@@ -358,6 +358,7 @@ class GcsProtocol::Handler final : public api::ObjectHandler {
       meant.expose_headers.emplace_back("*");
     if (!meant.max_age_seconds) meant.max_age_seconds = kCorsAgeSeconds;
     CorsHeaders headers = ObjectHandler::cors_headers(&meant, request);
+    if (service_.allows_cors_credentials) return headers;
     std::erase_if(headers,
                   [](const auto& one) { return one.first == "access-control-allow-credentials"; });
     return headers;

@@ -45,6 +45,7 @@ struct Service {
       std::make_shared<bucket_config::SettingsCache>();
   events::Hub* events = nullptr;        // null: nothing delivers events
   bool versions_imply_current = false;  // s3:GetObjectVersion also allows s3:GetObject, as on MinIO
+  bool allows_cors_credentials = true;  // in the GCS XML API, unlike Google
 
   // kNotFound/no_such_bucket.
   [[nodiscard]] async::Task<Result<Bucket>> find_bucket(std::string name) const;
