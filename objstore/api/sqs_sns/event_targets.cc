@@ -30,8 +30,11 @@ class BuiltInTarget final : public events::Target {
   async::Task<events::Delivered> deliver(std::span<const events::Notice> notices) override {
     events::Delivered done{.taken = notices.size()};
     const Status sent = co_await take(notices, done.refused);
-    if (!sent.ok()) co_return events::Delivered{.failure = sent};
-    co_return std::move(done);
+    if (sent.ok()) co_return std::move(done);
+    // A full subscriber refuses only the events that pass its filter.
+    const bool by_subscriber = arn_.service == "sns" && sent.error().reason == kQueueFull;
+    const events::Blame blame = by_subscriber ? events::Blame::kRequest : events::Blame::kTarget;
+    co_return events::Delivered{.failure = sent, .blame = blame};
   }
 
   [[nodiscard]] bool has_retention() const override { return true; }

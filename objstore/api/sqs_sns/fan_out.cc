@@ -102,6 +102,10 @@ std::vector<Message> messages_for(const Deps& deps, const Resource& topic,
   return messages;
 }
 
+Source topic_source(const Resource& topic) {
+  return {kSnsPrincipal, topic.arn, Arn::parse(topic.arn, "sns").value_or(Arn()).account};
+}
+
 bool is_refused(const Result<Resource>& queue) {
   return !queue.ok() &&
          (queue.error().code == Code::kNotFound || queue.error().code == Code::kPermissionDenied);
@@ -118,8 +122,7 @@ async::Task<Result<Resource>> queue_of(const Deps& deps, const Resource& topic,
     none.attributes.emplace(kKmsKeyId, text_at(topic.attributes, kKmsKeyId));
     co_return std::move(none);
   }
-  const Source source{kSnsPrincipal, topic.arn,
-                      Arn::parse(topic.arn, "sns").value_or(Arn()).account};
+  const Source source = topic_source(topic);
   Result<Resource> queue = co_await find_destination(deps, subscriber.endpoint, source);
   const std::string second = redrive_of(subscriber.attributes).queue_arn;
   if (is_refused(queue) && !second.empty()) queue = co_await find_destination(deps, second, source);
@@ -127,6 +130,28 @@ async::Task<Result<Resource>> queue_of(const Deps& deps, const Resource& topic,
   log::warning("topic.undeliverable",
                {{"subscription", subscriber.arn}, {"error", queue.error().message}});
   co_return std::move(none);
+}
+
+async::Task<Status> check_capacity(const Deps& deps, const Resource& topic,
+                                   const Destination& outlet) {
+  const std::vector<Message> messages = messages_for(deps, topic, outlet);
+  CO_TRY(co_await deps.message_store.check_capacity(outlet.queue.queue_id, messages));
+  co_return Status();
+}
+
+// Replaces a full queue by the subscription's dead-letter queue. kQueueFull if neither takes the
+// messages.
+async::Task<Status> redirect_if_full(const Deps& deps, const Resource& topic, Destination& outlet) {
+  const Status fits = co_await check_capacity(deps, topic, outlet);
+  if (fits.ok() || fits.error().reason != kQueueFull) co_return fits;
+  const std::string second = redrive_of(outlet.subscriber->attributes).queue_arn;
+  if (second.empty()) co_return fits;
+  const Source source = topic_source(topic);
+  Result<Resource> queue = co_await find_destination(deps, second, source);
+  if (is_refused(queue)) co_return fits;
+  CO_TRY_ASSIGN(outlet.queue, std::move(queue));
+  CO_TRY(co_await check_capacity(deps, topic, outlet));
+  co_return Status();
 }
 
 }  // namespace
@@ -161,10 +186,9 @@ async::Task<Status> fan_out(const Deps& deps, const Resource& topic,
     if (subscriber.pending || outlet.wanted.empty()) continue;
     CO_TRY_ASSIGN(outlet.queue, co_await queue_of(deps, topic, subscriber));
     if (outlet.queue.queue_id.empty()) continue;
-    if (!outlets.empty()) {
-      const std::vector<Message> messages = messages_for(deps, topic, outlet);
-      const Status fits =
-          co_await deps.message_store.check_capacity(outlet.queue.queue_id, messages);
+    // If the first queue is full, sending fails before anything is stored.
+    if (!outlets.empty() || subscriber.attributes.contains("RedrivePolicy")) {
+      const Status fits = co_await redirect_if_full(deps, topic, outlet);
       if (!fits.ok()) co_return fits.error().with_context(subscriber.arn);
     }
     outlets.push_back(std::move(outlet));

@@ -14,7 +14,8 @@ struct Publication {
 };
 
 // On success the messages are stored for every subscriber whose filter they pass. If one queue is
-// full, it fails before any subscriber gets them. All arguments outlive the task.
+// full and no dead-letter queue stands in, it fails before any subscriber gets them. All arguments
+// outlive the task.
 [[nodiscard]] async::Task<Status> fan_out(const Deps& deps, const Resource& topic,
                                           std::span<const Publication> publications);
 

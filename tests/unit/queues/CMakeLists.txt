@@ -1,3 +1,4 @@
-strata_tests(test_queues LABELS unit DEPS objstore_services_queues objstore_services_migration
+strata_tests(test_queues LABELS unit DEPS objstore_api_sqs_sns objstore_services_events objstore_object
+  objstore_services_queues objstore_services_migration
   objstore_store_local_members objstore_store_local_drive common_runtime_worker common_runtime_async
   objstore_object_encryption common_runtime_ring common_runtime_io common_base_digest common_base_codec common_base)
