@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "objstore/object/records/bucket_record.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
@@ -12,6 +14,10 @@
 namespace strata::object {
 
 namespace {
+
+// With peers, a count is used until this server has added this fraction of it, or of the space
+// below the limit. That bounds both the rows read per creation and the excess over the limit.
+constexpr size_t kRecountDivisor = 16;
 
 BucketInfo info_of(std::string name, BucketRecord record) {
   return {std::move(name), record.created, std::move(record.region), std::move(record.owner),
@@ -36,9 +42,18 @@ BucketRecord record_of(const BucketInfo& info) {
   return {info.created, info.region, info.owner, *info.settings};
 }
 
-}  // namespace
+async::Task<Result<std::vector<store::Row>>> bucket_rows(store::Store& store) {
+  store::ScanRequest request = rows::with_prefix(rows::buckets_prefix(), store::kScanRowsMax);
+  std::vector<store::Row> all;
+  for (;;) {
+    CO_TRY_ASSIGN(std::vector<store::Row> page, co_await store.scan(request));
+    for (store::Row& row : page) all.push_back(std::move(row));
+    if (page.size() < request.rows_max) co_return std::move(all);
+    request.from = all.back().key + '\0';
+  }
+}
 
-static_assert(kBucketsMax <= store::kScanRowsMax, "one scan sees every bucket");
+}  // namespace
 
 Error no_such_bucket(std::string_view name) {
   return Error(Code::kNotFound, reason::kNoSuchBucket,
@@ -149,8 +164,13 @@ async::Task<Status> Buckets::commit(const LockedBucket& locked, store::Mutation 
 
 async::Task<Result<size_t>> Buckets::count() {
   if (count_ && store_.coordinator() == nullptr) co_return *count_;
-  store::ScanRequest request = rows::with_prefix(rows::buckets_prefix(), store::kScanRowsMax);
-  CO_TRY_ASSIGN(std::vector<store::Row> found, co_await store_.scan(std::move(request)));
+  if (count_ && *count_ < kBucketsMax && count_uses_left_ > 0) {
+    --count_uses_left_;
+    co_return *count_;
+  }
+  CO_TRY_ASSIGN(const std::vector<store::Row> found, co_await bucket_rows(store_));
+  const size_t space = kBucketsMax - std::min(found.size(), kBucketsMax);
+  count_uses_left_ = std::min(found.size(), space) / kRecountDivisor;
   count_ = found.size();
   co_return *count_;
 }
@@ -273,7 +293,7 @@ async::Task<Status> Buckets::remove_locked(std::string name, ObjectStore::Marker
   count_.reset();
   forget(name);
   CO_TRY(co_await commit_without_event(store_, std::move(mutation)));
-  if (before) count_ = *before - 1;
+  if (before && *before > 0) count_ = *before - 1;
   co_return Status();
 }
 
@@ -334,8 +354,7 @@ async::Task<Status> Buckets::set_owner(std::string name, std::string owner) {
 }
 
 async::Task<Result<std::vector<BucketInfo>>> Buckets::list() {
-  store::ScanRequest request = rows::with_prefix(rows::buckets_prefix(), store::kScanRowsMax);
-  CO_TRY_ASSIGN(std::vector<store::Row> found, co_await store_.scan(std::move(request)));
+  CO_TRY_ASSIGN(std::vector<store::Row> found, co_await bucket_rows(store_));
   std::vector<BucketInfo> buckets;
   buckets.reserve(found.size());
   for (store::Row& row : found) {

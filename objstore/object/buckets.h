@@ -81,7 +81,8 @@ class Buckets {
   [[nodiscard]] async::Task<Status> change_locked(std::string name, const InfoChange& edit,
                                                   const BucketChange& change);
   [[nodiscard]] async::Task<Result<bool>> has_rows(std::string head);
-  // The number of buckets. The caller holds administration_.
+  // The number of buckets, for one creation. It may lack recent changes by peers, but not if it is
+  // at the limit. The caller holds administration_.
   [[nodiscard]] async::Task<Result<size_t>> count();
 
   store::Store& store_;
@@ -92,9 +93,10 @@ class Buckets {
   // bucket changes. Taken before a bucket's own lock.
   AsyncSharedMutex administration_;
   std::optional<size_t> count_;  // guarded by administration_; absent: must be recounted
+  size_t count_uses_left_ = 0;   // likewise; with peers, the creations until the next recount
 
   // Buckets that exist. Entries change only under the bucket's lock, so that none outlives its
-  // bucket; at most kBucketsMax.
+  // bucket; about kBucketsMax at most.
   mutable SharedMutex known_mutex_;
   std::unordered_map<std::string, BucketInfo> known_ GUARDED_BY(known_mutex_);
 };

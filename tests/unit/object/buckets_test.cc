@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include "objstore/object/buckets.h"
 #include "tests/support/object_fixture.h"
 
 namespace strata::object {
@@ -124,6 +125,25 @@ TEST_F(BucketTests, have_a_greatest_number) {
   ASSERT_TRUE(run(objects.delete_bucket("many-1")).ok());
   EXPECT_TRUE(run(objects.create_bucket({.name = "one-too-many", .region = "x"})).ok());
   EXPECT_EQ(run(objects.list_buckets()).value().size(), kBucketsMax);
+}
+
+TEST_F(BucketTests, are_seldom_counted_among_peers_and_all_listed_beyond_the_limit) {
+  testing::MemoryStore shared(&store);
+  Buckets peer(shared, clock);
+  size_t count = 1;
+  const auto next = [&count] {
+    return CreateBucketRequest{.name = "many-" + std::to_string(count), .region = "x"};
+  };
+  for (; count < kBucketsMax / 2; ++count) {
+    ASSERT_TRUE(run(peer.create(next())).ok());
+    ASSERT_LT(store.rows_scanned(), 20 * count);
+  }
+  while (count < 2 * kBucketsMax && run(objects.create_bucket(next())).ok()) ++count;
+  EXPECT_EQ(count, kBucketsMax);
+  while (count < 2 * kBucketsMax && run(peer.create(next())).ok()) ++count;
+  EXPECT_GT(count, kBucketsMax);
+  EXPECT_LE(count, kBucketsMax + 312);
+  EXPECT_EQ(run(objects.list_buckets()).value().size(), count);
 }
 
 TEST_F(BucketTests, whose_deletion_failed_are_still_there) {
