@@ -266,7 +266,7 @@ async::Task<Result<CopyPartResult>> ObjectStore::Impl::copy_part(CopyPartRequest
   CO_TRY_ASSIGN(plan.sealing, co_await part_sealing(vault, upload, request.customer_key,
                                                     request.bucket, request.key));
   const bool sealed = plan.sealing.has_value();
-  if (upload.checksum_algorithm) plan.algorithms.push_back(*upload.checksum_algorithm);
+  plan.algorithms.push_back(upload.checksum_algorithm.value_or(kDefaultChecksum));
   BodyStream body(store, std::move(pin), rows::placement(request.source_bucket, request.source_key),
                   *source, extent, std::move(source_key));
   CO_TRY_ASSIGN(IngestedBody taken, co_await ingest_body(store, md5s, std::move(plan), body));
@@ -277,6 +277,8 @@ async::Task<Result<CopyPartResult>> ObjectStore::Impl::copy_part(CopyPartRequest
   result.source_version_id = std::move(source->version_id);
   CO_TRY_ASSIGN(result.part,
                 co_await store_part(std::move(target), std::move(record), std::move(taken.writer)));
+  // The default checksum is internal. If returned, clients would send it back at completion.
+  if (!upload.checksum_algorithm) result.part.checksums.clear();
   result.part.extras.encryption = upload.extras.encryption;
   co_return std::move(result);
 }

@@ -219,6 +219,15 @@ class Answers(Served):
         self.assertIn("ChecksumCRC64NVME", s3.complete_multipart_upload(**plain))
         self.assertEqual(s3.get_object_attributes(**wanted)["ObjectParts"], {"TotalPartsCount": 1})
 
+    def test_copied_parts_give_the_default_checksum(self):
+        source = self.s3.complete_multipart_upload(**self.upload())
+        named = {**self.at, "UploadId": self.s3.create_multipart_upload(**self.at)["UploadId"]}
+        part = self.s3.upload_part_copy(**named, PartNumber=1, CopySource=self.at)["CopyPartResult"]
+        self.assertEqual(set(part), {"ETag", "LastModified"})
+        self.s3.complete_multipart_upload(**named, MultipartUpload={"Parts": [{"PartNumber": 1, "ETag": part["ETag"]}]})
+        self.assertEqual(self.s3.head_object(**self.at, ChecksumMode="ENABLED").get("ChecksumCRC64NVME"),
+                         source["ChecksumCRC64NVME"])
+
     def test_completions_that_are_refused(self):
         complete, upload = self.s3.complete_multipart_upload, self.upload(ChecksumAlgorithm="CRC32")
         named, part = {**self.at, "UploadId": upload["UploadId"]}, upload["MultipartUpload"]["Parts"][0]
