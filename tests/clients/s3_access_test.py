@@ -147,6 +147,28 @@ class Access(unittest.TestCase):
         theirs.delete_bucket(Bucket="theirs")
         self.server.run_verb("account", "delete", "team-b")
 
+    def test_commands_attach_no_policy_of_another_account(self):
+        arn = self.iam.create_policy(PolicyName="ours", PolicyDocument=document(allow("s3:*", "*")))["Policy"]["Arn"]
+        self.server.run_verb("account", "create", "team-c")
+        self.server.run_verb("user", "create", "cleo", "--account", "team-c")
+        for command in (("attach", "cleo"), ("create", "carl")):
+            run = self.server.run_verb("user", *command, "--account", "team-c", "--policy", arn, check=False)
+            self.assertIn("there is no policy", run.stderr)
+        self.server.run_verb("user", "create", "carl", "--policy", arn)
+
+    def test_sessions_are_deleted_with_their_user(self):
+        dora = json.loads(self.server.run_verb("user", "create", "dora", "--json").stdout)
+        session = self.client("sts", dora["access_key"], dora["secret"]).get_session_token()["Credentials"]
+        temporary = self.client("s3", session["AccessKeyId"], session["SecretAccessKey"], session["SessionToken"])
+        self.server.run_verb("user", "delete", "dora")
+        self.server.run_verb("user", "create", "dora", "--policy", "readwrite")
+        self.assertEqual(code_of(temporary.list_buckets), "InvalidAccessKeyId")
+        secret = self.server.data.parent / "secret"
+        secret.write_text(dora["secret"])
+        # A session that was still stored would keep its key taken.
+        self.server.run_verb("user", "create", "dan", "--access-key", session["AccessKeyId"],
+                             "--secret-key-file", str(secret))
+
     def test_lists_where_they_count(self):
         self.bucket("lists", ObjectOwnership="ObjectWriter")
         self.bucket("nolists")

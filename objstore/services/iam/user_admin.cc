@@ -33,7 +33,8 @@ Result<std::string> find_policy(const State& state, const std::string& account,
   if (name == "readonly") of_aws = "AmazonS3ReadOnlyAccess";
   if (name == "consoleAdmin") of_aws = "AdministratorAccess";
   for (const std::string& arn : {name, own, "arn:aws:iam::aws:policy/" + of_aws}) {
-    if (state.policy_by_arn(arn) != nullptr) return arn;
+    const ManagedPolicy* const policy = state.policy_by_arn(arn);
+    if (policy != nullptr && (policy->account == "aws" || policy->account == account)) return arn;
   }
   return Error(Code::kNotFound, "there is no policy " + name +
                                     ": give an ARN, or a name as in AmazonS3ReadOnlyAccess");
@@ -155,9 +156,9 @@ async::Task<Status> remove_key(Directory& directory, std::string account, std::s
 
 async::Task<Status> remove_user(Directory& directory, std::string account, std::string name) {
   Directory::Edit edit = [&](State& draft) -> Status {
-    if (draft.user(account, name) == nullptr) {
-      return Error(Code::kNotFound, "there is no user " + name);
-    }
+    const User* const there = draft.user(account, name);
+    if (there == nullptr) return Error(Code::kNotFound, "there is no user " + name);
+    for (const auto& [entry, row] : draft.sessions_of(*there)) draft.erase(row);
     draft.erase(rows::user(account, name));
     return {};
   };
