@@ -105,10 +105,12 @@ ExitCode show_snapshot(const SnapshotArguments& given) {
 }
 
 ExitCode delete_snapshot(const SnapshotArguments& given) {
-  return call_and_print(given, routes::kDeleteSnapshot, given.snapshot(), [&](gateway::Empty) {
+  const auto text = [&](const routes::DeletedSnapshot& deleted) {
+    if (!deleted.warning.empty()) print_error(deleted.warning);
     return lines("snapshot {} is deleted; what only it needed is collected in the background\n",
                  given.name);
-  });
+  };
+  return call_and_print(given, routes::kDeleteSnapshot, given.snapshot(), text);
 }
 
 ExitCode diff_snapshots(const SnapshotArguments& given) {

@@ -25,6 +25,8 @@ struct SnapshotCall {
   const volume::Catalog& catalog;
   snapshot::SnapshotService& snapshots;
   worker::Scheduler& scheduler;
+  LockIfUnused lock_if_unused;
+  bool strict = false;
   gateway::Channel channel = gateway::Channel::kNetwork;
 
   // Starts the worker now, unless an operator has paused it.
@@ -54,8 +56,27 @@ struct SnapshotCall {
     return describe_snapshot(info);
   }
 
-  [[nodiscard]] Status remove(const routes::SnapshotName& request) const {
-    return snapshots.remove(request.name, request.location);
+  // Null for a snapshot in another repository, or one whose id cannot be read.
+  [[nodiscard]] Result<std::unique_ptr<worker::PeerLock>> lock_snapshot(
+      const routes::SnapshotName& request) const {
+    if (request.location == snapshot::kOwnLocation) {
+      const auto info = snapshots.show(request.name, request.location);
+      if (info.ok()) return lock_if_unused(info->id);
+    }
+    return std::unique_ptr<worker::PeerLock>();
+  }
+
+  [[nodiscard]] Result<routes::DeletedSnapshot> remove(const routes::SnapshotName& request) const {
+    const auto unused = lock_snapshot(request);
+    const bool in_use = !unused.ok() && unused.error().code == Code::kConflict;
+    if (strict && in_use) {
+      return Error(Code::kConflict, unused.error().message + ": deregister that image first");
+    }
+    if (strict && !unused.ok()) return unused.error();
+    TRY(snapshots.remove(request.name, request.location));
+    if (!in_use) return routes::DeletedSnapshot();
+    return routes::DeletedSnapshot{unused.error().message +
+                                   ": deregister that image, which has now lost a disk"};
   }
 
   [[nodiscard]] Result<routes::SnapshotDiff> diff(const routes::SnapshotPair& request) const {
@@ -106,8 +127,9 @@ auto snapshot_handler(const SnapshotCall& deps,
 }  // namespace
 
 void add_snapshot_routes(gateway::Router& router, const volume::Catalog& catalog,
-                         snapshot::SnapshotService& snapshots, worker::Scheduler& scheduler) {
-  const SnapshotCall deps{catalog, snapshots, scheduler};
+                         snapshot::SnapshotService& snapshots, worker::Scheduler& scheduler,
+                         LockIfUnused lock_if_unused, bool strict) {
+  const SnapshotCall deps{catalog, snapshots, scheduler, std::move(lock_if_unused), strict};
   router.add(routes::kCreateSnapshot, snapshot_handler(deps, &SnapshotCall::create));
   router.add(routes::kListSnapshots, snapshot_handler(deps, &SnapshotCall::list));
   router.add(routes::kGetSnapshot, snapshot_handler(deps, &SnapshotCall::show));

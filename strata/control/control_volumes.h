@@ -8,6 +8,7 @@
 #include "blockdev/export/registry/volume_service.h"
 #include "blockdev/volume/snapshot/service.h"
 #include "common/gateway/router.h"
+#include "common/runtime/worker/peers.h"
 #include "common/runtime/worker/scheduler.h"
 #include "strata/routes/volumes.h"
 
@@ -16,13 +17,18 @@ namespace strata::app {
 using FindNbdUris = std::function<routes::NbdUris(const std::string& volume)>;
 // Closes the NBD connections that asked for this export, without waiting for that.
 using DisconnectExport = std::function<void(const std::string& export_name)>;
+// Keeps new machine images from using the snapshot. kConflict if one does.
+using LockIfUnused =
+    std::function<Result<std::unique_ptr<worker::PeerLock>>(const std::string& snapshot_id)>;
 
 void add_volume_routes(gateway::Router& router, const exports::VolumeService& volumes,
                        FindNbdUris find_uris);
 void add_power_cut_routes(gateway::Router& router, const volume::Catalog& catalog,
                           exports::PowerCuts& cuts);
+// strict: deleting a snapshot that an image uses is an error, not a warning.
 void add_snapshot_routes(gateway::Router& router, const volume::Catalog& catalog,
-                         snapshot::SnapshotService& snapshots, worker::Scheduler& scheduler);
+                         snapshot::SnapshotService& snapshots, worker::Scheduler& scheduler,
+                         LockIfUnused lock_if_unused, bool strict);
 void add_export_routes(gateway::Router& router, exports::VhostExports& machines);
 void add_ublk_routes(gateway::Router& router, exports::UblkDevices& devices);
 void add_attachment_route(gateway::Router& router, const volume::Catalog& catalog,

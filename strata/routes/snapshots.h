@@ -31,6 +31,11 @@ struct SnapshotName : SnapshotRepository {
   JSON_FIELDS(SnapshotName, named("place", location), required(name))
 };
 
+struct DeletedSnapshot {
+  std::string warning{};  // if a machine image used it
+  JSON_FIELDS(DeletedSnapshot, omit_empty(warning))
+};
+
 struct NewSnapshot : SnapshotRepository {
   std::string volume;
   std::string name;   // empty: the volume's name and the time
@@ -89,7 +94,7 @@ inline constexpr gateway::Route<SnapshotRepository, SnapshotList> kListSnapshots
     {"listSnapshots", "POST", "/v1/snapshots/list", "List the snapshots", Channel::kNetwork}};
 inline constexpr gateway::Route<SnapshotName, Snapshot> kGetSnapshot{
     {"getSnapshot", "POST", "/v1/snapshots/show", "Show a snapshot", Channel::kNetwork}};
-inline constexpr gateway::Route<SnapshotName, gateway::Empty> kDeleteSnapshot{
+inline constexpr gateway::Route<SnapshotName, DeletedSnapshot> kDeleteSnapshot{
     {"deleteSnapshot", "POST", "/v1/snapshots/delete", "Delete a snapshot", Channel::kNetwork}};
 inline constexpr gateway::Route<SnapshotPair, SnapshotDiff> kDiffSnapshots{
     {"diffSnapshots", "POST", "/v1/snapshots/diff", "Compare two snapshots", Channel::kNetwork}};

@@ -43,7 +43,9 @@ void add_block_routes(gateway::Router& router, const Runtime& runtime, Services&
     return out;
   });
   add_power_cut_routes(router, catalog, *blocks.volumes().power_cuts());
-  add_snapshot_routes(router, catalog, blocks.snapshots(), *services.scheduler);
+  add_snapshot_routes(router, catalog, blocks.snapshots(), *services.scheduler,
+                      std::bind_front(&DiskApis::lock_if_unused, services.disk_apis.get()),
+                      services.objects->s3().checks() == s3::Checks::kStrict);
   add_export_routes(router, blocks.vhost_exports());
   add_ublk_routes(router, blocks.ublk_devices());
   add_attachment_route(router, catalog, [&](const std::string& name) { blocks.disconnect(name); });

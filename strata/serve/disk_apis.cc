@@ -1,6 +1,7 @@
 // Connects the disk APIs to authentication, master keys, buckets and host attachment.
 #include "strata/serve/disk_apis.h"
 
+#include "blockdev/api/resources/cloud_errors.h"
 #include "objstore/api/s3/s3_protocol.h"
 #include "objstore/object/bucket_config/cache/encryption_choice.h"
 #include "objstore/object/encryption/volume_keys.h"
@@ -53,6 +54,12 @@ std::unique_ptr<gateway::Protocol> DiskApis::compute_engine(gateway::Authenticat
       cloud::ApiDeps{std::move(authenticate), pool_, snapshots_.deps().clock, memory});
   gce_ = made.get();
   return made;
+}
+
+Result<std::unique_ptr<worker::PeerLock>> DiskApis::lock_if_unused(const std::string& snapshot_id) {
+  auto lock = images_.lock_if_unused(cloud::cloud_id(cloud::kSnapshotPrefix, snapshot_id));
+  if (lock.ok() || lock.error().reason != cloud::kSnapshotInUse) return lock;
+  return Error(Code::kConflict, lock.error().message);
 }
 
 void DiskApis::forget() {

@@ -41,6 +41,10 @@ class DiskApis {
   }
   void forget();
 
+  // As CloudImages::lock_if_unused, by the id in the repository. kConflict if an image uses it.
+  [[nodiscard]] Result<std::unique_ptr<worker::PeerLock>> lock_if_unused(
+      const std::string& snapshot_id);
+
   // The API for a request on the S3 port; null if it is neither EC2 nor EBS. Only the signature's
   // service can tell, since any path could be a bucket's. Callable on any loop.
   [[nodiscard]] gateway::Protocol* protocol_for(const http::RequestHead& /*head*/,

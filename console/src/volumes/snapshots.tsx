@@ -8,7 +8,7 @@ import { useStore } from "../app/store";
 import { findJobs, forgetJob, jobs, watchJob } from "./jobs";
 import { Restore } from "./restore";
 import { Difference } from "./difference";
-import { Button, Empty, Loading, Meter, Name, Notice, Problem } from "../ui/parts";
+import { Button, Empty, Loading, Meter, Name, Notice, Problem, tell } from "../ui/parts";
 import { TextField } from "../ui/fields";
 import { confirm } from "../ui/confirm";
 import { bytes, fullTime, when } from "../ui/format";
@@ -74,7 +74,8 @@ export function Snapshots({ volume, take }: { volume: Volume; take: () => void }
       text: <p>What other snapshots need stays. The state of {fullTime(one.created_ms)} cannot be brought back.</p>,
     })) return;
     await run(async () => {
-      await control("POST /v1/snapshots/delete", { name: one.name });
+      const { warning } = await control("POST /v1/snapshots/delete", { name: one.name });
+      if (warning) tell(sentence(warning), "error");
       reload();
     });
   };
