@@ -9,6 +9,7 @@ import sys
 from bench.ceph import objects, volumes
 from bench.ceph.cluster import cluster
 from bench.ceph.measured import Row, table
+from bench.common.command import catch_interrupts
 from bench.common.processes import BenchError
 
 POOL = "strata"
@@ -31,6 +32,7 @@ def parse() -> argparse.Namespace:
 
 def main() -> int:
     options = parse()
+    catch_interrupts()
     rows: list[Row] = []
     try:
         with cluster(options.store, POOL) as folder:
@@ -41,6 +43,8 @@ def main() -> int:
     except (BenchError, subprocess.SubprocessError) as error:
         print(f"bench: {error}", file=sys.stderr)
         return 1
+    except KeyboardInterrupt:
+        return 130
     options.out.mkdir(parents=True, exist_ok=True)
     (options.out / "report.json").write_text(json.dumps([row.report() for row in rows], indent=2) + "\n")
     print(table(rows))

@@ -33,6 +33,7 @@ class Resources(abc.ABC):
     """Those of one kind, on one server."""
 
     count = 5000  # on the larger server
+    count_on_ceph = 1000
 
     def __init__(self, server: Any) -> None:
         self.server = server
@@ -65,6 +66,8 @@ class Resources(abc.ABC):
 
 
 class Volumes(Resources):
+    count_on_ceph = 150
+
     def create(self) -> str:
         location = "host" if self.server.replicas else "ceph"
         return str(self.control("POST", "/volumes", name=new_name(), size_bytes=1 << 30, on=location)["name"])
@@ -77,6 +80,8 @@ class Volumes(Resources):
 
 
 class Ec2Volumes(Resources):
+    count_on_ceph = 150
+
     def create(self) -> str:
         return element(self.query("ec2", "CreateVolume", AvailabilityZone="us-east-1a", Size="1",
                                   ClientToken=new_name()), "volumeId")
@@ -90,6 +95,8 @@ class Ec2Volumes(Resources):
 
 class Ec2Snapshots(Resources):
     """Of one empty volume. Creating one includes waiting for it."""
+
+    count_on_ceph = 50  # each takes about a second
 
     def __init__(self, server: Any) -> None:
         super().__init__(server)
@@ -153,6 +160,7 @@ class HiddenMessages(Resources):
     """In one queue. Creating one sends and receives it; `get` reads the queue's counts."""
 
     count = 100_000
+    count_on_ceph = 5000
 
     def __init__(self, server: Any) -> None:
         super().__init__(server)
