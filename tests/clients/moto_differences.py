@@ -74,6 +74,10 @@ def test_an_http_subscription(closed_port):
     assert arn.startswith(expected(moto=topic, strata="pending confirmation"))
 
 
+def test_mobile_push():
+    assert error_of(sns.list_platform_applications) == expected(moto=None, strata="InvalidAction")
+
+
 def test_fifo_queues(monkeypatch):
     fifo = {"QueueName": "jobs.fifo", "Attributes": {"FifoQueue": "true"}}
     assert bool(error_of(sqs.create_queue, **fifo)) == expected(moto=False, strata=True)

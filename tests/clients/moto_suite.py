@@ -130,7 +130,7 @@ def test_a_server_has_the_data_of_the_mock():
     assert buckets(client) == ["shared"]
     assert session.client("sqs", endpoint_url=url).create_queue(QueueName="q")["QueueUrl"] == url + "/123456789012/q"
     assert requests.get(url).ok and requests.get(url + "/moto-api/").ok
-    requests.post(url + "/moto-api/reset").raise_for_status()
+    requests.post(url + "//moto-api/reset").raise_for_status()  # as s3fs writes it
     assert buckets(client) == []
     server.stop()
 

@@ -83,11 +83,13 @@ OTHER_SERVICES = """
         session.client("iam").get_policy(PolicyArn="arn:aws:iam::aws:policy/AmazonEC2FullAccess")
 
 
-    @responses.activate
-    @mock_aws
     def test_the_suites_own_responses_come_first():
-        responses.get("https://photos.s3.amazonaws.com/cat", "mine")
-        assert requests.get("https://photos.s3.amazonaws.com/cat").text == "mine"
+        @mock_aws
+        def fetch():
+            responses.get("https://mine.s3.amazonaws.com/", "mine", match=[responses.matchers.query_param_matcher({})])
+            return requests.get("https://mine.s3.amazonaws.com/").text
+
+        assert fetch() == responses.activate(fetch)() == "mine"
 """
 SUITE = {"conftest.py": CONFTEST, "test_suite.py": (HERE / "moto_suite.py").read_text()}
 DIFFERENCES = {"test_differences.py": (HERE / "moto_differences.py").read_text()}

@@ -93,6 +93,8 @@ class Mock(WithMockCloud):
         boto3.setup_default_session()
         with mock_aws(config={"core": {"mock_credentials": False, "reset_boto3_session": False}}):
             self.assertEqual(boto3.DEFAULT_SESSION.get_credentials().access_key, "AKIADEVELOPER")
+            self.assertEqual(mock_aws(os.getenv)("AWS_ACCESS_KEY_ID"), "FOOBARKEY")
+            self.assertEqual(os.getenv("AWS_ACCESS_KEY_ID"), "AKIADEVELOPER")
         with mock_aws():
             self.assertIsNone(boto3.DEFAULT_SESSION)
 

@@ -38,6 +38,8 @@ constexpr auto kEndpoints = std::to_array<Endpoint>({
     {Port::kS3, "/moto-api", Reach::kMotoProbe, "", "Alive"},
     {Port::kS3, "/moto-api/", Reach::kMotoProbe, "", "Alive"},
     {Port::kS3, "/moto-api/reset", Reach::kPost, kResetRoute, "Reset"},
+    // s3fs appends the path to an endpoint that ends in a slash, and moto merges the two.
+    {Port::kS3, "//moto-api/reset", Reach::kPost, kResetRoute, "Reset"},
     {Port::kS3, "/_localstack/state/reset", Reach::kExact, kResetRoute, "Reset"},
     {Port::kS3, "/_localstack/state/s3/reset", Reach::kExact, kResetRoute, "Reset"},
     {Port::kS3, "/_floci/state/reset", Reach::kExact, kResetRoute, "Reset"},

@@ -23,6 +23,18 @@ def _route(url: str, headers: Any) -> routing.Route:
     return routing.Route(route.url, {**given, **route.headers})
 
 
+def _requests_send(send: Any, adapter: Any, /, request: Any, *arguments: Any, **keywords: Any) -> Any:
+    """moto activates `responses`, so its suites add responses without doing so."""
+    for module, name in (("responses", "mock"), ("moto.core.models", "responses_mock")):
+        mock: Any = getattr(sys.modules.get(module), name, None)
+        if not hasattr(mock, "registered") or mock._patcher is not None:  # an active one answers by itself
+            continue
+        request.params, request.req_kwargs = mock._parse_request_params(request.path_url), keywords  # for matchers
+        if any(response.matches(request)[0] for response in mock.registered()):
+            return mock._on_request(adapter, request, **keywords)
+    return send(adapter, request, *arguments, **keywords)
+
+
 def _urllib3_open(send: Any, pool: Any, /, method: str, url: str, body: Any = None, headers: Any = None,
                   *arguments: Any, **keywords: Any) -> Any:
     port = "" if pool.port in (None, *HTTP_PORTS) else f":{pool.port}"
@@ -66,6 +78,7 @@ def _resolve(resolve: Any, /, host: Any, port: Any, *arguments: Any, **keywords:
 @contextlib.contextmanager
 def mocked() -> Iterator[None]:
     with contextlib.ExitStack() as stack:
+        stack.enter_context(wrapped("requests.adapters", "HTTPAdapter.send", _requests_send))
         stack.enter_context(wrapped("urllib3.connectionpool", "HTTPConnectionPool.urlopen", _urllib3_open))
         stack.enter_context(wrapped("urllib.request", "AbstractHTTPHandler.do_open", _urllib_open))
         stack.enter_context(wrapped("aiohttp.client", "ClientSession._request", _aiohttp_request))

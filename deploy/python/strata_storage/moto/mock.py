@@ -14,7 +14,8 @@ Config = Mapping[str, Any]
 Decorated = TypeVar("Decorated", bound=Callable[..., Any])
 
 _lock = threading.RLock()
-_undo = contextlib.ExitStack()  # is closed at the last stop
+# One for each start. A stop undoes the latest, whichever mock made it.
+_undo: list[contextlib.ExitStack] = []
 
 
 def _environment(core: Config) -> dict[str, str]:
@@ -52,28 +53,26 @@ class MockAWS:
 
     def start(self, reset: bool = True) -> None:
         with _lock, contextlib.ExitStack() as stack:
-            if not routing.configs:
+            if not _undo:
                 if reset:
                     self.reset()
-                new_session = self._core.get("reset_boto3_session", True)
-                stack.enter_context(clients.exported(_environment(self._core), new_session))
                 stack.enter_context(botocore_hooks.mocked())
                 stack.enter_context(http_hooks.mocked())
+            new_session = not _undo and self._core.get("reset_boto3_session", True)
+            stack.enter_context(clients.exported(_environment(self._core), new_session))
             if self._for_moto and original.is_installed():
                 stack.enter_context(original.configured(self._for_moto))
-            _undo.push(stack.pop_all())
+            _undo.append(stack.pop_all())
             routing.configs.append(self._core)
 
     def stop(self, remove_data: bool = True) -> None:
         with _lock:
-            if not routing.configs:
+            if not _undo:
                 raise RuntimeError("Called stop() before start().")
-            # As in moto, one mock may stop what another has started.
-            routing.configs.remove(self._core if self._core in routing.configs else routing.configs[-1])
-            if not routing.configs:
-                _undo.close()
-                if remove_data:
-                    self.reset()
+            routing.configs.pop()
+            _undo.pop().close()
+            if remove_data and not _undo:
+                self.reset()
 
     def reset(self) -> None:
         backends.reset()

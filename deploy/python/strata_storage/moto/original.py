@@ -30,7 +30,7 @@ def _module(name: str) -> Any:
 
 def reset() -> None:
     if is_installed() and "moto.core.models" in sys.modules:
-        _module("moto.core.base_backend").BackendDict.reset()
+        _module("moto.core.models").MockAWS().reset()
         _module("moto.core.model_instances").reset_model_data()
 
 

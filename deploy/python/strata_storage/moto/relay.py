@@ -21,7 +21,7 @@ def _address_for(head: str) -> str:
     """Without moto, Strata gets every request, and names the service that it lacks."""
     method, target, _ = head.split(" ", 2)
     service = backends.signed_service(_header(head, "authorization"), target)
-    if (method, target) == ("POST", backends.RESET_PATH):
+    if method == "POST" and "/" + target.strip("/") == backends.RESET_PATH:
         original.reset()
         for_strata = True
     elif service is not None:
@@ -30,7 +30,7 @@ def _address_for(head: str) -> str:
         for_strata = operation.startswith("AmazonSQS.") and backends.is_for_strata("sqs", target)
     else:
         is_query_call = (method, target) == ("POST", "/") and "urlencoded" in _header(head, "content-type")
-        is_motos_own = re.match(r"/moto-api/.|/latest/(meta-data|api)/", target)
+        is_motos_own = re.match(r"/+moto-api/.|/latest/(meta-data|api)/", target)
         for_strata = not is_query_call and not is_motos_own and backends.is_for_strata("s3", target)
     return backends.emulator().listeners["s3"] if for_strata or not original.is_installed() else original.address()
 

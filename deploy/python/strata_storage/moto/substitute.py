@@ -32,10 +32,9 @@ def _of_motos_server(name: str) -> Any:
 # With moto 4's names for the services that Strata has.
 DECORATORS = {f"mock_{name}": mock_aws for name in ("aws", "s3", "sqs", "sns", "iam", "sts")}
 CORE = {"DEFAULT_ACCOUNT_ID": DEFAULT_ACCOUNT_ID, "patch_client": _already_patched, "patch_resource": _already_patched}
-REPLACED: Modules = {"moto": DECORATORS, "moto.core.decorator": {"mock_aws": mock_aws},
-                     "moto.core.models": {"MockAWS": MockAWS}}
+REPLACED: Modules = {"moto": DECORATORS, "moto.core.decorator": {"mock_aws": mock_aws}}
 WITHOUT_MOTO: Modules = {"moto": {"__version__": "5.0.0"}, "moto.core": CORE, "moto.core.decorator": {},
-                         "moto.core.models": CORE, "moto.moto_server": {}}
+                         "moto.core.models": {**CORE, "MockAWS": MockAWS}, "moto.moto_server": {}}
 # moto's own need Flask.
 SERVERS: Modules = {
     "moto.server": {"ThreadedMotoServer": ThreadedMotoServer, "main": server.main, "__getattr__": _of_motos_server},
