@@ -53,6 +53,12 @@ def test_a_wrong_digest():
     assert error_of(s3.put_object, **CAT, ContentMD5="A" * 22 + "==") == expected(moto=None, strata="BadDigest")
 
 
+def test_an_object_in_a_public_bucket():
+    s3.put_bucket_acl(Bucket="photos", ACL="public-read")
+    s3.put_object(**CAT)
+    assert requests.get("https://photos.s3.amazonaws.com/cat").status_code == expected(moto=200, strata=403)
+
+
 def test_an_anonymous_write():
     assert requests.put("https://photos.s3.amazonaws.com/dog", b"woof").status_code == expected(moto=200, strata=403)
 

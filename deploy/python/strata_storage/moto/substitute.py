@@ -1,6 +1,7 @@
 """Puts Strata behind moto's own names: its modules, `moto_server` and `python -m moto.server`."""
 
 import contextlib
+import functools
 import importlib
 import importlib.machinery
 import importlib.util
@@ -50,7 +51,7 @@ def _add_modules(modules: Modules, undo: contextlib.ExitStack) -> None:
             undo.enter_context(mock.patch.object(importlib.import_module(parent), child, module, create=True))
         if name in sys.modules:
             undo.callback(sys.modules.__setitem__, name, sys.modules[name])
-        undo.callback(sys.modules.pop, name, None)
+        undo.callback(functools.partial(sys.modules.pop, name, None))
         sys.modules[name] = module
 
 
