@@ -59,7 +59,8 @@ def test_an_object_in_a_public_bucket():
     assert requests.get("https://photos.s3.amazonaws.com/cat").status_code == expected(moto=200, strata=403)
 
 
-def test_an_anonymous_write():
+def test_anonymous_requests():
+    assert requests.get("https://photos.s3.amazonaws.com/").status_code == expected(moto=200, strata=403)
     assert requests.put("https://photos.s3.amazonaws.com/dog", b"woof").status_code == expected(moto=200, strata=403)
 
 
