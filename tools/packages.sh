@@ -47,7 +47,7 @@ packages_profile=(linux-perf)
 packages_arm64=(g++-aarch64-linux-gnu qemu-user-static)
 packages_unit_tests=(libgtest-dev librapidcheck-dev curl libnbd-bin)  # in another toolchain
 packages_toolchains=(debootstrap)
-packages_full_image=(bash busybox-static curl python3)  # beside the program and fio
+packages_full_image=(bash busybox-static curl python3 awscli python3-boto3)  # beside the program and fio
 packages_packaging=(patchelf zstd dpkg-dev binutils python3)
 packages_csi=(  # what the CSI driver's image is made of
   python3-minimal python3-grpcio python3-protobuf python3-botocore protobuf-compiler

@@ -1,6 +1,7 @@
 // Writes escaped or verbatim text and progress lines to standard output and error.
 #include "strata/base/terminal.h"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <iostream>
@@ -47,6 +48,15 @@ void print_note(std::string_view line) {
 
 void print_error(std::string_view message) {
   std::cerr << "strata: " << escape_text(message) << '\n';
+}
+
+void print_on_both_streams(std::string_view line) {
+  const std::string whole = escape_text(line) + "\n";
+  print_exact(whole);
+  struct stat out{};
+  struct stat err{};
+  if (fstat(STDOUT_FILENO, &out) != 0 || fstat(STDERR_FILENO, &err) != 0) return;
+  if (out.st_dev != err.st_dev || out.st_ino != err.st_ino) std::cerr << whole;
 }
 
 std::string last_message(std::string_view text) {

@@ -29,6 +29,8 @@ ExitCode print_json(const nlohmann::json& value);  // returns kOk
 // A line on standard error, print_error() with "strata: " before it.
 void print_note(std::string_view line);
 void print_error(std::string_view message);
+// A line on standard output, and on standard error unless that is the same file.
+void print_on_both_streams(std::string_view line);
 // The last line of what another process of this program printed, without that "strata: ".
 [[nodiscard]] std::string last_message(std::string_view text);
 // Prints the error, and returns kUsage.

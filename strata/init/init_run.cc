@@ -43,7 +43,8 @@ class Init {
     for (const InitUser& user : plan.users) TRY(add_user(user, folder));
     for (const InitCall& call : plan.user_policies) TRY(carry_out(call));
     for (const InitUpload& upload : plan.uploads) {
-      TRY(upload_folder(upload, folder, [this](const InitCall& call) { return send(call); }));
+      TRY(upload_folder(upload, folder, deps_.replace,
+                        [this](const InitCall& call) { return send(call); }));
     }
     return {};
   }
@@ -149,7 +150,7 @@ Status run_init(const std::string& init, const InitDeps& deps) {
   const std::string done_path = io::join_path(deps.data, kDoneFile);
   const auto done = io::read_file(deps.files, done_path, 2 * digest.size());
   const object::RunOnce once{deps.access.objects, deps.access.loops, "set-up", digest};
-  if (done.ok() && as_text(*done) == digest && !deps.again) {
+  if (done.ok() && as_text(*done) == digest && !deps.again && !deps.replace) {
     once.record_if_missing();
     return {};
   }
@@ -161,10 +162,12 @@ Status run_init(const std::string& init, const InitDeps& deps) {
   gateway::WebServer server("init", deps.access.loops, std::move(listener), deps.s3, registry,
                             http::ServerLimits{});
   server.start();
-  const Status made = once.run(std::bind_front(&Init::run, Init(deps, socket), plan, folder));
+  const auto apply = std::bind_front(&Init::run, Init(deps, socket), plan, folder);
+  const Status made = deps.replace ? apply(false) : once.run(apply);
   server.stop(Deadline::after(kInitCallTimeout));
   (void)deps.files.remove_file(socket);  // the next start would replace it
   if (!made.ok()) return made.error().with_context(name);
+  if (deps.replace) return {};
   log::info("init.done", {{"buckets", plan.buckets.size()},
                           {"users", plan.users.size()},
                           {"volumes", plan.volumes.size()}});

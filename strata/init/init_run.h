@@ -27,8 +27,9 @@ struct InitDeps {
   queues::Service& queues;
   const Credentials& owner;
   std::string region;
-  std::string data;    // the data folder
-  bool again = false;  // apply it even if it was applied before
+  std::string data;      // the data folder
+  bool again = false;    // apply it even if it was applied before
+  bool replace = false;  // apply it in any case, replace existing objects, and record nothing
 };
 
 // `init`: a file's path, or the document itself if it has a line break or begins with a brace. What

@@ -48,10 +48,10 @@ class Upload {
         file_(file),
         in_(file, std::ios::binary) {}
 
-  Status run(uint64_t size) {
+  Status run(uint64_t size, bool replace) {
     if (!in_) return Error(Code::kIo, "cannot read " + file_.string());
     TRY_ASSIGN(const http::ClientResponse there, call("HEAD", "", ""));
-    if (there.status == 200) return {};
+    if (there.status == 200 && !replace) return {};
     if (size > kPartBytes) return in_parts(size);
     TRY_ASSIGN(std::string body, next(size));
     return succeeded(call("PUT", "", std::move(body)));
@@ -121,7 +121,8 @@ Status Upload::in_parts(uint64_t size) {
 
 }  // namespace
 
-Status upload_folder(const InitUpload& upload, const std::string& folder, const SendCall& send) {
+Status upload_folder(const InitUpload& upload, const std::string& folder, bool replace,
+                     const SendCall& send) {
   const fs::path root = fs::path(folder) / upload.folder;
   std::error_code error;
   std::vector<fs::path> files;
@@ -148,7 +149,7 @@ Status upload_folder(const InitUpload& upload, const std::string& folder, const 
     const std::string key = upload.prefix + file.lexically_relative(root).generic_string();
     const uint64_t size = fs::file_size(file, error);
     if (error) return Error(Code::kIo, fmt::format("{}: {}", file.string(), error.message()));
-    TRY(Upload(send, upload.bucket, key, file).run(size));
+    TRY(Upload(send, upload.bucket, key, file).run(size, replace));
   }
   return {};
 }

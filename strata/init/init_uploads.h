@@ -14,8 +14,9 @@ inline constexpr size_t kInitFilesMax = 100'000;
 using SendCall = std::function<Result<http::ClientResponse>(const InitCall&)>;
 
 // Every regular file below the entry's folder, which is relative to `folder`, becomes the object
-// PREFIX + its path, with the media type that its name says. An object that is there stays.
+// PREFIX + its path, with the media type that its name says. An object that is there stays,
+// unless `replace` is set.
 [[nodiscard]] Status upload_folder(const InitUpload& upload, const std::string& folder,
-                                   const SendCall& send);
+                                   bool replace, const SendCall& send);
 
 }  // namespace strata::app

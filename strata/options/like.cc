@@ -70,7 +70,8 @@ LikeTraits traits_of(Like like) noexcept {
               .exact_responses = true,
               .omit_legacy_elements = true,
               .encrypt_always = true,
-              .need_restore = true};
+              .need_restore = true,
+              .restore_at_once = true};
     case Like::kMoto:
       return {.any_key = true,
               .keeps_any_key = true,

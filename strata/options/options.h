@@ -26,6 +26,7 @@
 #include "common/runtime/io/file_system.h"
 #include "common/runtime/ring/engine.h"
 #include "objstore/services/notifications/webhook_list.h"
+#include "strata/options/emulator_options.h"
 #include "strata/options/like.h"
 #include "strata/options/tls_files.h"
 
@@ -100,6 +101,7 @@ struct ServeOptions {
   std::map<std::string, std::string, std::less<>> public_urls;  // by listener, as "s3"
   std::vector<Network> trusted_proxies;
   Like like = Like::kStrata;
+  EmulatorOptions emulator;
   std::string region = "us-east-1";
   bool any_region = true;                 // no region was configured, so clients may name any
   std::string account;                    // of the server's own keys
@@ -132,7 +134,8 @@ struct ServeOptions {
   size_t index_write_bytes = 0;  // of each drive's index; see store::local::ReplicaSetOptions
   std::vector<std::string> buckets;
   std::map<std::string, PublicAccess, std::less<>> public_buckets;  // of those that will be made
-  std::string init;  // a file's path, or the document itself; empty: none
+  std::string init;          // a file's path, or the document itself; empty: none
+  std::string init_scripts;  // a folder; empty: none, or LocalStack's
   std::vector<VolumeOption> volumes;
   std::string prices;  // a file's path; empty: the built-in prices
   std::optional<std::chrono::milliseconds> scrub_period;      // absent: only when asked
@@ -190,7 +193,7 @@ struct OptionSpec {
 // Position in the table, or nullopt. `key` is the TOML key.
 [[nodiscard]] std::optional<size_t> find_option_by_key(std::string_view key) noexcept;
 
-inline constexpr size_t kOptionCount = 75;
+inline constexpr size_t kOptionCount = 76;
 
 // Values as text, each from the highest layer that gave one.
 class OptionValues {

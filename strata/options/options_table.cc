@@ -157,6 +157,10 @@ constexpr std::array<OptionSpec, kOptionCount> kTable = {{
      .help = "Buckets with their settings, users, volumes and objects to make at the first start, in "
              "TOML or JSON",
      .usual = true, .apply = apply_text<&ServeOptions::init>},
+    {.name = "init-scripts", .value_name = "DIR", .default_value = "",
+     .default_note = "none; `/etc/localstack/init` with `--like localstack`",
+     .help = "Folder of scripts to run at each start, or of boot.d, start.d, ready.d and shutdown.d",
+     .apply = apply_text<&ServeOptions::init_scripts>},
     {.name = "new-buckets", .value_name = "MODE", .default_value = "closed", .default_note = "",
      .help = "New buckets are as on AWS since April 2023 (closed), or as before, with access "
              "control lists and without a public access block (open)",

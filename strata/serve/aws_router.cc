@@ -1,15 +1,13 @@
-// Routes by signed service and path, and emulates MinIO's and LocalStack's status routes.
+// Routes by signed service and path, and emulates MinIO's status routes.
 #include "strata/serve/aws_router.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 
 #include <array>
 #include <utility>
 #include "objstore/api/s3/s3_protocol.h"
-#include "strata/base/version.h"
 #include "strata/control/control_api.h"
 
 namespace strata::app {
@@ -18,7 +16,6 @@ namespace {
 constexpr std::string_view kMinioBucket = "minio";
 constexpr std::string_view kMinioHealth = "/minio/health/";
 constexpr std::string_view kMinioMetrics = "/minio/v2/metrics/";
-constexpr std::string_view kLocalStackPaths = "/_localstack/";
 constexpr std::string_view kMinioAdminPaths = "/minio/admin/";
 
 // A part of an admin call's name, and the replacement. The first that fits counts.
@@ -62,64 +59,49 @@ bool is_signed(const http::RequestHead& request) {
          request.query.find("Signature=") != std::string::npos;
 }
 
-// Serves the special paths of LocalStack and MinIO.
+// Refuses MinIO's admin calls.
 class CompatibilityHandler final : public ControlApiHandler {
  public:
   explicit CompatibilityHandler(gateway::Request& request)
       : ControlApiHandler(request, gateway::kS3Api) {}
 
   async::Task<Status> identify() override {
-    request_.summary.operation = of_localstack() ? "LocalStackInfo" : "MinioAdmin";
+    request_.summary.operation = "MinioAdmin";
     request_.is_public = true;
     co_return Status();
   }
   gateway::ResponseTask run() override {
     const std::string& path = request_.head.path;
-    if (of_localstack())
-      co_return gateway::text_response(200, "application/json", localstack_response(path));
     co_return gateway::text_response(501, "application/json", minio_admin_refusal(path));
-  }
-
- private:
-  [[nodiscard]] bool of_localstack() const {
-    return request_.head.path.starts_with(kLocalStackPaths);
   }
 };
 
 }  // namespace
 
-std::string localstack_response(std::string_view path) {
-  path.remove_prefix(std::min(path.size(), kLocalStackPaths.size()));
-  if (path == "health") {
-    std::vector<std::string_view> services = gateway::api_names(&gateway::Api::is_aws);
-    std::ranges::sort(services);
-    return fmt::format(
-        R"({{"services": {{"{}": "available"}}, "edition": "strata", "version": "{}"}})",
-        fmt::join(services, R"(": "available", ")"), kVersion);
-  }
-  if (path == "info") return fmt::format(R"({{"version": "{}", "edition": "strata"}})", kVersion);
-  if (path == "init" || path == "init/ready") return R"({"completed": true, "scripts": []})";
-  return {};
-}
-
 async::Task<gateway::Protocol*> AwsRouter::choose(const http::RequestHead& head) {
   // Not a coroutine, to keep the common S3 path cheap.
-  if (head.path.starts_with("/minio/") || head.path.starts_with(kLocalStackPaths)) {
-    return choose_by_path(head);
+  if (head.path.starts_with("/minio/")) return choose_by_path(head);
+  if (localstack_.serves(head) && (head.path.starts_with(kLocalStackPaths) || !is_signed(head))) {
+    return choose_localstack(head);
   }
   const std::string_view service = s3::named_service(head);
   gateway::Protocol* other = disks_.protocol_for(head, service);
   if (other == nullptr) other = queues_.protocol_for(head, service);
+  localstack_.record_use(service.empty() && other == nullptr ? "s3" : service);
   return (other != nullptr ? *other : s3_).choose(head);
+}
+
+async::Task<gateway::Protocol*> AwsRouter::choose_localstack(const http::RequestHead& head) {
+  if (head.path.starts_with("/health")) {
+    std::string bucket = "health";
+    const Result<object::BucketInfo> there = co_await objects_.bucket(std::move(bucket));
+    if (there.ok()) co_return &s3_;
+  }
+  co_return &localstack_;
 }
 
 async::Task<gateway::Protocol*> AwsRouter::choose_by_path(const http::RequestHead& head) {
   const std::string_view path = head.path;
-  // No bucket's name has an underscore.
-  if (path.starts_with(kLocalStackPaths) && is_get_or_head(head) &&
-      !localstack_response(path).empty()) {
-    co_return this;
-  }
   if (path.starts_with(kMinioAdminPaths)) {
     std::string bucket(kMinioBucket);
     const Result<object::BucketInfo> there = co_await objects_.bucket(std::move(bucket));

@@ -3,7 +3,7 @@
 //
 //   GET /minio/health/live, /ready, /cluster, /cluster/read      as on the admin port
 //   GET /minio/v2/metrics/cluster and related paths               if the options say so
-//   GET /_localstack/health, /_localstack/info, /_localstack/init
+//   those of localstack_status.h
 #pragma once
 
 #include <string>
@@ -13,6 +13,7 @@
 #include "objstore/api/sqs_sns/service.h"
 #include "objstore/object/object_store.h"
 #include "strata/serve/disk_apis.h"
+#include "strata/serve/localstack_status.h"
 
 namespace strata::app {
 
@@ -21,11 +22,13 @@ class AwsRouter final : public gateway::Protocol {
  public:
   // All outlive this. admin: serves health and metrics.
   AwsRouter(gateway::Protocol& s3, const DiskApis& disks, queues::Service& queues,
-            gateway::Protocol& admin, object::ObjectStore& objects, bool public_metrics)
+            gateway::Protocol& admin, LocalStackStatus& localstack, object::ObjectStore& objects,
+            bool public_metrics)
       : s3_(s3),
         disks_(disks),
         queues_(queues),
         admin_(admin),
+        localstack_(localstack),
         objects_(objects),
         public_metrics_(public_metrics) {}
 
@@ -33,18 +36,18 @@ class AwsRouter final : public gateway::Protocol {
   [[nodiscard]] std::unique_ptr<gateway::Handler> begin(gateway::Request& request) override;
 
  private:
-  // Routes MinIO's and LocalStack's special paths, unless a bucket of that name exists.
+  // Routes MinIO's special paths, unless a bucket of that name exists.
   [[nodiscard]] async::Task<gateway::Protocol*> choose_by_path(const http::RequestHead& head);
+  // The same for LocalStack's.
+  [[nodiscard]] async::Task<gateway::Protocol*> choose_localstack(const http::RequestHead& head);
 
   gateway::Protocol& s3_;
   const DiskApis& disks_;
   queues::Service& queues_;
   gateway::Protocol& admin_;
+  LocalStackStatus& localstack_;
   object::ObjectStore& objects_;
   const bool public_metrics_;
 };
-
-// LocalStack's JSON response for this path; empty if the path is not one of its own.
-[[nodiscard]] std::string localstack_response(std::string_view path);
 
 }  // namespace strata::app

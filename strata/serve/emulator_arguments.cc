@@ -5,17 +5,15 @@
 
 #include <algorithm>
 #include <array>
-#include <filesystem>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <span>
 #include <sstream>
 
 #include "common/base/codec/json.h"
-#include "common/base/log.h"
 #include "common/base/user_input.h"
-#include "objstore/object/records/names.h"
 #include "strata/options/listener_table.h"
+#include "strata/serve/gcs_seed.h"
 
 namespace strata::app {
 namespace {
@@ -23,8 +21,9 @@ namespace {
 struct Flag {
   std::string_view name;
   bool has_value = true;
-  // kNone: the flag is translated. kHolds: it requests the existing behaviour. kLogged: it is
-  // ignored and logged. kRefused: ignoring it would drop a protection or lose events.
+  // kNone: the flag is translated. kHolds: it requests the existing behaviour. kLogged: what it
+  // configures is missing, which is logged. kRefused: ignoring it would drop a protection or lose
+  // events.
   enum class Otherwise : uint8_t { kNone, kHolds, kLogged, kRefused } otherwise = Otherwise::kNone;
   std::string_view letter = {};
 };
@@ -185,27 +184,6 @@ Result<nlohmann::json> azurite_users(const std::string& accounts, ServeArguments
   return users;
 }
 
-// An --init document that makes each subfolder of `seed` a bucket; empty if there is none.
-std::string seed_document(const std::string& seed) {
-  namespace fs = std::filesystem;
-  nlohmann::json document;
-  std::error_code error;
-  for (fs::directory_iterator at(seed, error), end; !error && at != end; at.increment(error)) {
-    const std::string name = at->path().filename();
-    std::error_code unknown;
-    if (!at->is_directory(unknown) || name.starts_with('.') || name == "lost+found") continue;
-    if (const Status checked = object::check_bucket_name(name); !checked.ok()) {
-      log::warning("bucket.folder", {{"folder", at->path().string()},
-                                     {"note", "it is not served: " + checked.error().message}});
-      continue;
-    }
-    document["buckets"].push_back({{"name", name}});
-    document["objects"].push_back(
-        {{"bucket", name}, {"folder", fs::absolute(at->path(), unknown).string()}});
-  }
-  return document.is_null() ? std::string() : codec::dump_json(document);
-}
-
 // FAKE_GCS_PORT_HTTP stands for -port-http.
 Flags fake_gcs_variables(const GetVariable& variable) {
   Flags flags;
@@ -236,6 +214,11 @@ Result<EmulatorCommand> translate_azurite(const std::vector<std::string>& words,
   if (to.has("debug")) to.set("log_level", "debug");
   to.command.in_memory = to.has("inMemoryPersistence");
   ServeArguments& arguments = to.command.arguments;
+  arguments.emulator.program = EmulatorProgram::kAzurite;
+  const auto queue = parse_host_port(to.address("STRATA_AZURE", "queueHost", "queuePort", 10001));
+  const auto table = parse_host_port(to.address("STRATA_AZURE", "tableHost", "tablePort", 10002));
+  if (queue.ok()) arguments.emulator.azure_queue = *queue;
+  if (table.ok()) arguments.emulator.azure_table = *table;
   // Azurite has no block on public containers.
   arguments.defaults["new_buckets"] = "open";
   if (const char* const accounts = variable("AZURITE_ACCOUNTS");
@@ -247,6 +230,13 @@ Result<EmulatorCommand> translate_azurite(const std::vector<std::string>& words,
   return std::move(to.command);
 }
 
+Result<EmulatorCommand> translate_azurite_blob(const std::vector<std::string>& words,
+                                               const GetVariable& variable) {
+  TRY_ASSIGN(EmulatorCommand command, translate_azurite(words, variable));
+  command.arguments.emulator = {.program = EmulatorProgram::kAzuriteBlob};
+  return command;
+}
+
 Result<EmulatorCommand> translate_fake_gcs(const std::vector<std::string>& words,
                                            const GetVariable& variable) {
   Flags flags = fake_gcs_variables(variable);
@@ -254,6 +244,7 @@ Result<EmulatorCommand> translate_fake_gcs(const std::vector<std::string>& words
   Translation to(std::move(flags), variable);
   TRY(to.begin(kFakeGcsFlags, "gcs"));
   ServeArguments& arguments = to.command.arguments;
+  arguments.emulator = {.program = EmulatorProgram::kFakeGcs, .gcs_seed = to.value("data")};
   const std::string scheme = ascii_lower(to.value("scheme", "https"));
   if (scheme != "http" && scheme != "https" && scheme != "both") {
     return bad_flag(scheme, "is none of the schemes http, https, both");
@@ -290,6 +281,20 @@ Result<EmulatorCommand> translate_fake_gcs(const std::vector<std::string>& words
       to.command.in_memory = true;
   }
   return std::move(to.command);
+}
+
+void trust_emulator_clients(ServeOptions& options, const Credentials& credentials) {
+  const EmulatorOptions& emulator = options.emulator;
+  if (emulator.program == EmulatorProgram::kNone) return;
+  const bool is_gcs = emulator.program == EmulatorProgram::kFakeGcs;
+  LocalClients& clients = is_gcs ? options.gcs_clients : options.azure_clients;
+  // A suite for several clouds exports AWS's keys for its S3 clients, not for this server.
+  if (clients == LocalClients::kAuto && credentials.source == "AWS_*" && !options.s3 &&
+      options.only_loopback()) {
+    clients = LocalClients::kLocal;
+  }
+  // For /_internal/delete_all. These clients may delete every object anyway.
+  if (is_gcs && !emulator.testing_given && credentials.trusts(clients)) options.testing = true;
 }
 
 bool is_fake_gcs_flag(std::string_view word) {

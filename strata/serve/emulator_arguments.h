@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/base/result.h"
+#include "strata/options/credentials.h"
 #include "strata/serve/serve.h"
 
 namespace strata::app {
@@ -22,8 +23,13 @@ using GetVariable = std::function<const char*(const char*)>;
 // have, and for one that asks for what this program cannot do.
 [[nodiscard]] Result<EmulatorCommand> translate_azurite(const std::vector<std::string>& words,
                                                         const GetVariable& variable);
+[[nodiscard]] Result<EmulatorCommand> translate_azurite_blob(const std::vector<std::string>& words,
+                                                             const GetVariable& variable);
 [[nodiscard]] Result<EmulatorCommand> translate_fake_gcs(const std::vector<std::string>& words,
                                                          const GetVariable& variable);
+
+// Lets local clients do without a key what the emulator lets them, unless the user chose otherwise.
+void trust_emulator_clients(ServeOptions& options, const Credentials& credentials);
 
 // Whether the word is one of fake-gcs-server's flags, with which its containers' commands begin.
 [[nodiscard]] bool is_fake_gcs_flag(std::string_view word);

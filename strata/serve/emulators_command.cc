@@ -5,6 +5,7 @@
 #include "strata/base/commands.h"
 #include "strata/base/temporary_folder.h"
 #include "strata/base/terminal.h"
+#include "strata/base/version.h"
 #include "strata/serve/emulator_arguments.h"
 
 namespace strata::app {
@@ -35,6 +36,7 @@ CLI::App* add_emulator(CLI::App& program, CommandAction& chosen, const std::stri
                        const std::string& help, Translate translate_words) {
   CLI::App* command = program.add_subcommand(name, help);
   command->set_help_flag("--help", "Print this help message and exit");
+  command->set_version_flag("--version", "strata " + std::string(kVersion));
   command->prefix_command();
   command->callback([&chosen, command, translate_words] {
     chosen = [words = command->remaining(), translate_words] {
@@ -49,13 +51,15 @@ CLI::App* add_emulator(CLI::App& program, CommandAction& chosen, const std::stri
 void add_azurite_command(CLI::App& program, CommandAction& chosen) {
   add_emulator(program, chosen, "azurite", "Serve Azure's blobs with the arguments of Azurite",
                translate_azurite)
-      ->alias("azurite-blob")
       ->footer(
           "Takes --blobHost, --blobPort, --location, --inMemoryPersistence, --cert, --key,\n"
           "--silent, --debug and AZURITE_ACCOUNTS; docs/guides/coming-from.md has the rest.\n"
-          "Queues and tables are not served.\n"
+          "The ports of queues and tables answer with errors; azurite-blob leaves them closed.\n"
           "Examples:\n"
           "  strata azurite --blobPort 10000 --location /srv/blobs");
+  add_emulator(program, chosen, "azurite-blob", "The command azurite, with the blob port only",
+               translate_azurite_blob)
+      ->group("");
 }
 
 void add_fake_gcs_command(CLI::App& program, CommandAction& chosen) {

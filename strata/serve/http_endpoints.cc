@@ -41,7 +41,7 @@ Status HttpEndpoints::bind_requested() {
                                                        {"http/1.1", "http/1.0"}));
   }
   aws_router_ = std::make_unique<AwsRouter>(services_.objects->s3(), *services_.disk_apis,
-                                            *services_.queues, admin_api_,
+                                            *services_.queues, admin_api_, localstack_,
                                             services_.objects->objects(), options_.public_metrics);
   TRY_ASSIGN(google_azure_,
              GoogleAzureApis::open(options_, runtime_.credentials,
@@ -58,6 +58,24 @@ Status HttpEndpoints::bind_requested() {
   control_server_ = std::make_unique<gateway::WebServer>(
       "control", *runtime_.loops, std::move(control), control_, runtime_.registry, control_limits);
   return {};
+}
+
+Status HttpEndpoints::bind_defaults() {
+  TRY(open_apis(true));
+  TRY(open_azurite_port({"azure_queue", options_.emulator.azure_queue, &azure_queues_}));
+  return open_azurite_port({"azure_table", options_.emulator.azure_table, &azure_tables_});
+}
+
+Status HttpEndpoints::open_azurite_port(Listeners::Row row) {
+  if (!row.address) return {};
+  row.by_default = true;
+  row.limits = web_limits();
+  row.limits.connections_max = kOperatorConnectionsMax;
+  if (certificate_) row.more.tls = &certificate_->current();
+  TRY(web_->open(row));
+  if (web_->address(row.api)) return {};
+  row.address->port = 0;
+  return web_->open(std::move(row));
 }
 
 void HttpEndpoints::start() {
@@ -80,11 +98,14 @@ std::string HttpEndpoints::s3_url() const {
 }
 
 void HttpEndpoints::add_test_api() {
+  std::vector<std::string> own_names = options_.emulator.host_names;
+  own_names.insert(own_names.end(), options_.domains.begin(), options_.domains.end());
   const test_api::Config config{
       .testing = options_.testing,
       .disposable = testing_.is_set(),
       .moto_probes = options_.like == Like::kMoto,
-      .local = {.anywhere = options_.weak_credentials_anywhere, .domains = options_.domains},
+      .local = {.anywhere = options_.weak_credentials_anywhere, .domains = std::move(own_names)},
+      .bucket_domains = options_.domains,
       .authenticate = services_.objects->s3().authenticate_for("s3", false),
       .owner = services_.objects->directory().owner_account(),
       .call = std::bind_front(&ControlApi::call, &control_)};

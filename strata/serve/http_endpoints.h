@@ -5,6 +5,7 @@
 #include <string>
 
 #include "common/gateway/web_server.h"
+#include "objstore/api/azure/missing_service.h"
 #include "strata/console/console_api.h"
 #include "strata/control/admin_api.h"
 #include "strata/control/control_api.h"
@@ -29,7 +30,7 @@ class HttpEndpoints {
   [[nodiscard]] Status bind_requested();
   // Binds the ports that are on by default, where they are free. Call it after all other ports of
   // the server are bound, so that it takes none of them.
-  [[nodiscard]] Status bind_defaults() { return open_apis(true); }
+  [[nodiscard]] Status bind_defaults();
   void start();
   void stop_apis(Deadline deadline) { web_->stop_apis(deadline); }
   // Ends the console's jobs, the control socket and the admin port.
@@ -44,6 +45,8 @@ class HttpEndpoints {
  private:
   void add_test_api();
   [[nodiscard]] Status open_apis(bool by_default);
+  // Takes any free port if the row's is taken, so that launchers still get their ready line.
+  [[nodiscard]] Status open_azurite_port(Listeners::Row row);
   // Health and metrics, and the console unless it is switched off.
   [[nodiscard]] Status open_admin(const AccessDeps& access);
   [[nodiscard]] http::ServerLimits web_limits() noexcept;
@@ -55,6 +58,9 @@ class HttpEndpoints {
   ControlApi& control_;
   // Destroyed in reverse.
   AdminApi admin_api_;
+  LocalStackStatus localstack_{runtime_};
+  azure::MissingService azure_queues_{azure::MissingService::Kind::kQueue, runtime_.clock};
+  azure::MissingService azure_tables_{azure::MissingService::Kind::kTable, runtime_.clock};
   std::unique_ptr<AwsRouter> aws_router_;
   GoogleAzureApis google_azure_;
   std::unique_ptr<gateway::Protocol> s3_;   // aws_router_ with the test API in front

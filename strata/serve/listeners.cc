@@ -12,7 +12,11 @@ namespace {
 constexpr std::chrono::seconds kGiveUpTime{3};
 
 void log_off(const std::string& api, std::string_view why) {
-  log::info(api + ".off", {{"why", why}, {"choose", fmt::format("--{} HOST:PORT", api)}});
+  // "azure_queue" has no option but Azurite's --queuePort.
+  const std::string option = api.starts_with("azure_")
+                                 ? fmt::format("--{}Port PORT", api.substr(api.find('_') + 1))
+                                 : fmt::format("--{} HOST:PORT", api);
+  log::info(api + ".off", {{"why", why}, {"choose", option}});
 }
 
 }  // namespace

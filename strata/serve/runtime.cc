@@ -26,9 +26,11 @@ constexpr uint64_t kIndexWritesLikely = 64 * kMiB;
 
 }  // namespace
 
-Runtime::Runtime(ServeOptions given_options, Credentials given_credentials)
+Runtime::Runtime(ServeOptions given_options, Credentials given_credentials,
+                 InitScripts& given_scripts)
     : options(std::move(given_options)),
       credentials(std::move(given_credentials)),
+      scripts(given_scripts),
       files(options.temporary ? options.data : std::string()),
       memory(options.memory_bytes),
       emulator(all_operations(), options.testing) {}

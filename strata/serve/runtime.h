@@ -17,6 +17,7 @@
 #include "common/runtime/io/posix_file_system.h"
 #include "strata/base/data_folder.h"
 #include "strata/base/drive_list.h"
+#include "strata/init/init_scripts.h"
 #include "strata/options/credentials.h"
 #include "strata/options/options.h"
 #include "strata/serve/memory_monitor.h"
@@ -26,7 +27,7 @@ namespace strata::app {
 // Thread rule: one thread calls the three steps, in this order. Then any thread may use the
 // members.
 struct Runtime {
-  Runtime(ServeOptions given_options, Credentials given_credentials);
+  Runtime(ServeOptions given_options, Credentials given_credentials, InitScripts& given_scripts);
 
   [[nodiscard]] Status choose_profiles();
   // Locks the data folder, and checks that ports and descriptors are available. kConflict with the
@@ -37,6 +38,7 @@ struct Runtime {
   // Destroyed in reverse, so the data folder stays locked until the threads have ended.
   const ServeOptions options;
   const Credentials credentials;
+  InitScripts& scripts;  // outlives the server
   io::PosixFileSystem files;
   io::SystemClock clock;
   SystemRandom random;

@@ -31,6 +31,7 @@ struct ServeArguments {
   std::map<std::string, std::string> defaults;  // by TOML key; whatever the user sets comes first
   std::string init;                             // a document for --init, unless the user has one
   std::optional<HostPort> gcs_plain;            // see ServeOptions
+  EmulatorOptions emulator;
   bool self_signed = false;  // TLS with a certificate that is made in the data folder
   // Flags that were accepted and change nothing here; the log names them.
   std::vector<std::string> without_effect;

@@ -28,9 +28,12 @@
 #include "strata/options/options.h"
 #include "strata/serve/allocator.h"
 #include "strata/serve/bucket_folders.h"
+#include "strata/serve/emulator_arguments.h"
+#include "strata/serve/localstack_variables.h"
 #include "strata/serve/minio_variables.h"
 #include "strata/serve/process.h"
 #include "strata/serve/ready_fd.h"
+#include "strata/serve/script_setup.h"
 #include "strata/serve/serve.h"
 #include "strata/serve/server.h"
 
@@ -108,6 +111,11 @@ Result<ServeOptions> gather_options(const ServeArguments& arguments, const Minio
     values.set(*find_option_by_key("data"), Layer::kCommandLine, {temporary->path()});
     TRY_ASSIGN(options, values.resolve());  // other paths derive from it
   }
+  options.emulator = arguments.emulator;
+  options.emulator.testing_given =
+      !values.given("testing").empty() && !values.is_foreign("testing");
+  options.emulator.init_is_seed = options.init.empty() && !options.emulator.gcs_seed.empty();
+  if (options.like == Like::kLocalStack) TRY(apply_localstack_variables(values, options));
   // Unless MinIO was asked for, its variables may be meant for another program: they add to what is
   // served and take nothing away.
   if (options.like != Like::kMinio) {
@@ -129,13 +137,14 @@ void warn_about_settings(const ServeArguments& arguments, const MinioVariables& 
          {"note", one.nearest.empty() ? "it has no effect; see `strata serve --help-all`"
                                       : "it has no effect; did you mean " + one.nearest + "?"}});
   }
-  const auto warn = [](std::string_view event, const std::vector<std::string>& names) {
+  const auto warn = [](std::string_view event, const std::vector<std::string>& names,
+                       std::string_view note) {
     if (names.empty()) return;
-    log::warning(event, {{"unused", fmt::format("{}", fmt::join(names, ", "))},
-                         {"note", "set, and without effect in this program"}});
+    log::warning(event, {{"unused", fmt::format("{}", fmt::join(names, ", "))}, {"note", note}});
   };
-  warn("minio.variables", minio.unused(arguments.of_minio));
-  warn("emulator.flags", arguments.without_effect);
+  warn("minio.variables", minio.unused(arguments.of_minio),
+       "set, and without effect in this program");
+  warn("emulator.flags", arguments.without_effect, "this program lacks what they configure");
 }
 
 // Creates the certificate only once per data folder, so that clients can keep trusting it.
@@ -203,7 +212,6 @@ Result<Credentials> find_credentials(const ServeArguments& arguments, const Mini
 
 // Prints the ready line that launchers of such a server wait for.
 void announce_ready(Like like, const BannerInfo& info) {
-  if (like == Like::kLocalStack) print_note("Ready.");
   if (like == Like::kMinio && info.s3) {
     print_note(
         fmt::format("API: {}{}", info.s3_tls ? "https://" : "http://", info.s3->to_string()));
@@ -254,6 +262,9 @@ ExitCode serve(const ServeArguments& arguments) {
   warn_about_settings(arguments, *minio);
   const Result<Credentials> credentials = find_credentials(arguments, *minio, *options);
   if (!credentials.ok()) return fail(credentials.error(), ExitCode::kUsage);
+  trust_emulator_clients(*options, *credentials);
+  ScriptSetup setup(*options, *credentials);
+  if (const Status found = setup.open(); !found.ok()) return fail(found.error(), ExitCode::kUsage);
   const Result<uint64_t> descriptors = prepare_process();
   if (!descriptors.ok()) return fail(descriptors.error(), ExitCode::kFailed);
   bound_allocator_memory();
@@ -266,7 +277,9 @@ ExitCode serve(const ServeArguments& arguments) {
     return fail(made.error(), ExitCode::kFailed);
   }
 
-  Result<std::unique_ptr<Server>> server = Server::start(*options, *credentials);
+  InitScripts& scripts = setup.scripts();
+  if (!scripts.run(InitStage::kBoot) || !scripts.run(InitStage::kStart)) return ExitCode::kOk;
+  Result<std::unique_ptr<Server>> server = Server::start(*options, *credentials, scripts);
   if (!server.ok()) {
     const bool in_use = server.error().reason == kDataInUseReason;
     return fail(server.error(), in_use ? ExitCode::kDataInUse : ExitCode::kFailed);
@@ -276,16 +289,21 @@ ExitCode serve(const ServeArguments& arguments) {
   info.program = program_called_as();
   info.can_compare = comparison_package().ok();
   std::ranges::move((*server)->health().broken_attachments(), std::back_inserter(info.warnings));
-  if (arguments.ready_fd) report_ready(*arguments.ready_fd, (*server)->status());
   if (!arguments.quiet) print(banner(info));
-  announce_ready(options->like, info);
-  log::info("server.ready", {{"data", options->data},
-                             {"ms", (*server)->status().ready_ms},
-                             {"descriptors", *descriptors}});
+  setup.set_endpoint(info.s3);
+  if (scripts.run(InitStage::kReady)) {
+    if (arguments.ready_fd) report_ready(*arguments.ready_fd, (*server)->status());
+    (*server)->announce_ready();
+    announce_ready(options->like, info);
+    log::info("server.ready", {{"data", options->data},
+                               {"ms", (*server)->status().ready_ms},
+                               {"descriptors", *descriptors}});
+  }
   release_free_memory();
 
   const int signal = signals.wait();
   log::info("server.stopping", {{"signal", signal == SIGTERM ? "SIGTERM" : "SIGINT"}});
+  scripts.stop();
   signals.exit_hard_after(kStopBound);
   warn_about_attached_volumes(*options);
   (*server)->stop(Deadline::after(kDrainTime));

@@ -12,7 +12,9 @@
 #include "strata/base/version.h"
 #include "strata/control/control_volumes.h"
 #include "strata/options/listener_table.h"
+#include "strata/serve/emulator_routes.h"
 #include "strata/serve/process.h"
+#include "strata/serve/ready_lines.h"
 #include "strata/serve/start_steps.h"
 
 namespace strata::app {
@@ -23,13 +25,14 @@ constexpr std::chrono::seconds kSchedulerStop{5};
 
 }  // namespace
 
-Server::Server(ServeOptions options, Credentials credentials)
-    : runtime_(std::move(options), std::move(credentials)) {}
+Server::Server(ServeOptions options, Credentials credentials, InitScripts& scripts)
+    : runtime_(std::move(options), std::move(credentials), scripts) {}
 
 Server::~Server() = default;
 
-Result<std::unique_ptr<Server>> Server::start(ServeOptions options, Credentials credentials) {
-  std::unique_ptr<Server> self(new Server(std::move(options), std::move(credentials)));
+Result<std::unique_ptr<Server>> Server::start(ServeOptions options, Credentials credentials,
+                                              InitScripts& scripts) {
+  std::unique_ptr<Server> self(new Server(std::move(options), std::move(credentials), scripts));
   TRY(self->open_storage());
   TRY(self->open_control());
   TRY(self->bind_and_serve());
@@ -63,6 +66,7 @@ Status Server::open_control() {
   TRY_ASSIGN(dispatcher_, open_events(runtime_, services_, *control_));
   reset_ = std::make_unique<ServerReset>(runtime_, services_, testing_, *dispatcher_);
   control_->router().add(routes::kReset, [this] { return reset_->reset(); });
+  add_emulator_routes(control_->router(), runtime_, *reset_, [this] { announce_ready(); });
   return {};
 }
 
@@ -102,6 +106,10 @@ void Server::stop(Deadline deadline) {
   services_.blocks->stop(deadline);
   // Last, so that health and status respond while the others drain.
   endpoints_->stop_admin(deadline);
+}
+
+void Server::announce_ready() const {
+  print_ready_lines(options_, endpoints_->listeners());
 }
 
 routes::ServerStatus Server::status() const {

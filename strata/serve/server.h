@@ -21,7 +21,8 @@ class Server {
   // Locks the data folder, recovers its data, and serves. kConflict with the reason
   // kDataInUseReason if another server has the folder.
   [[nodiscard]] static Result<std::unique_ptr<Server>> start(ServeOptions options,
-                                                             Credentials credentials);
+                                                             Credentials credentials,
+                                                             InitScripts& scripts);
   ~Server();
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
@@ -29,12 +30,15 @@ class Server {
   // Accepts no new requests, finishes those in flight until the deadline, and stops the services.
   void stop(Deadline deadline);
 
+  // Prints the ready lines of the emulator that this server stands in for.
+  void announce_ready() const;
+
   [[nodiscard]] routes::ServerStatus status() const;
   [[nodiscard]] BannerInfo banner_info() const;
   [[nodiscard]] const ServerHealth& health() const noexcept { return health_; }
 
  private:
-  Server(ServeOptions options, Credentials credentials);
+  Server(ServeOptions options, Credentials credentials, InitScripts& scripts);
   [[nodiscard]] Status open_storage();
   [[nodiscard]] Status open_control();
   [[nodiscard]] Status bind_and_serve();

@@ -45,6 +45,7 @@ Readiness store_readiness(const store::StoreStatus& store) {
 
 Readiness ServerHealth::readiness() const {
   if (runtime_.draining.load(std::memory_order_acquire)) return {false, "shutting down"};
+  if (runtime_.scripts.delays_readiness()) return {false, "the init scripts are running"};
   Readiness out = store_readiness(services_.objects->status());
   const std::string moved = services_.move->notice();
   if (out.ready && !moved.empty()) out.why = "ready for reads only; " + moved;

@@ -4,6 +4,7 @@
 #include "common/base/log.h"
 #include "objstore/services/iam/directory.h"
 #include "strata/init/init_run.h"
+#include "strata/serve/gcs_seed.h"
 
 namespace strata::app {
 namespace {
@@ -13,7 +14,7 @@ constexpr std::string_view kResetBegunFile = "reset.begun";
 
 }  // namespace
 
-Result<routes::ResetResult> ServerReset::reset() {
+Result<routes::ResetResult> ServerReset::reset(bool with_init) {
   TRY(testing_.check());
   if (std::string moved = services_.move->notice(); !moved.empty())
     return Error(Code::kConflict, moved);
@@ -25,14 +26,23 @@ Result<routes::ResetResult> ServerReset::reset() {
   runtime_.emulator.reset();  // first, so that stalled requests end
   services_.queues->end_long_polls();
   TRY(runtime_.barrier.close());
-  const Status done = wipe_and_set_up();
+  const Status done = wipe_and_set_up(with_init);
   runtime_.barrier.open();
   if (!done.ok()) return done.error().with_context("the reset is not complete; ask for it again");
   log::info("reset.done");
   return routes::ResetResult();
 }
 
-Status ServerReset::wipe_and_set_up() {
+Result<routes::ResetResult> ServerReset::reseed() {
+  TRY(testing_.check());
+  const MutexLock one_at_a_time(resetting_);
+  if (runtime_.draining.load(std::memory_order_acquire))
+    return Error(Code::kClosed, "the server stops");
+  TRY(apply_init(seed_document(options_.emulator.gcs_seed), true, true));
+  return routes::ResetResult();
+}
+
+Status ServerReset::wipe_and_set_up(bool with_init) {
   const std::string begun = io::join_path(options_.data, kResetBegunFile);
   TRY(runtime_.files.open(begun, {.write = true, .create = true}));
   TRY(runtime_.files.sync_directory(options_.data));
@@ -57,24 +67,23 @@ Status ServerReset::wipe_and_set_up() {
 
   TRY(services_.objects->make_buckets(options_, *runtime_.loops));
   TRY(services_.blocks->make_volumes(options_));
-  TRY(apply_init_file(true));
+  if (with_init) TRY(apply_init(options_.init, true));
   TRY(runtime_.files.remove_file(begun));
   return runtime_.files.sync_directory(options_.data);
 }
 
 Status ServerReset::set_up() {
   const std::string begun = io::join_path(options_.data, kResetBegunFile);
-  return testing_.is_set() && runtime_.files.info(begun).ok() ? wipe_and_set_up()
-                                                              : apply_init_file(false);
+  return testing_.is_set() && runtime_.files.info(begun).ok() ? wipe_and_set_up(true)
+                                                              : apply_init(options_.init, false);
 }
 
-Status ServerReset::apply_init_file(bool again) {
-  if (options_.init.empty()) return {};
+Status ServerReset::apply_init(const std::string& init, bool again, bool replace) {
+  if (init.empty()) return {};
   const AccessDeps access = services_.access_deps();
-  return run_init(options_.init,
-                  {runtime_.files, access, services_.blocks->catalog(), services_.objects->s3(),
-                   services_.objects->events(), *services_.queues, runtime_.credentials,
-                   options_.region, options_.data, again});
+  return run_init(init, {runtime_.files, access, services_.blocks->catalog(),
+                         services_.objects->s3(), services_.objects->events(), *services_.queues,
+                         runtime_.credentials, options_.region, options_.data, again, replace});
 }
 
 }  // namespace strata::app

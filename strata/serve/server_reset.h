@@ -24,13 +24,15 @@ class ServerReset {
   // At the start: runs --init, or finishes a reset that was interrupted.
   [[nodiscard]] Status set_up();
   // Requests to the clouds' APIs wait while it runs.
-  [[nodiscard]] Result<routes::ResetResult> reset() EXCLUDES(resetting_);
+  [[nodiscard]] Result<routes::ResetResult> reset(bool with_init = true) EXCLUDES(resetting_);
+  // Uploads what fake-gcs-server's seed folder holds now. Other objects stay.
+  [[nodiscard]] Result<routes::ResetResult> reseed() EXCLUDES(resetting_);
   // Waits for a running reset. None begins once Runtime::draining is set.
   void wait() EXCLUDES(resetting_) { const MutexLock lock(resetting_); }
 
  private:
-  [[nodiscard]] Status wipe_and_set_up();
-  [[nodiscard]] Status apply_init_file(bool again);
+  [[nodiscard]] Status wipe_and_set_up(bool with_init);
+  [[nodiscard]] Status apply_init(const std::string& init, bool again, bool replace = false);
 
   Runtime& runtime_;
   const ServeOptions& options_;

@@ -1,4 +1,4 @@
-"""The full image in the place of MinIO's, Azurite's and fake-gcs-server's, and with the comparison."""
+"""The full image in the place of MinIO's, LocalStack's, Azurite's and fake-gcs-server's, and with the comparison."""
 
 import json
 import os
@@ -103,6 +103,18 @@ class FullImage(unittest.TestCase):
         self.prepare = lambda: (self.data / "sample").mkdir()
         self.start(4443, ["-scheme", "http", "-public-host", "localhost:4443"])
         wait_until(lambda: answers(f"http://127.0.0.1:{self.port}/storage/v1/b/sample"), 30, "the seeded bucket")
+
+    def test_a_service_that_was_written_for_localstack(self):
+        scripts = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(dir="/var/tmp")))
+        (scripts / "1.sh").write_text("awslocal s3 mb s3://by-cli\n")
+        (scripts / "2.py").write_text("import boto3\n"
+                                      "s3 = boto3.client('s3', endpoint_url='http://127.0.0.1:4566')\n"
+                                      "s3.create_bucket(Bucket='by-sdk')\n")
+        self.start(4566, [], "-v", f"{scripts}:/etc/localstack/init/ready.d")
+        self.inside("localstack", "wait")
+        self.assertIn('"s3": "running"', self.inside("localstack", "status", "services"))
+        self.assertIn("jobs", self.inside("awslocal", "sqs", "create-queue", "--queue-name", "jobs"))
+        self.assertEqual([one["Name"] for one in self.s3("any", "any").list_buckets()["Buckets"]], ["by-cli", "by-sdk"])
 
     def test_serves_an_image_over_nbd_and_compares(self):
         self.start(10809, ["serve"])

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # make_root.sh BUILD FOLDER: the root filesystem of the full image: that of the plain one, and a shell, curl, the names
-# of the programs that it replaces, and the comparison with Python and fio.
+# of the programs that it replaces, the AWS CLI, and the comparison with Python and fio.
 set -euo pipefail
 build=$(realpath "$1") root=$(realpath -m "$2")
 cd "$(dirname "$(readlink -f "$0")")/../../.."
@@ -23,6 +23,11 @@ install -m 755 -t "$root/usr/bin" "${programs[@]}"
 for applet in $(/bin/busybox --list); do [ -e "$root/usr/bin/$applet" ] || ln -s busybox "$root/usr/bin/$applet"; done
 install -m 755 deploy/container/full/docker-entrypoint.sh "$root/usr/bin/"
 install -m 755 deploy/container/full/mc.sh "$root/usr/bin/mc"
+for name in localstack awslocal; do install -m 755 "deploy/container/full/$name.sh" "$root/usr/bin/$name"; done
+mkdir -p "$root/usr/local/bin"
+ln -s ../../bin/docker-entrypoint.sh "$root/usr/local/bin/"
+copyrights=$(deploy/container/full/add_aws_clients.sh "$root")
+mapfile -t aws_clients <<<"$copyrights"
 for name in minio azurite azurite-blob fake-gcs-server; do
   printf '#!/bin/sh\nexec /usr/bin/strata %s "$@"\n' "$name" >"$root/usr/bin/$name"
   chmod 755 "$root/usr/bin/$name"
@@ -31,4 +36,5 @@ done
 mapfile -t linked < <(find "$root/usr" -type f \( -name '*.so' -o -path '*/usr/bin/*' -o -name fio \))
 mapfile -t libraries < <(deploy/libraries.sh "${linked[@]}")
 for library in "${libraries[@]}"; do install -D -m 755 "$(readlink -f "$library")" "$root$library"; done
-deploy/licenses.sh "$root/usr/share/doc/strata/licenses" "${libraries[@]}" "${programs[@]}" /usr/bin/python3
+deploy/licenses.sh "$root/usr/share/doc/strata/licenses" "${libraries[@]}" "${programs[@]}" /usr/bin/python3 \
+  "${aws_clients[@]}"

@@ -1,3 +1,3 @@
 strata_library(objstore_api_azure DEPS objstore_api_azure_blob objstore_api_azure_lake objstore_api_azure_container
   objstore_api_azure_call objstore_api_azure_request common_net_http common_base_codec common_base common_gateway
-  objstore_api_shared)
+  objstore_api_shared common_runtime_io)

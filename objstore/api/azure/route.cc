@@ -56,6 +56,8 @@ Result<const OperationInfo*> route(const http::RequestHead& head, const gateway:
     if (row.reads()) return route(head, query, target);
     return refuse(row.method == "PUT" ? code::kPathExists : code::kInvalidUri);
   }
+  // Probes of Azurite wait for this 400.
+  if (target.container.empty() && head.query.empty()) return bad_parameter("comp");
   if (known) return refuse(code::kUnsupportedMethod);
   return bad_parameter(comp.empty() ? "restype" : "comp");
 }

@@ -13,9 +13,10 @@ namespace strata::test_api {
 namespace {
 
 enum class Reach : uint8_t {
-  kOwn,    // the path and its subpaths, even without --testing
-  kBelow,  // the path and its subpaths
-  kExact,
+  kOwn,        // the path and its subpaths, even without --testing
+  kBelow,      // the path and its subpaths
+  kExact,      // with or without a final slash
+  kAlways,     // the same, even without --testing
   kPost,       // a POST without a query, which means nothing to S3: a bucket can have that name
   kRoot,       // a GET that does not ask for the list of buckets as Google's clients do
   kMotoProbe,  // an unsigned GET or HEAD that is no SDK's, with Config::moto_probes
@@ -36,17 +37,22 @@ constexpr auto kEndpoints = std::to_array<Endpoint>({
     {Port::kS3, kOwnPaths, Reach::kOwn, "/v1", "Control"},
     {Port::kS3, "/", Reach::kMotoProbe, "", "Alive"},
     {Port::kS3, "/moto-api", Reach::kMotoProbe, "", "Alive"},
-    {Port::kS3, "/moto-api/", Reach::kMotoProbe, "", "Alive"},
     {Port::kS3, "/moto-api/reset", Reach::kPost, kResetRoute, "Reset"},
     // s3fs appends the path to an endpoint that ends in a slash, and moto merges the two.
     {Port::kS3, "//moto-api/reset", Reach::kPost, kResetRoute, "Reset"},
     {Port::kS3, "/_localstack/state/reset", Reach::kExact, kResetRoute, "Reset"},
     {Port::kS3, "/_localstack/state/s3/reset", Reach::kExact, kResetRoute, "Reset"},
+    {Port::kS3, "/_localstack/state/sqs/reset", Reach::kExact, kResetRoute, "Reset"},
+    {Port::kS3, "/_localstack/state/sns/reset", Reach::kExact, kResetRoute, "Reset"},
+    {Port::kS3, "/_localstack/health", Reach::kPost, "/v1/localstack/health", "LocalStackAction"},
     {Port::kS3, "/_floci/state/reset", Reach::kExact, kResetRoute, "Reset"},
     {Port::kS3, "/_ministack/reset", Reach::kExact, kResetRoute, "Reset"},
     {Port::kS3, "/_localstack/chaos", Reach::kBelow, "/v1/chaos", "Chaos"},
-    {Port::kGcs, "/_internal/delete_all", Reach::kExact, kResetRoute, "Reset"},
-    {Port::kGcs, "/_internal/reseed", Reach::kExact, kResetRoute, "Reset"},
+    {Port::kGcs, "/_internal/delete_all", Reach::kExact, "/v1/fake-gcs/delete_all", "Reset"},
+    {Port::kGcs, "/_internal/reseed", Reach::kExact, "/v1/fake-gcs/reseed", "Reset"},
+    {Port::kGcs, "/_internal/healthcheck", Reach::kAlways, "", "Alive"},
+    // It sets the address in links, which here is always the one that the client called.
+    {Port::kGcs, "/_internal/config", Reach::kAlways, "", "Configure"},
     {Port::kGcs, "/retry_test", Reach::kBelow, "/v1/retry_test", "RetryTest"},
     {Port::kGcs, "/retry_tests", Reach::kExact, "/v1/retry_tests", "RetryTest"},
     {Port::kGcs, "/", Reach::kRoot, "", "Alive"},
@@ -60,32 +66,36 @@ bool has_header(const http::RequestHead& head, std::string_view name) {
   return head.headers.find(name) != nullptr;
 }
 
+std::string_view without_final_slash(std::string_view path) {
+  return path.size() > 1 && path.ends_with('/') ? path.substr(0, path.size() - 1) : path;
+}
+
 bool matches_endpoint(const Endpoint& endpoint, const http::RequestHead& head) {
   if (endpoint.reach == Reach::kOwn || endpoint.reach == Reach::kBelow) {
     return is_at_or_below(head.path, endpoint.path);
   }
-  if (head.path != endpoint.path) return false;
-  if (endpoint.reach == Reach::kExact) return true;
+  if (head.path != endpoint.path && without_final_slash(head.path) != endpoint.path) return false;
+  if (endpoint.reach == Reach::kExact || endpoint.reach == Reach::kAlways) return true;
   if (!head.query.empty()) return false;
   if (endpoint.reach == Reach::kPost) return head.method == "POST";
-  if (endpoint.reach == Reach::kMotoProbe) {
-    return (head.method == "GET" || head.method == "HEAD") && !has_header(head, "authorization") &&
-           !has_header(head, "amz-sdk-invocation-id");
-  }
-  return head.method == "GET" && !has_header(head, "authorization") &&
-         !has_header(head, "x-goog-project-id");
+  if ((head.method != "GET" && head.method != "HEAD") || has_header(head, "authorization"))
+    return false;
+  if (endpoint.reach == Reach::kMotoProbe) return !has_header(head, "amz-sdk-invocation-id");
+  return !has_header(head, "x-goog-project-id");
 }
 
 const Endpoint* find_endpoint(Port port, const Config& config, const http::RequestHead& head) {
-  if (!config.testing && !head.path.starts_with(kOwnPaths)) return nullptr;
+  if (!config.testing && !head.path.starts_with("/_")) return nullptr;
   const auto endpoint = std::ranges::find_if(kEndpoints, [&](const Endpoint& one) {
     if (one.reach == Reach::kMotoProbe && !config.moto_probes) return false;
     return one.port == port && matches_endpoint(one, head);
   });
   if (endpoint == kEndpoints.end()) return nullptr;
+  const bool always = endpoint->reach == Reach::kOwn || endpoint->reach == Reach::kAlways;
+  if (!config.testing && !always) return nullptr;
   // Where the host names a bucket, the whole path is a key.
-  const bool is_key = port == Port::kS3 &&
-                      !s3::bucket_of_host(head.headers.get("host"), config.local.domains).empty();
+  const bool is_key = (port == Port::kS3 || always) &&
+                      !s3::bucket_of_host(head.headers.get("host"), config.bucket_domains).empty();
   return is_key ? nullptr : &*endpoint;
 }
 
@@ -113,6 +123,7 @@ class EndpointHandler final : public gateway::Handler {
       co_return Error(Code::kPermissionDenied, "Web pages may not call this API.");
     }
     route_ = std::string(endpoint_.route) + head.path.substr(endpoint_.path.size());
+    if (endpoint_.reach != Reach::kOwn && route_.ends_with('/')) route_.pop_back();
     if (endpoint_.reach == Reach::kOwn && !head.query.empty()) {
       co_return Error(Code::kInvalidArgument, "This API takes no query: send JSON in the body.");
     }

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "common/gateway/protocol.h"
 #include "common/gateway/route.h"
@@ -21,6 +22,7 @@ struct Config {
   bool disposable = false;     // the data was only ever used for testing
   bool moto_probes = false;    // answer the requests with which suites wait for moto
   api::LocalPrograms local{};  // its key is not used
+  std::vector<std::string> bucket_domains{};  // BUCKET.DOMAIN addresses a bucket
   gateway::Authenticate authenticate{};
   std::string owner{};  // the account whose own keys may call
   // Runs a call of the control API. The body outlives the task.
