@@ -36,4 +36,4 @@ strata_unit(block_control OPTIMISE -Og blockdev_api_resources blockdev_api_ebs b
   blockdev_volume_snapshot_s3_backend)
 strata_unit(server OPTIMISE -Og strata_options strata_snapshot_backend strata_control strata_move strata_console
   strata_init strata_serve)
-strata_unit(commands OPTIMISE -Og strata_base strata_attach strata_cli strata_offline strata_program)
+strata_unit(commands OPTIMISE -Og strata_base strata_attach strata_cli strata_offline strata_exec strata_program)

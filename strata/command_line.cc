@@ -17,7 +17,8 @@ namespace {
 
 // The order in which --help shows them.
 constexpr auto kCommands = std::to_array<AddCommand>({
-    add_serve_command,      add_server_command,     add_status_command,
+    add_serve_command,      add_server_command,     add_exec_command,
+    add_env_command,        add_stop_command,       add_status_command,
     add_health_command,     add_bucket_command,     add_volume_command,
     add_snapshot_command,   add_drive_command,      add_key_command,
     add_worker_command,     add_scrub_command,      add_verify_command,
@@ -34,6 +35,7 @@ constexpr auto kCommands = std::to_array<AddCommand>({
 constexpr const char* kFooter =
     "Examples:\n"
     "  strata serve                          everything on 127.0.0.1, data in ./strata-data\n"
+    "  strata exec -- npm test               a command with a temporary server of its own\n"
     "  strata status                         what the server of ./strata-data is doing\n"
     "  strata volume create db 10G           a volume, served as the NBD export 'db'\n"
     "  strata help serve                     the options of one command\n"

@@ -48,6 +48,10 @@ bool is_data_folder(io::FileSystem& files, const std::string& folder) {
   return files.info(server_lock_path(folder)).ok();
 }
 
+bool has_pid_file(io::FileSystem& files, const std::string& data) {
+  return files.info(pid_path(data)).ok();
+}
+
 bool has_running_server(io::FileSystem& files, const std::string& data) {
   const auto pid = noted_pid(files, data);
   return pid && files.info(fmt::format("/proc/{}", *pid)).ok();

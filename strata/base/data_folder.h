@@ -35,6 +35,8 @@ inline constexpr std::string_view kDataInUseReason = "data_in_use";
 [[nodiscard]] std::string workers_path(const std::string& data);
 // Whether a server has ever used the folder.
 [[nodiscard]] bool is_data_folder(io::FileSystem& files, const std::string& folder);
+// A stopping server removes server.pid after it has closed its ports and drives.
+[[nodiscard]] bool has_pid_file(io::FileSystem& files, const std::string& data);
 // Whether the process that server.pid names exists.
 [[nodiscard]] bool has_running_server(io::FileSystem& files, const std::string& data);
 

@@ -11,13 +11,17 @@
 
 namespace strata::app {
 
-void find_server_first(CLI::App& command, std::string& data, CommandAction& chosen,
-                       CommandAction run) {
+void add_server_options(CLI::App& command, std::string& data, std::string& config) {
   command.add_option("--data", data, "Data folder of the server (or STRATA_DATA)")
       ->type_name("DIR");
-  const auto config = std::make_shared<std::string>();
-  command.add_option("--config", *config, "Configuration file of the server (or STRATA_CONFIG)")
+  command.add_option("--config", config, "Configuration file of the server (or STRATA_CONFIG)")
       ->type_name("FILE");
+}
+
+void find_server_first(CLI::App& command, std::string& data, CommandAction& chosen,
+                       CommandAction run) {
+  const auto config = std::make_shared<std::string>();
+  add_server_options(command, data, *config);
   const CommandAction found_and_run = [&data, config, run = std::move(run)] {
     Result<std::string> found = find_data_folder(data, *config);
     if (!found.ok()) return report_usage(found.error());

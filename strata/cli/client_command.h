@@ -45,7 +45,10 @@ template <typename Route, std::invocable<typename Route::Response> Text>
   return ExitCode::kOk;
 }
 
-// Adds --data and --config, and sets `run` as the command's action. `data`, which must live as long
+// Adds --data and --config, for find_data_folder().
+void add_server_options(CLI::App& command, std::string& data, std::string& config);
+
+// Adds these two options, and sets `run` as the command's action. `data`, which must live as long
 // as `run`, is resolved to the server's data folder first.
 void find_server_first(CLI::App& command, std::string& data, CommandAction& chosen,
                        CommandAction run);

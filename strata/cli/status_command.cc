@@ -1,4 +1,4 @@
-// strata status and strata health: show the running server's state, and whether it is ready.
+// strata status: shows the running server's state.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
@@ -13,9 +13,6 @@
 
 namespace strata::app {
 namespace {
-
-// A container's health check waits for no more than this.
-constexpr std::chrono::seconds kHealthTimeout{5};
 
 std::string cluster_text(const store::ClusterStatus& cluster) {
   const uint64_t available = cluster.available_bytes;  // 0: full, or not known yet
@@ -81,16 +78,6 @@ ExitCode show_status(const ClientArguments& arguments) {
   return call_and_print(arguments, routes::kGetStatus, {}, status_text);
 }
 
-ExitCode show_health(const ClientArguments& arguments) {
-  const auto health = call_route(arguments.data, routes::kGetHealth, {}, kHealthTimeout);
-  if (!health.ok()) return report(health.error());
-  std::string text = lines("{}\n", health->why);
-  for (const std::string& line : health->drives_away) text += lines("{}\n", line);
-  for (const std::string& line : health->volumes_failed) text += lines("{}\n", line);
-  print_json_or(arguments, *health, text);
-  return health->ready ? ExitCode::kOk : ExitCode::kFailed;
-}
-
 }  // namespace
 
 void add_status_command(CLI::App& program, CommandAction& chosen) {
@@ -100,16 +87,6 @@ void add_status_command(CLI::App& program, CommandAction& chosen) {
       "  strata status\n"
       "  strata status --data /srv/strata --json");
   make_client_command(*command, std::make_shared<ClientArguments>(), chosen, show_status);
-}
-
-void add_health_command(CLI::App& program, CommandAction& chosen) {
-  CLI::App* command = program.add_subcommand(
-      "health", "Exit with 0 if the running server is ready, for health checks");
-  command->footer(
-      "Says what /health/ready of the admin port says, without a port or another program.\n"
-      "Examples:\n"
-      "  strata health --data /srv/strata && echo ready");
-  make_client_command(*command, std::make_shared<ClientArguments>(), chosen, show_health);
 }
 
 }  // namespace strata::app

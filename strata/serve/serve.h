@@ -22,6 +22,7 @@ struct ServeArguments {
   std::array<std::vector<std::string>, kOptionCount> values;  // by index in the option table
   bool of_minio = false;                                      // `strata server`
   bool quiet = false;                                         // no start-up lines
+  bool silent = false;          // nor the ready lines of other servers
   std::optional<int> ready_fd;  // gets the status once the server is ready
   // An address without a host, such as ":9000", means all interfaces if the user has set
   // credentials, and otherwise loopback.

@@ -294,7 +294,7 @@ ExitCode serve(const ServeArguments& arguments) {
   if (scripts.run(InitStage::kReady)) {
     if (arguments.ready_fd) report_ready(*arguments.ready_fd, (*server)->status());
     (*server)->announce_ready();
-    announce_ready(options->like, info);
+    if (!arguments.silent) announce_ready(options->like, info);
     log::info("server.ready", {{"data", options->data},
                                {"ms", (*server)->status().ready_ms},
                                {"descriptors", *descriptors}});

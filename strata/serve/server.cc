@@ -13,6 +13,7 @@
 #include "strata/control/control_volumes.h"
 #include "strata/options/listener_table.h"
 #include "strata/serve/emulator_routes.h"
+#include "strata/serve/launcher_routes.h"
 #include "strata/serve/process.h"
 #include "strata/serve/ready_lines.h"
 #include "strata/serve/start_steps.h"
@@ -60,6 +61,7 @@ Status Server::open_control() {
   control_ = std::make_unique<ControlApi>(*runtime_.pool);
   control_->router().add(routes::kGetStatus, [this] { return status(); });
   control_->router().add(routes::kGetHealth, [this] { return health_.readiness(); });
+  add_launcher_routes(control_->router(), runtime_, *this);
   mount_control_routes(runtime_, services_, *control_);
   TRY(add_testing_routes(control_->router(), runtime_, services_, testing_));
   TRY(services_.open_queues([this] { return endpoints_->s3_url(); }));

@@ -15,6 +15,7 @@ WITHOUT_JSON = {
     "azurite": "runs the server with another program's options",
     "fake-gcs-server": "runs the server with another program's options",
     "clock advance": "takes the options of `clock`, so its own help lacks them; it is run below",
+    "exec": "its output is that of the command it runs",
     "compare": "writes report.json into its folder",
     "completion": "prints a shell script",
     "manual": "prints manual pages",

@@ -1,0 +1,90 @@
+// strata env: prints the variables that lead clients to the running server.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <CLI/CLI.hpp>
+#include <memory>
+
+#include "common/base/strings.h"
+#include "strata/base/client_environment.h"
+#include "strata/cli/client_command.h"
+
+namespace strata::app {
+namespace {
+
+struct EnvArguments : ClientArguments {
+  std::string format = "sh";
+};
+
+// Not shell_word(), whose $'...' is unknown to dash.
+std::string sh_assignment(const std::string& name, const std::optional<std::string>& value) {
+  if (!value) return fmt::format("unset {};\n", name);
+  if (is_alphanumeric_or(*value, "_-./:,")) return fmt::format("export {}={}\n", name, *value);
+  return fmt::format("export {}='{}'\n", name, fmt::join(split(*value, '\''), R"('\'')"));
+}
+
+std::string fish_assignment(const std::string& name, const std::optional<std::string>& value) {
+  if (!value) return fmt::format("set -e {};\n", name);
+  const std::string text = fmt::format("{}", fmt::join(split(*value, '\\'), R"(\\)"));
+  return fmt::format("set -gx {} '{}';\n", name, fmt::join(split(text, '\''), R"(\')"));
+}
+
+// Without quotes, which GitHub Actions and Docker would take for a part of the value.
+ExitCode print_dotenv(const EnvironmentChanges& changes) {
+  std::string text;
+  for (const auto& [name, value] : changes) {
+    if (!value) {
+      print_error(name + " may lead clients elsewhere, and dotenv cannot remove it: unset it");
+    } else if (has_control_character(*value)) {
+      return report(
+          {Code::kInvalidArgument, name + " has a control character: use another format"});
+    } else {
+      text += fmt::format("{}={}\n", name, *value);
+    }
+  }
+  print_exact(text);
+  return ExitCode::kOk;
+}
+
+ExitCode print_variables_as_json(const EnvironmentChanges& changes) {
+  nlohmann::json object;
+  for (const auto& [name, value] : changes) {
+    object[name] = value ? nlohmann::json(*value) : nlohmann::json();
+  }
+  return print_json(object);
+}
+
+ExitCode show_environment(const EnvArguments& arguments) {
+  const Result<EnvironmentChanges> changes = client_environment(arguments.data);
+  if (!changes.ok()) return report(changes.error());
+  if (arguments.json) return print_variables_as_json(*changes);
+  if (arguments.format == "dotenv") return print_dotenv(*changes);
+  const auto assignment = arguments.format == "fish" ? fish_assignment : sh_assignment;
+  std::string text;
+  for (const auto& [name, value] : *changes) {
+    // Removals go first, so that they also work where `eval $(strata env)` joins the lines.
+    text.insert(value ? text.size() : 0, assignment(name, value));
+  }
+  print_exact(text);
+  return ExitCode::kOk;
+}
+
+}  // namespace
+
+void add_env_command(CLI::App& program, CommandAction& chosen) {
+  CLI::App* command =
+      program.add_subcommand("env", "Print the variables that lead clients to the running server");
+  command->footer(
+      "The output holds the owner's secret key.\n"
+      "Examples:\n"
+      "  eval \"$(strata env)\"\n"
+      "  strata env --format fish | source\n"
+      "  strata env --format dotenv >> \"$GITHUB_ENV\"");
+  const auto arguments = std::make_shared<EnvArguments>();
+  make_client_command(*command, arguments, chosen, show_environment);
+  command->add_option("--format", arguments->format, "Syntax of the output (default: sh)")
+      ->transform(one_of({"sh", "fish", "dotenv"}))
+      ->excludes("--json");
+}
+
+}  // namespace strata::app

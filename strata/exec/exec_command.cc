@@ -1,0 +1,60 @@
+// strata exec: runs a command with a temporary server and the variables that lead to it.
+#include <CLI/CLI.hpp>
+#include <memory>
+
+#include "strata/base/commands.h"
+#include "strata/base/control_client.h"
+#include "strata/exec/foreground_command.h"
+#include "strata/exec/temporary_server.h"
+
+namespace strata::app {
+namespace {
+
+constexpr const char* kExecFooter =
+    "The options are those of `strata serve --temporary`, but by default every listener takes a\n"
+    "free port and only errors are logged. The command gets the variables of `strata env`.\n"
+    "The exit status is the command's; 126 if it cannot be run, 127 if it is not found, and 1 if\n"
+    "it succeeded but the server died.\n"
+    "Examples:\n"
+    "  strata exec -- npm test\n"
+    "  strata exec --buckets photos -- go test ./...\n"
+    "  strata exec --init fixtures.toml --log-level info -- mvn test";
+
+ExitCode run_with_server(const ServeArguments& arguments, const std::vector<std::string>& words) {
+  auto server = std::make_unique<TemporaryServer>();
+  if (const ExitCode started = server->start(arguments); started != ExitCode::kOk) return started;
+  const Result<EnvironmentChanges> environment = client_environment(server->data());
+  if (!environment.ok()) return report(environment.error());
+  const Result<int> status = run_in_foreground(
+      {words, *environment, std::bind_front(&TemporaryServer::child_ended, server.get())});
+  if (!status.ok()) return report(status.error());
+  const bool server_ok = server->stop();
+  server.reset();  // exit_like() may not return
+  return *status == 0 && !server_ok ? ExitCode::kFailed : exit_like(*status);
+}
+
+}  // namespace
+
+void add_exec_command(CLI::App& program, CommandAction& chosen) {
+  CLI::App* command =
+      program.add_subcommand("exec", "Run a command with a temporary server of its own");
+  command->footer(kExecFooter);
+  const auto arguments = std::make_shared<ServeArguments>();
+  add_serve_options(*command, arguments);
+  command->remove_option(command->get_option("--ready-fd"));
+  // The arguments stay unparsed: in a list, CLI11 would take a word such as [a,b] apart.
+  const CLI::Option* name = command->add_option("COMMAND")
+                                ->description("After --, the program and its arguments")
+                                ->required();
+  command->prefix_command();
+  command->callback([&chosen, arguments, command, name] {
+    std::vector<std::string> words = command->remaining();
+    if (words.empty() || words.front() != "--") {
+      throw CLI::ValidationError("write the command after --, as in: strata exec -- npm test");
+    }
+    words.front() = name->results().front();
+    chosen = [arguments, words] { return run_with_server(*arguments, words); };
+  });
+}
+
+}  // namespace strata::app
