@@ -5,16 +5,17 @@
 # shellcheck disable=SC2317  # fetch_* and build_* are called by name
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
-sources=$PWD/tests/clients/sdk
 out=$PWD/build/sdk
 jobs=${STRATA_SDK_JOBS:-2}
 
-# "TOOL [PACKAGE]". Without a package the client is our program in tests/clients/sdk/NAME, pinned by the files there.
+# "TOOL [PACKAGE]". Without a package the client is our program in tests/clients/sdk/NAME, pinned by the files there;
+# example-NAME is in deploy/examples/NAME.
 declare -A clients=(
   [js]=npm [google-js]=npm [azure-js]=npm
   [go]=go [google-go]=go [azure-go]=go
   [java]=mvn [google-java]=mvn [azure-java]=mvn
   [rust]=cargo
+  [example-go]=go [example-java]=mvn [example-node]=npm
   [coldsnap]="cargo coldsnap@0.12.0"
   [csi-sanity]="go github.com/kubernetes-csi/csi-test/v5/cmd/csi-sanity@v5.6.0"
   [gcsfuse]="go github.com/googlecloudplatform/gcsfuse/v3@v3.13.0"
@@ -27,7 +28,7 @@ declare -A clients=(
 # Each runs in the client's folder, with the package as its argument.
 fetch_npm() { npm ci --no-audit --no-fund --ignore-scripts; }
 build_npm() { node --check client.mjs; }
-fetch_go() { if [ -n "$1" ]; then go install -n "$1" 2>&1 | tail -n 20; else go list -deps . >/dev/null; fi; }
+fetch_go() { if [ -n "$1" ]; then go install -n "$1" 2>&1 | tail -n 20; else go list -deps -test . >/dev/null; fi; }
 build_go() { if [ -n "$1" ]; then GOBIN=$PWD/bin go install -p "$jobs" "$1"; else go build -p "$jobs" -o client .; fi; }
 fetch_mvn() { mvn -q -B dependency:copy-dependencies -DoutputDirectory=target/jars; }
 build_mvn() { mvn -q -B package; }
@@ -41,12 +42,20 @@ build_cargo() {
 }
 fetch_micromamba() { micromamba create --yes --quiet --prefix "$PWD/conda" --override-channels -c conda-forge "$1"; }
 build_micromamba() { ln -s conda/bin bin; }
+# An example's tests are built, and none is run. Maven fetches its test runner only when it starts that.
+build_example_go() { go test -p "$jobs" -run '^$'; }
+build_example_mvn() { mvn -q -B test -Dgroups=no-such-tag; }
+build_example_npm() { node --check claim.test.mjs; }
 
 # install_client NAME: fails if the client was downloaded and does not build.
 install_client() {
   local name=$1 folder=$out/$1 log=$out/$1.log tool package pin
   read -r tool package <<<"${clients[$name]}"
-  pin=${package:-$(cd "$sources/$name" && find . -type f -exec sha256sum {} + | LC_ALL=C sort | sha256sum)}
+  local sources=tests/clients/sdk/$name build=build_$tool
+  if [[ $name == example-* ]]; then
+    sources=deploy/examples/${name#example-} build=build_example_$tool
+  fi
+  pin=${package:-$(cd "$sources" && find . -type f -exec sha256sum {} + | LC_ALL=C sort | sha256sum)}
   [ "$(cat "$folder/ready" 2>/dev/null)" != "$pin" ] || return 0
   rm -rf "$folder" "${out:?}/bin/$name"
   if ! command -v "$tool" >/dev/null; then
@@ -55,12 +64,12 @@ install_client() {
   fi
   echo "Installing the client $name"
   mkdir -p "$folder"
-  [ -n "$package" ] || cp -r "$sources/$name/." "$folder"
+  [ -n "$package" ] || cp -r "$sources/." "$folder"
   if ! (cd "$folder" && "fetch_$tool" "$package") >"$log" 2>&1; then
     echo "not available: $name: $tool could not download it; see $log"
     return 0
   fi
-  if ! (cd "$folder" && "build_$tool" "$package") >>"$log" 2>&1; then
+  if ! (cd "$folder" && "$build" "$package") >>"$log" 2>&1; then
     tail -n 20 "$log" >&2
     echo "The client $name does not build; the whole output is in $log" >&2
     return 1
