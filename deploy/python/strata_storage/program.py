@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import signal
 import sys
 
 PROGRAM = pathlib.Path(__file__).resolve().parent / "bundle/bin/strata"
@@ -15,4 +16,7 @@ def server_program() -> str:
 def main() -> None:
     # The comparison runs in this Python, which has the package's extras.
     os.environ.setdefault("STRATA_COMPARE_PYTHON", sys.executable)
+    # Python ignores these, and the command of `strata exec` would inherit that.
+    for number in (signal.SIGPIPE, signal.SIGXFSZ):
+        signal.signal(number, signal.SIG_DFL)
     os.execv(PROGRAM, ["strata", *sys.argv[1:]])
