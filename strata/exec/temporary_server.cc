@@ -36,7 +36,8 @@ constexpr std::chrono::milliseconds kReapRetry{1};
 constexpr std::string_view kOtherServersVariables =
     "STRATA_DATA STRATA_SERVER_FILE STRATA_CONFIG STRATA_DRIVE STRATA_REPLICAS STRATA_DURABILITY "
     "STRATA_ACCEPT_LOSS STRATA_STORE STRATA_DATA_POOL STRATA_RBD_POOL STRATA_KMS_KEY_FILE "
-    "STRATA_NBD_SOCKET STRATA_PUBLIC_URL STRATA_TRUSTED_PROXY STRATA_TLS_CERT STRATA_TLS_KEY";
+    "STRATA_NBD_SOCKET STRATA_PUBLIC_URL STRATA_TRUSTED_PROXY STRATA_TLS_CERT STRATA_TLS_KEY "
+    "GATEWAY_LISTEN LOCALSTACK_GATEWAY_LISTEN EDGE_PORT LOCALSTACK_EDGE_PORT";
 
 void isolate_server_environment(const std::string& keys_file) {
   for (const std::string& name : variable_names()) {
@@ -49,6 +50,7 @@ void isolate_server_environment(const std::string& keys_file) {
     if (option.value_name == "HOST:PORT") unsetenv(option.variable().c_str());
   }
   setenv("AWS_SHARED_CREDENTIALS_FILE", keys_file.c_str(), 1);
+  setenv("AWS_CONFIG_FILE", keys_file.c_str(), 1);  // for init scripts
 }
 
 // For the server's own requests, as to --sqs-endpoint, instead of ~/.aws/credentials.

@@ -293,8 +293,10 @@ ExitCode serve(const ServeArguments& arguments) {
   setup.set_endpoint(info.s3);
   if (scripts.run(InitStage::kReady)) {
     if (arguments.ready_fd) report_ready(*arguments.ready_fd, (*server)->status());
-    (*server)->announce_ready();
-    if (!arguments.silent) announce_ready(options->like, info);
+    if (!arguments.silent) {
+      (*server)->announce_ready();
+      announce_ready(options->like, info);
+    }
     log::info("server.ready", {{"data", options->data},
                                {"ms", (*server)->status().ready_ms},
                                {"descriptors", *descriptors}});

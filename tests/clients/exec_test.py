@@ -75,6 +75,7 @@ class Environment(ExecCase):
     def test_options_apply_and_another_servers_variables_do_not(self) -> None:
         self.environment.update(STRATA_DATA="other", STRATA_S3="off", STRATA_CONFIG="none", STRATA_REPLICAS="3",
                                 STRATA_SERVER_FILE="other", STRATA_ROOT_USER="me", STRATA_ROOT_PASSWORD="mine")
+        self.environment["GATEWAY_LISTEN"] = "127.0.0.1:4566"
         variables = self.variables("--like", "localstack", "--region", "eu-west-1")
         self.assertEqual((variables["AWS_REGION"], variables["AWS_SECRET_ACCESS_KEY"]), ("eu-west-1", "mine"))
         self.assertNotEqual(variables["AWS_ENDPOINT_URL"], "http://127.0.0.1:4566")
