@@ -18,6 +18,10 @@ pkg_check_modules(RE2 QUIET IMPORTED_TARGET GLOBAL re2)
 strata_need(RE2_FOUND "re2 (by pkg-config)")
 # Its -pthread would keep the precompiled headers from being used; the C library has had the threads since 2.34.
 set_property(TARGET PkgConfig::RE2 PROPERTY INTERFACE_COMPILE_OPTIONS "")
+if(OPENSSL_VERSION VERSION_LESS 3.2)  # later ones have Argon2 themselves
+  pkg_check_modules(ARGON2 QUIET IMPORTED_TARGET GLOBAL libargon2)
+  strata_need(ARGON2_FOUND "libargon2 (by pkg-config)")
+endif()
 # Some distributions describe toml++ to pkg-config only, others to CMake only.
 pkg_check_modules(TOMLPP QUIET IMPORTED_TARGET GLOBAL tomlplusplus)
 if(TOMLPP_FOUND)

@@ -11,6 +11,9 @@
 #include "strata/base/terminal.h"
 #include "strata/base/version.h"
 #include "strata/serve/emulator_arguments.h"
+#include "strata/serve/minio_arguments.h"
+#include "strata/serve/minio_output.h"
+#include "strata/serve/program_names.h"
 
 namespace strata::app {
 namespace {
@@ -58,6 +61,7 @@ void rewrite_other_programs(std::vector<std::string>& arguments) {
   } else if (is_fake_gcs_flag(arguments.front())) {
     arguments.insert(arguments.begin(), "fake-gcs-server");
   }
+  normalize_minio_arguments(arguments);
 }
 
 }  // namespace
@@ -66,7 +70,12 @@ ExitCode run_command_line(std::vector<std::string> arguments) {
   CommandAction chosen;
   CLI::App program("An S3-compatible object server and a block-volume server in one program.",
                    "strata");
-  program.set_version_flag("--version", std::string("strata ") + std::string(kVersion));
+  if (!linked_name().empty()) arguments.emplace(arguments.begin(), linked_name());
+  if (!arguments.empty() && arguments.front() == "minio") {
+    program.set_version_flag("-v,--version", minio_version());
+  } else {
+    program.set_version_flag("--version", std::string("strata ") + std::string(kVersion));
+  }
   program.require_subcommand(1);
   program.footer(kFooter);
   for (const AddCommand add : kCommands) add(program, chosen);

@@ -5,6 +5,7 @@ packages_build=(
   libboost-dev liburing-dev librocksdb-dev libxxhash-dev libisal-dev libssl-dev libpugixml-dev libcli11-dev
   libgoogle-perftools-dev libtomlplusplus-dev nlohmann-json3-dev libspdlog-dev libfmt-dev prometheus-cpp-dev
   librados-dev librbd-dev  # the headers only: Ceph's libraries are loaded at run time
+  libargon2-dev  # the bodies of MinIO's admin calls
   libre2-dev  # regular expressions and globs
   libcurl4-openssl-dev  # snapshots at another S3 endpoint
   esbuild node-react node-react-dom  # the web console's page

@@ -19,6 +19,7 @@ PACKAGE = "strata_storage"
 DESCRIPTION = "An S3-compatible object server and a block-volume server in one program, with pytest fixtures"
 ENTRY_POINTS = f"""[console_scripts]
 strata = {PACKAGE}.program:main
+strata-link = {PACKAGE}.link:main
 
 [pytest11]
 strata = {PACKAGE}.fixtures

@@ -1,7 +1,7 @@
 // Handles /v1/buckets: list, create, set access, empty and delete.
 #include <algorithm>
 
-#include "common/runtime/async/when_all.h"
+#include "objstore/api/shared/empty_bucket.h"
 #include "strata/control/object_routes.h"
 #include "strata/control/public_bucket.h"
 #include "strata/routes/buckets.h"
@@ -9,10 +9,6 @@
 
 namespace strata::app {
 namespace {
-
-// Keeps each request short; the client repeats it.
-constexpr size_t kVersionsEmptiedMax = 1000;
-constexpr size_t kRemovalsAtOnce = 32;
 
 Result<routes::BucketList> describe_buckets(const AccessDeps& deps) {
   TRY_ASSIGN(const std::vector<object::BucketInfo> buckets,
@@ -48,34 +44,6 @@ Status require_users_own(const AccessDeps& deps, const std::string& bucket) {
   return Error(Code::kPermissionDenied, "snapshots are kept in this bucket: it stays");
 }
 
-async::Task<Result<routes::DeletedObjects>> empty_some(object::ObjectStore& objects,
-                                                       std::string bucket) {
-  object::ListVersionsRequest list;
-  list.bucket = bucket;
-  list.versions_max = kVersionsEmptiedMax;
-  CO_TRY_ASSIGN(const object::ListVersionsPage page,
-                co_await objects.list_versions(std::move(list)));
-  const size_t count = page.versions.size();
-  for (size_t begin = 0; begin < count; begin += kRemovalsAtOnce) {
-    const size_t end = std::min(begin + kRemovalsAtOnce, count);
-    std::vector<async::Task<Result<object::Removal>>> tasks;
-    for (size_t i = begin; i < end; ++i) {
-      object::RemoveRequest remove;
-      remove.bucket = bucket;
-      remove.key = page.versions[i].info.key;
-      remove.version_id = page.versions[i].info.version_id;
-      tasks.push_back(objects.remove(std::move(remove)));
-    }
-    const std::vector<Result<object::Removal>> outcomes =
-        co_await async::when_all(std::move(tasks));
-    for (size_t i = begin; i < end; ++i) {
-      if (outcomes[i - begin].ok()) continue;
-      co_return outcomes[i - begin].error().with_context(page.versions[i].info.key);
-    }
-  }
-  co_return routes::DeletedObjects{count, page.truncated};
-}
-
 }  // namespace
 
 void add_bucket_routes(gateway::Router& router, const AccessDeps& deps,
@@ -88,7 +56,10 @@ void add_bucket_routes(gateway::Router& router, const AccessDeps& deps,
   router.add(routes::kEmptyBucket,
              [deps](const gateway::Named& bucket) -> Result<routes::DeletedObjects> {
                TRY(require_users_own(deps, bucket.name));
-               return deps.loops.run(empty_some(deps.objects, bucket.name));
+               // One step keeps the request short; the client repeats it.
+               TRY_ASSIGN(const api::RemovedVersions removed,
+                          deps.loops.run(api::empty_some(deps.objects, bucket.name)));
+               return routes::DeletedObjects{removed.count, removed.more};
              });
   router.add(routes::kDeleteBucket, [deps](const gateway::Named& bucket) -> Status {
     TRY(require_users_own(deps, bucket.name));

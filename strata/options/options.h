@@ -96,6 +96,9 @@ struct ServeOptions {
   std::string azure_token_key;  // a file; empty: likewise
   std::optional<HostPort> gce;  // Google Compute Engine's disks; its clients are those of gcs
   bool gce_given = false;       // as for Cloud Storage
+  // The start goes on without these ports if they are taken.
+  bool admin_optional = false;
+  bool nbd_optional = false;
   std::optional<HostPort> nbd;
   std::optional<std::string> nbd_socket;
   std::map<std::string, std::string, std::less<>> public_urls;  // by listener, as "s3"

@@ -7,6 +7,7 @@
 
 #include <array>
 #include <utility>
+#include "objstore/api/minio_admin/admin_protocol.h"
 #include "objstore/api/s3/s3_protocol.h"
 #include "strata/control/control_api.h"
 
@@ -37,7 +38,7 @@ constexpr auto kReplacements = std::to_array<std::pair<std::string_view, std::st
     {"trace", "the server's log, or the console's list of requests"},
 });
 
-// The body of the 501 for `mc admin`, which shows its message.
+// The body of the 501 for an admin call that is not served. mc shows its message.
 std::string minio_admin_refusal(std::string_view path) {
   std::string_view instead = "`strata --help` to find the command";
   for (const auto& [part, replacement] : kReplacements) {
@@ -46,7 +47,7 @@ std::string minio_admin_refusal(std::string_view path) {
     break;
   }
   return fmt::format(
-      R"({{"Code":"NotImplemented","Message":"This is Strata, without MinIO's admin API. Use {}"}})",
+      R"({{"Code":"NotImplemented","Message":"This is Strata: of MinIO's admin API it serves only signed calls for users, groups, policies, service accounts and info. Use {}"}})",
       instead);
 }
 
@@ -105,7 +106,10 @@ async::Task<gateway::Protocol*> AwsRouter::choose_by_path(const http::RequestHea
   if (path.starts_with(kMinioAdminPaths)) {
     std::string bucket(kMinioBucket);
     const Result<object::BucketInfo> there = co_await objects_.bucket(std::move(bucket));
-    if (!there.ok() && there.error().code == Code::kNotFound) co_return this;
+    if (!there.ok() && there.error().code == Code::kNotFound) {
+      if (minio_admin::AdminProtocol::matches_request(head)) co_return &minio_admin_;
+      co_return this;
+    }
   }
   const bool for_admin =
       path.starts_with(kMinioHealth) || (public_metrics_ && path.starts_with(kMinioMetrics));

@@ -191,9 +191,14 @@ Status BlockServer::listen(const ServeOptions& options) {
       options.nbd_tls == nbd::TlsMode::kOff ? nbd::TlsMode::kOff : nbd::TlsMode::kOptional;
   if (options.nbd) {
     Result<async::Listener> listener = async::Listener::tcp(*options.nbd);
-    if (!listener.ok()) return listen_error(listener.error(), "nbd");
-    tcp_ = HostPort{options.nbd->host, listener->port()};
-    listeners_.push_back({listener->take(), options.nbd_tls});
+    if (listener.ok()) {
+      tcp_ = HostPort{options.nbd->host, listener->port()};
+      listeners_.push_back({listener->take(), options.nbd_tls});
+    } else if (options.nbd_optional) {
+      log::info("nbd.off", {{"why", listener.error().message}, {"choose", "--nbd HOST:PORT"}});
+    } else {
+      return listen_error(listener.error(), "nbd");
+    }
   }
   if (options.nbd_socket) {
     TRY_ASSIGN(async::Listener listener, async::Listener::unix_socket(*options.nbd_socket));

@@ -5,10 +5,12 @@
 
 #include "blockdev/export/registry/volume_file.h"
 #include "common/runtime/async/socket.h"
+#include "objstore/api/minio_admin/admin_protocol.h"
 #include "objstore/api/s3/s3_protocol.h"
 #include "objstore/api/test_api/test_api_protocol.h"
 #include "strata/base/version.h"
 #include "strata/control/object_routes.h"
+#include "strata/serve/process.h"
 
 namespace strata::app {
 namespace {
@@ -22,6 +24,21 @@ std::string owner_secrets(const Credentials& credentials, bool any_key) {
   std::string all = (any_key ? "*" : "=") + credentials.user + '\0' + credentials.password;
   for (const KeyPair& pair : credentials.others) all += '\0' + pair.user + '\0' + pair.password;
   return all;
+}
+
+std::unique_ptr<gateway::Protocol> make_minio_admin(Runtime& runtime, ObjectServer& objects) {
+  const auto server_state = [&objects] {
+    return minio_admin::ServerState{"strata " + std::string(kVersion),
+                                    std::chrono::duration_cast<std::chrono::seconds>(process_age()),
+                                    objects.status()};
+  };
+  return std::make_unique<minio_admin::AdminProtocol>(
+      minio_admin::AdminProtocol::Deps{.objects = objects.service(),
+                                       .pool = *runtime.pool,
+                                       .random = runtime.random,
+                                       .authenticate = objects.s3().authenticate_for("s3", false),
+                                       .server_state = server_state,
+                                       .serves_users = runtime.options.like == Like::kMinio});
 }
 
 }  // namespace
@@ -40,9 +57,10 @@ Status HttpEndpoints::bind_requested() {
     TRY_ASSIGN(certificate_, CertificateMonitor::start(runtime_.files, options_.tls_files,
                                                        {"http/1.1", "http/1.0"}));
   }
-  aws_router_ = std::make_unique<AwsRouter>(services_.objects->s3(), *services_.disk_apis,
-                                            *services_.queues, admin_api_, localstack_,
-                                            services_.objects->objects(), options_.public_metrics);
+  minio_admin_ = make_minio_admin(runtime_, *services_.objects);
+  aws_router_ = std::make_unique<AwsRouter>(
+      services_.objects->s3(), *services_.disk_apis, *services_.queues, admin_api_, localstack_,
+      *minio_admin_, services_.objects->objects(), options_.public_metrics);
   TRY_ASSIGN(google_azure_,
              GoogleAzureApis::open(options_, runtime_.credentials,
                                    {services_.objects->service(), *services_.disk_apis,
@@ -149,7 +167,7 @@ Status HttpEndpoints::open_apis(bool by_default) {
 }
 
 Status HttpEndpoints::open_admin(const AccessDeps& access) {
-  Listeners::Row row{"admin", options_.admin, &admin_api_, false, web_limits()};
+  Listeners::Row row{"admin", options_.admin, &admin_api_, options_.admin_optional, web_limits()};
   if (options_.console != ConsoleUse::kOff) {
     ConsoleInfo info;
     info.version = kVersion;

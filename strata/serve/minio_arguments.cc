@@ -3,7 +3,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <utility>
+
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "common/runtime/io/file_system.h"
 
 namespace strata::app {
@@ -48,7 +52,38 @@ void set_unless_given(ServeArguments& into, std::string_view key, std::vector<st
   if (there.empty()) there = std::move(values);
 }
 
+constexpr std::string_view kGeneralSwitches = "quiet anonymous json compat no-compat";
+constexpr std::string_view kGeneralOptions = "certs-dir S config-dir C";
+
+// "name" of "-name" and "--name=value"; empty if the word is no flag.
+std::string_view minio_flag_name(std::string_view word) {
+  if (!word.starts_with('-')) return {};
+  word.remove_prefix(word.starts_with("--") ? 2 : 1);
+  return word.substr(0, word.find('='));
+}
+
 }  // namespace
+
+void normalize_minio_arguments(std::vector<std::string>& arguments) {
+  auto command = arguments.begin();
+  for (bool is_value = false; command != arguments.end(); ++command) {
+    if (std::exchange(is_value, false)) continue;
+    const std::string_view name = minio_flag_name(*command);
+    if (has_word(kGeneralSwitches, name)) continue;
+    if (!has_word(kGeneralOptions, name)) break;
+    is_value = command->find('=') == std::string::npos;
+  }
+  if (command == arguments.end() || *command != "server") return;
+  std::rotate(arguments.begin(), command, command + 1);
+  for (std::string& word : arguments) {
+    const std::string_view name = minio_flag_name(word);
+    if (name.size() < 2 || word.starts_with("--")) continue;
+    if (has_word(kGeneralSwitches, name) || has_word(kGeneralOptions, name) ||
+        has_word(kMinioTuningFlags, name) || has_word("address console-address", name)) {
+      word.insert(word.begin(), '-');
+    }
+  }
+}
 
 Result<std::vector<std::string>> expand_folders(const std::vector<std::string>& patterns) {
   std::vector<std::string> folders;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "common/base/result.h"
@@ -15,6 +16,15 @@ struct MinioCommand {
   std::string console_address;  // empty: the default of --admin
   std::string certificates;     // folder of public.crt and private.key; empty: no TLS
 };
+
+// The flags of `minio server` that take a value and change nothing here.
+inline constexpr std::string_view kMinioTuningFlags =
+    "listeners shutdown-timeout idle-timeout read-header-timeout conn-user-timeout dns-cache-ttl "
+    "max-idle-conns-per-host memlimit send-buf-size recv-buf-size";
+
+// Rewrites the arguments of `minio` for this program's parser: `server` moves before the general
+// flags, and long flags get two dashes. Other commands stay as they are.
+void normalize_minio_arguments(std::vector<std::string>& arguments);
 
 // "/disk{1...3}" as /disk1 /disk2 /disk3, with as many digits as the first number has; several
 // braces multiply. kInvalidArgument for what is no folder of this machine, and past kDrivesMax.

@@ -17,6 +17,8 @@ Status check_ports(const ServeOptions& options) {
     const std::optional<HostPort>& address = options.*spec.address;
     // A conflict on a port that nobody asked for does not stop the start.
     if (!address || spec.by_default(options)) continue;
+    if (spec.address == &ServeOptions::admin && options.admin_optional) continue;
+    if (spec.address == &ServeOptions::nbd && options.nbd_optional) continue;
     Result<async::Listener> listener = async::Listener::tcp(*address);
     if (listener.ok()) {
       free.push_back(std::move(*listener));

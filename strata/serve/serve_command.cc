@@ -30,8 +30,10 @@
 #include "strata/serve/bucket_folders.h"
 #include "strata/serve/emulator_arguments.h"
 #include "strata/serve/localstack_variables.h"
+#include "strata/serve/minio_output.h"
 #include "strata/serve/minio_variables.h"
 #include "strata/serve/process.h"
+#include "strata/serve/program_names.h"
 #include "strata/serve/ready_fd.h"
 #include "strata/serve/script_setup.h"
 #include "strata/serve/serve.h"
@@ -122,6 +124,8 @@ Result<ServeOptions> gather_options(const ServeArguments& arguments, const Minio
     if (values.is_foreign("region")) options.any_region = true;
     if (values.is_foreign("domain")) options.domains.emplace_back("localhost");
   }
+  options.admin_optional = arguments.of_minio && values.given("admin").empty();
+  options.nbd_optional = arguments.of_minio && values.given("nbd").empty();
   options.public_metrics = minio.public_metrics();
   options.webhooks.merge(minio.webhooks().webhooks);
   options.gcs_plain = arguments.gcs_plain;
@@ -184,6 +188,8 @@ Result<Credentials> find_credentials(const ServeArguments& arguments, const Mini
                                      ServeOptions& options) {
   std::map<std::string, std::string, std::less<>> of_aws;
   for (const char* name : {"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"}) {
+    // The suite that starts a link has set them for its clients.
+    if (linked_name() == "minio") break;
     TRY_ASSIGN(of_aws[name], secret_variable(name));
   }
   const auto variable = [&](const char* name) {
@@ -211,11 +217,8 @@ Result<Credentials> find_credentials(const ServeArguments& arguments, const Mini
 }
 
 // Prints the ready line that launchers of such a server wait for.
-void announce_ready(Like like, const BannerInfo& info) {
-  if (like == Like::kMinio && info.s3) {
-    print_note(
-        fmt::format("API: {}{}", info.s3_tls ? "https://" : "http://", info.s3->to_string()));
-  }
+void announce_ready(const ServeArguments& arguments, Like like, const BannerInfo& info) {
+  if (like == Like::kMinio) announce_as_minio(info, arguments.quiet || !arguments.of_minio);
 }
 
 ExitCode fail(const Error& error, ExitCode code) {
@@ -286,7 +289,7 @@ ExitCode serve(const ServeArguments& arguments) {
   }
   record_data_folder(options->data);
   BannerInfo info = (*server)->banner_info();
-  info.program = program_called_as();
+  info.program = linked_name().empty() ? program_called_as() : "strata";
   info.can_compare = comparison_package().ok();
   std::ranges::move((*server)->health().broken_attachments(), std::back_inserter(info.warnings));
   if (!arguments.quiet) print(banner(info));
@@ -295,7 +298,7 @@ ExitCode serve(const ServeArguments& arguments) {
     if (arguments.ready_fd) report_ready(*arguments.ready_fd, (*server)->status());
     if (!arguments.silent) {
       (*server)->announce_ready();
-      announce_ready(options->like, info);
+      announce_ready(arguments, options->like, info);
     }
     log::info("server.ready", {{"data", options->data},
                                {"ms", (*server)->status().ready_ms},

@@ -167,7 +167,7 @@ BannerInfo Server::banner_info() const {
   out.azure = endpoints_->listeners().address("azure");
   out.gce = endpoints_->listeners().address("gce");
   out.admin = endpoints_->listeners().address("admin");
-  out.console = endpoints_->has_console();
+  out.console = endpoints_->has_console() && out.admin.has_value();
   out.s3_tls = endpoints_->has_tls();
   out.nbd = services_.blocks->tcp();
   out.nbd_tls = options_.nbd_tls;

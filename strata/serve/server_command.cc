@@ -4,11 +4,14 @@
 #include <CLI/CLI.hpp>
 #include <sstream>
 
+#include "common/base/strings.h"
+#include "common/base/user_input.h"
 #include "common/runtime/io/posix_file_system.h"
 #include "strata/base/commands.h"
 #include "strata/base/terminal.h"
 #include "strata/serve/minio_arguments.h"
 #include "strata/serve/minio_variables.h"
+#include "strata/serve/program_names.h"
 
 namespace strata::app {
 namespace {
@@ -26,6 +29,7 @@ constexpr const char* kServerFooter =
 struct ServerArguments {
   MinioCommand command;
   std::shared_ptr<ServeArguments> options = std::make_shared<ServeArguments>();
+  std::string config_folder;
   bool json = false;
 };
 
@@ -54,17 +58,61 @@ void warn_about_data(io::FileSystem& files, const std::vector<std::string>& fold
   }
 }
 
+// As on MinIO, a folder without certificate and key means plain HTTP.
+void find_certificates(io::FileSystem& files, ServerArguments& arguments) {
+  std::string& folder = arguments.command.certificates;
+  const bool named = !folder.empty();
+  if (!named && !arguments.config_folder.empty()) {
+    folder = io::join_path(arguments.config_folder, "certs");
+  } else if (!named && !linked_name().empty()) {
+    folder = "~/.minio/certs";
+  }
+  if (folder.empty()) return;
+  for (const char* name : {"public.crt", "private.key"}) {
+    const auto found = files.info(io::join_path(expand_home(folder), name));
+    if (found.ok() || (named && found.error().code != Code::kNotFound)) return;
+  }
+  if (named) print_error(folder + " has no public.crt and private.key: serving without TLS");
+  folder.clear();
+}
+
+void use_link_defaults(const MinioCommand& command, ServeArguments& options) {
+  // MinIO logs no requests, so fixtures leave its output in a pipe that nobody reads.
+  options.defaults["log_level"] = "warning";
+  // With weak credentials these then stay on loopback instead of failing.
+  options.s3_names_no_host |= command.address.starts_with("0.0.0.0:");
+  options.admin_names_no_host |= command.console_address.starts_with("0.0.0.0:");
+  // The suite may need the ports that MinIO leaves free.
+  for (const char* key : {"nbd", "gcs", "azure", "gce"}) options.defaults[key] = "off";
+  options.defaults["admin"] = "127.0.0.1:0";
+}
+
+// These are accepted, hidden from the help, and named in a warning.
+void add_tuning_flags(CLI::App& command, const std::shared_ptr<ServeArguments>& options) {
+  for (const std::string_view name : split(kMinioTuningFlags, ' ')) {
+    const std::string flag = fmt::format("--{}", name);
+    const auto note = [options, flag](const std::string&) {
+      options->without_effect.push_back(flag);
+    };
+    command.add_option_function<std::string>(flag, note)->group("");
+  }
+  const auto note_switch = [options] { options->without_effect.emplace_back("--no-compat"); };
+  command.add_flag_callback("--no-compat", note_switch)->group("");
+}
+
 ExitCode serve_as_minio(ServerArguments arguments, bool address_given) {
   io::PosixFileSystem files;
   const Result<MinioVariables> variables = MinioVariables::read(files, minio_environment());
   if (!variables.ok()) return report_usage(variables.error());
   read_variables(*variables, address_given, arguments.command);
+  find_certificates(files, arguments);
   ServeArguments options = *arguments.options;
   if (const Status done = translate(arguments.command, options); !done.ok()) {
     return report_usage(done.error());
   }
   const Result<std::vector<std::string>> folders = expand_folders(arguments.command.folders);
   if (folders.ok()) warn_about_data(files, *folders);
+  if (!linked_name().empty()) use_link_defaults(arguments.command, options);
   if (arguments.json) options.values.at(find_option_by_key("log_format").value()) = {"json"};
   if (options.quiet) options.defaults["log_level"] = "warning";
   return serve(options);
@@ -90,6 +138,10 @@ void add_server_command(CLI::App& program, CommandAction& chosen) {
       ->add_option("-S,--certs-dir", command.certificates,
                    "Folder of public.crt and private.key, for TLS")
       ->type_name("DIR");
+  subcommand
+      ->add_option("-C,--config-dir", arguments->config_folder, "Stands for --certs-dir DIR/certs")
+      ->type_name("DIR");
+  add_tuning_flags(*subcommand, arguments->options);
   // Both flags are no-ops: no secret is ever logged, and S3 is followed strictly.
   subcommand->add_flag("--anonymous")->description("No secrets in the log, as always");
   subcommand->add_flag("--compat")->description("S3 to the letter, as always");

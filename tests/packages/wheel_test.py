@@ -74,6 +74,9 @@ class Wheel(unittest.TestCase):
             bin_folder = self.environment(f"{folder}/venv", build("package", "wheel"), "pytest", "pytest-xdist",
                                           "boto3")
             self.assertTrue(run(bin_folder / "strata", "version").startswith("strata "))
+            self.assertFalse((bin_folder / "minio").exists())
+            run(bin_folder / "strata-link", "minio")
+            self.assertTrue(run(bin_folder / "minio", "--version").startswith("minio version RELEASE."))
             test = pathlib.Path(folder) / "test_user.py"
             test.write_text(textwrap.dedent(USER_TEST))
             for workers in ("0", "2"):

@@ -14,6 +14,7 @@ constexpr std::string_view kBucketActions[] = {
     "s3:DeleteBucketMetadataTableConfiguration",
     "s3:DeleteBucketPolicy",
     "s3:DeleteBucketWebsite",
+    "s3:ForceDeleteBucket",  // MinIO's
     "s3:GetAccelerateConfiguration",
     "s3:GetAnalyticsConfiguration",
     "s3:GetBucketAbac",

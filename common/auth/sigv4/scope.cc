@@ -62,8 +62,8 @@ Result<Credential> parse_credential(std::string_view text, std::string_view reas
   if (date.size() != kDateBytes || !std::all_of(date.begin(), date.end(), is_digit)) {
     return refuse("the credential's date must be YYYYMMDD");
   }
-  // MinIO's libraries name no region when they ask for temporary keys.
-  const bool may_lack_region = region.empty() && service == "sts";
+  // MinIO's libraries name no region when they ask for temporary keys, or make admin calls.
+  const bool may_lack_region = region.empty() && (service == "sts" || service == "s3");
   if (!may_lack_region && !is_label(region, kRegionBytesMax)) {
     return refuse("the credential's region is not valid");
   }

@@ -1,2 +1,5 @@
 find_package(OpenSSL REQUIRED)
-strata_library(common_base_crypto DEPS common_base OpenSSL::Crypto)
+if(TARGET PkgConfig::ARGON2)
+  set(argon2 PkgConfig::ARGON2)
+endif()
+strata_library(common_base_crypto DEPS common_base OpenSSL::Crypto ${argon2})

@@ -1,3 +1,3 @@
 strata_library(objstore_api_shared DEPS objstore_object_bucket_config_cache objstore_object objstore_object_records
   objstore_object_encryption common_auth_access common_net_http common_base_crypto common_base_codec common_runtime_io
-  common_base common_gateway objstore_services_iam)
+  common_base common_gateway objstore_services_iam common_runtime_async)

@@ -4,6 +4,7 @@
 #include "common/auth/access/credentials.h"
 #include "common/auth/access/owner.h"
 #include "objstore/services/iam/operations.h"
+#include "objstore/services/iam/user_admin.h"
 
 namespace strata::iam {
 
@@ -28,14 +29,7 @@ Result<User> need_key_holder(const ApiCall& call) {
   const std::string& account = call.account();
   const bool own = call.find("UserName") == nullptr;
   if (!own || !access::is_owner(*call.caller.principal, account)) return need_user_or_caller(call);
-  const std::string keys_account = account_of_root_keys(account);
-  if (const User* user = call.state.user(keys_account, kRootKeysUser)) return *user;
-  User root;
-  root.account = keys_account;
-  root.name = kRootKeysUser;
-  root.id = account;
-  root.created_ms = call.now_ms();
-  return root;
+  return root_key_holder(call.state, account, call.now_ms());
 }
 
 // The root has no user name.

@@ -58,6 +58,13 @@ const std::vector<ManagedPolicy>& aws_policies() {
   return kPolicies;
 }
 
+std::string aws_policy_arn(std::string_view name) {
+  if (name == "readwrite") name = "AmazonS3FullAccess";
+  if (name == "readonly") name = "AmazonS3ReadOnlyAccess";
+  if (name == "consoleAdmin") name = "AdministratorAccess";
+  return "arn:aws:iam::aws:policy/" + std::string(name);
+}
+
 const ManagedPolicy* aws_policy(std::string_view arn) {
   constexpr std::string_view kPrefix = "arn:aws:iam::aws:policy/";
   if (!arn.starts_with(kPrefix)) return nullptr;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "objstore/services/iam/api_call.h"
+#include "objstore/services/iam/aws_policies.h"
 
 namespace strata::iam {
 
@@ -27,12 +28,7 @@ Status check_new_user(const NewUser& wanted) {
 Result<std::string> find_policy(const State& state, const std::string& account,
                                 const std::string& name) {
   const std::string own = "arn:aws:iam::" + account + ":policy/" + name;
-  std::string of_aws = name;
-  // MinIO's names for the equivalent AWS policies.
-  if (name == "readwrite") of_aws = "AmazonS3FullAccess";
-  if (name == "readonly") of_aws = "AmazonS3ReadOnlyAccess";
-  if (name == "consoleAdmin") of_aws = "AdministratorAccess";
-  for (const std::string& arn : {name, own, "arn:aws:iam::aws:policy/" + of_aws}) {
+  for (const std::string& arn : {name, own, aws_policy_arn(name)}) {
     const ManagedPolicy* const policy = state.policy_by_arn(arn);
     if (policy != nullptr && (policy->account == "aws" || policy->account == account)) return arn;
   }
@@ -152,6 +148,17 @@ async::Task<Status> remove_key(Directory& directory, std::string account, std::s
   KeyEdit edit = [](User& user, std::vector<AccessKey>::iterator key) { user.keys.erase(key); };
   Status done = co_await edit_key(directory, account, name, access_key, edit);
   co_return done;
+}
+
+User root_key_holder(const State& state, const std::string& account, int64_t now_ms) {
+  const std::string keys_account = account_of_root_keys(account);
+  if (const User* user = state.user(keys_account, kRootKeysUser)) return *user;
+  User root;
+  root.account = keys_account;
+  root.name = kRootKeysUser;
+  root.id = account;
+  root.created_ms = now_ms;
+  return root;
 }
 
 async::Task<Status> remove_user(Directory& directory, std::string account, std::string name) {

@@ -42,6 +42,9 @@ struct NewUser {
 [[nodiscard]] async::Task<Status> remove_key(Directory& directory, std::string account,
                                              std::string name, std::string access_key);
 
+// The hidden user with the keys that the root made for itself; a new one if there is none yet.
+[[nodiscard]] User root_key_holder(const State& state, const std::string& account, int64_t now_ms);
+
 // Also removes the user's keys, policies and group memberships. kNotFound.
 [[nodiscard]] async::Task<Status> remove_user(Directory& directory, std::string account,
                                               std::string name);

@@ -10,6 +10,8 @@
 #include "objstore/api/s3/request/limits.h"
 #include "objstore/api/s3/request/listing_parameters.h"
 #include "objstore/api/s3/request/regions.h"
+#include "objstore/api/shared/empty_bucket.h"
+#include "objstore/object/records/lock_configuration.h"
 
 namespace strata::s3 {
 
@@ -49,6 +51,24 @@ Status check_region_asked(const Service& service, const std::vector<object::Buck
     return {};
   }
   return invalid_argument("Argument value " + std::string(region) + " is not a valid AWS Region");
+}
+
+// MinIO's deletion of a bucket with its objects.
+async::Task<Status> force_delete(const Call& call) {
+  constexpr int kStepsMax = 1000;  // others may keep writing
+  CO_TRY(require(call, "s3:ForceDeleteBucket", ""));
+  CO_TRY_ASSIGN(const auto lock, object::lock_of(call.bucket));
+  if (lock) {
+    co_return Error(Code::kInvalidArgument, code::kMethodNotAllowed,
+                    "A bucket with object lock cannot be deleted by force.");
+  }
+  for (int step = 0; step < kStepsMax; ++step) {
+    CO_TRY_ASSIGN(const api::RemovedVersions removed,
+                  co_await api::empty_some(call.service.store, call.request.bucket()));
+    if (!removed.more) break;
+  }
+  CO_TRY(co_await call.service.store.delete_bucket(call.request.bucket()));
+  co_return Status();
 }
 
 }  // namespace
@@ -98,7 +118,13 @@ ResponseTask head_bucket(const Call& call) {
 }
 
 ResponseTask delete_bucket(const Call& call) {
-  CO_TRY(co_await call.service.store.delete_bucket(call.request.bucket()));
+  Status deleted = co_await call.service.store.delete_bucket(call.request.bucket());
+  if (!deleted.ok() && deleted.error().reason == object::reason::kBucketNotEmpty &&
+      call.service.checks == Checks::kLenient &&
+      call.request.headers().get("x-minio-force-delete") == "true") {
+    deleted = co_await force_delete(call);
+  }
+  if (!deleted.ok()) co_return deleted.error();
   co_return empty_response(204);
 }
 

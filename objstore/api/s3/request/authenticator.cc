@@ -126,8 +126,8 @@ Result<Mechanism> Authenticator::mechanism_of(const ParsedRequest& request) cons
 Status Authenticator::check_scope(const sigv4::Scope& scope, std::string_view reason,
                                   std::string_view where) const {
   // The SDKs' name for the global endpoint is no region. LocalStack accepts it, like any secret.
-  const bool no_region =
-      options_.strict && options_.open_key.empty() && scope.region == "aws-global";
+  const bool no_region = scope.region.empty() || (options_.strict && options_.open_key.empty() &&
+                                                  scope.region == "aws-global");
   if ((!options_.any_region || no_region) && scope.region != options_.region) {
     return wrong_scope(reason, where, "region", scope.region, options_.region);
   }
@@ -331,7 +331,8 @@ Result<gateway::Sender> Authenticator::verify_service_call(const http::RequestHe
   if (scope.service != service) {
     return wrong_scope(code::kSignatureDoesNotMatch, kWhere, "service", scope.service, service);
   }
-  if (!options_.any_region && scope.region != options_.region) {
+  // MinIO's admin calls name no region.
+  if (!options_.any_region && !scope.region.empty() && scope.region != options_.region) {
     return wrong_scope(code::kSignatureDoesNotMatch, kWhere, "region", scope.region,
                        options_.region);
   }

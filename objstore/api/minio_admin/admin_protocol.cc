@@ -1,0 +1,230 @@
+// Routes, authenticates, authorizes, decrypts and runs admin calls, and renders their errors.
+#include "objstore/api/minio_admin/admin_protocol.h"
+
+#include "common/auth/access/authorize.h"
+#include "common/auth/access/federated.h"
+#include "common/auth/sigv4/authorization.h"
+#include "objstore/api/minio_admin/operations.h"
+#include "objstore/api/s3/request/errors.h"
+
+namespace strata::minio_admin {
+namespace {
+
+enum RouteFlag : uint8_t {
+  kDecrypts = 1,  // its request
+  kEncrypts = 2,  // its response
+  kForSelf = 4,   // users may call it for themselves, unless a policy denies it
+  kNoContent = 8,
+};
+
+struct Route {
+  std::string_view method;
+  std::string_view path;
+  std::string_view action;
+  Result<Json> (*run)(const Call& call);  // null: server_info(), which is not about the directory
+  unsigned flags = 0;
+
+  [[nodiscard]] bool has(RouteFlag flag) const { return (flags & flag) != 0; }
+};
+
+// clang-format off
+constexpr Route kRoutes[] = {
+    {"GET", "info", "admin:ServerInfo", nullptr},
+    {"PUT", "add-user", "admin:CreateUser", add_user, kDecrypts | kForSelf},
+    {"DELETE", "remove-user", "admin:DeleteUser", remove_user},
+    {"PUT", "set-user-status", "admin:EnableUser", set_user_status},
+    {"GET", "user-info", "admin:GetUser", get_user, kForSelf},
+    {"GET", "list-users", "admin:ListUsers", list_users, kEncrypts},
+    {"PUT", "update-group-members", "admin:AddUserToGroup", update_group_members},
+    {"PUT", "set-group-status", "admin:EnableGroup", set_group_status},
+    {"GET", "group", "admin:GetGroup", get_group},
+    {"GET", "groups", "admin:ListGroups", list_groups},
+    {"PUT", "add-canned-policy", "admin:CreatePolicy", add_policy},
+    {"DELETE", "remove-canned-policy", "admin:DeletePolicy", remove_policy},
+    {"GET", "info-canned-policy", "admin:GetPolicy", get_policy},
+    {"GET", "list-canned-policies", "admin:ListUserPolicies", list_policies},
+    {"PUT", "set-user-or-group-policy", "admin:AttachUserOrGroupPolicy", set_policies},
+    {"POST", "idp/builtin/policy/attach", "admin:AttachUserOrGroupPolicy", attach_policies, kDecrypts | kEncrypts},
+    {"POST", "idp/builtin/policy/detach", "admin:AttachUserOrGroupPolicy", detach_policies, kDecrypts | kEncrypts},
+    {"GET", "idp/builtin/policy-entities", "admin:ListUserPolicies", list_policy_entities, kEncrypts},
+    {"PUT", "add-service-account", "admin:CreateServiceAccount", add_service_account, kDecrypts | kEncrypts | kForSelf},
+    {"POST", "update-service-account", "admin:UpdateServiceAccount", update_service_account, kDecrypts | kNoContent},
+    {"DELETE", "delete-service-account", "admin:RemoveServiceAccount", remove_service_account, kForSelf | kNoContent},
+    {"GET", "info-service-account", "admin:ListServiceAccounts", get_service_account, kEncrypts | kForSelf},
+    {"GET", "info-access-key", "admin:ListServiceAccounts", get_service_account, kEncrypts | kForSelf},
+    {"GET", "list-service-accounts", "admin:ListServiceAccounts", list_service_accounts, kEncrypts | kForSelf},
+    {"GET", "list-access-keys-bulk", "admin:ListServiceAccounts", list_access_keys, kEncrypts | kForSelf},
+};
+// clang-format on
+
+// Admin actions have no resource. MinIO's policies name this one, "*" or none.
+constexpr std::string_view kAdminResource = "arn:aws:s3:::*";
+
+const Route* find_route(const http::RequestHead& head) {
+  const std::string_view path = head.path;
+  for (const std::string_view prefix : {"/minio/admin/v3/", "/minio/admin/v4/"}) {
+    if (!path.starts_with(prefix)) continue;
+    for (const Route& route : kRoutes) {
+      if (route.method == head.method && route.path == path.substr(prefix.size())) return &route;
+    }
+  }
+  return nullptr;
+}
+
+}  // namespace
+
+class AdminProtocol::Handler final : public gateway::Handler {
+ public:
+  Handler(gateway::Request& request, AdminProtocol& protocol)
+      : gateway::Handler(request, gateway::kIamApi),
+        deps_(protocol.deps_),
+        deriver_(protocol.deriver_),
+        directory_(deps_.objects.directory),
+        route_(*find_route(request.head)) {}
+
+  async::Task<Status> identify() override {
+    request_.summary.operation = "MinioAdmin";
+    CO_TRY_ASSIGN(body_, co_await http::read_all(request_.body, kBodyLimits.bytes_max));
+    co_return Status();
+  }
+
+  Status authenticate() override {
+    TRY_ASSIGN(const gateway::Sender sender, deps_.authenticate(request_.head, body_));
+    request_.caller = sender.caller;
+    TRY_ASSIGN(const sigv4::Authorization signature,
+               sigv4::parse_authorization(request_.head.headers.get("authorization")));
+    // A server that accepts any key does not know the secret of each.
+    credential_ = directory_.find(signature.credential.access_key);
+    if (credential_ == nullptr) return s3::access_denied();
+    return {};
+  }
+
+  async::Task<Status> authorize() override {
+    if (!is_allowed()) co_return s3::access_denied();
+    co_return Status();
+  }
+
+  gateway::ResponseTask run() override {
+    if (route_.has(kDecrypts) || route_.has(kEncrypts)) CO_TRY(co_await prepare_cipher());
+    async::Task<Result<std::string>> work = route_.run == nullptr ? run_info() : run_on_directory();
+    CO_TRY_ASSIGN(std::string text, co_await std::move(work));
+    if (text.empty()) co_return gateway::empty_response(route_.has(kNoContent) ? 204 : 200);
+    if (route_.has(kEncrypts)) text = cipher_.encrypt(text, deps_.random);
+    co_return gateway::text_response(200, "application/json", std::move(text));
+  }
+
+  [[nodiscard]] gateway::ApiError map_error(const Error& error) const override {
+    if (error.code == Code::kUnsupported) return {501, "NotImplemented", error.message};
+    if (!error.reason.starts_with(code::kPrefix)) {
+      gateway::ApiError of_s3 = s3::to_api_error(error);
+      // mc recognizes this error by its text.
+      if (of_s3.message == "Access Denied") of_s3.message += '.';
+      return of_s3;
+    }
+    if (error.code == Code::kNotFound) return {404, error.reason, error.message};
+    return {error.code == Code::kPermissionDenied ? 403 : 400, error.reason, error.message};
+  }
+
+  [[nodiscard]] gateway::Response render(const gateway::ApiError& error,
+                                         const http::Headers& /*headers*/) const override {
+    const Json body = {{"Code", error.code},
+                       {"Message", error.message},
+                       {"Resource", request_.head.path},
+                       {"RequestId", request_.id}};
+    return gateway::text_response(error.status, "application/json", codec::dump_json(body));
+  }
+
+  void add_common_headers(http::Headers& headers) const override {
+    headers.add("x-amz-request-id", request_.id);
+  }
+
+ private:
+  [[nodiscard]] int64_t now_ms() const {
+    return deps_.objects.clock.wall_now().time_since_epoch().count();
+  }
+
+  // Sets self_only_.
+  bool is_allowed() {
+    const access::Principal& who = *request_.caller.principal;
+    if (route_.run == nullptr && who.account != directory_.owner_account()) return false;
+    if (access::is_owner(who, who.account)) return true;
+    if (!deps_.serves_users || access::is_federated(who)) return false;
+    access::RequestInfo info = gateway::request_info_of(request_.head);
+    info.now_ms = now_ms();
+    info.region = deps_.objects.region;
+    info.resource_account = who.account;
+    const access::Decision decision = access::authorize_own(
+        request_.caller, route_.action, kAdminResource, access::GlobalContext(who, info));
+    if (decision.allowed) return true;
+    // Only with the user's own key: a session or service account must not outlive its revocation.
+    const bool own_key = !who.username.empty() && who.access_key == who.username;
+    const bool explicitly_denied = !decision.policy.empty();
+    self_only_ = true;
+    return route_.has(kForSelf) && own_key && !explicitly_denied;
+  }
+
+  // Also decrypts body_. The key comes first, so that no change is made whose response would fail.
+  async::Task<Status> prepare_cipher() {
+    if (route_.has(kDecrypts)) {
+      CO_TRY_ASSIGN(cipher_, BodyCipher::of_body(body_));
+    } else {
+      cipher_ = BodyCipher::with_new_salt(deps_.random);
+    }
+    CO_TRY_ASSIGN(cipher_.key, co_await deriver_.derive(cipher_, credential_->secret));
+    // The caller may have been removed or disabled during the wait.
+    CO_TRY(authenticate());
+    CO_TRY(co_await authorize());
+    if (route_.has(kDecrypts)) {
+      CO_TRY_ASSIGN(body_, cipher_.decrypt(body_));
+    }
+    co_return Status();
+  }
+
+  async::Task<Result<std::string>> run_info() {
+    auto read_state = [this] { return deps_.server_state(); };
+    ServerState state = co_await deps_.pool.run(read_state);
+    std::string endpoint(request_.head.headers.get("host"));
+    Result<std::string> text =
+        co_await server_info(deps_.objects, std::move(state), std::move(endpoint));
+    co_return text;
+  }
+
+  Result<std::string> run_operation(const iam::State& state, iam::State* draft) const {
+    TRY_ASSIGN(const s3::ParsedRequest parsed, s3::ParsedRequest::parse(request_.head, {}));
+    const Call call{parsed.query(), body_,      *request_.caller.principal,
+                    self_only_,     directory_, state,
+                    draft,          now_ms(),   deps_.random};
+    TRY_ASSIGN(const Json response, route_.run(call));
+    return response.is_null() ? std::string() : codec::dump_json(response);
+  }
+
+  async::Task<Result<std::string>> run_on_directory() {
+    if (route_.method == "GET") co_return run_operation(*directory_.state(), nullptr);
+    std::string text;
+    iam::Directory::Edit edit = [this, &text](iam::State& draft) -> Status {
+      TRY_ASSIGN(text, run_operation(draft, &draft));
+      return {};
+    };
+    CO_TRY(co_await directory_.change(std::move(edit)));
+    co_return std::move(text);
+  }
+
+  const Deps& deps_;
+  KeyDeriver& deriver_;
+  iam::Directory& directory_;
+  const Route& route_;
+  std::string body_;
+  std::shared_ptr<const access::Credential> credential_;
+  bool self_only_ = false;
+  BodyCipher cipher_;
+};
+
+bool AdminProtocol::matches_request(const http::RequestHead& head) {
+  return head.headers.find("authorization") != nullptr && find_route(head) != nullptr;
+}
+
+std::unique_ptr<gateway::Handler> AdminProtocol::begin(gateway::Request& request) {
+  return std::make_unique<Handler>(request, *this);
+}
+
+}  // namespace strata::minio_admin
