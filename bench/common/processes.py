@@ -113,6 +113,14 @@ def cpu_seconds(pids):
     return total / TICKS
 
 
+def cpu_us(pid: int) -> float:
+    """Of all threads, ended ones too. The ticks of /proc are too coarse."""
+    clock = ctypes.c_int()
+    if _libc.clock_getcpuclockid(pid, ctypes.byref(clock)):
+        raise BenchError("the server has ended")
+    return time.clock_gettime(clock.value) * 1e6
+
+
 def memory_bytes(pid, field):
     """VmRSS or VmHWM of a process."""
     for line in pathlib.Path(f"/proc/{pid}/status").read_text().splitlines():

@@ -2,16 +2,14 @@
 
 import argparse
 import contextlib
-import ctypes
 import pathlib
 import statistics
 import sys
 import tempfile
-import time
 
 from bench.ceph.cluster import cluster
 from bench.common.command import catch_interrupts
-from bench.common.processes import BenchError
+from bench.common.processes import BenchError, cpu_us
 from bench.growth.resources import KINDS, Resources
 from bench.object.scratch_server import ScratchServer
 
@@ -20,14 +18,6 @@ GROWTH_ALLOWED = 1.5
 CALLS_MAX = 40  # of each operation, in each round
 COUNT_PER_CALL = 50  # a round adds at most a fifth to the smaller server
 ROUNDS = 9
-
-
-def cpu_us(pid: int) -> float:
-    """Of all threads, ended ones too. The ticks of /proc are too coarse."""
-    clock = ctypes.c_int()
-    if ctypes.CDLL(None).clock_getcpuclockid(pid, ctypes.byref(clock)):
-        raise BenchError("the server has ended")
-    return time.clock_gettime(clock.value) * 1e6
 
 
 def run_round(resources: Resources, calls: int) -> list[float]:

@@ -141,6 +141,20 @@ class StrataOneCopy(Strata):
     replicas = 1
 
 
+class StrataTemporary(ObjectPeer):
+    name = "strata-temporary"
+    durability = "none: one copy, in the page cache, removed at the end"
+    missing = Strata.missing
+
+    def command(self) -> list[str]:
+        unused = [f"--{listener}=off" for listener in ("admin", "gcs", "azure", "gce", "nbd")]
+        return [Strata.binary, "serve", "--temporary", f"--data={self.folder}", f"--s3={self.host}", *unused,
+                "--log-level=warning"]
+
+    def environment(self) -> dict[str, str]:
+        return {"STRATA_ROOT_USER": self.access_key, "STRATA_ROOT_PASSWORD": self.secret}
+
+
 class Nginx(ObjectPeer):
     """Not S3: plain files by WebDAV, as the floor of what HTTP costs."""
 
@@ -185,14 +199,23 @@ class Minio(ObjectPeer):
     name = "minio"
     programs = ("minio",)
     durability = "erasure coded over four folders; data flushed, folders not"
+    drives = 4
 
     def command(self):
         return [self.found(), "server", "--quiet", "--address", self.host, "--console-address",
-                f"127.0.0.1:{free_port()}", *(self.folder / f"d{number}" for number in range(1, 5))]
+                f"127.0.0.1:{free_port()}", *(self.folder / f"d{number}" for number in range(self.drives))]
 
     def environment(self):
         return {"MINIO_ROOT_USER": self.access_key, "MINIO_ROOT_PASSWORD": self.secret,
                 "MINIO_CI_CD": "1"}  # allows four folders of one disk
+
+
+class MinioOneDrive(Minio):
+    """As test suites start it."""
+
+    name = "minio-one-drive"
+    durability = "one copy; data flushed, folders not"
+    drives = 1
 
 
 class VersityGateway(ObjectPeer):
@@ -297,4 +320,5 @@ class RadosGateway(ObjectPeer):
         super().__exit__()
 
 
-PEERS = (Strata, StrataOneCopy, Nginx, RadosGateway, Minio, Garage, SeaweedFs, RustFs, VersityGateway)
+PEERS = (Strata, StrataOneCopy, Nginx, StrataTemporary, RadosGateway, Minio, MinioOneDrive, Garage, SeaweedFs, RustFs,
+         VersityGateway)

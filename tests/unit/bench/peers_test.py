@@ -25,7 +25,7 @@ class Peers(unittest.TestCase):
 
     def test_whatever_is_not_installed_is_named(self):
         with mock.patch.dict(os.environ, {"PATH": "/nonexistent"}):
-            for kind in (*objects.PEERS[3:], *blocks.PEERS[1:]):
+            for kind in (*objects.PEERS[4:], *blocks.PEERS[1:]):
                 self.assertRegex(kind.missing(), r"^missing: .+ is not installed$", kind.name)
 
     def test_every_server_of_objects_listens_on_loopback_alone(self):
