@@ -12,6 +12,7 @@ struct DriveRouteDeps {
   store::local::ReplicaSet& store;
   io::FileSystem& files;
   DriveList& list;
+  bool temporary;
 };
 
 routes::Drives describe_drives(const store::StoreStatus& status, std::optional<bool> remembered) {
@@ -34,6 +35,10 @@ std::string name_in_store(const DriveRouteDeps& deps, const std::string& given) 
 }
 
 Result<routes::Drives> change_drive(const DriveRouteDeps& deps, const routes::DriveChange& change) {
+  if (deps.temporary) {
+    return Error(Code::kUnsupported,
+                 "a temporary server has one drive: start it without --temporary");
+  }
   using Action = routes::DriveAction;
   const Action action = change.action;
   if (!change.drive && action != Action::kAdd && action != Action::kReturn) {
@@ -67,10 +72,14 @@ Result<routes::Drives> change_drive(const DriveRouteDeps& deps, const routes::Dr
 }  // namespace
 
 void add_drive_routes(gateway::Router& router, store::local::ReplicaSet& store,
-                      io::FileSystem& files, DriveList& list) {
-  router.add(routes::kListDrives, [&store] { return describe_drives(store.status(), {}); });
+                      io::FileSystem& files, DriveList& list, bool temporary) {
+  router.add(routes::kListDrives, [&store, temporary] {
+    routes::Drives drives = describe_drives(store.status(), {});
+    if (temporary) drives.durability = "none";
+    return drives;
+  });
   router.add(routes::kChangeDrive,
-             std::bind_front(change_drive, DriveRouteDeps{store, files, list}));
+             std::bind_front(change_drive, DriveRouteDeps{store, files, list, temporary}));
 }
 
 }  // namespace strata::app

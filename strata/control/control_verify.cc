@@ -69,18 +69,29 @@ Result<routes::Receipts> verify(store::Inspector& inspector, const routes::Verif
   return page;
 }
 
+// The store of a temporary server does not know that its flushes do nothing.
+void mark_unflushed(routes::Receipts& receipts) {
+  for (routes::Receipt& receipt : receipts.objects) {
+    receipt.durability = "none";
+    for (routes::VerifiedCopy& copy : receipt.copies) copy.flushed = false;
+  }
+}
+
 }  // namespace
 
 void add_verify_route(gateway::Router& router, store::Inspector& inspector,
-                      const std::atomic<bool>& stopping) {
+                      const std::atomic<bool>& stopping, bool temporary) {
   // One verification at a time: each holds a pool thread and reads at full drive speed.
   const auto busy = std::make_shared<Mutex>();
-  const auto handle = [&, busy](const routes::VerifyRequest& request) -> Result<routes::Receipts> {
+  const auto handle =
+      [&, busy, temporary](const routes::VerifyRequest& request) -> Result<routes::Receipts> {
     if (!busy->try_lock()) {
       return Error(Code::kBusy, "another verification is under way; try again");
     }
     const MutexLock lock(*busy, std::adopt_lock);
-    return verify(inspector, request, [&stopping] { return !stopping.load(); });
+    auto receipts = verify(inspector, request, [&stopping] { return !stopping.load(); });
+    if (receipts.ok() && temporary) mark_unflushed(*receipts);
+    return receipts;
   };
   router.add(routes::kVerify, handle);
 }

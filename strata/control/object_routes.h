@@ -51,7 +51,7 @@ void add_worker_routes(gateway::Router& router, worker::Scheduler& scheduler);
 void add_scrub_routes(gateway::Router& router, worker::Scheduler& scheduler,
                       const store::local::Scrub& scrub);
 void add_drive_routes(gateway::Router& router, store::local::ReplicaSet& store,
-                      io::FileSystem& files, DriveList& list);
+                      io::FileSystem& files, DriveList& list, bool temporary);
 
 // Limits of one response of /v1/verify for a bucket: whichever is reached first ends it.
 inline constexpr size_t kReceiptsMax = 100;
@@ -60,6 +60,6 @@ inline constexpr std::chrono::seconds kReceiptTime{2};
 
 // One request at a time: kBusy for a second one. Ends early when stopping becomes true.
 void add_verify_route(gateway::Router& router, store::Inspector& inspector,
-                      const std::atomic<bool>& stopping);
+                      const std::atomic<bool>& stopping, bool temporary);
 
 }  // namespace strata::app

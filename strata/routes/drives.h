@@ -10,7 +10,7 @@ namespace strata::app::routes {
 
 struct Drives {
   uint32_t replicas = 0;
-  std::string durability;  // "strict" or "relaxed"
+  std::string durability;  // "strict", "relaxed" or "none"
   std::vector<store::DriveStatus> drives;
   std::optional<bool> remembered;  // after a change: the path was recorded for the next start
   JSON_FIELDS(Drives, replicas, durability, drives, remembered)

@@ -18,9 +18,10 @@ namespace {
 void mount_drives(Runtime& runtime, Services& services, ControlApi& control) {
   store::local::ReplicaSet* const drives = services.objects->drives();
   if (drives != nullptr) {
-    add_verify_route(control.router(), drives->inspector(), runtime.draining);
+    const bool temporary = runtime.options.temporary;
+    add_verify_route(control.router(), drives->inspector(), runtime.draining, temporary);
     add_scrub_routes(control.router(), *services.scheduler, drives->scrub());
-    add_drive_routes(control.router(), *drives, runtime.files, *runtime.drive_list);
+    add_drive_routes(control.router(), *drives, runtime.files, *runtime.drive_list, temporary);
     return;
   }
   const Error why(Code::kUnsupported,

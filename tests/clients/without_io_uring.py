@@ -26,11 +26,11 @@ def instruction(code: int, value: int, if_true: int = 0, if_false: int = 0) -> b
     return struct.pack("HBBI", code, if_true, if_false, value)
 
 
-def refuse_io_uring(error: int = errno.EPERM) -> None:
+def refuse_calls(calls: tuple[int, ...], error: int) -> None:
     """From now on, for this process and those that it starts."""
-    left = len(REFUSED_CALLS)
+    left = len(calls)
     program = instruction(LOAD_WORD, 0)
-    for call in REFUSED_CALLS:
+    for call in calls:
         program += instruction(JUMP_IF_EQUAL, call, if_true=left)
         left -= 1
     program += instruction(RETURN, SECCOMP_RET_ALLOW) + instruction(RETURN, SECCOMP_RET_ERRNO | error)
@@ -41,6 +41,10 @@ def refuse_io_uring(error: int = errno.EPERM) -> None:
                       (PR_SET_SECCOMP, SECCOMP_MODE_FILTER, ctypes.c_char_p(described), 0, 0)):
         if libc.prctl(*arguments) != 0:
             raise OSError(ctypes.get_errno(), "prctl")
+
+
+def refuse_io_uring(error: int = errno.EPERM) -> None:
+    refuse_calls(REFUSED_CALLS, error)
 
 
 if __name__ == "__main__":

@@ -76,7 +76,8 @@ Status create_directories(FileSystem& files, const std::string& path) {
   }
   // Each entry is flushed before the next is made, so only the deepest directory that exists can be
   // unflushed after a crash. An unreadable parent was not created by us.
-  Status flushed = files.sync_directory(parent_path(existing));
+  Status flushed =
+      files.is_temporary(existing) ? Status() : files.sync_directory(parent_path(existing));
   if (!flushed.ok() && flushed.error().code != Code::kPermissionDenied) return flushed;
   for (auto next = missing.rbegin(); next != missing.rend(); ++next) {
     Status made = files.create_directory(*next);

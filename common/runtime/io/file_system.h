@@ -128,6 +128,8 @@ class FileSystem {
   [[nodiscard]] virtual Result<Space> space(const std::string& path) = 0;
   // Holds the folder open; see PinnedFolder. kUnsupported in read-only layers.
   [[nodiscard]] virtual Result<PinnedFolder> pin(const std::string& folder);
+  // As File::is_temporary.
+  [[nodiscard]] virtual bool is_temporary(const std::string& /*path*/) const { return false; }
 };
 
 // Names that one list() returns at most; kTooLarge beyond.

@@ -33,11 +33,11 @@ class PosixFileSystem final : public FileSystem {
   [[nodiscard]] Result<std::unique_ptr<FileLock>> lock(const std::string& path) override;
   [[nodiscard]] Result<Space> space(const std::string& path) override;
   [[nodiscard]] Result<PinnedFolder> pin(const std::string& folder) override;
+  [[nodiscard]] bool is_temporary(const std::string& path) const override;
 
  private:
   struct Location;
   [[nodiscard]] Result<Location> locate(const std::string& path) const;
-  [[nodiscard]] bool is_temporary(const std::string& path) const;
 
   std::string temporary_folder_;
   // Both are empty unless pin() made this object.

@@ -35,7 +35,7 @@ class Verify : public ::testing::Test {
   void open() {
     EXPECT_TRUE(fixture_.start().ok());
     objects_ = std::make_unique<object::ObjectStore>(fixture_.store(), clock_, random_);
-    add_verify_route(route_.emplace().router, fixture_.store().inspector(), stopping_);
+    add_verify_route(route_.emplace().router, fixture_.store().inspector(), stopping_, false);
   }
   void close() {
     objects_.reset();
