@@ -46,6 +46,17 @@ constexpr const char* kFooter =
     "Exit status: 0 done, 1 failed, 2 wrong usage or configuration, 3 no server answers,\n"
     "4 the data folder is in use by another server.";
 
+// Declaring every option takes a tenth of a server's start, so this stops at the wanted command.
+void add_commands(CLI::App& program, CommandAction& chosen, const std::string& wanted) {
+  const bool describes_all = wanted == "completion" || wanted == "manual";
+  const auto is_wanted = [&](CLI::App* command) { return command->get_name() == wanted; };
+  for (const AddCommand add : kCommands) {
+    add(program, chosen);
+    if (!describes_all && !program.get_subcommands(is_wanted).empty()) return;
+  }
+  program.add_subcommand("help", "Show the options of a command: strata help COMMAND");
+}
+
 // `strata help COMMAND` is `strata COMMAND --help`, and `strata help` is `strata --help`.
 void rewrite_help(std::vector<std::string>& arguments) {
   if (arguments.empty() || arguments.front() != "help") return;
@@ -78,9 +89,8 @@ ExitCode run_command_line(std::vector<std::string> arguments) {
   }
   program.require_subcommand(1);
   program.footer(kFooter);
-  for (const AddCommand add : kCommands) add(program, chosen);
-  program.add_subcommand("help", "Show the options of a command: strata help COMMAND");
   rewrite_other_programs(arguments);
+  add_commands(program, chosen, arguments.empty() ? "" : arguments.front());
   if (arguments.empty()) {
     std::istringstream help(program.help());
     for (std::string line; std::getline(help, line);) print_note(line);

@@ -2,8 +2,6 @@
 #include "common/gateway/pause_barrier.h"
 #include "common/gateway/api.h"
 
-#include <thread>
-
 namespace strata::gateway {
 namespace {
 
@@ -31,7 +29,12 @@ uint64_t PauseBarrier::enter(http::Exchange& exchange) {
 
 void PauseBarrier::leave(uint64_t number) {
   const MutexLock lock(mutex_);
+  remove(number);
+}
+
+void PauseBarrier::remove(uint64_t number) {
   inside_.erase(number);
+  if (closed_ && inside_.empty()) emptied_.notify_one();
 }
 
 void PauseBarrier::check_request(uint64_t number, bool interrupt) {
@@ -40,7 +43,7 @@ void PauseBarrier::check_request(uint64_t number, bool interrupt) {
   if (found == inside_.end()) return;
   http::Exchange& exchange = found->second.exchange;
   if (exchange.responded() || exchange.summary().api == &kControlApi) {
-    inside_.erase(found);
+    remove(number);
   } else if (interrupt) {
     exchange.interrupt();
   }
@@ -49,9 +52,9 @@ void PauseBarrier::check_request(uint64_t number, bool interrupt) {
 Status PauseBarrier::close() {
   const Deadline interrupt_at = Deadline::after(kBarrierInterruptAfter);
   const Deadline end = Deadline::after(kBarrierTimeout);
-  for (;; std::this_thread::sleep_for(kBarrierPollInterval)) {
+  UniqueLock lock(mutex_);
+  for (;; emptied_.wait_for(lock, kBarrierPollInterval)) {
     const SteadyTime now = std::chrono::steady_clock::now();
-    const MutexLock lock(mutex_);
     closed_ = !end.passed(now);
     if (!closed_) return Error(Code::kBusy, "requests that are under way do not end; try again");
     if (inside_.empty()) return {};

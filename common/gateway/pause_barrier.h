@@ -5,6 +5,7 @@
 // block.
 #pragma once
 
+#include <condition_variable>
 #include <cstdint>
 #include <map>
 
@@ -48,11 +49,13 @@ class PauseBarrier {
   // Returns the request's number, or 0 while the barrier is closed.
   [[nodiscard]] uint64_t enter(http::Exchange& exchange);
   void leave(uint64_t number);
+  void remove(uint64_t number) REQUIRES(mutex_);
   // Stops waiting for a request that has responded or is exempt; otherwise interrupts it if
   // `interrupt` is set. Runs on the request's loop.
   void check_request(uint64_t number, bool interrupt);
 
   Mutex mutex_;
+  std::condition_variable emptied_;
   bool closed_ GUARDED_BY(mutex_) = false;
   uint64_t entered_ GUARDED_BY(mutex_) = 0;
   std::map<uint64_t, Inside> inside_ GUARDED_BY(mutex_);

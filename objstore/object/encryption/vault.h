@@ -82,7 +82,7 @@ class Vault {
   // Runs a blocking lookup on a dedicated thread, one at a time.
   [[nodiscard]] async::Task<Result<MasterKey>> off_loop(const Lookup& lookup) const;
 
-  mutable async::KeyMutex lookup_mutex_;
+  mutable async::KeyMutex lookup_mutex_{1};
   KeyRing* keys_;
   RandomSource& random_;
 };

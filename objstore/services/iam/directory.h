@@ -94,7 +94,7 @@ class Directory final : public access::CredentialSource {
 
   store::Store& store_;
   const OwnerKey owner_;
-  async::KeyMutex changing_;
+  async::KeyMutex changing_{1};
   std::atomic<bool> ending_{false};
   bool uncertain_ = false;  // guarded by changing_: the rows may differ from the state
   std::string revision_;    // guarded by changing_: of the published state

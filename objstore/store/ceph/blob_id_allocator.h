@@ -44,7 +44,7 @@ class BlobIdAllocator {
   const ceph::Pool& pool_;
   const CephCoordinator& coordinator_;
   std::atomic<uint64_t> next_small_{kSmallNames};
-  async::KeyMutex reserving_;
+  async::KeyMutex reserving_{1};
   Mutex mutex_;
   uint64_t peer_ GUARDED_BY(mutex_) = 0;
   Registration registration_ GUARDED_BY(mutex_);  // except for its range
