@@ -92,8 +92,8 @@ def measure(half, options, ground, raw):
             try:
                 peer["runs"].append(measure_peer(by_name[peer["name"]], ground, jobs, run, raw))
             except (BenchError, OSError, subprocess.SubprocessError) as error:
-                peer["missing"] = f"failed: {error}"
-                say(f"{peer['name']} {peer['missing']}")
+                peer["missing"] = "failed: " + str(error).partition("\n")[0]  # it goes into a table
+                say(f"{peer['name']} failed: {error}")
     return peers
 
 

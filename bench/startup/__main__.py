@@ -10,7 +10,8 @@ from bench.startup.servers import all_servers, strata
 from bench.startup.trial import OBJECTS, Figures, measure
 
 ROWS = {"ready_ms": "first bucket, ms", "cpu_ms": "CPU until then, ms", "resident_mib": "resident, MiB",
-        "disk_mib": "disk, MiB", "reset_ms": f"reset of {OBJECTS} objects, ms"}
+        "anonymous_mib": "of it heap and stacks, MiB", "disk_mib": "disk, MiB",
+        "reset_ms": f"reset of {OBJECTS} objects, ms"}
 
 
 def median(runs: list[Figures], field: str) -> float | None:

@@ -27,6 +27,7 @@ class Figures:
     ready_ms: float
     cpu_ms: float
     resident_mib: float
+    anonymous_mib: float
     disk_mib: float
     reset_ms: float | None
 
@@ -100,6 +101,7 @@ def measure(server: Server) -> Figures:
             ready_ms = (time.perf_counter() - began) * 1e3
             cpu_ms = sum(map(cpu_us, child.with_workers())) / 1e3
             time.sleep(SETTLE_SECONDS)
-            resident, disk = resident_bytes(child), disk_bytes(data)
+            sizes = resident_bytes(child), memory_bytes(child.pid, "RssAnon"), disk_bytes(data)
             resets = [time_reset_ms(client, server.reset_path) for _ in range(RESETS)] if server.reset_path else []
-    return Figures(ready_ms, cpu_ms, resident / MIB, disk / MIB, statistics.median(resets) if resets else None)
+    resident, anonymous, disk = (size / MIB for size in sizes)
+    return Figures(ready_ms, cpu_ms, resident, anonymous, disk, statistics.median(resets) if resets else None)
