@@ -63,17 +63,20 @@ std::string usual_data_folder(io::FileSystem& files) {
   return of_service.ok() && !of_service->empty() ? *of_service : kDefaultDataFolder;
 }
 
-std::string working_directory() {
+std::string process_origin() {
+  if (std::string named = path_in_variable("STRATA_DATA"); is_inherited_temporary(named)) {
+    return named;
+  }
   std::error_code unknown;
   return std::filesystem::current_path(unknown);
 }
 
-// Those in `parent`; if that is empty, those that were started in this working directory.
+// Those in `parent`; if that is empty, those with the same origin as this process.
 std::vector<std::string> temporary_servers(io::FileSystem& files, const std::string& parent) {
   auto folders = TemporaryFolder::in_use(parent.empty() ? temporary_directory() : parent);
   std::erase_if(folders, [&](const std::string& folder) {
     const auto noted = io::read_file(files, io::join_path(folder, kStartedInFile), kOptionBytesMax);
-    return !noted.ok() || (parent.empty() && as_text(*noted) != working_directory());
+    return !noted.ok() || (parent.empty() && as_text(*noted) != process_origin());
   });
   return folders;
 }
@@ -85,7 +88,8 @@ Result<std::string> find_data_folder(const std::string& data, const std::string&
   TRY_ASSIGN(const std::string named, named_data_folder(files, data, config));
   std::string first = named.empty() ? kDefaultDataFolder : named;
   if (has_running_server(files, first)) return first;
-  const std::vector<std::string> temporary = temporary_servers(files, named);
+  const bool inherited = data.empty() && is_inherited_temporary(named);
+  const std::vector<std::string> temporary = temporary_servers(files, inherited ? "" : named);
   if (temporary.empty()) return named.empty() ? usual_data_folder(files) : named;
   if (temporary.size() == 1) return temporary.front();
   return Error(Code::kInvalidArgument,
@@ -104,10 +108,14 @@ void record_data_folder(const std::string& data) {
   }
 }
 
-Status record_working_directory(const std::string& data) {
+bool is_inherited_temporary(const std::string& folder) {
+  return folder == path_in_variable("STRATA_DATA") && TemporaryFolder::is_or_was(folder);
+}
+
+Status record_origin(const std::string& data) {
   io::PosixFileSystem files(data);
-  const std::string here = working_directory();
-  return io::write_file_atomic(files, io::join_path(data, kStartedInFile), as_bytes(here));
+  const std::string origin = process_origin();
+  return io::write_file_atomic(files, io::join_path(data, kStartedInFile), as_bytes(origin));
 }
 
 }  // namespace strata::app

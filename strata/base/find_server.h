@@ -19,7 +19,12 @@ namespace strata::app {
 // Writes the server's data folder into the file that STRATA_SERVER_FILE names, if it names one. The
 // container images set it, so that a health check finds a server whose command names its folder.
 void record_data_folder(const std::string& data);
-// For a temporary server: lets commands in the same working directory find its folder.
-[[nodiscard]] Status record_working_directory(const std::string& data);
+
+// Whether `folder` is another temporary server's, which `strata env` or `strata exec` has put into
+// STRATA_DATA. That server may have ended.
+[[nodiscard]] bool is_inherited_temporary(const std::string& folder);
+// For a temporary server: lets commands with the same origin find its folder. The origin is the
+// inherited temporary folder, or else the working directory.
+[[nodiscard]] Status record_origin(const std::string& data);
 
 }  // namespace strata::app

@@ -10,6 +10,7 @@
 
 #include <array>
 #include <cerrno>
+#include <climits>
 #include <csignal>
 #include <cstdlib>
 #include <filesystem>
@@ -23,6 +24,7 @@ namespace {
 
 // The Python package names and locks its temporary folders in the same way.
 constexpr std::string_view kTemporaryPrefix = "strata-";
+constexpr std::string_view kRandomPart = "XXXXXX";
 constexpr std::string_view kOwnerLockName = "remove-when-unlocked";
 
 enum class FolderState : uint8_t { kNotOurs, kInUse, kAbandoned };
@@ -30,6 +32,13 @@ enum class FolderState : uint8_t { kNotOurs, kInUse, kAbandoned };
 std::vector<std::string> entries_of(const std::string& folder) {
   Result<std::vector<std::string>> names = io::PosixFileSystem().list(folder);
   return names.ok() ? std::move(*names) : std::vector<std::string>();
+}
+
+// The Python package's lock files are empty.
+bool is_lock_of(const UniqueFd& lock, const std::string& folder) {
+  std::array<char, PATH_MAX + 1> noted{};
+  const ssize_t count = read(lock.get(), noted.data(), PATH_MAX);
+  return count == 0 || folder == noted.data();
 }
 
 FolderState folder_state(const std::string& folder) {
@@ -41,7 +50,8 @@ FolderState folder_state(const std::string& folder) {
   const std::string path = io::join_path(folder, kOwnerLockName);
   const UniqueFd lock(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
   if (!lock.valid()) return FolderState::kNotOurs;
-  return flock(lock.get(), LOCK_SH | LOCK_NB) == 0 ? FolderState::kAbandoned : FolderState::kInUse;
+  if (flock(lock.get(), LOCK_SH | LOCK_NB) != 0) return FolderState::kInUse;
+  return is_lock_of(lock, folder) ? FolderState::kAbandoned : FolderState::kNotOurs;
 }
 
 std::vector<std::string> folders_in_state(const std::string& parent, FolderState wanted) {
@@ -102,7 +112,7 @@ Result<std::unique_ptr<TemporaryFolder>> TemporaryFolder::create(const std::stri
   if (failed) return errno_error(failed.value(), action);
   std::string path = std::filesystem::canonical(where, failed) / kTemporaryPrefix;
   if (failed) return errno_error(failed.value(), action);
-  path += "XXXXXX";
+  path += kRandomPart;
   if (mkdtemp(path.data()) == nullptr) return errno_error(errno, action);
   std::unique_ptr<TemporaryFolder> self(new TemporaryFolder(std::move(path)));
   TRY(self->start_cleaner());
@@ -121,11 +131,20 @@ std::vector<std::string> TemporaryFolder::in_use(const std::string& parent) {
   return folders_in_state(parent, FolderState::kInUse);
 }
 
+bool TemporaryFolder::is_or_was(const std::string& path) {
+  const std::string name = std::filesystem::path(path).filename();
+  return name.starts_with(kTemporaryPrefix) &&
+         name.size() == kTemporaryPrefix.size() + kRandomPart.size() &&
+         (folder_state(path) != FolderState::kNotOurs || !io::PosixFileSystem().info(path).ok());
+}
+
 // The file gets its name only when it is locked. On a filesystem without locks it never does.
 Status TemporaryFolder::lock() {
   const std::string unlocked = io::join_path(path_, "lock");
   lock_.reset(open(unlocked.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR));
-  if (!lock_.valid()) return errno_error(errno, "cannot make " + unlocked);
+  if (!lock_.valid() || write(lock_.get(), path_.data(), path_.size()) < 0) {
+    return errno_error(errno, "cannot make " + unlocked);
+  }
   if (flock(lock_.get(), LOCK_EX | LOCK_NB) != 0) return {};
   return io::PosixFileSystem().rename(unlocked, io::join_path(path_, kOwnerLockName));
 }

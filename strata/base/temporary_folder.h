@@ -2,7 +2,8 @@
 //
 // The destructor removes it. After a kill, a small child process does. If that was killed too, the
 // next TemporaryFolder in the same parent does: the owner holds a lock on a file in the folder, and
-// only a folder that has this file, unlocked, counts as abandoned.
+// only a folder that has this file, unlocked, counts as abandoned. The file holds the folder's
+// path, so that a copy of the folder does not count.
 #pragma once
 
 #include <sys/types.h>
@@ -30,6 +31,8 @@ class TemporaryFolder {
 
   // The paths of this user's temporary folders in `parent` whose processes are running.
   [[nodiscard]] static std::vector<std::string> in_use(const std::string& parent);
+  // Whether `path` is a temporary folder, or is missing and has the name of one.
+  [[nodiscard]] static bool is_or_was(const std::string& path);
 
   // Absolute, without symbolic links.
   [[nodiscard]] const std::string& path() const noexcept { return path_; }

@@ -80,7 +80,7 @@ Result<std::unique_ptr<TemporaryFolder>> make_temporary_data(const std::string& 
                              parent));
   }
   TRY_ASSIGN(std::unique_ptr<TemporaryFolder> folder, TemporaryFolder::create(parent));
-  TRY(record_working_directory(folder->path()));
+  TRY(record_origin(folder->path()));
   return folder;
 }
 
@@ -109,8 +109,12 @@ Result<ServeOptions> gather_options(const ServeArguments& arguments, const Minio
   TRY(values.read_secret_files(files));
   TRY_ASSIGN(ServeOptions options, values.resolve());
   if (options.temporary) {
-    TRY_ASSIGN(temporary, make_temporary_data(values.given("data").empty() ? "" : options.data));
-    values.set(*find_option_by_key("data"), Layer::kCommandLine, {temporary->path()});
+    const size_t data = find_option_by_key("data").value();
+    const bool inherited =
+        arguments.values.at(data).empty() && is_inherited_temporary(options.data);
+    const bool named = !inherited && !values.given("data").empty();
+    TRY_ASSIGN(temporary, make_temporary_data(named ? options.data : ""));
+    values.set(data, Layer::kCommandLine, {temporary->path()});
     TRY_ASSIGN(options, values.resolve());  // other paths derive from it
   }
   options.emulator = arguments.emulator;

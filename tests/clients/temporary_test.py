@@ -87,6 +87,15 @@ class CleaningUp(Started):
         self.assertCountEqual(os.listdir(self.tmp), [os.path.basename(running["data"]), "strata-data", "strata-link"])
         self.assertEqual(os.listdir(self.here), ["remove-when-unlocked"])
 
+    def test_a_copy_of_its_folder_stays(self):
+        server, status = self.start()
+        subprocess.run(["cp", "-a", status["data"], self.tmp / "strata-backup"], check=True, timeout=60)
+        self.stop(server)
+        self.stop(self.start()[0])
+        subprocess.run([sys.executable, "-Bc", "from strata_storage import scratch; scratch.remove_abandoned()"],
+                       cwd=ROOT / "deploy/python", env=self.variables, check=True, timeout=60)
+        self.assertEqual(os.listdir(self.tmp), ["strata-backup"])
+
     def test_a_named_folder_keeps_its_files(self):
         (self.here / "mine").touch()
         server, status = self.start("--data=.")
@@ -153,6 +162,20 @@ class Finding(Started):
         self.start()
         self.assertIn("--data " + status["data"], self.strata("status", status=2))
         self.assertEqual(self.pid_found("--data", status["data"]), first.pid)
+
+    def test_it_starts_with_the_variable_of_another_temporary_server(self):
+        _, unrelated = self.start()
+        first, status = self.start()
+        self.variables["STRATA_DATA"] = status["data"]
+        second, _ = self.start()
+        self.assertEqual(self.pid_found(), first.pid)
+        self.stop(first)
+        self.stop(second)
+        self.strata("status", status=3)
+        third, _ = self.start()
+        self.assertEqual(self.pid_found(), third.pid)
+        self.stop(third)
+        self.assertEqual(list(self.tmp.iterdir()), [pathlib.Path(unrelated["data"])])
 
     def test_a_ready_fd_that_is_not_open_is_refused(self):
         self.assertIn("not open", self.strata("serve", "--temporary", *PORTS, "--ready-fd=9", status=2))

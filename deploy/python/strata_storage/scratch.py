@@ -19,6 +19,8 @@ def remove_abandoned() -> None:
             if folder.is_symlink() or folder.stat().st_uid != os.geteuid():
                 continue
             with open(folder / LOCK, "r+b") as lock:
+                if lock.read(1):
+                    continue  # of `strata serve --temporary`, which spares copies and mounts
                 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
                 shutil.rmtree(folder, ignore_errors=True)
 
