@@ -58,10 +58,12 @@ void warn_about_data(io::FileSystem& files, const std::vector<std::string>& fold
   }
 }
 
-// As on MinIO, a folder without certificate and key means plain HTTP.
+// As on MinIO, a folder without certificate and key means plain HTTP. But only the link takes
+// --certs-dir so: a mistyped folder must not turn off the TLS of `strata server`.
 void find_certificates(io::FileSystem& files, ServerArguments& arguments) {
   std::string& folder = arguments.command.certificates;
   const bool named = !folder.empty();
+  if (named && linked_name().empty()) return;
   if (!named && !arguments.config_folder.empty()) {
     folder = io::join_path(arguments.config_folder, "certs");
   } else if (!named && !linked_name().empty()) {

@@ -200,6 +200,24 @@ class Admin(unittest.TestCase):
             session = (made["Credentials"][name] for name in ("AccessKeyId", "SecretAccessKey", "SessionToken"))
             self.refused("AccessDenied", admin_of(self.minio, *session).add_service_account)
 
+    def test_limits_on_iam_hold(self):
+        power = self.user("power")
+        everything = {"Effect": "Allow", "Action": "*", "Resource": "*"}
+
+        def grant(*statements):
+            self.root.policy_add("power", policy={"Version": "2012-10-17", "Statement": statements})
+            self.root.policy_set("power", user="power")
+
+        grant(everything, {"Effect": "Deny", "Action": "*", "Resource": "arn:aws:s3:::private"})
+        power.policy_set("power", user="power")
+        grant(everything, {"Effect": "Deny", "Action": "iam:Attach*", "Resource": "arn:aws:iam::*:user/power"})
+        power.group_list()
+        self.refused("AccessDenied", power.policy_set, "consoleAdmin", user="power")
+        grant({"Effect": "Allow", "NotAction": "iam:*", "Resource": "*"})
+        power.info()
+        self.refused("AccessDenied", power.group_list)
+        self.refused("AccessDenied", power.add_service_account)
+
     def test_what_iam_lacks_is_refused(self):
         self.refused("NotImplemented", self.user("limited").add_service_account, policy=READER)
         self.refused("NotImplemented", self.root.add_service_account, expiration="2099-01-01T00:00:00Z")

@@ -56,6 +56,11 @@ class Starts(unittest.TestCase):
                            capture_output=True)
             self.assertRegex(minio.begin(*flags, *SERVER).endpoint, "^https:")
 
+    def test_strata_server_needs_the_certificates_that_it_is_given(self):
+        server = self.linked("strata").begin(*SERVER, "--certs-dir", "mistyped")
+        server.expect("cannot read mistyped/public.crt")
+        self.assertEqual(server.process.wait(40), 1)
+
     def test_ready_lines_and_health_paths(self):
         minio = self.linked().begin(*SERVER)
         console = minio.expect(r"MinIO Object Storage Server\nAPI: .*\nWebUI: (.*)\nDocs: ")[1]
@@ -131,6 +136,19 @@ class ForcedDeletion(unittest.TestCase):
         s3.delete_bucket_policy(Bucket="full")
         s3.delete_bucket(Bucket="full")
         self.assertEqual([bucket["Name"] for bucket in s3.list_buckets()["Buckets"]], ["locked"])
+
+    def test_a_denied_deletion_keeps_all_objects(self):
+        s3 = forcing(self.enterContext(Linked()).begin(*SERVER).client())
+        s3.create_bucket(Bucket="full")
+        for key in ("free", "kept/k"):
+            s3.put_object(Bucket="full", Key=key)
+        for action in ("s3:DeleteObject", "s3:DeleteObjectVersion"):
+            s3.put_bucket_policy(Bucket="full", Policy=json.dumps({"Statement": [
+                {"Effect": "Deny", "Principal": "*", "Action": action, "Resource": "arn:aws:s3:::full/kept/*"}]}))
+            self.assertRaisesRegex(ClientError, "AccessDenied", s3.delete_bucket, Bucket="full")
+        self.assertEqual(s3.list_objects_v2(Bucket="full")["KeyCount"], 2)
+        s3.delete_object(Bucket="full", Key="kept/k")
+        s3.delete_bucket(Bucket="full")
 
     def test_other_servers_keep_it(self):
         s3 = forcing(self.enterContext(StrataServer(arguments=["--buckets", "full"])).boto3())

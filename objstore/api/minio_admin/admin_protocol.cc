@@ -1,9 +1,12 @@
 // Routes, authenticates, authorizes, decrypts and runs admin calls, and renders their errors.
 #include "objstore/api/minio_admin/admin_protocol.h"
 
+#include <algorithm>
+
 #include "common/auth/access/authorize.h"
 #include "common/auth/access/federated.h"
 #include "common/auth/sigv4/authorization.h"
+#include "common/base/strings.h"
 #include "objstore/api/minio_admin/operations.h"
 #include "objstore/api/s3/request/errors.h"
 
@@ -69,6 +72,40 @@ const Route* find_route(const http::RequestHead& head) {
     }
   }
   return nullptr;
+}
+
+// The IAM actions that admin calls can stand in for.
+constexpr std::string_view kIamReads =
+    "GetUser ListUsers GetGroup ListGroups ListGroupsForUser GetPolicy GetPolicyVersion "
+    "ListPolicies ListAttachedUserPolicies ListAttachedGroupPolicies ListEntitiesForPolicy "
+    "ListAccessKeys";
+constexpr std::string_view kIamWrites =
+    "CreateUser DeleteUser CreateGroup DeleteGroup AddUserToGroup RemoveUserFromGroup "
+    "CreatePolicy CreatePolicyVersion DeletePolicy AttachUserPolicy DetachUserPolicy "
+    "AttachGroupPolicy DetachGroupPolicy CreateAccessKey UpdateAccessKey DeleteAccessKey";
+
+// By a Deny, or by the NotAction of an Allow, for whatever resource and condition.
+bool withholds(const access::Statement& statement, std::string_view action) {
+  const bool named = std::ranges::any_of(statement.actions, [&](const access::Pattern& pattern) {
+    return pattern.matches(action, nullptr, access::CaseMatch::kAnyCase);
+  });
+  if (statement.effect == access::Effect::kDeny) return named != statement.not_action;
+  return named && statement.not_action;
+}
+
+// "Everything but IAM" matches the admin actions, which must not be a way around it.
+bool restricts_iam(const std::vector<access::NamedPolicy>& policies, const Route& route) {
+  if (route.run == nullptr) return false;
+  for (const std::string_view name : split(route.method == "GET" ? kIamReads : kIamWrites, ' ')) {
+    const std::string action = "iam:" + std::string(name);
+    for (const access::NamedPolicy& one : policies) {
+      for (const access::Statement& statement : one.policy->statements) {
+        // A statement about the admin action too is left to the evaluator.
+        if (withholds(statement, action) && !withholds(statement, route.action)) return true;
+      }
+    }
+  }
+  return false;
 }
 
 }  // namespace
@@ -149,6 +186,9 @@ class AdminProtocol::Handler final : public gateway::Handler {
     if (route_.run == nullptr && who.account != directory_.owner_account()) return false;
     if (access::is_owner(who, who.account)) return true;
     if (!deps_.serves_users || access::is_federated(who)) return false;
+    if (restricts_iam(who.policies, route_) || restricts_iam(who.session_policies, route_)) {
+      return false;
+    }
     access::RequestInfo info = gateway::request_info_of(request_.head);
     info.now_ms = now_ms();
     info.region = deps_.objects.region;

@@ -53,16 +53,47 @@ Status check_region_asked(const Service& service, const std::vector<object::Buck
   return invalid_argument("Argument value " + std::string(region) + " is not a valid AWS Region");
 }
 
+constexpr int kForcedPagesMax = 1000;  // others may keep writing
+
+// s3:ForceDeleteBucket stands for the right to delete each version, but overrides no Deny.
+Status check_not_denied(const Call& call, const object::ObjectInfo& info) {
+  for (const bool of_version : {false, true}) {
+    api::AccessQuery query{call.rules, "s3:DeleteObject", info.key};
+    if (of_version) query.version = info.version_id;
+    TRY_ASSIGN(const access::Decision decision, api::decide(requester_of(call), query, nullptr));
+    if (!decision.allowed && !decision.policy.empty()) return access_denied();
+  }
+  return {};
+}
+
+// A pass of its own, so that a refusal deletes nothing.
+async::Task<Status> check_no_deletion_denied(const Call& call) {
+  if (api::owns(requester_of(call), call.rules)) co_return Status();
+  object::ListVersionsRequest list;
+  list.bucket = call.request.bucket();
+  for (int step = 0; step < kForcedPagesMax; ++step) {
+    CO_TRY_ASSIGN(const object::ListVersionsPage page,
+                  co_await call.service.store.list_versions(list));
+    for (const object::ListedVersion& version : page.versions) {
+      CO_TRY(check_not_denied(call, version.info));
+    }
+    if (!page.truncated) break;
+    list.key_marker = page.next_key_marker;
+    list.version_id_marker = page.next_version_id_marker;
+  }
+  co_return Status();
+}
+
 // MinIO's deletion of a bucket with its objects.
 async::Task<Status> force_delete(const Call& call) {
-  constexpr int kStepsMax = 1000;  // others may keep writing
   CO_TRY(require(call, "s3:ForceDeleteBucket", ""));
   CO_TRY_ASSIGN(const auto lock, object::lock_of(call.bucket));
   if (lock) {
     co_return Error(Code::kInvalidArgument, code::kMethodNotAllowed,
                     "A bucket with object lock cannot be deleted by force.");
   }
-  for (int step = 0; step < kStepsMax; ++step) {
+  CO_TRY(co_await check_no_deletion_denied(call));
+  for (int step = 0; step < kForcedPagesMax; ++step) {
     CO_TRY_ASSIGN(const api::RemovedVersions removed,
                   co_await api::empty_some(call.service.store, call.request.bucket()));
     if (!removed.more) break;
