@@ -283,18 +283,21 @@ Result<EmulatorCommand> translate_fake_gcs(const std::vector<std::string>& words
   return std::move(to.command);
 }
 
-void trust_emulator_clients(ServeOptions& options, const Credentials& credentials) {
+void trust_emulator_clients(ServeOptions& options, const Credentials& credentials, bool linked) {
   const EmulatorOptions& emulator = options.emulator;
   if (emulator.program == EmulatorProgram::kNone) return;
   const bool is_gcs = emulator.program == EmulatorProgram::kFakeGcs;
   LocalClients& clients = is_gcs ? options.gcs_clients : options.azure_clients;
   // A suite for several clouds exports AWS's keys for its S3 clients, not for this server.
-  if (clients == LocalClients::kAuto && credentials.source == "AWS_*" && !options.s3 &&
+  if (linked && clients == LocalClients::kAuto && credentials.source == "AWS_*" && !options.s3 &&
       options.only_loopback()) {
     clients = LocalClients::kLocal;
   }
-  // For /_internal/delete_all. These clients may delete every object anyway.
-  if (is_gcs && !emulator.testing_given && credentials.trusts(clients)) options.testing = true;
+  // For /_internal/delete_all. It also erases locked objects, so data that may be real is exempt.
+  const bool for_tests = linked || options.temporary;
+  if (is_gcs && for_tests && !emulator.testing_given && credentials.trusts(clients)) {
+    options.testing = true;
+  }
 }
 
 bool is_fake_gcs_flag(std::string_view word) {

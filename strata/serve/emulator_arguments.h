@@ -29,7 +29,8 @@ using GetVariable = std::function<const char*(const char*)>;
                                                          const GetVariable& variable);
 
 // Lets local clients do without a key what the emulator lets them, unless the user chose otherwise.
-void trust_emulator_clients(ServeOptions& options, const Credentials& credentials);
+// linked: a link with the emulator's name started the program.
+void trust_emulator_clients(ServeOptions& options, const Credentials& credentials, bool linked);
 
 // Whether the word is one of fake-gcs-server's flags, with which its containers' commands begin.
 [[nodiscard]] bool is_fake_gcs_flag(std::string_view word);

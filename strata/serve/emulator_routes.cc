@@ -4,7 +4,9 @@
 
 #include <unistd.h>
 
+#include <atomic>
 #include <csignal>
+#include <memory>
 
 namespace strata::app {
 namespace {
@@ -37,18 +39,25 @@ Status restart_with_scripts(InitScripts& scripts, ServerReset& reset) {
 }  // namespace
 
 void add_emulator_routes(gateway::Router& router, Runtime& runtime, ServerReset& reset,
-                         std::function<void()> announce_ready) {
+                         const TestingMark& testing, std::function<void()> announce_ready) {
   if (!runtime.options.testing) return;
+  const auto restarting = std::make_shared<std::atomic<bool>>(false);
   router.add(kHealthAction,
-             [&runtime, &reset,
+             [&runtime, &reset, &testing, restarting,
               announce = std::move(announce_ready)](const HealthAction& asked) -> Result<Done> {
                if (runtime.options.like != Like::kLocalStack) {
                  return Error(Code::kNotFound, "this server runs without --like localstack");
                }
                if (asked.action == "restart") {
-                 TRY(restart_with_scripts(runtime.scripts, reset));
+                 // A second reset would erase what the first one's scripts are making.
+                 if (restarting->exchange(true))
+                   return Error(Code::kConflict, "a restart is under way");
+                 const Status restarted = restart_with_scripts(runtime.scripts, reset);
+                 restarting->store(false);
+                 if (!restarted.ok()) return restarted.error();
                  announce();
                } else if (asked.action == "kill") {
+                 TRY(testing.check());
                  kill(getpid(), SIGTERM);
                } else {
                  return Error(Code::kInvalidArgument, "the action is restart or kill");
@@ -56,9 +65,12 @@ void add_emulator_routes(gateway::Router& router, Runtime& runtime, ServerReset&
                return Done();
              });
   const EmulatorOptions& emulator = runtime.options.emulator;
-  router.add(kDeleteAll, [&] { return reset.reset(!emulator.init_is_seed); });
-  const auto reseed = [&] {
-    return emulator.program == EmulatorProgram::kFakeGcs ? reset.reseed() : reset.reset();
+  // With an explicit --testing, both paths are the reset, whichever command started the server.
+  const bool as_fake_gcs = emulator.program == EmulatorProgram::kFakeGcs && !emulator.testing_given;
+  const bool with_init = !as_fake_gcs || !emulator.init_is_seed;
+  router.add(kDeleteAll, [&reset, with_init] { return reset.reset(with_init); });
+  const auto reseed = [&reset, as_fake_gcs] {
+    return as_fake_gcs ? reset.reseed() : reset.reset();
   };
   router.add(kPostReseed, reseed);
   router.add(kPutReseed, reseed);

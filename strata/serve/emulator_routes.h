@@ -10,6 +10,6 @@ namespace strata::app {
 
 // The references outlive the last call. announce_ready: called after each restart.
 void add_emulator_routes(gateway::Router& router, Runtime& runtime, ServerReset& reset,
-                         std::function<void()> announce_ready);
+                         const TestingMark& testing, std::function<void()> announce_ready);
 
 }  // namespace strata::app

@@ -153,8 +153,12 @@ std::string LocalStackStatus::document(const http::RequestHead& head) const {
   if (path == "health") return health(false);
   if (path == "info") return info();
   if (take_until(path, '/') != "init") return {};
-  if (path.empty() && like_localstack_) return all_stages(runtime_.scripts.progress());
-  return one_stage(runtime_.scripts.progress(), path.empty() ? "ready" : path);
+  const InitProgress progress = runtime_.scripts.progress();
+  // Probes of other servers rely on `"completed": true`.
+  const bool by_stage =
+      like_localstack_ && (runtime_.options.temporary || !progress.scripts.empty());
+  if (path.empty() && by_stage) return all_stages(progress);
+  return one_stage(progress, path.empty() ? "ready" : path);
 }
 
 std::unique_ptr<gateway::Handler> LocalStackStatus::begin(gateway::Request& request) {

@@ -269,7 +269,7 @@ ExitCode serve(const ServeArguments& arguments) {
   warn_about_settings(arguments, *minio);
   const Result<Credentials> credentials = find_credentials(arguments, *minio, *options);
   if (!credentials.ok()) return fail(credentials.error(), ExitCode::kUsage);
-  trust_emulator_clients(*options, *credentials);
+  trust_emulator_clients(*options, *credentials, !linked_name().empty());
   ScriptSetup setup(*options, *credentials);
   if (const Status found = setup.open(); !found.ok()) return fail(found.error(), ExitCode::kUsage);
   const Result<uint64_t> descriptors = prepare_process();

@@ -68,7 +68,8 @@ Status Server::open_control() {
   TRY_ASSIGN(dispatcher_, open_events(runtime_, services_, *control_));
   reset_ = std::make_unique<ServerReset>(runtime_, services_, testing_, *dispatcher_);
   control_->router().add(routes::kReset, [this] { return reset_->reset(); });
-  add_emulator_routes(control_->router(), runtime_, *reset_, [this] { announce_ready(); });
+  add_emulator_routes(control_->router(), runtime_, *reset_, testing_,
+                      [this] { announce_ready(); });
   return {};
 }
 

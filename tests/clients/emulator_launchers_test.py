@@ -37,6 +37,7 @@ class Azurite(Launched):
             blobs.create_container("demo")
 
     def test_queues_and_tables_refuse_by_name(self):
+        self.by_link = True
         port = free_port()
         blob, queue, table = self.start("--silent", "--loose", "--disableTelemetry", "--tableHost", "127.0.0.1",
                                         "--tablePort", str(port), **AWS_KEYS)
@@ -88,6 +89,7 @@ class FakeGcs(Launched):
         return [ask(f"{self.url}/{path}")[1] for path in paths]
 
     def test_reseed_keeps_other_objects_and_delete_all_keeps_none(self):
+        self.by_link = True
         self.seed("first")
         self.start("-data", "seed", "-filesystem-root", "kept", "-log-level", "error", **AWS_KEYS)
         for key in ("k", "other"):
@@ -101,6 +103,22 @@ class FakeGcs(Launched):
         self.start("-filesystem-root", "kept")
         self.assertEqual(self.read("first/k"), ["seeded"])
 
+    def test_the_command_protects_stored_data(self):
+        self.seed("first")
+        self.start("-data", "seed", "-filesystem-root", "kept")
+        self.assertGreaterEqual(ask(self.url + "/_internal/delete_all", "POST")[0], 400)
+        self.assertEqual(self.read("first/k"), ["seeded"])
+        self.start("-filesystem-root", "kept", **AWS_KEYS)
+        self.assertIn(ask(self.url + "/first/k")[0], (401, 403))
+
+    def test_with_explicit_testing_both_paths_reset_to_the_seed(self):
+        self.seed("first")
+        self.start("-data", "seed", "-backend", "memory", STRATA_TESTING="on")
+        for path in ("reseed", "delete_all"):
+            ask(self.url + "/first/other", "PUT", "mine")
+            self.assertEqual(ask(f"{self.url}/_internal/{path}", "POST")[0], 200)
+            self.assertEqual([ask(f"{self.url}/first/{key}")[0] for key in ("k", "other")], [200, 404])
+
     def test_links_name_the_host_that_was_called(self):
         self.seed("first")
         self.start("-data", "seed", "-backend", "memory", "-external-url", "http://a", "-location", "EU",
@@ -112,7 +130,7 @@ class FakeGcs(Launched):
         self.assertEqual(ask(self.url + "/_internal/delete_all", "POST")[0], 200)
 
     def test_with_keys_or_without_testing_it_is_healthy_and_erases_nothing(self):
-        for variables in (OWN_KEYS, {"STRATA_TESTING": "off"}):
+        for variables in (OWN_KEYS, AWS_KEYS, {"STRATA_TESTING": "off"}):
             self.start("-backend", "memory", **variables)
             for method, end in (("GET", ""), ("GET", "/?t=1"), ("HEAD", "")):
                 self.assertEqual(ask(self.url + "/_internal/healthcheck" + end, method)[0], 200)

@@ -35,13 +35,19 @@ class Launched(unittest.TestCase):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.variables = {"STRATA_NBD": "off", "TMPDIR": str(self.folder)}
         self.process = None
+        self.by_link = False  # whether the first word names a link to the program
         self.addCleanup(self.stop)
 
     def launch(self, *words, **variables):
         """Replaces the running server."""
         self.stop()
+        command = [os.path.abspath(BINARY), *words]
+        if self.by_link:
+            link = pathlib.Path(tempfile.mkdtemp(dir=self.folder), words[0])
+            link.symlink_to(command[0])
+            command = [link, *words[1:]]
         with open(self.folder / "out", "wb") as out, open(self.folder / "err", "wb") as err:
-            self.process = subprocess.Popen([os.path.abspath(BINARY), *words], cwd=self.folder, stdout=out, stderr=err,
+            self.process = subprocess.Popen(command, cwd=self.folder, stdout=out, stderr=err,
                                             env=self.variables | variables)
 
     def stop(self):

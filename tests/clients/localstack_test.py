@@ -12,8 +12,7 @@ from botocore.exceptions import ClientError
 from launched import Launched, ask, free_port
 from strata_server import wait_for
 
-LIKE = ("serve", "--like", "localstack", "--temporary", "--admin", "off", "--gcs", "off", "--azure", "off",
-        "--gce", "off")
+LIKE = ("serve", "--like", "localstack", "--admin", "off", "--gcs", "off", "--azure", "off", "--gce", "off")
 ANY_PORT = ("--s3", "127.0.0.1:0")
 PATH = f"{os.path.dirname(sys.executable)}:{os.environ['PATH']}"
 MAKE_BUCKET = 'curl -sfX PUT --aws-sigv4 aws:amz:us-east-1:s3 -u test:test -H x-amz-content-sha256:UNSIGNED-PAYLOAD ' \
@@ -21,8 +20,8 @@ MAKE_BUCKET = 'curl -sfX PUT --aws-sigv4 aws:amz:us-east-1:s3 -u test:test -H x-
 
 
 class LocalStack(Launched):
-    def start(self, *words, until="Ready.\n", **variables):
-        self.launch(*LIKE, *words, **variables)
+    def start(self, *words, until="Ready.\n", data="--temporary", **variables):
+        self.launch(*LIKE, data, *words, **variables)
         self.await_output(until)
         self.endpoint = self.await_output(r"S3 +(http\S+)")[1]
 
@@ -97,10 +96,17 @@ class Status(LocalStack):
         self.assertEqual(self.act("kill"), 404)
         self.assertIn("--testing", ask(self.endpoint + "/_localstack/state/reset", "POST")[1])
 
-    def test_restores_are_slow_only_under_a_profile(self):
+    def test_a_server_whose_data_may_be_real(self):
+        self.start(*ANY_PORT, data="--data=kept")
+        self.assertEqual(self.get("/_localstack/init"), {"completed": True, "scripts": []})
+        self.start(*ANY_PORT, "--testing", data="--data=kept")
+        self.assertEqual([self.act("restart"), self.act("kill")], [403, 403])
+
+    def test_restores_are_slow_under_a_profile_or_with_testing_on_kept_data(self):
         at = {"Bucket": "cold", "Key": "k"}
-        for more, ongoing in (((), "false"), (("--object-profile", "s3-express"), "true")):
-            self.start(*ANY_PORT, "--testing", "--buckets", "cold", *more)
+        for data, more, ongoing in (("--temporary", (), "false"), ("--data=kept", (), "true"),
+                                    ("--temporary", ("--object-profile", "s3-express"), "true")):
+            self.start(*ANY_PORT, "--testing", "--buckets", "cold", *more, data=data)
             s3 = self.client("s3")
             s3.put_object(**at, StorageClass="GLACIER")
             self.assertRaisesRegex(ClientError, "InvalidObjectState", s3.get_object, **at)
@@ -164,7 +170,7 @@ class Scripts(LocalStack):
         for stage in ("ready.d", "boot.d"):
             self.write(stage + "/1.sh", "(trap '' TERM; exec cat gate) & echo child $!.; wait")
             self.write(stage + "/2.sh", "echo second")
-            self.launch(*LIKE, *ANY_PORT, "--init-scripts", "init")
+            self.launch(*LIKE, *ANY_PORT, "--temporary", "--init-scripts", "init")
             child = pathlib.Path("/proc", self.await_output(r"child (\d+)\.")[1], "cwd")
             self.stop()
             wait_for(lambda child=child: not os.path.exists(child), 20, "the child's end")
@@ -203,6 +209,8 @@ class EntryPoint(Launched):
                 ("localstack", {"PERSISTENCE": "1"}, "serve --like localstack --data /var/lib/localstack/strata"),
                 ("auto", {"SERVICES": "s3", "STRATA_ROOT_USER": "owner"}, "serve"),
                 ("auto", {"SERVICES": "s3", "STRATA_DATA": "used"}, "serve"),
+                ("auto", {"SERVICES": "s3", "AWS_SECRET_ACCESS_KEY": "test"}, localstack),
+                ("auto", {"SERVICES": "s3", "AWS_SECRET_ACCESS_KEY": "owner-secret"}, "serve"),
                 ("auto", {"AZURITE_ACCOUNTS": "a:b"}, "azurite --location new")):
             said = subprocess.check_output([scripts / "docker-entrypoint.sh", *word.split()], text=True, timeout=60,
                                            cwd=self.folder,

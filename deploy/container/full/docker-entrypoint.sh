@@ -4,8 +4,14 @@
 # LocalStack's and Azurite's images need no command, so their services are recognized by their settings.
 # Strata's own settings or data come first.
 run_without_command() {
-  own=${STRATA_LIKE:-}${STRATA_CONFIG:-}${STRATA_INIT:-}${STRATA_BUCKETS:-}${STRATA_STORE:-}${STRATA_DRIVE:-}
+  own=${STRATA_LIKE:-}${STRATA_CONFIG:-}${STRATA_INIT:-}${STRATA_BUCKETS:-}${STRATA_STORE:-}${STRATA_DRIVE:-}${STRATA_VOLUMES:-}
   keys=${STRATA_ROOT_USER:-}${STRATA_ROOT_USER_FILE:-}${MINIO_ROOT_USER:-}${MINIO_ROOT_USER_FILE:-}${MINIO_ACCESS_KEY:-}
+  keys=$keys${MINIO_ACCESS_KEY_FILE:-}${MINIO_CONFIG_ENV_FILE:-}${AWS_SECRET_ACCESS_KEY_FILE:-}
+  # Any secret but LocalStack's placeholders is the owner's, and must keep protecting the server.
+  case "${AWS_SECRET_ACCESS_KEY:-}" in
+    "" | test | testcontainers-localstack) ;;
+    *) keys=yes ;;
+  esac
   data=${STRATA_DATA:-/data}
   if [ -z "$own$keys" ] && [ ! -d "$data/drive1" ]; then
     [ -z "${AZURITE_ACCOUNTS:-}" ] || exec strata azurite --location "$data"

@@ -5,10 +5,13 @@ set -eu
 start() {
   # LocalStack takes any keys: those in its environment are for its clients.
   unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY STRATA_S3
-  export GATEWAY_LISTEN="${GATEWAY_LISTEN:-:${EDGE_PORT:-4566}}" STRATA_TESTING="${STRATA_TESTING:-on}"
+  export GATEWAY_LISTEN="${GATEWAY_LISTEN:-:${EDGE_PORT:-4566}}"
   case "${LOCALSTACK_PERSISTENCE:-${PERSISTENCE:-}}" in
     1 | true | True) set -- --data /var/lib/localstack/strata ;;
-    *) set -- --temporary ;;
+    *)
+      export STRATA_TESTING="${STRATA_TESTING:-on}"
+      set -- --temporary
+      ;;
   esac
   exec strata serve --like localstack "$@" 2>&1
 }
