@@ -189,6 +189,11 @@ class Fixtures(unittest.TestCase):
         results = run_pytest({"test_user.py": FIXTURES}, AWS_PROFILE="production")
         self.assertEqual(list(results.values()), ["passed"] * 7, results)
 
+    def test_the_plugin_loads_with_the_names_that_pytest_6_has(self):
+        program = ("import pytest; del pytest.Config, pytest.Parser, pytest.PytestPluginManager\n"
+                   "import strata_storage.fixtures, strata_storage.moto_option")
+        subprocess.run([sys.executable, "-c", program], env=user_environment(), check=True)
+
     def test_the_first_example_of_the_readme(self):
         example = blocks_of("deploy/python/README.md", "python")[0]
         self.assertEqual(run_pytest({"test_readme.py": example}), {"test_upload_is_retried": "passed"})

@@ -29,7 +29,7 @@ EMULATORS_MAX = 4
 _numbers = itertools.count(1)
 
 
-def pytest_addoption(pluginmanager: pytest.PytestPluginManager) -> None:
+def pytest_addoption(pluginmanager: "pytest.PytestPluginManager") -> None:  # pytest 6 lacks the name
     # A plugin of its own, so that its option is added once even if a conftest.py imports all of this module.
     pluginmanager.import_plugin("strata_storage.moto_option")
 
