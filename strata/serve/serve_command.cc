@@ -296,10 +296,12 @@ ExitCode serve(const ServeArguments& arguments) {
   info.program = linked_name().empty() ? program_called_as() : "strata";
   info.can_compare = comparison_package().ok();
   std::ranges::move((*server)->health().broken_attachments(), std::back_inserter(info.warnings));
-  if (!arguments.quiet) print(banner(info));
+  const bool status_first = arguments.ready_fd == STDOUT_FILENO;
+  if (!arguments.quiet && !status_first) print(banner(info));
   setup.set_endpoint(info.s3);
   if (scripts.run(InitStage::kReady)) {
     if (arguments.ready_fd) report_ready(*arguments.ready_fd, (*server)->status());
+    if (!arguments.quiet && status_first) print(banner(info));
     if (!arguments.silent) {
       (*server)->announce_ready();
       announce_ready(arguments, options->like, info);
