@@ -195,23 +195,16 @@ class Scripts(LocalStack):
 class EntryPoint(Launched):
     """The full image's scripts, with a `strata` that prints its arguments."""
 
-    def test_a_service_without_a_command_is_recognized_by_its_settings(self):
+    def test_only_the_command_makes_it_localstack(self):
         scripts = pathlib.Path(__file__).resolve().parents[2] / "deploy/container/full"
         (self.folder / "localstack").symlink_to(scripts / "localstack.sh")
         (self.folder / "strata").write_text('#!/bin/sh\necho "$@" $AWS_ACCESS_KEY_ID\n')
         (self.folder / "strata").chmod(0o755)
-        (self.folder / "used/drive1").mkdir(parents=True)
         localstack = "serve --like localstack --temporary"
         for word, variables, expected in (
-                ("auto", {}, "serve"), ("serve", {"SERVICES": "s3"}, "serve"), ("", {}, localstack),
-                ("auto", {"LOCALSTACK_HOST": "localhost"}, localstack),
-                ("auto", {"AWS_ACCESS_KEY_ID": "testcontainers-localstack"}, localstack),
-                ("localstack", {"PERSISTENCE": "1"}, "serve --like localstack --data /var/lib/localstack/strata"),
-                ("auto", {"SERVICES": "s3", "STRATA_ROOT_USER": "owner"}, "serve"),
-                ("auto", {"SERVICES": "s3", "STRATA_DATA": "used"}, "serve"),
-                ("auto", {"SERVICES": "s3", "AWS_SECRET_ACCESS_KEY": "test"}, localstack),
-                ("auto", {"SERVICES": "s3", "AWS_SECRET_ACCESS_KEY": "owner-secret"}, "serve"),
-                ("auto", {"AZURITE_ACCOUNTS": "a:b"}, "azurite --location new")):
+                ("serve", {"SERVICES": "s3"}, "serve"), ("", {}, localstack),
+                ("localstack", {"AWS_ACCESS_KEY_ID": "for-clients"}, localstack),
+                ("localstack", {"PERSISTENCE": "1"}, "serve --like localstack --data /var/lib/localstack/strata")):
             said = subprocess.check_output([scripts / "docker-entrypoint.sh", *word.split()], text=True, timeout=60,
                                            cwd=self.folder,
                                            env={"PATH": str(self.folder), "STRATA_DATA": "new", **variables})

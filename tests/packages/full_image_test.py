@@ -110,7 +110,7 @@ class FullImage(unittest.TestCase):
         (scripts / "2.py").write_text("import boto3\n"
                                       "s3 = boto3.client('s3', endpoint_url='http://127.0.0.1:4566')\n"
                                       "s3.create_bucket(Bucket='by-sdk')\n")
-        self.start(4566, [], "-v", f"{scripts}:/etc/localstack/init/ready.d")
+        self.start(4566, ["localstack"], "-v", f"{scripts}:/etc/localstack/init/ready.d")
         self.inside("localstack", "wait")
         self.assertIn('"s3": "running"', self.inside("localstack", "status", "services"))
         self.assertIn("jobs", self.inside("awslocal", "sqs", "create-queue", "--queue-name", "jobs"))
