@@ -130,11 +130,9 @@ s3::Config s3_config(const ServeOptions& options, const Credentials& credentials
 
 object::ArchiveRules archive_rules(const ServeOptions& options, const ObjectServer::Deps& deps) {
   const LikeTraits traits = traits_of(options.like);
-  // Tests of --like localstack --testing move the clock to complete a restore.
-  const bool by_clock = options.like == Like::kLocalStack && options.testing && !options.temporary;
   return {.need_restore = [all = traits.need_restore, slow = deps.has_profile](
                               std::string_view bucket) { return all || slow(bucket); },
-          .at_once = traits.restore_at_once && !by_clock && options.object_profiles.empty()};
+          .at_once = traits.restore_at_once && options.object_profiles.empty()};
 }
 
 }  // namespace

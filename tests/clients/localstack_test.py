@@ -102,9 +102,9 @@ class Status(LocalStack):
         self.start(*ANY_PORT, "--testing", data="--data=kept")
         self.assertEqual([self.act("restart"), self.act("kill")], [403, 403])
 
-    def test_restores_are_slow_under_a_profile_or_with_testing_on_kept_data(self):
+    def test_restores_are_slow_only_under_a_profile(self):
         at = {"Bucket": "cold", "Key": "k"}
-        for data, more, ongoing in (("--temporary", (), "false"), ("--data=kept", (), "true"),
+        for data, more, ongoing in (("--temporary", (), "false"), ("--data=kept", (), "false"),
                                     ("--temporary", ("--object-profile", "s3-express"), "true")):
             self.start(*ANY_PORT, "--testing", "--buckets", "cold", *more, data=data)
             s3 = self.client("s3")
