@@ -1,4 +1,4 @@
-// strata serve: resolves options and credentials, starts the server, and stops it on a signal.
+// strata serve: starts the server, announces it, and stops it on a signal.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <unistd.h>
@@ -6,21 +6,17 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <csignal>
-#include <cstdlib>
 #include <memory>
 
 #include "common/base/log.h"
-#include "common/base/user_input.h"
 #include "common/net/tls/self_signed.h"
 #include "common/runtime/io/posix_file_system.h"
-#include "objstore/services/notifications/webhook_list.h"
 #include "strata/attach/attach.h"
 #include "strata/base/commands.h"
 #include "strata/base/comparison_package.h"
 #include "strata/base/find_server.h"
 #include "strata/base/git_ignore.h"
 #include "strata/base/short_help.h"
-#include "strata/base/temporary_folder.h"
 #include "strata/base/terminal.h"
 #include "strata/init/pid1.h"
 #include "strata/options/credentials.h"
@@ -29,7 +25,6 @@
 #include "strata/serve/allocator.h"
 #include "strata/serve/bucket_folders.h"
 #include "strata/serve/emulator_arguments.h"
-#include "strata/serve/localstack_variables.h"
 #include "strata/serve/minio_output.h"
 #include "strata/serve/minio_variables.h"
 #include "strata/serve/process.h"
@@ -37,6 +32,7 @@
 #include "strata/serve/ready_fd.h"
 #include "strata/serve/script_setup.h"
 #include "strata/serve/serve.h"
+#include "strata/serve/serve_settings.h"
 #include "strata/serve/server.h"
 
 namespace strata::app {
@@ -64,77 +60,6 @@ std::string plain_text(std::string_view markdown) {
   std::string out(markdown);
   std::erase(out, '`');
   return out;
-}
-
-const char* get_variable(const char* name) {
-  return std::getenv(name);
-}
-
-// Makes the folder of --temporary below `parent`, or below TMPDIR if that is empty.
-Result<std::unique_ptr<TemporaryFolder>> make_temporary_data(const std::string& parent) {
-  io::PosixFileSystem files;
-  if (!parent.empty() && is_data_folder(files, parent)) {
-    return Error(Code::kInvalidArgument,
-                 fmt::format("{} holds a server's data, and --temporary starts empty: name another "
-                             "folder with --data, or leave out --temporary",
-                             parent));
-  }
-  TRY_ASSIGN(std::unique_ptr<TemporaryFolder> folder, TemporaryFolder::create(parent));
-  TRY(record_origin(folder->path()));
-  return folder;
-}
-
-// `temporary` receives the data folder of --temporary.
-Result<ServeOptions> gather_options(const ServeArguments& arguments, const MinioVariables& minio,
-                                    std::unique_ptr<TemporaryFolder>& temporary) {
-  io::PosixFileSystem files;
-  OptionValues values;
-  minio.read_into(values);
-  // The variable is meant for clients too, so a value that is no address must not stop the start.
-  const char* const host = get_variable("PUBSUB_EMULATOR_HOST");
-  if (host != nullptr && notifications::service_url(host).ok()) {
-    values.set_foreign(*find_option_by_key("pubsub_endpoint"), "PUBSUB_EMULATOR_HOST", {host});
-  }
-  for (const auto& [key, value] : arguments.defaults) {
-    values.set_foreign(find_option_by_key(key).value(), "the default of " + key, {value});
-  }
-  const std::string config =
-      arguments.config.empty() ? environment_variable("STRATA_CONFIG") : arguments.config;
-  if (!config.empty()) TRY(read_config_file(files, config, values));
-  values.read_environment(get_variable);
-  for (size_t i = 0; i < arguments.values.size(); ++i) {
-    if (arguments.values.at(i).empty()) continue;
-    values.set(i, Layer::kCommandLine, arguments.values.at(i));
-  }
-  TRY(values.read_secret_files(files));
-  TRY_ASSIGN(ServeOptions options, values.resolve());
-  if (options.temporary) {
-    const size_t data = find_option_by_key("data").value();
-    const bool inherited =
-        arguments.values.at(data).empty() && is_inherited_temporary(options.data);
-    const bool named = !inherited && !values.given("data").empty();
-    TRY_ASSIGN(temporary, make_temporary_data(named ? options.data : ""));
-    values.set(data, Layer::kCommandLine, {temporary->path()});
-    TRY_ASSIGN(options, values.resolve());  // other paths derive from it
-  }
-  options.emulator = arguments.emulator;
-  options.emulator.testing_given =
-      !values.given("testing").empty() && !values.is_foreign("testing");
-  options.emulator.init_is_seed = options.init.empty() && !options.emulator.gcs_seed.empty();
-  if (options.like == Like::kLocalStack) TRY(apply_localstack_variables(values, options));
-  // Unless MinIO was asked for, its variables may be meant for another program: they add to what is
-  // served and take nothing away.
-  if (options.like != Like::kMinio) {
-    if (values.is_foreign("region")) options.any_region = true;
-    if (values.is_foreign("domain")) options.domains.emplace_back("localhost");
-  }
-  options.admin_optional = arguments.of_minio && values.given("admin").empty();
-  options.nbd_optional = arguments.of_minio && values.given("nbd").empty();
-  options.public_metrics = minio.public_metrics();
-  options.webhooks.merge(minio.webhooks().webhooks);
-  options.gcs_plain = arguments.gcs_plain;
-  if (options.init.empty()) options.init = arguments.init;
-  return options;
 }
 
 void warn_about_settings(const ServeArguments& arguments, const MinioVariables& minio) {
@@ -171,60 +96,6 @@ Status use_self_signed(io::FileSystem& files, ServeOptions& options) {
   return io::write_file_atomic(files, paths.certificate, as_bytes(made.certificate_pem));
 }
 
-// For credentials too weak for remote use: restricts addresses without a host to loopback. Returns
-// whether anything changed.
-bool stay_on_loopback(const ServeArguments& arguments, ServeOptions& options) {
-  constexpr const char* kLoopback = "127.0.0.1";
-  bool changed = false;
-  if (arguments.s3_names_no_host && options.s3 && !options.s3->is_loopback()) {
-    options.s3->host = kLoopback;
-    if (!options.sigv2_given) options.sigv2 = SignatureV2::kOn;
-    changed = true;
-  }
-  if (arguments.admin_names_no_host && options.admin && !options.admin->is_loopback()) {
-    options.admin->host = kLoopback;
-    changed = true;
-  }
-  return changed;
-}
-
-Result<Credentials> find_credentials(const ServeArguments& arguments, const MinioVariables& minio,
-                                     ServeOptions& options) {
-  std::map<std::string, std::string, std::less<>> of_aws;
-  for (const char* name : {"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"}) {
-    // The suite that starts a link has set them for its clients.
-    if (linked_name() == "minio") break;
-    TRY_ASSIGN(of_aws[name], secret_variable(name));
-  }
-  const auto variable = [&](const char* name) {
-    const auto found = of_aws.find(name);
-    return found == of_aws.end() ? minio.find(name) : found->second.c_str();
-  };
-  Result<Credentials> found = choose_credentials(options, variable);
-  // Only MINIO_ROOT_USER in the environment replaces the AWS_* pair.
-  if (found.ok() && found->source.starts_with("MINIO_") && options.like != Like::kMinio &&
-      get_variable("MINIO_ROOT_USER") == nullptr) {
-    const Result<Credentials> beside = choose_credentials(options, [&](const char* name) {
-      return of_aws.contains(name) ? variable(name) : nullptr;
-    });
-    if (beside.ok() && !beside->built_in && beside->user != found->user) {
-      found->others.push_back({beside->user, beside->password});
-    }
-  }
-  if (found.ok() || found.error().code != Code::kPermissionDenied ||
-      !stay_on_loopback(arguments, options)) {
-    return found;
-  }
-  log::warning("server.local", {{"why", found.error().message},
-                                {"note", "until then only this machine can connect"}});
-  return choose_credentials(options, variable);
-}
-
-// Prints the ready line that launchers of such a server wait for.
-void announce_ready(const ServeArguments& arguments, Like like, const BannerInfo& info) {
-  if (like == Like::kMinio) announce_as_minio(info, arguments.quiet || !arguments.of_minio);
-}
-
 ExitCode fail(const Error& error, ExitCode code) {
   print_error(error.message);
   return code;
@@ -246,6 +117,26 @@ void warn_about_attached_volumes(const ServeOptions& options) {
         "volume.in_use_at_stop",
         {{"volume", one.volume}, {"device", one.device}, {"use", one.use}, {"advice", one.advice}});
   }
+}
+
+// Prints the banner, runs the scripts of ready.d, and then tells whoever waits for the server.
+// False if a stop interrupted the scripts.
+bool set_up_and_announce(const ServeArguments& arguments, Like like, Server& server,
+                         ScriptSetup& setup) {
+  BannerInfo info = server.banner_info();
+  info.program = linked_name().empty() ? program_called_as() : "strata";
+  info.can_compare = comparison_package().ok();
+  std::ranges::move(server.health().broken_attachments(), std::back_inserter(info.warnings));
+  const bool status_first = arguments.ready_fd == STDOUT_FILENO;
+  if (!arguments.quiet && !status_first) print(banner(info));
+  setup.set_endpoint(info.s3);
+  if (!setup.scripts().run(InitStage::kReady)) return false;
+  if (arguments.ready_fd) report_ready(*arguments.ready_fd, server.status());
+  if (!arguments.quiet && status_first) print(banner(info));
+  if (arguments.silent) return true;
+  server.announce_ready();
+  if (like == Like::kMinio) announce_as_minio(info, arguments.quiet || !arguments.of_minio);
+  return true;
 }
 
 }  // namespace
@@ -292,20 +183,7 @@ ExitCode serve(const ServeArguments& arguments) {
     return fail(server.error(), in_use ? ExitCode::kDataInUse : ExitCode::kFailed);
   }
   record_data_folder(options->data);
-  BannerInfo info = (*server)->banner_info();
-  info.program = linked_name().empty() ? program_called_as() : "strata";
-  info.can_compare = comparison_package().ok();
-  std::ranges::move((*server)->health().broken_attachments(), std::back_inserter(info.warnings));
-  const bool status_first = arguments.ready_fd == STDOUT_FILENO;
-  if (!arguments.quiet && !status_first) print(banner(info));
-  setup.set_endpoint(info.s3);
-  if (scripts.run(InitStage::kReady)) {
-    if (arguments.ready_fd) report_ready(*arguments.ready_fd, (*server)->status());
-    if (!arguments.quiet && status_first) print(banner(info));
-    if (!arguments.silent) {
-      (*server)->announce_ready();
-      announce_ready(arguments, options->like, info);
-    }
+  if (set_up_and_announce(arguments, options->like, **server, setup)) {
     log::info("server.ready", {{"data", options->data},
                                {"ms", (*server)->status().ready_ms},
                                {"descriptors", *descriptors}});
