@@ -66,7 +66,7 @@ TEST(ParseAuthorization, what_is_malformed_is_refused) {
       with("AKIA", std::string(kAccessKeyBytesMax + 1, 'A')),
       with("20130524", "2013052"),
       with("20130524", "2013052x"),
-      with("us-east-1", ""),
+      with("us-east-1/s3", "/ec2"),  // for s3 the API decides: MinIO's admin calls name no region
       with("us-east-1", std::string(kRegionBytesMax + 1, 'r')),
       with("us-east-1", "us\neast"),
       with("/s3/", "//"),
