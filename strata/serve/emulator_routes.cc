@@ -28,7 +28,7 @@ constexpr gateway::Route<gateway::Empty, Done> kPutReseed{
     {"putReseed", "PUT", "/v1/fake-gcs/reseed", "Upload fake-gcs-server's seed again"}};
 
 Status restart_with_scripts(InitScripts& scripts, ServerReset& reset) {
-  const Error busy(Code::kConflict, "the init scripts are still running");
+  Error busy(Code::kConflict, "the init scripts are still running");
   if (scripts.delays_readiness()) return busy;
   TRY(reset.reset());
   if (!scripts.rewind()) return busy;
