@@ -258,7 +258,6 @@ class SeaweedFs(ObjectPeer):
                  ("master.port", "master.port.grpc", "volume.port", "volume.port.grpc", "filer.port",
                   "filer.port.grpc", "s3.port.grpc")]
         return [self.found(), "server", f"-dir={self.folder / 'data'}", "-ip=127.0.0.1", "-ip.bind=127.0.0.1",
-                "-volume.max=64", "-master.volumeSizeLimitMB=1024",  # by default none is left for a bucket
                 *ports, "-s3", f"-s3.port={self.port}", f"-s3.config={self.folder / 's3.json'}"]
 
 
