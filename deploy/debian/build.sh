@@ -32,7 +32,7 @@ Version: $version
 Architecture: $architecture
 Maintainer: Strata developers <strata@localhost>
 Installed-Size: $(du -sk --exclude=DEBIAN "$root" | cut -f 1)
-Depends: $depends, adduser, python3 (>= 3.11)
+Depends: $depends, libcurl4, adduser, python3 (>= 3.11)
 Recommends: ca-certificates, libnbd-bin
 Suggests: python3-matplotlib, qemu-utils, nbd-client, s3fs, librados2, librbd1
 Section: admin

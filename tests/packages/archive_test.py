@@ -9,7 +9,7 @@ import tempfile
 import unittest
 
 import three_uses
-from artefacts import build, run, wait_until
+from artefacts import LOAD_LIBCURL, build, run, wait_until
 
 
 def inside(root, *command):
@@ -57,8 +57,8 @@ class Archive(unittest.TestCase):
             version = run(*inside(root, *program, "version"), env={})
             self.assertIn(version.split()[1], archive.name)
             with subprocess.Popen(inside(root, *program, "serve", "--data", "/tmp/data", "--s3", "127.0.0.1:0",
-                                         "--admin", "off", "--nbd", "off"), env={}, stdout=subprocess.DEVNULL,
-                                  stderr=subprocess.DEVNULL) as server:
+                                         "--admin", "off", "--nbd", "off", LOAD_LIBCURL), env={},
+                                  stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as server:
                 try:
                     def ready():
                         self.assertIsNone(server.poll())

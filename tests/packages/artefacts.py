@@ -9,6 +9,7 @@ import urllib.request
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PACKAGES = ROOT / "build/packages"
 OWNER = {"STRATA_ROOT_USER": "owner", "STRATA_ROOT_PASSWORD": "owner-secret-1234"}
+LOAD_LIBCURL = "--webhook=unused=http://127.0.0.1:1"  # the start fails if the artefact lacks that library
 
 
 def run(*command, timeout=600, check=True, **more):

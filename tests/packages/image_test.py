@@ -6,7 +6,7 @@ import subprocess
 import tempfile
 import unittest
 
-from artefacts import OWNER, answers, build, free_port, run, wait_until
+from artefacts import LOAD_LIBCURL, OWNER, answers, build, free_port, run, wait_until
 
 # Debian 12's crun refuses hybrid cgroups; the limits are those that this machine's root may have.
 PODMAN = ["podman", "--runtime", "runc", "--cgroup-manager=cgroupfs"]
@@ -63,6 +63,10 @@ class Image(unittest.TestCase):
             run("cmp", file, file + ".back")
         run(*PODMAN, "exec", name, "strata", "volume", "create", "db", "64M")
         self.assertIn("67108864", run("nbdinfo", "--size", f"nbd://127.0.0.1:{self.nbd}/db"))
+
+    def test_has_libcurl(self):
+        name = self.start(arguments=("serve", LOAD_LIBCURL))
+        run(*PODMAN, "exec", name, "strata", "health")
 
     def test_stops_on_sigterm_as_process_1(self):
         name = self.start()

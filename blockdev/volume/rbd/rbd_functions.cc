@@ -5,12 +5,9 @@ namespace strata::rbd {
 namespace {
 
 Result<RbdFunctions> load() {
-  TRY_ASSIGN(ceph::Library library, ceph::Library::load("librbd.so.1", "librbd1"));
+  TRY_ASSIGN(SharedLibrary library, ceph::load_library("librbd.so.1", "librbd1"));
   RbdFunctions functions{std::move(library)};
-  // Volumes need a Ceph release one newer than objects do.
-  if (const Status whole = functions.library.complete(); !whole.ok()) {
-    return whole.error().with_context("volumes on Ceph need Ceph 16 (Pacific) or later");
-  }
+  TRY(functions.library.complete(ceph::kOldestRelease));
   return functions;
 }
 

@@ -13,7 +13,7 @@
 namespace strata::rbd {
 
 struct RbdFunctions {
-  ceph::Library library;
+  SharedLibrary library;
 
   CEPH_FUNCTION(rbd, create4);
   CEPH_FUNCTION(rbd, image_options_create);

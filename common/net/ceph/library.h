@@ -1,10 +1,7 @@
 // Loads a Ceph shared library on first use, so that the program can start without it.
 #pragma once
 
-#include <initializer_list>
-#include <string>
-
-#include "common/base/result.h"
+#include "common/base/shared_library.h"
 
 #ifdef STRATA_WITHOUT_CEPH
 #include "common/net/ceph/without_ceph.h"
@@ -19,31 +16,9 @@
 
 namespace strata::ceph {
 
-class Library {
- public:
-  // file: as the linker knows it, "librados.so.2"; package: what Debian calls the package.
-  [[nodiscard]] static Result<Library> load(const char* file, const char* package);
+inline constexpr const char* kOldestRelease = "Ceph 16 (Pacific)";
 
-  // Converts implicitly to any function pointer.
-  struct Symbol {
-    void* address;
-    template <typename Function>
-    operator Function*() const noexcept {
-      return reinterpret_cast<Function*>(address);
-    }
-  };
-  // Finds a function under the first of the names that the library has. A failure is recorded: call
-  // complete() after the last lookup.
-  [[nodiscard]] Symbol find(std::initializer_list<const char*> names);
-  // kUnsupported if any function was not found.
-  [[nodiscard]] Status complete() const;
-
- private:
-  Library(void* handle, std::string file) : handle_(handle), file_(std::move(file)) {}
-
-  void* handle_;  // stays open: the process may have the library's threads
-  std::string file_;
-  std::string missing_;  // the first function that was not there
-};
+// SharedLibrary::load, but a failure is kUnsupported, also in a build without Ceph.
+[[nodiscard]] Result<SharedLibrary> load_library(const char* file, const char* package);
 
 }  // namespace strata::ceph

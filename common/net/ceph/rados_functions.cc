@@ -5,9 +5,9 @@ namespace strata::ceph {
 namespace {
 
 Result<RadosFunctions> load() {
-  TRY_ASSIGN(Library library, Library::load("librados.so.2", "librados2"));
+  TRY_ASSIGN(SharedLibrary library, load_library("librados.so.2", "librados2"));
   RadosFunctions functions{std::move(library)};
-  TRY(functions.library.complete());
+  TRY(functions.library.complete(kOldestRelease));
   return functions;
 }
 

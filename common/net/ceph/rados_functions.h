@@ -14,7 +14,7 @@
 namespace strata::ceph {
 
 struct RadosFunctions {
-  Library library;
+  SharedLibrary library;
 
   CEPH_FUNCTION(rados, create);
   CEPH_FUNCTION(rados, conf_read_file);

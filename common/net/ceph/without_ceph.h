@@ -1,5 +1,5 @@
 // Placeholders that let the callers of Ceph compile where its headers are missing. They say nothing
-// of Ceph's real types and values, and are never used: Library::load fails in such a build.
+// of Ceph's real types and values, and are never used: load_library fails in such a build.
 #pragma once
 
 #include <cstdint>

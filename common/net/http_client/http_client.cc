@@ -48,7 +48,7 @@ class HttpClient::Engine {
   ~Engine() {
     stop();
     if (thread_.joinable()) thread_.join();
-    if (multi_ != nullptr) curl_multi_cleanup(multi_);
+    if (multi_ != nullptr) libcurl().multi_cleanup(multi_);
   }
   Engine(const Engine&) = delete;
   Engine& operator=(const Engine&) = delete;
@@ -59,16 +59,16 @@ class HttpClient::Engine {
     if (stopped_) return client_stopped();
     if (jobs_ == kPostsMax) return Error(Code::kBusy, "too many requests are under way");
     if (multi_ == nullptr) {
-      multi_ = curl_multi_init();
+      multi_ = libcurl().multi_init();
       if (multi_ == nullptr) return Error(Code::kInternal, "libcurl cannot be started");
-      curl_multi_setopt(multi_, CURLMOPT_MAXCONNECTS, kKeptConnections);
+      libcurl().multi_setopt(multi_, CURLMOPT_MAXCONNECTS, kKeptConnections);
     }
     if (!thread_.joinable()) {
       TRY_ASSIGN(thread_, start_thread("requests to other servers", [this] { run(); }));
     }
     ++jobs_;
     new_.push_back(&job);
-    curl_multi_wakeup(multi_);
+    libcurl().multi_wakeup(multi_);
     return {};
   }
 
@@ -84,9 +84,9 @@ class HttpClient::Engine {
       return aborted_;
     };
     TRY(transfer.prepare(authorities_));
-    Result<Reply> reply = transfer.outcome(curl_easy_perform(transfer.handle.get()));
+    Result<Reply> reply = transfer.outcome(libcurl().easy_perform(transfer.handle.get()));
     // Drops the options, which point into the request; the connection stays.
-    curl_easy_reset(transfer.handle.get());
+    libcurl().easy_reset(transfer.handle.get());
     const MutexLock lock(mutex_);
     if (idle_.size() < kIdleHandlesMax) {
       idle_.push_back({std::move(transfer.handle), std::chrono::steady_clock::now()});
@@ -110,12 +110,12 @@ class HttpClient::Engine {
     const MutexLock lock(mutex_);
     if (!stopped_) stopped_ = std::chrono::steady_clock::now();
     stopping_.notify_all();
-    if (multi_ != nullptr) curl_multi_wakeup(multi_);
+    if (multi_ != nullptr) libcurl().multi_wakeup(multi_);
   }
 
   void wake() {
     const MutexLock lock(mutex_);
-    if (multi_ != nullptr) curl_multi_wakeup(multi_);
+    if (multi_ != nullptr) libcurl().multi_wakeup(multi_);
   }
 
   [[nodiscard]] const std::string& ca_bundle() const { return authorities_; }
@@ -145,13 +145,13 @@ class HttpClient::Engine {
     while (take_new()) {
       finish_cancelled();
       int left = 0;
-      curl_multi_perform(multi(), &left);
-      while (const CURLMsg* const message = curl_multi_info_read(multi(), &left)) {
+      libcurl().multi_perform(multi(), &left);
+      while (const CURLMsg* const message = libcurl().multi_info_read(multi(), &left)) {
         const auto job = std::ranges::find(running_, message->easy_handle,
                                            [](const Job* one) { return one->handle.get(); });
         finish(**job, (*job)->outcome(message->data.result));
       }
-      curl_multi_poll(multi(), nullptr, 0, kIdleWaitMs, nullptr);
+      libcurl().multi_poll(multi(), nullptr, 0, kIdleWaitMs, nullptr);
     }
     while (!running_.empty()) finish(*running_.back(), client_stopped());
   }
@@ -164,7 +164,7 @@ class HttpClient::Engine {
     lock.unlock();
     for (Job* const job : taken) {
       running_.push_back(job);
-      if (curl_multi_add_handle(multi(), job->handle.get()) != CURLM_OK) {
+      if (libcurl().multi_add_handle(multi(), job->handle.get()) != CURLM_OK) {
         finish(*job, Error(Code::kBusy, "libcurl is out of memory"));
       }
     }
@@ -180,7 +180,7 @@ class HttpClient::Engine {
   }
 
   void finish(Job& job, Result<Reply> reply) REQUIRES(own_thread_) {
-    curl_multi_remove_handle(multi(), job.handle.get());
+    libcurl().multi_remove_handle(multi(), job.handle.get());
     job.handle.reset();
     std::erase(running_, &job);
     {
@@ -212,7 +212,7 @@ async::Task<Result<Reply>> HttpClient::post(Request request) {
   CO_TRY_ASSIGN(CurlHandle handle, new_handle());
 #if CURL_AT_LEAST_VERSION(7, 87, 0)
   // Otherwise a hung DNS lookup blocks all other requests when it times out.
-  curl_easy_setopt(handle.get(), CURLOPT_QUICK_EXIT, 1L);
+  libcurl().easy_setopt(handle.get(), CURLOPT_QUICK_EXIT, 1L);
 #endif
   Job job(std::move(handle), request);
   job.cancelled = request.cancelled;

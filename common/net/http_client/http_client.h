@@ -34,7 +34,7 @@ struct Url {
   std::string query;  // without the "?"
 };
 // kInvalidArgument for all but http:// and https://. The error does not repeat the address, of
-// which any part may be a secret.
+// which any part may be a secret. kIo if libcurl cannot be loaded.
 [[nodiscard]] Result<Url> parse_url(std::string_view text, size_t bytes_max = kUrlBytesMax);
 
 struct Timeouts {

@@ -20,9 +20,9 @@ using ParsedUrl = std::unique_ptr<CURLU, void (*)(CURLU*)>;
 // Empty where the address has no such part.
 std::string url_part(const ParsedUrl& url, CURLUPart part) {
   char* text = nullptr;
-  if (curl_url_get(url.get(), part, &text, 0) != CURLUE_OK) return {};
+  if (libcurl().url_get(url.get(), part, &text, 0) != CURLUE_OK) return {};
   std::string copy = text;
-  curl_free(text);
+  libcurl().free(text);
   return copy;
 }
 
@@ -42,7 +42,7 @@ curl_socket_t open_client_socket(void* /*user*/, curlsocktype /*purpose*/, curl_
 }
 
 Error transfer_error(CURLcode code, std::string_view detail) {
-  const std::string text(detail.empty() ? curl_easy_strerror(code) : detail);
+  const std::string text(detail.empty() ? libcurl().easy_strerror(code) : detail);
   switch (code) {
     case CURLE_PEER_FAILED_VERIFICATION:
     case CURLE_SSL_CACERT_BADFILE:
@@ -64,10 +64,11 @@ Error transfer_error(CURLcode code, std::string_view detail) {
 }  // namespace
 
 Result<Url> parse_url(std::string_view text, size_t bytes_max) {
-  const ParsedUrl url(curl_url(), curl_url_cleanup);
+  TRY(load_libcurl());
+  const ParsedUrl url(libcurl().url(), libcurl().url_cleanup);
   const bool parsed =
       url && text.size() <= bytes_max && text.find('\0') == std::string_view::npos &&
-      curl_url_set(url.get(), CURLUPART_URL, std::string(text).c_str(), 0) == CURLUE_OK;
+      libcurl().url_set(url.get(), CURLUPART_URL, std::string(text).c_str(), 0) == CURLUE_OK;
   const std::string scheme = parsed ? url_part(url, CURLUPART_SCHEME) : "";
   if (scheme != "http" && scheme != "https") {
     return Error(Code::kInvalidArgument,
@@ -85,8 +86,8 @@ Error client_stopped() {
 }
 
 Result<CurlHandle> new_handle() {
-  static const CURLcode kStarted = curl_global_init(CURL_GLOBAL_DEFAULT);
-  CurlHandle handle(kStarted == CURLE_OK ? curl_easy_init() : nullptr, curl_easy_cleanup);
+  TRY(load_libcurl());
+  CurlHandle handle(libcurl().easy_init(), libcurl().easy_cleanup);
   if (!handle) return Error(Code::kInternal, "libcurl cannot be started");
   return handle;
 }
@@ -108,51 +109,51 @@ std::string find_ca_bundle() {
 Status Transfer::prepare(const std::string& ca_bundle) {
   TRY_ASSIGN(const Url url, parse_url(request_.url, request_.url.size()));
   CURL* const curl = handle.get();
-  curl_easy_setopt(curl, CURLOPT_URL, request_.url.c_str());
-  curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
-  curl_easy_setopt(curl, CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
-  curl_easy_setopt(curl, CURLOPT_PATH_AS_IS, 1L);
-  curl_easy_setopt(curl, CURLOPT_OPENSOCKETFUNCTION, open_client_socket);
+  libcurl().easy_setopt(curl, CURLOPT_URL, request_.url.c_str());
+  libcurl().easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
+  libcurl().easy_setopt(curl, CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
+  libcurl().easy_setopt(curl, CURLOPT_PATH_AS_IS, 1L);
+  libcurl().easy_setopt(curl, CURLOPT_OPENSOCKETFUNCTION, open_client_socket);
   // A proxy could cache or replace plain-text responses, and its loopback is not ours.
-  if (!url.tls || names_this_machine(url)) curl_easy_setopt(curl, CURLOPT_PROXY, "");
+  if (!url.tls || names_this_machine(url)) libcurl().easy_setopt(curl, CURLOPT_PROXY, "");
   if (!ca_bundle.empty()) {
-    curl_easy_setopt(curl, CURLOPT_CAINFO, ca_bundle.c_str());
-    curl_easy_setopt(curl, CURLOPT_CAPATH, static_cast<const char*>(nullptr));
+    libcurl().easy_setopt(curl, CURLOPT_CAINFO, ca_bundle.c_str());
+    libcurl().easy_setopt(curl, CURLOPT_CAPATH, static_cast<const char*>(nullptr));
   }
   if (!request_.client_certificate.empty()) {
-    curl_easy_setopt(curl, CURLOPT_SSLCERT, request_.client_certificate.c_str());
+    libcurl().easy_setopt(curl, CURLOPT_SSLCERT, request_.client_certificate.c_str());
   }
   if (!request_.client_key.empty()) {
-    curl_easy_setopt(curl, CURLOPT_SSLKEY, request_.client_key.c_str());
+    libcurl().easy_setopt(curl, CURLOPT_SSLKEY, request_.client_key.c_str());
   }
 
   const Timeouts& timeouts = request_.timeouts;
-  curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, static_cast<long>(timeouts.connect.count()));
-  curl_easy_setopt(curl, CURLOPT_TIMEOUT, static_cast<long>(timeouts.total.count()));
+  libcurl().easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, static_cast<long>(timeouts.connect.count()));
+  libcurl().easy_setopt(curl, CURLOPT_TIMEOUT, static_cast<long>(timeouts.total.count()));
   if (timeouts.stall.count() != 0) {
-    curl_easy_setopt(curl, CURLOPT_LOW_SPEED_LIMIT, kStallBytesPerSecond);
-    curl_easy_setopt(curl, CURLOPT_LOW_SPEED_TIME, static_cast<long>(timeouts.stall.count()));
+    libcurl().easy_setopt(curl, CURLOPT_LOW_SPEED_LIMIT, kStallBytesPerSecond);
+    libcurl().easy_setopt(curl, CURLOPT_LOW_SPEED_TIME, static_cast<long>(timeouts.stall.count()));
   }
 
-  curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, request_.method.c_str());
-  if (request_.method == "HEAD") curl_easy_setopt(curl, CURLOPT_NOBODY, 1L);
+  libcurl().easy_setopt(curl, CURLOPT_CUSTOMREQUEST, request_.method.c_str());
+  if (request_.method == "HEAD") libcurl().easy_setopt(curl, CURLOPT_NOBODY, 1L);
   if (request_.method == "POST" || request_.method == "PUT") {
     // Never a null pointer, with which libcurl would read the standard input.
     const std::string_view body =
         request_.borrowed_body.empty() ? request_.body : as_text(request_.borrowed_body);
-    curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body.size()));
-    curl_easy_setopt(curl, CURLOPT_POSTFIELDS, static_cast<const void*>(body.data()));
+    libcurl().easy_setopt(curl, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body.size()));
+    libcurl().easy_setopt(curl, CURLOPT_POSTFIELDS, static_cast<const void*>(body.data()));
   }
 
-  curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, detail_.data());
-  curl_easy_setopt(curl, CURLOPT_HEADERFUNCTION, on_head);
-  curl_easy_setopt(curl, CURLOPT_HEADERDATA, this);
-  curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, on_body);
-  curl_easy_setopt(curl, CURLOPT_WRITEDATA, this);
+  libcurl().easy_setopt(curl, CURLOPT_ERRORBUFFER, detail_.data());
+  libcurl().easy_setopt(curl, CURLOPT_HEADERFUNCTION, on_head);
+  libcurl().easy_setopt(curl, CURLOPT_HEADERDATA, this);
+  libcurl().easy_setopt(curl, CURLOPT_WRITEFUNCTION, on_body);
+  libcurl().easy_setopt(curl, CURLOPT_WRITEDATA, this);
   if (must_abort) {
-    curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, on_progress);
-    curl_easy_setopt(curl, CURLOPT_XFERINFODATA, this);
-    curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
+    libcurl().easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, on_progress);
+    libcurl().easy_setopt(curl, CURLOPT_XFERINFODATA, this);
+    libcurl().easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
   }
   return set_headers();
 }
@@ -181,11 +182,11 @@ Status Transfer::set_headers() {
     all.push_back(fmt::format("{}: {}", name, value));
   }
   for (const std::string& line : all) {
-    curl_slist* const head = curl_slist_append(headers_.get(), line.c_str());
+    curl_slist* const head = libcurl().slist_append(headers_.get(), line.c_str());
     if (head == nullptr) return Error(Code::kBusy, "libcurl is out of memory");
     if (!headers_) headers_.reset(head);
   }
-  curl_easy_setopt(handle.get(), CURLOPT_HTTPHEADER, headers_.get());
+  libcurl().easy_setopt(handle.get(), CURLOPT_HTTPHEADER, headers_.get());
   return {};
 }
 
@@ -193,12 +194,12 @@ Result<Reply> Transfer::outcome(CURLcode code) {
   if (code != CURLE_OK && !reply_.too_large) {
     Error error = transfer_error(code, detail_.data());
     long sent_bytes = 0;
-    curl_easy_getinfo(handle.get(), CURLINFO_REQUEST_SIZE, &sent_bytes);
+    libcurl().easy_getinfo(handle.get(), CURLINFO_REQUEST_SIZE, &sent_bytes);
     if (sent_bytes > 0 && error.reason.empty()) error.reason = kReasonUnserved;
     return error;
   }
   long status = 0;
-  curl_easy_getinfo(handle.get(), CURLINFO_RESPONSE_CODE, &status);
+  libcurl().easy_getinfo(handle.get(), CURLINFO_RESPONSE_CODE, &status);
   reply_.status = static_cast<int>(status);
   return std::move(reply_);
 }

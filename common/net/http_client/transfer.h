@@ -1,12 +1,11 @@
 // Transfer: one request on a libcurl handle. Every rule for outside servers is applied here.
 #pragma once
 
-#include <curl/curl.h>
-
 #include <array>
 #include <functional>
 #include <memory>
 
+#include "common/net/http_client/curl_functions.h"
 #include "common/net/http_client/http_client.h"
 
 namespace strata::http_client {
@@ -38,7 +37,7 @@ class Transfer {
   static size_t on_body(char* data, size_t one, size_t bytes, void* user);
 
   const Request& request_;
-  std::unique_ptr<curl_slist, void (*)(curl_slist*)> headers_{nullptr, curl_slist_free_all};
+  std::unique_ptr<curl_slist, void (*)(curl_slist*)> headers_{nullptr, libcurl().slist_free_all};
   std::array<char, CURL_ERROR_SIZE> detail_{};
   size_t head_bytes_ = 0;
   Reply reply_;
