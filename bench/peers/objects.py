@@ -1,5 +1,6 @@
 """Servers of objects, each started on loopback as its own documentation says for one machine."""
 
+import contextlib
 import http.client
 import json
 import os
@@ -87,16 +88,19 @@ class ObjectPeer:
             finally:
                 connection.close()
 
+    def put(self, path: str, body: bytes = b"") -> tuple[int, bytes]:
+        """The response's status and body."""
+        sign = Presigner(self.host, self.access_key, self.secret, self.region)
+        with contextlib.closing(http.client.HTTPConnection(self.host, timeout=READY_SECONDS)) as connection:
+            connection.request("PUT", sign.target("PUT", path), body)
+            response = connection.getresponse()
+            return response.status, response.read()
+
     def prepare(self):
         """Makes the bucket."""
-        sign = Presigner(self.host, self.access_key, self.secret, self.region)
-        connection = http.client.HTTPConnection(self.host, timeout=READY_SECONDS)
-        connection.request("PUT", sign.target("PUT", f"/{BUCKET}"))
-        answer = connection.getresponse()
-        text = answer.read()
-        connection.close()
-        if answer.status != 200:
-            raise BenchError(f"{self.name} did not make a bucket: {answer.status} {text[:200]!r}")
+        status, text = self.put(f"/{BUCKET}")
+        if status != 200:
+            raise BenchError(f"{self.name} did not make a bucket: {status} {text[:200]!r}")
 
     def job(self, load, concurrency, seconds, count):
         bucket = Bucket(self.host, BUCKET, self.access_key, self.secret, self.region)
@@ -259,6 +263,15 @@ class SeaweedFs(ObjectPeer):
                   "filer.port.grpc", "s3.port.grpc")]
         return [self.found(), "server", f"-dir={self.folder / 'data'}", "-ip=127.0.0.1", "-ip.bind=127.0.0.1",
                 *ports, "-s3", f"-s3.port={self.port}", f"-s3.config={self.folder / 's3.json'}"]
+
+    def prepare(self) -> None:
+        """Its S3 port answers some 15 s before it has a volume to write to."""
+        super().prepare()
+        deadline = time.monotonic() + READY_SECONDS
+        while (status := self.put(f"/{BUCKET}/first", bytes(4096))[0]) != 200:
+            if time.monotonic() > deadline:
+                raise BenchError(f"{self.name} stored no object: {status}")
+            time.sleep(0.5)
 
 
 class Garage(ObjectPeer):
