@@ -15,6 +15,7 @@
 #include "common/gateway/faults/fault_rule.h"
 #include "objstore/api/azure/operation_table.h"
 #include "objstore/api/gcs/operation_table.h"
+#include "objstore/api/minio_admin/operation_table.h"
 #include "objstore/api/s3/control_protocol.h"
 #include "objstore/api/s3/operation_table.h"
 #include "objstore/api/sqs_sns/operation_table.h"
@@ -105,6 +106,7 @@ gateway::OperationList all_operations() {
       {&azure::kBatchRow, &azure::kPreflightRow});
   all.push_back({&gateway::kWebsiteApi, &website::kWebsiteRow});
   for (const iam::QueryOperation& row : iam::query_operations()) all.push_back({&row.api(), &row});
+  for (const auto& row : minio_admin::admin_routes()) all.push_back({&gateway::kIamApi, &row});
   for (const gateway::Api* api : {&gateway::kSqsApi, &gateway::kSnsApi}) {
     add(*api, queues::operations(api->name), &queues::Operation::run);
   }

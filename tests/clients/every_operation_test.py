@@ -110,11 +110,17 @@ class EveryOperation(Emulated):
     def test_the_query_apis_of_aws(self):
         from botocore import auth, awsrequest, credentials
 
+        of_minio = {name: (method, "/minio/admin/v3/" + path)
+                    for name, method, path in rows("objstore/api/minio_admin/operation_table.cc", 3)}
+
         def signed(api, version, name):
-            request = awsrequest.AWSRequest("POST", self.server.endpoint + "/", data=f"Action={name}&Version={version}",
+            method, path = of_minio.get(name, ("POST", "/"))
+            request = awsrequest.AWSRequest(method, self.server.endpoint + path,
+                                            data=f"Action={name}&Version={version}",
                                             headers={"Content-Type": "application/x-www-form-urlencoded"})
-            auth.SigV4Auth(credentials.Credentials(*OWNER), api, "us-east-1").add_auth(request)
-            return name, Request("POST", "/", headers=dict(request.headers), body=request.body)
+            service = "s3" if name in of_minio else api
+            auth.SigV4Auth(credentials.Credentials(*OWNER), service, "us-east-1").add_auth(request)
+            return name, Request(method, path, headers=dict(request.headers), body=request.body)
         for api, version in (("ec2", "2016-11-15"), ("iam", "2010-05-08"), ("sts", "2011-06-15"),
                              ("sqs", "2012-11-05"), ("sns", "2010-03-31")):
             self.tried(api, [signed(api, version, name) for name in self.control("GET", "faults/operations")[api]],

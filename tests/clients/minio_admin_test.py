@@ -225,6 +225,11 @@ class Admin(unittest.TestCase):
         grant(everything, {"Effect": "Deny", "Action": "iam:Attach*", "Resource": "arn:aws:iam::*:user/power"})
         power.group_list()
         self.refused("AccessDenied", power.policy_set, "consoleAdmin", user="power")
+        for denied in ({"Action": "*", "Resource": "arn:aws:iam::*:*"},
+                       {"Action": ["iam:*", "admin:*"], "Resource": "arn:aws:iam::*:user/*"},
+                       {"Action": "*", "NotResource": "arn:aws:s3:::*"}):
+            grant(everything, {"Effect": "Deny", **denied})
+            self.refused("AccessDenied", power.user_add, "helper", SECRET)
         grant({"Effect": "Allow", "NotAction": "iam:*", "Resource": "*"})
         power.info()
         self.refused("AccessDenied", power.group_list)

@@ -38,6 +38,7 @@ class Listing(unittest.TestCase):
                     ("s3", "OptionsObject", "manage", "describe", "", True, [], True),
                     ("azure", "Get Block List", "head", "describe", "s3:GetObject", True, ["partial"], True),
                     ("sqs", "SendMessageBatch", "write", "not_priced", "sqs:SendMessage", False, [], True),
+                    ("iam", "MinioAddServiceAccount", "write", "free", "admin:CreateServiceAccount", False, [], True),
                     ("ec2", "LockSnapshot", "write", "free", "ec2:LockSnapshot", True, [], False)]:
             self.assertIn(dict(zip(columns, row)), rows())
 
@@ -68,7 +69,8 @@ class Listing(unittest.TestCase):
         for name, heading, *apis in (("queues.md", "SQS", "sqs"), ("queues.md", "SNS", "sns"),
                                      ("access.md", "Calls", "iam", "sts")):
             table = re.search(rf"## {heading}\n.*?\|---\|\n(.*?)\n\n", page(name), re.DOTALL)[1]
-            self.assertEqual(set(re.findall(r" ([A-Z][a-z]\w+)", table)), names(*apis), heading)
+            of_aws = {row["name"] for row in rows(*apis) if not row["permission"].startswith("admin:")}
+            self.assertEqual(set(re.findall(r" ([A-Z][a-z]\w+)", table)), of_aws, heading)
 
     def test_operations_of_google_and_azure_have_a_permission(self):
         self.assertEqual({row["name"] for row in rows("gcs", "azure") if not row["permission"]},

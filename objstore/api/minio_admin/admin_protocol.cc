@@ -1,4 +1,4 @@
-// Routes, authenticates, authorizes, decrypts and runs admin calls, and renders their errors.
+// Authenticates, authorizes, decrypts and runs admin calls, and renders their errors.
 #include "objstore/api/minio_admin/admin_protocol.h"
 
 #include <algorithm>
@@ -7,72 +7,14 @@
 #include "common/auth/access/federated.h"
 #include "common/auth/sigv4/authorization.h"
 #include "common/base/strings.h"
-#include "objstore/api/minio_admin/operations.h"
+#include "objstore/api/minio_admin/operation_table.h"
 #include "objstore/api/s3/request/errors.h"
 
 namespace strata::minio_admin {
 namespace {
 
-enum RouteFlag : uint8_t {
-  kDecrypts = 1,  // its request
-  kEncrypts = 2,  // its response
-  kForSelf = 4,   // users may call it for themselves, unless a policy denies it
-  kNoContent = 8,
-};
-
-struct Route {
-  std::string_view method;
-  std::string_view path;
-  std::string_view action;
-  Result<Json> (*run)(const Call& call);  // null: server_info(), which is not about the directory
-  unsigned flags = 0;
-
-  [[nodiscard]] bool has(RouteFlag flag) const { return (flags & flag) != 0; }
-};
-
-// clang-format off
-constexpr Route kRoutes[] = {
-    {"GET", "info", "admin:ServerInfo", nullptr},
-    {"PUT", "add-user", "admin:CreateUser", add_user, kDecrypts | kForSelf},
-    {"DELETE", "remove-user", "admin:DeleteUser", remove_user},
-    {"PUT", "set-user-status", "admin:EnableUser", set_user_status},
-    {"GET", "user-info", "admin:GetUser", get_user, kForSelf},
-    {"GET", "list-users", "admin:ListUsers", list_users, kEncrypts},
-    {"PUT", "update-group-members", "admin:AddUserToGroup", update_group_members},
-    {"PUT", "set-group-status", "admin:EnableGroup", set_group_status},
-    {"GET", "group", "admin:GetGroup", get_group},
-    {"GET", "groups", "admin:ListGroups", list_groups},
-    {"PUT", "add-canned-policy", "admin:CreatePolicy", add_policy},
-    {"DELETE", "remove-canned-policy", "admin:DeletePolicy", remove_policy},
-    {"GET", "info-canned-policy", "admin:GetPolicy", get_policy},
-    {"GET", "list-canned-policies", "admin:ListUserPolicies", list_policies},
-    {"PUT", "set-user-or-group-policy", "admin:AttachUserOrGroupPolicy", set_policies},
-    {"POST", "idp/builtin/policy/attach", "admin:AttachUserOrGroupPolicy", attach_policies, kDecrypts | kEncrypts},
-    {"POST", "idp/builtin/policy/detach", "admin:AttachUserOrGroupPolicy", detach_policies, kDecrypts | kEncrypts},
-    {"GET", "idp/builtin/policy-entities", "admin:ListUserPolicies", list_policy_entities, kEncrypts},
-    {"PUT", "add-service-account", "admin:CreateServiceAccount", add_service_account, kDecrypts | kEncrypts | kForSelf},
-    {"POST", "update-service-account", "admin:UpdateServiceAccount", update_service_account, kDecrypts | kNoContent},
-    {"DELETE", "delete-service-account", "admin:RemoveServiceAccount", remove_service_account, kForSelf | kNoContent},
-    {"GET", "info-service-account", "admin:ListServiceAccounts", get_service_account, kEncrypts | kForSelf},
-    {"GET", "info-access-key", "admin:ListServiceAccounts", get_service_account, kEncrypts | kForSelf},
-    {"GET", "list-service-accounts", "admin:ListServiceAccounts", list_service_accounts, kEncrypts | kForSelf},
-    {"GET", "list-access-keys-bulk", "admin:ListServiceAccounts", list_access_keys, kEncrypts | kForSelf},
-};
-// clang-format on
-
 // Admin actions have no resource. MinIO's policies name this one, "*" or none.
 constexpr std::string_view kAdminResource = "arn:aws:s3:::*";
-
-const Route* find_route(const http::RequestHead& head) {
-  const std::string_view path = head.path;
-  for (const std::string_view prefix : {"/minio/admin/v3/", "/minio/admin/v4/"}) {
-    if (!path.starts_with(prefix)) continue;
-    for (const Route& route : kRoutes) {
-      if (route.method == head.method && route.path == path.substr(prefix.size())) return &route;
-    }
-  }
-  return nullptr;
-}
 
 // The IAM actions that admin calls can stand in for.
 constexpr std::string_view kIamReads =
@@ -93,15 +35,30 @@ bool withholds(const access::Statement& statement, std::string_view action) {
   return named && statement.not_action;
 }
 
+// Whether a Deny may apply to IAM's resources but misses the admin calls' resource.
+bool denies_only_iam_resources(const access::Statement& statement) {
+  if (statement.effect != access::Effect::kDeny) return false;
+  const bool named = std::ranges::any_of(statement.resources, [](const access::Pattern& pattern) {
+    return pattern.matches(kAdminResource, nullptr);
+  });
+  if (statement.not_resource) return named;
+  return !named && std::ranges::any_of(statement.resources, [](const access::Pattern& pattern) {
+    const std::vector<std::string_view> fields = split(pattern.text(), ':');  // arn:aws:SERVICE:...
+    return fields.size() < 3 || access::Pattern::parse(fields[2], {}).matches("iam", nullptr);
+  });
+}
+
 // "Everything but IAM" matches the admin actions, which must not be a way around it.
 bool restricts_iam(const std::vector<access::NamedPolicy>& policies, const Route& route) {
   if (route.run == nullptr) return false;
-  for (const std::string_view name : split(route.method == "GET" ? kIamReads : kIamWrites, ' ')) {
+  for (const std::string_view name : split(route.is_read_only() ? kIamReads : kIamWrites, ' ')) {
     const std::string action = "iam:" + std::string(name);
     for (const access::NamedPolicy& one : policies) {
       for (const access::Statement& statement : one.policy->statements) {
-        // A statement about the admin action too is left to the evaluator.
-        if (withholds(statement, action) && !withholds(statement, route.action)) return true;
+        if (!withholds(statement, action)) continue;
+        // A statement that covers the admin call too is left to the evaluator.
+        if (!withholds(statement, route.action) || denies_only_iam_resources(statement))
+          return true;
       }
     }
   }
@@ -120,7 +77,7 @@ class AdminProtocol::Handler final : public gateway::Handler {
         route_(*find_route(request.head)) {}
 
   async::Task<Status> identify() override {
-    request_.summary.operation = "MinioAdmin";
+    request_.set_operation(route_);
     CO_TRY_ASSIGN(body_, co_await http::read_all(request_.body, kBodyLimits.bytes_max));
     co_return Status();
   }
@@ -239,7 +196,7 @@ class AdminProtocol::Handler final : public gateway::Handler {
   }
 
   async::Task<Result<std::string>> run_on_directory() {
-    if (route_.method == "GET") co_return run_operation(*directory_.state(), nullptr);
+    if (route_.is_read_only()) co_return run_operation(*directory_.state(), nullptr);
     std::string text;
     iam::Directory::Edit edit = [this, &text](iam::State& draft) -> Status {
       TRY_ASSIGN(text, run_operation(draft, &draft));
