@@ -2,6 +2,7 @@
 #include "common/base/log.h"
 #include "strata/control/control_volumes.h"
 #include "strata/routes/snapshots.h"
+#include "strata/snapshot_backend/snapshot_bucket.h"
 
 namespace strata::app {
 namespace {
@@ -110,14 +111,22 @@ struct SnapshotCall {
   }
 };
 
+// The server's own repository also has a URL. Checks for snapshots in use know only its name.
+std::string canonical_location(std::string location) {
+  const std::string own_url = std::string("s3://") + kSnapshotBucket;
+  if (location == own_url || location == own_url + "/") return std::string(snapshot::kOwnLocation);
+  return location;
+}
+
 template <typename Request, typename Outcome>
 auto snapshot_handler(const SnapshotCall& deps,
                       Outcome (SnapshotCall::*run)(const Request&) const) {
-  return [deps, run](const Request& request, gateway::Channel channel) -> Outcome {
+  return [deps, run](Request request, gateway::Channel channel) -> Outcome {
     // Another repository is reached with the server's rights or credentials, not the caller's.
     if (request.location != snapshot::kOwnLocation) {
       TRY(check_not_network(channel, "another repository than the server's own"));
     }
+    request.location = canonical_location(std::move(request.location));
     SnapshotCall call = deps;
     call.channel = channel;
     return (call.*run)(request);

@@ -259,14 +259,15 @@ class EncryptedImages(ImageClient):
 
 class DeleteCommand(unittest.TestCase):
     def test_the_snapshot_of_an_image_goes_with_a_warning_unless_checks_are_strict(self):
-        for checks, refused in (("usual", False), ("strict", True)):
-            with self.subTest(checks), StrataServer(arguments=["--s3-checks", checks]) as server:
+        by_url = ("--from", "s3://strata-snapshots")
+        for checks, refused, place in (("usual", False, ()), ("strict", True, ()), ("strict", True, by_url)):
+            with self.subTest(checks, place=place), StrataServer(arguments=["--s3-checks", checks]) as server:
                 server.create_volume("disk", "1M")
                 server.run_verb("snapshot", "create", "disk", "--name", "root")
                 ec2 = client(server, "ec2")
                 disk = {"SnapshotId": ec2.describe_snapshots()["Snapshots"][0]["SnapshotId"]}
                 image = ec2.register_image(Name="web", BlockDeviceMappings=[{"DeviceName": "/dev/xvda", "Ebs": disk}])
-                run = server.run_verb("snapshot", "delete", "root", check=False)
+                run = server.run_verb("snapshot", "delete", "root", *place, check=False)
                 self.assertIn(image["ImageId"], run.stderr)
                 self.assertEqual((run.returncode != 0, bool(ec2.describe_snapshots()["Snapshots"])), (refused, refused))
                 if refused:
