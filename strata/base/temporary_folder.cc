@@ -22,7 +22,8 @@
 namespace strata::app {
 namespace {
 
-// The Python package names and locks its temporary folders in the same way.
+// The Python package names and locks its temporary folders in the same way, and removes them
+// itself.
 constexpr std::string_view kTemporaryPrefix = "strata-";
 constexpr std::string_view kRandomPart = "XXXXXX";
 constexpr std::string_view kOwnerLockName = "remove-when-unlocked";
@@ -34,11 +35,9 @@ std::vector<std::string> entries_of(const std::string& folder) {
   return names.ok() ? std::move(*names) : std::vector<std::string>();
 }
 
-// The Python package's lock files are empty.
 bool is_lock_of(const UniqueFd& lock, const std::string& folder) {
   std::array<char, PATH_MAX + 1> noted{};
-  const ssize_t count = read(lock.get(), noted.data(), PATH_MAX);
-  return count == 0 || folder == noted.data();
+  return read(lock.get(), noted.data(), PATH_MAX) > 0 && folder == noted.data();
 }
 
 FolderState folder_state(const std::string& folder) {
@@ -136,6 +135,19 @@ bool TemporaryFolder::is_or_was(const std::string& path) {
   return name.starts_with(kTemporaryPrefix) &&
          name.size() == kTemporaryPrefix.size() + kRandomPart.size() &&
          (folder_state(path) != FolderState::kNotOurs || !io::PosixFileSystem().info(path).ok());
+}
+
+Status TemporaryFolder::keep_if_abandoned(const std::string& path) {
+  std::error_code unreadable;  // opening the data folder reports it
+  auto folder =
+      std::filesystem::weakly_canonical(std::filesystem::absolute(path, unreadable), unreadable);
+  for (; folder.has_relative_path(); folder = folder.parent_path()) {
+    if (folder_state(folder) != FolderState::kAbandoned) continue;
+    io::PosixFileSystem files;
+    TRY(files.remove_file(folder / kOwnerLockName));
+    TRY(files.sync_directory(folder));
+  }
+  return {};
 }
 
 // The file gets its name only when it is locked. On a filesystem without locks it never does.

@@ -90,6 +90,8 @@ Result<ServeOptions> gather_options(const ServeArguments& arguments, const Minio
     TRY_ASSIGN(temporary, make_temporary_data(named ? options.data : ""));
     values.set(data, Layer::kCommandLine, {temporary->path()});
     TRY_ASSIGN(options, values.resolve());  // other paths derive from it
+  } else {
+    TRY(TemporaryFolder::keep_if_abandoned(options.data));
   }
   options.emulator = arguments.emulator;
   options.emulator.testing_given =

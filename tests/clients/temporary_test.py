@@ -58,6 +58,14 @@ class Started(unittest.TestCase):
 
 
 class CleaningUp(Started):
+    def abandon(self):
+        """The status of a server that was killed with its cleaner."""
+        killed, status = self.start()
+        os.kill(int(pathlib.Path(f"/proc/{killed.pid}/task/{killed.pid}/children").read_text()), signal.SIGKILL)
+        killed.kill()
+        killed.wait(30)
+        return status
+
     def test_a_stop_leaves_nothing(self):
         server, status = self.start("--buckets=demo", "--volumes=disk:1M")
         self.assertEqual(list(self.tmp.iterdir()), [pathlib.Path(status["data"])])
@@ -75,10 +83,7 @@ class CleaningUp(Started):
 
     def test_the_next_start_removes_only_what_is_abandoned(self):
         _, running = self.start()
-        killed, abandoned = self.start()
-        os.kill(int(pathlib.Path(f"/proc/{killed.pid}/task/{killed.pid}/children").read_text()), signal.SIGKILL)
-        killed.kill()
-        killed.wait(30)
+        abandoned = self.abandon()
         (self.tmp / "strata-data").mkdir()
         (self.here / "remove-when-unlocked").touch()
         (self.tmp / "strata-link").symlink_to(self.here)
@@ -95,6 +100,25 @@ class CleaningUp(Started):
         subprocess.run([sys.executable, "-Bc", "from strata_storage import scratch; scratch.remove_abandoned()"],
                        cwd=ROOT / "deploy/python", env=self.variables, check=True, timeout=60)
         self.assertEqual(os.listdir(self.tmp), ["strata-backup"])
+
+    def test_a_copy_of_the_python_packages_folder_stays(self):
+        copy = ("import shutil; from strata_storage import scratch\n"
+                "with scratch.scratch_folder() as (own, _): shutil.copytree(own, own.with_name('strata-backup'))\n"
+                "scratch.remove_abandoned()")
+        subprocess.run([sys.executable, "-Bc", copy], cwd=ROOT / "deploy/python", env=self.variables, check=True,
+                       timeout=60)
+        self.stop(self.start()[0])
+        self.assertEqual(os.listdir(self.tmp), ["strata-backup"])
+
+    def test_a_leftover_stays_once_an_ordinary_server_has_used_it(self):
+        for inside in ("", "inside"):
+            real = StrataServer(self.here)
+            real.data = pathlib.Path(self.abandon()["data"], inside)
+            with real:
+                real.boto3().create_bucket(Bucket="kept")
+            self.stop(self.start()[0])
+            with real:
+                self.assertEqual([one["Name"] for one in real.boto3().list_buckets()["Buckets"]], ["kept"])
 
     def test_a_named_folder_keeps_its_files(self):
         (self.here / "mine").touch()
