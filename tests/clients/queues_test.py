@@ -131,6 +131,9 @@ class Sqs(WithQueues):
         for name, value in (("KmsMasterKeyId", "?"), ("DelaySeconds", "901"), ("Policy", "{"), ("RedrivePolicy", "[]")):
             self.assertEqual(self.outcome(self.sqs.set_queue_attributes, QueueUrl=url, Attributes={name: value}),
                              "InvalidAttributeValue", name)
+        for policy in ({"deadLetterTargetArn": "no-arn", "maxReceiveCount": 1}, {"deadLetterTargetArn": self.arn(url)}):
+            self.assertEqual(self.outcome(self.sqs.set_queue_attributes, QueueUrl=url,
+                                          Attributes={"RedrivePolicy": json.dumps(policy)}), "InvalidParameterValue")
         self.assertEqual(self.outcome(self.sqs.create_queue, QueueName="a.fifo"), "InvalidParameterValue")
         self.assertEqual(self.outcome(self.receive, url=url, WaitTimeSeconds=-1), "InvalidParameterValue")
         self.assertEqual([self.outcome(self.sqs.set_queue_attributes, QueueUrl=url, Attributes={"FifoQueue": value})

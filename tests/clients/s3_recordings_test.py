@@ -104,6 +104,13 @@ class Defaults(unittest.TestCase):
         self.says(s3.list_objects_v2(**bucket, StartAfter="a", ContinuationToken=token),
                   StartAfter=None if self.AS_AWS else "a")
 
+    def test_a_missing_destination_of_events(self) -> None:
+        rules = [{"QueueArn": "arn:aws:sqs:us-east-1:000000000000:missing", "Events": ["s3:ObjectCreated:*"]}]
+        message = error_of(self.s3.put_bucket_notification_configuration, Bucket=self.bucket,
+                           NotificationConfiguration={"QueueConfigurations": rules})["Message"]
+        reason = "" if self.AS_AWS else f": {rules[0]['QueueArn']}: The destination queue does not exist"
+        self.assertEqual(message, "Unable to validate the following destination configurations" + reason)
+
     def test_regions(self) -> None:
         create = self.client("us-west-1").create_bucket
         self.only_aws_says(

@@ -100,10 +100,15 @@ nlohmann::json member_in(std::string_view attribute, const char* name) {
   return object.ok() && object->is_object() ? object->value(name, nlohmann::json()) : nullptr;
 }
 
+bool is_json_object(std::string_view attribute) {
+  const Result<nlohmann::json> parsed = codec::parse_json(attribute, kAttributeBytesMax);
+  return parsed.ok() && parsed->is_object();
+}
+
 Status check_redrive(ResourceKind holder, const std::string& value) {
   const Redrive redrive = redrive_of({{"RedrivePolicy", value}});
   if (!Arn::parse(redrive.queue_arn, "sqs")) {
-    return bad_parameter("deadLetterTargetArn must be the ARN of a queue");
+    return bad_parameter("Invalid value for deadLetterTargetArn");
   }
   if (holder == ResourceKind::kQueue && (redrive.receives_max < 1 || redrive.receives_max > 1000)) {
     return bad_parameter("maxReceiveCount must be between 1 and 1000");
@@ -164,6 +169,11 @@ Status check_attributes(ResourceKind holder, const Texts& asked) {
                      "Unknown Attribute " + clipped(name) + ".");
     }
     if (const Status good = check_value(*rule, value); !good.ok()) {
+      // SQS has another code for a JSON object with a wrong member.
+      if (of_queue && rule->takes == Takes::kRedrive && is_json_object(value)) {
+        return bad_parameter(fmt::format("Value {} for parameter {} is invalid. Reason: {}.", value,
+                                         name, good.error().message));
+      }
       return refusal(
           of_queue ? "InvalidAttributeValue" : kBadParameter,
           fmt::format("Invalid value for the parameter {}: {}.", name, good.error().message));

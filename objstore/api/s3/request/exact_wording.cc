@@ -38,6 +38,8 @@ constexpr ExactWording kExactWordings[] = {
      std::nullopt, kNullArgument},
     {"The secret key was invalid", std::nullopt, kNullArgument},
     {"The calculated MD5 hash of the key", std::nullopt, kNullArgument},
+    {"Unable to validate the following destination configurations",
+     "Unable to validate the following destination configurations"},
     {"a presigned URL needs",
      "Query-string authentication version 4 requires the X-Amz-Algorithm, X-Amz-Credential, "
      "X-Amz-Signature, X-Amz-Date, X-Amz-SignedHeaders, and X-Amz-Expires parameters."},
