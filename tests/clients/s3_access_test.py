@@ -156,6 +156,17 @@ class Access(unittest.TestCase):
             self.assertIn("there is no policy", run.stderr)
         self.server.run_verb("user", "create", "carl", "--policy", arn)
 
+    def test_iam_may_be_signed_without_a_region(self):
+        iam = boto3.client("iam", endpoint_url=self.server.endpoint, region_name="", aws_access_key_id=ACCESS_KEY,
+                           aws_secret_access_key=SECRET_KEY)
+        self.assertEqual(iam.create_user(UserName="regionless")["User"]["UserName"], "regionless")
+
+    def test_commands_find_a_policy_with_a_path_by_its_name(self):
+        made = self.iam.create_policy(PolicyName="Pathed", Path="/team/", PolicyDocument=document(allow("s3:*", "*")))
+        self.server.run_verb("user", "create", "paula", "--policy", "pathed")
+        attached = self.iam.list_attached_user_policies(UserName="paula")["AttachedPolicies"]
+        self.assertEqual([one["PolicyArn"] for one in attached], [made["Policy"]["Arn"]])
+
     def test_sessions_are_deleted_with_their_user(self):
         dora = json.loads(self.server.run_verb("user", "create", "dora", "--json").stdout)
         session = self.client("sts", dora["access_key"], dora["secret"]).get_session_token()["Credentials"]

@@ -63,7 +63,8 @@ Result<Credential> parse_credential(std::string_view text, std::string_view reas
     return refuse("the credential's date must be YYYYMMDD");
   }
   // MinIO's libraries name no region when they ask for temporary keys, or make admin calls.
-  const bool may_lack_region = region.empty() && (service == "sts" || service == "s3");
+  // Nor do IAM clients that were set up for Ceph's gateway.
+  const bool may_lack_region = region.empty() && is_one_of(service, {"sts", "s3", "iam"});
   if (!may_lack_region && !is_label(region, kRegionBytesMax)) {
     return refuse("the credential's region is not valid");
   }

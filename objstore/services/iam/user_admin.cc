@@ -32,6 +32,10 @@ Result<std::string> find_policy(const State& state, const std::string& account,
     const ManagedPolicy* const policy = state.policy_by_arn(arn);
     if (policy != nullptr && (policy->account == "aws" || policy->account == account)) return arn;
   }
+  // One with a path, or in another letter case.
+  if (const auto* const named = find_in(state.policies, rows::policy(account, name))) {
+    return policy_arn(*named);
+  }
   return Error(Code::kNotFound, "there is no policy " + name +
                                     ": give an ARN, or a name as in AmazonS3ReadOnlyAccess");
 }
