@@ -91,7 +91,9 @@ class FullImage(unittest.TestCase):
             mc alias set store http://localhost:9000 minioadmin minioadmin
             mc mb store/assets && mc mb --ignore-existing store/assets
             mc anonymous set download store/assets
-            mc admin user add store app app-secret-1 && mc admin policy attach store readwrite --user app""")
+            echo '{"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "s3:PutObject",
+                   "Resource": "arn:aws:s3:::assets/*"}]}' | mc admin policy create store uploader /dev/stdin
+            mc admin user add store app app-secret-1 && mc admin policy attach store uploader --user app""")
         self.s3("app", "app-secret-1").put_object(Bucket="assets", Key="k", Body=b"v")
         self.assertTrue(answers(f"http://127.0.0.1:{self.port}/assets/k"))
 

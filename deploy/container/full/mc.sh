@@ -97,7 +97,12 @@ case "$*" in
   "mb "*) make_buckets "${@:2}" ;;
   "anonymous set "*" "* | "policy set "*" "*) set_anonymous "$3" "$4" ;;
   "admin user add "*" "*" "*) administer create "$5" --access-key "$5" --secret-key "$6" ;;
+  "admin policy create "*" "*" "*)
+    document=$(<"$6")
+    use "$4"
+    s3 PUT "minio/admin/v3/add-canned-policy?name=$5" "$document"
+    ;;
   "admin policy attach "*" "*) administer attach "$of_user" --policy "$5" ;;
-  *) fail "this image's mc has ready, alias set, mb, anonymous set, admin user add and admin policy attach; for the" \
-    "rest use strata's own commands, or mc's own image" ;;
+  *) fail "this image's mc has ready, alias set, mb, anonymous set, admin user add, and admin policy create and" \
+    "attach; for the rest use strata's own commands, or mc's own image" ;;
 esac
