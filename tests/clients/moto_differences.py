@@ -13,6 +13,7 @@ from moto import mock_aws
 session = boto3.Session("any", "keys", region_name="us-east-1")
 s3, sqs, sns = map(session.client, ("s3", "sqs", "sns"))
 CAT = {"Bucket": "photos", "Key": "cat"}
+FUNCTION = "arn:aws:lambda:us-east-1:123456789012:function:resize"
 
 
 @pytest.fixture(autouse=True)
@@ -83,6 +84,26 @@ def test_an_http_subscription(closed_port):
 
 def test_mobile_push():
     assert error_of(sns.list_platform_applications) == expected(moto=None, strata="InvalidAction")
+
+
+@pytest.mark.parametrize("protocol, endpoint", [("email", "a@example.com"), ("sms", "+15555550100"),
+                                                ("lambda", FUNCTION)])
+def test_other_subscribers(protocol, endpoint):
+    topic = sns.create_topic(Name="news")["TopicArn"]
+    error = error_of(sns.subscribe, TopicArn=topic, Protocol=protocol, Endpoint=endpoint)
+    assert error == expected(moto=None, strata="InvalidParameter")
+
+
+@pytest.mark.parametrize("rules", [
+    {"EventBridgeConfiguration": {}},
+    {"LambdaFunctionConfigurations": [{"LambdaFunctionArn": FUNCTION, "Events": ["s3:ObjectCreated:*"]}]}])
+def test_other_targets_of_events(rules):
+    error = error_of(s3.put_bucket_notification_configuration, Bucket="photos", NotificationConfiguration=rules)
+    assert error == expected(moto=None, strata="NotImplemented")
+
+
+def test_the_owners_name():
+    assert s3.list_buckets()["Owner"]["DisplayName"] == expected(moto="webfile", strata="root")
 
 
 def test_fifo_queues(monkeypatch):

@@ -126,6 +126,8 @@ def test_a_server_has_the_data_of_the_mock():
     server = ThreadedMotoServer("127.0.0.1", port=0)
     server.start()
     url = "http://%s:%d" % server.get_host_and_port()
+    assert url == f"http://{server._server.host}:{server._server.port}"  # as pytest-servers reads it
+    assert server._server.server_port == server._server.port
     client = session.client("s3", endpoint_url=url)
     assert buckets(client) == ["shared"]
     assert session.client("sqs", endpoint_url=url).create_queue(QueueName="q")["QueueUrl"] == url + "/123456789012/q"

@@ -38,6 +38,9 @@ class _Listener(socketserver.ThreadingTCPServer):
     def __init__(self, host: str, port: int) -> None:
         self.address_family = socket.AF_INET6 if ":" in host else socket.AF_INET
         super().__init__((host, port), socketserver.BaseRequestHandler)
+        # Suites read these of werkzeug's server.
+        self.host = self.server_name = host
+        self.port = self.server_port = self.server_address[1]
         self._clients: "weakref.WeakSet[socket.socket]" = weakref.WeakSet()
         self._stopping = False
         self._thread = threading.Thread(target=self._accept, daemon=True)
