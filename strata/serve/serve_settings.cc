@@ -21,13 +21,19 @@ const char* get_variable(const char* name) {
   return std::getenv(name);
 }
 
+// Also if that cannot be told, for lack of libcurl: reading the option then reports it.
+bool may_be_address(std::string_view text) {
+  const Result<std::string> url = notifications::service_url(text);
+  return url.ok() || url.error().code != Code::kInvalidArgument;
+}
+
 Result<OptionValues> gather_values(const ServeArguments& arguments, const MinioVariables& minio) {
   io::PosixFileSystem files;
   OptionValues values;
   minio.read_into(values);
   // The variable is meant for clients too, so a value that is no address must not stop the start.
   const char* const host = get_variable("PUBSUB_EMULATOR_HOST");
-  if (host != nullptr && notifications::service_url(host).ok()) {
+  if (host != nullptr && may_be_address(host)) {
     values.set_foreign(*find_option_by_key("pubsub_endpoint"), "PUBSUB_EMULATOR_HOST", {host});
   }
   for (const auto& [key, value] : arguments.defaults) {

@@ -33,11 +33,14 @@ class Libcurl(unittest.TestCase):
             broken.unlink()
             self.assertEqual(hook.next().json()["Type"], "SubscriptionConfirmation")
 
-    def test_a_start_with_a_webhook_names_what_to_install(self):
-        server = StrataServer(self.enterContext(tempfile.TemporaryDirectory()), environment=self.hide_library()[1])
-        started = server.run_verb("serve", "--webhook", "hook=http://127.0.0.1:1", check=False)
-        self.assertNotEqual(started.returncode, 0)
-        self.assertIn("apt-get install libcurl4", started.stderr)
+    def test_a_start_that_needs_it_names_what_to_install(self):
+        for arguments, variables in ((["--webhook=hook=http://127.0.0.1:1"], {}),
+                                     ([], {"PUBSUB_EMULATOR_HOST": "127.0.0.1:1"})):
+            server = StrataServer(self.enterContext(tempfile.TemporaryDirectory()),
+                                  environment=self.hide_library()[1] | variables)
+            started = server.run_verb("serve", *arguments, check=False)
+            self.assertNotEqual(started.returncode, 0)
+            self.assertIn("apt-get install libcurl4", started.stderr)
 
 
 if __name__ == "__main__":

@@ -97,8 +97,11 @@ MinioWebhooks minio_webhooks(const std::map<std::string, std::string, std::less<
       webhook.*member = trim(given->second);
       used.insert(given->first);
     }
-    if (!is_webhook_id(id) || !http_client::parse_url(webhook.url).ok() ||
-        !fits_in_a_header(webhook.token) || found.webhooks.size() == kWebhooksMax) {
+    // Without libcurl the webhook is kept, and its deliveries report that.
+    const Result<http_client::Url> url = http_client::parse_url(webhook.url);
+    const bool malformed = !url.ok() && url.error().code == Code::kInvalidArgument;
+    if (!is_webhook_id(id) || malformed || !fits_in_a_header(webhook.token) ||
+        found.webhooks.size() == kWebhooksMax) {
       continue;
     }
     found.webhooks.emplace(id, std::move(webhook));
