@@ -28,7 +28,8 @@ constexpr std::string_view kTemporaryPrefix = "strata-";
 constexpr std::string_view kRandomPart = "XXXXXX";
 constexpr std::string_view kOwnerLockName = "remove-when-unlocked";
 
-enum class FolderState : uint8_t { kNotOurs, kInUse, kAbandoned };
+// kLeftByOther: it has an unlocked lock file, but is a copy or the Python package's.
+enum class FolderState : uint8_t { kNotOurs, kInUse, kAbandoned, kLeftByOther };
 
 std::vector<std::string> entries_of(const std::string& folder) {
   Result<std::vector<std::string>> names = io::PosixFileSystem().list(folder);
@@ -50,7 +51,7 @@ FolderState folder_state(const std::string& folder) {
   const UniqueFd lock(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
   if (!lock.valid()) return FolderState::kNotOurs;
   if (flock(lock.get(), LOCK_SH | LOCK_NB) != 0) return FolderState::kInUse;
-  return is_lock_of(lock, folder) ? FolderState::kAbandoned : FolderState::kNotOurs;
+  return is_lock_of(lock, folder) ? FolderState::kAbandoned : FolderState::kLeftByOther;
 }
 
 std::vector<std::string> folders_in_state(const std::string& parent, FolderState wanted) {
@@ -132,9 +133,13 @@ std::vector<std::string> TemporaryFolder::in_use(const std::string& parent) {
 
 bool TemporaryFolder::is_or_was(const std::string& path) {
   const std::string name = std::filesystem::path(path).filename();
-  return name.starts_with(kTemporaryPrefix) &&
-         name.size() == kTemporaryPrefix.size() + kRandomPart.size() &&
-         (folder_state(path) != FolderState::kNotOurs || !io::PosixFileSystem().info(path).ok());
+  if (!name.starts_with(kTemporaryPrefix) ||
+      name.size() != kTemporaryPrefix.size() + kRandomPart.size()) {
+    return false;
+  }
+  const FolderState state = folder_state(path);
+  return state == FolderState::kInUse || state == FolderState::kAbandoned ||
+         !io::PosixFileSystem().info(path).ok();
 }
 
 Status TemporaryFolder::keep_if_abandoned(const std::string& path) {
@@ -142,7 +147,8 @@ Status TemporaryFolder::keep_if_abandoned(const std::string& path) {
   auto folder =
       std::filesystem::weakly_canonical(std::filesystem::absolute(path, unreadable), unreadable);
   for (; folder.has_relative_path(); folder = folder.parent_path()) {
-    if (folder_state(folder) != FolderState::kAbandoned) continue;
+    const FolderState state = folder_state(folder);
+    if (state != FolderState::kAbandoned && state != FolderState::kLeftByOther) continue;
     io::PosixFileSystem files;
     TRY(files.remove_file(folder / kOwnerLockName));
     TRY(files.sync_directory(folder));

@@ -33,7 +33,8 @@ class TemporaryFolder {
   [[nodiscard]] static std::vector<std::string> in_use(const std::string& parent);
   // Whether `path` is a temporary folder, or is missing and has the name of one.
   [[nodiscard]] static bool is_or_was(const std::string& path);
-  // If `path` is an abandoned folder or lies in one, that folder is no longer temporary.
+  // If `path` is or lies in an abandoned folder, also one of the Python package, that folder is no
+  // longer temporary.
   [[nodiscard]] static Status keep_if_abandoned(const std::string& path);
 
   // Absolute, without symbolic links.

@@ -58,6 +58,10 @@ class Started(unittest.TestCase):
 
 
 class CleaningUp(Started):
+    def python(self, code):
+        subprocess.run([sys.executable, "-Bc", "import os, shutil; from strata_storage import scratch\n" + code],
+                       cwd=ROOT / "deploy/python", env=self.variables, check=True, timeout=60)
+
     def abandon(self):
         """The status of a server that was killed with its cleaner."""
         killed, status = self.start()
@@ -97,16 +101,12 @@ class CleaningUp(Started):
         subprocess.run(["cp", "-a", status["data"], self.tmp / "strata-backup"], check=True, timeout=60)
         self.stop(server)
         self.stop(self.start()[0])
-        subprocess.run([sys.executable, "-Bc", "from strata_storage import scratch; scratch.remove_abandoned()"],
-                       cwd=ROOT / "deploy/python", env=self.variables, check=True, timeout=60)
+        self.python("scratch.remove_abandoned()")
         self.assertEqual(os.listdir(self.tmp), ["strata-backup"])
 
     def test_a_copy_of_the_python_packages_folder_stays(self):
-        copy = ("import shutil; from strata_storage import scratch\n"
-                "with scratch.scratch_folder() as (own, _): shutil.copytree(own, own.with_name('strata-backup'))\n"
-                "scratch.remove_abandoned()")
-        subprocess.run([sys.executable, "-Bc", copy], cwd=ROOT / "deploy/python", env=self.variables, check=True,
-                       timeout=60)
+        self.python("with scratch.scratch_folder() as (own, _): shutil.copytree(own, own.with_name('strata-backup'))")
+        self.python("scratch.remove_abandoned()")
         self.stop(self.start()[0])
         self.assertEqual(os.listdir(self.tmp), ["strata-backup"])
 
@@ -136,6 +136,13 @@ class CleaningUp(Started):
             self.assertIn("--temporary keeps none", self.strata("serve", "--temporary", *PORTS, option, status=2))
         with real:
             self.assertEqual(real.boto3().list_buckets()["Buckets"][0]["Name"], "kept")
+
+    def test_a_leftover_of_the_python_package_stays_once_an_ordinary_server_has_used_it(self):
+        self.python("with scratch.scratch_folder(): os._exit(0)")
+        leftover, = self.tmp.iterdir()
+        with StrataServer(leftover):
+            self.python("scratch.remove_abandoned()")
+            self.assertTrue((leftover / "data").is_dir())
 
 
 class Storing(Started):
