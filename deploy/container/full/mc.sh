@@ -28,9 +28,19 @@ use() {
 
 # s3 METHOD TARGET [BODY]: prints the answer; fails if it is an error.
 s3() {
+  local digest
+  digest=$(printf %s "${3:-}" | sha256sum)
   curl --silent --show-error --fail-with-body --max-time 30 "${insecure[@]}" --request "$1" "${url%/}/$2" \
     --aws-sigv4 "aws:amz:${MINIO_REGION:-us-east-1}:s3" --user "$user:$password" \
-    --header x-amz-content-sha256:UNSIGNED-PAYLOAD --header content-type:application/json --data-binary "${3:-}"
+    --header "x-amz-content-sha256:${digest%% *}" --header content-type:application/json --data-binary "${3:-}"
+}
+
+create_policy() {
+  local document name=$2
+  document=$(<"$3")
+  name=${name//+/%2B} name=${name//=/%3D} name=${name//,/%2C} name=${name//@/%40}
+  use "$1"
+  s3 PUT "minio/admin/v3/add-canned-policy?name=$name" "$document"
 }
 
 set_alias() {
@@ -97,11 +107,7 @@ case "$*" in
   "mb "*) make_buckets "${@:2}" ;;
   "anonymous set "*" "* | "policy set "*" "*) set_anonymous "$3" "$4" ;;
   "admin user add "*" "*" "*) administer create "$5" --access-key "$5" --secret-key "$6" ;;
-  "admin policy create "*" "*" "*)
-    document=$(<"$6")
-    use "$4"
-    s3 PUT "minio/admin/v3/add-canned-policy?name=$5" "$document"
-    ;;
+  "admin policy create "*" "*" "*) create_policy "${@:4}" ;;
   "admin policy attach "*" "*) administer attach "$of_user" --policy "$5" ;;
   *) fail "this image's mc has ready, alias set, mb, anonymous set, admin user add, and admin policy create and" \
     "attach; for the rest use strata's own commands, or mc's own image" ;;
