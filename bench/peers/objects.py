@@ -88,19 +88,24 @@ class ObjectPeer:
             finally:
                 connection.close()
 
-    def put(self, path: str, body: bytes = b"") -> tuple[int, bytes]:
-        """The response's status and body."""
-        sign = Presigner(self.host, self.access_key, self.secret, self.region)
-        with contextlib.closing(http.client.HTTPConnection(self.host, timeout=READY_SECONDS)) as connection:
-            connection.request("PUT", sign.target("PUT", path), body)
-            response = connection.getresponse()
-            return response.status, response.read()
+    def ask_until_ready(self, host: str, method: str, target: str, what: str) -> None:
+        """While they start, MinIO answers 503 and SeaweedFS's master 406."""
+        deadline = time.monotonic() + READY_SECONDS
+        while True:
+            with contextlib.closing(http.client.HTTPConnection(host, timeout=READY_SECONDS)) as connection:
+                connection.request(method, target)
+                response = connection.getresponse()
+                text = response.read()
+            if response.status == 200:
+                return
+            if response.status not in (406, 503) or time.monotonic() > deadline:
+                raise BenchError(f"{self.name} did not {what}: {response.status} {text[:200]!r}")
+            time.sleep(0.2)
 
     def prepare(self):
         """Makes the bucket."""
-        status, text = self.put(f"/{BUCKET}")
-        if status != 200:
-            raise BenchError(f"{self.name} did not make a bucket: {status} {text[:200]!r}")
+        sign = Presigner(self.host, self.access_key, self.secret, self.region)
+        self.ask_until_ready(self.host, "PUT", sign.target("PUT", f"/{BUCKET}"), "make a bucket")
 
     def job(self, load, concurrency, seconds, count):
         bucket = Bucket(self.host, BUCKET, self.access_key, self.secret, self.region)
@@ -259,19 +264,18 @@ class SeaweedFs(ObjectPeer):
         (self.folder / "s3.json").write_text(json.dumps(keys))
         # Its gRPC ports are 10,000 above the others unless named.
         ports = [f"-{part}={free_port()}" for part in
-                 ("master.port", "master.port.grpc", "volume.port", "volume.port.grpc", "filer.port",
-                  "filer.port.grpc", "s3.port.grpc")]
+                 ("master.port.grpc", "volume.port", "volume.port.grpc", "filer.port", "filer.port.grpc",
+                  "s3.port.grpc")]
+        self.master_port = free_port()
+        ports.append(f"-master.port={self.master_port}")
         return [self.found(), "server", f"-dir={self.folder / 'data'}", "-ip=127.0.0.1", "-ip.bind=127.0.0.1",
                 *ports, "-s3", f"-s3.port={self.port}", f"-s3.config={self.folder / 's3.json'}"]
 
     def prepare(self) -> None:
-        """Its S3 port answers some 15 s before it has a volume to write to."""
+        """It makes a bucket's volumes at the first PUT, which takes 15 s after a start. Until then PUTs can fail."""
         super().prepare()
-        deadline = time.monotonic() + READY_SECONDS
-        while (status := self.put(f"/{BUCKET}/first", bytes(4096))[0]) != 200:
-            if time.monotonic() > deadline:
-                raise BenchError(f"{self.name} stored no object: {status}")
-            time.sleep(0.5)
+        self.ask_until_ready(f"127.0.0.1:{self.master_port}", "GET", f"/vol/grow?collection={BUCKET}&count=7",
+                             "make volumes")
 
 
 class Garage(ObjectPeer):
