@@ -1,6 +1,6 @@
 // The functions of libcurl that Strata calls.
 //
-// The library is loaded at the first use. It brings some 25 others, which would take a fifth of the
+// The library is loaded at the first use. It brings some 25 others, which would take a tenth of the
 // CPU time of every start, and most servers never send a request.
 #pragma once
 
