@@ -9,22 +9,25 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <fstream>
-#include <sstream>
 
 #include "blockdev/crash_test/log_device.h"
-#include "blockdev/crash_test/processes.h"
 #include "blockdev/crash_test/report.h"
 #include "blockdev/crash_test/served_disk.h"
 #include "blockdev/crash_test/settings.h"
 #include "blockdev/export/host/attachment.h"
 #include "blockdev/export/host/command.h"
 #include "common/base/parse.h"
+#include "common/runtime/harness/user_command.h"
+#include "common/runtime/harness/worker.h"
 
 namespace strata::crash_test {
 namespace {
 
-constexpr uint64_t kStatesPerNote = 25;
+using harness::check_interrupt;
+using harness::CommandResult;
+using harness::indented;
+using harness::MarkPipe;
+using harness::UserCommand;
 
 Result<RecordingWriter> new_recording(const std::string& path, const VolumeSpec& volume,
                                       uint64_t limit_bytes) {
@@ -38,7 +41,7 @@ Result<RecordingWriter> new_recording(const std::string& path, const VolumeSpec&
 class CrashTest {
  public:
   CrashTest(const CrashArguments& arguments, const CrashSettings& settings,
-            const WorkFolder& folder, const CrashOutput& output)
+            const WorkFolder& folder, const harness::Output& output)
       : arguments_(arguments), settings_(settings), folder_(folder), output_(output) {
     const std::string& named = arguments.replay.empty() ? arguments.recording : arguments.replay;
     report_.recording = named.empty() ? folder.path + ".recording" : host::real_path(named);
@@ -46,11 +49,11 @@ class CrashTest {
 
   int run() {
     const Status done = record_and_check();
-    if (progress_shown_) output_.end_progress();
+    progress_.end();
     if (discard_recording_ && !report_.failed) (void)unlink(report_.recording.c_str());
     folder_.remove();
     if (!done.ok()) {
-      show_error(done.error().message);
+      harness::show_error(output_, done.error().message);
       return 1;
     }
     if (arguments_.check.empty()) return 0;
@@ -74,19 +77,10 @@ class CrashTest {
       const std::optional<CrashState> state = picker.next();
       report_.exhausted = !state;
       if (!state) break;
-      show_progress();
+      progress_.show(fmt::format("Crash state {} of {}", report_.states + 1, settings_.states));
       TRY(check_counted(*state));
     }
     return {};
-  }
-
-  // Lines after the first, if any, are a command's output.
-  void show_error(const std::string& message) const {
-    std::istringstream lines(message);
-    std::string line;
-    std::getline(lines, line);
-    output_.error(line);
-    while (std::getline(lines, line)) output_.note(line);
   }
 
   // The recording has a filesystem that this process cannot mount.
@@ -104,17 +98,6 @@ class CrashTest {
   void note_nbd_only() const {
     output_.note(fmt::format("No filesystem is mounted, because {}: the disk is at $CRASH_NBD.",
                              why_cannot_mount()));
-  }
-
-  void show_progress() {
-    const std::string line =
-        fmt::format("Crash state {} of {}", report_.states + 1, settings_.states);
-    if (isatty(STDERR_FILENO) != 0) {
-      output_.progress(line);
-      progress_shown_ = true;
-    } else if (report_.states == 0 || (report_.states + 1) % kStatesPerNote == 0) {
-      output_.note(line);
-    }
   }
 
   // CRASH_DIR is set without a filesystem too: `rm -r $CRASH_DIR/*` must never mean the root.
@@ -267,7 +250,7 @@ class CrashTest {
       return std::optional<FailedState>();
     }
     if (!mounted.ok()) return std::optional(std::move(failed));
-    TRY(write_marks(crashed.marks));
+    TRY(harness::write_marks(folder_.marks(), std::span(recording_.marks).first(crashed.marks)));
     UserCommand checker = user_command(arguments_.check, disk);
     checker.environment.push_back("CRASH_LAST_MARK=" + failed.last_mark.value_or(""));
     TRY_ASSIGN(CommandResult end, run_user_command(checker));
@@ -276,16 +259,6 @@ class CrashTest {
     failed.what = "the checker " + end.failure;
     failed.output = std::move(end.output);
     return std::optional(std::move(failed));
-  }
-
-  [[nodiscard]] Status write_marks(size_t count) const {
-    (void)unlink(folder_.marks().c_str());
-    std::ofstream file(folder_.marks());
-    for (const std::string& mark : std::span(recording_.marks).first(count)) file << mark << '\n';
-    if (!file.flush() || chmod(folder_.marks().c_str(), 0644) != 0) {
-      return errno_error(errno, "writing " + folder_.marks());
-    }
-    return {};
   }
 
   // Keeps the state available until Ctrl-C. An unmountable state is still served, for fsck.
@@ -308,19 +281,19 @@ class CrashTest {
   const CrashArguments& arguments_;
   const CrashSettings& settings_;
   const WorkFolder& folder_;
-  const CrashOutput& output_;
+  const harness::Output& output_;
   Recording recording_;
   CrashReport report_;
   bool mounts_ = false;
   bool left_files_off_disk_ = false;  // the workload wrote to the plain folder instead
   bool checker_used_disk_ = false;
   bool discard_recording_ = false;
-  bool progress_shown_ = false;
+  harness::Progress progress_{output_};
 };
 
 }  // namespace
 
-int run_crash_test(const CrashArguments& arguments, const CrashOutput& output) {
+int run_crash_test(const CrashArguments& arguments, const harness::Output& output) {
   const Result<CrashSettings> settings = parse_settings(arguments, why_cannot_mount());
   if (!settings.ok()) {
     output.error(settings.error().message);
@@ -331,8 +304,8 @@ int run_crash_test(const CrashArguments& arguments, const CrashOutput& output) {
     output.error(folder.error().message);
     return 1;
   }
-  const Result<int> status =
-      run_in_worker([&] { return CrashTest(arguments, *settings, *folder, output).run(); });
+  const Result<int> status = harness::run_in_worker(
+      [&] { return CrashTest(arguments, *settings, *folder, output).run(); });
   if (status.ok()) return *status;
   folder->remove();
   output.error(status.error().message);

@@ -2,10 +2,9 @@
 // states that a power cut could leave. See docs/reference/crash-test.md.
 #pragma once
 
-#include <cstdint>
-#include <functional>
 #include <string>
-#include <string_view>
+
+#include "common/runtime/harness/output.h"
 
 namespace strata::crash_test {
 
@@ -28,18 +27,8 @@ struct CrashArguments {
   bool json = false;
 };
 
-// Output callbacks. Each call flushes.
-struct CrashOutput {
-  std::function<void(std::string_view)> result;    // lines for people
-  std::function<void(std::string_view)> json;      // printed verbatim
-  std::function<void(std::string_view)> note;      // one line
-  std::function<void(std::string_view)> error;     // one line
-  std::function<void(std::string_view)> progress;  // replaces the last one, on a terminal
-  std::function<void()> end_progress;
-};
-
 // Returns the exit status: 0 if every state passed, 1 if one failed or the test could not be done,
 // 2 for wrong arguments. It forks: no thread may have been started.
-[[nodiscard]] int run_crash_test(const CrashArguments& arguments, const CrashOutput& output);
+[[nodiscard]] int run_crash_test(const CrashArguments& arguments, const harness::Output& output);
 
 }  // namespace strata::crash_test

@@ -66,7 +66,7 @@ Status LogDevice::record_marks() {
   return {};
 }
 
-Status LogDevice::begin(MarkPipe marks) {
+Status LogDevice::begin(harness::MarkPipe marks) {
   const MutexLock lock(mutex_);
   TRY(health_);
   TRY(writer_.append({.kind = EntryKind::kBegin}));

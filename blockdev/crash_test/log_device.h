@@ -9,10 +9,10 @@
 #include <optional>
 
 #include "blockdev/crash_test/disk_map.h"
-#include "blockdev/crash_test/mark_pipe.h"
 #include "blockdev/crash_test/recording.h"
 #include "blockdev/device/block_device.h"
 #include "common/base/mutex.h"
+#include "common/runtime/harness/mark_pipe.h"
 
 namespace strata::crash_test {
 
@@ -32,7 +32,7 @@ class LogDevice final : public device::BlockDevice {
   [[nodiscard]] int32_t serve(const device::IoRequest& request);
 
   // The workload begins: what was written so far counts as durable, and marks are recorded.
-  [[nodiscard]] Status begin(MarkPipe marks);
+  [[nodiscard]] Status begin(harness::MarkPipe marks);
   // Records pending marks. Returns the first failure, such as a full recording.
   [[nodiscard]] Status catch_up();
   // Ends the recording; no request follows.
@@ -46,7 +46,7 @@ class LogDevice final : public device::BlockDevice {
   Mutex mutex_;
   RecordingWriter writer_ GUARDED_BY(mutex_);
   DiskMap content_ GUARDED_BY(mutex_);
-  std::optional<MarkPipe> marks_ GUARDED_BY(mutex_);
+  std::optional<harness::MarkPipe> marks_ GUARDED_BY(mutex_);
   Status health_ GUARDED_BY(mutex_);
 };
 

@@ -13,6 +13,7 @@
 #include "blockdev/device/layers/survivors.h"
 #include "common/base/digest/crc32c.h"
 #include "common/base/parse.h"
+#include "common/runtime/harness/mark_pipe.h"
 
 namespace strata::crash_test {
 namespace {
@@ -123,7 +124,7 @@ class RecordingReader {
       return {};
     } else if (entry.kind == EntryKind::kMark && begun_) {
       mark_bytes_ += entry.length;
-      if (entry.length > kMarkBytesMax || mark_bytes_ > kAllMarksBytesMax) {
+      if (entry.length > harness::kMarkBytesMax || mark_bytes_ > kAllMarksBytesMax) {
         return damaged("the marks are too long");
       }
       out_.marks.push_back(to_string(data_));

@@ -13,7 +13,6 @@
 namespace strata::crash_test {
 
 inline constexpr uint64_t kEntriesMax = uint64_t{1} << 24;
-inline constexpr uint64_t kMarkBytesMax = 4095;  // PIPE_BUF less the newline: one atomic write
 inline constexpr uint64_t kAllMarksBytesMax = 256 * kMiB;
 
 struct VolumeSpec {

@@ -4,14 +4,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstdlib>
 #include <nlohmann/json.hpp>
 
 #include "common/base/codec/json.h"
 #include "common/base/escape.h"
 #include "common/base/parse.h"
-#include "common/base/strings.h"
+#include "common/runtime/harness/output.h"
 
 namespace strata::crash_test {
 namespace {
@@ -27,10 +25,8 @@ int64_t writes_in(const Recording& recording) {
 }
 
 std::string replay_command(const CrashReport& report) {
-  return fmt::format("{}{} crash-test --replay {} --state {}",
-                     geteuid() == 0 && std::getenv("SUDO_USER") != nullptr ? "sudo " : "",
-                     shell_word(program_invocation_name), shell_word(report.recording),
-                     state_name(report.failed->state));
+  return fmt::format("{} crash-test --replay {} --state {}", harness::own_command(),
+                     shell_word(report.recording), state_name(report.failed->state));
 }
 
 std::string lost_writes_text(const FailedState& failed) {
@@ -79,15 +75,6 @@ std::string describe_workload(const Recording& recording) {
                      entries_of_kind(recording, EntryKind::kFlush), recording.marks.size());
 }
 
-std::string indented(std::string_view lines) {
-  std::string out;
-  while (!lines.empty()) {
-    out += fmt::format("  {}\n", take_until(lines, '\n'));
-  }
-  std::ranges::replace(out, '\t', ' ');
-  return out;
-}
-
 std::string report_text(const CrashReport& report) {
   if (!report.failed) {
     return fmt::format("Passed: {} crash state{}{}.\n", report.states,
@@ -97,7 +84,7 @@ std::string report_text(const CrashReport& report) {
   const FailedState& failed = *report.failed;
   return fmt::format(
       "FAILED in crash state {} ({}): {}\n{}{}\n{}To get exactly this state again:\n  {}\n",
-      report.states, state_name(failed.state), failed.what, indented(failed.output),
+      report.states, state_name(failed.state), failed.what, harness::indented(failed.output),
       failed.last_mark ? "Last mark before the cut: " + *failed.last_mark
                        : "No mark was set before the cut.",
       lost_writes_text(failed), replay_command(report));

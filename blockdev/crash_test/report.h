@@ -28,8 +28,6 @@ struct CrashReport {
 
 // "120 writes, 40 flushes and 20 marks"
 [[nodiscard]] std::string describe_workload(const Recording& recording);
-// Each line with two spaces before it.
-[[nodiscard]] std::string indented(std::string_view lines);
 [[nodiscard]] std::string report_text(const CrashReport& report);
 [[nodiscard]] std::string report_json(const CrashReport& report, const Recording& recording);
 

@@ -4,23 +4,15 @@
 #include <fmt/format.h>
 
 #include "common/base/parse.h"
+#include "common/runtime/harness/number_options.h"
 
 namespace strata::crash_test {
 namespace {
 
+using harness::option_in_range;
+using harness::whole_number;
+
 constexpr uint64_t kStatesMax = 1'000'000;
-
-Result<uint64_t> option_in_range(std::string_view option, const Result<uint64_t>& value,
-                                 uint64_t least, uint64_t most, std::string_view range) {
-  if (!value.ok()) return value.error().with_context(option);
-  if (*value >= least && *value <= most) return value;
-  return Error(Code::kInvalidArgument, fmt::format("{} is {}", option, range));
-}
-
-Result<uint64_t> whole_number(std::string_view text) {
-  if (const std::optional<uint64_t> number = parse_u64(text)) return *number;
-  return Error(Code::kInvalidArgument, fmt::format("'{}' is no whole number", text.substr(0, 32)));
-}
 
 Result<VolumeSpec> parse_volume(const CrashArguments& arguments, const std::string& no_mounts) {
   VolumeSpec out{.filesystem = ascii_lower(arguments.filesystem),

@@ -38,7 +38,7 @@ class RecordedRun {
     now_.possible.resize(kModelSectors);
     write(disk);
     const std::string pipe = ::testing::TempDir() + "strata-marks-" + std::to_string(getpid());
-    disk.begin(MarkPipe::create(pipe).value()).value();
+    disk.begin(harness::MarkPipe::create(pipe).value()).value();
     std::ofstream marks(pipe);
     std::filesystem::remove(pipe);
     settle(0, kModelSectors);

@@ -1,5 +1,5 @@
 // MarkPipe: creates the FIFO, and reads lines from it without blocking.
-#include "blockdev/crash_test/mark_pipe.h"
+#include "common/runtime/harness/mark_pipe.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -7,10 +7,9 @@
 #include <sys/stat.h>
 
 #include <cerrno>
+#include <fstream>
 
-#include "blockdev/crash_test/recording.h"
-
-namespace strata::crash_test {
+namespace strata::harness {
 
 Result<MarkPipe> MarkPipe::create(const std::string& path) {
   if (mkfifo(path.c_str(), 0600) != 0) return errno_error(errno, "making " + path);
@@ -27,7 +26,7 @@ Result<std::vector<std::string>> MarkPipe::take() {
   if (waiting == 0) return lines;
   std::string text(static_cast<size_t>(waiting), '\0');
   if (read(pipe_.get(), text.data(), text.size()) != waiting) {
-    return Error(Code::kIo, "another program reads $CRASH_MARKS; a workload only writes to it");
+    return Error(Code::kIo, "another program reads the marks; a workload only writes them");
   }
   for (const char c : text) {
     if (c == '\n') {
@@ -48,4 +47,12 @@ Status MarkPipe::check_complete() const {
                fmt::format("the mark '{}' does not end with a newline", line_.substr(0, 40)));
 }
 
-}  // namespace strata::crash_test
+Status write_marks(const std::string& path, std::span<const std::string> marks) {
+  (void)unlink(path.c_str());
+  std::ofstream file(path);
+  for (const std::string& mark : marks) file << mark << '\n';
+  if (!file.flush() || chmod(path.c_str(), 0644) != 0) return errno_error(errno, "writing " + path);
+  return {};
+}
+
+}  // namespace strata::harness

@@ -1,15 +1,19 @@
-// MarkPipe: a named pipe to which a crash test's workload writes progress marks, one per line.
+// MarkPipe: a named pipe to which a workload writes progress marks, one per line.
 //
 // Thread rule: one thread at a time; descriptor() from any.
 #pragma once
 
+#include <cstdint>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "common/base/result.h"
 #include "common/base/unique_fd.h"
 
-namespace strata::crash_test {
+namespace strata::harness {
+
+inline constexpr uint64_t kMarkBytesMax = 4095;  // PIPE_BUF less the newline: one atomic write
 
 class MarkPipe {
  public:
@@ -27,4 +31,7 @@ class MarkPipe {
   std::string line_;
 };
 
-}  // namespace strata::crash_test
+// Replaces `path` with a plain file of these marks, which every user may read.
+[[nodiscard]] Status write_marks(const std::string& path, std::span<const std::string> marks);
+
+}  // namespace strata::harness

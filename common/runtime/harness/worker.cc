@@ -1,0 +1,111 @@
+// Forks workers, passes signals on to them, and ends their descendants.
+#include "common/runtime/harness/worker.h"
+
+#include <fmt/format.h>
+#include <poll.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <atomic>
+#include <cerrno>
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+
+#include "common/base/deadline.h"
+#include "common/base/parse.h"
+
+namespace strata::harness {
+namespace {
+
+constexpr std::chrono::seconds kKillTimeout{60};
+
+std::atomic<bool> stop_requested = false;
+std::atomic<pid_t> worker_process = 0;  // 0 in the worker itself
+
+void on_end_signal(int /*signal*/) {
+  const int saved = errno;
+  stop_requested = true;
+  if (worker_process > 0) kill(worker_process, SIGTERM);
+  errno = saved;
+}
+
+// A handler, because SIG_IGN and blocked signals would be passed on to the user's commands.
+void handle_signal(int signal, void (*handler)(int)) {
+  struct sigaction action{};
+  action.sa_handler = handler;
+  action.sa_flags = SA_RESTART;
+  sigaction(signal, &action, nullptr);
+}
+
+// Finds the children in /proc/PID/stat: "PID (NAME) STATE PARENT ...".
+void kill_own_children() {
+  std::error_code error;
+  std::filesystem::directory_iterator at("/proc", error);
+  for (const std::filesystem::directory_iterator end; !error && at != end; at.increment(error)) {
+    const std::optional<uint64_t> process = parse_u64(at->path().filename().string());
+    if (!process) continue;
+    std::string text;
+    std::getline(std::ifstream(at->path() / "stat"), text, '\0');
+    std::istringstream fields(text.substr(std::min(text.rfind(')') + 1, text.size())));
+    std::string state;
+    pid_t parent = 0;
+    fields >> state >> parent;
+    if (parent == getpid()) kill(static_cast<pid_t>(*process), SIGKILL);
+  }
+}
+
+}  // namespace
+
+Result<pid_t> start_worker(const std::function<int()>& work) {
+  const pid_t parent = getpid();
+  const pid_t worker = fork();
+  if (worker < 0) return errno_error(errno, "fork");
+  if (worker > 0) return worker;
+  setsid();  // out of reach of a SIGKILL for the whole process group
+  prctl(PR_SET_CHILD_SUBREAPER, 1);
+  prctl(PR_SET_PDEATHSIG, SIGTERM);
+  if (getppid() != parent) stop_requested = true;
+  _exit(work());
+}
+
+Result<int> run_in_worker(const std::function<int()>& work) {
+  for (const int signal : {SIGINT, SIGTERM, SIGQUIT}) handle_signal(signal, on_end_signal);
+  struct sigaction hangup{};
+  sigaction(SIGHUP, nullptr, &hangup);
+  if (hangup.sa_handler != SIG_IGN) handle_signal(SIGHUP, on_end_signal);  // as nohup leaves it
+  for (const int signal : {SIGPIPE, SIGXFSZ}) handle_signal(signal, [](int) {});
+  handle_signal(SIGCHLD, SIG_DFL);
+  TRY_ASSIGN(const pid_t worker, start_worker(work));
+  worker_process = worker;
+  if (stop_requested) kill(worker, SIGTERM);
+  int status = 0;
+  const pid_t ended = waitpid(worker, &status, 0);
+  worker_process = 0;
+  if (ended != worker) return errno_error(errno, "waitpid");
+  if (WIFEXITED(status)) return WEXITSTATUS(status);
+  return Error(Code::kInternal,
+               fmt::format("the worker process was killed by signal {}", WTERMSIG(status)));
+}
+
+Status check_interrupt() {
+  if (stop_requested) return Error(Code::kClosed, "interrupted");
+  return {};
+}
+
+// A worker adopts orphans, so each round reaches the next generation.
+void end_descendants() {
+  const Deadline deadline = Deadline::after(kKillTimeout);
+  while (!deadline.passed(std::chrono::steady_clock::now())) {
+    const pid_t ended = waitpid(-1, nullptr, WNOHANG);
+    if (ended < 0) return;
+    if (ended > 0) continue;
+    kill_own_children();
+    poll(nullptr, 0, 1);
+  }
+}
+
+}  // namespace strata::harness

@@ -1,0 +1,24 @@
+// The worker process, which runs a user's commands and cleans up however the program is ended.
+//
+// Thread rule: the main thread; to fork, no other may have been started.
+#pragma once
+
+#include <sys/types.h>
+
+#include <functional>
+
+#include "common/base/result.h"
+
+namespace strata::harness {
+
+// Runs `work` in a child process and returns its exit status. SIGINT, SIGTERM, SIGHUP and SIGQUIT,
+// and the death of this process, make check_interrupt() fail there.
+[[nodiscard]] Result<int> run_in_worker(const std::function<int()>& work);
+// In a worker: starts another, and does not wait for it.
+[[nodiscard]] Result<pid_t> start_worker(const std::function<int()>& work);
+// kClosed once the worker is asked to end.
+[[nodiscard]] Status check_interrupt();
+// In a worker: kills and reaps all that it has started, daemons too.
+void end_descendants();
+
+}  // namespace strata::harness
