@@ -32,6 +32,8 @@ class FaultPlan {
   [[nodiscard]] virtual std::optional<ApiError> error_of_key(std::string_view key) = 0;
   // Called by listings. Returns a limit on the page's entries, which is 0 only if may_be_empty.
   [[nodiscard]] virtual std::optional<size_t> entries_of_page(bool may_be_empty) = 0;
+  // Called by listings with the size of the page that they return.
+  virtual void page_listed(size_t /*entries*/) {}
 };
 
 // Thread rule: on any number of loops at once.

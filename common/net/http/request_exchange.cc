@@ -252,6 +252,11 @@ void RequestExchange::reset() noexcept {
   responded_ = true;
 }
 
+void RequestExchange::disconnect() noexcept {
+  reset();
+  (void)shutdown(channel_.socket.fd(), SHUT_RDWR);  // fails only if the peer is gone already
+}
+
 async::Task<bool> RequestExchange::finish() {
   body_.release();
   if (streaming_) channel_.broken = true;

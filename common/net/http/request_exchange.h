@@ -32,6 +32,7 @@ class RequestExchange final : public Exchange {
   void wake() noexcept override;
   void interrupt() noexcept override;
   void reset() noexcept override;
+  void disconnect() noexcept override;
   [[nodiscard]] bool responded() const noexcept override { return responded_; }
   [[nodiscard]] Summary& summary() noexcept override { return summary_; }
 

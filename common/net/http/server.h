@@ -91,6 +91,8 @@ class Exchange {
   virtual void wake() noexcept {}
   // Resets the connection instead of sending the response, or the rest of it.
   virtual void reset() noexcept = 0;
+  // Like reset(), but the client notices at once, while the handler goes on.
+  virtual void disconnect() noexcept { reset(); }
   // Whether a response was started.
   [[nodiscard]] virtual bool responded() const noexcept = 0;
   // For the handler to fill in.
