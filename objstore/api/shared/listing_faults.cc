@@ -40,7 +40,11 @@ async::Task<Result<PagePlan>> plan_page(gateway::FaultPlan* fault_plan, object::
   CO_TRY_ASSIGN(const object::ListVersionsPage page, co_await store.list_versions(std::move(one)));
   if (!page.versions.empty()) plan.gap = name_before(page.versions.front().info.key, list);
   if (!page.common_prefixes.empty()) plan.gap = name_before(page.common_prefixes.front(), list);
-  if (plan.gap.empty()) plan.entries_max = entries_of_page(fault_plan, list.keys_max);
+  if (plan.gap.empty()) {
+    plan.entries_max = entries_of_page(fault_plan, list.keys_max);
+  } else {
+    note_page(fault_plan, 0);
+  }
   co_return plan;
 }
 
@@ -59,6 +63,7 @@ async::Task<Result<object::ListPage>> list_page(gateway::FaultPlan* fault_plan,
     }
   }
   Result<object::ListPage> page = co_await store.list(std::move(list));
+  if (page.ok()) note_page(fault_plan, page->objects.size() + page->common_prefixes.size());
   co_return std::move(page);
 }
 
@@ -79,12 +84,17 @@ async::Task<Result<object::ListVersionsPage>> list_page(gateway::FaultPlan* faul
     co_return std::move(empty);
   }
   Result<object::ListVersionsPage> page = co_await store.list_versions(std::move(list));
+  if (page.ok()) note_page(fault_plan, page->versions.size() + page->common_prefixes.size());
   co_return std::move(page);
 }
 
 size_t entries_of_page(gateway::FaultPlan* fault_plan, size_t wanted) {
   if (fault_plan == nullptr) return wanted;
   return std::min(wanted, fault_plan->entries_of_page(false).value_or(wanted));
+}
+
+void note_page(gateway::FaultPlan* fault_plan, size_t entries) {
+  if (fault_plan != nullptr) fault_plan->page_listed(entries);
 }
 
 }  // namespace strata::api

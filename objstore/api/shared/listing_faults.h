@@ -29,5 +29,8 @@ struct PagePlan {
 
 // For listings whose pages are never empty.
 [[nodiscard]] size_t entries_of_page(gateway::FaultPlan* fault_plan, size_t wanted);
+// Tells the fault plan, if any, the size of a page. list_page() does so by itself, and plan_page()
+// for an empty page.
+void note_page(gateway::FaultPlan* fault_plan, size_t entries);
 
 }  // namespace strata::api

@@ -228,6 +228,7 @@ async::Task<Status> fill(Listing& listing, const std::string& after, size_t want
   if (deleted) CO_TRY(co_await listing.add_deleted(after, most));
   if (uncommitted) CO_TRY(co_await listing.add_uncommitted(after, most));
   cut(listing, most);
+  api::note_page(call.fault_plan, listing.entries.size());
   co_return Status();
 }
 

@@ -105,6 +105,7 @@ ResponseTask list_paths(const Call& call) {
     asked.after = next = page.truncated ? page.next : std::string();
     more = !next.empty() && listing.count < plan.entries_max;
   }
+  api::note_page(call.fault_plan, listing.count);
   Response response = empty_response(200);
   response.head.headers.add("content-type", "application/json");
   if (!next.empty()) response.head.headers.add("x-ms-continuation", codec::to_base64(next));

@@ -67,6 +67,7 @@ class ObjectsPage {
   }
 
   std::string finish() {
+    api::note_page(call_.fault_plan, entries_);
     JsonWriter out;
     size_t bytes = 256;
     for (const std::string& item : items_) bytes += item.size() + 1;

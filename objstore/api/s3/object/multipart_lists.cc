@@ -36,6 +36,7 @@ async::Task<Status> check_upload_marker(const Call& call) {
   list.uploads_max = kListPageMax;
   CO_TRY_ASSIGN(const object::ListUploadsPage page,
                 co_await call.service.store.list_uploads(std::move(list)));
+  api::note_page(call.fault_plan, page.uploads.size() + page.common_prefixes.size());
   for (const object::UploadInfo& upload : page.uploads) {
     if (upload.upload_id == id && upload.key != key) {
       co_return invalid_argument("the upload-id-marker is not an upload of the key-marker");
@@ -71,6 +72,7 @@ ResponseTask list_parts(const Call& call) {
       co_await call.service.store.list_parts(call.request.bucket(), call.request.key(),
                                              std::move(upload_id), static_cast<uint32_t>(marker),
                                              api::entries_of_page(call.fault_plan, parts_max)));
+  api::note_page(call.fault_plan, page.parts.size());
   codec::XmlWriter xml = s3_document("ListPartsResult");
   xml.element("Bucket", call.request.bucket()).element("Key", encode(call.request.key()));
   xml.element("UploadId", page.upload.upload_id);
