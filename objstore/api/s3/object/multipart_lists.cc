@@ -36,7 +36,6 @@ async::Task<Status> check_upload_marker(const Call& call) {
   list.uploads_max = kListPageMax;
   CO_TRY_ASSIGN(const object::ListUploadsPage page,
                 co_await call.service.store.list_uploads(std::move(list)));
-  api::note_page(call.fault_plan, page.uploads.size() + page.common_prefixes.size());
   for (const object::UploadInfo& upload : page.uploads) {
     if (upload.upload_id == id && upload.key != key) {
       co_return invalid_argument("the upload-id-marker is not an upload of the key-marker");
@@ -111,6 +110,7 @@ ResponseTask list_multipart_uploads(const Call& call) {
   list.uploads_max = api::entries_of_page(call.fault_plan, uploads_max);
   CO_TRY_ASSIGN(const object::ListUploadsPage page,
                 co_await call.service.store.list_uploads(std::move(list)));
+  api::note_page(call.fault_plan, page.uploads.size() + page.common_prefixes.size());
   codec::XmlWriter xml = s3_document("ListMultipartUploadsResult");
   xml.element("Bucket", call.request.bucket());
   xml.element("KeyMarker", encode(query.get("key-marker")));
