@@ -13,6 +13,21 @@
 #include "common/base/strings.h"
 
 namespace strata::harness {
+namespace {
+
+// A report escapes control characters, and a program's colours would be unreadable then.
+std::string without_colours(std::string_view line) {
+  std::string out;
+  for (size_t at = 0; (at = line.find("\x1b[")) != std::string_view::npos;) {
+    const size_t end = line.find_first_not_of("0123456789;", at + 2);
+    const bool is_colour = end != std::string_view::npos && line[end] == 'm';
+    out += line.substr(0, is_colour ? at : at + 2);
+    line.remove_prefix(is_colour ? end + 1 : at + 2);
+  }
+  return out.append(line);
+}
+
+}  // namespace
 
 void Progress::show(std::string_view line) {
   constexpr uint64_t kLinesPerNote = 25;
@@ -37,7 +52,7 @@ void show_error(const Output& output, std::string_view message) {
 std::string indented(std::string_view lines) {
   std::string out;
   while (!lines.empty()) {
-    out += fmt::format("  {}\n", take_until(lines, '\n'));
+    out += fmt::format("  {}\n", without_colours(take_until(lines, '\n')));
   }
   std::ranges::replace(out, '\t', ' ');
   return out;

@@ -35,7 +35,7 @@ class Progress {
 
 // Lines after the first, if any, are a command's output.
 void show_error(const Output& output, std::string_view message);
-// Each line with two spaces before it.
+// Each line with two spaces before it, and without colours.
 [[nodiscard]] std::string indented(std::string_view lines);
 // This program as the user started it, for a command to copy: "sudo ./strata".
 [[nodiscard]] std::string own_command();
