@@ -64,19 +64,6 @@ std::vector<std::string> folders_in_state(const std::string& parent, FolderState
   return found;
 }
 
-// Follows no symbolic link, and enters no mount: rmdir refuses those with other errors. The lock
-// file goes last, so that a removal that is interrupted is taken up again.
-bool remove_folder_tree(const std::string& path) {
-  if (unlink(path.c_str()) == 0 || rmdir(path.c_str()) == 0 || errno == ENOENT) return true;
-  if (errno != ENOTEMPTY && errno != EEXIST) return false;
-  bool emptied = true;
-  for (const std::string& name : entries_of(path)) {
-    if (name != kOwnerLockName && !remove_folder_tree(io::join_path(path, name))) emptied = false;
-  }
-  if (emptied) unlink(io::join_path(path, kOwnerLockName).c_str());
-  return rmdir(path.c_str()) == 0 || errno == ENOENT;
-}
-
 [[noreturn]] void run_cleaner(const std::string& folder, int from_owner) {
   sigset_t all;
   sigfillset(&all);
@@ -98,6 +85,20 @@ bool remove_folder_tree(const std::string& path) {
 }
 
 }  // namespace
+
+// rmdir refuses links and mounts with other errors. The lock file goes last, so that a removal that
+// is interrupted is taken up again.
+bool remove_folder_tree(const std::string& path) {
+  if (unlink(path.c_str()) == 0 || rmdir(path.c_str()) == 0 || errno == ENOENT) return true;
+  if (errno != ENOTEMPTY && errno != EEXIST) return false;
+  (void)chmod(path.c_str(), S_IRWXU);  // a user's command may have left it read-only
+  bool emptied = true;
+  for (const std::string& name : entries_of(path)) {
+    if (name != kOwnerLockName && !remove_folder_tree(io::join_path(path, name))) emptied = false;
+  }
+  if (emptied) unlink(io::join_path(path, kOwnerLockName).c_str());
+  return rmdir(path.c_str()) == 0 || errno == ENOENT;
+}
 
 std::string temporary_directory() {
   const std::string named = environment_variable("TMPDIR");

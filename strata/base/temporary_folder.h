@@ -20,6 +20,9 @@ namespace strata::app {
 // TMPDIR, or /tmp.
 [[nodiscard]] std::string temporary_directory();
 
+// Follows no symbolic link, and enters no mount. False if something is left.
+bool remove_folder_tree(const std::string& path);
+
 class TemporaryFolder {
  public:
   // Makes PARENT/strata-XXXXXX, and the parent if it is missing; empty: temporary_directory(). It
