@@ -49,7 +49,7 @@ function(strata_tests name)
 endfunction()
 
 strata_shared_program(test_runtime async http ring)
-strata_shared_program(test_common access base ceph codec digest fault gateway io metrics sigv4 tls worker)
+strata_shared_program(test_common access base ceph codec digest fault fault_test gateway io metrics sigv4 tls worker)
 strata_shared_program(test_objects cluster durability encryption events lifecycle object queues sessions settings transfer)
 strata_shared_program(test_apis azure gcs iam s3 website)
 strata_shared_program(test_block chunks cipher device exports host image layers rbd snapshot ublk vhost_user volume)

@@ -34,6 +34,7 @@ strata_unit(object_control OPTIMISE -Og common_net_http_client common_base_zip o
 strata_unit(block_control OPTIMISE -Og blockdev_api_resources blockdev_api_ebs blockdev_api_ec2 blockdev_api_gce
   blockdev_api_image_tasks blockdev_api_shared blockdev_volume_migration blockdev_export_registry
   blockdev_volume_snapshot_s3_backend)
+strata_unit(fault_test OPTIMISE -Og common_gateway_fault_test common_gateway_fault_test_search strata_fault_test)
 strata_unit(server OPTIMISE -Og strata_options strata_snapshot_backend strata_control strata_move strata_console
   strata_init strata_serve)
 strata_unit(commands OPTIMISE -Og strata_base strata_attach strata_cli strata_offline strata_exec strata_program)

@@ -4,13 +4,13 @@ configure_file(base/version.h.in ${CMAKE_CURRENT_BINARY_DIR}/include/strata/base
 add_library(strata_version INTERFACE)
 target_include_directories(strata_version INTERFACE ${CMAKE_CURRENT_BINARY_DIR}/include)
 
-foreach(library options base attach snapshot_backend control move console cli init offline serve exec)
+foreach(library options base attach snapshot_backend control move console cli init offline serve exec fault_test)
   add_subdirectory(${library})
 endforeach()
 
 # main.cc is the program; tests link the command line and bring their own main.
-strata_library(strata_program WITHOUT main.cc DEPS strata_cli strata_exec strata_offline strata_serve strata_base
-  strata_version CLI11::CLI11)
+strata_library(strata_program WITHOUT main.cc DEPS strata_cli strata_exec strata_fault_test strata_offline strata_serve
+  strata_base strata_version CLI11::CLI11)
 
 # The units are linked in their own order, which an archive would not keep.
 get_property(unit_objects GLOBAL PROPERTY unit_objects)

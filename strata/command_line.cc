@@ -20,19 +20,19 @@ namespace {
 
 // The order in which --help shows them.
 constexpr auto kCommands = std::to_array<AddCommand>({
-    add_serve_command,      add_server_command,     add_exec_command,
-    add_env_command,        add_stop_command,       add_status_command,
-    add_health_command,     add_bucket_command,     add_volume_command,
-    add_snapshot_command,   add_drive_command,      add_key_command,
-    add_worker_command,     add_scrub_command,      add_verify_command,
-    add_account_command,    add_user_command,       add_explain_access_command,
-    add_compare_command,    add_crash_test_command, add_inspect_command,
-    add_durability_command, add_completion_command, add_manual_command,
-    add_move_command,       add_instance_command,   add_azurite_command,
-    add_fake_gcs_command,   add_trace_command,      add_cost_command,
-    add_reset_command,      add_clock_command,      add_fault_command,
-    add_profile_command,    add_watch_command,      add_events_command,
-    add_operations_command, add_version_command,
+    add_serve_command,    add_server_command,     add_exec_command,
+    add_env_command,      add_stop_command,       add_status_command,
+    add_health_command,   add_bucket_command,     add_volume_command,
+    add_snapshot_command, add_drive_command,      add_key_command,
+    add_worker_command,   add_scrub_command,      add_verify_command,
+    add_account_command,  add_user_command,       add_explain_access_command,
+    add_compare_command,  add_crash_test_command, add_fault_test_command,
+    add_inspect_command,  add_durability_command, add_completion_command,
+    add_manual_command,   add_move_command,       add_instance_command,
+    add_azurite_command,  add_fake_gcs_command,   add_trace_command,
+    add_cost_command,     add_reset_command,      add_clock_command,
+    add_fault_command,    add_profile_command,    add_watch_command,
+    add_events_command,   add_operations_command, add_version_command,
 });
 
 constexpr const char* kFooter =

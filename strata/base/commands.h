@@ -56,6 +56,7 @@ void add_compare_command(CLI::App& program, CommandAction& chosen);
 void add_durability_command(CLI::App& program, CommandAction& chosen);
 void add_inspect_command(CLI::App& program, CommandAction& chosen);
 void add_crash_test_command(CLI::App& program, CommandAction& chosen);
+void add_fault_test_command(CLI::App& program, CommandAction& chosen);
 void add_completion_command(CLI::App& program, CommandAction& chosen);
 void add_manual_command(CLI::App& program, CommandAction& chosen);
 void add_version_command(CLI::App& program, CommandAction& chosen);

@@ -48,6 +48,11 @@ Result<std::unique_ptr<events::Dispatcher>> open_events(Runtime& runtime, Servic
   TRY_ASSIGN(auto dispatcher,
              events::Dispatcher::open(hub, services.objects->group_of(), &runtime.emulator.faults));
   events::add_event_routes(control.router(), *dispatcher);
+  runtime.injector.add_routes(control.router(), [&running = *dispatcher] {
+    return std::ranges::any_of(running.state().targets, [](const events::TargetState& target) {
+      return target.waiting > target.parked && target.failures == 0;
+    });
+  });
   events::add_event_gauges(*dispatcher, runtime.registry);
   return dispatcher;
 }

@@ -144,10 +144,10 @@ http::ServerLimits HttpEndpoints::web_limits() noexcept {
 
 Status HttpEndpoints::open_apis(bool by_default) {
   const gateway::WebServer::Options plain{.journal = &services_.journal,
-                                          .rules = &runtime_.emulator};
+                                          .rules = &runtime_.injector};
   const gateway::WebServer::Options secure{.tls = certificate_ ? &certificate_->current() : nullptr,
                                            .journal = &services_.journal,
-                                           .rules = &runtime_.emulator};
+                                           .rules = &runtime_.injector};
   const http::ServerLimits limits = web_limits();
   const GoogleAzureApis& others = google_azure_;
   const Listeners::Row rows[] = {

@@ -8,6 +8,7 @@
 #include "common/base/memory_account.h"
 #include "common/base/metrics/metrics.h"
 #include "common/base/random.h"
+#include "common/gateway/fault_test/injector.h"
 #include "common/gateway/faults/emulator.h"
 #include "common/gateway/pause_barrier.h"
 #include "common/net/http_client/http_client.h"
@@ -45,6 +46,7 @@ struct Runtime {
   metrics::Registry registry;
   MemoryAccount memory;
   faults::Emulator emulator;
+  fault_test::Injector injector{emulator};
   worker::JobQueue memory_monitor{"memory checks"};
   std::unique_ptr<DataFolder> data_folder;
   std::unique_ptr<DriveList> drive_list;

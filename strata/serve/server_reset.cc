@@ -24,6 +24,7 @@ Result<routes::ResetResult> ServerReset::reset(bool with_init) {
   // First, since only this step may refuse: a volume in use on this host is not detached.
   TRY(services_.disk_apis->detach_from_host());
   runtime_.emulator.reset();  // first, so that stalled requests end
+  runtime_.injector.drop_late_write();
   services_.queues->end_long_polls();
   TRY(runtime_.barrier.close());
   const Status done = wipe_and_set_up(with_init);

@@ -5,15 +5,9 @@
 #include "common/gateway/faults/faults.h"
 
 namespace strata::faults {
-namespace {
-
-// How long an event waits for one that overtakes it, unless the rule says.
-constexpr Duration kOvertakeTimeout = std::chrono::seconds(1);
-
-}  // namespace
 
 EventFaults draw_event_faults(const Faults& faults, std::string_view bucket, std::string_view key) {
-  EventFaults fate;
+  EventFaults fate = faults.event_hook ? faults.event_hook(bucket, key) : EventFaults();
   if (!faults.any()) return fate;
   bool delayed = false;
   const std::shared_ptr<const FaultList> list = faults.list();

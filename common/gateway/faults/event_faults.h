@@ -11,6 +11,8 @@ class Faults;
 
 // The API name used by rules that target events.
 inline constexpr std::string_view kEventsApi = "events";
+// How long an event waits for one that overtakes it, unless the rule says.
+inline constexpr Duration kOvertakeTimeout = std::chrono::seconds(1);
 
 struct EventFaults {
   Duration held{};               // delay during which other events go first

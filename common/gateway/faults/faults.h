@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "common/base/mutex.h"
+#include "common/gateway/faults/event_faults.h"
 #include "common/gateway/faults/fault_rule.h"
 
 namespace strata::faults {
@@ -76,6 +77,9 @@ class Faults {
   [[nodiscard]] bool any() const noexcept { return any_.load(std::memory_order_acquire); }
   [[nodiscard]] std::shared_ptr<const FaultList> list() const;
   [[nodiscard]] std::vector<FaultInfo> describe() const;
+
+  // If set, it sees every event before the rules do. Set it before the first event.
+  std::function<EventFaults(std::string_view bucket, std::string_view key)> event_hook;
 
  private:
   [[nodiscard]] Result<std::string_view> keep_code(const std::string& code);

@@ -1,0 +1,82 @@
+// The faults that fault-test tries. docs/reference/fault-test.md describes them to users.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "common/base/codec/json_codec.h"
+#include "common/gateway/api.h"
+#include "common/gateway/faults/fault_rule.h"
+
+namespace strata::fault_test {
+
+// In the order in which they are tried: those that find most bugs come first.
+enum class FaultKind : uint8_t {
+  kInterleave,
+  kEmptyPage,
+  kShortPage,
+  kLostResponse,
+  kPartial,
+  kErrorIn200,
+  kDuplicate,
+  kReorder,
+  kLateWrite,
+  kSlowWrite,
+  kConflict,
+  kKillAfter,
+  kCut,
+  kCorrupt,
+  kErrorAfterWrite,
+  kKillBefore,
+  kThrottle,
+  kReset,
+  kUnavailable,
+  kOutage,
+};
+JSON_NAMES(FaultKind, "interleave", "empty-page", "short-page", "lost-answer", "partial",
+           "error-in-200", "duplicate", "reorder", "late-write", "slow-write", "conflict",
+           "kill-after", "cut", "corrupt", "error-after-write", "kill-before", "throttle", "reset",
+           "unavailable", "outage")
+
+// Whether a correct program may fail because of the fault.
+enum class Excuse : uint8_t {
+  kNone,       // no request fails
+  kRetryable,  // it may give up, although another try would succeed
+  kFull,       // it cannot succeed
+};
+
+struct FaultTraits {
+  Excuse excuse;
+  std::string_view happened;               // completes "PutObject shop/ann ..."
+  std::optional<faults::Effect> effect{};  // of the rule that gives it, if a rule can
+  faults::NamedError error{};
+};
+[[nodiscard]] const FaultTraits& traits_of(FaultKind kind);
+
+[[nodiscard]] constexpr bool kills(FaultKind kind) {
+  return kind == FaultKind::kKillBefore || kind == FaultKind::kKillAfter;
+}
+[[nodiscard]] constexpr bool lands_late(FaultKind kind) {
+  return kind == FaultKind::kLateWrite || kind == FaultKind::kSlowWrite;
+}
+
+// A late write's body waits in memory.
+inline constexpr uint64_t kLateBodyBytesMax = 128 * kMiB;
+
+// A request and its response, in a run without a fault.
+struct RequestTraits {
+  const gateway::Api& api;
+  gateway::OperationTraits operation;
+  bool conditional = false;
+  bool in_batch = false;
+  uint64_t request_bytes = 0;
+  bool succeeded = false;
+  uint64_t response_bytes = 0;  // of the body; UINT64_MAX: unknown
+  size_t page_entries = 0;
+};
+// The faults that a cloud may give there, and that would make a difference.
+[[nodiscard]] std::vector<FaultKind> fitting_faults(const RequestTraits& request);
+
+}  // namespace strata::fault_test

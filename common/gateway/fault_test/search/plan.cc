@@ -1,0 +1,206 @@
+// Groups a trace into series of equal requests, names their faults, and selects and orders them.
+#include "common/gateway/fault_test/search/plan.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <tuple>
+
+#include "common/auth/access/pattern.h"
+#include "common/base/strings.h"
+
+namespace strata::fault_test {
+namespace {
+
+// Each is matched against the whole trace.
+constexpr size_t kGlobsMax = 256;
+
+using Lines = std::vector<const TraceLine*>;
+using SeriesKey = std::tuple<std::string, std::string, bool, std::string>;
+
+SeriesKey series_key(const TraceLine& line, const std::string& pattern) {
+  return {line.api, line.operation, !line.condition.empty(), pattern};
+}
+
+// key_shape() misses random names without digits. Those differ between two runs.
+class Patterns {
+ public:
+  explicit Patterns(const Trace& other_run) {
+    for (const TraceLine& line : other_run.lines) {
+      for (const std::string_view part : split(line.shape, '/')) stable_.insert(part);
+    }
+  }
+
+  [[nodiscard]] std::string of(const TraceLine& line) {
+    std::string pattern;
+    for (const std::string_view part : split(line.shape, '/')) {
+      pattern.append(stable_.contains(part) || part.empty() ? part : "*").append("/");
+    }
+    pattern.pop_back();
+    if (pattern == line.shape || globs_.contains(pattern)) return pattern;
+    return globs_.size() < kGlobsMax ? *globs_.insert(std::move(pattern)).first : "*";
+  }
+
+ private:
+  std::set<std::string_view> stable_;
+  std::set<std::string> globs_;
+};
+
+struct Position {
+  const TraceLine* line = nullptr;
+  Point point;
+  uint64_t series_length = 0;
+};
+
+// Counts occurrences as the server will.
+std::vector<Position> positions_in(const Baseline& baseline) {
+  Lines lines;
+  std::map<SeriesKey, Lines> series;
+  for (const TraceLine& line : baseline.first.lines) {
+    if (line.copy != baseline.copy) continue;
+    lines.push_back(&line);
+    series[series_key(line, line.shape)].push_back(&line);
+  }
+  Patterns patterns(baseline.second);
+  std::vector<Position> positions;
+  for (const TraceLine* line : lines) {
+    const std::string pattern = patterns.of(*line);
+    const SeriesKey key = series_key(*line, pattern);
+    Lines& equal = series[key];
+    if (equal.empty()) {
+      std::ranges::copy_if(lines, std::back_inserter(equal), [&](const TraceLine* other) {
+        return other->operation == line->operation && series_key(*other, pattern) == key &&
+               access::glob_matches(pattern, other->shape);
+      });
+    }
+    const auto index = static_cast<uint64_t>(std::ranges::lower_bound(equal, line) - equal.begin());
+    positions.push_back({line,
+                         {line->api, line->operation, !line->condition.empty(), pattern, index + 1},
+                         equal.size()});
+  }
+  return positions;
+}
+
+std::string fault_name(FaultKind kind, const Point& point, uint64_t copy) {
+  std::string operation = point.operation;
+  std::erase(operation, ' ');
+  return fmt::format("{}:{}{}:{}:{}{}", codec::json_name(kind), operation,
+                     point.conditional ? "+if" : "", point.pattern, point.occurrence,
+                     copy == 0 ? "" : fmt::format(":copy{}", copy));
+}
+
+bool any_selects(const std::vector<std::string>& patterns, const PlannedFault& fault) {
+  return std::ranges::any_of(patterns, [&fault](const std::string& pattern) {
+    return access::glob_matches(pattern, codec::json_name(fault.kind)) ||
+           access::glob_matches(pattern, fault.name);
+  });
+}
+
+class Planner {
+ public:
+  explicit Planner(const Selection& selection) : selection_(selection) {}
+
+  void add(const Baseline& baseline) {
+    const std::vector<TraceLine>& lines = baseline.first.lines;
+    // For each line, the successful writes from there to the end.
+    std::vector<uint64_t> writes_left(lines.size() + 1);
+    const TraceLine* last_event = nullptr;
+    for (size_t i = lines.size(); i-- > 0;) {
+      const TraceLine& line = lines[i];
+      writes_left[i] = writes_left[i + 1] + (line.writes && line.status < 400 ? 1 : 0);
+      if (last_event == nullptr && is_one_of(FaultKind::kReorder, line.fits)) last_event = &line;
+    }
+    for (const Position& at : positions_in(baseline)) {
+      for (const FaultKind kind : at.line->fits) {
+        if (kind == FaultKind::kInterleave && baseline.copy == 0) continue;
+        if (kind == FaultKind::kReorder && at.line == last_event) continue;
+        const uint64_t later = writes_left.at(static_cast<size_t>(at.line - lines.data()));
+        consider({fault_name(kind, at.point, baseline.copy),
+                  describe_request(*at.line),
+                  kind,
+                  {kind, at.point, baseline.copy, later}},
+                 at);
+      }
+    }
+    plan_.requests = std::max(plan_.requests, baseline.first.total);
+    plan_.unrecorded = std::max(plan_.unrecorded, baseline.first.total - lines.size());
+  }
+
+  [[nodiscard]] Plan finish() {
+    // A name may hold a *, and then stands for itself rather than for what it matches.
+    const auto is_named = [this](const Ranked& one) {
+      return is_one_of(one.fault.name, selection_.only);
+    };
+    if (selection_.only.size() == 1 && std::ranges::any_of(ranked_, is_named)) {
+      const size_t others = std::erase_if(ranked_, std::not_fn(is_named));
+      if (others > 0) plan_.left_out[std::string(kNotSelected)] += others;
+    }
+    std::ranges::stable_sort(ranked_, {}, &Ranked::rank);
+    for (Ranked& one : ranked_) plan_.faults.push_back(std::move(one.fault));
+    return std::move(plan_);
+  }
+
+ private:
+  struct Ranked {
+    std::tuple<bool, bool, bool, FaultKind, bool> rank;
+    PlannedFault fault;
+  };
+  static constexpr std::string_view kNotSelected = "not selected";
+
+  void consider(PlannedFault fault, const Position& at) {
+    const bool in_middle = at.point.occurrence > 2 && at.point.occurrence + 2 <= at.series_length;
+    const std::string_view reason =
+        why_left_out(fault, in_middle && at.series_length > kWholeSeriesMax);
+    if (!reason.empty()) {
+      ++plan_.left_out[std::string(reason)];
+      return;
+    }
+    const bool commits = at.line->writes && at.point.conditional;
+    const bool goes_first = fault.kind == FaultKind::kInterleave
+                                ? at.line->writes
+                                : commits && fault.kind <= FaultKind::kConflict;
+    // An outage takes seconds.
+    ranked_.push_back(
+        {{fault.kind == FaultKind::kOutage, in_middle, !goes_first, fault.kind, !commits},
+         std::move(fault)});
+  }
+
+  [[nodiscard]] std::string_view why_left_out(const PlannedFault& fault,
+                                              bool within_long_series) const {
+    if (kills(fault.kind) && !selection_.can_kill) return "kills, which need `strata fault-test`";
+    if (any_selects(selection_.skip, fault)) return "skipped";
+    if (!selection_.only.empty()) {
+      if (!any_selects(selection_.only, fault)) return kNotSelected;
+    } else if (fault.trial.copy != 0 && fault.kind != FaultKind::kInterleave) {
+      return "other than interleave (--only '*' adds them)";
+    } else if (fault.kind == FaultKind::kCorrupt) {
+      return "wrong bits (--only corrupt tries them)";
+    }
+    if (within_long_series && !selection_.all_requests && !is_one_of(fault.name, selection_.only)) {
+      return "in the middle of a long series of equal requests (--all-requests adds them)";
+    }
+    return {};
+  }
+
+  const Selection& selection_;
+  std::vector<Ranked> ranked_;
+  Plan plan_;
+};
+
+}  // namespace
+
+std::string describe_request(const TraceLine& line) {
+  std::string text = line.operation;
+  if (!line.resource.empty()) text += " " + line.resource;
+  if (!line.condition.empty()) text += " (" + line.condition + ")";
+  return text;
+}
+
+Plan make_plan(std::span<const Baseline> baselines, const Selection& selection) {
+  Planner planner(selection);
+  for (const Baseline& baseline : baselines) planner.add(baseline);
+  return planner.finish();
+}
+
+}  // namespace strata::fault_test

@@ -1,0 +1,215 @@
+// Formats a fault test's report as text and as JSON.
+#include "common/gateway/fault_test/search/report.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "common/base/escape.h"
+#include "common/runtime/harness/output.h"
+
+namespace strata::fault_test {
+namespace {
+
+constexpr size_t kNamesShownMax = 3;
+constexpr size_t kRequestColumnsMax = 72;
+
+struct FaultJson {
+  std::string name;
+  FaultKind kind = FaultKind::kReset;
+  std::string request;
+  Outcome outcome = Outcome::kNotTried;
+  std::string why;
+  double seconds = 0;
+  JSON_FIELDS(FaultJson, name, kind, request, outcome, omit_empty(why), seconds)
+};
+
+struct FailureJson {
+  FaultJson fault;
+  CommandEnd workload;
+  CommandEnd checker;
+  std::optional<std::string> last_mark;
+  std::vector<TraceLine> trace;
+  bool repeated = false;
+  std::string command;
+  JSON_FIELDS(FailureJson, flat(fault), workload, checker, nullable(last_mark), trace, repeated,
+              command)
+};
+
+struct ReportJson {
+  bool passed = false;
+  uint64_t requests = 0;
+  uint64_t tried = 0;
+  uint64_t runs = 0;
+  double seconds = 0;
+  std::vector<FaultJson> faults{};
+  std::map<std::string, uint64_t> not_tried{};
+  std::optional<FailureJson> failure{};
+  std::vector<FailureJson> failures{};
+  std::string text{};
+  JSON_FIELDS(ReportJson, passed, requests, tried, runs, seconds, faults, not_tried,
+              nullable(failure), failures, text)
+};
+
+std::string again_command(const Report& report, const FaultOutcome& failed) {
+  return fmt::format("{} {}", report.again, shell_word(failed.fault.name));
+}
+
+std::string response_text(const TraceLine& line) {
+  if (line.api == faults::kEventsApi) return {};
+  if (line.status == 0) return "no response";
+  return fmt::format("{}{}{}", line.status, line.error.empty() ? "" : " ", line.error);
+}
+
+std::string trace_text(const Trace& trace, bool has_copies) {
+  struct Row {
+    std::string request;
+    std::string rest;
+    uint64_t first = 0;
+    uint64_t last = 0;
+  };
+  std::vector<Row> rows;
+  size_t width = 0;
+  for (const TraceLine& line : trace.lines) {
+    Row row{escape_text(describe_request(line)), response_text(line), line.number, line.number};
+    if (has_copies) {
+      row.request.insert(0, line.copy == 0 ? "either  " : fmt::format("copy {}  ", line.copy));
+    }
+    if (!line.note.empty()) row.rest += "   <- " + line.note;
+    if (!rows.empty() && rows.back().last + 1 == row.first && rows.back().rest == row.rest &&
+        rows.back().request == row.request) {
+      rows.back().last = row.first;
+      continue;
+    }
+    width = std::max(width, std::min(columns(row.request), kRequestColumnsMax));
+    rows.push_back(std::move(row));
+  }
+  std::string out;
+  uint64_t shown = 0;
+  for (const Row& row : rows) {
+    if (row.first != shown + 1) out += "     ...\n";
+    out += fmt::format("  {:>2} {}  {}", row.first, pad_to_columns(row.request, width), row.rest);
+    out += row.last == row.first ? "\n" : fmt::format(" ({} times)\n", row.last - row.first + 1);
+    shown = row.last;
+  }
+  return shown < trace.total ? out + "     ...\n" : out;
+}
+
+std::string command_text(std::string_view role, const CommandEnd& end) {
+  return fmt::format("The {} {}{}\n{}", role, end.failure.empty() ? "succeeded" : end.failure,
+                     end.output.empty() ? "." : ":", harness::indented(end.output));
+}
+
+std::string commands_text(const Report& report, const FaultOutcome& failed) {
+  const RunResult& run = failed.run;
+  if (report.is_pytest) {
+    return command_text("test", run.checker.failure.empty() ? run.workload : run.checker);
+  }
+  std::string out = command_text("workload", run.workload);
+  if (run.last_mark) out += fmt::format("Last mark: {}\n", *run.last_mark);
+  if (!run.checker.failure.empty()) out += command_text("checker", run.checker);
+  return out;
+}
+
+std::map<std::string, uint64_t> not_tried_by_reason(const Report& report) {
+  std::map<std::string, uint64_t> reasons = report.left_out;
+  for (const FaultOutcome& one : report.faults) {
+    if (one.outcome == Outcome::kNotTried) ++reasons[one.why];
+  }
+  return reasons;
+}
+
+// What a pass does not cover.
+std::string limits_text(const Report& report) {
+  std::string out;
+  size_t retryable = 0;
+  std::vector<std::string_view> not_reached;
+  for (const FaultOutcome& one : report.faults) {
+    if (one.outcome == Outcome::kNotReached) not_reached.emplace_back(one.fault.name);
+    if (one.outcome == Outcome::kGaveUp && traits_of(one.fault.kind).excuse != Excuse::kFull) {
+      ++retryable;
+    }
+  }
+  if (retryable > 0) {
+    out += fmt::format("The {} gave up after {} that a retry would overcome; {} forbids that.\n",
+                       report.is_pytest ? "test" : "workload", counted(retryable, "fault"),
+                       report.is_pytest ? "must_succeed=True" : "--must-succeed");
+  }
+  if (!not_reached.empty()) {
+    out +=
+        fmt::format("Not reached, because the request was missing or different in that run: {}\n",
+                    counted(not_reached.size(), "fault"));
+    for (size_t i = 0; i < std::min(not_reached.size(), kNamesShownMax); ++i) {
+      out += fmt::format("  {}\n", not_reached[i]);
+    }
+    if (not_reached.size() > kNamesShownMax) out += "  ...\n";
+  }
+  for (const auto& [reason, count] : not_tried_by_reason(report)) {
+    out += fmt::format("Not tried: {}: {}\n", counted(count, "fault"), reason);
+  }
+  if (report.unrecorded > 0) {
+    out += fmt::format("Not tried: the last {} of {}\n", report.unrecorded,
+                       counted(report.requests, "request"));
+  }
+  return out;
+}
+
+}  // namespace
+
+size_t Report::count(Outcome outcome) const {
+  return static_cast<size_t>(std::ranges::count(faults, outcome, &FaultOutcome::outcome));
+}
+
+size_t Report::tried() const {
+  return faults.size() - count(Outcome::kNotTried) - count(Outcome::kNotReached);
+}
+
+std::string counted(uint64_t count, std::string_view noun) {
+  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+}
+
+std::string failure_text(const Report& report, const FaultOutcome& failed) {
+  const std::vector<TraceLine>& lines = failed.run.trace.lines;
+  const auto hit = std::ranges::find_if(lines, [](const auto& line) { return !line.note.empty(); });
+  return fmt::format(
+      "FAILED: {} {}\n{}{}{}{}To run only this fault:\n  {}\n",
+      escape_text(hit == lines.end() ? failed.fault.request : describe_request(*hit)),
+      traits_of(failed.fault.kind).happened,
+      trace_text(failed.run.trace, failed.fault.trial.copy != 0), commands_text(report, failed),
+      failed.run.checker.failure.empty() ? fmt::format("That fails: {}.\n", failed.why) : "",
+      failed.repeated ? "" : "A second run with this fault did not fail: it is not stable.\n",
+      again_command(report, failed));
+}
+
+std::string report_text(const Report& report) {
+  std::string out;
+  for (const FaultOutcome& one : report.faults) {
+    if (one.outcome == Outcome::kFailed) out += failure_text(report, one) + "\n";
+  }
+  const size_t failures = report.count(Outcome::kFailed);
+  out += failures == 0 ? "Passed: " : fmt::format("Failed: {} of ", failures);
+  return out + fmt::format("{} at {}.\n{}", counted(report.tried(), "fault"),
+                           counted(report.requests, "request"), limits_text(report));
+}
+
+std::string report_json(const Report& report) {
+  ReportJson out{.passed = report.count(Outcome::kFailed) == 0,
+                 .requests = report.requests,
+                 .tried = report.tried(),
+                 .runs = report.runs,
+                 .seconds = report.seconds,
+                 .not_tried = not_tried_by_reason(report),
+                 .text = report_text(report)};
+  for (const FaultOutcome& one : report.faults) {
+    const PlannedFault& fault = one.fault;
+    out.faults.push_back(
+        {fault.name, fault.kind, fault.request, one.outcome, one.why, one.seconds});
+    if (one.outcome != Outcome::kFailed) continue;
+    out.failures.push_back({out.faults.back(), one.run.workload, one.run.checker, one.run.last_mark,
+                            one.run.trace.lines, one.repeated, again_command(report, one)});
+  }
+  if (!out.passed) out.failure = out.failures.front();
+  return codec::encode_json(out, 2) + "\n";
+}
+
+}  // namespace strata::fault_test

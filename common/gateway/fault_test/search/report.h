@@ -1,0 +1,50 @@
+// The result of a fault test, and its forms for people and programs.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "common/gateway/fault_test/search/plan.h"
+#include "common/gateway/fault_test/search/run.h"
+
+namespace strata::fault_test {
+
+// kGaveUp: the workload failed, and the checker passed.
+enum class Outcome : uint8_t { kNotTried, kNotReached, kPassed, kGaveUp, kFailed };
+JSON_NAMES(Outcome, "not_tried", "not_reached", "passed", "gave_up", "failed")
+
+struct FaultOutcome {
+  PlannedFault fault;
+  Outcome outcome = Outcome::kNotTried;
+  std::string why{};  // it failed, or was not tried
+  double seconds = 0;
+  RunResult run{};        // of a failure
+  bool repeated = false;  // it failed in a second run too
+};
+
+struct Report {
+  std::vector<FaultOutcome> faults;  // in the order of the plan
+  std::map<std::string, uint64_t> left_out;
+  uint64_t requests = 0;
+  uint64_t unrecorded = 0;
+  uint64_t runs = 0;  // with those that had no fault, and repeats
+  double seconds = 0;
+  bool is_pytest = false;
+  std::string again;  // a command, to be followed by a fault's name
+
+  [[nodiscard]] size_t count(Outcome outcome) const;
+  // Faults that were given.
+  [[nodiscard]] size_t tried() const;
+};
+
+[[nodiscard]] std::string report_text(const Report& report);
+[[nodiscard]] std::string report_json(const Report& report);
+// error: why the test could not be finished, if so.
+[[nodiscard]] std::string report_junit(const Report& report, std::string_view error);
+// The paragraph about one failure.
+[[nodiscard]] std::string failure_text(const Report& report, const FaultOutcome& failed);
+// "1 fault", "2 faults".
+[[nodiscard]] std::string counted(uint64_t count, std::string_view noun);
+
+}  // namespace strata::fault_test

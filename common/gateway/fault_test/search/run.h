@@ -1,0 +1,36 @@
+// What the search asks of a runner, and what it gets back. A runner is a job of `strata fault-test`
+// or the pytest marker.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "common/gateway/fault_test/messages.h"
+
+namespace strata::fault_test {
+
+struct RunRequest {
+  TrialSpec trial{};
+  uint64_t timeout_ms = 0;     // of each command
+  uint64_t other_copy_ms = 0;  // after this, the other copy is taken to wait for the held one
+  JSON_FIELDS(RunRequest, trial, timeout_ms, other_copy_ms)
+};
+
+struct CommandEnd {
+  std::string failure{};  // "exited with status 1"; empty: it succeeded
+  std::string output{};   // the last lines
+  bool timed_out = false;
+  JSON_FIELDS(CommandEnd, failure, output, timed_out)
+};
+
+struct RunResult {
+  std::string error{};  // why the run could not be made; further lines are a command's output
+  Trace trace{};
+  CommandEnd workload{};
+  CommandEnd checker{};
+  std::optional<std::string> last_mark{};
+  uint64_t workload_ms = 0;
+  JSON_FIELDS(RunResult, error, trace, workload, checker, last_mark, workload_ms)
+};
+
+}  // namespace strata::fault_test

@@ -1,0 +1,78 @@
+// Search: hands out the runs of a fault test and judges their results. First come runs without a
+// fault, one at a time. Then the faults of the plan may run side by side.
+//
+// Thread rule: one thread.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <set>
+
+#include "common/gateway/fault_test/search/report.h"
+
+namespace strata::fault_test {
+
+struct SearchSettings {
+  Selection selection{};
+  bool two_copies = false;
+  bool must_succeed = false;
+  bool keep_going = false;
+  bool only_plan = false;
+  // The workload is its own checker, so an exception after a successful retry is a failure.
+  bool is_pytest = false;
+  uint64_t faults_max = UINT64_MAX;
+  std::optional<std::chrono::milliseconds> timeout{};  // none: from the runs without a fault
+  std::chrono::milliseconds outage{};
+  std::string again{};  // see Report
+};
+
+class Search {
+ public:
+  struct Run {
+    std::optional<size_t> fault;  // its index in the plan
+    RunRequest request;
+  };
+
+  explicit Search(SearchSettings settings);
+
+  // Nothing if the search is done, or waits for results.
+  [[nodiscard]] std::optional<Run> next();
+  // An error ends the search: the test cannot be made, or would mean nothing.
+  [[nodiscard]] Status record(const Run& run, RunResult result, double seconds);
+  // No further fault is begun, and only the repeats of failures are awaited. why: for the report.
+  void stop(std::string why);
+  // Runs that are still going on are of no interest then.
+  [[nodiscard]] bool is_done() const;
+  [[nodiscard]] std::string progress() const;
+
+  [[nodiscard]] Report report() const;
+  // Fails if the search has given no fault, although it was meant to.
+  [[nodiscard]] Status check_tried() const;
+
+ private:
+  [[nodiscard]] Run run_of(std::optional<size_t> fault) const;
+  [[nodiscard]] Status record_baseline(RunResult result);
+  [[nodiscard]] Status adopt_plan();
+  // Empty if the run has passed.
+  [[nodiscard]] std::string why_failed(const RunResult& result, FaultKind kind) const;
+  [[nodiscard]] Error failed_without_fault(const RunResult& result, std::string_view when) const;
+  [[nodiscard]] size_t baseline_runs() const { return baselines_.size() * 2; }
+
+  const SearchSettings settings_;
+  std::vector<Baseline> baselines_;
+  size_t baselines_begun_ = 0;
+  size_t baselines_done_ = 0;
+  uint64_t workload_ms_ = 0;  // the longest without a fault
+  uint64_t run_ms_ = 0;       // the same, with setup and checker
+  Report report_;
+  size_t next_fault_ = 0;
+  uint64_t begun_ = 0;
+  std::set<size_t> running_;
+  std::set<size_t> to_repeat_;
+  std::set<size_t> repeating_;
+  size_t end_ = SIZE_MAX;             // faults from this index on are of no interest
+  std::string stopped_;               // why
+  std::set<std::string> outlasting_;  // operations whose client retried beyond an outage
+};
+
+}  // namespace strata::fault_test

@@ -1,0 +1,80 @@
+// Trial: the state of one run of a workload. It chooses the request that gets the fault, says how
+// long requests are held, and keeps the trace.
+//
+// Thread rule: any thread; functions that say that they block, on no event loop.
+#pragma once
+
+#include <condition_variable>
+#include <map>
+
+#include "common/base/deadline.h"
+#include "common/base/mutex.h"
+#include "common/gateway/fault_test/messages.h"
+#include "common/gateway/faults/event_faults.h"
+
+namespace strata::fault_test {
+
+class Trial {
+ public:
+  enum class Turn : uint8_t { kGo, kWait, kDrop };
+  enum class Choice : uint8_t { kIgnore, kRecord, kFault };
+
+  explicit Trial(TrialSpec spec) : spec_(std::move(spec)) {}
+  [[nodiscard]] const TrialSpec& spec() const noexcept { return spec_; }
+
+  // A request calls these in this order.
+
+  // Whether a new request may begin. It waits while a late write lands.
+  [[nodiscard]] Turn admit(bool writes);
+  // identity: equal for a request and its retries.
+  [[nodiscard]] Choice choose(const TraceLine& line, const std::string& identity);
+  // For the chosen request: the fault has fired, and the request waits until held_turn() says.
+  void hold();
+  [[nodiscard]] Turn held_turn() const;
+  // Adds a line, and returns its number.
+  [[nodiscard]] uint64_t add(TraceLine line);
+  // Replaces the line of that number. A note means that the fault has fired.
+  void complete(TraceLine line);
+  // Between these two calls set_paused() waits for the request.
+  void enter();
+  void leave(bool was_held);
+
+  [[nodiscard]] faults::EventFaults faults_of_event(std::string_view bucket, std::string_view key);
+
+  // The runner calls these.
+
+  [[nodiscard]] TrialState state() const;
+  void change_copy(const CopyChange& change);
+  // While paused, requests are neither recorded nor counted; events still are. Pausing ends a hold,
+  // and blocks until the running writes have ended.
+  void set_paused(bool paused);
+  // Blocks until a late write is gone or has landed. A reset calls it first.
+  void drop_late_write();
+  [[nodiscard]] Trace trace() const;
+
+ private:
+  enum class Hold : uint8_t { kNone, kHeld, kReleased, kDropped };
+
+  [[nodiscard]] bool is_late() const { return spec_.fault && lands_late(*spec_.fault); }
+  [[nodiscard]] bool is_kill() const { return spec_.fault && kills(*spec_.fault); }
+  [[nodiscard]] Hold after_hold() const { return is_kill() ? Hold::kDropped : Hold::kReleased; }
+  [[nodiscard]] bool reaches_point(const TraceLine& line) REQUIRES(mutex_);
+  [[nodiscard]] uint64_t add_locked(TraceLine line) REQUIRES(mutex_);
+
+  const TrialSpec spec_;
+  mutable Mutex mutex_;
+  std::condition_variable left_;
+  bool paused_ GUARDED_BY(mutex_) = false;
+  uint64_t copy_ GUARDED_BY(mutex_) = spec_.copy;
+  uint64_t matched_ GUARDED_BY(mutex_) = 0;
+  std::string chosen_ GUARDED_BY(mutex_);  // its identity
+  Deadline outage_end_ GUARDED_BY(mutex_) = Deadline::never();
+  uint64_t outage_hits_ GUARDED_BY(mutex_) = 0;
+  Hold hold_ GUARDED_BY(mutex_) = Hold::kNone;
+  uint64_t writes_since_hold_ GUARDED_BY(mutex_) = 0;
+  uint64_t entered_ GUARDED_BY(mutex_) = 0;
+  Trace summary_ GUARDED_BY(mutex_);  // without lines
+  std::map<uint64_t, TraceLine> lines_ GUARDED_BY(mutex_);
+};
+
+}  // namespace strata::fault_test

@@ -1,0 +1,253 @@
+// Records a request in its trial, and gives it the trial's fault if it is the chosen one.
+#include "common/gateway/fault_test/trial_plan.h"
+
+#include <fmt/format.h>
+
+#include "common/gateway/fault_test/buffered_body.h"
+#include "common/gateway/fault_test/key_shape.h"
+#include "common/gateway/faults/fault_plan.h"
+#include "common/gateway/faults/shaped_body.h"
+#include "common/gateway/parameters.h"
+#include "common/gateway/protocol.h"
+
+namespace strata::fault_test {
+namespace {
+
+using gateway::Response;
+using Turn = Trial::Turn;
+
+constexpr std::chrono::milliseconds kHoldStep{1};
+// In case the runner has gone.
+constexpr std::chrono::hours kHoldMax{1};
+// What the journal shows in place of a rule's id.
+constexpr std::string_view kJournalRule = "fault-test";
+
+std::optional<std::string> query_value(std::string_view query, std::string_view name) {
+  while (!query.empty()) {
+    std::optional<gateway::QueryPair> pair = gateway::take_pair(query);
+    if (!pair) break;
+    if (pair->name == name) return std::move(pair->value);
+  }
+  return std::nullopt;
+}
+
+std::string_view condition_of(const http::RequestHead& head) {
+  for (const std::string_view name :
+       {"if-match", "if-none-match", "if-unmodified-since", "x-goog-if-generation-match",
+        "x-goog-if-metageneration-match", "x-ms-blob-condition-appendpos", "x-ms-lease-id"}) {
+    if (head.headers.find(name) != nullptr) return name;
+  }
+  for (const std::string_view name : {"ifGenerationMatch", "ifMetagenerationMatch"}) {
+    if (query_value(head.query, name)) return name;
+  }
+  return {};
+}
+
+std::string resource_of(const gateway::Request& request, gateway::OperationKind kind) {
+  const std::string& resource = request.summary.resource;
+  if (kind != gateway::OperationKind::kList) return resource;
+  for (const std::string_view name : {"prefix", "directory"}) {
+    const std::string prefix = query_value(request.head.query, name).value_or("");
+    if (!prefix.empty()) return fmt::format("{}/{:.1024}", resource, prefix);
+  }
+  return resource;
+}
+
+class TrialPlan final : public gateway::FaultPlan {
+ public:
+  TrialPlan(std::shared_ptr<Trial> trial, faults::Emulator& emulator, http::Exchange& exchange,
+            async::ByteSource& body, bool within)
+      : trial_(std::move(trial)),
+        fault_(trial_->spec().fault),
+        emulator_(emulator),
+        exchange_(exchange),
+        within_(within),
+        usual_(emulator.plan_for(exchange, body, within)),
+        rules_(usual_.get()),
+        body_(usual_ ? &usual_->body() : &body) {
+    if (fault_ && lands_late(*fault_)) body_ = &buffered_.emplace(*body_);
+  }
+  ~TrialPlan() override { leave(); }
+  TrialPlan(const TrialPlan&) = delete;
+  TrialPlan& operator=(const TrialPlan&) = delete;
+
+  [[nodiscard]] async::ByteSource& body() noexcept override { return *body_; }
+
+  [[nodiscard]] async::Task<std::optional<Response>> before(
+      gateway::Request& request, const gateway::Handler& handler) override {
+    if (!request.summary.api->for_operators) {
+      const bool goes_on = co_await arrive(request);
+      if (!goes_on) {
+        exchange_.reset();
+        co_return Response();
+      }
+    }
+    if (rules_ == nullptr) co_return std::nullopt;
+    std::optional<Response> instead = co_await rules_->before(request, handler);
+    co_return std::move(instead);
+  }
+
+  [[nodiscard]] async::Task<void> after(Response& response) override {
+    if (rules_ != nullptr) co_await rules_->after(response);
+    if (line_.number == 0) co_return;
+    const bool kills_now = chosen_ && fault_ == FaultKind::kKillAfter;
+    if (kills_now) exchange_.reset();  // the client learns of it only when the handler ends
+    complete_line(response);
+    if (kills_now) (void)co_await hold();
+    leave();
+  }
+
+  [[nodiscard]] std::optional<gateway::ApiError> error_of_key(std::string_view key) override {
+    return rules_ != nullptr ? rules_->error_of_key(key) : std::nullopt;
+  }
+  [[nodiscard]] std::optional<size_t> entries_of_page(bool may_be_empty) override {
+    return rules_ != nullptr ? rules_->entries_of_page(may_be_empty) : std::nullopt;
+  }
+  void page_listed(size_t entries) override { page_entries_ = entries; }
+
+ private:
+  // False if the request is dropped.
+  [[nodiscard]] async::Task<bool> arrive(gateway::Request& request) {
+    request_ = &request;
+    traits_ = gateway::traits_of(request.summary, request.head.method);
+    line_ = {.api = std::string(request.summary.api->name),
+             .operation = std::string(request.summary.operation),
+             .resource = resource_of(request, traits_.kind),
+             .condition = std::string(condition_of(request.head)),
+             .writes = !traits_.is_read_only()};
+    line_.shape = key_shape(line_.resource);
+    if (!within_) {
+      const bool admitted = co_await wait_for_turn(false);
+      if (!admitted) co_return false;
+    }
+    const Trial::Choice choice =
+        trial_->choose(line_, fmt::format("{} {} {} {}", line_.operation, line_.resource,
+                                          request.head.target, request.head.headers.get("range")));
+    if (choice == Trial::Choice::kIgnore) co_return true;
+    chosen_ = choice == Trial::Choice::kFault;
+    // Not for every write: SQS's ReceiveMessage may wait for 20 s.
+    if (chosen_ || (line_.writes && request.summary.api->has_buckets)) {
+      entered_ = true;
+      trial_->enter();
+    }
+    bool goes_on = true;
+    if (chosen_ && fault_) goes_on = co_await begin_fault(*fault_);
+    if (line_.number == 0) line_.number = trial_->add(line_);
+    co_return goes_on;
+  }
+
+  // False if the request is dropped.
+  [[nodiscard]] async::Task<bool> begin_fault(FaultKind kind) {
+    line_.note = codec::json_name(kind);
+    if (const FaultTraits& traits = traits_of(kind); traits.effect) {
+      use_rule(*traits.effect, traits.error);
+      co_return true;
+    }
+    if (kind == FaultKind::kKillAfter) co_return true;
+    if (buffered_) {
+      chosen_ = co_await buffered_->receive(kLateBodyBytesMax);
+      if (!chosen_) co_return true;
+      line_.note = fmt::format("request {} is done now", trial_->add(line_));
+    }
+    const bool goes_on = co_await hold();
+    co_return goes_on;
+  }
+
+  void use_rule(faults::Effect effect, const faults::NamedError& error) {
+    faults::FaultRule rule{{}, effect};
+    if (!error.code.empty()) rule.error = error;
+    rule.odds.times = 1;
+    faults::Faults& list = own_rule_.emplace(gateway::OperationList());
+    CHECK(list.add({{std::move(rule), faults::Origin()}}).ok(), "an empty list takes a rule");
+    own_plan_ = faults::make_fault_plan({list, emulator_.profiles, exchange_, *body_, within_});
+    rules_ = own_plan_.get();
+  }
+
+  // False if the request is dropped.
+  [[nodiscard]] async::Task<bool> hold() {
+    held_ = true;
+    trial_->hold();
+    if (buffered_) exchange_.disconnect();  // only now: the retry must find the hold
+    const bool goes_on = co_await wait_for_turn(true);
+    co_return goes_on;
+  }
+
+  [[nodiscard]] async::Task<bool> wait_for_turn(bool is_held) {
+    const Deadline end = Deadline::after(kHoldMax);
+    while (!end.passed(std::chrono::steady_clock::now())) {
+      const Turn turn = is_held ? trial_->held_turn() : trial_->admit(line_.writes);
+      if (turn != Turn::kWait) co_return turn == Turn::kGo;
+      const bool waited = co_await faults::hold(exchange_, kHoldStep);
+      if (!waited) break;
+    }
+    co_return false;
+  }
+
+  [[nodiscard]] bool has_fired() const {
+    if (!chosen_ || !own_rule_) return chosen_;
+    // Between some names, no marker fits.
+    if (fault_ == FaultKind::kEmptyPage && page_entries_ > 0) return false;
+    return own_rule_->list()->front()->trigger.hits() > 0;
+  }
+
+  void complete_line(const Response& response) {
+    http::Summary& summary = request_->summary;
+    if (has_fired()) {
+      summary.rule = kJournalRule;
+    } else {
+      line_.note.clear();
+    }
+    // Google's uploads may name their key only in the body.
+    line_.resource = resource_of(*request_, traits_.kind);
+    const bool landed = buffered_ && held_ && trial_->held_turn() == Turn::kGo;
+    line_.status = exchange_.responded() && !landed && !within_ ? 0 : response.head.status;
+    line_.error = summary.error;
+    if (!fault_) {
+      line_.fits =
+          fitting_faults({.api = *summary.api,
+                          .operation = traits_,
+                          .conditional = !line_.condition.empty(),
+                          .in_batch = within_,
+                          .request_bytes = request_->head.content_length.value_or(0),
+                          .succeeded = line_.status != 0 && line_.status < 400,
+                          .response_bytes = response.stream ? response.length.value_or(UINT64_MAX)
+                                                            : response.body.size(),
+                          .page_entries = page_entries_});
+    }
+    trial_->complete(line_);
+  }
+
+  void leave() {
+    if (std::exchange(entered_, false)) trial_->leave(held_);
+  }
+
+  const std::shared_ptr<Trial> trial_;
+  const std::optional<FaultKind> fault_;
+  faults::Emulator& emulator_;
+  http::Exchange& exchange_;
+  const bool within_;
+  const std::unique_ptr<gateway::FaultPlan> usual_;  // of the user's rules; may be null
+  gateway::FaultPlan* rules_;                        // usual_, or own_plan_
+  async::ByteSource* body_;
+  std::optional<BufferedBody> buffered_;  // in the trial of a late write
+  std::optional<faults::Faults> own_rule_;
+  std::unique_ptr<gateway::FaultPlan> own_plan_;
+  gateway::Request* request_ = nullptr;
+  gateway::OperationTraits traits_;
+  TraceLine line_;  // its number is 0 unless it is in the trace
+  size_t page_entries_ = 0;
+  bool chosen_ = false;
+  bool entered_ = false;
+  bool held_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<gateway::FaultPlan> make_trial_plan(std::shared_ptr<Trial> trial,
+                                                    faults::Emulator& emulator,
+                                                    http::Exchange& exchange,
+                                                    async::ByteSource& body, bool within) {
+  return std::make_unique<TrialPlan>(std::move(trial), emulator, exchange, body, within);
+}
+
+}  // namespace strata::fault_test

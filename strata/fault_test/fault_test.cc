@@ -1,0 +1,146 @@
+// Starts the servers and jobs of a fault test, ends them, and prints the result.
+#include "strata/fault_test/fault_test.h"
+
+#include <fmt/format.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <fstream>
+#include <list>
+
+#include "common/runtime/harness/worker.h"
+#include "strata/base/terminal.h"
+#include "strata/exec/temporary_server.h"
+#include "strata/fault_test/coordinator.h"
+#include "strata/fault_test/job.h"
+
+namespace strata::app {
+namespace {
+
+class FaultTest {
+ public:
+  FaultTest(const FaultTestArguments& arguments, const FaultTestSettings& settings)
+      : arguments_(arguments), settings_(settings), search_(settings.search) {}
+
+  ExitCode run_for_pytest(int socket) {
+    runners_.emplace_back(UniqueFd(socket));
+    return finish(search());
+  }
+
+  // In a worker.
+  ExitCode run_with_jobs(const ServeArguments& server) {
+    const ExitCode status = run_with_servers(server);
+    harness::end_descendants();
+    return status;
+  }
+
+ private:
+  ExitCode run_with_servers(const ServeArguments& server) {
+    const Result<std::unique_ptr<TemporaryFolder>> folder = TemporaryFolder::create("");
+    if (!folder.ok()) return finish(folder.error());
+    // Not below the jobs, which kill their descendants.
+    std::list<TemporaryServer> servers(settings_.jobs);
+    for (TemporaryServer& one : servers) {
+      if (const ExitCode started = one.start(server); started != ExitCode::kOk) return started;
+    }
+    Status done;
+    for (const TemporaryServer& one : servers) {
+      const std::string own = fmt::format("{}/job{}", (*folder)->path(), jobs_.size() + 1);
+      if (done.ok()) done = start_job({arguments_, one.data(), own});
+    }
+    if (done.ok()) done = search();
+    end_jobs();
+    return finish(done);
+  }
+
+  Status start_job(const JobContext& context) {
+    std::array<int, 2> ends{};
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
+      return errno_error(errno, "cannot start a job");
+    }
+    runners_.emplace_back(UniqueFd(ends[0]));
+    RunnerLink link{UniqueFd(ends[1])};
+    TRY_ASSIGN(const pid_t job, harness::start_worker([&] {
+                 runners_.clear();
+                 serve_runs(context, link);
+                 return 0;
+               }));
+    jobs_.push_back(job);
+    return {};
+  }
+
+  // Each kills its commands first.
+  void end_jobs() {
+    runners_.clear();
+    for (const pid_t job : jobs_) kill(job, SIGTERM);
+    for (const pid_t job : jobs_) waitpid(job, nullptr, 0);
+  }
+
+  Status search() {
+    const Deadline budget = settings_.time ? Deadline::after(*settings_.time) : Deadline::never();
+    const Status done = coordinate_runs(search_, runners_, budget, progress_);
+    progress_.end();
+    if (!done.ok()) search_.stop("the test ended early");
+    TRY(done);
+    return search_.check_tried();
+  }
+
+  ExitCode finish(Status done) {
+    fault_test::Report report = search_.report();
+    report.seconds =
+        std::chrono::duration<double>(std::chrono::steady_clock::now() - began_).count();
+    if (!arguments_.junit.empty()) {
+      std::ofstream file(arguments_.junit);
+      file << fault_test::report_junit(report, done.ok() ? "" : done.error().message);
+      if (!file.flush() && done.ok()) done = errno_error(errno, "writing " + arguments_.junit);
+    }
+    const bool failed = report.count(fault_test::Outcome::kFailed) > 0;
+    // What was found before an interrupt is still worth showing.
+    if (done.ok() || failed) show(report);
+    if (!done.ok()) harness::show_error(output_, done.error().message);
+    return done.ok() && !failed ? ExitCode::kOk : ExitCode::kFailed;
+  }
+
+  void show(const fault_test::Report& report) const {
+    if (arguments_.json) {
+      print_exact(fault_test::report_json(report));
+    } else if (arguments_.list) {
+      for (const fault_test::FaultOutcome& one : report.faults) print(one.fault.name + "\n");
+    } else {
+      print(fault_test::report_text(report));
+    }
+  }
+
+  const FaultTestArguments& arguments_;
+  const FaultTestSettings& settings_;
+  const SteadyTime began_ = std::chrono::steady_clock::now();
+  const harness::Output output_{print,       print_exact,    print_note,
+                                print_error, print_progress, end_progress};
+  harness::Progress progress_{output_};
+  fault_test::Search search_;
+  std::vector<RunnerLink> runners_;
+  std::vector<pid_t> jobs_;
+};
+
+}  // namespace
+
+ExitCode run_fault_test(const FaultTestArguments& arguments, const ServeArguments& server) {
+  const Result<FaultTestSettings> settings = parse_fault_test_settings(arguments);
+  if (!settings.ok()) return report_usage(settings.error());
+  // Now, so that a wrong path costs no test, and an old report does not outlive a crash.
+  if (!arguments.junit.empty() && !std::ofstream(arguments.junit)) {
+    return report_usage(errno_error(errno, "--junit " + arguments.junit));
+  }
+  FaultTest test(arguments, *settings);
+  if (arguments.runner_fd) return test.run_for_pytest(*arguments.runner_fd);
+  const Result<int> status =
+      harness::run_in_worker([&] { return static_cast<int>(test.run_with_jobs(server)); });
+  if (status.ok()) return static_cast<ExitCode>(*status);
+  print_error(status.error().message);
+  return ExitCode::kFailed;
+}
+
+}  // namespace strata::app

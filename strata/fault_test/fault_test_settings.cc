@@ -1,0 +1,101 @@
+// Checks fault-test's options against their limits and each other.
+#include "strata/fault_test/fault_test_settings.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "common/auth/access/pattern.h"
+#include "common/base/parse.h"
+#include "common/base/strings.h"
+#include "common/runtime/harness/number_options.h"
+
+namespace strata::app {
+namespace {
+
+using harness::option_in_range;
+using harness::whole_number;
+
+constexpr uint64_t kFaultJobsMax = 64;
+constexpr size_t kFaultPatternBytesMax = 1024;
+constexpr uint64_t kDayMs = 86'400'000;
+
+// A typo must not let a test pass without its fault.
+Result<std::vector<std::string>> read_fault_patterns(std::string_view option,
+                                                     const std::vector<std::string>& given) {
+  const auto kinds = json_names(fault_test::FaultKind());
+  std::vector<std::string> patterns;
+  for (const std::string_view text : given) {
+    if (text.size() > kFaultPatternBytesMax) {
+      return Error(Code::kInvalidArgument,
+                   fmt::format("{} has at most {} bytes", option, kFaultPatternBytesMax));
+    }
+    // A key may contain commas.
+    const bool is_name = text.find(':') != std::string_view::npos;
+    for (const std::string_view pattern : is_name ? std::vector{text} : split(text, ',')) {
+      const std::string_view kind = pattern.substr(0, pattern.find(':'));
+      const auto is_meant = [kind](std::string_view one) {
+        return access::glob_matches(kind, one);
+      };
+      if (!kind.starts_with('*') && std::ranges::none_of(kinds, is_meant)) {
+        return Error(Code::kInvalidArgument, fmt::format("{}: there is no fault '{}'; there are {}",
+                                                         option, kind, fmt::join(kinds, ", ")));
+      }
+      patterns.emplace_back(pattern);
+    }
+  }
+  return patterns;
+}
+
+Result<std::optional<std::chrono::milliseconds>> read_time_option(std::string_view option,
+                                                                  const std::string& text) {
+  if (text.empty()) return std::optional<std::chrono::milliseconds>();
+  TRY_ASSIGN(const uint64_t ms,
+             option_in_range(option, parse_duration_ms(text), 1, kDayMs, "from 1ms to 24h"));
+  return std::optional(std::chrono::milliseconds(ms));
+}
+
+}  // namespace
+
+Result<FaultTestSettings> parse_fault_test_settings(const FaultTestArguments& arguments) {
+  const bool is_pytest = arguments.runner_fd.has_value();
+  if (!is_pytest && trim(arguments.run).empty()) {
+    return Error(Code::kInvalidArgument, "--run is missing: it is the program to test");
+  }
+  if (!is_pytest && trim(arguments.check).empty() && !arguments.must_succeed && !arguments.list) {
+    return Error(Code::kInvalidArgument,
+                 "--check is missing. If the workload checks its own result, give --must-succeed");
+  }
+  FaultTestSettings out;
+  fault_test::SearchSettings& search = out.search;
+  TRY_ASSIGN(search.selection.only, read_fault_patterns("--only", arguments.only));
+  TRY_ASSIGN(search.selection.skip, read_fault_patterns("--skip", arguments.skip));
+  search.selection.all_requests = arguments.all_requests;
+  search.selection.can_kill = !is_pytest;
+  TRY_ASSIGN(const uint64_t copies,
+             option_in_range("--copies", whole_number(arguments.copies), 1, 2, "1 or 2"));
+  search.two_copies = copies == 2;
+  if (!search.two_copies && is_one_of("interleave", search.selection.only)) {
+    return Error(Code::kInvalidArgument, "interleave needs `strata fault-test --copies 2`");
+  }
+  TRY_ASSIGN(out.jobs, option_in_range("--jobs", whole_number(arguments.jobs), 1, kFaultJobsMax,
+                                       fmt::format("from 1 to {}", kFaultJobsMax)));
+  if (!arguments.runs.empty()) {
+    TRY_ASSIGN(search.faults_max, option_in_range("--runs", whole_number(arguments.runs), 1,
+                                                  UINT64_MAX, "at least 1"));
+  }
+  TRY_ASSIGN(out.time, read_time_option("--time", arguments.time));
+  TRY_ASSIGN(search.timeout, read_time_option("--timeout", arguments.timeout));
+  TRY_ASSIGN(const auto outage, read_time_option("--outage", arguments.outage));
+  if (!outage) return Error(Code::kInvalidArgument, "--outage is a time such as 20s");
+  search.outage = *outage;
+  search.must_succeed = arguments.must_succeed;
+  search.keep_going = arguments.keep_going;
+  search.only_plan = arguments.list;
+  search.is_pytest = is_pytest;
+  search.again = arguments.again;
+  return out;
+}
+
+}  // namespace strata::app

@@ -1,0 +1,235 @@
+// One run: reset the server, set up, run the workload in a trial, check.
+#include "strata/fault_test/job.h"
+
+#include <fmt/format.h>
+#include <poll.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdlib>
+#include <fstream>
+
+#include "common/base/user_input.h"
+#include "common/gateway/fault_test/search/run.h"
+#include "common/runtime/harness/mark_pipe.h"
+#include "common/runtime/harness/output.h"
+#include "common/runtime/harness/user_command.h"
+#include "common/runtime/harness/worker.h"
+#include "strata/base/client_environment.h"
+#include "strata/base/control_client.h"
+#include "strata/base/temporary_folder.h"
+#include "strata/routes/testing.h"
+
+namespace strata::app {
+namespace {
+
+using fault_test::FaultKind;
+using fault_test::RunRequest;
+using fault_test::RunResult;
+using harness::CommandResult;
+using harness::UserCommand;
+
+constexpr size_t kMarksMax = 100'000;
+constexpr int kIdleJobPollMs = 50;
+
+class JobRun {
+ public:
+  JobRun(const JobContext& context, const RunRequest& request)
+      : context_(context), request_(request), first_(request.trial.copy) {}
+
+  Result<RunResult> run() {
+    TRY(set_up());
+    TRY_ASSIGN(harness::MarkPipe pipe, harness::MarkPipe::create(path_of("marks")));
+    pipe_ = &pipe;
+    TRY(call(fault_test::kBeginTrial, request_.trial));
+    const SteadyTime began = std::chrono::steady_clock::now();
+    TRY(run_copies());
+    const Duration took = std::chrono::steady_clock::now() - began;
+    result_.workload_ms = static_cast<uint64_t>(took / std::chrono::milliseconds(1));
+    TRY_ASSIGN(result_.trace, call(fault_test::kEndTrial, {}));
+    TRY(take_marks());
+    if (status_ == 0) TRY(pipe.check_complete());
+    if (!marks_.empty()) result_.last_mark = marks_.back();
+    if (!result_.workload.timed_out && !context_.commands.check.empty()) TRY(check());
+    return std::move(result_);
+  }
+
+ private:
+  [[nodiscard]] std::string path_of(std::string_view name) const {
+    return fmt::format("{}/{}", context_.folder, name);
+  }
+
+  template <typename Route>
+  Result<typename Route::Response> call(const Route& route,
+                                        const typename Route::Request& request) const {
+    Result<typename Route::Response> response = call_route(context_.data, route, request);
+    if (response.ok() || response.error().code != Code::kClosed) return response;
+    return Error(Code::kClosed, "the server has ended");
+  }
+
+  [[nodiscard]] UserCommand command(const std::string& text, std::string_view output) const {
+    return {.text = text,
+            .environment = {"FAULT_DIR=" + path_of("dir"), "FAULT_MARKS=" + path_of("marks")},
+            .output_file = path_of(output),
+            .timeout = std::chrono::milliseconds(request_.timeout_ms)};
+  }
+
+  Status set_up() {
+    TRY(call(routes::kReset, {}));
+    if (!remove_folder_tree(context_.folder)) {
+      return Error(Code::kIo, "cannot remove what the last run left in $FAULT_DIR; is it mounted?");
+    }
+    for (const std::string& folder : {context_.folder, path_of("dir")}) {
+      if (mkdir(folder.c_str(), S_IRWXU) != 0) return errno_error(errno, "making " + folder);
+    }
+    // An earlier run's `aws configure` must not count, and some clients warn of missing files.
+    for (const char* const file : {"AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE"}) {
+      std::ofstream(environment_variable(file)).close();
+    }
+    if (context_.commands.setup.empty()) return {};
+    UserCommand setup = command(context_.commands.setup, "setup-output");
+    setup.environment.emplace_back("FAULT_MARKS=/dev/null");
+    TRY_ASSIGN(const CommandResult end, harness::run_user_command(setup));
+    if (end.failure.empty()) return {};
+    return Error(Code::kIo,
+                 fmt::format("the setup {}\n{}", end.failure, harness::indented(end.output)));
+  }
+
+  Status take_marks() {
+    TRY_ASSIGN(std::vector<std::string> lines, pipe_->take());
+    std::ranges::move(lines, std::back_inserter(marks_));
+    if (marks_.size() <= kMarksMax) return {};
+    return Error(Code::kTooLarge, fmt::format("a workload sets at most {} marks", kMarksMax));
+  }
+
+  // The first copy is command 0 of the group, and the other 1.
+  [[nodiscard]] uint64_t copy_of(size_t command) const {
+    return command == 0 ? std::max<uint64_t>(first_, 1) : 3 - first_;
+  }
+
+  Status start_next_copy() {
+    const uint64_t copy = copy_of(started_);
+    if (started_++ > 0) TRY(call(fault_test::kChangeCopy, {.copy = copy, .release = killed_}));
+    UserCommand workload = command(context_.commands.run, fmt::format("output{}", copy));
+    workload.environment.push_back(fmt::format("FAULT_COPY={}", copy));
+    workload.watch = [this] { return take_marks(); };
+    workload.wake = pipe_->descriptor();
+    return group_.start(std::move(workload));
+  }
+
+  Status wait_for(size_t command, Deadline end = Deadline::never()) {
+    while (!group_.result(command) && !end.passed(std::chrono::steady_clock::now())) {
+      TRY(group_.wait_briefly());
+    }
+    return {};
+  }
+
+  // False if the first copy ends before.
+  Result<bool> wait_until_held() {
+    while (!group_.result(0)) {
+      TRY_ASSIGN(const fault_test::TrialState state, call(fault_test::kGetTrial, {}));
+      if (state.holding) return true;
+      TRY(group_.wait_briefly());
+    }
+    return false;
+  }
+
+  Status run_copies() {
+    const std::optional<FaultKind> fault = request_.trial.fault;
+    const bool kills = fault && fault_test::kills(*fault);
+    TRY(start_next_copy());
+    bool held = false;
+    if (kills || fault == FaultKind::kInterleave) {
+      TRY_ASSIGN(held, wait_until_held());
+    }
+    if (held && kills) {
+      group_.kill_all();
+      killed_ = true;
+    } else if (held) {
+      TRY(start_next_copy());
+      TRY(wait_for(1, Deadline::after(std::chrono::milliseconds(request_.other_copy_ms))));
+      TRY(call(fault_test::kChangeCopy, {.copy = group_.result(1) ? first_ : 0, .release = true}));
+    }
+    TRY(wait_for(0));
+    if (first_ != 0 && started_ == 1) TRY(start_next_copy());
+    TRY(wait_for(started_ - 1));
+    group_.kill_all();
+    for (size_t i = 0; i < started_; ++i) note_end(i);
+    return {};
+  }
+
+  // The report shows one copy: one that hung, else one that failed, else the first.
+  void note_end(size_t command) {
+    const CommandResult end = group_.result(command).value_or(CommandResult());
+    statuses_.push_back(fmt::format("FAULT_STATUS_{}={}", copy_of(command), end.status));
+    if (command > 0 && !end.timed_out && (status_ != 0 || end.status == 0)) return;
+    status_ = end.status;
+    shown_copy_ = copy_of(command);
+    result_.workload = {end.failure, end.output, end.timed_out};
+    if (first_ != 0 && status_ != 0) {
+      result_.workload.failure.insert(0, fmt::format("(copy {}) ", shown_copy_));
+    }
+  }
+
+  Status check() {
+    TRY(harness::write_marks(path_of("marks"), marks_));
+    UserCommand checker = command(context_.commands.check, "check-output");
+    std::ranges::copy(statuses_, std::back_inserter(checker.environment));
+    checker.environment.push_back(fmt::format("FAULT_STATUS={}", status_));
+    checker.environment.push_back("FAULT_LAST_MARK=" + result_.last_mark.value_or(""));
+    checker.environment.push_back("FAULT_OUTPUT=" + path_of(fmt::format("output{}", shown_copy_)));
+    TRY_ASSIGN(const CommandResult end, harness::run_user_command(checker));
+    result_.checker = {end.failure, end.output, end.timed_out};
+    return {};
+  }
+
+  const JobContext& context_;
+  const RunRequest& request_;
+  const uint64_t first_;  // the copy that starts; 0: there is only one
+  harness::MarkPipe* pipe_ = nullptr;
+  harness::CommandGroup group_;
+  size_t started_ = 0;
+  bool killed_ = false;
+  std::vector<std::string> marks_;
+  std::vector<std::string> statuses_;  // as variables
+  int status_ = 0;                     // of the copy that is shown
+  uint64_t shown_copy_ = 1;
+  RunResult result_;
+};
+
+Status lead_clients_to(const std::string& data) {
+  TRY_ASSIGN(const EnvironmentChanges changes, client_environment(data));
+  for (const auto& [name, value] : changes) {
+    if (value) {
+      setenv(name.c_str(), value->c_str(), 1);
+    } else {
+      unsetenv(name.c_str());
+    }
+  }
+  return {};
+}
+
+Result<RunResult> make_run(const JobContext& context, const std::string& line) {
+  TRY_ASSIGN(const auto request, codec::decode_json<RunRequest>(line, codec::kOwnJson));
+  return JobRun(context, request).run();
+}
+
+}  // namespace
+
+void serve_runs(const JobContext& context, RunnerLink& link) {
+  const Status ready = lead_clients_to(context.data);
+  while (harness::check_interrupt().ok()) {
+    pollfd request{link.descriptor(), POLLIN, 0};
+    poll(&request, 1, kIdleJobPollMs);
+    const Result<std::optional<std::string>> line = link.receive();
+    if (!line.ok()) return;
+    if (!*line) continue;
+    Result<RunResult> result = ready.ok() ? make_run(context, **line) : ready.error();
+    if (!result.ok()) result = RunResult{.error = result.error().message};
+    if (!link.send(codec::encode_json(*result)).ok()) return;
+  }
+}
+
+}  // namespace strata::app

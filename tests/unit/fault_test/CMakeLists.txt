@@ -1,0 +1,2 @@
+strata_tests(test_fault_test LABELS unit DEPS rapidcheck common_gateway_fault_test_search common_gateway_fault_test
+  common_base)
