@@ -34,8 +34,8 @@ def run_pytest(files, **environment):
         results = pathlib.Path(folder, "results.xml")
         if done.returncode > 1 or not results.exists():
             raise RuntimeError(done.stdout + done.stderr)
-        return {case.get("name"): case[0].get("message").splitlines()[0] if len(case) else "passed"
-                for case in ElementTree.parse(results).iter("testcase")}
+        ends = {case.get("name"): case.find("*[@message]") for case in ElementTree.parse(results).iter("testcase")}
+        return {name: "passed" if end is None else end.get("message").splitlines()[0] for name, end in ends.items()}
 
 
 def blocks_of(page, language):

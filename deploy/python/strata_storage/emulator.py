@@ -7,7 +7,7 @@ from typing import Any, Optional, Union
 
 from strata_storage import aws_redirect, clients, refusals
 from strata_storage.clock import Clock
-from strata_storage.control import Control
+from strata_storage.control import Control, StrataError
 from strata_storage.cost import Meter
 from strata_storage.events import Watch
 from strata_storage.faults import Fault, Profile
@@ -39,6 +39,7 @@ class Emulator(Server):
         self.region = self._option("--region") or Server.region
         self._aws = clients.AwsClients()
         self._watches: list[Watch] = []
+        self._pauses = 0
 
     def __enter__(self) -> "Emulator":
         super().__enter__()
@@ -107,6 +108,25 @@ class Emulator(Server):
         The effects and settings are those of docs/reference/faults.md. delay and p99 are texts such as "250ms",
         seconds or timedeltas; api and operation may be lists."""
         return Fault(self._control, effect, settings)
+
+    @contextlib.contextmanager
+    def no_faults(self) -> Iterator[None]:
+        """For a test's own checks: in this block, the marker strata_fault_test leaves requests alone. Late writes and
+        held events land before it begins. Rules of fault() still apply."""
+        self._pauses += 1
+        try:
+            self._pause_trial(True)
+            yield
+        finally:
+            self._pauses -= 1
+            self._pause_trial(self._pauses > 0)
+
+    def _pause_trial(self, paused: bool) -> None:
+        try:
+            self._control.call("POST", "trial/pause", {"paused": paused})
+        except StrataError as error:
+            if error.status != 404:  # the test is not being explored
+                raise
 
     def profile(self, profile: Union[str, Mapping[str, Any]], bucket: Optional[str] = None) -> Profile:
         """Makes one bucket, or all, as slow as a cloud: a name such as "s3-standard" or "none", or a profile of your

@@ -10,6 +10,8 @@ strata_volume     a new volume of 1 GiB for this test: its NBD URI
 strata_gcs        the address of Cloud Storage's API, which is in STORAGE_EMULATOR_HOST during this test
 strata_azure      a connection string for Azure's blobs
 strata_crash_test a function that runs a workload and checks the states that power cuts may leave
+
+The marker strata_fault_test runs a test once for each fault that a cloud may give.
 """
 
 import contextlib
@@ -30,8 +32,9 @@ _numbers = itertools.count(1)
 
 
 def pytest_addoption(pluginmanager: "pytest.PytestPluginManager") -> None:  # pytest 6 lacks the name
-    # A plugin of its own, so that its option is added once even if a conftest.py imports all of this module.
+    # Plugins of their own, so that their options are added once even if a conftest.py imports all of this module.
     pluginmanager.import_plugin("strata_storage.moto_option")
+    pluginmanager.import_plugin("strata_storage.fault_marker")
 
 
 def _words(strata_arguments: Sequence[str]) -> tuple[str, ...]:

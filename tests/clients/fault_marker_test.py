@@ -1,0 +1,154 @@
+"""pytest's marker strata_fault_test, on the program of docs/guides/testing.md and on small tests."""
+
+import unittest
+
+from python_package import blocks_of, run_pytest
+from testing_guide_test import code
+
+# No pauses between retries, and the APIs' descriptions are read once.
+QUICK_BOTO3 = """
+import botocore.endpoint, botocore.session, functools, types
+botocore.session.create_loader = functools.cache(botocore.session.create_loader)
+botocore.endpoint.time = types.SimpleNamespace(sleep=lambda seconds: None)
+"""
+HEAD = """
+import boto3, pytest, unittest
+@pytest.fixture
+def s3():
+    client = boto3.client("s3")
+    client.create_bucket(Bucket="shop")
+    client.put_object(Bucket="shop", Key="a", Body="12")
+    return client
+"""
+LOST = "Failed: FAILED: PutObject shop/{} was done, but its response was lost"
+EMPTY = "Failed: FAILED: ListObjectsV2 shop{} got an empty page, with a marker for the next"
+
+
+def results_of(tests, **environment):
+    return run_pytest({"conftest.py": QUICK_BOTO3, "test_it.py": HEAD + tests}, **environment)
+
+
+class Guide(unittest.TestCase):
+    def results(self, mends):
+        ordinary = code("test_shop.py")[0].replace("def test_", "@pytest.mark.strata_fault_test\ndef test_")
+        marked, = (block for block in blocks_of("docs/guides/fault-test.md", "python") if "pytest" in block)
+        return run_pytest({"conftest.py": QUICK_BOTO3, "shop.py": "\n".join(code("shop.py") + mends),
+                           "test_shop.py": ordinary + marked})
+
+    def test_both_bugs_are_found_in_turn_and_the_mended_program_passes(self):
+        mends = code("shop.py, mended")
+        for applied, result in (([], LOST.format("accounts/ann (if-match)")), (mends[:1], EMPTY.format("/invoices/")),
+                                (mends, "passed")):
+            with self.subTest(result):
+                self.assertEqual(self.results(applied),
+                                 dict.fromkeys(["test_on_a_good_day", "test_payment_and_invoices"], result))
+
+
+class Marker(unittest.TestCase):
+    def test_what_fails(self):
+        results = results_of('''
+@pytest.mark.strata_fault_test(only="cut")
+def test_gives_up(s3):
+    assert s3.get_object(Bucket="shop", Key="a")["Body"].read() == b"12"
+
+@pytest.mark.strata_fault_test(only=["cut"], must_succeed=True)
+def test_must_succeed(s3):
+    s3.get_object(Bucket="shop", Key="a")["Body"].read()
+
+@pytest.mark.strata_fault_test
+def test_conflicts_with_itself(s3):
+    s3.put_object(Bucket="shop", Key="b", IfNoneMatch="*")
+
+@pytest.mark.strata_fault_test(runs=1)
+def test_lists(s3):
+    s3.list_objects_v2(Bucket="shop")["Contents"]
+
+@pytest.mark.strata_fault_test(runs=2)
+def test_lists_without_faults(strata, s3):
+    s3.put_object(Bucket="shop", Key="b")
+    with strata.no_faults():
+        with strata.no_faults():
+            pass
+        assert s3.list_objects_v2(Bucket="shop")["KeyCount"] == 2
+
+@pytest.fixture
+def checked(s3):
+    yield
+    assert s3.get_object(Bucket="shop", Key="a")["Body"].read() == b"new"
+
+@pytest.mark.strata_fault_test(only="outage")
+def test_checked_by_its_fixture(s3, checked):
+    s3.put_object(Bucket="shop", Key="a", Body="new")
+
+@pytest.mark.strata_fault_test(only="cut", timeout=2)
+def test_hangs(s3):
+    try:
+        s3.get_object(Bucket="shop", Key="a")["Body"].read()
+    except Exception:
+        __import__("threading").Event().wait()
+''')
+        cut = "Failed: FAILED: GetObject shop/a got only half of its body"
+        self.assertEqual(results, {
+            "test_gives_up": "passed", "test_must_succeed": cut, "test_hangs": cut,
+            "test_conflicts_with_itself": LOST.format("b (if-none-match)"),
+            "test_lists": EMPTY.format(""), "test_lists_without_faults": "passed",
+            "test_checked_by_its_fixture":
+                "Failed: FAILED: PutObject shop/a found the service unavailable at every retry"})
+
+    def test_pytests_own_ways_are_kept(self):
+        results = results_of('''
+from strata_storage.moto import mock_aws
+made = []
+@pytest.fixture(scope="module")
+def wide():
+    made.append(1)
+
+@pytest.mark.strata_fault_test(runs=2)
+class TestMethods:
+    @pytest.mark.parametrize("key", "xy")
+    def test_fresh(self, strata, s3, wide, tmp_path, key):
+        assert not hasattr(self, "used") and made == [1] and not list(tmp_path.iterdir())
+        self.used = (tmp_path / "file").write_text("")
+        s3.put_object(Bucket="shop", Key=key)
+
+    def test_fails_by_itself(self, strata, s3):
+        assert False, "its own message"
+
+    @pytest.mark.skip(reason="its own reason")
+    def test_skipped(self):
+        pass
+
+    def test_no_request(self, strata, s3):
+        pass
+
+@pytest.mark.strata_fault_test(runs=1)
+class Case(unittest.TestCase):
+    def test_unittest(self):
+        with mock_aws():
+            s3 = boto3.client("s3", region_name="us-east-1")
+            s3.create_bucket(Bucket="shop")
+            s3.put_object(Bucket="shop", Key="a")
+            self.assertEqual(s3.list_objects_v2(Bucket="shop")["KeyCount"], 1)
+
+@pytest.mark.strata_fault_test(job=2)
+def test_typo(strata):
+    pass
+''')
+        self.assertRegex(results.pop("test_typo"), "no option 'job'")
+        self.assertEqual(results, {
+            "test_fresh[x]": "passed", "test_fresh[y]": "passed", "test_skipped": "its own reason",
+            "test_fails_by_itself": "AssertionError: its own message", "test_unittest": EMPTY.format(""),
+            "test_no_request": "Failed: strata_fault_test: the test sent no request to Strata"})
+
+    def test_the_option_chooses_one_fault(self):
+        test = '''
+@pytest.mark.strata_fault_test(must_succeed=True)
+def test_it(s3):
+    s3.put_object(Bucket="shop", Key="b", IfNoneMatch="*")
+'''
+        result = results_of(test, PYTEST_ADDOPTS="--strata-fault conflict:PutObject+if:shop/b:1")["test_it"]
+        self.assertIn("got 409 ConditionalRequestConflict", result)
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
