@@ -43,6 +43,7 @@ packages_bench_block=(
   qemu-system-x86 busybox-static nbd-client curl           # a guest that has ublk
 )
 packages_bench_crash=(fio python3 e2fsprogs xfsprogs mount)
+packages_bench_fault_test=(curl python3)
 packages_bench_full=(postgresql xfsprogs libc6 libcrypt1 libpcre2-8-0 libssl3 zlib1g)  # the last are nginx's
 packages_profile=(linux-perf)
 packages_arm64=(g++-aarch64-linux-gnu qemu-user-static)
