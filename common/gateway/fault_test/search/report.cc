@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "common/base/escape.h"
+#include "common/gateway/faults/event_faults.h"
 #include "common/runtime/harness/output.h"
 
 namespace strata::fault_test {
