@@ -171,16 +171,16 @@ void Outbox::set_wake(std::function<void(const std::string& target)> wake) {
   }
 }
 
-std::optional<Outbox::Numbers> Outbox::take_due(const std::string& target) {
+std::optional<Outbox::Numbers> Outbox::take_due(const std::string& target, uint64_t held) {
   const MutexLock lock(mutex_);
   TargetQueue& queue = queues_[target];
   const uint64_t to = queue.in_flight.empty() ? last_number_ + 1 : *queue.in_flight.begin();
   if (!queue.due || *queue.due >= to) {
     queue.woken = false;
     if (queue.due || !queue.in_flight.empty()) return std::nullopt;
-    // Everything is delivered or parked, even if the counter disagrees.
-    queue.waiting = 0;
-    if (queue.parked.empty()) queues_.erase(target);
+    // Everything else is delivered or parked, even if the counter disagrees.
+    queue.waiting = held;
+    if (held == 0 && queue.parked.empty()) queues_.erase(target);
     return std::nullopt;
   }
   // Rows after a commit in flight become due again when it ends, starting from its number.

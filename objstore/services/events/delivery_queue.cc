@@ -92,7 +92,7 @@ async::Task<void> DeliveryQueue::run() {
 bool DeliveryQueue::claim_work(SteadyTime now) {
   if (now < not_before_) return false;
   if (held_.size() < kHeldMax) {
-    if (!numbers_) numbers_ = deps_.hub.outbox.take_due(name_);
+    if (!numbers_) numbers_ = deps_.hub.outbox.take_due(name_, held_.size());
     if (numbers_) return true;
   }
   return !delivered_.empty() || next_release().passed(now);
