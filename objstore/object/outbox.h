@@ -61,7 +61,8 @@ class Outbox {
     uint64_t to = 0;  // exclusive
   };
   // Claims a range of row numbers that may hold events and has no local commit in flight. The range
-  // is not returned again. Absent: nothing is due. held: events claimed earlier that a fault delays.
+  // is not returned again. Absent: nothing is due. held: events claimed earlier that a fault
+  // delays.
   [[nodiscard]] std::optional<Numbers> take_due(const std::string& target, uint64_t held = 0);
   // Marks the target's rows from number `from` on as due.
   void make_due(const std::string& target, uint64_t from);

@@ -45,7 +45,8 @@ void add_fault_test_options(CLI::App& command, FaultTestArguments& into) {
   option("--check", into.check, "COMMAND", "The checker; it exits with 0 if the result is right");
   flag("--must-succeed", into.must_succeed, "The workload may not give up after a single fault");
   option("--copies", into.copies, "N", "With 2, interleave two copies of the workload");
-  option("--timeout", into.timeout, "TIME", "For each command (default: 10 plain runs and 1m)");
+  option("--timeout", into.timeout, "TIME",
+         "For each command (default: from the runs without a fault)");
   group = "Faults";
   option("--only", into.only, "FAULT", "Try only this kind, name or glob; may be repeated")
       ->allow_extra_args(false);
@@ -86,7 +87,11 @@ std::string command_for_one_fault(const CLI::App& command) {
     if (has_word(kSearchOptions, name) || is_one_of(option, seen)) continue;
     seen.push_back(option);
     for (const std::string& value : option->results()) {
-      text += " " + name + (option->get_expected_max() == 0 ? "" : " " + shell_word(value));
+      if (option->get_expected_max() > 0) {
+        text += " " + name + " " + shell_word(value);
+      } else if (option->as<bool>()) {
+        text += " " + name;
+      }
     }
   }
   return text + " --only";

@@ -43,7 +43,7 @@ class JobRun {
     TRY(set_up());
     TRY_ASSIGN(harness::MarkPipe pipe, harness::MarkPipe::create(path_of("marks")));
     pipe_ = &pipe;
-    TRY(call(fault_test::kBeginTrial, request_.trial));
+    TRY(call(fault_test::kPauseTrial, {.paused = false}));
     const SteadyTime began = std::chrono::steady_clock::now();
     TRY(run_copies());
     const Duration took = std::chrono::steady_clock::now() - began;
@@ -78,6 +78,7 @@ class JobRun {
 
   Status set_up() {
     TRY(call(routes::kReset, {}));
+    TRY(call(fault_test::kBeginTrial, request_.trial));
     if (!remove_folder_tree(context_.folder)) {
       return Error(Code::kIo, "cannot remove what the last run left in $FAULT_DIR; is it mounted?");
     }

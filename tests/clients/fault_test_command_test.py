@@ -90,7 +90,8 @@ class Reports(FaultTestCase):
     def test_the_time_ends_a_run_that_hangs(self):
         report = self.report("--time", "5s", "--only", "lost-answer,reset", check="true",
                              run="put a 1 || get a || tail -f /dev/null")
-        self.assertEqual((report["tried"], report["not_tried"]["beyond --time"]), (1, 1))
+        self.assertEqual(report["tried"], 1)
+        self.assertIn("beyond --time; reset:PutObject:shop/a:1 was still running", report["text"])
 
     def test_a_long_series_is_tried_at_its_ends(self):
         def tried(*options):
@@ -99,6 +100,10 @@ class Reports(FaultTestCase):
         self.assertEqual(tried(), [1, 2, 11, 12])
         self.assertEqual(tried("--all-requests"), [1, 2, 11, 12, *range(3, 11)])
         self.assertEqual(tried("--skip", "reset:PutObject:shop/#:1"), [2, 11, 12])
+
+    def test_a_name_of_its_own_in_a_series_is_tried(self):
+        listed = self.start("--list", "--only", "reset", run="put 'a[1-6]' 1; put v2 1; put 'a[7-12]' 1").stdout
+        self.assertEqual([int(name.rpartition(":")[2]) for name in listed.split()], [1, 2, 7, 12, 13])
 
     def test_junit_has_a_case_for_each_fault(self):
         self.start("--junit", "out.xml", **{**PAY, "check": r"printf '<\001&'; " + PAY["check"]})
@@ -131,6 +136,9 @@ class WrongUse(FaultTestCase):
         done = self.start("--only", "cut", run="put a 1", check="true")
         self.assertEqual(done.returncode, 1)
         self.assertIn("no selected fault fits", done.stderr)
+        done = self.start("--only", "reset", "--only", "reset:PutObjct:shop/a:1", run="put a 1", check="true")
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("no fault named 'reset:PutObjct:shop/a:1'", done.stderr)
 
     def test_wrong_options_run_nothing(self):
         for options in (["--only", "lost-anser"], ["--skip", "reset,"], ["--jobs", "0"], ["--copies", "3"],

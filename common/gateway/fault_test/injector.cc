@@ -12,7 +12,7 @@ namespace {
 constexpr std::chrono::seconds kEventsTimeout{3};
 constexpr uint64_t kOutageMsMax = 86'400'000;
 
-// So that the setup's events stay out of a trial, and the workload's reach the checker.
+// So that the setup's events reach the workload, and the workload's the checker.
 void wait_for_events(const std::function<bool()>& delivers_events) {
   const Deadline end = Deadline::after(kEventsTimeout);
   while (delivers_events() && !end.passed(std::chrono::steady_clock::now())) {
@@ -23,9 +23,10 @@ void wait_for_events(const std::function<bool()>& delivers_events) {
 }  // namespace
 
 Injector::Injector(faults::Emulator& emulator) : emulator_(emulator) {
-  emulator.faults.event_hook = [this](std::string_view bucket, std::string_view key) {
+  emulator.faults.event_hook = [this](std::string_view target, std::string_view bucket,
+                                      std::string_view key) {
     const std::shared_ptr<Trial> trial = current();
-    return trial ? trial->faults_of_event(bucket, key) : faults::EventFaults();
+    return trial ? trial->faults_of_event(target, bucket, key) : faults::EventFaults();
   };
 }
 
@@ -59,12 +60,11 @@ void Injector::drop_late_write() {
 }
 
 void Injector::add_routes(gateway::Router& router, const std::function<bool()>& delivers_events) {
-  router.add(kBeginTrial, [this, delivers_events](TrialSpec& spec) -> Status {
+  router.add(kBeginTrial, [this](TrialSpec& spec) -> Status {
     if (spec.point.pattern.size() > kShapeBytesMax || spec.outage_ms > kOutageMsMax) {
       return Error(Code::kInvalidArgument, "the trial's pattern or outage is too long");
     }
     if (const std::shared_ptr<Trial> abandoned = current()) abandoned->set_paused(true);
-    wait_for_events(delivers_events);
     replace(std::make_shared<Trial>(std::move(spec)));
     return {};
   });

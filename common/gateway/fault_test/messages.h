@@ -38,6 +38,7 @@ struct TraceLine {
   std::string operation{};
   std::string resource{};   // BUCKET/KEY, or a listing's BUCKET/PREFIX
   std::string condition{};  // the name of its header or parameter
+  std::string target{};     // of an event
   bool writes = false;
   int status = 0;  // 0: the client got no response
   std::string error{};
@@ -46,17 +47,19 @@ struct TraceLine {
   std::string shape{};
   std::vector<FaultKind> fits{};
   JSON_FIELDS(TraceLine, number, omit_empty(copy), api, operation, resource, omit_empty(condition),
-              omit_empty(writes), status, omit_empty(error), omit_empty(note), omit_empty(shape),
-              omit_empty(fits))
+              omit_empty(target), omit_empty(writes), status, omit_empty(error), omit_empty(note),
+              omit_empty(shape), omit_empty(fits))
 };
 
 struct Trace {
   // Without a fault, the first kTraceLinesMax. With one, those near it.
   std::vector<TraceLine> lines{};
   uint64_t total = 0;
+  uint64_t requests = 0;  // of the total; the rest are events
   bool fired = false;
-  bool retried = false;  // the request was sent again, and then had no fault
-  JSON_FIELDS(Trace, lines, total, fired, retried)
+  bool retried = false;          // the request was sent again, and then had no fault
+  bool ends_in_refusal = false;  // the last request was a read that got a 4xx, and no fault
+  JSON_FIELDS(Trace, lines, total, requests, fired, retried, ends_in_refusal)
 };
 inline constexpr size_t kTraceLinesMax = 20'000;
 
@@ -78,7 +81,7 @@ struct PauseChange {
 
 // clang-format off
 inline constexpr gateway::Route<TrialSpec, gateway::Empty> kBeginTrial{
-    {"beginTrial", "POST", "/v1/trial", "Record requests, and give one a fault", gateway::Channel::kSocket}};
+    {"beginTrial", "POST", "/v1/trial", "Begin a trial, which is paused at first", gateway::Channel::kSocket}};
 inline constexpr gateway::Route<gateway::Empty, TrialState> kGetTrial{
     {"getTrial", "GET", "/v1/trial", "Tell whether a request is held", gateway::Channel::kSocket}};
 inline constexpr gateway::Route<CopyChange, gateway::Empty> kChangeCopy{

@@ -39,12 +39,12 @@ Trial::Choice Trial::choose(const TraceLine& line, const std::string& identity) 
   if (paused_) return Choice::kIgnore;
   if (reaches_point(line)) {
     chosen_ = identity;
-    outage_end_ = Deadline::after(std::chrono::milliseconds(spec_.outage_ms));
+    fault_end_ = Deadline::after(std::chrono::milliseconds(spec_.outage_ms));
     return Choice::kFault;
   }
   if (identity != chosen_) return Choice::kRecord;
   if (spec_.fault == FaultKind::kOutage && ++outage_hits_ < kOutageHitsMax &&
-      !outage_end_.passed(std::chrono::steady_clock::now())) {
+      !fault_end_.passed(std::chrono::steady_clock::now())) {
     return Choice::kFault;
   }
   summary_.retried = true;
@@ -74,6 +74,7 @@ uint64_t Trial::add_locked(TraceLine line) {
 
 uint64_t Trial::add(TraceLine line) {
   const MutexLock lock(mutex_);
+  ++summary_.requests;
   return add_locked(std::move(line));
 }
 
@@ -81,6 +82,7 @@ void Trial::complete(TraceLine line) {
   const MutexLock lock(mutex_);
   if (line.writes && line.status != 0 && line.status < 400) ++writes_since_hold_;
   summary_.fired = summary_.fired || !line.note.empty();
+  summary_.ends_in_refusal = !line.writes && line.status / 100 == 4 && line.note.empty();
   const auto found = lines_.find(line.number);
   if (found == lines_.end()) return;
   line.copy = found->second.copy;
@@ -99,19 +101,27 @@ void Trial::leave(bool was_held) {
   left_.notify_all();
 }
 
-faults::EventFaults Trial::faults_of_event(std::string_view bucket, std::string_view key) {
+faults::EventFaults Trial::faults_of_event(std::string_view target, std::string_view bucket,
+                                           std::string_view key) {
   TraceLine line{.api = std::string(faults::kEventsApi), .operation = "Event"};
   line.resource.append(bucket).append("/").append(key);
+  line.target = target;
   line.shape = key_shape(line.resource);
   if (!spec_.fault) line.fits = {FaultKind::kDuplicate, FaultKind::kReorder};
   faults::EventFaults drawn;
   const MutexLock lock(mutex_);
   if (spec_.fault && reaches_point(line)) {
-    summary_.fired = true;
     line.note = codec::json_name(*spec_.fault);
-    drawn.twice = spec_.fault == FaultKind::kDuplicate;
-    drawn.until_overtaken = !drawn.twice;
-    if (drawn.until_overtaken) drawn.held = faults::kOvertakeTimeout;
+    if (spec_.fault == FaultKind::kDuplicate) {
+      summary_.fired = drawn.twice = true;
+    } else {
+      drawn = {.held = faults::kOvertakeTimeout, .until_overtaken = true};
+      chosen_ = target;
+      fault_end_ = Deadline::after(drawn.held);
+    }
+  } else if (spec_.fault == FaultKind::kReorder && chosen_ == target &&
+             !fault_end_.passed(std::chrono::steady_clock::now())) {
+    summary_.fired = true;
   }
   (void)add_locked(std::move(line));
   return drawn;

@@ -39,14 +39,16 @@ class Trial {
   void enter();
   void leave(bool was_held);
 
-  [[nodiscard]] faults::EventFaults faults_of_event(std::string_view bucket, std::string_view key);
+  [[nodiscard]] faults::EventFaults faults_of_event(std::string_view target,
+                                                    std::string_view bucket, std::string_view key);
 
   // The runner calls these.
 
   [[nodiscard]] TrialState state() const;
   void change_copy(const CopyChange& change);
-  // While paused, requests are neither recorded nor counted; events still are. Pausing ends a hold,
-  // and blocks until the running writes have ended.
+  // While paused, as at first, requests are neither recorded nor counted. Events still are, since
+  // a workload may consume those of its setup. Pausing ends a hold, and blocks until the running
+  // writes have ended.
   void set_paused(bool paused);
   // Blocks until a late write is gone or has landed. A reset calls it first.
   void drop_late_write();
@@ -64,11 +66,11 @@ class Trial {
   const TrialSpec spec_;
   mutable Mutex mutex_;
   std::condition_variable left_;
-  bool paused_ GUARDED_BY(mutex_) = false;
+  bool paused_ GUARDED_BY(mutex_) = true;
   uint64_t copy_ GUARDED_BY(mutex_) = spec_.copy;
   uint64_t matched_ GUARDED_BY(mutex_) = 0;
-  std::string chosen_ GUARDED_BY(mutex_);  // its identity
-  Deadline outage_end_ GUARDED_BY(mutex_) = Deadline::never();
+  std::string chosen_ GUARDED_BY(mutex_);                      // its identity, or an event's target
+  Deadline fault_end_ GUARDED_BY(mutex_) = Deadline::never();  // of an outage, or an event's delay
   uint64_t outage_hits_ GUARDED_BY(mutex_) = 0;
   Hold hold_ GUARDED_BY(mutex_) = Hold::kNone;
   uint64_t writes_since_hold_ GUARDED_BY(mutex_) = 0;

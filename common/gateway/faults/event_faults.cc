@@ -6,8 +6,9 @@
 
 namespace strata::faults {
 
-EventFaults draw_event_faults(const Faults& faults, std::string_view bucket, std::string_view key) {
-  EventFaults fate = faults.event_hook ? faults.event_hook(bucket, key) : EventFaults();
+EventFaults draw_event_faults(const Faults& faults, std::string_view target,
+                              std::string_view bucket, std::string_view key) {
+  EventFaults fate = faults.event_hook ? faults.event_hook(target, bucket, key) : EventFaults();
   if (!faults.any()) return fate;
   bool delayed = false;
   const std::shared_ptr<const FaultList> list = faults.list();

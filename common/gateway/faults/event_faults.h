@@ -21,7 +21,7 @@ struct EventFaults {
 };
 
 // Evaluates the trigger of every matching rule. Callable from any thread.
-[[nodiscard]] EventFaults draw_event_faults(const Faults& faults, std::string_view bucket,
-                                            std::string_view key);
+[[nodiscard]] EventFaults draw_event_faults(const Faults& faults, std::string_view target,
+                                            std::string_view bucket, std::string_view key);
 
 }  // namespace strata::faults

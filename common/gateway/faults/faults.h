@@ -79,7 +79,8 @@ class Faults {
   [[nodiscard]] std::vector<FaultInfo> describe() const;
 
   // If set, it sees every event before the rules do. Set it before the first event.
-  std::function<EventFaults(std::string_view bucket, std::string_view key)> event_hook;
+  std::function<EventFaults(std::string_view target, std::string_view bucket, std::string_view key)>
+      event_hook;
 
  private:
   [[nodiscard]] Result<std::string_view> keep_code(const std::string& code);

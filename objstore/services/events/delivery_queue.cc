@@ -269,7 +269,8 @@ async::Task<Result<Batch>> DeliveryQueue::fetch() {
 void DeliveryQueue::admit(Notice notice, std::string name, Batch& batch) {
   faults::EventFaults fate;
   if (deps_.faults != nullptr && notice.event.kind != EventKind::kTest) {
-    fate = faults::draw_event_faults(*deps_.faults, notice.event.bucket, notice.event.object.key);
+    fate = faults::draw_event_faults(*deps_.faults, name_, notice.event.bucket,
+                                     notice.event.object.key);
   }
   if (fate.held > Duration::zero()) {
     held_[std::move(name)] = {std::move(notice), Deadline::after(fate.held), fate.until_overtaken,

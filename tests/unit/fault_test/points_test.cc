@@ -56,6 +56,7 @@ RC_GTEST_PROP(FaultPoints, each_chooses_its_own_request_in_another_run,
   RC_ASSERT(plan.faults.size() == steps.size());
   for (const PlannedFault& fault : plan.faults) {
     Trial trial(fault.trial);
+    trial.set_paused(false);
     std::vector<std::string> chosen;
     for (const TraceLine& line : trace_of(steps, 'z').lines) {
       if (trial.choose(line, line.resource) != Trial::Choice::kFault) continue;

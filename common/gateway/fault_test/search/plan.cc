@@ -51,7 +51,24 @@ struct Position {
   const TraceLine* line = nullptr;
   Point point;
   uint64_t series_length = 0;
+  bool stands_out = false;  // although key_shape() puts it into the series
 };
+
+// A name such as "v2" or "feed" seems generated. It is not if both runs have it, and no other key
+// differs from it only by digits.
+void mark_own_names(std::vector<Position>& positions, const Trace& other_run) {
+  constexpr size_t kDigitsMax = 4;  // a hash has more
+  std::set<std::string_view> stable;
+  for (const TraceLine& line : other_run.lines) stable.insert(line.resource);
+  std::map<SeriesKey, std::vector<Position*>> by_letters;
+  for (Position& at : positions) {
+    const std::string_view key = at.line->resource;
+    std::string letters(key.substr(key.find('/') + 1));
+    if (std::erase_if(letters, is_digit) > kDigitsMax || !stable.contains(key)) continue;
+    by_letters[series_key(*at.line, letters)].push_back(&at);
+  }
+  for (const auto& [letters, equal] : by_letters) equal.front()->stands_out = equal.size() == 1;
+}
 
 // Counts occurrences as the server will.
 std::vector<Position> positions_in(const Baseline& baseline) {
@@ -79,6 +96,7 @@ std::vector<Position> positions_in(const Baseline& baseline) {
                          {line->api, line->operation, !line->condition.empty(), pattern, index + 1},
                          equal.size()});
   }
+  mark_own_names(positions, baseline.second);
   return positions;
 }
 
@@ -99,31 +117,35 @@ bool any_selects(const std::vector<std::string>& patterns, const PlannedFault& f
 
 class Planner {
  public:
-  explicit Planner(const Selection& selection) : selection_(selection) {}
+  explicit Planner(const Selection& selection) : selection_(selection) {
+    std::ranges::copy_if(selection.only, std::back_inserter(plan_.unmatched),
+                         [](const std::string& one) { return one.find(':') != std::string::npos; });
+  }
 
   void add(const Baseline& baseline) {
     const std::vector<TraceLine>& lines = baseline.first.lines;
     // For each line, the successful writes from there to the end.
     std::vector<uint64_t> writes_left(lines.size() + 1);
-    const TraceLine* last_event = nullptr;
+    std::map<std::string_view, const TraceLine*> last_of_target;
     for (size_t i = lines.size(); i-- > 0;) {
       const TraceLine& line = lines[i];
       writes_left[i] = writes_left[i + 1] + (line.writes && line.status < 400 ? 1 : 0);
-      if (last_event == nullptr && is_one_of(FaultKind::kReorder, line.fits)) last_event = &line;
+      last_of_target.emplace(line.target, &line);
     }
     for (const Position& at : positions_in(baseline)) {
       for (const FaultKind kind : at.line->fits) {
         if (kind == FaultKind::kInterleave && baseline.copy == 0) continue;
-        if (kind == FaultKind::kReorder && at.line == last_event) continue;
+        if (kind == FaultKind::kReorder && at.line == last_of_target.at(at.line->target)) continue;
         const uint64_t later = writes_left.at(static_cast<size_t>(at.line - lines.data()));
         consider({fault_name(kind, at.point, baseline.copy),
                   describe_request(*at.line),
                   kind,
-                  {kind, at.point, baseline.copy, later}},
+                  {kind, at.point, baseline.copy, later},
+                  at.line->writes},
                  at);
       }
     }
-    plan_.requests = std::max(plan_.requests, baseline.first.total);
+    plan_.requests = std::max(plan_.requests, baseline.first.requests);
     plan_.unrecorded = std::max(plan_.unrecorded, baseline.first.total - lines.size());
   }
 
@@ -149,7 +171,11 @@ class Planner {
   static constexpr std::string_view kNotSelected = "not selected";
 
   void consider(PlannedFault fault, const Position& at) {
-    const bool in_middle = at.point.occurrence > 2 && at.point.occurrence + 2 <= at.series_length;
+    std::erase_if(plan_.unmatched, [&fault](const std::string& pattern) {
+      return access::glob_matches(pattern, fault.name);
+    });
+    const bool in_middle =
+        !at.stands_out && at.point.occurrence > 2 && at.point.occurrence + 2 <= at.series_length;
     const std::string_view reason =
         why_left_out(fault, in_middle && at.series_length > kWholeSeriesMax);
     if (!reason.empty()) {

@@ -33,6 +33,7 @@ struct PlannedFault {
   std::string request;  // "PutObject shop/accounts/ann (if-match)"
   FaultKind kind = FaultKind::kReset;
   TrialSpec trial;
+  bool writes = false;
 };
 
 struct Plan {
@@ -40,6 +41,7 @@ struct Plan {
   uint64_t requests = 0;
   uint64_t unrecorded = 0;                   // of those, beyond kTraceLinesMax
   std::map<std::string, uint64_t> left_out;  // the number of faults, by reason
+  std::vector<std::string> unmatched;  // the names and globs of Selection::only that fit no fault
 };
 
 [[nodiscard]] Plan make_plan(std::span<const Baseline> baselines, const Selection& selection);

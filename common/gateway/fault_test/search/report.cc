@@ -6,7 +6,6 @@
 #include <algorithm>
 
 #include "common/base/escape.h"
-#include "common/gateway/faults/event_faults.h"
 #include "common/runtime/harness/output.h"
 
 namespace strata::fault_test {
@@ -31,10 +30,10 @@ struct FailureJson {
   CommandEnd checker;
   std::optional<std::string> last_mark;
   std::vector<TraceLine> trace;
-  bool repeated = false;
+  std::optional<bool> repeated;
   std::string command;
-  JSON_FIELDS(FailureJson, flat(fault), workload, checker, nullable(last_mark), trace, repeated,
-              command)
+  JSON_FIELDS(FailureJson, flat(fault), workload, checker, nullable(last_mark), trace,
+              nullable(repeated), command)
 };
 
 struct ReportJson {
@@ -57,7 +56,7 @@ std::string again_command(const Report& report, const FaultOutcome& failed) {
 }
 
 std::string response_text(const TraceLine& line) {
-  if (line.api == faults::kEventsApi) return {};
+  if (!line.target.empty()) return "to " + escape_text(line.target);
   if (line.status == 0) return "no response";
   return fmt::format("{}{}{}", line.status, line.error.empty() ? "" : " ", line.error);
 }
@@ -178,7 +177,9 @@ std::string failure_text(const Report& report, const FaultOutcome& failed) {
       traits_of(failed.fault.kind).happened,
       trace_text(failed.run.trace, failed.fault.trial.copy != 0), commands_text(report, failed),
       failed.run.checker.failure.empty() ? fmt::format("That fails: {}.\n", failed.why) : "",
-      failed.repeated ? "" : "A second run with this fault did not fail: it is not stable.\n",
+      failed.repeated.value_or(true)
+          ? ""
+          : "A second run with this fault did not fail: it is not stable.\n",
       again_command(report, failed));
 }
 

@@ -19,8 +19,8 @@ struct FaultOutcome {
   Outcome outcome = Outcome::kNotTried;
   std::string why{};  // it failed, or was not tried
   double seconds = 0;
-  RunResult run{};        // of a failure
-  bool repeated = false;  // it failed in a second run too
+  RunResult run{};                 // of a failure
+  std::optional<bool> repeated{};  // whether a second run failed too, if one has ended
 };
 
 struct Report {

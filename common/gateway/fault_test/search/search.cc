@@ -94,7 +94,7 @@ Status Search::record_baseline(RunResult result) {
                                     ? "with copy 2 before copy 1, "
                                     : "in a second run (does the first leave something behind?), ");
   }
-  if (result.trace.total == 0) {
+  if (result.trace.requests == 0) {
     return Error(
         Code::kInvalidArgument,
         settings_.is_pytest
@@ -115,27 +115,34 @@ Status Search::adopt_plan() {
   report_.requests = plan.requests;
   report_.unrecorded = plan.unrecorded;
   if (settings_.only_plan) stopped_ = "only listed";
-  if (!report_.faults.empty()) return {};
+  if (!report_.faults.empty() && plan.unmatched.empty()) return {};
   return Error(
       Code::kInvalidArgument,
-      fmt::format("no selected fault fits the {}{}", counted(report_.requests, "request"),
+      fmt::format("{} fits the {}{}",
+                  plan.unmatched.empty() ? "no selected fault"
+                                         : "no fault named '" + plan.unmatched.front() + "'",
+                  counted(report_.requests, "request"),
                   settings_.is_pytest ? "" : "; --list without --only and --skip shows all"));
 }
 
-std::string Search::why_failed(const RunResult& result, FaultKind kind) const {
+std::string Search::why_failed(const RunResult& result, const PlannedFault& fault) const {
   const std::string_view workload = settings_.is_pytest ? "test" : "workload";
   if (result.workload.timed_out) return "a workload may give up, but must end";
   if (!result.checker.failure.empty()) {
     return fmt::format("the {} {}", settings_.is_pytest ? "test" : "checker",
                        result.checker.failure);
   }
-  const Excuse excuse = traits_of(kind).excuse;
-  if (result.workload.failure.empty() || excuse == Excuse::kFull) return {};
+  if (result.workload.failure.empty()) return {};
+  if (settings_.is_pytest && result.trace.ends_in_refusal) {
+    return "the test went on after the fault, and ended at a read that was refused";
+  }
+  const Excuse excuse = traits_of(fault.kind).excuse;
+  if (excuse == Excuse::kFull) return {};
   if (excuse == Excuse::kNone) {
     return fmt::format("the {} gave up, although no request failed", workload);
   }
-  if (settings_.is_pytest && result.trace.retried) {
-    return "the test gave up, although its client's retry got through";
+  if (settings_.is_pytest && fault.writes && result.trace.retried) {
+    return "the test gave up, although the write was retried without a fault";
   }
   if (!settings_.must_succeed) return {};
   return fmt::format("the {} gave up after one fault, and must succeed", workload);
@@ -150,7 +157,7 @@ Status Search::record(const Run& run, RunResult result, double seconds) {
   }
   const size_t index = *run.fault;
   FaultOutcome& one = report_.faults.at(index);
-  const std::string why = why_failed(result, one.fault.kind);
+  const std::string why = why_failed(result, one.fault);
   if (repeating_.erase(index) > 0) {
     one.repeated = result.trace.fired && !why.empty();
     return {};
@@ -203,7 +210,9 @@ Report Search::report() const {
     FaultOutcome& one = out.faults[i];
     // Also those that another job has finished, so that the report does not depend on --jobs.
     if (i >= end_) one = {one.fault, Outcome::kNotTried, "after the failure (--keep-going)"};
-    if (one.outcome == Outcome::kNotTried && one.why.empty()) one.why = stopped_;
+    if (one.outcome != Outcome::kNotTried || !one.why.empty()) continue;
+    one.why = stopped_;
+    if (running_.contains(i)) one.why += fmt::format("; {} was still running", one.fault.name);
   }
   return out;
 }

@@ -18,7 +18,7 @@ struct SearchSettings {
   bool must_succeed = false;
   bool keep_going = false;
   bool only_plan = false;
-  // The workload is its own checker, so an exception after a successful retry is a failure.
+  // The workload is its own checker, so an exception that is not the fault's own is a failure.
   bool is_pytest = false;
   uint64_t faults_max = UINT64_MAX;
   std::optional<std::chrono::milliseconds> timeout{};  // none: from the runs without a fault
@@ -54,7 +54,7 @@ class Search {
   [[nodiscard]] Status record_baseline(RunResult result);
   [[nodiscard]] Status adopt_plan();
   // Empty if the run has passed.
-  [[nodiscard]] std::string why_failed(const RunResult& result, FaultKind kind) const;
+  [[nodiscard]] std::string why_failed(const RunResult& result, const PlannedFault& fault) const;
   [[nodiscard]] Error failed_without_fault(const RunResult& result, std::string_view when) const;
   [[nodiscard]] size_t baseline_runs() const { return baselines_.size() * 2; }
 
