@@ -21,6 +21,7 @@ def s3():
     return client
 """
 LOST = "Failed: FAILED: PutObject shop/{} was done, but its response was lost"
+OUTAGE = "Failed: FAILED: PutObject shop/{} found the service unavailable at every retry"
 EMPTY = "Failed: FAILED: ListObjectsV2 shop{} got an empty page, with a marker for the next"
 
 
@@ -92,8 +93,42 @@ def test_hangs(s3):
             "test_gives_up": "passed", "test_must_succeed": cut, "test_hangs": cut,
             "test_conflicts_with_itself": LOST.format("b (if-none-match)"),
             "test_lists": EMPTY.format(""), "test_lists_without_faults": "passed",
-            "test_checked_by_its_fixture":
-                "Failed: FAILED: PutObject shop/a found the service unavailable at every retry"})
+            "test_checked_by_its_fixture": OUTAGE.format("a")})
+
+    def test_a_check_may_raise_instead_of_asserting(self):
+        results = results_of('''
+pytestmark = pytest.mark.strata_fault_test(only="outage:PutObject:*")
+def save(s3):
+    with __import__("contextlib").suppress(Exception):
+        s3.put_object(Bucket="shop", Key="b")
+
+def test_by_a_read(s3):
+    save(s3)
+    s3.get_object(Bucket="shop", Key="b")
+
+def test_without_faults(strata, s3):
+    save(s3)
+    with strata.no_faults():
+        s3.list_objects_v2(Bucket="shop")["Contents"][1]
+
+def test_by_a_finalizer(s3, request):
+    request.addfinalizer(lambda: s3.get_object(Bucket="shop", Key="b"))
+    save(s3)
+
+def test_in_a_subtest(s3, subtests):
+    save(s3)
+    with subtests.test():
+        assert s3.list_objects_v2(Bucket="shop")["KeyCount"] == 2
+
+@pytest.mark.strata_fault_test(only="cut")
+def test_a_later_read_is_no_retry(s3):
+    try:
+        s3.get_object(Bucket="shop", Key="a")["Body"].read()
+    finally:
+        s3.get_object(Bucket="shop", Key="a")
+''')
+        self.assertEqual(results.pop("test_a_later_read_is_no_retry"), "passed")
+        self.assertEqual(list(results.values()), [OUTAGE.format("b")] * 4)
 
     def test_pytests_own_ways_are_kept(self):
         results = results_of('''
@@ -122,13 +157,19 @@ class TestMethods:
         pass
 
 @pytest.mark.strata_fault_test(runs=1)
+@mock_aws
 class Case(unittest.TestCase):
+    def setUp(self):
+        self.s3 = boto3.client("s3", region_name="us-east-1")
+        self.s3.create_bucket(Bucket="shop")
+        self.s3.put_object(Bucket="shop", Key="a", IfNoneMatch="*")
+
     def test_unittest(self):
-        with mock_aws():
-            s3 = boto3.client("s3", region_name="us-east-1")
-            s3.create_bucket(Bucket="shop")
-            s3.put_object(Bucket="shop", Key="a")
-            self.assertEqual(s3.list_objects_v2(Bucket="shop")["KeyCount"], 1)
+        self.assertEqual(self.s3.list_objects_v2(Bucket="shop")["KeyCount"], 1)
+
+@pytest.mark.strata_fault_test(runs=1)
+def test_without_mock_aws(s3):
+    s3.put_object(Bucket="shop", Key="b")
 
 @pytest.mark.strata_fault_test(job=2)
 def test_typo(strata):
@@ -138,6 +179,7 @@ def test_typo(strata):
         self.assertEqual(results, {
             "test_fresh[x]": "passed", "test_fresh[y]": "passed", "test_skipped": "its own reason",
             "test_fails_by_itself": "AssertionError: its own message", "test_unittest": EMPTY.format(""),
+            "test_without_mock_aws": "passed",
             "test_no_request": "Failed: strata_fault_test: the test sent no request to Strata"})
 
     def test_the_option_chooses_one_fault(self):

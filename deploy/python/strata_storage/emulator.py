@@ -40,6 +40,7 @@ class Emulator(Server):
         self._aws = clients.AwsClients()
         self._watches: list[Watch] = []
         self._pauses = 0
+        self._failed_check: Optional[Exception] = None  # the last exception that left no_faults()
 
     def __enter__(self) -> "Emulator":
         super().__enter__()
@@ -112,11 +113,14 @@ class Emulator(Server):
     @contextlib.contextmanager
     def no_faults(self) -> Iterator[None]:
         """For a test's own checks: in this block, the marker strata_fault_test leaves requests alone. Late writes and
-        held events land before it begins. Rules of fault() still apply."""
+        held events land before it begins, and any exception in it fails the run. Rules of fault() still apply."""
         self._pauses += 1
         try:
             self._pause_trial(True)
             yield
+        except Exception as error:
+            self._failed_check = error
+            raise
         finally:
             self._pauses -= 1
             self._pause_trial(self._pauses > 0)
