@@ -1,294 +1,248 @@
-// The phases of a crash test: set up, record the workload, then build and check each crash state.
+// The order of a crash test: for each pass record the workload, try the checker without a cut, and
+// check that pass's share of the crash states.
 #include "blockdev/crash_test/crash_test.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <poll.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdio>
+#include <deque>
 
-#include "blockdev/crash_test/log_device.h"
-#include "blockdev/crash_test/report.h"
-#include "blockdev/crash_test/served_disk.h"
-#include "blockdev/crash_test/settings.h"
+#include "blockdev/crash_test/filesystems.h"
+#include "blockdev/crash_test/recorder.h"
+#include "blockdev/crash_test/state_checker.h"
 #include "blockdev/export/host/attachment.h"
-#include "blockdev/export/host/command.h"
 #include "common/base/parse.h"
-#include "common/runtime/harness/user_command.h"
 #include "common/runtime/harness/worker.h"
 
 namespace strata::crash_test {
 namespace {
 
-using harness::check_interrupt;
-using harness::CommandResult;
-using harness::indented;
-using harness::MarkPipe;
-using harness::UserCommand;
+// A pass gives up when it has skipped this many states more than it has checked.
+constexpr uint64_t kSkippedSurplusMax = 50;
 
-Result<RecordingWriter> new_recording(const std::string& path, const VolumeSpec& volume,
-                                      uint64_t limit_bytes) {
-  UniqueFd file(open(path.c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
-  if (!file.valid()) return errno_error(errno, "making the recording " + path);
-  Result<RecordingWriter> writer = RecordingWriter::create(std::move(file), volume, limit_bytes);
-  if (!writer.ok()) (void)unlink(path.c_str());
-  return writer;
+// A recording whose states are being checked.
+struct OpenPass {
+  OpenPass(const RunContext& run, PassReport& its_report, std::string its_path, Recording opened)
+      : report(its_report),
+        path(std::move(its_path)),
+        recording(std::move(opened)),
+        checker(run, recording),
+        picker(recording, run.settings.seed) {}
+
+  PassReport& report;
+  const std::string path;
+  const Recording recording;
+  StateChecker checker;
+  StatePicker picker;
+};
+
+Error with_checker_output(const std::string& message, const FailedState& failed) {
+  return Error(Code::kInvalidArgument,
+               fmt::format("{} {}\n{}", message, failed.what, harness::indented(failed.output)));
 }
 
 class CrashTest {
  public:
-  CrashTest(const CrashArguments& arguments, const CrashSettings& settings,
-            const WorkFolder& folder, const harness::Output& output)
-      : arguments_(arguments), settings_(settings), folder_(folder), output_(output) {
-    const std::string& named = arguments.replay.empty() ? arguments.recording : arguments.replay;
-    report_.recording = named.empty() ? folder.path + ".recording" : host::real_path(named);
+  explicit CrashTest(const RunContext& run) : run_(run), arguments_(run.arguments) {
+    const std::string& named = arguments_.replay.empty() ? arguments_.recording : arguments_.replay;
+    report_.recording = named.empty() ? run.folder.path + ".recording" : host::real_path(named);
   }
 
   int run() {
-    const Status done = record_and_check();
+    const Status done = arguments_.replay.empty() ? run_passes() : replay();
     progress_.end();
-    if (discard_recording_ && !report_.failed) (void)unlink(report_.recording.c_str());
-    folder_.remove();
+    keep_one_recording();
+    run_.folder.remove();
     if (!done.ok()) {
-      harness::show_error(output_, done.error().message);
+      harness::show_error(run_.output, done.error().message);
       return 1;
     }
     if (arguments_.check.empty()) return 0;
-    arguments_.json ? output_.json(report_json(report_, recording_))
-                    : output_.result(report_text(report_));
+    const OpenPass& shown = failed_in_ != nullptr ? *failed_in_ : open_.front();
+    report_.failed_pass = shown.report.pass;
+    report_.ready_seconds = shown.checker.ready_seconds();
+    arguments_.json ? run_.output.json(report_json(report_, shown.recording))
+                    : run_.output.result(report_text(report_, shown.recording));
     return report_.failed ? 1 : 0;
   }
 
  private:
-  Status record_and_check() {
-    if (arguments_.replay.empty()) TRY(record());
-    TRY_ASSIGN(recording_, Recording::open(report_.recording));
-    output_.note(fmt::format("The recording has {} ({}).", describe_workload(recording_),
-                             format_size(recording_.bytes)));
-    mounts_ = recording_.volume.has_filesystem() && why_cannot_mount().empty();
-    if (lacks_mount()) note_nbd_only();
-    if (settings_.state) return check_one(*settings_.state);
-    TRY(check_without_cut());
-    StatePicker picker(recording_, settings_.seed);
-    while (report_.states < settings_.states && !report_.failed) {
-      const std::optional<CrashState> state = picker.next();
-      report_.exhausted = !state;
-      if (!state) break;
-      progress_.show(fmt::format("Crash state {} of {}", report_.states + 1, settings_.states));
-      TRY(check_counted(*state));
+  Status replay() {
+    TRY(open_recording(report_.passes.emplace_back(), report_.recording));
+    OpenPass& pass = open_.back();
+    pass.report.pass = pass_of(pass.recording.volume);
+    if (pass.checker.lacks_mount()) run_.note_nbd_only();
+    if (run_.settings.state) return check_one(pass, *run_.settings.state);
+    TRY(check_without_cut(pass));
+    return check_states(pass, run_.settings.states);
+  }
+
+  Status run_passes() {
+    if (!run_.settings.volume.has_filesystem() && arguments_.filesystem.empty()) {
+      run_.note_nbd_only();
+    }
+    for (const Pass pass : run_.settings.passes) report_.passes.emplace_back().pass = pass;
+    const size_t count = report_.passes.size();
+    for (size_t index = 0; index < count && states_left() > 0; ++index) {
+      const uint64_t share = share_of_states(states_left(), index, count);
+      const Status recorded = record(index, share);
+      if (recorded.ok()) {
+        TRY(check_states(open_.back(), share));
+        continue;
+      }
+      // Not every workload can be repeated. That is an error only if the user asked for the pass.
+      TRY(harness::check_interrupt());
+      if (index == 0 || !arguments_.passes.empty()) return recorded;
+      report_.passes[index].error = recorded.error().message;
+    }
+    return spend_states_left();
+  }
+
+  // Passes with few states leave some for the others.
+  Status spend_states_left() {
+    for (OpenPass& pass : open_) {
+      if (states_left() == 0 || pass.report.exhausted || !pass.report.error.empty()) continue;
+      // The checker may rely on files outside the volume, which later passes have rewritten.
+      TRY_ASSIGN(const auto failed, pass.checker.check(pass.checker.without_cut()));
+      if (!failed) TRY(check_states(pass, states_left()));
     }
     return {};
   }
 
-  // The recording has a filesystem that this process cannot mount.
-  [[nodiscard]] bool lacks_mount() const { return recording_.volume.has_filesystem() && !mounts_; }
+  [[nodiscard]] uint64_t states_left() const {
+    return report_.failed ? 0 : run_.settings.states - report_.states();
+  }
+
+  Status record(size_t index, uint64_t states) {
+    PassReport& pass = report_.passes[index];
+    progress_.end();
+    if (report_.passes.size() > 1) {
+      run_.output.note(fmt::format("Pass {} of {}: {}.", index + 1, report_.passes.size(),
+                                   pass_name(pass.pass)));
+    }
+    // Beside the first recording, whose name it takes if it fails.
+    const std::string path =
+        index == 0 ? report_.recording
+                   : fmt::format("{}.{}.{}", report_.recording, getpid(), pass_name(pass.pass));
+    TRY_ASSIGN(traces_,
+               record_workload(run_, volume_for(pass.pass, run_.settings.volume), path, states));
+    // A replay could not tell that the recording is worthless.
+    if (index > 0 || arguments_.recording.empty() || traces_.volume_untouched) {
+      temporary_.push_back(path);
+    }
+    TRY(open_recording(pass, path));
+    return check_without_cut(open_.back());
+  }
+
+  Status open_recording(PassReport& pass, const std::string& path) {
+    TRY_ASSIGN(Recording recording, Recording::open(path));
+    run_.output.note(fmt::format("The recording has {} ({}).", describe_workload(recording),
+                                 format_size(recording.bytes)));
+    open_.emplace_back(run_, pass, path, std::move(recording));
+    return {};
+  }
+
+  // The recording that failed gets the name of the first.
+  void keep_one_recording() {
+    if (failed_in_ != nullptr) {
+      const std::string& path = failed_in_->path;
+      if (path != report_.recording && std::rename(path.c_str(), report_.recording.c_str()) != 0) {
+        report_.recording = path;
+      }
+      std::erase(temporary_, report_.recording);
+    }
+    for (const std::string& path : temporary_) (void)unlink(path.c_str());
+  }
 
   // Power cuts do not affect a plain folder, so a checker's result there proves nothing.
-  [[nodiscard]] Status require_checker_on_disk() const {
-    if (checker_used_disk_ || !(lacks_mount() || left_files_off_disk_)) return {};
+  [[nodiscard]] Status require_checker_on_disk(const StateChecker& checker) const {
+    if (checker.checker_used_disk() || !(checker.lacks_mount() || traces_.left_files_off_disk)) {
+      return {};
+    }
     return Error(Code::kInvalidArgument,
                  fmt::format("the checker does not use the disk at $CRASH_NBD, and no filesystem "
                              "is mounted at $CRASH_DIR, because {}",
                              why_cannot_mount()));
   }
 
-  void note_nbd_only() const {
-    output_.note(fmt::format("No filesystem is mounted, because {}: the disk is at $CRASH_NBD.",
-                             why_cannot_mount()));
-  }
-
-  // CRASH_DIR is set without a filesystem too: `rm -r $CRASH_DIR/*` must never mean the root.
-  [[nodiscard]] UserCommand user_command(const std::string& text, LogDevice& disk) const {
-    return {.text = text,
-            .environment = {"CRASH_DIR=" + folder_.mount_point(), "CRASH_MARKS=" + folder_.marks(),
-                            "CRASH_NBD=" + (mounts_ ? "" : folder_.nbd_uri())},
-            .output_file = folder_.output(),
-            .timeout = settings_.timeout,
-            .watch = [&disk] { return disk.catch_up(); }};
-  }
-
-  static Status run_to_success(std::string_view role, const UserCommand& command) {
-    TRY_ASSIGN(const CommandResult end, run_user_command(command));
-    if (end.failure.empty()) return {};
-    return Error(Code::kIo, fmt::format("the {} {}\n{}", role, end.failure, indented(end.output)));
-  }
-
-  Status record() {
-    const VolumeSpec& volume = settings_.volume;
-    mounts_ = volume.has_filesystem();
-    if (!mounts_ && arguments_.filesystem.empty()) note_nbd_only();
-    TRY_ASSIGN(RecordingWriter writer,
-               new_recording(report_.recording, volume, settings_.limit_bytes));
-    discard_recording_ = true;
-    LogDevice disk(volume.size_bytes, std::move(writer));
-    const Status ran = run_workload(disk);
-    // A full recording is the cause of whatever else went wrong.
-    TRY(disk.catch_up());
-    TRY(ran);
-    TRY(disk.finish());
-    discard_recording_ = arguments_.recording.empty();
-    return {};
-  }
-
-  Status run_workload(LogDevice& disk) {
-    ServedDisk served(disk, folder_);
-    TRY(served.listen());
-    if (mounts_) {
-      TRY(served.attach());
-      TRY(served.make_filesystem(settings_.volume));
-      const Status mounted = served.mount(settings_.volume);
-      if (!mounted.ok() && !arguments_.mount_options.empty()) {
-        return mounted.error().with_context("--mount-options " + arguments_.mount_options);
-      }
-      TRY(mounted);
-    } else {
-      TRY(folder_.make_plain_folder());
-    }
-    if (!arguments_.setup.empty()) {
-      output_.note("Running the setup.");
-      UserCommand setup = user_command(arguments_.setup, disk);
-      setup.environment.emplace_back("CRASH_MARKS=/dev/null");
-      TRY(run_to_success("setup", setup));
-    }
-    if (mounts_) {
-      TRY(host::run_or_fail({"sync", "-f", folder_.mount_point()}, kSyncTime));
-    } else {
-      TRY(folder_.make_plain_folder());  // the setup may have removed it
-    }
-    output_.note("Recording the workload.");
-    TRY_ASSIGN(MarkPipe marks, MarkPipe::create(folder_.marks()));
-    UserCommand workload = user_command(arguments_.run, disk);
-    workload.wake = marks.descriptor();
-    TRY(disk.begin(std::move(marks)));
-    TRY(run_to_success("workload", workload));
-    if (mounts_) return commit_journal();
-    // Remove the folder: its absence shows the checker of a bare disk that nothing is mounted.
-    const bool has_files = rmdir(folder_.mount_point().c_str()) != 0 && errno == ENOTEMPTY;
-    left_files_off_disk_ = has_files && arguments_.filesystem.empty();
-    return {};
-  }
-
-  // Left alone, a filesystem commits its journal seconds before it writes back data. An unmount
-  // does both at once, and would hide the states in between: files renamed but still empty.
-  [[nodiscard]] Status commit_journal() const {
-    const std::string point = folder_.mount_point();
-    TRY_ASSIGN(const std::string names, host::run_or_fail({"ls", "-A", point}));
-    if (names.empty() || names == "lost+found") {
-      output_.note("The workload left no file on the volume. Does it write below $CRASH_DIR?");
-    }
-    (void)host::run_command({"touch", "-a", point});
-    (void)host::run_command({"sync", point}, kSyncTime);
-    return {};
-  }
-
-  [[nodiscard]] CrashState without_cut() const {
-    return {recording_.workload.size(), layers::Keep::kAll};
+  [[nodiscard]] Status require_workload_on_volume() const {
+    if (!traces_.volume_untouched) return {};
+    return Error(Code::kInvalidArgument,
+                 "the workload wrote nothing to the volume, so there is nothing to test: it must "
+                 "keep its data below $CRASH_DIR");
   }
 
   // Runs the checker on the disk without a power cut, to tell a faulty checker from a crash bug.
-  Status check_without_cut() {
-    if (std::ranges::none_of(recording_.workload, &Entry::changes_disk)) {
+  Status check_without_cut(OpenPass& pass) {
+    if (std::ranges::none_of(pass.recording.workload, &Entry::changes_disk)) {
       std::string message = "the workload wrote nothing to the disk";
-      if (!mounts_) message += "; it is at $CRASH_NBD, and $CRASH_DIR is not on it";
+      if (!pass.checker.mounts()) message += "; it is at $CRASH_NBD, and $CRASH_DIR is not on it";
       if (!why_cannot_mount().empty()) message += " (" + why_cannot_mount() + ")";
       return Error(Code::kInvalidArgument, message);
     }
-    TRY_ASSIGN(const auto failed, check(without_cut()));
-    Status on_disk = require_checker_on_disk();
+    TRY_ASSIGN(const auto failed, pass.checker.check(pass.checker.without_cut()));
+    Status on_disk = require_workload_on_volume();
+    if (on_disk.ok()) on_disk = require_checker_on_disk(pass.checker);
     if (!failed) return on_disk;
-    if (!on_disk.ok()) {
-      return Error(Code::kInvalidArgument, fmt::format("{}; {}\n{}", on_disk.error().message,
-                                                       failed->what, indented(failed->output)));
-    }
-    return Error(Code::kInvalidArgument,
-                 fmt::format("even without a power cut, after the whole workload, {}\n{}",
-                             failed->what, indented(failed->output)));
+    return with_checker_output(on_disk.ok() ? "even without a power cut, after the whole workload,"
+                                            : on_disk.error().message + ";",
+                               *failed);
   }
 
-  Status check_one(const CrashState& state) {
-    TRY(check_counted(state));
-    if (arguments_.check.empty() || require_checker_on_disk().ok()) return {};
+  Status check_one(OpenPass& pass, const CrashState& state) {
+    StateChecker& checker = pass.checker;
+    if (arguments_.check.empty()) return checker.hold(state);
+    TRY_ASSIGN(std::optional<FailedState> failed, checker.check(state));
     // Before the first mark the checker may have no reason to read the disk: try without a cut.
-    TRY(check(without_cut()));
-    return require_checker_on_disk();
-  }
-
-  Status check_counted(const CrashState& state) {
-    TRY_ASSIGN(report_.failed, check(state));
-    ++report_.states;
+    if (!require_checker_on_disk(checker).ok()) TRY(checker.check(checker.without_cut()));
+    TRY(require_checker_on_disk(checker));
+    if (failed) checker.diagnose(*failed);
+    count_state(pass, std::move(failed));
     return {};
   }
 
-  Result<std::optional<FailedState>> check(const CrashState& state) {
-    TRY(check_interrupt());
-    const SteadyTime start = std::chrono::steady_clock::now();
-    TRY_ASSIGN(CrashedDisk crashed, build_state(recording_, state));
-    TRY_ASSIGN(RecordingWriter scratch,
-               new_recording(folder_.scratch(), recording_.volume, settings_.limit_bytes));
-    (void)unlink(folder_.scratch().c_str());
-    LogDevice disk(recording_.volume.size_bytes, std::move(scratch), std::move(crashed.content));
-    ServedDisk served(disk, folder_);
-    TRY(served.listen());
-    if (mounts_) TRY(served.attach());
-    if (lacks_mount()) TRY(folder_.make_plain_folder());
-    const Status mounted = mounts_ ? served.mount(recording_.volume) : Status();
-    TRY(disk.catch_up());
-    report_.ready_seconds.push_back(
-        std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count());
-    FailedState failed{.state = state,
-                       .what = "the filesystem cannot be mounted",
-                       .output = mounted.ok() ? "" : mounted.error().message,
-                       .last_mark = std::nullopt,
-                       .unflushed = crashed.unflushed,
-                       .lost = std::move(crashed.lost)};
-    if (crashed.marks > 0) failed.last_mark = recording_.marks[crashed.marks - 1];
-    if (arguments_.check.empty()) {
-      TRY(hold(failed, mounted, disk));
-      return std::optional<FailedState>();
-    }
-    if (!mounted.ok()) return std::optional(std::move(failed));
-    TRY(harness::write_marks(folder_.marks(), std::span(recording_.marks).first(crashed.marks)));
-    UserCommand checker = user_command(arguments_.check, disk);
-    checker.environment.push_back("CRASH_LAST_MARK=" + failed.last_mark.value_or(""));
-    TRY_ASSIGN(CommandResult end, run_user_command(checker));
-    checker_used_disk_ = checker_used_disk_ || served.was_used();
-    if (end.failure.empty()) return std::optional<FailedState>();
-    failed.what = "the checker " + end.failure;
-    failed.output = std::move(end.output);
-    return std::optional(std::move(failed));
-  }
-
-  // Keeps the state available until Ctrl-C. An unmountable state is still served, for fsck.
-  Status hold(const FailedState& state, const Status& mounted, LogDevice& disk) const {
-    if (!mounted.ok()) output_.note(fmt::format("{}: {}", state.what, state.output));
-    if (state.last_mark) output_.note("Last mark before the cut: " + *state.last_mark);
-    output_.note(fmt::format("State {} is here until Ctrl-C; changes to it are thrown away:",
-                             state_name(state.state)));
-    const std::string unmounted = mounts_ ? folder_.disk_file() : folder_.nbd_uri();
-    output_.result((mounts_ && mounted.ok() ? folder_.mount_point() : unmounted) + "\n");
-    while (check_interrupt().ok()) {
-      TRY(disk.catch_up());
-      poll(nullptr, 0, 50);
+  Status check_states(OpenPass& pass, uint64_t count) {
+    PassReport& counts = pass.report;
+    for (const uint64_t goal = counts.states + count; counts.states < goal && !report_.failed;) {
+      const std::optional<CrashState> state = pass.picker.next();
+      counts.exhausted = !state;
+      if (!state) break;
+      progress_.show(
+          fmt::format("Crash state {} of {}", report_.states() + 1, run_.settings.states));
+      TRY_ASSIGN(std::optional<FailedState> failed, pass.checker.check(*state));
+      if (failed) pass.checker.diagnose(*failed);
+      if (failed && broke_itself(pass.recording.volume, *failed)) {
+        counts.skipped.push_back(*state);
+        if (counts.skipped.size() <= counts.states + kSkippedSurplusMax) continue;
+        return with_checker_output("the filesystem breaks in most states; in the last,", *failed);
+      }
+      count_state(pass, std::move(failed));
     }
     return {};
   }
 
-  static constexpr std::chrono::minutes kSyncTime{10};
+  // No program can prevent this, unless its mount options are the reason.
+  static bool broke_itself(const VolumeSpec& volume, const FailedState& failed) {
+    return failed.cause == Cause::kFilesystem && !failed.lost.empty() && !barriers_are_off(volume);
+  }
 
+  void count_state(OpenPass& pass, std::optional<FailedState> failed) {
+    ++pass.report.states;
+    report_.failed = std::move(failed);
+    if (report_.failed) failed_in_ = &pass;
+  }
+
+  const RunContext& run_;
   const CrashArguments& arguments_;
-  const CrashSettings& settings_;
-  const WorkFolder& folder_;
-  const harness::Output& output_;
-  Recording recording_;
   CrashReport report_;
-  bool mounts_ = false;
-  bool left_files_off_disk_ = false;  // the workload wrote to the plain folder instead
-  bool checker_used_disk_ = false;
-  bool discard_recording_ = false;
-  harness::Progress progress_{output_};
+  std::deque<OpenPass> open_;
+  const OpenPass* failed_in_ = nullptr;
+  std::vector<std::string> temporary_;  // recordings that are kept only if they fail
+  WorkloadTraces traces_;               // of the last recording
+  harness::Progress progress_{run_.output};
 };
 
 }  // namespace
@@ -304,8 +258,8 @@ int run_crash_test(const CrashArguments& arguments, const harness::Output& outpu
     output.error(folder.error().message);
     return 1;
   }
-  const Result<int> status = harness::run_in_worker(
-      [&] { return CrashTest(arguments, *settings, *folder, output).run(); });
+  const RunContext run{arguments, *settings, *folder, output};
+  const Result<int> status = harness::run_in_worker([&run] { return CrashTest(run).run(); });
   if (status.ok()) return *status;
   folder->remove();
   output.error(status.error().message);

@@ -15,6 +15,7 @@ struct CrashArguments {
   std::string check;
   std::string filesystem;
   std::string mount_options;
+  std::string passes;
   std::string size = "1G";
   std::string sector_size = "4096";
   std::string states = "100";
@@ -30,5 +31,10 @@ struct CrashArguments {
 // Returns the exit status: 0 if every state passed, 1 if one failed or the test could not be done,
 // 2 for wrong arguments. It forks: no thread may have been started.
 [[nodiscard]] int run_crash_test(const CrashArguments& arguments, const harness::Output& output);
+
+// A crash test starts the program again as `strata crash-test-subprocess JOB`, which must call
+// run_subprocess() and exit with its result.
+inline constexpr const char* kSubprocessCommand = "crash-test-subprocess";
+[[nodiscard]] int run_subprocess(const std::string& job, const harness::Output& output);
 
 }  // namespace strata::crash_test

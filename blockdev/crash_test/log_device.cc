@@ -57,20 +57,27 @@ Status LogDevice::record(const device::IoRequest& request) {
   return {};
 }
 
+// A step follows a sync, whose requests have brought in the earlier marks. So steps go first.
 Status LogDevice::record_marks() {
-  if (!marks_) return {};
-  TRY_ASSIGN(const std::vector<std::string> lines, marks_->take());
+  TRY(record_lines(steps_, EntryKind::kStep));
+  return record_lines(marks_, EntryKind::kMark);
+}
+
+Status LogDevice::record_lines(std::optional<harness::MarkPipe>& pipe, EntryKind kind) {
+  if (!pipe) return {};
+  TRY_ASSIGN(const std::vector<std::string> lines, pipe->take());
   for (const std::string& line : lines) {
-    TRY(writer_.append({.kind = EntryKind::kMark, .length = line.size()}, as_bytes(line)));
+    TRY(writer_.append({.kind = kind, .length = line.size()}, as_bytes(line)));
   }
   return {};
 }
 
-Status LogDevice::begin(harness::MarkPipe marks) {
+Status LogDevice::begin(harness::MarkPipe marks, std::optional<harness::MarkPipe> steps) {
   const MutexLock lock(mutex_);
   TRY(health_);
   TRY(writer_.append({.kind = EntryKind::kBegin}));
   marks_ = std::move(marks);
+  steps_ = std::move(steps);
   return {};
 }
 

@@ -31,8 +31,10 @@ class LogDevice final : public device::BlockDevice {
   // 0 or -errno. After the first failure every request fails.
   [[nodiscard]] int32_t serve(const device::IoRequest& request);
 
-  // The workload begins: what was written so far counts as durable, and marks are recorded.
-  [[nodiscard]] Status begin(harness::MarkPipe marks);
+  // The workload begins: what was written so far counts as durable, and the lines of the pipes
+  // are recorded as marks and steps.
+  [[nodiscard]] Status begin(harness::MarkPipe marks,
+                             std::optional<harness::MarkPipe> steps = std::nullopt);
   // Records pending marks. Returns the first failure, such as a full recording.
   [[nodiscard]] Status catch_up();
   // Ends the recording; no request follows.
@@ -40,6 +42,8 @@ class LogDevice final : public device::BlockDevice {
 
  private:
   [[nodiscard]] Status record_marks() REQUIRES(mutex_);
+  [[nodiscard]] Status record_lines(std::optional<harness::MarkPipe>& pipe, EntryKind kind)
+      REQUIRES(mutex_);
   [[nodiscard]] Status record(const device::IoRequest& request) REQUIRES(mutex_);
 
   const uint64_t size_bytes_;
@@ -47,6 +51,7 @@ class LogDevice final : public device::BlockDevice {
   RecordingWriter writer_ GUARDED_BY(mutex_);
   DiskMap content_ GUARDED_BY(mutex_);
   std::optional<harness::MarkPipe> marks_ GUARDED_BY(mutex_);
+  std::optional<harness::MarkPipe> steps_ GUARDED_BY(mutex_);
   Status health_ GUARDED_BY(mutex_);
 };
 

@@ -5,11 +5,13 @@
 #include <fmt/format.h>
 #include <sys/stat.h>
 #include <sys/uio.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
 
+#include "blockdev/crash_test/filesystems.h"
 #include "blockdev/device/layers/survivors.h"
 #include "common/base/digest/crc32c.h"
 #include "common/base/parse.h"
@@ -19,6 +21,8 @@ namespace strata::crash_test {
 namespace {
 
 constexpr std::string_view kRecordingMagic = "strata-record-1\n";
+// Only a recording with steps has this line, so older programs can read all others.
+constexpr std::string_view kStepsMagic = "strata-record-2\n";
 constexpr size_t kEntryHeadBytes = 24;
 constexpr uint64_t kEntryDataBytesMax = 32 * kMiB;
 constexpr uint64_t kCrashVolumeBytesMax = 64 * kTiB;
@@ -55,11 +59,14 @@ class RecordingReader {
 
   Status read_all() {
     data_.resize(kRecordingMagic.size());
-    if (!read_exactly(out_.file.get(), 0, data_).ok() || as_text(data_) != kRecordingMagic) {
+    if (!read_exactly(out_.file.get(), 0, data_).ok() ||
+        (as_text(data_) != kRecordingMagic && as_text(data_) != kStepsMagic)) {
       return Error(Code::kCorrupt, "it is not a recording of this version of strata crash-test");
     }
     next_ = kRecordingMagic.size();
+    const bool has_steps = as_text(data_) == kStepsMagic;
     TRY(read_volume());
+    out_.volume.has_steps = has_steps;
     for (uint64_t count = 1; count < kEntriesMax; ++count) {
       TRY_ASSIGN(const Entry entry, read_entry());
       if (entry.kind != EntryKind::kEnd) {
@@ -122,12 +129,13 @@ class RecordingReader {
     } else if (entry.kind == EntryKind::kBegin && !begun_) {
       begun_ = true;
       return {};
-    } else if (entry.kind == EntryKind::kMark && begun_) {
+    } else if (begun_ && (entry.kind == EntryKind::kMark ||
+                          (entry.kind == EntryKind::kStep && out_.volume.has_steps))) {
       mark_bytes_ += entry.length;
       if (entry.length > harness::kMarkBytesMax || mark_bytes_ > kAllMarksBytesMax) {
         return damaged("the marks are too long");
       }
-      out_.marks.push_back(to_string(data_));
+      (entry.kind == EntryKind::kMark ? out_.marks : out_.steps).push_back(to_string(data_));
     } else if (entry.kind != EntryKind::kFlush) {
       return damaged("an entry is unknown or misplaced");
     }
@@ -152,9 +160,9 @@ Status check_volume(const VolumeSpec& volume) {
       volume.size_bytes > kCrashVolumeBytesMax) {
     return Error(Code::kInvalidArgument, "the volume's size is a multiple of 4 KiB, up to 64 TiB");
   }
-  if (volume.filesystem != "ext4" && volume.filesystem != "xfs" && volume.has_filesystem()) {
+  if (volume.has_filesystem() && find_filesystem(volume.filesystem) == nullptr) {
     return Error(Code::kInvalidArgument,
-                 fmt::format("the filesystem is ext4, xfs or none, not '{}'",
+                 fmt::format("the filesystem is btrfs, ext4, xfs or none, not '{}'",
                              volume.filesystem.substr(0, 32)));
   }
   if (!volume.has_filesystem() && !volume.mount_options.empty()) {
@@ -171,13 +179,24 @@ Status check_volume(const VolumeSpec& volume) {
 Result<RecordingWriter> RecordingWriter::create(UniqueFd file, const VolumeSpec& volume,
                                                 uint64_t limit_bytes) {
   RecordingWriter out(std::move(file), limit_bytes);
-  TRY(write_both(out.descriptor(), 0, as_bytes(kRecordingMagic), {}));
+  TRY(write_both(out.descriptor(), 0, as_bytes(volume.has_steps ? kStepsMagic : kRecordingMagic),
+                 {}));
   out.bytes_ = kRecordingMagic.size();
   std::string text = fmt::format("....{} {}", volume.filesystem, volume.mount_options);
   store_little(reinterpret_cast<std::byte*>(text.data()), volume.sector_bytes);
   TRY(out.append({.kind = EntryKind::kVolume, .offset = volume.size_bytes, .length = text.size()},
                  as_bytes(text)));
   return out;
+}
+
+Result<RecordingWriter> RecordingWriter::create_file(const std::string& path,
+                                                     const VolumeSpec& volume,
+                                                     uint64_t limit_bytes) {
+  UniqueFd file(open(path.c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
+  if (!file.valid()) return errno_error(errno, "making the recording " + path);
+  Result<RecordingWriter> writer = create(std::move(file), volume, limit_bytes);
+  if (!writer.ok()) (void)unlink(path.c_str());
+  return writer;
 }
 
 Result<uint64_t> RecordingWriter::append(const Entry& entry, Bytes data) {
@@ -187,7 +206,7 @@ Result<uint64_t> RecordingWriter::append(const Entry& entry, Bytes data) {
                  fmt::format("the recording is full at {}; write less, or raise --recording-limit",
                              format_size(limit_bytes_)));
   }
-  if (entry.kind == EntryKind::kMark) mark_bytes_ += data.size();
+  if (entry.kind == EntryKind::kMark || entry.kind == EntryKind::kStep) mark_bytes_ += data.size();
   if (++entries_ > kEntriesMax || mark_bytes_ > kAllMarksBytesMax) {
     return Error(Code::kNoSpace,
                  fmt::format("the recording is full: it holds {} requests and marks, and {} of "

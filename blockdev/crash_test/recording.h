@@ -18,14 +18,15 @@ inline constexpr uint64_t kAllMarksBytesMax = 256 * kMiB;
 struct VolumeSpec {
   uint64_t size_bytes = kGiB;
   uint32_t sector_bytes = 4096;  // writes tear at multiples of this
-  std::string filesystem = {};   // "ext4", "xfs" or "none"
+  std::string filesystem = {};   // one of filesystems.h, or "none"
   std::string mount_options = {};
+  bool has_steps = false;  // the workload is recorded with steps (steps.h)
   [[nodiscard]] bool has_filesystem() const { return filesystem != "none"; }
 };
 // kInvalidArgument, saying what is wrong.
 [[nodiscard]] Status check_volume(const VolumeSpec& volume);
 
-enum class EntryKind : uint16_t { kVolume = 1, kWrite, kZero, kFlush, kMark, kBegin, kEnd };
+enum class EntryKind : uint16_t { kVolume = 1, kWrite, kZero, kFlush, kMark, kBegin, kEnd, kStep };
 
 struct Entry {
   EntryKind kind = EntryKind::kFlush;
@@ -44,6 +45,10 @@ class RecordingWriter {
   // file: empty, and open for reading and writing.
   [[nodiscard]] static Result<RecordingWriter> create(UniqueFd file, const VolumeSpec& volume,
                                                       uint64_t limit_bytes);
+  // The same in a new file; an existing one is refused.
+  [[nodiscard]] static Result<RecordingWriter> create_file(const std::string& path,
+                                                           const VolumeSpec& volume,
+                                                           uint64_t limit_bytes);
   // Returns the position of the data. kNoSpace when the recording is full.
   [[nodiscard]] Result<uint64_t> append(const Entry& entry, Bytes data = {});
   [[nodiscard]] int descriptor() const noexcept { return file_.get(); }
@@ -67,8 +72,9 @@ struct Recording {
   uint64_t bytes = 0;
   VolumeSpec volume;
   std::vector<Entry> setup;     // before the workload began; all of it is durable
-  std::vector<Entry> workload;  // writes, zeroes, flushes and marks
+  std::vector<Entry> workload;  // writes, zeroes, flushes, marks and steps
   std::vector<std::string> marks;
+  std::vector<std::string> steps;  // their texts
 };
 
 // kCorrupt if the file ends before `into` is full.

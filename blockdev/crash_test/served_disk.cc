@@ -15,6 +15,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "blockdev/crash_test/filesystems.h"
 #include "blockdev/export/host/attachment.h"
 #include "blockdev/export/host/command.h"
 #include "blockdev/export/host/device_use.h"
@@ -111,7 +112,8 @@ void WorkFolder::remove() const {
   // Nothing is deleted through a mount that is still there.
   std::error_code ignored;
   if (!may_have_mounts(path)) std::filesystem::remove_all(mount_point(), ignored);
-  for (const std::string& one : {mount_point(), socket(), marks(), output(), scratch(), path}) {
+  for (const std::string& one :
+       {mount_point(), socket(), marks(), steps(), file_list(), output(), scratch(), path}) {
     (void)::remove(one.c_str());
   }
 }
@@ -192,23 +194,22 @@ Status ServedDisk::attach() {
 }
 
 Status ServedDisk::make_filesystem(const VolumeSpec& volume) const {
-  // ext4 would otherwise fill its inode tables in the background, in every state anew.
-  const std::vector<std::string> ext4 = {
-      "mkfs.ext4", "-q", "-b", "4096", "-E", "nodiscard,lazy_itable_init=0", loop_};
-  const std::vector<std::string> xfs = {
-      "mkfs.xfs", "-q", "-K", "-s", fmt::format("size={}", volume.sector_bytes), loop_};
-  TRY(host::run_or_fail(volume.filesystem == "xfs" ? xfs : ext4, kFilesystemTime));
+  const std::vector<std::string> mkfs = mkfs_command(volume, loop_);
+  if (!host::has_program(mkfs.front())) {
+    return Error(Code::kNotFound,
+                 fmt::format("the program {} is not installed; it is in the package {}",
+                             mkfs.front(), find_filesystem(volume.filesystem)->package));
+  }
+  TRY(host::run_or_fail(mkfs, kFilesystemTime));
   return {};
 }
 
 Status ServedDisk::mount(const VolumeSpec& volume) const {
-  std::string options = volume.mount_options.empty() ? "" : volume.mount_options + ",";
-  // States of one recording have the same UUID, and may be mounted side by side.
-  options += volume.filesystem == "xfs" ? "nosuid,nodev,nouuid" : "nosuid,nodev";
-  TRY(host::run_or_fail(
-      {"mount", "-n", "-t", volume.filesystem, "-o", options, loop_, folder_.mount_point()},
-      kFilesystemTime));
-  return {};
+  const Result<std::string> mounted =
+      host::run_or_fail(mount_command(volume, loop_, folder_.mount_point()), kFilesystemTime);
+  if (mounted.ok()) return {};
+  TRY(check_kernel_has(volume));
+  return mounted.error();
 }
 
 }  // namespace strata::crash_test

@@ -35,6 +35,8 @@ struct WorkFolder {
   [[nodiscard]] std::string disk_file() const { return path + "/disk"; }
   [[nodiscard]] std::string socket() const { return path + "/nbd"; }
   [[nodiscard]] std::string marks() const { return path + "/marks"; }
+  [[nodiscard]] std::string steps() const { return path + "/steps"; }
+  [[nodiscard]] std::string file_list() const { return path + "/files"; }
   [[nodiscard]] std::string output() const { return path + "/output"; }
   [[nodiscard]] std::string scratch() const { return path + "/scratch"; }
   [[nodiscard]] std::string nbd_uri() const;
@@ -58,6 +60,7 @@ class ServedDisk final : public device::ExportTable {
   [[nodiscard]] Status listen();
   [[nodiscard]] Status attach();
   [[nodiscard]] Status make_filesystem(const VolumeSpec& volume) const;
+  // kUnsupported if the kernel lacks the filesystem.
   [[nodiscard]] Status mount(const VolumeSpec& volume) const;
   // Whether any client has asked for the disk.
   [[nodiscard]] bool was_used() const noexcept { return used_; }

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "blockdev/crash_test/filesystems.h"
 #include "common/base/parse.h"
 #include "common/runtime/harness/number_options.h"
 
@@ -19,9 +20,11 @@ Result<VolumeSpec> parse_volume(const CrashArguments& arguments, const std::stri
                  .mount_options = arguments.mount_options};
   if (out.filesystem.empty()) out.filesystem = no_mounts.empty() ? "ext4" : "none";
   const bool xfs = out.filesystem == "xfs";
-  const uint64_t least = xfs ? 300 * kMiB : out.has_filesystem() ? 16 * kMiB : 0;
-  TRY_ASSIGN(out.size_bytes, option_in_range("--size", parse_size(arguments.size), least,
-                                             UINT64_MAX, "at least 16M for ext4 and 300M for XFS"));
+  const Filesystem* const filesystem = find_filesystem(out.filesystem);
+  const uint64_t least = filesystem == nullptr ? 0 : filesystem->size_bytes_min;
+  TRY_ASSIGN(out.size_bytes,
+             option_in_range("--size", parse_size(arguments.size), least, UINT64_MAX,
+                             "at least 16M for ext4, 128M for btrfs and 300M for XFS"));
   TRY_ASSIGN(const uint64_t sector,
              option_in_range("--sector-size", parse_size(arguments.sector_size), 512, 4096,
                              "512 or 4096"));
@@ -51,6 +54,7 @@ Result<CrashSettings> parse_settings(const CrashArguments& arguments,
   }
   CrashSettings out;
   TRY_ASSIGN(out.volume, parse_volume(arguments, no_mounts));
+  TRY_ASSIGN(out.passes, choose_passes(arguments.passes, out.volume));
   TRY_ASSIGN(out.states, option_in_range("--states", whole_number(arguments.states), 1, kStatesMax,
                                          "from 1 to 1000000"));
   TRY_ASSIGN(out.seed, option_in_range("--seed", whole_number(arguments.seed), 0, UINT64_MAX, ""));

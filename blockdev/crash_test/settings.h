@@ -5,12 +5,14 @@
 #include <optional>
 
 #include "blockdev/crash_test/crash_test.h"
+#include "blockdev/crash_test/passes.h"
 #include "blockdev/crash_test/states.h"
 
 namespace strata::crash_test {
 
 struct CrashSettings {
   VolumeSpec volume;  // to record; a replay has its recording's
+  std::vector<Pass> passes;
   uint64_t states = 0;
   uint64_t seed = 0;
   uint64_t limit_bytes = 0;

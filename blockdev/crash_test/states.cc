@@ -92,6 +92,13 @@ Result<CrashedDisk> build_state(const Recording& recording, const CrashState& st
   return out;
 }
 
+std::optional<Step> step_at(const Recording& recording, uint64_t point) {
+  const auto happened = std::span(recording.workload).first(point);
+  if (happened.empty() || happened.back().kind != EntryKind::kStep) return std::nullopt;
+  const auto count = std::ranges::count(happened, EntryKind::kStep, &Entry::kind);
+  return step_from_text(recording.steps[static_cast<size_t>(count) - 1]);
+}
+
 StatePicker::StatePicker(const Recording& recording, uint64_t seed)
     : recording_(recording), random_(mix_bits(seed)) {
   bool dirty = false;
@@ -104,6 +111,35 @@ StatePicker::StatePicker(const Recording& recording, uint64_t seed)
     dirty = dirty || entry.changes_disk();
   }
   if (dirty) before_flushes_.push_back(recording.workload.size());
+  order_steps();
+}
+
+void StatePicker::order_steps() {
+  struct Candidate {
+    uint64_t point = 0;
+    size_t step = 0;
+    StepCounter::Counts counts = {};
+  };
+  std::vector<Candidate> candidates;
+  size_t step = 0;
+  bool changed = true;  // a call that failed or changed nothing leaves the same state as before
+  for (uint64_t index = 0; index < recording_.workload.size(); ++index) {
+    const Entry& entry = recording_.workload[index];
+    changed = changed || entry.changes_disk() || entry.kind == EntryKind::kMark;
+    if (entry.kind != EntryKind::kStep) continue;
+    if (std::exchange(changed, false)) candidates.push_back({index + 1, step});
+    ++step;
+  }
+  // Not std::shuffle, whose result differs between libraries.
+  for (size_t left = candidates.size(); left > 1; --left) {
+    std::swap(candidates[left - 1], candidates[draw() % left]);
+  }
+  StepCounter counter;
+  for (Candidate& one : candidates) {
+    one.counts = counter.count(step_from_text(recording_.steps[one.step]));
+  }
+  std::ranges::stable_sort(candidates, {}, &Candidate::counts);
+  for (const Candidate& one : candidates) after_steps_.push_back(one.point);
 }
 
 uint64_t StatePicker::draw() noexcept {
@@ -137,6 +173,10 @@ CrashState StatePicker::propose() {
 }
 
 std::optional<CrashState> StatePicker::next() {
+  if (!after_steps_.empty()) {
+    if (turn_ == after_steps_.size()) return std::nullopt;
+    return CrashState{after_steps_[turn_++], Keep::kAll};
+  }
   for (int repeats = 0; repeats < kRepeatsMax; ++repeats) {
     const CrashState state = propose();
     const CacheAtCut cache = cache_at_cut(recording_, state);

@@ -9,6 +9,7 @@
 
 #include "blockdev/crash_test/disk_map.h"
 #include "blockdev/crash_test/recording.h"
+#include "blockdev/crash_test/steps.h"
 #include "blockdev/device/layers/survivors.h"
 
 namespace strata::crash_test {
@@ -40,7 +41,11 @@ struct CrashedDisk {
 // kOutOfRange if the recording ends before the state's point.
 [[nodiscard]] Result<CrashedDisk> build_state(const Recording& recording, const CrashState& state);
 
-// Rotates through the kinds of crash states that expose common bugs; see the .cc file.
+// The step that is the last entry before `point`, which lies within the recording.
+[[nodiscard]] std::optional<Step> step_at(const Recording& recording, uint64_t point);
+
+// Rotates through the kinds of crash states that expose common bugs; see the .cc file. Of a
+// recording with steps it picks only those, the rarest first.
 class StatePicker {
  public:
   // The recording outlives it.
@@ -50,6 +55,7 @@ class StatePicker {
   [[nodiscard]] std::optional<CrashState> next();
 
  private:
+  void order_steps();
   [[nodiscard]] CrashState propose();
   [[nodiscard]] uint64_t draw() noexcept;
   [[nodiscard]] uint64_t one_of(const std::vector<uint64_t>& points);
@@ -59,6 +65,7 @@ class StatePicker {
   uint64_t turn_ = 0;
   std::vector<uint64_t> after_marks_;
   std::vector<uint64_t> before_flushes_;
+  std::vector<uint64_t> after_steps_;  // in the order in which they are tried
   std::set<uint64_t> seen_;
 };
 

@@ -16,6 +16,10 @@ constexpr const char* kCrashTestFooter =
     "  CRASH_MARKS      the workload writes a line to this file to set a mark;\n"
     "                   the checker reads from it the marks that were set before the cut\n"
     "  CRASH_LAST_MARK  for the checker: the last of those, or empty\n"
+    "Each pass runs the setup and the workload on a new filesystem:\n"
+    "  plain            the disk loses, reorders and tears unflushed writes\n"
+    "  syscalls         the cut falls between two system calls of the workload\n"
+    "  noauto_da_alloc  like plain, without ext4's early write of a file that replaces another\n"
     "Examples:\n"
     "  strata crash-test --run 'echo hi > $CRASH_DIR/a; echo saved > $CRASH_MARKS' \\\n"
     "                    --check '[ -z \"$CRASH_LAST_MARK\" ] || grep hi $CRASH_DIR/a'\n"
@@ -35,7 +39,7 @@ void add_crash_test_options(CLI::App& command, crash_test::CrashArguments& into)
   };
   CLI::Option* check =
       option("--check", into.check, "COMMAND", "The checker; it exits with 0 if a state is good");
-  option("--states", into.states, "N", "How many crash states to check");
+  option("--states", into.states, "N", "How many crash states to check, in all passes together");
   option("--seed", into.seed, "N", "Chooses the states");
   option("--timeout", into.timeout, "TIME", "For each run of a command");
   option("--recording-limit", into.recording_limit, "SIZE", "The most that a recording may take");
@@ -45,9 +49,11 @@ void add_crash_test_options(CLI::App& command, crash_test::CrashArguments& into)
       ->needs(replay);
   command.add_flag("--json", into.json, "Print JSON")->needs(check);
   group = kRecordingGroup;
-  option("--run", into.run, "COMMAND", "The workload; it is recorded once");
+  option("--run", into.run, "COMMAND", "The workload; it is recorded once in each pass");
   option("--setup", into.setup, "COMMAND", "Runs before the workload; no cut falls into it");
-  option("--fs", into.filesystem, "TYPE", "ext4 (the default for root), xfs or none");
+  option("--fs", into.filesystem, "TYPE", "ext4 (the default for root), xfs, btrfs or none");
+  option("--passes", into.passes, "LIST",
+         "Some of plain,syscalls,noauto_da_alloc; default: all that apply");
   option("--mount-options", into.mount_options, "LIST", "As for mount -o, such as nobarrier");
   option("--size", into.size, "SIZE", "The volume's size");
   option("--sector-size", into.sector_size, "BYTES", "Writes tear at 512 or 4096 bytes");
@@ -68,9 +74,27 @@ void refuse_idle_options(const CLI::App& command) {
   }
 }
 
+harness::Output crash_test_output() {
+  return {print, print_exact, print_note, print_error, print_progress, end_progress};
+}
+
+void add_crash_subprocess_command(CLI::App& program, CommandAction& chosen) {
+  CLI::App* command =
+      program.add_subcommand(crash_test::kSubprocessCommand, "Internal: a part of crash-test");
+  command->group("");
+  const auto job = std::make_shared<std::string>();
+  command->add_option("job", *job, "What to do")->required();
+  command->callback([&chosen, job] {
+    chosen = [job] {
+      return static_cast<ExitCode>(crash_test::run_subprocess(*job, crash_test_output()));
+    };
+  });
+}
+
 }  // namespace
 
 void add_crash_test_command(CLI::App& program, CommandAction& chosen) {
+  add_crash_subprocess_command(program, chosen);
   CLI::App* command =
       program.add_subcommand("crash-test", "Test whether a program's data survives power cuts");
   command->footer(kCrashTestFooter);
@@ -79,8 +103,7 @@ void add_crash_test_command(CLI::App& program, CommandAction& chosen) {
   command->callback([&chosen, command, arguments] {
     refuse_idle_options(*command);
     chosen = [arguments] {
-      return static_cast<ExitCode>(crash_test::run_crash_test(
-          *arguments, {print, print_exact, print_note, print_error, print_progress, end_progress}));
+      return static_cast<ExitCode>(crash_test::run_crash_test(*arguments, crash_test_output()));
     };
   });
 }

@@ -7,6 +7,7 @@ import json
 import os
 import shlex
 import subprocess
+import warnings
 from collections.abc import Sequence
 from typing import Any, Union
 
@@ -17,12 +18,13 @@ Command = Union[str, Sequence[Union[str, "os.PathLike[str]"]]]
 
 @dataclasses.dataclass(frozen=True)
 class CrashResult:
-    """How many crash states passed, and what the workload sent to the disk."""
+    """How many crash states passed, and what the workload sent to the disk in the first pass."""
 
     states: int
     writes: int
     flushes: int
     marks: int
+    passes: list[dict[str, Any]] = dataclasses.field(default_factory=list, compare=False)
 
 
 class CrashFailure(AssertionError):
@@ -37,6 +39,12 @@ class CrashFailure(AssertionError):
         self.output: str = failure["output"]
         self.recording: str = failure["recording"]
         self.command: str = failure["command"]
+        self.filesystem: str = report["filesystem"]
+        # A program of an earlier release reports none of the following.
+        self.mount_options: str = failure.get("mount_options", "")
+        self.pass_name: str = failure.get("pass", "plain")
+        self.cause: str = failure.get("cause", "unknown")
+        self.files: list[dict[str, Any]] = failure.get("files", [])
 
 
 def _for_shell(command: Command) -> str:
@@ -47,8 +55,9 @@ def crash_test(run: Command, check: Command, *, setup: Command | None = None,
                **options: str | int | os.PathLike[str]) -> CrashResult:
     """Records `run`, and runs `check` in many crash states. A command is a line for sh or a list of arguments.
 
-    Options are those of the command, as in fs="xfs", mount_options="noatime", states=200. Raises CrashFailure when a
-    state fails, and RuntimeError when the test cannot be done."""
+    Options are those of the command, as in fs="xfs", mount_options="noatime", states=200, passes="plain,syscalls".
+    Raises CrashFailure when a state fails, and RuntimeError when the test cannot be done, as when the workload never
+    touches the volume. Warns if the workload cannot be repeated for a later pass."""
     __tracebackhide__ = True
     given = {name: str(value) for name, value in options.items()}
     given.update(run=_for_shell(run), check=_for_shell(check))
@@ -68,4 +77,8 @@ def crash_test(run: Command, check: Command, *, setup: Command | None = None,
     report = json.loads(output)
     if not report["passed"]:
         raise CrashFailure(report)
-    return CrashResult(report["states"], report["writes"], report["flushes"], report["marks"])
+    passes = report.get("passes", [])
+    for one in passes:
+        if one["error"]:
+            warnings.warn(f"crash test: the pass {one['name']} was not tried, because {one['error']}", stacklevel=2)
+    return CrashResult(report["states"], report["writes"], report["flushes"], report["marks"], passes)

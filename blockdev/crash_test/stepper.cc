@@ -1,0 +1,162 @@
+// The three threads of a stepped workload: one starts the shell under the seccomp filter, one
+// receives the stopped calls, and one syncs.
+#include "blockdev/crash_test/stepper.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/ioctl.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <condition_variable>
+#include <deque>
+#include <future>
+
+#include "blockdev/crash_test/steps.h"
+#include "blockdev/crash_test/system_calls.h"
+#include "common/base/mutex.h"
+#include "common/base/thread.h"
+
+namespace strata::crash_test {
+namespace {
+
+// Its threads and waits end with the process, which the worker kills at the workload's timeout.
+class Stepper {
+ public:
+  explicit Stepper(const SteppedWorkload& workload)
+      : workload_(workload), sampler_(workload.states) {}
+
+  Status run() {
+    volume_.reset(open(workload_.folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    struct stat info{};
+    if (!volume_.valid() || fstat(volume_.get(), &info) != 0) {
+      return errno_error(errno, "opening " + workload_.folder);
+    }
+    folder_ = {workload_.folder, info.st_dev};
+    pipe_.reset(open(workload_.step_pipe.c_str(), O_WRONLY | O_CLOEXEC));
+    if (!pipe_.valid()) return errno_error(errno, "opening " + workload_.step_pipe);
+    std::future<Result<UniqueFd>> installed = installed_.get_future();
+    TRY_ASSIGN(std::thread shell, start_thread("the workload", [this] { run_shell(); }));
+    Result<UniqueFd> listener = installed.get();
+    if (!listener.ok()) {
+      shell.join();
+      return listener.error();
+    }
+    listener_ = std::move(*listener);
+    const Result<std::thread> receiver =
+        start_thread("the workload's system calls", [this] { receive_calls(); });
+    if (!receiver.ok()) give_up(receiver.error());
+    take_steps();
+  }
+
+ private:
+  struct Pending {
+    Step step;
+    uint64_t call = 0;               // the notification's id
+    std::optional<int> exit_status;  // in place of a call: the shell has ended
+  };
+
+  [[noreturn]] static void give_up(const Error& error) {
+    fmt::print(stderr, "strata crash-test: {}\n", error.message);
+    _exit(1);
+  }
+
+  // A filter binds only the thread that installs it, and what that thread starts.
+  void run_shell() {
+    Result<UniqueFd> listener = intercept_file_changes();
+    const bool installed = listener.ok();
+    installed_.set_value(std::move(listener));
+    if (!installed) return;
+    const pid_t shell = fork();
+    if (shell == 0) {
+      execl("/bin/sh", "/bin/sh", "-c", workload_.command.c_str(), nullptr);
+      _exit(127);
+    }
+    int status = 0;
+    if (shell < 0 || waitpid(shell, &status, 0) != shell) {
+      give_up(errno_error(errno, "running the workload"));
+    }
+    request_last_step(WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status));
+    // Once no thread has the filter, the receiver's wait would return at once, again and again.
+    while (true) pause();
+  }
+
+  void request_last_step(int exit_status) {
+    const MutexLock lock(mutex_);
+    pending_.push_back({{last_call_, ""}, 0, exit_status});
+    has_pending_.notify_one();
+  }
+
+  // This thread never syncs: until a call is received, a signal can make it fail with EINTR.
+  void receive_calls() {
+    while (true) {
+      seccomp_notif call{};
+      if (ioctl(listener_.get(), SECCOMP_IOCTL_NOTIF_RECV, &call) != 0) {
+        if (errno == EINTR || errno == ENOENT) continue;  // ENOENT: the caller got a signal
+        give_up(errno_error(errno, "receiving a system call"));
+      }
+      const std::optional<std::string> text = describe_call(call, folder_);
+      if (!text || !hold_for_step(call.id, *text)) resume(call.id);
+    }
+  }
+
+  bool hold_for_step(uint64_t call, const std::string& text) {
+    const MutexLock lock(mutex_);
+    Step step{std::exchange(last_call_, text), text};
+    if (step.previous_call.empty() || !sampler_.wants(step)) return false;
+    pending_.push_back({std::move(step), call, std::nullopt});
+    has_pending_.notify_one();
+    return true;
+  }
+
+  void resume(uint64_t call) const {
+    seccomp_notif_resp reply{
+        .id = call, .val = 0, .error = 0, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE};
+    if (ioctl(listener_.get(), SECCOMP_IOCTL_NOTIF_SEND, &reply) != 0 && errno != ENOENT) {
+      give_up(errno_error(errno, "resuming a system call"));
+    }
+  }
+
+  Pending next_pending() {
+    UniqueLock lock(mutex_);
+    has_pending_.wait(lock, [this]() REQUIRES(mutex_) { return !pending_.empty(); });
+    Pending next = std::move(pending_.front());
+    pending_.pop_front();
+    return next;
+  }
+
+  [[noreturn]] void take_steps() {
+    while (true) {
+      const Pending next = next_pending();
+      if (syncfs(volume_.get()) != 0) give_up(errno_error(errno, "syncing the filesystem"));
+      const std::string line = step_text(next.step) + "\n";
+      if (write(pipe_.get(), line.data(), line.size()) < 0) {
+        give_up(errno_error(errno, "reporting a step"));
+      }
+      if (next.exit_status) _exit(*next.exit_status);
+      resume(next.call);
+    }
+  }
+
+  const SteppedWorkload& workload_;
+  WatchedFolder folder_;
+  UniqueFd volume_;
+  UniqueFd pipe_;
+  UniqueFd listener_;
+  std::promise<Result<UniqueFd>> installed_;
+  Mutex mutex_;
+  std::condition_variable has_pending_;
+  std::deque<Pending> pending_ GUARDED_BY(mutex_);  // at most one for each thread of the workload
+  std::string last_call_ GUARDED_BY(mutex_);
+  StepSampler sampler_ GUARDED_BY(mutex_);
+};
+
+}  // namespace
+
+Status run_in_steps(const SteppedWorkload& workload) {
+  return Stepper(workload).run();
+}
+
+}  // namespace strata::crash_test

@@ -1,0 +1,21 @@
+// Work on the mounted filesystem, which the process that serves its disk must not do itself. It
+// starts this program again, with the hidden command kSubprocessCommand.
+//
+// Thread rule: the main thread of the worker.
+#pragma once
+
+#include "blockdev/crash_test/file_list.h"
+#include "blockdev/crash_test/served_disk.h"
+#include "common/runtime/harness/user_command.h"
+
+namespace strata::crash_test {
+
+// The files of the mounted volume, with checksums.
+[[nodiscard]] Result<FileList> list_volume(const WorkFolder& folder);
+// The same without reading files or changing the disk. Any later change of a file alters the list.
+[[nodiscard]] Result<FileList> stat_volume(const WorkFolder& folder);
+// The workload, run by stepper.h. Its steps go to the folder's pipe.
+[[nodiscard]] harness::UserCommand in_steps(harness::UserCommand workload, const WorkFolder& folder,
+                                            uint64_t states);
+
+}  // namespace strata::crash_test
