@@ -99,7 +99,7 @@ usage: ./dev test [--asan | --tsan] [--full | --all] [--new-seeds] [--label LABE
   each, and it fails when it takes 6 seconds each
   --scarce fills and frees the server's disk, limits its memory, kills and restarts it at random for that
   long (ten minutes without a number), and checks that nothing is lost; as root, for it mounts a small disk
-  --power-cuts runs PostgreSQL and SQLite under strata crash-test, on ext4 and XFS: safe settings must pass 200
+  --power-cuts runs PostgreSQL and SQLite under strata crash-test, on ext4, XFS and btrfs: safe settings must pass 200
   crash states (or STATES), unsafe ones must fail within 20; as root, about ten minutes
   --ceph starts Ceph clusters on loopback, several servers on each, and kills both; and runs the client tests
   against two servers behind haproxy; about half an hour

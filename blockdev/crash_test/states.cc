@@ -136,7 +136,10 @@ void StatePicker::order_steps() {
   }
   StepCounter counter;
   for (Candidate& one : candidates) {
-    one.counts = counter.count(step_from_text(recording_.steps[one.step]));
+    const Step calls = step_from_text(recording_.steps[one.step]);
+    one.counts = counter.count(calls);
+    // The workload's end comes last: it is much like the disk without a cut, which has passed.
+    if (calls.next_call.empty()) one.counts.same_files = UINT64_MAX;
   }
   std::ranges::stable_sort(candidates, {}, &Candidate::counts);
   for (const Candidate& one : candidates) after_steps_.push_back(one.point);

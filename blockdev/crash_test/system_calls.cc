@@ -33,8 +33,10 @@ constexpr uint32_t kAuditArchitecture = AUDIT_ARCH_AARCH64;
 constexpr uint32_t kAuditArchitecture = 0;
 #endif
 
-// Older headers lack the first three, and <linux/fs.h> clashes with the C library's headers.
-constexpr uint32_t kWaitKillable = 1U << 5;  // SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV
+// Older headers lack the first five, and <linux/fs.h> clashes with the C library's headers.
+constexpr uint32_t kWaitKillable = 1U << 5;         // SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV
+constexpr uint32_t kSetListenerFlags = 0x40082104;  // SECCOMP_IOCTL_NOTIF_SET_FLAGS
+constexpr uint64_t kSyncWakeUp = 1;                 // SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP
 constexpr int kOpenat2 = 437;
 constexpr int kFchmodat2 = 452;
 constexpr uint32_t kCloneFile = 0x40049409;   // FICLONE
@@ -228,7 +230,11 @@ Result<UniqueFd> intercept_file_changes() {
     const auto flags = SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_SPEC_ALLOW | wait;
     UniqueFd listener(
         static_cast<int>(syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, flags, &program)));
-    if (listener.valid()) return listener;
+    if (listener.valid()) {
+      // Since Linux 6.6 the caller and the listener can hand the processor straight to each other.
+      (void)ioctl(listener.get(), kSetListenerFlags, kSyncWakeUp);
+      return listener;
+    }
     if (errno != EINVAL) break;
   }
   return errno_error(errno, "intercepting system calls with seccomp");

@@ -74,13 +74,14 @@ class Mounted(Runs):
             self.skipTest(reason)
         super().setUp()
 
-    def test_the_guide_finds_its_bug_and_its_fix_passes(self):
+    def test_the_guide_finds_its_bugs_and_its_fix_passes(self):
         (self.folder / "build/release").mkdir(parents=True)
         (self.folder / "build/release/strata").symlink_to(os.path.abspath(BINARY))
         (self.folder / "dev").symlink_to("/bin/true")
-        bug, fix = blocks_of("docs/guides/power-cuts.md", "sh")[:2]
-        self.assertLessEqual(len(bug.splitlines()), 10)
-        for block, status, words in ((bug, 1, "FAILED in crash state 1 "), (fix, 0, "Passed")):
+        in_place, unsynced, fix = blocks_of("docs/guides/power-cuts.md", "sh")[:3]
+        self.assertLessEqual(len(in_place.splitlines()), 10)
+        for block, status, words in ((in_place, 1, "after open(counter, O_TRUNC) and before write(counter)"),
+                                     (unsynced, 1, "FAILED in crash state 1 "), (fix, 0, "Passed")):
             done = subprocess.run(["sh", "-c", block.replace("sudo ", "").strip() + " --states 12"], cwd=self.folder,
                                   env=self.environment, capture_output=True, text=True, timeout=120, check=False)
             self.assertEqual(done.returncode, status, done.stderr)
@@ -242,7 +243,7 @@ open(os.environ["CRASH_MARKS"], "w").write("done\\n")""")
 
     def test_wrong_options(self):
         self.refused(2, "needs --run and --check", "--run", "true")
-        for option, value, words in (("--fs", "fat", "ext4, xfs or none"), ("--states", "0", "from 1 to"),
+        for option, value, words in (("--fs", "fat", "btrfs, ext4, xfs or none"), ("--states", "0", "from 1 to"),
                                      ("--sector-size", "1024", "512 or 4096"), ("--size", "1000T", "64 TiB")):
             self.refused(2, words, "--run", "true", "--check", "true", option, value)
         self.refused(2, "--replay excludes --size", "--replay", "x", "--check", "true", "--size", "2G")

@@ -85,7 +85,8 @@ def report_of(*arguments):
 
 def matrix():
     """(name, whether it is safe, arguments)"""
-    for filesystem in ("ext4", "xfs"):
+    has_btrfs = "btrfs" in pathlib.Path("/proc/filesystems").read_text()
+    for filesystem in ["ext4", "xfs"] + ["btrfs"] * has_btrfs:
         on = ["--fs", filesystem]
         # With a rollback journal, FULL does not sync the journal's removal, which is the commit; EXTRA does.
         for journal, synchronous, safe in (("wal", "full", True), ("delete", "extra", True), ("wal", "off", False),

@@ -1,0 +1,1 @@
+strata_tests(test_crash_test LABELS unit DEPS blockdev_crash_test common_base)
