@@ -95,7 +95,7 @@ class CrashTest {
       }
       // Not every workload can be repeated. That is an error only if the user asked for the pass.
       TRY(harness::check_interrupt());
-      if (index == 0 || !arguments_.passes.empty()) return recorded;
+      if (index == 0 || !arguments_.passes.empty()) return recorded.error();
       report_.passes[index].error = recorded.error().message;
     }
     return spend_states_left();

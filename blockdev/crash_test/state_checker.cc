@@ -32,8 +32,8 @@ Status StateChecker::serve(const CrashState& state,
   if (lacks_mount()) TRY(folder.make_plain_folder());
   const Status mounted = mounts_ ? served.mount(recording_.volume) : Status();
   TRY(disk.catch_up());
-  // Only a failure of mount itself says something about the state.
-  if (!mounted.ok() && mounted.error().code == Code::kUnsupported) return mounted;
+  // A kernel without the filesystem says nothing about the state.
+  if (!mounted.ok() && mounted.error().code == Code::kUnsupported) return mounted.error();
   ready_seconds_.push_back(
       std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count());
   return use({crashed, disk, served, mounted});

@@ -71,6 +71,7 @@ class Stepper {
     if (!installed) return;
     const pid_t shell = fork();
     if (shell == 0) {
+      setsid();  // as in the other passes: a signal to the workload's group must not come here
       execl("/bin/sh", "/bin/sh", "-c", workload_.command.c_str(), nullptr);
       _exit(127);
     }

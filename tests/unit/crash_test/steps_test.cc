@@ -55,8 +55,8 @@ TEST(Steps, random_names_do_not_make_every_call_a_step) {
 
 TEST(Steps, the_rare_one_is_checked_early_and_each_state_once) {
   const testing::TempFolder folder;
-  std::vector<Step> steps;
-  for (uint64_t n = 0; n < 100; ++n) steps.push_back(log_write(n));
+  std::vector<Step> steps(100);
+  for (size_t n = 0; n < steps.size(); ++n) steps[n] = log_write(n);
   steps[40] = {"open(settings, O_TRUNC)", "write(settings)"};
   steps[60] = {"idle", "write(log)"};
   write_steps(folder / "recording", steps);
