@@ -111,6 +111,13 @@ StatePicker::StatePicker(const Recording& recording, uint64_t seed)
     dirty = dirty || entry.changes_disk();
   }
   if (dirty) before_flushes_.push_back(recording.workload.size());
+  // The first flushes after the last mark commit the journal, often before any data is written
+  // back. ext4 takes two for it.
+  auto flush =
+      std::ranges::upper_bound(before_flushes_, after_marks_.empty() ? 0 : after_marks_.back());
+  for (; flush != before_flushes_.end() && at_commit_.size() < 2; ++flush) {
+    at_commit_.insert(at_commit_.begin(), *flush);
+  }
   order_steps();
 }
 
@@ -156,6 +163,11 @@ uint64_t StatePicker::one_of(const std::vector<uint64_t>& points) {
 }
 
 CrashState StatePicker::propose() {
+  if (turn_ == 1 && !at_commit_.empty()) {
+    const uint64_t point = at_commit_.back();
+    at_commit_.pop_back();
+    return {point, Keep::kAll};
+  }
   const uint64_t turn = turn_++;
   // A program that flushes too little has promised the most at its last mark.
   if (turn == 0 && !after_marks_.empty()) return {after_marks_.back(), Keep::kNone};

@@ -65,6 +65,7 @@ class StatePicker {
   uint64_t turn_ = 0;
   std::vector<uint64_t> after_marks_;
   std::vector<uint64_t> before_flushes_;
+  std::vector<uint64_t> at_commit_;    // still to be tried, from the back
   std::vector<uint64_t> after_steps_;  // in the order in which they are tried
   std::set<uint64_t> seen_;
 };

@@ -42,8 +42,8 @@ class BetweenSystemCalls(Mounting):
                  {"counter": "missing", "new": "extra"}),
                 ("{ printf key=; echo 1; } >> counter; sync counter", ("write(counter)",) * 2, {"counter": "short"})):
             with self.subTest(run):
-                report = self.report("--fs", filesystem, "--states", 8,
-                                     *commands(run, "tail -n 1 counter | grep -q '[0-9]'"))
+                which = ["--states", 4] if run == IN_PLACE else ["--passes", "syscalls"]
+                report = self.report("--fs", filesystem, *which, *commands(run, "tail -n 1 counter | grep -q '[0-9]'"))
                 failure = report["failure"]
                 self.assertTrue(failure, report["text"])
                 self.assertEqual((failure["filesystem"], failure["pass"], failure["cause"]),

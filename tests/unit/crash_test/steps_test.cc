@@ -21,15 +21,15 @@ void write_steps(const std::string& path, const std::vector<Step>& steps, bool h
   RecordingWriter writer =
       RecordingWriter::create_file(path, {.filesystem = "ext4", .has_steps = has_steps}, kGiB)
           .value();
-  writer.append({.kind = EntryKind::kBegin}).value();
+  (void)writer.append({.kind = EntryKind::kBegin}).value();
   for (const Step& step : steps) {
     if (step.previous_call != "idle") {
-      writer.append({.kind = EntryKind::kZero, .length = 4096}).value();
+      (void)writer.append({.kind = EntryKind::kZero, .length = 4096}).value();
     }
     const std::string text = step_text(step);
-    writer.append({.kind = EntryKind::kStep, .length = text.size()}, as_bytes(text)).value();
+    (void)writer.append({.kind = EntryKind::kStep, .length = text.size()}, as_bytes(text)).value();
   }
-  writer.append({.kind = EntryKind::kEnd}).value();
+  (void)writer.append({.kind = EntryKind::kEnd}).value();
 }
 
 TEST(Steps, a_long_workload_is_synced_seldom_but_at_its_rare_calls) {
