@@ -9,6 +9,7 @@ A comment in the page's source changes that:
 
     <!-- not run: REASON -->    the next block is left out
     <!-- file: NAME -->         the next block is written to this file
+    <!-- exit status: N -->     the next block's commands must end with this status
     <!-- given: COMMAND -->     is run here, and readers do not see it
 
 The server is `strata serve --testing` until the page starts another. It listens on free ports, which take the place of
@@ -34,7 +35,7 @@ from strata_server import BINARY, READY_SECONDS, wait_for
 
 COMMAND_SECONDS = 60
 USUAL_PORTS = {"9000": "s3", "9001": "admin", "10809": "nbd", "4443": "gcs", "10000": "azure", "4445": "gce"}
-PIECE = re.compile(r"^ *<!-- (?P<mark>not run|file|given): (?P<value>.+?) -->$"
+PIECE = re.compile(r"^ *<!-- (?P<mark>not run|file|exit status|given): (?P<value>.+?) -->$"
                    r"|^(?P<indent> *)```(?P<language>\w*)\n(?P<code>.*?)^ *```$", re.M | re.S)
 LOOPBACK = re.compile(r"\b(127\.0\.0\.1|localhost):(\d+)")
 
@@ -49,6 +50,7 @@ class Step:
     command: str = ""
     shown: list[str] = dataclasses.field(default_factory=list)  # lines of its output
     file: tuple[str, str] | None = None  # name and text, written before the command
+    status: str = "0"
 
 
 def is_complete(command: str) -> bool:
@@ -95,8 +97,9 @@ def steps_of(text: str) -> list[Step]:
                 steps.append(Step(line, file=(value, code)))
             elif mark is None and language == "python":
                 steps.append(Step(line, "python3 example.py", file=("example.py", code)))
-            elif mark is None and language in ("sh", "console"):
-                steps += commands_of(code, line + 1, language == "console")
+            elif mark != "not run" and language in ("sh", "console"):
+                commands = commands_of(code, line + 1, language == "console")
+                steps += [dataclasses.replace(step, status=value if mark else "0") for step in commands]
             mark = None
     return steps
 
@@ -142,14 +145,14 @@ class Reader:
             self.server.wait(20)
         shutil.rmtree(self.own)
 
-    def run(self, command: str) -> str:
+    def run(self, command: str, expected: str = "0") -> str:
         assert self.shell.stdin and self.shell.stdout
         (self.own / "command").write_text(command + "\n")
         print(f". {self.own}/command </dev/null >{self.own}/output 2>&1; echo $?", file=self.shell.stdin, flush=True)
         ended = select.select([self.shell.stdout], [], [], COMMAND_SECONDS)[0]
         status = self.shell.stdout.readline().strip() if ended else "none: it still runs"
         output = (self.own / "output").read_text(errors="replace")
-        if status != "0":
+        if status != expected:
             raise PageError(f"exit status {status}\n{output[-2000:]}")
         return output
 
@@ -198,7 +201,8 @@ class Reader:
             name, text = step.file
             (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
             (self.folder / name).write_text(self.with_real_ports(text) if name.endswith((".py", ".sh")) else text)
-        output = self.serve(step.command) if starts_server else self.run(self.with_real_ports(step.command))
+        output = (self.serve(step.command) if starts_server
+                  else self.run(self.with_real_ports(step.command), step.status))
         if (line := missing_line(step.shown, output)) is not None:
             raise PageError(f"the page shows\n{line}\nbut the output is\n{output[-2000:]}")
 

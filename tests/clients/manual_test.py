@@ -23,6 +23,7 @@ class WrongPages(unittest.TestCase):
         for page, complaint in [
             ("```sh\nstrata bucket create a-1\nstrata bucket make a-2\n```\n", "line 3: .*\nexit status 2"),
             ("```console\n$ echo 3 buckets\n4 volumes\n```\n", "the page shows\n4 volumes"),
+            ("<!-- exit status: 1 -->\n```sh\ntrue\n```\n", "exit status 0"),
             ("```python\nraise SystemExit(5)\n```\n", "exit status 5"),
             ("<!-- not run: only this one -->\n```sh\nexit\n```\n```sh\nfalse\n```\n", "line 6: false"),
             ("```sh\necho 127.0.0.1:81\n```\n", "not a listener"),
