@@ -24,6 +24,13 @@ Error only_grows(std::string_view name, uint64_t now) {
                            name, now));
 }
 
+// A copy of an image or a snapshot may end at any sector, as its original does: a GPT keeps its
+// backup in the last one.
+Status check_new_size(uint64_t size_bytes, const CreateOptions& options) {
+  const bool is_copy = !options.image.empty() || !options.seeds.empty() || options.fill;
+  return is_copy && check_image_size(size_bytes).ok() ? Status() : check_volume_size(size_bytes);
+}
+
 }  // namespace
 
 Result<VolumeInfo> Catalog::create(std::string_view name, uint64_t size_bytes,
@@ -31,6 +38,7 @@ Result<VolumeInfo> Catalog::create(std::string_view name, uint64_t size_bytes,
   TRY_ASSIGN(const auto turn, impl_->begin_change());
   TRY(check_volume_name(name));
   TRY(check_provision(options.provision));
+  if (!options.device) TRY(check_new_size(size_bytes, options));
   CHECK(options.id.empty() || is_volume_id(options.id), "not the id of a volume");
   CHECK(options.image.empty() || !options.device, "a device needs no image");
   if (!options.image.empty() && (!options.image.starts_with(kIncomingImage) ||
@@ -78,7 +86,6 @@ Status Catalog::Impl::check_name_free(std::string_view name) const {
 
 Result<VolumeInfo> Catalog::Impl::add(Metadata metadata, const CreateOptions& wanted,
                                       std::unique_ptr<ImageLock> image_lock) {
-  if (image_lock == nullptr) TRY(check_volume_size(metadata.size_bytes));
   TRY(check_name_free(metadata.name));
   TRY(check_capacity());
   if (is_of_other_store(metadata.name)) {

@@ -104,7 +104,6 @@ Result<VolumeInfo> Catalog::Impl::add_to_cluster(Metadata metadata, const Create
     if (options.why_no_cluster) return options.why_no_cluster();
     return Error(Code::kUnsupported, "this server has no cluster for volumes");
   }
-  TRY(check_volume_size(metadata.size_bytes));
   TRY(check_name_free(metadata.name));
   if (metadata.id.empty()) metadata.id = codec::to_hex(SystemRandom().bytes(kIdBytes / 2));
   ClusterVolumes::Fill fill = wanted.fill;

@@ -34,6 +34,8 @@ Status encrypt_file(io::File& file, const crypto::Secret& key) {
       TRY(file.write_at(at + from, piece));
     }
   }
+  // Each sector of a unit is encrypted on its own, so the padding can go again.
+  if (size != length) TRY(file.truncate(round_up(length, cipher::kSectorBytes)));
   return file.sync();
 }
 

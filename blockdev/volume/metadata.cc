@@ -24,6 +24,7 @@ Error corrupt(std::string_view what) {
 
 // The oldest format version that can express the metadata.
 uint64_t version_of(const Metadata& metadata) {
+  if (!metadata.device && metadata.size_bytes % kVolumeBytesMin != 0) return 9;
   if (!std::ranges::all_of(metadata.provision.layers, layers::fits_format_v7)) return 8;
   if (metadata.device && metadata.device->is_image()) return 7;
   const std::string& profile = metadata.provision.profile;
@@ -176,7 +177,7 @@ Result<Metadata> decode_metadata(Bytes file) {
   }
   Metadata metadata;
   const bool on_file = *version >= 7 && text.find("\nfile ") != std::string_view::npos;
-  const auto check_size = on_file ? check_image_size : check_volume_size;
+  const auto check_size = on_file || *version >= 9 ? check_image_size : check_volume_size;
   if (!take_first_lines(rest, metadata) || !check_volume_name(metadata.name).ok() ||
       !is_volume_id(metadata.id) || !check_size(metadata.size_bytes).ok()) {
     return corrupt(

@@ -14,7 +14,7 @@
 
 namespace strata::volume {
 
-inline constexpr uint64_t kMetadataVersion = 8;
+inline constexpr uint64_t kMetadataVersion = 9;
 // Larger than any valid file; larger files are not read.
 inline constexpr uint64_t kMetadataBytesMax = 4096;
 inline constexpr size_t kIdBytes = 32;  // hexadecimal digits

@@ -7,6 +7,7 @@
 #include <cstdint>
 
 #include "blockdev/volume/catalog.h"
+#include "blockdev/volume/image_file.h"
 #include "blockdev/volume/metadata.h"
 #include "common/base/check.h"
 
@@ -16,7 +17,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const auto decoded = volume::decode_metadata(file);
   if (decoded.ok()) {
     CHECK(volume::check_volume_name(decoded->name).ok());
-    CHECK(volume::check_volume_size(decoded->size_bytes).ok());
+    CHECK(volume::check_image_size(decoded->size_bytes).ok());
     // Version 1 is read and never written.
     const std::string written = volume::encode_metadata(*decoded);
     if (!as_text(file).starts_with("strata-volume 1")) CHECK(written == as_text(file));

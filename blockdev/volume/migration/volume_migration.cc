@@ -28,11 +28,6 @@ Result<volume::Metadata> metadata_of_copy(const volume::VolumeInfo& volume) {
   if (!volume.health.usable()) {
     return refusal(volume.health.problem + "; repair or delete it");
   }
-  if (volume.size_bytes % volume::kVolumeBytesMin != 0) {
-    return refusal(
-        "its image ends within a block of 4 KiB; pad it with `truncate -s %4096` and resize the "
-        "volume, or delete the volume, which leaves the file");
-  }
   volume::Metadata copy{.name = volume.name,
                         .id = volume.id,
                         .size_bytes = volume.size_bytes,

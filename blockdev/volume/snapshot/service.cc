@@ -184,14 +184,15 @@ Result<uint64_t> SnapshotService::create(const std::string& volume, const std::s
                                          const std::string& location, uint64_t rate,
                                          const SnapshotOptions& options) {
   TRY_ASSIGN(const volume::VolumeInfo info, deps_.catalog.show(volume));
-  if (info.size_bytes % volume::kVolumeBytesMin != 0) {
-    return Error(Code::kUnsupported,
-                 fmt::format("snapshots hold whole blocks of 4 KiB, and the image of '{}' ends "
-                             "within one; pad it with `truncate -s %4096` and resize the volume",
-                             info.name));
-  }
   // Other programs may have changed an image of the user while the server was stopped.
   const bool untracked = info.device && info.device->is_image();
+  if (untracked && info.size_bytes % volume::kVolumeBytesMin != 0) {
+    return Error(Code::kUnsupported,
+                 fmt::format("snapshots of an image in place need whole blocks of 4 KiB, and the "
+                             "image of '{}' ends within one; take the snapshot of a copy that "
+                             "`strata volume import` makes",
+                             info.name));
+  }
   TRY_ASSIGN(Repository * to, repository(location));
   Snapshotter::Request request{.volume_name = info.name,
                                .volume_id = info.id,
@@ -289,6 +290,7 @@ Result<volume::VolumeInfo> SnapshotService::restore_claimed(const std::string& n
                  fmt::format("the snapshot is of {}, more than the {} that the volume is to have",
                              format_size(manifest.size_bytes), format_size(wanted.size_bytes)));
   }
+  if (wanted.size_bytes > manifest.size_bytes) TRY(volume::check_volume_size(wanted.size_bytes));
   if (wanted.in_cluster) {
     return restore_in_cluster(manifest, repository, create_claim, volume, wanted);
   }

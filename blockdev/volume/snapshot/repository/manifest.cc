@@ -16,6 +16,7 @@ namespace {
 
 constexpr std::string_view kMagic = "STRASNAP";
 constexpr uint64_t kVolumeBytesUnit = 4096;
+constexpr uint64_t kVolumeSectorBytes = 512;
 constexpr size_t kFixedBytes = 104;
 constexpr size_t kTrailerBytes = kHashBytes;
 
@@ -58,7 +59,18 @@ class Writer {
 
 constexpr uint32_t kPlainVersion = 1;
 constexpr uint32_t kEncryptedVersion = 2;
+// Of a volume that ends within a block of 4 KiB.
+constexpr uint32_t kPlainSectorsVersion = 3;
+constexpr uint32_t kEncryptedSectorsVersion = 4;
 constexpr size_t kGenerationBytes = crypto::kGenerationDigits / 2;
+
+// The oldest version that can express the manifest.
+uint32_t version_of(const Manifest& manifest) {
+  if (manifest.size_bytes % kVolumeBytesUnit == 0) {
+    return manifest.data_key ? kEncryptedVersion : kPlainVersion;
+  }
+  return manifest.data_key ? kEncryptedSectorsVersion : kPlainSectorsVersion;
+}
 
 void write_key(Writer& writer, const crypto::SealedKey& key) {
   writer.number(static_cast<uint16_t>(key.master.size()));
@@ -113,12 +125,12 @@ Result<Manifest> read_fields(Bytes covered) {
   if (!is_name(out.name, kSnapshotNameBytesMax) || !is_name(out.volume_name, kVolumeNameBytesMax)) {
     return corrupt("a name is not one");
   }
-  if (version == kEncryptedVersion) {
+  if (version == kEncryptedVersion || version == kEncryptedSectorsVersion) {
     out.data_key = read_key(reader);
     if (!out.data_key) return corrupt("its data key is not one");
   }
   if (out.size_bytes == 0 || out.size_bytes > kVolumeChunksMax * kChunkBytes ||
-      out.size_bytes % kVolumeBytesUnit != 0 || created > INT64_MAX) {
+      out.size_bytes % kVolumeSectorBytes != 0 || created > INT64_MAX) {
     return corrupt("a value is not one that this program writes");
   }
   out.created_ms = static_cast<int64_t>(created);
@@ -148,7 +160,7 @@ ByteVector encode_manifest(const Manifest& manifest) {
   CHECK(manifest.chunks.size() <= kManifestChunksMax);
   Writer writer(512 + manifest.chunks.size() * kManifestEntryBytes);
   writer.bytes(as_bytes(kMagic));
-  writer.number(manifest.data_key ? kEncryptedVersion : kPlainVersion);
+  writer.number(version_of(manifest));
   writer.number(uint32_t{0});
   writer.id(manifest.id);
   writer.id(manifest.volume_id);

@@ -16,7 +16,7 @@
 
 namespace strata::repository {
 
-inline constexpr uint32_t kManifestVersion = 2;
+inline constexpr uint32_t kManifestVersion = 4;
 inline constexpr size_t kSnapshotNameBytesMax = 128;
 inline constexpr size_t kVolumeNameBytesMax = 64;
 inline constexpr size_t kIdDigits = 32;  // of a volume's and of a snapshot's id
