@@ -296,6 +296,17 @@ class VolumesOnCeph(unittest.TestCase):
         self.run_tool("qemu-img", "compare", "-f", "raw", "-F", "raw", source, copy)
         server.run_verb("volume", "delete", "image")
 
+    def test_an_image_that_ends_within_a_block_keeps_its_size(self):
+        server = self.gateway()
+        source = self.folder / "odd.raw"
+        source.write_bytes(os.urandom(5 * MIB + 1536))
+        server.run_verb("volume", "import", "odd", str(source), "--on", "ceph", "--encrypted")
+        server.run_verb("snapshot", "create", "odd", "--name", "odd")
+        server.run_verb("volume", "create", "odd-copy", "--from-snapshot", "odd", "--on", "ceph")
+        for name in ("odd", "odd-copy"):
+            server.run_verb("volume", "export", name, str(self.folder / name))
+            self.assertTrue((self.folder / name).read_bytes() == source.read_bytes(), name)
+
     def test_without_a_pool_it_says_what_is_missing(self):
         with StrataServer() as server:
             self.assertIn("--rbd-pool", self.refusal(server, "volume", "create", "v", "8M", "--on", "ceph"))

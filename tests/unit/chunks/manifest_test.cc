@@ -65,6 +65,18 @@ TEST(Manifest, every_flipped_bit_and_every_cut_is_refused) {
   flips_and_cuts_are_refused(encrypted_manifest());
 }
 
+TEST(Manifest, only_a_size_within_a_block_needs_the_later_versions) {
+  int version = 1;
+  for (const uint64_t more : {0U, 512U}) {
+    for (Manifest manifest : {some_manifest(), encrypted_manifest()}) {
+      manifest.size_bytes += more;
+      const ByteVector file = encode_manifest(manifest);
+      EXPECT_EQ(std::to_integer<int>(file[8]), version++);
+      EXPECT_EQ(decode_manifest(file).value(), manifest);
+    }
+  }
+}
+
 TEST(Manifest, a_newer_version_is_unsupported_and_not_corrupt) {
   ByteVector newer = encode_manifest(some_manifest());
   newer[8] = std::byte{kManifestVersion + 1};

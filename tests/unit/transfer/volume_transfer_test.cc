@@ -1,7 +1,10 @@
 #include "blockdev/volume/migration/volume_migration.h"
 
+#include <fmt/format.h>
+
 #include <cerrno>
 
+#include "blockdev/volume/volume_folder.h"
 #include "tests/support/snapshot_fixture.h"
 
 namespace strata::migration {
@@ -88,6 +91,18 @@ TEST_F(VolumeTransferTest, after_a_restart_it_finds_what_was_written_and_trimmed
     ASSERT_EQ(testing::BlockIo(lease->device()).range(device::Op::kTrim, 0, kMiB), 0);
   }
   begin();
+  copy_all();
+  expect_alike();
+}
+
+TEST_F(VolumeTransferTest, a_volume_that_ends_within_a_block_keeps_its_size) {
+  const std::string incoming = fmt::format("{}odd", volume::kIncomingImage);
+  const std::string folder = io::parent_path(catalog.create("even", kMiB)->folder);
+  ASSERT_TRUE(
+      io::write_file_atomic(files, io::join_path(folder, incoming), as_bytes("first")).ok());
+  ASSERT_TRUE(catalog.create("odd", kMiB + 512, {.image = incoming}).ok());
+  copy_all();
+  write("odd", kMiB + 508, "last");
   copy_all();
   expect_alike();
 }

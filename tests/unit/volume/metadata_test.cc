@@ -217,6 +217,16 @@ TEST(VolumeMetadata, a_file_cut_anywhere_or_with_more_behind_it_is_noticed) {
   EXPECT_FALSE(decode_metadata(as_bytes(good + std::string(10000, 'x'))).ok());
 }
 
+TEST(VolumeMetadata, a_size_within_a_block_needs_version_9) {
+  Metadata odd = example();
+  odd.size_bytes += 512;
+  const std::string text = encode_metadata(odd);
+  EXPECT_TRUE(text.starts_with("strata-volume 9\n"));
+  EXPECT_EQ(decode_metadata(as_bytes(text)).value().size_bytes, odd.size_bytes);
+  odd.size_bytes += 1;
+  EXPECT_FALSE(decode_metadata(as_bytes(encode_metadata(odd))).ok());
+}
+
 TEST(VolumeMetadata, a_newer_version_is_told_from_damage) {
   const std::string newer = fmt::format("strata-volume {}\nanything\n", kMetadataVersion + 1);
   const auto decoded = decode_metadata(as_bytes(newer));
