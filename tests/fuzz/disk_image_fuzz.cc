@@ -1,4 +1,4 @@
-// fuzz-deps: blockdev_device_image common_base_codec common_base
+// fuzz-deps: blockdev_device_image common_base_digest common_base_codec common_base
 // Whatever a file says of its disk, every part of that can be read or is refused; what was read
 // first is read again.
 #include <cstddef>

@@ -1,2 +1,2 @@
 find_package(fmt REQUIRED)
-strata_library(blockdev_device_image DEPS common_base_codec common_base fmt::fmt)
+strata_library(blockdev_device_image DEPS common_base_codec common_base_digest common_base fmt::fmt)

@@ -10,7 +10,7 @@
 #include "blockdev/device/image/vhd.h"
 #include "blockdev/device/image/vhd_layout.h"
 #include "blockdev/device/image/vmdk.h"
-#include "blockdev/device/image/vmdk_layout.h"
+#include "blockdev/device/image/vmdk_descriptor.h"
 #include "common/base/parse.h"
 
 namespace strata::image {
@@ -25,6 +25,9 @@ struct ForeignMagic {
 constexpr std::array kForeignMarks = {ForeignMagic{"qcow2", 0, kQcow2Magic},
                                       ForeignMagic{"VHDX", 0, "vhdxfile"},
                                       ForeignMagic{"VDI", 64, "\x7f\x10\xda\xbe"},
+                                      ForeignMagic{"QED", 0, {"QED\0", 4}},
+                                      ForeignMagic{"Parallels", 0, "WithoutFreeSpace"},
+                                      ForeignMagic{"Parallels", 0, "WithouFreSpacExt"},
                                       ForeignMagic{"gzip", 0, "\x1f\x8b\x08"},
                                       ForeignMagic{"xz", 0, "\xfd\x37zXZ"},
                                       ForeignMagic{"zstd", 0, "\x28\xb5\x2f\xfd"},
@@ -96,7 +99,7 @@ Result<Format> detect_format(ImageFile& file, std::string_view name) {
   TRY(file.read(0, first));
   TRY(file.read(file.size_bytes() - last.size(), last));
   const std::string_view head = as_text(first);
-  if (head.starts_with("KDMV") || head.starts_with(vmdk::kDescriptorMagic)) return Format::kVmdk;
+  if (head.starts_with("KDMV") || begins_vmdk_descriptor(head)) return Format::kVmdk;
   if (head.starts_with(vhd::kFooterCookie) ||
       as_text(last).find(vhd::kFooterCookie) ==
           round_up(file.size_bytes(), kSectorBytes) - file.size_bytes()) {

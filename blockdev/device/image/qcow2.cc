@@ -17,6 +17,7 @@ constexpr size_t kDiskBytesAt = 24;
 constexpr size_t kL1EntriesAt = 36;
 constexpr size_t kL1OffsetAt = 40;
 constexpr size_t kIncompatibleAt = 72;  // from version 3 on
+constexpr uint64_t kDirty = 1;
 constexpr uint64_t kMarkedCorrupt = 2;
 constexpr uint64_t kHasSubclusters = 16;
 constexpr uint32_t kClusterBitsMin = 9;
@@ -71,7 +72,7 @@ Status check_cluster(const ImageFile& file, const Shape& shape, Bytes entry, uin
   return check_within(file, word & kOffsetMask, std::min(length, shape.disk_bytes - offset));
 }
 
-Status check_tables(ImageFile& file, const Shape& shape, Bytes l1) {
+Status check_tables(ImageFile& file, const ImageFile& data, const Shape& shape, Bytes l1) {
   const uint64_t entries = shape.cluster_bytes() / shape.entry_bytes();
   uint64_t table_bytes = 0;
   for (size_t i = 0; i < l1.size() / sizeof(uint64_t); ++i) {
@@ -85,7 +86,7 @@ Status check_tables(ImageFile& file, const Shape& shape, Bytes l1) {
       const uint64_t offset = (i * entries + k) * shape.cluster_bytes();
       if (offset >= shape.disk_bytes) return {};
       const Bytes entry = Bytes(l2).subspan(k * shape.entry_bytes(), shape.entry_bytes());
-      TRY(check_cluster(file, shape, entry, offset));
+      TRY(check_cluster(data, shape, entry, offset));
     }
   }
   return {};
@@ -94,7 +95,7 @@ Status check_tables(ImageFile& file, const Shape& shape, Bytes l1) {
 }  // namespace
 }  // namespace qcow2
 
-Status check_qcow2_complete(ImageFile& file) {
+Status check_qcow2_complete(ImageFile& file, const ImageFile* data_file) {
   using namespace qcow2;
   TRY_ASSIGN(const ByteVector head, read_within(file, 0, kHeadBytes));
   const bool has_features = load_big<uint32_t>(&head[kRevisionAt]) >= 3;
@@ -109,7 +110,14 @@ Status check_qcow2_complete(ImageFile& file) {
   }
   TRY_ASSIGN(const ByteVector l1,
              read_within(file, load_big<uint64_t>(&head[kL1OffsetAt]), tables * sizeof(uint64_t)));
-  return check_tables(file, shape, l1);
+  return check_tables(file, data_file != nullptr ? *data_file : file, shape, l1);
+}
+
+Result<bool> is_qcow2_dirty(ImageFile& file) {
+  using namespace qcow2;
+  TRY_ASSIGN(const ByteVector head, read_within(file, 0, kHeadBytes));
+  return load_big<uint32_t>(&head[kRevisionAt]) >= 3 &&
+         (load_big<uint64_t>(&head[kIncompatibleAt]) & kDirty) != 0;
 }
 
 }  // namespace strata::image

@@ -11,6 +11,10 @@ namespace strata::image {
 inline constexpr std::string_view kQcow2Magic = "QFI\xfb";
 
 // kCorrupt unless every table and cluster of the disk lies within the file.
-[[nodiscard]] Status check_qcow2_complete(ImageFile& file);
+// data_file: the file that holds its clusters, if that is another.
+[[nodiscard]] Status check_qcow2_complete(ImageFile& file, const ImageFile* data_file = nullptr);
+
+// Whether its reference counts are out of date, as a crash leaves lazy ones. Its data is sound.
+[[nodiscard]] Result<bool> is_qcow2_dirty(ImageFile& file);
 
 }  // namespace strata::image

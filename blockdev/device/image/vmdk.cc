@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "blockdev/device/image/sparse_read.h"
+#include "blockdev/device/image/vmdk_descriptor.h"
 #include "blockdev/device/image/vmdk_layout.h"
 #include "common/base/codec/zlib.h"
 #include "common/base/parse.h"
@@ -100,6 +101,28 @@ class SparseVmdk final : public DiskImage {
                          return true;
                        });
   }
+  // Reads the tables, but no grain. A packed grain that is cut short fails to unpack later.
+  [[nodiscard]] Status check_grains_within_file() {
+    uint64_t table_bytes = 0;
+    for (uint64_t table = 0; table < directory_.size(); ++table) {
+      if (directory_[table] == 0) continue;
+      // Valid tables do not overlap, so the file's size bounds their total size.
+      table_bytes += table_.size();
+      if (table_bytes > file_.size_bytes()) return bad_vmdk("its tables overlap");
+      const uint64_t first = table * vmdk::kTableEntries;
+      for (uint64_t grain = first; grain < first + vmdk::kTableEntries; ++grain) {
+        if (grain * grain_bytes_ >= disk_bytes()) break;
+        TRY_ASSIGN(const uint32_t sector, grain_sector(grain));
+        const uint64_t length = header_.packed
+                                    ? vmdk::kGrainMarkerBytes
+                                    : std::min(grain_bytes_, disk_bytes() - grain * grain_bytes_);
+        if (sector > kZeroGrain && sector * kSectorBytes + length > file_.size_bytes()) {
+          return bad_vmdk("it is cut short");
+        }
+      }
+    }
+    return {};
+  }
 
  private:
   [[nodiscard]] Result<uint32_t> grain_sector(uint64_t grain) {
@@ -153,16 +176,15 @@ class SparseVmdk final : public DiskImage {
   uint32_t known_grain_ = 0;
 };
 
-}  // namespace
-
-Result<std::unique_ptr<DiskImage>> open_vmdk(ImageFile& file) {
+// alone: the file must be the whole disk, not an extent or the child of another.
+Result<std::unique_ptr<SparseVmdk>> open_sparse_vmdk(ImageFile& file, bool alone) {
   const uint64_t end = file.size_bytes();
   ByteVector bytes(std::min<uint64_t>(vmdk::kHeaderBytes, end));
   TRY(file.read(0, bytes));
-  if (as_text(bytes).starts_with(vmdk::kDescriptorMagic)) return needs_other_files();
+  if (begins_vmdk_descriptor(as_text(bytes))) return needs_other_files();
   if (end < 2 * vmdk::kHeaderBytes) return bad_vmdk("it is too short");
   TRY_ASSIGN(Header header, header_of(bytes));
-  TRY(check_descriptor(file, header));
+  if (alone) TRY(check_descriptor(file, header));
   if (header.directory_at == vmdk::kDirectoryAtEnd) {
     // The last sector is a marker, and the one before it the header once more.
     TRY(file.read(end - 2 * bytes.size(), bytes));
@@ -188,8 +210,19 @@ Result<std::unique_ptr<DiskImage>> open_vmdk(ImageFile& file) {
   for (size_t i = 0; i < tables; ++i) {
     directory[i] = load_little<uint32_t>(&raw[i * sizeof(uint32_t)]);
   }
-  return std::unique_ptr<DiskImage>(
-      std::make_unique<SparseVmdk>(file, header, std::move(directory)));
+  return std::make_unique<SparseVmdk>(file, header, std::move(directory));
+}
+
+}  // namespace
+
+Result<std::unique_ptr<DiskImage>> open_vmdk(ImageFile& file) {
+  TRY_ASSIGN(std::unique_ptr<DiskImage> disk, open_sparse_vmdk(file, true));
+  return disk;
+}
+
+Status check_sparse_vmdk_complete(ImageFile& file) {
+  TRY_ASSIGN(const auto extent, open_sparse_vmdk(file, false));
+  return extent->check_grains_within_file();
 }
 
 }  // namespace strata::image

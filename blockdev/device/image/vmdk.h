@@ -9,6 +9,8 @@
 namespace strata::image {
 
 [[nodiscard]] Result<std::unique_ptr<DiskImage>> open_vmdk(ImageFile& file);
+// kCorrupt unless the file is a sparse extent whose tables and grains all lie within it.
+[[nodiscard]] Status check_sparse_vmdk_complete(ImageFile& file);
 // Writes a streamOptimized VMDK, the variant that clouds import.
 [[nodiscard]] Result<std::unique_ptr<ImageWriter>> write_vmdk(DiskContent& disk);
 

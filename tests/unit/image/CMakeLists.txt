@@ -1,1 +1,1 @@
-strata_tests(test_image LABELS unit DEPS blockdev_device_image common_base_codec common_base)
+strata_tests(test_image LABELS unit DEPS blockdev_device_image common_base_digest common_base_codec common_base)
