@@ -8,9 +8,11 @@
 #include "blockdev/export/host/blank.h"
 #include "blockdev/export/host/command.h"
 #include "blockdev/export/host/device_use.h"
+#include "blockdev/export/host/partition_node.h"
 #include "blockdev/volume/export_name.h"
 #include "common/base/codec/text.h"
 #include "common/base/random.h"
+#include "common/base/strings.h"
 #include "strata/attach/attach_job.h"
 #include "strata/attach/volume_writer.h"
 #include "strata/base/control_client.h"
@@ -40,19 +42,38 @@ Status check_same(const host::Attachment& known, const AttachRequest& request) {
 Status equip(AttachJob& job, Attached& attached, const AttachRequest& request,
              uint64_t allocated_bytes) {
   host::Attachment& attachment = attached.attachment;
+  if (request.partition != 0) {
+    TRY_ASSIGN(attached.partition_device,
+               host::partition_node(attachment.device, request.partition));
+  }
+  const std::string device = attached.partition_device.value_or(attachment.device);
   if (!request.mkfs.empty()) {
-    TRY(host::check_blank(attachment.device, allocated_bytes));
+    TRY(host::check_blank(device, allocated_bytes));
     // Force the block size that suits volumes, which mkfs would not choose for a small filesystem.
     // It works with smaller sectors too.
     const std::vector<std::string> blocks = request.mkfs == "xfs"
                                                 ? std::vector<std::string>{"-s", "size=4096"}
                                                 : std::vector<std::string>{"-b", "4096"};
-    TRY(host::run_or_fail(
-        {"mkfs." + request.mkfs, "-q", blocks.front(), blocks.back(), attachment.device},
-        std::chrono::minutes(10)));
+    TRY(host::run_or_fail({"mkfs." + request.mkfs, "-q", blocks.front(), blocks.back(), device},
+                          std::chrono::minutes(10)));
   }
-  if (request.mount.empty() || attachment.mount == request.mount) return {};
-  return job.mount(attachment, request.mount, attached.why);
+  if (request.mount.empty()) return {};
+  if (attachment.mount != request.mount) {
+    attachment.partition = request.partition;
+    return job.mount(attachment, device, request.mount, attached.why);
+  }
+  if (request.partition == 0 || is_one_of(request.mount, host::mounts_of(device))) return {};
+  return Error(Code::kConflict,
+               fmt::format("another partition of the volume '{}' is mounted on {}; "
+                           "detach it first",
+                           attachment.volume, request.mount));
+}
+
+// A killed server or program left a dead attachment. It is made again, with the same mount.
+void take_over(const host::Attachment& dead, AttachRequest& request) {
+  if (request.mount.empty() && request.mkfs.empty()) request.mount = dead.mount;
+  if (request.partition == 0 && request.mount == dead.mount) request.partition = dead.partition;
+  if (request.image.empty()) request.image = dead.image;
 }
 
 Status check_no_writer(const AttachRequest& request) {
@@ -75,7 +96,9 @@ Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given
   TRY_ASSIGN(const routes::Volume volume,
              call_route(request.data, routes::kGetVolume, {request.volume}));
   TRY(check_usable(volume));
-  request.read_only = request.read_only || volume.read_only.value_or(false);
+  request.copy =
+      request.copy || (job.known() && job.known()->copy && job.known()->volume_id == volume.id);
+  request.read_only = request.read_only || request.copy || volume.read_only.value_or(false);
   if (request.read_only && !request.mkfs.empty()) {
     return Error(Code::kInvalidArgument, "a filesystem cannot be made read-only");
   }
@@ -90,9 +113,7 @@ Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given
     return out;
   }
   if (job.known()) {
-    // A killed server or program left a dead attachment. Redo it, with the same mount.
-    if (request.mount.empty() && request.mkfs.empty()) request.mount = job.known()->mount;
-    if (request.image.empty()) request.image = job.known()->image;
+    take_over(*job.known(), request);
     TRY(job.undo(true));
   }
   TRY_ASSIGN(const std::string method, choose_method(request.method, out.why));
@@ -105,7 +126,8 @@ Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given
                     .read_only = request.read_only,
                     .device = {},
                     .mount = {},
-                    .image = request.image};
+                    .image = request.image,
+                    .copy = request.copy};
   Status done = job.connect(out.attachment, request.ublk, out.why);
   const bool refused = !done.ok() && (done.error().code == Code::kUnsupported ||
                                       done.error().code == Code::kPermissionDenied);
@@ -124,7 +146,17 @@ Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given
 
 std::string broken_attachment(io::FileSystem& files, const std::string& data,
                               const volume::VolumeInfo& volume) {
-  const auto known = host::AttachmentStore(files, data).load(volume.name);
+  host::AttachmentStore store(files, data);
+  const auto known = store.load(volume.name);
+  if (!known.ok() && volume.attachments.empty()) {
+    // Earlier versions kept the record for root alone. The kernel tells of a loop device anyway.
+    const std::vector<std::string> loops = host::loops_over(store.disk_path(volume.name));
+    if (loops.empty()) return {};
+    return fmt::format(
+        "its attachment as {} is broken: it lost its connection to the server; mend it "
+        "with `strata volume attach {}`",
+        host::joined(loops), volume.name);
+  }
   if (!known.ok() || !*known) return {};
   const host::Attachment& one = **known;
   const bool connected = std::ranges::count(volume.attachments, volume::short_token(one.token)) > 0;

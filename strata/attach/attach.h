@@ -7,6 +7,7 @@
 // All are idempotent, and clean up after a server or a program that was killed.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -27,14 +28,18 @@ struct AttachRequest {
   std::string mount;  // mount it there
   UblkOptions ublk = {};
   std::string image = {};  // as Attachment::image
+  bool copy = false;       // as Attachment::copy
+  uint32_t partition = 0;  // the one for mkfs and mount; 0: the whole disk, or its one filesystem
 };
 
 struct Attached {
   host::Attachment attachment;
-  std::string why;       // why this method
-  bool already = false;  // it was attached before
+  std::string why;                              // why this method
+  bool already = false;                         // it was attached before
+  std::optional<std::string> partition_device;  // of the partition that was asked for
   JSON_FIELDS(Attached, attachment.volume, required(attachment.device), attachment.method,
-              attachment.read_only, attachment.mount, why, already)
+              attachment.read_only, attachment.mount, why, already, attachment.copy,
+              partition_device)
 };
 
 // Returns `wanted` if this host supports it, or the best method for "auto"; kUnsupported says what

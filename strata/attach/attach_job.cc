@@ -67,7 +67,9 @@ Status AttachJob::connect(host::Attachment& attachment, const UblkOptions& optio
                           std::string& why) {
   TRY(connect_once(attachment, options, host::kSectorBytesUsual, why));
   const Result<uint32_t> sector_bytes = host::sector_bytes_for(attachment.device);
-  if (sector_bytes.ok() && *sector_bytes != host::kSectorBytesUsual) {
+  if (!sector_bytes.ok()) {
+    why += "; its partitions are not known: " + sector_bytes.error().message;
+  } else if (*sector_bytes != host::kSectorBytesUsual) {
     remember(attachment);
     TRY(undo(true));
     why += fmt::format("; sectors of {} bytes, as its partition table has them", *sector_bytes);
@@ -77,7 +79,8 @@ Status AttachJob::connect(host::Attachment& attachment, const UblkOptions& optio
   return {};
 }
 
-Status AttachJob::mount(host::Attachment& attachment, const std::string& folder, std::string& why) {
+Status AttachJob::mount(host::Attachment& attachment, const std::string& device,
+                        const std::string& folder, std::string& why) {
   std::error_code failed;
   fs::create_directories(folder, failed);
   if (failed || !fs::is_directory(folder)) {
@@ -87,16 +90,18 @@ Status AttachJob::mount(host::Attachment& attachment, const std::string& folder,
     return Error(Code::kConflict, fmt::format("something is mounted on {} already", folder));
   }
   if (!fs::is_empty(folder, failed)) {
+    if (failed) return errno_error(failed.value(), "reading the folder " + folder);
     return Error(Code::kConflict, fmt::format("the folder {} is not empty", folder));
   }
   attachment.mount = folder;
   TRY(store_.save(attachment));
-  const auto mounted = host::mount_device(attachment.device, folder, attachment.read_only);
+  const auto mounted = host::mount_device(device, folder, attachment.read_only);
   if (mounted.ok()) {
     if (!mounted->empty()) why += "; " + *mounted;
     return {};
   }
   attachment.mount.clear();
+  attachment.partition = 0;
   TRY(store_.save(attachment));
   return mounted.error();
 }

@@ -39,9 +39,10 @@ class AttachJob {
   // Creates the device and its partitions. Appends remarks for the user to `why`.
   [[nodiscard]] Status connect(host::Attachment& attachment, const UblkOptions& options,
                                std::string& why);
-  // Mounts the device on an empty folder, which is created if missing.
-  [[nodiscard]] Status mount(host::Attachment& attachment, const std::string& folder,
-                             std::string& why);
+  // Mounts `device`, the attachment's or one of its partitions, on an empty folder, which is
+  // created if missing.
+  [[nodiscard]] Status mount(host::Attachment& attachment, const std::string& device,
+                             const std::string& folder, std::string& why);
   // Undoes every step. `force` does so even if the device is in use: only for a dead device.
   [[nodiscard]] Status undo(bool force);
 

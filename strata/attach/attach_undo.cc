@@ -12,6 +12,7 @@
 
 #include "blockdev/export/host/command.h"
 #include "blockdev/export/host/device_use.h"
+#include "blockdev/export/host/partition_node.h"
 #include "common/base/unique_fd.h"
 #include "common/base/wait_until.h"
 #include "strata/base/control_client.h"
@@ -25,6 +26,8 @@ namespace fs = std::filesystem;
 constexpr std::chrono::seconds kUndoTime{20};
 // A tracer stops a process again and again, but only for a moment.
 constexpr std::chrono::seconds kStoppedTime{2};
+// For programs that are ending because their files fail.
+constexpr std::chrono::seconds kLeaveMountTime{5};
 
 // Source: proc_pid_status(5).
 bool is_stopped(pid_t process) {
@@ -33,6 +36,19 @@ bool is_stopped(pid_t process) {
     if (line.starts_with("State:\tT") || line.starts_with("State:\tt")) return true;
   }
   return false;
+}
+
+// A loop device cannot be forced away from under a program, and a lazy unmount would only hide
+// which program that is.
+Status wait_for_users_to_leave(const std::string& loop) {
+  std::vector<std::string> users;
+  const auto have_left = [&] { return (users = host::filesystem_users_of(loop)).empty(); };
+  if (wait_until(have_left, kLeaveMountTime)) return {};
+  const std::vector<std::string> points = host::mounts_of(loop);
+  return Error(Code::kConflict,
+               fmt::format("{} is still in use by {}; end that, and try again",
+                           points.empty() ? "the filesystem on " + loop : host::joined(points),
+                           host::joined(users)));
 }
 
 }  // namespace
@@ -46,9 +62,12 @@ Status AttachJob::undo(bool force) {
   }
   // Each step below would block on a stopped FUSE process, and a dead device has nothing to lose.
   if (const pid_t stopped = force ? stopped_file_server() : 0; stopped != 0) kill(stopped, SIGKILL);
-  if (known_ && !known_->mount.empty()) TRY(unmount(known_->mount, force));
   const std::string disk = store_.disk_path(volume_);
   std::vector<std::string> devices = host::loops_over(disk);
+  for (const std::string& loop : devices) {
+    if (force) TRY(wait_for_users_to_leave(loop));
+  }
+  if (known_ && !known_->mount.empty()) TRY(unmount(known_->mount, force));
   if (known_ && known_->method == "nbd" && !known_->device.empty()) {
     devices.push_back(known_->device);
   }
@@ -123,7 +142,7 @@ Status AttachJob::release_device(const std::string& device, bool force) {
   if (!force) TRY(host::check_unused(device, true));
   for (const std::string& point : host::mounts_of(device))
     (void)host::run_command({"umount", "-l", point});
-  if (!host::partitions_of(device).empty()) (void)host::run_command({"partx", "--delete", device});
+  host::forget_partitions(device);
   if (device.starts_with("/dev/nbd")) {
     TRY(host::run_command({"nbd-client", "-d", device}));
     return {};
@@ -133,7 +152,9 @@ Status AttachJob::release_device(const std::string& device, bool force) {
   const std::string disk = store_.disk_path(volume_);
   if (wait_until([&] { return host::loops_over(disk).empty(); }, kUndoTime)) return {};
   TRY(host::check_unused(device, false));
-  return Error(Code::kConflict, fmt::format("{} is still held by the kernel", device));
+  return Error(Code::kConflict, fmt::format("{} is still in use, but not by anything that is seen "
+                                            "from here, as a mount in a container",
+                                            device));
 }
 
 Status AttachJob::wait_for_file_server() {

@@ -5,13 +5,17 @@
 
 #include <filesystem>
 #include <set>
+#include <utility>
 #include "blockdev/export/host/attachment.h"
 #include "blockdev/export/host/fuse_file.h"
+#include "blockdev/export/host/image_source.h"
 #include "blockdev/export/ublk/protocol.h"
 #include "blockdev/volume/catalog.h"
+#include "common/base/strings.h"
 #include "common/base/user_input.h"
 #include "common/runtime/io/posix_file_system.h"
 #include "strata/attach/attach.h"
+#include "strata/attach/attach_job.h"
 #include "strata/base/control_client.h"
 #include "strata/base/nbd_address.h"
 #include "strata/base/terminal.h"
@@ -22,7 +26,9 @@
 namespace strata::app {
 namespace {
 
-// The argument of attach and detach: a volume name or a raw image file.
+constexpr const char* kReadOnlyLayer = "read-only";
+
+// The argument of attach and detach: a volume name or an image file.
 struct AttachTarget {
   std::string volume;
   // The real path of the file if no volume is made of it yet; `volume` is then a free name for it.
@@ -57,6 +63,7 @@ Result<AttachTarget> find_attach_target(const std::string& data, const std::stri
   std::error_code unknown;
   if (of_file.empty() && !std::filesystem::is_regular_file(path, unknown)) {
     if (is_name.ok()) return AttachTarget{name_or_file};
+    if (unknown == std::errc::permission_denied) return errno_error(EACCES, "looking for " + path);
     return is_name.error().with_context(
         fmt::format("there is no file {}, and no such volume", path));
   }
@@ -71,11 +78,36 @@ Result<AttachTarget> find_attach_target(const std::string& data, const std::stri
   return AttachTarget{free_name_for(path, names), path};
 }
 
+// Only a raw image can be served in place. Any other is copied, and the copy refuses writes: they
+// would never reach the file, and detach would delete them. True if it made a copy.
+Result<bool> make_volume_of(VolumeArguments arguments, const std::string& file) {
+  const Status raw = host::check_raw_image(host::real_path(file), arguments.format);
+  if (raw.ok() || raw.error().code != Code::kUnsupported) {
+    TRY(create_in_place(arguments, file));
+    return false;
+  }
+  if (!arguments.mkfs.empty()) {
+    return Error(
+        Code::kInvalidArgument,
+        fmt::format("{0} is not a raw image, so it is attached read-only; for --mkfs make a "
+                    "volume of it: strata volume import NAME {0}",
+                    file));
+  }
+  // Find out before a long copy whether it can be attached at all.
+  std::string why;
+  TRY_ASSIGN(const std::string method, choose_method(arguments.method, why));
+  TRY(check_attach_rights(method));
+  arguments.partition = 0;
+  arguments.layers = {kReadOnlyLayer};
+  TRY(import_image(arguments, file));
+  return true;
+}
+
 // A volume that is created for an image file is deleted again if the attach fails.
 Result<Attached> attach_target(VolumeArguments arguments, const AttachTarget& target) {
-  arguments.name = target.volume;
+  const std::string file = expand_home(std::exchange(arguments.name, target.volume));
   const bool makes = !target.new_image.empty();
-  if (makes) TRY(create_in_place(arguments, target.new_image));
+  TRY_ASSIGN(const bool copy, makes ? make_volume_of(arguments, file) : false);
   io::PosixFileSystem files;
   Result<Attached> attached = attach_volume(
       files, {.data = arguments.data,
@@ -85,7 +117,9 @@ Result<Attached> attach_target(VolumeArguments arguments, const AttachTarget& ta
               .mkfs = arguments.mkfs,
               .mount = expand_home(arguments.mount),
               .ublk = {.queues = arguments.attach_queues, .copy = arguments.attach_copy},
-              .image = target.new_image});
+              .image = target.new_image,
+              .copy = copy,
+              .partition = arguments.partition});
   if (makes && !attached.ok()) {
     (void)call_route(arguments.data, routes::kDeleteVolume, {arguments.name});
   }
@@ -98,8 +132,14 @@ ExitCode attach(const VolumeArguments& arguments) {
   const Result<Attached> attached = attach_target(arguments, *target);
   if (!attached.ok()) return report(attached.error());
   const host::Attachment& now = attached->attachment;
+  if (now.copy && !arguments.read_only) {
+    print_note(
+        fmt::format("{0} is not a raw image, so a read-only copy of it is attached; to write, "
+                    "attach the volume that `strata volume import NAME {0}` makes",
+                    now.image));
+  }
   if (arguments.json) return print_json(codec::write_json(*attached));
-  print_exact(now.device + "\n");
+  print_exact(attached->partition_device.value_or(now.device) + "\n");
   print_note(fmt::format("volume {} is {}{} by {} ({}){}", now.volume, now.device,
                          now.read_only ? ", read-only," : "", now.method, attached->why,
                          now.mount.empty() ? "" : ", mounted on " + now.mount));
@@ -114,7 +154,12 @@ struct Detached {
 
 Status delete_image_volume(const std::string& data, const host::Attachment& known) {
   TRY_ASSIGN(const routes::Volume now, call_route(data, routes::kGetVolume, {known.volume}));
-  if (now.id == known.volume_id) TRY(call_route(data, routes::kDeleteVolume, {known.volume}));
+  if (now.id != known.volume_id) return {};
+  if (known.copy && !is_one_of(kReadOnlyLayer, now.layers)) {
+    return Error(Code::kConflict,
+                 "it is no longer read-only, and may hold writes that the file lacks");
+  }
+  TRY(call_route(data, routes::kDeleteVolume, {known.volume}));
   return {};
 }
 
@@ -132,7 +177,8 @@ ExitCode detach(const VolumeArguments& arguments) {
   // The volume was made for the file. Deleting it releases the file.
   const Status deleted = delete_image_volume(arguments.data, **known);
   if (!deleted.ok() && deleted.error().code != Code::kNotFound) {
-    print_note(fmt::format("{} stays locked until `strata volume delete {}`: {}", (*known)->image,
+    print_note(fmt::format("{} {} until `strata volume delete {}`: {}", (*known)->image,
+                           (*known)->copy ? "has a copy that stays" : "stays locked",
                            target->volume, deleted.error().message));
   }
   return ExitCode::kOk;
@@ -152,14 +198,14 @@ ExitCode serve_file(const VolumeArguments& arguments) {
 }
 
 void add_attach_target(CLI::App& action, const SharedVolumeArguments& arguments) {
-  action.add_option("NAME", arguments->name, "Name of the volume, or a raw image file")->required();
+  action.add_option("NAME", arguments->name, "Name of the volume, or an image file")->required();
 }
 
 }  // namespace
 
 void add_attach_actions(const CommandGroup<VolumeArguments>& group) {
   CLI::App* on = group.add(
-      "attach", "Make a volume or a raw image a block device (as root, but for ublk)", attach);
+      "attach", "Make a volume or an image a block device (as root, but for ublk)", attach);
   add_attach_target(*on, group.arguments);
   on->add_option("--as", group.arguments->method, "auto, ublk, nbd, or fuse (with a loop device)")
       ->transform(one_of({"auto", "ublk", "nbd", "fuse"}));
@@ -172,6 +218,10 @@ void add_attach_actions(const CommandGroup<VolumeArguments>& group) {
       ->transform(one_of({"ext4", "xfs"}));
   on->add_option("--mount", group.arguments->mount, "Mount it on this empty folder")
       ->type_name("DIR");
+  add_partition(*on, group.arguments, "Print, format and mount this partition, not the whole disk");
+  add_image_format(*on, group.arguments);
+  add_self_contained(*on, group.arguments);
+  on->footer("A raw image is attached in place. Of any other image, a copy is attached read-only.");
   CLI::App* off = group.add("detach", "Undo an attach, its mount too (as root)", detach);
   add_attach_target(*off, group.arguments);
   // An internal subcommand of attach, hidden from the help.

@@ -96,7 +96,7 @@ ExitCode create_volume(const VolumeArguments& arguments) {
 
 Result<routes::Volume> create_in_place(const VolumeArguments& arguments, const std::string& file) {
   const std::string path = host::real_path(expand_home(file));
-  TRY(host::check_raw_image(path));
+  TRY(host::check_raw_image(path, arguments.format));
   TRY_ASSIGN(const auto settings, volume_settings(arguments));
   return call_route(arguments.data, routes::kAddImageFile,
                     {arguments.name, settings, path, arguments.read_only});
@@ -166,15 +166,12 @@ void add_create_action(const CommandGroup<VolumeArguments>& group) {
                    "Where the snapshot is, if not in this server's own object half")
       ->type_name("URL")
       ->needs(snapshot);
-  CLI::Option* image =
-      create->add_option("--from-image", group.arguments->from_image,
-                         "A raw, qcow2, VHD or VMDK image: a file, or a URL (http, https)");
+  CLI::Option* image = create->add_option("--from-image", group.arguments->from_image,
+                                          "An image as for import: a file, or a URL (http, https)");
   image->excludes(snapshot);
-  create
-      ->add_option("--format", group.arguments->format,
-                   "Of the image: raw, qcow2, vhd, vmdk, or auto: as it looks")
-      ->transform(one_of({"auto", "raw", "qcow2", "vhd", "vmdk"}))
-      ->needs(image);
+  add_image_format(*create, group.arguments)->needs(image);
+  add_partition(*create, group.arguments, "Of the image: copy only this partition")->needs(image);
+  add_self_contained(*create, group.arguments)->needs(image);
   CLI::Option* device =
       create->add_option("--device", group.arguments->device,
                          "A block device of the host that the volume is to be, all of it; it must "

@@ -1,6 +1,7 @@
 // strata volume import and export: whole images from and to files; import from URLs too. An import
 // fills a file that becomes the volume's image; for an export qemu-img reads the server's NBD.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
@@ -33,10 +34,10 @@ constexpr std::chrono::minutes kTakeTime{10};
 constexpr std::chrono::hours kSendTime{24};
 
 Result<uint64_t> size_for(const host::ImageSource& image, const std::string& wanted) {
-  const uint64_t least = round_up(std::max<uint64_t>(image.disk_bytes(), 4096), 4096);
+  const uint64_t least = std::max(image.disk_bytes(), volume::kVolumeBytesMin);
   if (wanted.empty()) return least;
   TRY_ASSIGN(const uint64_t size, parse_size(wanted));
-  TRY(volume::check_volume_size(size));
+  if (size != least) TRY(volume::check_volume_size(size));
   if (size >= least) return size;
   return Error(Code::kInvalidArgument,
                fmt::format("the image needs {}, more than --size says", format_size(least)));
@@ -48,6 +49,12 @@ Status check_name_free(const std::string& data, const std::string& name) {
     return Error(Code::kAlreadyExists, fmt::format("the volume '{}' exists already", name));
   }
   return there.error().code == Code::kNotFound ? Status() : Status(there.error());
+}
+
+// The user should know whose bytes are in the volume: the image may come from anywhere.
+void note_other_files(const std::vector<std::string>& paths) {
+  for (const std::string& path : paths)
+    print_note(fmt::format("also reading {}, which the image names", path));
 }
 
 ExitCode import_volume(const VolumeArguments& arguments) {
@@ -110,8 +117,10 @@ Result<routes::Volume> import_image(const VolumeArguments& arguments, const std:
   TRY_ASSIGN(const auto settings, volume_settings(arguments));
   TRY(volume::apply_change({}, settings.limits));
   TRY(check_name_free(data, arguments.name));
-  TRY_ASSIGN(const host::ImageSource image,
-             host::ImageSource::open(source, arguments.format, data));
+  const host::ImageOptions options{arguments.format, arguments.partition,
+                                   !arguments.self_contained};
+  TRY_ASSIGN(const host::ImageSource image, host::ImageSource::open(source, options, data));
+  note_other_files(image.other_files());
   TRY_ASSIGN(const uint64_t size, size_for(image, arguments.size));
   // Created beside the volumes, so that it can become a volume's image without a copy. Until it is
   // complete no server knows of it, and it needs no cleanup.
@@ -134,16 +143,38 @@ Result<routes::Volume> import_image(const VolumeArguments& arguments, const std:
   return made;
 }
 
+CLI::Option* add_image_format(CLI::App& action, const SharedVolumeArguments& arguments) {
+  std::vector<std::string> names = host::image_format_names();
+  const std::string help =
+      fmt::format("Of the image: {}, or auto: as it looks", fmt::join(names, ", "));
+  names.insert(names.begin(), "auto");
+  return action.add_option("--format", arguments->format, help)->transform(one_of(names));
+}
+
+CLI::Option* add_partition(CLI::App& action, const SharedVolumeArguments& arguments,
+                           const char* help) {
+  return action.add_option("--partition", arguments->partition, help)
+      ->type_name("N")
+      ->check(CLI::PositiveNumber);
+}
+
+CLI::Option* add_self_contained(CLI::App& action, const SharedVolumeArguments& arguments) {
+  return action.add_flag(
+      "--self-contained", arguments->self_contained,
+      "Refuse an image that names other files, as for one that you do not trust");
+}
+
 void add_image_actions(const CommandGroup<VolumeArguments>& group) {
   group.arguments->format = "auto";
   CLI::App* import = group.add("import", "Make a volume from an image", import_volume);
   add_volume_name(*import, group.arguments);
-  import->add_option("SOURCE", group.arguments->other, "A file, or a URL (http, https)")
-      ->required();
   import
-      ->add_option("--format", group.arguments->format,
-                   "raw, qcow2, vhd, vmdk, or auto: as it looks")
-      ->transform(one_of({"auto", "raw", "qcow2", "vhd", "vmdk"}));
+      ->add_option("SOURCE", group.arguments->other,
+                   "A file or a URL (http, https): an image, also compressed, or an OVA")
+      ->required();
+  add_image_format(*import, group.arguments);
+  add_partition(*import, group.arguments, "Copy only this partition");
+  add_self_contained(*import, group.arguments);
   import->add_option("--size", group.arguments->size,
                      "Size of the volume, if larger than the image's");
   add_volume_encryption(*import, group.arguments);

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <poll.h>
 
+#include "blockdev/export/host/attachment.h"
 #include "blockdev/export/host/cut_off.h"
 #include "blockdev/volume/catalog.h"
 #include "common/base/parse.h"
@@ -88,6 +89,23 @@ Result<routes::PowerCut> request_power_cut(const PowerCutArguments& given) {
   return cut;
 }
 
+// The server has tried that too, but may not be root. Returns a warning for each mount that is
+// left.
+std::vector<std::string> cut_off_mounts(const std::string& data, const routes::CutVolume& volume) {
+  const auto tokens = volume.attachments.value_or(std::vector<std::string>());
+  io::PosixFileSystem files;
+  std::vector<std::string> out = host::cut_off_attachment(files, data, volume.name, tokens);
+  for (std::string& point : out) point += " still shows cached data until it is unmounted";
+  const auto known = host::AttachmentStore(files, data).load(volume.name);
+  if (out.empty() && !tokens.empty() && !known.ok()) {
+    out.push_back(
+        fmt::format("a mount of {} may still show cached data; where it is mounted is not "
+                    "known: {}",
+                    volume.name, known.error().message));
+  }
+  return out;
+}
+
 ExitCode cut_power(const PowerCutArguments& given) {
   for (const std::string& name : given.names) {
     if (const Status good = volume::check_volume_name(name); !good.ok())
@@ -97,13 +115,11 @@ ExitCode cut_power(const PowerCutArguments& given) {
   if (!cut.ok()) return report(cut.error());
   bool whole = given.cancel || cut->state != CutState::kCancelled;
   std::string text = power_cut_text(*cut);
-  io::PosixFileSystem files;
   for (const routes::CutVolume& one : cut->volumes) {
     whole = whole && one.problem.empty();
-    const auto tokens = one.attachments.value_or(std::vector<std::string>());
-    // The server has tried that too, but may not be root.
-    for (const std::string& point : host::cut_off_attachment(files, given.data, one.name, tokens)) {
-      text += lines("{} still shows cached data until it is unmounted\n", point);
+    for (const std::string& warning : cut_off_mounts(given.data, one)) {
+      if (given.json) print_note(warning);
+      text += lines("{}\n", warning);
     }
   }
   print_json_or(given, *cut, text);

@@ -35,6 +35,7 @@ constexpr const char* kVolumeFooter =
     "  strata volume power-cut db --keep random          with --layer volatile-cache\n"
     "  strata volume attach db --mkfs ext4 --mount /mnt/db\n"
     "  strata volume attach ./disk.raw --mount /mnt/disk\n"
+    "  strata volume attach ./vm.vhdx --partition 2 --mount /mnt/vm   a read-only copy\n"
     "  strata volume export db --vhost-user /run/db.sock  a virtual machine's disk\n"
     "  strata volume list --json\n"
     "  strata volume delete db";

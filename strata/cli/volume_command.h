@@ -26,6 +26,8 @@ struct VolumeArguments : ClientArguments {
   std::string latency;
   std::vector<std::string> layers;
   std::string format;
+  uint32_t partition = 0;       // of an image or an attached volume; 0: all of the disk
+  bool self_contained = false;  // refuse an image that names other files
   std::string from_snapshot;
   std::string location;  // of the snapshot; empty: the server's own
   std::string from_image;
@@ -69,6 +71,12 @@ CLI::Option* add_enum_option(CLI::App& action, const char* name, Target& target,
 // never holds a partial image, and an interrupted copy leaves nothing.
 [[nodiscard]] Result<routes::Volume> import_image(const VolumeArguments& arguments,
                                                   const std::string& source);
+
+// Adds --format for the image that a volume is made from.
+CLI::Option* add_image_format(CLI::App& action, const SharedVolumeArguments& arguments);
+CLI::Option* add_partition(CLI::App& action, const SharedVolumeArguments& arguments,
+                           const char* help);
+CLI::Option* add_self_contained(CLI::App& action, const SharedVolumeArguments& arguments);
 
 // Makes a volume that is the raw image `file` itself.
 [[nodiscard]] Result<routes::Volume> create_in_place(const VolumeArguments& arguments,

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "blockdev/export/host/command.h"
+#include "blockdev/export/host/image_source.h"
 #include "common/base/codec/json.h"
 #include "common/base/strings.h"
 #include "strata/base/comparison_package.h"
@@ -51,10 +52,11 @@ Result<ImageJobSpec> parse_image_job(std::string_view json) {
                                              ? "the path of a file begins with /"
                                              : "a source is a path that begins with /, or a URL");
   }
-  const bool only_read = !spec.is_export && (spec.format == "vhd" || spec.format == "vmdk");
+  const bool only_read = !spec.is_export && is_one_of(spec.format, host::image_format_names());
   if (!only_read && spec.format != "auto" && spec.format != "raw" && spec.format != "qcow2") {
     return Error(Code::kInvalidArgument,
-                 "a format is auto, raw or qcow2; of an import also vhd or vmdk");
+                 "a format is auto, raw or qcow2; of an import also vhd, vhdx, vdi, vmdk and the "
+                 "others of `strata volume import`");
   }
   return spec;
 }
@@ -65,6 +67,8 @@ std::vector<std::string> ImageJobs::command(const ImageJobSpec& spec) const {
       spec.volume,   spec.location, "--format",
       spec.format,   "--data",      data_};
   if (spec.is_export && spec.while_in_use) words.emplace_back("--while-in-use");
+  // The command has the server's rights, and whoever uses the console does not.
+  if (!spec.is_export) words.emplace_back("--self-contained");
   if (!spec.is_export && spec.on_ceph) words.emplace_back("--on=ceph");
   if (!spec.is_export && spec.size_bytes > 0) {
     words.emplace_back("--size");

@@ -66,10 +66,11 @@ class ImageForms(Refusals):
         image[second:second + 8] = image[second + 8:second + 16]
         self.assertIn("damaged", self.refusal("twice.qcow2", image))
 
-    def test_a_vmdk_of_several_files_is_called_that(self):
-        for form in ("monolithicFlat", "twoGbMaxExtentSparse", "twoGbMaxExtentFlat"):
-            convert(self.folder / "raw", "raw", self.folder / form, "vmdk", f"subformat={form}")
-            self.assertIn("needs other files", self.refusal(form, (self.folder / form).read_bytes()))
+    def test_import_snapshot_reads_no_other_file(self):
+        convert(self.folder / "raw", "raw", self.folder / "flat.vmdk", "vmdk", "subformat=monolithicFlat")
+        self.assertIn("needs other files", self.import_snapshot("flat.vmdk")["StatusMessage"])
+        convert(self.folder / "raw", "raw", self.folder / "disk.qed", "qed", "")
+        self.fails("InvalidParameterValue", self.import_snapshot, name="disk.qed")
 
     def test_import_snapshot_finds_the_format(self):
         for name, kind in (("raw", "RAW"), ("fixed.vhd", "VHD"), ("sparse.vmdk", "VMDK")):

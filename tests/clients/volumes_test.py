@@ -146,7 +146,7 @@ class Volumes(unittest.TestCase):
         self.assertNotEqual(missing.returncode, 0)
         backed = self.folder / "backed.qcow2"
         self.run_tool("qemu-img", "create", "-f", "qcow2", "-b", qcow2, "-F", "qcow2", backed)
-        self.assertIn("flatten", self.verb("import", "backed", str(backed), check=False).stderr)
+        self.assertIn("flatten", self.verb("import", "backed", str(backed), "--self-contained", check=False).stderr)
         names = {one["name"] for one in json.loads(self.verb("list", "--json").stdout)["volumes"]}
         self.assertFalse({name for name in names if name.startswith("importing-")})
 

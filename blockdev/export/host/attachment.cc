@@ -1,11 +1,15 @@
 // AttachmentStore: reads, writes and locks the records in DATA/attached.
 #include "blockdev/export/host/attachment.h"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <filesystem>
 
 #include "common/base/bytes.h"
+#include "common/base/unique_fd.h"
 
 namespace strata::host {
 namespace {
@@ -17,7 +21,7 @@ constexpr uint64_t kStateBytesMax = 64 * kKiB;
 }  // namespace
 
 AttachmentStore::AttachmentStore(io::FileSystem& files, const std::string& data)
-    : files_(files), folder_(real_path(data + "/attached")) {}
+    : files_(files), data_(data), folder_(real_path(data + "/attached")) {}
 
 std::string AttachmentStore::path(const std::string& volume, std::string_view ending) const {
   return fmt::format("{}/{}{}", folder_, volume, ending);
@@ -51,7 +55,26 @@ Result<std::optional<Attachment>> AttachmentStore::load(const std::string& volum
 
 Status AttachmentStore::save(const Attachment& attachment) {
   const std::string text = codec::encode_json(attachment, 2) + "\n";
-  return io::write_file_atomic(files_, path(attachment.volume, ".json"), as_bytes(text));
+  const std::string temporary = path(attachment.volume, ".json.tmp");
+  (void)files_.remove_file(temporary);
+  // Exclusive, so that the file that is given away is a new one, never the target of a link.
+  TRY_ASSIGN(const auto file,
+             files_.open(temporary, {.write = true, .create = true, .exclusive = true}));
+  share_with_server(*file);
+  TRY(file->write_at(0, as_bytes(text)));
+  TRY(file->sync());
+  TRY(files_.rename(temporary, path(attachment.volume, ".json")));
+  return files_.sync_directory(folder_);
+}
+
+// Where this fails, the server says that it cannot read the record.
+void AttachmentStore::share_with_server(io::File& record) const {
+  struct stat data{};
+  if (stat(data_.c_str(), &data) != 0 || data.st_uid == geteuid()) return;
+  const UniqueFd folder(
+      open((data_ + "/attached").c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  if (!folder.valid() || fchown(record.descriptor(), data.st_uid, data.st_gid) != 0) return;
+  (void)fchmod(folder.get(), 0755);
 }
 
 std::vector<Attachment> AttachmentStore::all() {

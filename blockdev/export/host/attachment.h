@@ -31,8 +31,10 @@ struct Attachment {
   std::string mount;   // the folder that attach mounted it on; empty: none
   // The file for which attach made the volume; detach deletes that volume. Empty: none.
   std::string image = {};
+  bool copy = false;       // that volume is a read-only copy of the file, not the file itself
+  uint32_t partition = 0;  // the one that was chosen for the mount; 0: none
   JSON_FIELDS(Attachment, required(volume), required(volume_id), required(token), required(method),
-              required(device), required(mount), read_only, image)
+              required(device), required(mount), read_only, image, copy, partition)
 };
 
 class AttachmentStore {
@@ -43,6 +45,7 @@ class AttachmentStore {
   // One attach or detach of a volume at a time. kConflict while another is at work.
   [[nodiscard]] Result<std::unique_ptr<io::FileLock>> lock(const std::string& volume);
   [[nodiscard]] Result<std::optional<Attachment>> load(const std::string& volume);
+  // The record belongs to the owner of the data folder, whose server must read what root wrote.
   [[nodiscard]] Status save(const Attachment& attachment);
   // All readable records.
   [[nodiscard]] std::vector<Attachment> all();
@@ -54,7 +57,9 @@ class AttachmentStore {
 
  private:
   [[nodiscard]] std::string path(const std::string& volume, std::string_view ending) const;
+  void share_with_server(io::File& record) const;
   io::FileSystem& files_;
+  std::string data_;
   std::string folder_;  // normalized by real_path()
 };
 

@@ -36,6 +36,14 @@ std::vector<std::string> cut_off_attachment(io::FileSystem& files, const std::st
                                             const std::vector<std::string>& tokens) {
   AttachmentStore store(files, data);
   const auto known = store.load(volume);
+  if (!known.ok() && !tokens.empty()) {
+    // Earlier versions kept the record for root alone. The kernel tells of a loop device anyway.
+    std::vector<std::string> points;
+    for (const std::string& loop : loops_over(store.disk_path(volume))) {
+      for (std::string& point : mounts_of(loop)) points.push_back(std::move(point));
+    }
+    return points;
+  }
   if (!known.ok() || !*known || (*known)->device.empty()) return {};
   const Attachment& one = **known;
   const auto is_its = [&](const std::string& token) { return one.token.starts_with(token); };

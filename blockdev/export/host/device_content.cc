@@ -8,16 +8,21 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
 #include <vector>
 
+#include "blockdev/device/image/image_type.h"
 #include "blockdev/export/host/command.h"
 #include "blockdev/export/host/device_use.h"
+#include "blockdev/export/host/local_image.h"
+#include "blockdev/export/host/partition_node.h"
 #include "common/base/bytes.h"
 #include "common/base/strings.h"
 #include "common/base/unique_fd.h"
+#include "common/base/user_input.h"
 
 namespace strata::host {
 namespace {
@@ -59,23 +64,34 @@ Result<Filesystem> only_filesystem(const std::string& device) {
   TRY_ASSIGN(const DeviceContent whole, content_of(device));
   // Let mount try any other type: it supports more than blkid classes as filesystems.
   if (!whole.type.empty()) return Filesystem{device, whole.type};
-  std::vector<Filesystem> found;
-  std::string names;
-  for (const std::string& part : partitions_of(device)) {
-    TRY_ASSIGN(const DeviceContent content, content_of(part));
-    if (!content.filesystem) continue;
-    found.push_back({part, content.type});
-    names += fmt::format("{}{} ({})", names.empty() ? "" : ", ", part, content.type);
-  }
-  if (found.size() == 1) return found.front();
-  if (found.empty()) {
+  if (whole.partition_table.empty()) {
     return Error(Code::kConflict,
                  fmt::format("{} has no filesystem to mount; --mkfs ext4 makes one", device));
   }
+  std::vector<Filesystem> found;
+  std::vector<std::string> names;
+  for (const std::string& part : partitions_of(device)) {
+    TRY(make_partition_node(part));
+    TRY_ASSIGN(const DeviceContent content, content_of(part));
+    if (content.filesystem) found.push_back({part, content.type});
+    names.push_back(
+        fmt::format("{} ({})", part, content.type.empty() ? "no filesystem" : content.type));
+  }
+  if (found.size() == 1) return found.front();
+  if (names.empty()) {
+    return Error(
+        Code::kConflict,
+        fmt::format("{} has a partition table ({}), in which the kernel finds no partition{}",
+                    device, whole.partition_table,
+                    has_program("partx") ? "" : "; partx is not installed (Debian: util-linux)"));
+  }
+  if (found.empty()) {
+    return Error(Code::kConflict, fmt::format("no partition of {} has a filesystem to mount: {}",
+                                              device, joined(names)));
+  }
   return Error(Code::kConflict,
-               fmt::format("{} has more than one filesystem: {}. Attach it without --mount, and "
-                           "mount the one that you want",
-                           device, names));
+               fmt::format("{} has more than one filesystem: {}. Choose one with --partition N",
+                           device, joined(names)));
 }
 
 // The value of "KEY=" in blkid's `export` output format.
@@ -83,6 +99,38 @@ std::string blkid_value(const std::string& text, std::string_view key) {
   for (const std::string_view line : split(text, '\n')) {
     if (line.starts_with(key)) return std::string(line.substr(key.size()));
   }
+  return {};
+}
+
+// What blkid finds. It reports a device that it cannot open or read as one without a signature.
+Result<DeviceContent> probe_with_blkid(const std::string& device, uint64_t offset) {
+  constexpr int kNothingKnown = 2;
+  constexpr int kSeveralKnown = 8;
+  std::vector<std::string> command = {"blkid", "-p", "-o", "export"};
+  if (offset != 0) command.insert(command.end(), {"-O", std::to_string(offset)});
+  command.push_back(device);
+  TRY_ASSIGN(const CommandOutput probe, run_command(command));
+  if (probe.status == kNothingKnown) return DeviceContent{};
+  if (probe.status != 0 && probe.status != kSeveralKnown) {
+    return Error(Code::kIo,
+                 fmt::format("blkid cannot tell what is on {}: it failed with status {}: {}",
+                             device, probe.status, trim_lines(probe.errors)));
+  }
+  DeviceContent out;
+  out.type = blkid_value(probe.output, "TYPE=");
+  out.filesystem = blkid_value(probe.output, "USAGE=") == "filesystem";
+  out.partition_table = blkid_value(probe.output, "PTTYPE=");
+  // Signatures of several filesystems: the device must not count as blank.
+  if (probe.status != 0 && out.type.empty()) out.type = "ambiguous";
+  return out;
+}
+
+// Reads where blkid looks: LUKS has a header at 4 MiB, and RAID and ZFS have theirs near the end.
+Status read_signature_areas(LocalImage& device, uint64_t offset) {
+  constexpr uint64_t kStartBytes = 4 * kMiB + 64 * kKiB;
+  constexpr uint64_t kEndBytes = 2 * kMiB;
+  TRY(image::read_up_to(device, offset, kStartBytes));
+  TRY(image::read_up_to(device, std::max(device.size_bytes(), kEndBytes) - kEndBytes, kEndBytes));
   return {};
 }
 
@@ -98,19 +146,15 @@ Result<bool> has_signature_at(const std::string& device, uint64_t first_sector,
 }  // namespace
 
 Result<DeviceContent> content_of(const std::string& device, uint64_t offset) {
-  constexpr int kNothingKnown = 2;
-  std::vector<std::string> command = {"blkid", "-p", "-o", "export"};
-  if (offset != 0) command.insert(command.end(), {"-O", std::to_string(offset)});
-  command.push_back(device);
-  TRY_ASSIGN(const CommandOutput probe, run_command(command));
-  if (probe.status == kNothingKnown) return DeviceContent{};
-  DeviceContent out;
-  out.type = blkid_value(probe.output, "TYPE=");
-  out.filesystem = blkid_value(probe.output, "USAGE=") == "filesystem";
-  out.partition_table = blkid_value(probe.output, "PTTYPE=");
-  // Signatures of several filesystems: the device must not count as blank.
-  if (probe.status != 0 && out.type.empty()) out.type = "ambiguous";
-  return out;
+  TRY_ASSIGN(DeviceContent found, probe_with_blkid(device, offset));
+  if (!found.type.empty() || !found.partition_table.empty()) return found;
+  // While the device is open, what was read stays in the page cache. So the second probe is right
+  // even if reads fail only now and then.
+  TRY_ASSIGN(const auto held, LocalImage::open(device));
+  const Status readable = read_signature_areas(*held, offset);
+  if (!readable.ok())
+    return Error(readable.error().code, readable.error().message + "; what is on it is not known");
+  return probe_with_blkid(device, offset);
 }
 
 Result<uint32_t> sector_bytes_for(const std::string& device) {
@@ -141,10 +185,12 @@ Result<uint32_t> sector_bytes_for(const std::string& device) {
 }
 
 void find_partitions(const std::string& device) {
-  const auto content = content_of(device);
-  if (!content.ok() || content->partition_table.empty() || !partitions_of(device).empty()) return;
+  const auto content = probe_with_blkid(device, 0);
+  if (!content.ok() || content->partition_table.empty()) return;
   // Add the partitions explicitly, for kernels that do not parse partition tables.
-  (void)run_command({"partx", "--add", device});
+  if (partitions_of(device).empty()) (void)run_command({"partx", "--add", device});
+  // Whoever needs a node reports why it cannot be made.
+  for (const std::string& partition : partitions_of(device)) (void)make_partition_node(partition);
 }
 
 Result<std::string> mount_device(const std::string& device, const std::string& folder,

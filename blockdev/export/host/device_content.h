@@ -14,7 +14,7 @@ struct DeviceContent {
   std::string partition_table;  // "gpt", "dos"; empty: none
 };
 
-// offset: where on the device to look.
+// offset: where on the device to look. A device that cannot be read is an error, never blank.
 [[nodiscard]] Result<DeviceContent> content_of(const std::string& device, uint64_t offset = 0);
 
 inline constexpr uint32_t kSectorBytesUsual = 512;
@@ -25,7 +25,8 @@ inline constexpr uint32_t kSectorBytesLarge = 4096;
 // counts in bytes or in blocks of its own, and is the same with sectors of 512 bytes.
 [[nodiscard]] Result<uint32_t> sector_bytes_for(const std::string& device);
 
-// Registers the device's partitions with the kernel, if it has not found them itself.
+// Registers the device's partitions with the kernel, if it has not found them itself, and makes
+// their nodes.
 void find_partitions(const std::string& device);
 
 // Mounts the filesystem of the device, or of its only partition that has one. Works even if a

@@ -156,8 +156,9 @@ bool is_udev(const std::string& process) {
   return process == "(udev-worker)" || process == "systemd-udevd" || process == "udevd";
 }
 
-// The processes of which `holds` is true for a file, folder or program that they have open.
-std::vector<std::string> processes_with(const std::function<bool(const std::string&)>& holds) {
+// The processes of which `holds` is true for a file, folder or program that they have open. It
+// gets the link to that in /proc.
+std::vector<std::string> processes_with(const std::function<bool(const fs::path&)>& holds) {
   std::vector<std::string> out;
   std::error_code ignored;
   for (const auto& entry : fs::directory_iterator("/proc", ignored)) {
@@ -165,11 +166,11 @@ std::vector<std::string> processes_with(const std::function<bool(const std::stri
     if (!parse_u64(name)) continue;
     bool found = false;
     for (const char* link : {"cwd", "root", "exe"}) {
-      found = found || holds(link_target(entry.path() / link));
+      found = found || holds(entry.path() / link);
     }
     std::error_code gone;
     for (const auto& open : fs::directory_iterator(entry.path() / "fd", gone)) {
-      found = found || holds(link_target(open.path()));
+      found = found || holds(open.path());
     }
     const std::string program = first_line(entry.path() / "comm");
     if (!found || is_udev(program)) continue;
@@ -221,7 +222,8 @@ Status check_no_kernel_use(const std::string& device, const std::vector<Member>&
 }
 
 Status check_not_open(const std::string& device, const std::vector<Member>& family, bool claim) {
-  const auto holders = processes_with([&](const std::string& open) {
+  const auto holders = processes_with([&](const fs::path& link) {
+    const std::string open = link_target(link);
     return open.starts_with("/dev/") && is_member(family, number_of_node(open));
   });
   if (!holders.empty()) {
@@ -291,7 +293,25 @@ std::vector<std::string> mounts_of(const std::string& device) {
 }
 
 std::vector<std::string> holders_of(const std::string& folder) {
-  return processes_with([&](const std::string& open) { return is_below(open, folder); });
+  return processes_with([&](const fs::path& link) { return is_below(link_target(link), folder); });
+}
+
+std::vector<std::string> filesystem_users_of(const std::string& device) {
+  const std::vector<Member> family = family_of(device);
+  std::vector<std::string> points = mounts_of(family);
+  std::erase_if(points, is_covered);
+  return processes_with([&](const fs::path& link) {
+    // By path, since an XFS that is shut down fails every stat; and by number, since an unmounted
+    // filesystem has no path.
+    const std::string open = link_target(link);
+    if (std::ranges::any_of(points,
+                            [&](const std::string& point) { return is_below(open, point); })) {
+      return true;
+    }
+    struct statx info{};
+    return statx(AT_FDCWD, link.c_str(), AT_STATX_DONT_SYNC, 0, &info) == 0 &&
+           is_member(family, makedev(info.stx_dev_major, info.stx_dev_minor));
+  });
 }
 
 Status check_unused(const std::string& device, bool claim) {

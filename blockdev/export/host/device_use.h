@@ -28,6 +28,8 @@ namespace strata::host {
 // Processes that have a file below the folder open: "1234 (postgres)". At most kHoldersMax.
 inline constexpr size_t kHoldersMax = 10;
 [[nodiscard]] std::vector<std::string> holders_of(const std::string& folder);
+// The same for the filesystems on the device, also after a lazy unmount.
+[[nodiscard]] std::vector<std::string> filesystem_users_of(const std::string& device);
 
 // kConflict, naming the user and the remedy, if the device or one stacked on it is mounted, used as
 // swap, part of LVM or RAID, or open. `claim` also tries an exclusive open, which finds mounts in

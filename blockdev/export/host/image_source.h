@@ -3,45 +3,64 @@
 
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <string>
+#include <vector>
 
-#include "blockdev/device/image/disk_image.h"
-#include "blockdev/export/host/unnamed_file.h"
-#include "common/base/result.h"
+#include "blockdev/export/host/qemu_disk.h"
 
 namespace strata::host {
 
+struct ImageOptions {
+  std::string format = "auto";  // or one of image_format_names()
+  uint32_t partition = 0;       // 0: the whole disk
+  // Whether the files of this host that the image names are read, with the rights of the user who
+  // gave the command. Only for a file that this user named; it has no effect on a URL or an
+  // archive.
+  bool follow_references = false;
+};
+
 class ImageSource {
  public:
-  // source: a file, or a URL (http, https), which is downloaded. Compressed files are unpacked.
-  // Both use temporary files in the data folder. format: "raw", "qcow2", "vhd", "vmdk", or "auto"
-  // to detect it. kUnsupported for other formats, archives, and images that need other files;
-  // kCorrupt for one that is damaged or cut short.
+  // source: a file, or a URL (http, https), which is downloaded. Compressed files and tar archives
+  // are unpacked. All use temporary files in the data folder. kUnsupported for other archives, for
+  // references that are not followed, and where qemu-img is needed and missing; kCorrupt for an
+  // image that is damaged or cut short.
   [[nodiscard]] static Result<ImageSource> open(const std::string& source,
-                                                const std::string& format, const std::string& data);
+                                                const ImageOptions& options,
+                                                const std::string& data);
 
-  // Writes the disk into a file of zeroes in `folder`. Damage may be found only now.
+  // Writes the disk or its partition into a file of zeroes in `folder`. Damage may be found only
+  // now.
   [[nodiscard]] Status copy_to(const UnnamedFile& target, const std::string& folder) const;
-  [[nodiscard]] uint64_t disk_bytes() const noexcept { return disk_bytes_; }
+  // Of the disk or its partition; whole sectors.
+  [[nodiscard]] uint64_t disk_bytes() const noexcept { return length_; }
+  // The files of this host that are read because the image names them.
+  [[nodiscard]] const std::vector<std::string>& other_files() const noexcept {
+    return other_files_;
+  }
 
  private:
   ImageSource() = default;
-  [[nodiscard]] Status unpack(const std::string& data, bool by_magic_alone);
-  [[nodiscard]] Status examine(const std::string& format);
-  [[nodiscard]] Status inspect_with_qemu(const std::string& format);
+  [[nodiscard]] Status unpack(NamedImage image, const ImageOptions& options,
+                              const std::string& data);
+  [[nodiscard]] Status open_disk(const NamedImage& image, const std::string& format,
+                                 const OpenReference& open_reference, const std::string& data);
+  [[nodiscard]] Status choose_range(uint32_t partition);
 
   std::string source_;  // as the user gave it
-  std::string name_;    // source_ without a URL query or compression suffix
-  std::string path_;
-  std::optional<UnnamedFile> own_;  // the downloaded or unpacked copy
-  std::unique_ptr<image::ImageFile> file_;
-  std::unique_ptr<image::DiskImage> disk_;  // of a VHD or VMDK; null: qemu-img reads it
-  std::string format_;                      // as qemu-img calls it
-  uint64_t disk_bytes_ = 0;
+  std::shared_ptr<LocalImage> file_;
+  std::unique_ptr<image::DiskImage> built_in_;  // reads file_; null: qemu_ does
+  std::unique_ptr<QemuDisk> qemu_;
+  std::vector<std::string> other_files_;
+  uint64_t offset_ = 0;  // of the range of the disk that is copied
+  uint64_t length_ = 0;
 };
 
+// The formats of ImageOptions, without "auto".
+[[nodiscard]] std::vector<std::string> image_format_names();
+
 // kUnsupported, with the advice to import it, if the file is an image of another format or packed.
-[[nodiscard]] Status check_raw_image(const std::string& path);
+// format: as in ImageOptions.
+[[nodiscard]] Status check_raw_image(const std::string& path, const std::string& format = "auto");
 
 }  // namespace strata::host

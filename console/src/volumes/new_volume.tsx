@@ -88,13 +88,13 @@ export function NewVolume({ onClose }: { onClose: () => void }) {
           text: `${one.name} (${bytes(one.size_bytes)})` }))} />}
       {from === "file" && <div className="field">
         <label htmlFor="image">Image</label>
-        <input id="image" type="file" required accept=".img,.raw,.qcow2,.vhd,.vmdk,.iso"
+        <input id="image" type="file" required accept=".img,.raw,.qcow2,.vhd,.vhdx,.vdi,.vmdk,.ova,.iso"
                onChange={(event) => setFile(event.currentTarget.files?.[0] ?? null)} />
-        <p className="help">raw, qcow2, VHD or VMDK</p>
+        <p className="help">raw, qcow2, VHD, VHDX, VDI, VMDK or OVA, in one file</p>
       </div>}
       {from === "source" && <TextField label="File or URL" value={source} onChange={setSource} required
         placeholder="/srv/images/debian.qcow2"
-          help="raw, qcow2, VHD or VMDK, also compressed. It goes on when this page is closed." />}
+          help="raw, qcow2, VHD, VHDX, VDI, VMDK or OVA, also compressed. It goes on when this page is closed." />}
       {sent !== null && file && <Meter share={sent / file.size} text="Sent" />}
       {from === "device" ? <>
         <TextField label="Device" value={device} onChange={setDevice} required placeholder="/dev/disk/by-id/…"

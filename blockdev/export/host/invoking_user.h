@@ -1,0 +1,18 @@
+// Opens files with the rights of the user who gave the command, also where sudo, doas or pkexec
+// gave the process other rights.
+//
+// Thread rule: only in a process with one thread, whose groups it changes for a moment.
+#pragma once
+
+#include <string>
+
+#include "common/base/result.h"
+#include "common/base/unique_fd.h"
+
+namespace strata::host {
+
+// Opens a regular file for reading, if both that user and this process may. Anything else, such as
+// a device, is refused without being opened.
+[[nodiscard]] Result<UniqueFd> open_for_invoking_user(const std::string& path);
+
+}  // namespace strata::host

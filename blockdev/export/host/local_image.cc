@@ -1,0 +1,90 @@
+// LocalImage: opening and reading; and the writing of temporary files.
+#include "blockdev/export/host/local_image.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+
+#include "blockdev/export/host/command.h"
+#include "common/base/zeros.h"
+
+namespace strata::host {
+
+Result<std::shared_ptr<LocalImage>> LocalImage::open(const std::string& path) {
+  // Without O_NONBLOCK, opening a FIFO would wait for a writer.
+  UniqueFd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  if (!fd.valid()) return errno_error(errno, "opening " + path);
+  return of(std::move(fd), path);
+}
+
+Result<std::shared_ptr<LocalImage>> LocalImage::of(UniqueFd fd, const std::string& name) {
+  std::shared_ptr<LocalImage> out(new LocalImage);
+  if (fstat(fd.get(), &out->opened_) != 0) return errno_error(errno, "stat of " + name);
+  if (!S_ISREG(out->opened_.st_mode) && !out->is_block_device()) {
+    return Error(Code::kInvalidArgument, name + " is neither a file nor a block device");
+  }
+  // stat does not give the size of a block device.
+  const off_t end = lseek(fd.get(), 0, SEEK_END);
+  if (end < 0) return errno_error(errno, "size of " + name);
+  out->size_ = static_cast<uint64_t>(end);
+  out->fd_ = std::move(fd);
+  out->name_ = name;
+  return out;
+}
+
+Result<std::shared_ptr<LocalImage>> LocalImage::of(UnnamedFile file) {
+  TRY_ASSIGN(auto out, open(file.path()));
+  out->temporary_.emplace(std::move(file));
+  return out;
+}
+
+Status LocalImage::read(uint64_t offset, MutableBytes to) {
+  while (!to.empty()) {
+    const ssize_t got = pread(fd_.get(), to.data(), to.size(), static_cast<off_t>(offset));
+    if (got < 0 && errno == EINTR) continue;
+    if (got < 0)
+      return errno_error(errno, fmt::format("{} cannot be read at byte {}", name_, offset));
+    if (got == 0) return Error(Code::kIo, "the image became shorter while it was read");
+    to = to.subspan(static_cast<size_t>(got));
+    offset += static_cast<uint64_t>(got);
+  }
+  return {};
+}
+
+std::string LocalImage::path() const {
+  return fmt::format("/proc/{}/fd/{}", getpid(), fd_.get());
+}
+
+bool LocalImage::changed() const {
+  struct stat now{};
+  return fstat(fd_.get(), &now) != 0 || now.st_ctim.tv_sec != opened_.st_ctim.tv_sec ||
+         now.st_ctim.tv_nsec != opened_.st_ctim.tv_nsec;
+}
+
+Result<UnnamedFile> scratch_file(const std::string& folder, std::string_view what) {
+  constexpr mode_t kOwnerOnly = 0600;
+  static uint64_t count = 0;
+  return UnnamedFile::create(folder, fmt::format("{}-{}-{}", what, getpid(), ++count), kOwnerOnly);
+}
+
+Status write_sparse(const UnnamedFile& file, const std::string& folder, uint64_t offset,
+                    Bytes bytes) {
+  constexpr size_t kPartBytes = 64 * kKiB;
+  TRY(check_reserve(folder));
+  while (!bytes.empty()) {
+    const Bytes part = bytes.first(std::min(kPartBytes, bytes.size()));
+    const ssize_t done = is_zero(part) ? std::ssize(part)
+                                       : pwrite(file.descriptor(), part.data(), part.size(),
+                                                static_cast<off_t>(offset));
+    if (done < 0 && errno == EINTR) continue;
+    if (done <= 0) return errno_error(done < 0 ? errno : EIO, "writing a file in " + folder);
+    bytes = bytes.subspan(static_cast<size_t>(done));
+    offset += static_cast<uint64_t>(done);
+  }
+  return {};
+}
+
+}  // namespace strata::host

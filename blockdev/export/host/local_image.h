@@ -1,0 +1,54 @@
+// LocalImage: an open file of this host that an image is read from, or a temporary one.
+//
+// Thread rule: one thread.
+#pragma once
+
+#include <sys/stat.h>
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "blockdev/device/image/disk_image.h"
+#include "blockdev/export/host/unnamed_file.h"
+#include "common/base/unique_fd.h"
+
+namespace strata::host {
+
+class LocalImage final : public image::ImageFile {
+ public:
+  // A file or a block device, opened with the rights of this process.
+  [[nodiscard]] static Result<std::shared_ptr<LocalImage>> open(const std::string& path);
+  // name: for messages.
+  [[nodiscard]] static Result<std::shared_ptr<LocalImage>> of(UniqueFd fd, const std::string& name);
+  // Keeps a temporary file that has been written.
+  [[nodiscard]] static Result<std::shared_ptr<LocalImage>> of(UnnamedFile file);
+
+  [[nodiscard]] uint64_t size_bytes() const override { return size_; }
+  [[nodiscard]] Status read(uint64_t offset, MutableBytes to) override;
+
+  // By this path a child process opens the very same file, whatever becomes of its name.
+  [[nodiscard]] std::string path() const;
+  [[nodiscard]] bool is_block_device() const noexcept { return S_ISBLK(opened_.st_mode); }
+  // Whether the file was written to since it was opened.
+  [[nodiscard]] bool changed() const;
+
+ private:
+  LocalImage() = default;
+
+  UniqueFd fd_;
+  std::string name_;
+  struct stat opened_{};
+  uint64_t size_ = 0;
+  std::optional<UnnamedFile> temporary_;
+};
+
+// An empty temporary file in that folder, which only this user can read.
+[[nodiscard]] Result<UnnamedFile> scratch_file(const std::string& folder, std::string_view what);
+
+// Writes the bytes into a file of zeroes in `folder`, which stays sparse. kNoSpace before the
+// filesystem falls below the server's reserve.
+[[nodiscard]] Status write_sparse(const UnnamedFile& file, const std::string& folder,
+                                  uint64_t offset, Bytes bytes);
+
+}  // namespace strata::host

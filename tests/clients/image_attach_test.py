@@ -1,0 +1,145 @@
+"""strata volume attach: images that are not raw, one partition, disks that cannot be read, and mounts after a cut."""
+
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+import unittest
+from collections.abc import Callable
+
+from attached_volume import AttachedVolumes
+from disk_images import MIB, qemu_img, write_gpt, write_mbr
+
+NOBODY = 65534
+# Makes a /dev that the kernel does not fill, as a container has. The nodes for partition 5 are left from another device.
+STATIC_DEV = """
+mount -t tmpfs none "$FOLDER" && cp -a /dev/null /dev/fuse /dev/urandom /dev/loop-control "$FOLDER" || exit 9
+for n in $(seq 0 63); do mknod "$FOLDER/loop$n" b 7 $n && mknod "$FOLDER/loop${n}p5" b 7 1048575 || exit 9; done
+mount --move "$FOLDER" /dev || exit 9
+"""
+
+
+class Disks(AttachedVolumes):
+    def setUp(self) -> None:
+        super().setUp()
+        self.server.environment["SUDO_UID"] = "0"  # the tests may themselves run under sudo
+
+    def disk(self, table: Callable[[bytearray], dict[int, slice]] = write_mbr) -> pathlib.Path:
+        """Each partition has a filesystem, with its number in the file `number`."""
+        disk = bytearray(16 * MIB)
+        parts = table(disk)
+        path, files = self.folder / "disk.raw", self.folder / "files"
+        path.write_bytes(disk)
+        files.mkdir(exist_ok=True)
+        for number, part in parts.items():
+            (files / "number").write_text(str(number))
+            self.run_tool("mkfs.ext4", "-qF", "-d", files, "-E", f"offset={part.start},nodiscard", path, "4M")
+        return path
+
+    def mounted_number(self) -> int:
+        return int((self.mount / "number").read_text())
+
+
+class Images(Disks):
+    def test_another_format_is_a_read_only_copy_that_detach_deletes(self) -> None:
+        top = self.folder / "top.qcow2"
+        qemu_img("create", "-f", "qcow2", "-b", self.disk(write_gpt).name, "-F", "raw", top)
+        before = top.read_bytes()
+        self.assertIn("volume import", self.refused("attach", str(top), "--mkfs", "ext4"))
+        self.assertIn("no partition 2; its GPT has 1", self.refused("attach", str(top), "--partition", "2"))
+        self.assertIn("no volumes", self.verb("list").stdout)
+        for again in (False, True):
+            run = self.verb("attach", str(top), "--partition", "3", "--mount", str(self.mount), "--json")
+            self.assertIn("read-only copy", run.stderr)
+            self.assertEqual(json.loads(run.stdout)["already"], again)
+        self.server.kill()
+        self.server.start()
+        self.assertTrue(self.attach("top")["read_only"])
+        self.assertEqual(self.mounted_number(), 3)
+        self.assertRaises(OSError, (self.mount / "new").write_text, "lost")
+        self.run_tool("nbdinfo", "--is", "read-only", self.server.nbd_uri("top"))
+        self.verb("detach", str(top))
+        self.assertIn("no volumes", self.verb("list").stdout)
+        self.assertEqual(top.read_bytes(), before)
+
+    def test_a_copy_that_was_made_writable_is_kept(self) -> None:
+        image = self.folder / "vm.vhdx"
+        qemu_img("create", "-f", "vhdx", image, "8M")
+        self.attach(str(image))
+        self.verb("set", "vm", "--layer", "none")
+        self.assertIn("may hold writes", self.verb("detach", "vm").stderr)
+        self.verb("show", "vm")
+
+
+class Partitions(Disks):
+    def test_a_logical_partition_is_mounted_and_written_in_place(self) -> None:
+        path = str(self.disk())
+        self.assertRegex(self.refused("attach", path, "--mount", str(self.mount)), r"p6 \(ext4\).*--partition N")
+        self.assertIn("not blank", self.refused("attach", path, "--partition", "5", "--mkfs", "ext4"))
+        printed = self.verb("attach", path, "--partition", "6", "--mount", str(self.mount)).stdout
+        self.assertRegex(printed, r"^/dev/\w+p6\n$")
+        self.assertEqual(self.mounted_number(), 6)
+        (self.mount / "number").write_text("66")
+        self.assertIn("another partition", self.refused("attach", path, "--partition", "1", "--mount", str(self.mount)))
+        self.verb("detach", path)
+        self.attach(path, "--partition", "6", "--mount", str(self.mount))
+        self.assertEqual(self.mounted_number(), 66)
+
+    def test_with_a_static_dev_the_nodes_are_made_and_removed(self) -> None:
+        (self.folder / "dev").mkdir()
+        script = STATIC_DEV + """
+            for n in 5 6; do
+              node=$("$STRATA" volume attach "$DISK" --as fuse --partition $n --mount "$MOUNT" --data "$DATA")
+              cat "$MOUNT/number"
+              "$STRATA" volume detach "$DISK" --data "$DATA" >&2
+              [ ! -e "$node" ] || echo "$node is left"
+            done"""
+        variables = {"FOLDER": self.folder / "dev", "STRATA": self.server.binary, "DISK": self.disk(),
+                     "MOUNT": self.mount, "DATA": self.server.data, "PATH": os.environ["PATH"]}
+        self.assertEqual(self.run_tool("unshare", "--mount", "sh", "-c", script, env=variables), "56")
+
+    def test_what_cannot_be_read_is_not_called_blank(self) -> None:
+        self.verb("create", "disk", "--image", str(self.disk()))
+        for fault in ("fault:on=read", "fault:on=read,from=6M,to=7M"):
+            self.verb("set", "disk", "--layer", fault)
+            for options in ((), ("--partition", "5"), ("--partition", "5", "--mkfs", "ext4")):
+                refusal = self.refused("attach", "disk", "--mount", str(self.mount), *options)
+                self.assertIn("cannot be read", refusal, (fault, options))
+
+
+class AfterAPowerCut(Disks):
+    def test_a_user_who_is_not_root_learns_of_the_mount(self) -> None:
+        self.server.stop()
+        self.folder.chmod(0o755)
+        self.run_tool("chown", "-R", f"{NOBODY}:{NOBODY}", self.server.folder)
+        as_nobody = ["setpriv", f"--reuid={NOBODY}", f"--regid={NOBODY}", "--clear-groups",
+                     shutil.copy(self.server.binary, self.folder)]
+        command = [*as_nobody, *self.server.command()[1:]]
+        self.server.command = lambda: command
+        self.server.start()
+        self.verb("create", "db", "16M", "--layer", "volatile-cache")
+        self.attach("db", "--as", "fuse", "--mkfs", "ext4", "--mount", str(self.mount))
+        for record_of_an_earlier_version in (False, True):
+            if record_of_an_earlier_version:
+                (self.server.data / "attached").chmod(0o700)
+            self.assertIn(f"{self.mount} still shows cached data",
+                          self.run_tool(*as_nobody, "volume", "power-cut", "db", "--data", self.server.data))
+            shown = json.loads(self.verb("show", "db", "--json").stdout)
+            self.assertEqual(shown["state"], "impaired")
+            self.assertEqual(str(self.mount) in shown["problem"], not record_of_an_earlier_version)
+            self.attach("db", "--as", "fuse")
+            self.assertNotIn("impaired", self.verb("list").stdout)
+
+    def test_the_program_that_holds_the_mount_is_named(self) -> None:
+        self.verb("create", "db", "16M", "--layer", "volatile-cache")
+        self.attach("db", "--as", "fuse", "--mkfs", "ext4", "--mount", str(self.mount))
+        with subprocess.Popen(["cat"], stdin=subprocess.PIPE, cwd=self.mount) as holder:
+            self.verb("power-cut", "db")
+            self.assertIn(f"{self.mount} is still in use by {holder.pid} (cat)", self.refused("attach", "db"))
+        self.attach("db", "--as", "fuse")
+        self.assertTrue((self.mount / "lost+found").is_dir())
+
+
+if __name__ == "__main__":
+    unittest.main()
