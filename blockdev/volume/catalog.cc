@@ -108,6 +108,14 @@ VolumeInfo Catalog::Impl::describe(Entry& entry) {
   sync_layers(entry);
   info.io = layers::io_state(entry.layers, time.now() - *entry.layers_since);
   info.cache = entry.cache->content();
+  // A ublk device stays connected after a power cut.
+  if (info.health.ok() && !info.attachments.empty() && entry.cache->dead_queues() != 0) {
+    info.health = {
+        Health::State::kImpaired,
+        fmt::format("a client from before the power cut is still connected, and gets I/O "
+                    "errors; mend an attachment with `strata volume attach {}`",
+                    info.name)};
+  }
   if (entry.device == nullptr) return info;
   const layers::LayerStack& stack = *entry.device->stack;
   info.open = true;
