@@ -210,6 +210,14 @@ class Nodes(Claims):
             rm "$0"
             {end}""")
 
+    def test_a_volume_that_cannot_be_read_is_not_called_blank(self):
+        volume = self.create("data")
+        context = self.attach(volume)
+        self.server.run_verb("volume", "set", volume, "--layer", "fault:on=read,from=8K")
+        refusal = self.refused("UNAVAILABLE", "Node.NodeStageVolume", volume_id=volume, publish_context=context,
+                               staging_target_path=self.staging(volume), volume_capability=self.driver.ability())
+        self.assertIn("cannot be read", refusal)
+
     def test_a_filesystem_that_was_half_made_is_made_again(self):
         import grpc
         volume = self.create("data")

@@ -14,6 +14,9 @@ from .nbd_server import NbdExport
 PIECE_BYTES = 2 ** 20
 # What may have been written and is zeroes all the same is read, up to this.
 READ_BYTES_MAX = 2 ** 30
+# Where blkid looks for signatures.
+SIGNATURES_START_BYTES = 5 * 2 ** 20
+SIGNATURES_END_BYTES = 2 * 2 ** 20
 MKFS_SECONDS = 600
 BLKDISCARD = 0x1277
 # In blocks that volumes are best at. What is blank need not be discarded.
@@ -24,12 +27,26 @@ MOUNT = {"xfs": ["nouuid"]}
 FSCK_CORRECTED = (0, 1, 2)
 
 
-def kind_of(device: str) -> str:
+def probe(device: str) -> str:
     """What blkid finds: a filesystem's type, a partition table, or anything else. Empty for nothing."""
     nothing, several = 2, 8
     said = run("blkid", "-p", "-o", "export", device, accept=(0, nothing, several))
     facts = dict(line.partition("=")[::2] for line in said.splitlines())
     return facts.get("TYPE") or facts.get("PTTYPE") or ("" if not said.strip() else "something")
+
+
+def kind_of(device: str) -> str:
+    """As probe(), but UNAVAILABLE for a device that cannot be read, on which blkid finds nothing either."""
+    if kind := probe(device):
+        return kind
+    try:
+        with open(device, "rb") as disk:
+            disk.read(SIGNATURES_START_BYTES)
+            disk.seek(max(size_of(device) - SIGNATURES_END_BYTES, 0))
+            disk.read()
+            return probe(device)  # from the page cache, while the device is open
+    except OSError as error:
+        raise CallError(Code.UNAVAILABLE, f"{device} cannot be read: {error.strerror}") from error
 
 
 def check_blank(device: str, export: NbdExport) -> None:
