@@ -12,7 +12,7 @@ from attached_volume import AttachedVolumes
 from disk_images import MIB, qemu_img, write_gpt, write_mbr
 
 NOBODY = 65534
-# Makes a /dev that the kernel does not fill, as a container has. The nodes for partition 5 are left from another device.
+# Makes a /dev that the kernel does not fill, as a container has. Its nodes for partition 5 are stale.
 STATIC_DEV = """
 mount -t tmpfs none "$FOLDER" && cp -a /dev/null /dev/fuse /dev/urandom /dev/loop-control "$FOLDER" || exit 9
 for n in $(seq 0 63); do mknod "$FOLDER/loop$n" b 7 $n && mknod "$FOLDER/loop${n}p5" b 7 1048575 || exit 9; done

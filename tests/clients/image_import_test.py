@@ -156,7 +156,8 @@ class References(Images):
         self.assertIn("does not record its format", self.refusal("top.qcow2"))
 
     def test_an_extent_cannot_be_another_descriptor(self) -> None:
-        inner = b'version=1\nCID=1\ncreateType="monolithicFlat"\nRW 6144 FLAT "%s" 0\n' % bytes(self.folder / "base.raw")
+        named = bytes(self.folder / "base.raw")
+        inner = b'version=1\nCID=1\ncreateType="monolithicFlat"\nRW 6144 FLAT "%s" 0\n' % named
         header = b"KDMV\1".ljust(28, b"\0") + b"\1".ljust(8, b"\0") + b"\1"  # no capacity; a descriptor in sector 1
         (self.folder / "inner").write_bytes(header.ljust(SECTOR, b"\0") + inner.ljust(2 * SECTOR, b"\0"))
         (self.folder / "outer.vmdk").write_text('version=1\nCID=1\nRW 6144 SPARSE "inner"\n')

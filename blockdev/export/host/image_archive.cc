@@ -67,11 +67,10 @@ Result<int> disk_rank(image::ImageFile& member, const std::string& name) {
   if (!type.ok() && type.error().code == Code::kIo) return type.error();
   if (type.ok() && *type != image::Type::kRaw) return 3;
   // An OVA may have a CD and the firmware's variables beside its disk.
-  if (path.extension() == ".iso") return 2;
-  const bool sectors =
-      member.size_bytes() >= 4 * kKiB && member.size_bytes() % image::kSectorBytes == 0;
-  return type.ok() && sectors && !has_word(".ovf .mf .cert .nvram", path.extension().string()) ? 1
-                                                                                               : 0;
+  if (path.extension() == ".iso") return 1;
+  if (!type.ok() || has_word(".ovf .mf .cert .nvram", path.extension().string())) return 0;
+  const uint64_t size = member.size_bytes();
+  return size >= 4 * kKiB && size % image::kSectorBytes == 0 ? 2 : 0;
 }
 
 // The names of the members that this one names. Damage is reported when the disk is opened.
