@@ -1,5 +1,5 @@
 // The order of a crash test: for each pass record the workload, try the checker without a cut, and
-// check that pass's share of the crash states.
+// check that pass's crash states.
 #include "blockdev/crash_test/crash_test.h"
 
 #include <fmt/format.h>
@@ -30,7 +30,7 @@ struct OpenPass {
         path(std::move(its_path)),
         recording(std::move(opened)),
         checker(run, recording),
-        picker(recording, run.settings.seed) {}
+        picker(recording, seed_for(pass_of(recording.volume), run.settings.seed)) {}
 
   PassReport& report;
   const std::string path;
@@ -74,6 +74,7 @@ class CrashTest {
     TRY(open_recording(report_.passes.emplace_back(), report_.recording));
     OpenPass& pass = open_.back();
     pass.report.pass = pass_of(pass.recording.volume);
+    report_.replayed = !run_.settings.state;
     if (pass.checker.lacks_mount()) run_.note_nbd_only();
     if (run_.settings.state) return check_one(pass, *run_.settings.state);
     TRY(check_without_cut(pass));
@@ -86,11 +87,12 @@ class CrashTest {
     }
     for (const Pass pass : run_.settings.passes) report_.passes.emplace_back().pass = pass;
     const size_t count = report_.passes.size();
-    for (size_t index = 0; index < count && states_left() > 0; ++index) {
-      const uint64_t share = share_of_states(states_left(), index, count);
-      const Status recorded = record(index, share);
+    // No pass is resumed: the checker may read files outside the volume, which the next rewrites.
+    for (size_t index = 0; index < count && !report_.failed; ++index) {
+      const uint64_t states = states_for(report_.passes[index].pass, index, run_.settings.states);
+      const Status recorded = record(index, states);
       if (recorded.ok()) {
-        TRY(check_states(open_.back(), share));
+        TRY(check_states(open_.back(), states));
         continue;
       }
       // Not every workload can be repeated. That is an error only if the user asked for the pass.
@@ -98,22 +100,7 @@ class CrashTest {
       if (index == 0 || !arguments_.passes.empty()) return recorded.error();
       report_.passes[index].error = recorded.error().message;
     }
-    return spend_states_left();
-  }
-
-  // Passes with few states leave some for the others.
-  Status spend_states_left() {
-    for (OpenPass& pass : open_) {
-      if (states_left() == 0 || pass.report.exhausted || !pass.report.error.empty()) continue;
-      // The checker may rely on files outside the volume, which later passes have rewritten.
-      TRY_ASSIGN(const auto failed, pass.checker.check(pass.checker.without_cut()));
-      if (!failed) TRY(check_states(pass, states_left()));
-    }
     return {};
-  }
-
-  [[nodiscard]] uint64_t states_left() const {
-    return report_.failed ? 0 : run_.settings.states - report_.states();
   }
 
   Status record(size_t index, uint64_t states) {
@@ -206,15 +193,15 @@ class CrashTest {
 
   Status check_states(OpenPass& pass, uint64_t count) {
     PassReport& counts = pass.report;
-    for (const uint64_t goal = counts.states + count; counts.states < goal && !report_.failed;) {
+    while (counts.states < count && !report_.failed) {
       const std::optional<CrashState> state = pass.picker.next();
       counts.exhausted = !state;
       if (!state) break;
-      progress_.show(
-          fmt::format("Crash state {} of {}", report_.states() + 1, run_.settings.states));
+      progress_.show(fmt::format("Crash state {} of {}", counts.states + 1, count));
       TRY_ASSIGN(std::optional<FailedState> failed, pass.checker.check(*state));
       if (failed) pass.checker.diagnose(*failed);
       if (failed && broke_itself(pass.recording.volume, *failed)) {
+        if (counts.skipped.empty()) counts.first_skip_output = failed->output;
         counts.skipped.push_back(*state);
         if (counts.skipped.size() <= counts.states + kSkippedSurplusMax) continue;
         return with_checker_output("the filesystem breaks in most states; in the last,", *failed);

@@ -65,9 +65,12 @@ Pass pass_of(const VolumeSpec& volume) {
   return has_mount_option(volume, "noauto_da_alloc") ? Pass::kNoAutoDaAlloc : Pass::kPlain;
 }
 
-uint64_t share_of_states(uint64_t left, size_t index, size_t count) {
-  const uint64_t parts = index == 0 ? std::min<uint64_t>(count, 2) : count - index;
-  return (left + parts - 1) / parts;
+uint64_t states_for(Pass pass, size_t index, uint64_t states) {
+  return pass == Pass::kNoAutoDaAlloc && index > 0 ? (states + 1) / 2 : states;
+}
+
+uint64_t seed_for(Pass pass, uint64_t seed) {
+  return pass == Pass::kNoAutoDaAlloc ? ~seed : seed;
 }
 
 }  // namespace strata::crash_test

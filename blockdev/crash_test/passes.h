@@ -23,8 +23,10 @@ enum class Pass : uint8_t {
 [[nodiscard]] VolumeSpec volume_for(Pass pass, VolumeSpec volume);
 // The pass that records such a volume.
 [[nodiscard]] Pass pass_of(const VolumeSpec& volume);
-// How many of the states left the pass at `index` of `count` gets: the first half, the others
-// equal parts.
-[[nodiscard]] uint64_t share_of_states(uint64_t left, size_t index, size_t count);
+// How many states the pass checks if it runs at `index`. noauto_da_alloc records much the same as
+// plain, so after another pass it gets half.
+[[nodiscard]] uint64_t states_for(Pass pass, size_t index, uint64_t states);
+// For the same reason it has a seed of its own.
+[[nodiscard]] uint64_t seed_for(Pass pass, uint64_t seed);
 
 }  // namespace strata::crash_test

@@ -139,29 +139,37 @@ std::string skipped_text(const CrashReport& report) {
         "Skipped in the pass {}: {}, such as {}. The filesystem broke itself there, which is not "
         "the program's fault.\n",
         pass_name(pass.pass), count_of_states(pass.skipped.size()), state_name(pass.skipped[0]));
+    out += harness::indented(pass.first_skip_output);
   }
   return out;
 }
 
+std::string not_tried_text(const PassReport& pass) {
+  std::string out =
+      fmt::format("Not tried: the pass {}, because {}", pass_name(pass.pass), pass.error);
+  if (!out.ends_with('\n')) out += '\n';
+  if (pass.pass != Pass::kSyscalls) return out;
+  return out + "That pass slows every write, and a signal can make a call fail there with EINTR.\n";
+}
+
 std::string passed_text(const CrashReport& report, const VolumeSpec& volume) {
-  const bool exhausted = std::ranges::all_of(report.passes, &PassReport::exhausted);
-  std::string out = fmt::format("Passed: {}{}.\n", count_of_states(report.states(), "crash "),
-                                exhausted ? "; no further different ones were found" : "");
-  std::string tried;
+  std::string out =
+      fmt::format("Passed: {}{}.\n", count_of_states(report.states(), "crash "),
+                  report.passes.front().exhausted ? "; no further different ones were found" : "");
+  if (!volume.has_filesystem()) return out;
+  std::string further;
   std::string not_tried;
-  for (const PassReport& pass : report.passes) {
-    const std::string_view name = pass_name(pass.pass);
-    if (pass.states > 0 || !pass.skipped.empty()) {
-      tried += fmt::format("{}{} {}", tried.empty() ? "" : ", ", name, pass.states);
-    } else {
-      not_tried += fmt::format("Not tried: the pass {}, because {}", name,
-                               pass.error.empty() ? "--states is too small." : pass.error);
-      if (!not_tried.ends_with('\n')) not_tried += '\n';
+  for (const PassReport& pass : std::span(report.passes).subspan(1)) {
+    if (!pass.error.empty()) {
+      not_tried += not_tried_text(pass);
+      continue;
     }
+    further += fmt::format("{} {}{} in {}", further.empty() ? " Also passed:" : ",",
+                           pass.exhausted ? "all " : "", pass.states, pass_name(pass.pass));
   }
-  if (volume.has_filesystem()) {
-    out += fmt::format("States on {} by pass: {}.\n", mounted_as(volume), tried);
-  }
+  out += fmt::format("That was on {}, in the pass {}.{}{}\n", mounted_as(volume),
+                     pass_name(report.passes.front().pass), further, further.empty() ? "" : ".");
+  if (report.replayed) not_tried = "Not tried: the other passes, since a recording holds one.\n";
   return out + not_tried + skipped_text(report);
 }
 
@@ -224,6 +232,7 @@ nlohmann::json failure_json(const CrashReport& report, const VolumeSpec& volume)
 }  // namespace
 
 uint64_t CrashReport::states() const {
+  if (!failed) return passes.front().states;
   uint64_t sum = 0;
   for (const PassReport& pass : passes) sum += pass.states;
   return sum;

@@ -36,7 +36,8 @@ struct PassReport {
   uint64_t states = 0;  // checked, the failed one included
   bool exhausted = false;
   std::vector<CrashState> skipped;  // the filesystem broke itself there
-  std::string error;                // why the workload could not be recorded
+  std::string first_skip_output;
+  std::string error;  // why the workload could not be recorded
 };
 
 struct CrashReport {
@@ -45,7 +46,9 @@ struct CrashReport {
   Pass failed_pass = Pass::kPlain;
   std::vector<double> ready_seconds;  // for each state: until the checker could begin
   std::optional<FailedState> failed;
+  bool replayed = false;  // the states of one recording were picked
 
+  // After a failure its number among all states. Else those of the first pass, as --states counts.
   [[nodiscard]] uint64_t states() const;
 };
 

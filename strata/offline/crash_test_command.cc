@@ -39,7 +39,7 @@ void add_crash_test_options(CLI::App& command, crash_test::CrashArguments& into)
   };
   CLI::Option* check =
       option("--check", into.check, "COMMAND", "The checker; it exits with 0 if a state is good");
-  option("--states", into.states, "N", "How many crash states to check, in all passes together");
+  option("--states", into.states, "N", "How many crash states to check in a pass");
   option("--seed", into.seed, "N", "Chooses the states");
   option("--timeout", into.timeout, "TIME", "For each run of a command");
   option("--recording-limit", into.recording_limit, "SIZE", "The most that a recording may take");

@@ -82,7 +82,7 @@ class Mounted(Runs):
         self.assertLessEqual(len(in_place.splitlines()), 10)
         for block, status, words in ((in_place, 1, "after open(counter, O_TRUNC) and before write(counter)"),
                                      (unsynced, 1, "FAILED in crash state 1 "), (fix, 0, "Passed")):
-            done = subprocess.run(["sh", "-c", block.replace("sudo ", "").strip() + " --states 12"], cwd=self.folder,
+            done = subprocess.run(["sh", "-c", block.replace("sudo ", "").strip() + " --states 6"], cwd=self.folder,
                                   env=self.environment, capture_output=True, text=True, timeout=120, check=False)
             self.assertEqual(done.returncode, status, done.stderr)
             self.assertIn(words, done.stdout)

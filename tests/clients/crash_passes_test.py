@@ -96,12 +96,10 @@ class Passes(Mounting):
         self.assertEqual(list(states_by_pass(self.report("--mount-options", "auto_da_alloc", *arguments))),
                          ["plain", "syscalls"])
 
-    def test_the_states_are_one_budget(self):
-        report = self.report("--states", 8, *commands(SAFE))
-        self.assertEqual(states_by_pass(report), {"plain": 4, "syscalls": 2, "noauto_da_alloc": 2})
-        report = self.report("--states", 10, "--passes", "plain,syscalls", *commands("touch a", "true"))
-        self.assertEqual((report["states"], states_by_pass(report)["syscalls"] < 5), (10, True))
-        self.assertIn("Not tried: the pass syscalls", self.report("--states", 1, *commands(SAFE))["text"])
+    def test_further_passes_take_no_state_from_the_first(self):
+        report = self.report("--states", 3, *commands(SAFE))
+        self.assertEqual(states_by_pass(report), {"plain": 3, "syscalls": 3, "noauto_da_alloc": 2})
+        self.assertRegex(report["text"], "^Passed: 3 crash states.\n.* Also passed: 3 in syscalls, 2 in noauto")
         self.assertEqual(list(self.temporary.iterdir()), [])
 
     def test_a_workload_that_cannot_be_repeated(self):
@@ -115,10 +113,11 @@ class Passes(Mounting):
         self.assertEqual(list(self.temporary.iterdir()), [])
 
     def test_an_earlier_pass_is_not_resumed_with_the_expectations_of_a_later_one(self):
+        """The disk without a cut is the same in all passes; the states before it are not."""
         expected = self.folder / "expected"
+        run = f"echo x >> {expected}; touch $(wc -l < {expected}); sync .; rm [0-9]; sync ."
         report = self.report("--states", 10, "--passes", "plain,syscalls",
-                             *commands(f"echo x >> {expected}; touch $(wc -l < {expected}); sync .",
-                                       f"! ls | grep -x '[0-9]' | grep -vx $(wc -l < {expected})"))
+                             *commands(run, f"! ls | grep -x '[0-9]' | grep -vx $(wc -l < {expected})"))
         self.assertTrue(report["passed"], report["text"])
 
     def test_wrong_passes(self):
@@ -158,6 +157,7 @@ class Blame(Mounting):
         for seed in range(1, 41):
             report = self.report("--replay", recording, "--check", "true", "--states", 10, "--seed", seed)
             self.assertTrue(report["passed"], report["text"])
+            self.assertIn("Not tried: the other passes", report["text"])
             if skipped := report["passes"][0]["skipped_states"]:
                 break
         self.assertIn("not the program's fault", report["text"])

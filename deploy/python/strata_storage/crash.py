@@ -18,7 +18,7 @@ Command = Union[str, Sequence[Union[str, "os.PathLike[str]"]]]
 
 @dataclasses.dataclass(frozen=True)
 class CrashResult:
-    """How many crash states passed, and what the workload sent to the disk in the first pass."""
+    """Of the first pass: how many crash states passed, and what the workload sent to the disk."""
 
     states: int
     writes: int
