@@ -211,6 +211,10 @@ class References(Images):
         self.assertIn(f"rights of user {NOBODY}", self.refusal("top.qcow2"))
         (self.folder / "base.raw").chmod(0o644)
         self.check_import("top.qcow2", self.content)
+        (self.folder / "private").mkdir(0o700)
+        with open(shutil.copy(self.folder / "base.raw", self.folder / "private"), "rb") as private:
+            self.qemu(f"create -f qcow2 -b /proc/{os.getpid()}/fd/{private.fileno()} -F raw by_proc.qcow2")
+            self.assertIn("backing file", self.refusal("by_proc.qcow2"))
 
     @unittest.skipUnless(os.geteuid() == 0, "needs root, to act for another user")
     def test_sudo_as_the_user_of_the_server_lends_none_of_its_files(self) -> None:

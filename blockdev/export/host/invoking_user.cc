@@ -4,13 +4,18 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <grp.h>
+#include <linux/openat2.h>
 #include <pwd.h>
 #include <sys/fsuid.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
+#include <climits>
+#include <cstdlib>
 #include <filesystem>
 #include <optional>
 #include <vector>
@@ -61,8 +66,20 @@ Result<std::optional<InvokingUser>> find_invoking_user() {
   return std::optional<InvokingUser>();
 }
 
-Result<UniqueFd> open_regular_file(const std::string& path) {
-  const UniqueFd found(open(path.c_str(), O_PATH | O_CLOEXEC));
+// Links such as /proc/PID/cwd lead past the rights of folders, and root may follow them under any
+// filesystem id. Before Linux 5.6, resolving them first has the same effect.
+int find_without_magic_links(const std::string& path) {
+  const open_how how{.flags = O_PATH | O_CLOEXEC, .mode = 0, .resolve = RESOLVE_NO_MAGICLINKS};
+  const long found = syscall(SYS_openat2, AT_FDCWD, path.c_str(), &how, sizeof(how));
+  if (found >= 0 || (errno != ENOSYS && errno != EPERM)) return static_cast<int>(found);
+  std::array<char, PATH_MAX> resolved{};
+  if (realpath(path.c_str(), resolved.data()) == nullptr) return -1;
+  return open(resolved.data(), O_PATH | O_CLOEXEC);
+}
+
+Result<UniqueFd> open_regular_file(const std::string& path, bool for_other_user) {
+  const UniqueFd found(for_other_user ? find_without_magic_links(path)
+                                      : open(path.c_str(), O_PATH | O_CLOEXEC));
   struct stat info{};
   if (!found.valid() || fstat(found.get(), &info) != 0)
     return errno_error(errno, "opening " + path);
@@ -85,7 +102,7 @@ Result<UniqueFd> open_with_ids_of(const InvokingUser& user, const std::string& p
   const bool taken = static_cast<uid_t>(setfsuid(user.uid)) == user.uid &&
                      static_cast<gid_t>(setfsgid(user.groups.front())) == user.groups.front();
   Result<UniqueFd> file =
-      taken ? open_regular_file(path) : errno_error(EPERM, "taking the id of that user");
+      taken ? open_regular_file(path, true) : errno_error(EPERM, "taking the id of that user");
   setfsuid(geteuid());
   setfsgid(getegid());
   CHECK(setgroups(static_cast<size_t>(count), own.data()) == 0);
@@ -102,7 +119,7 @@ bool mode_allows(const InvokingUser& user, const struct stat& info, mode_t right
 // For `sudo -u OTHER`, where the ids cannot be changed: goes by the permission bits of the file and
 // of every folder above it.
 Result<UniqueFd> open_if_mode_allows(const InvokingUser& user, const std::string& path) {
-  TRY_ASSIGN(UniqueFd file, open_regular_file(path));
+  TRY_ASSIGN(UniqueFd file, open_regular_file(path, true));
   std::error_code failed;
   auto above = std::filesystem::read_symlink(fmt::format("/proc/self/fd/{}", file.get()), failed);
   struct stat info{};
@@ -119,7 +136,7 @@ Result<UniqueFd> open_if_mode_allows(const InvokingUser& user, const std::string
 
 Result<UniqueFd> open_for_invoking_user(const std::string& path) {
   TRY_ASSIGN(const auto user, find_invoking_user());
-  if (!user) return open_regular_file(path);
+  if (!user) return open_regular_file(path, false);
   Result<UniqueFd> file =
       geteuid() == 0 ? open_with_ids_of(*user, path) : open_if_mode_allows(*user, path);
   if (file.ok() || file.error().code != Code::kPermissionDenied) return file;
