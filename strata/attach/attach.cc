@@ -113,7 +113,8 @@ Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given
     return out;
   }
   if (job.known()) {
-    take_over(*job.known(), request);
+    // The record may be of a deleted volume of this name. With its image, detach would delete ours.
+    if (job.known()->volume_id == volume.id) take_over(*job.known(), request);
     TRY(job.undo(true));
   }
   TRY_ASSIGN(const std::string method, choose_method(request.method, out.why));

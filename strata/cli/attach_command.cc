@@ -49,15 +49,20 @@ std::string free_name_for(const std::string& path, const std::set<std::string>& 
 }
 
 // A volume wins over a file of the same name. Needs no server for attached volumes.
-// kInvalidArgument if the argument is neither a file nor a valid name.
-Result<AttachTarget> find_attach_target(const std::string& data, const std::string& name_or_file) {
+// kInvalidArgument if the argument is neither a file nor a valid name. to_detach: a file also
+// stands for an attachment whose volume has been deleted.
+Result<AttachTarget> find_attach_target(const std::string& data, const std::string& name_or_file,
+                                        bool to_detach) {
   const std::string path = host::real_path(expand_home(name_or_file));
   std::set<std::string> names;
   std::string of_file;
+  std::set<std::string> ids_of_file;
   io::PosixFileSystem files;
   for (const host::Attachment& one : host::AttachmentStore(files, data).all()) {
     names.insert(one.volume);
-    if (one.image == path) of_file = one.volume;
+    if (one.image != path) continue;
+    of_file = one.volume;
+    ids_of_file.insert(one.volume_id);
   }
   const Status is_name = volume::check_volume_name(name_or_file);
   std::error_code unknown;
@@ -68,8 +73,10 @@ Result<AttachTarget> find_attach_target(const std::string& data, const std::stri
         fmt::format("there is no file {}, and no such volume", path));
   }
   if (const auto listed = call_route(data, routes::kListVolumes); listed.ok()) {
+    if (!to_detach) of_file.clear();
     for (const routes::Volume& one : listed->volumes) {
       names.insert(one.name);
+      if (ids_of_file.contains(one.id)) of_file = one.name;
       if (one.in_place && one.image_path == path && of_file.empty()) of_file = one.name;
     }
   }
@@ -90,8 +97,8 @@ Result<bool> make_volume_of(VolumeArguments arguments, const std::string& file) 
     return Error(
         Code::kInvalidArgument,
         fmt::format("{0} is not a raw image, so it is attached read-only; for --mkfs make a "
-                    "volume of it: strata volume import NAME {0}",
-                    file));
+                    "volume of it: strata volume import NAME {1}",
+                    file, shell_word(file)));
   }
   // Find out before a long copy whether it can be attached at all.
   std::string why;
@@ -103,12 +110,25 @@ Result<bool> make_volume_of(VolumeArguments arguments, const std::string& file) 
   return true;
 }
 
+Status delete_image_volume(const std::string& data, const host::Attachment& known) {
+  TRY_ASSIGN(const routes::Volume now, call_route(data, routes::kGetVolume, {known.volume}));
+  if (now.id != known.volume_id) return {};
+  if (known.copy && !is_one_of(kReadOnlyLayer, now.layers)) {
+    return Error(Code::kConflict,
+                 "it is no longer read-only, and may hold writes that the file lacks");
+  }
+  TRY(call_route(data, routes::kDeleteVolume, {known.volume}));
+  return {};
+}
+
 // A volume that is created for an image file is deleted again if the attach fails.
 Result<Attached> attach_target(VolumeArguments arguments, const AttachTarget& target) {
   const std::string file = expand_home(std::exchange(arguments.name, target.volume));
   const bool makes = !target.new_image.empty();
   TRY_ASSIGN(const bool copy, makes ? make_volume_of(arguments, file) : false);
   io::PosixFileSystem files;
+  host::AttachmentStore records(files, arguments.data);
+  const auto earlier = records.load(arguments.name);
   Result<Attached> attached = attach_volume(
       files, {.data = arguments.data,
               .volume = arguments.name,
@@ -122,12 +142,16 @@ Result<Attached> attach_target(VolumeArguments arguments, const AttachTarget& ta
               .partition = arguments.partition});
   if (makes && !attached.ok()) {
     (void)call_route(arguments.data, routes::kDeleteVolume, {arguments.name});
+  } else if (!attached.ok() && earlier.ok() && *earlier && (*earlier)->copy) {
+    // Without its record, no detach would ever delete the copy.
+    const auto left = records.load(arguments.name);
+    if (left.ok() && !*left) (void)delete_image_volume(arguments.data, **earlier);
   }
   return attached;
 }
 
 ExitCode attach(const VolumeArguments& arguments) {
-  const Result<AttachTarget> target = find_attach_target(arguments.data, arguments.name);
+  const Result<AttachTarget> target = find_attach_target(arguments.data, arguments.name, false);
   if (!target.ok()) return report_usage(target.error());
   const Result<Attached> attached = attach_target(arguments, *target);
   if (!attached.ok()) return report(attached.error());
@@ -135,8 +159,11 @@ ExitCode attach(const VolumeArguments& arguments) {
   if (now.copy && !arguments.read_only) {
     print_note(
         fmt::format("{0} is not a raw image, so a read-only copy of it is attached; to write, "
-                    "attach the volume that `strata volume import NAME {0}` makes",
-                    now.image));
+                    "attach the volume that `strata volume import NAME {1}` makes",
+                    now.image, shell_word(now.image)));
+  }
+  if (now.copy && target->new_image.empty()) {
+    print_note("the copy is from an earlier attach; for a new one, detach it first");
   }
   if (arguments.json) return print_json(codec::write_json(*attached));
   print_exact(attached->partition_device.value_or(now.device) + "\n");
@@ -152,19 +179,8 @@ struct Detached {
   JSON_FIELDS(Detached, volume, was_attached)
 };
 
-Status delete_image_volume(const std::string& data, const host::Attachment& known) {
-  TRY_ASSIGN(const routes::Volume now, call_route(data, routes::kGetVolume, {known.volume}));
-  if (now.id != known.volume_id) return {};
-  if (known.copy && !is_one_of(kReadOnlyLayer, now.layers)) {
-    return Error(Code::kConflict,
-                 "it is no longer read-only, and may hold writes that the file lacks");
-  }
-  TRY(call_route(data, routes::kDeleteVolume, {known.volume}));
-  return {};
-}
-
 ExitCode detach(const VolumeArguments& arguments) {
-  const Result<AttachTarget> target = find_attach_target(arguments.data, arguments.name);
+  const Result<AttachTarget> target = find_attach_target(arguments.data, arguments.name, true);
   if (!target.ok()) return report_usage(target.error());
   io::PosixFileSystem files;
   const auto known = host::AttachmentStore(files, arguments.data).load(target->volume);

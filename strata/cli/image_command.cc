@@ -155,7 +155,7 @@ CLI::Option* add_partition(CLI::App& action, const SharedVolumeArguments& argume
                            const char* help) {
   return action.add_option("--partition", arguments->partition, help)
       ->type_name("N")
-      ->check(CLI::PositiveNumber);
+      ->check(CLI::Range(1, 65535).description(""));
 }
 
 CLI::Option* add_self_contained(CLI::App& action, const SharedVolumeArguments& arguments) {

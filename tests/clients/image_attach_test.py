@@ -71,6 +71,31 @@ class Images(Disks):
         self.assertIn("may hold writes", self.verb("detach", "vm").stderr)
         self.verb("show", "vm")
 
+    def broken_attachment_of(self, image_format: str) -> str:
+        image = self.folder / f"vm.{image_format}"
+        qemu_img("create", "-f", image_format, image, "8M")
+        self.attach(str(image), "--as", "fuse")
+        self.server.kill()
+        self.server.start()
+        return str(image)
+
+    def test_detach_spares_a_later_volume_of_the_same_name(self) -> None:
+        for image_format, attached in (("qcow2", "volume"), ("raw", "volume"), ("vdi", "file")):
+            with self.subTest(image_format):
+                image = self.broken_attachment_of(image_format)
+                self.verb("delete", "vm")
+                self.verb("create", "vm", "4M")
+                target = image if attached == "file" else "vm"
+                self.assertEqual(self.attach(target)["volume"], "vm-2" if attached == "file" else "vm")
+                self.verb("detach", target)
+                self.verb("detach", "vm")
+                self.verb("delete", "vm")
+                self.assertIn("no volumes", self.verb("list").stdout)
+
+    def test_a_second_attach_that_fails_leaves_no_copy(self) -> None:
+        self.refused("attach", self.broken_attachment_of("qcow2"), "--partition", "9")
+        self.assertIn("no volumes", self.verb("list").stdout)
+
 
 class Partitions(Disks):
     def test_a_logical_partition_is_mounted_and_written_in_place(self) -> None:

@@ -89,9 +89,11 @@ Result<Filesystem> only_filesystem(const std::string& device) {
     return Error(Code::kConflict, fmt::format("no partition of {} has a filesystem to mount: {}",
                                               device, joined(names)));
   }
-  return Error(Code::kConflict,
-               fmt::format("{} has more than one filesystem: {}. Choose one with --partition N",
-                           device, joined(names)));
+  return Error(
+      Code::kConflict,
+      fmt::format(
+          "{} has more than one filesystem. Its partitions are {}. Choose one with --partition N",
+          device, joined(names)));
 }
 
 // The value of "KEY=" in blkid's `export` output format.
