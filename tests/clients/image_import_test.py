@@ -211,9 +211,13 @@ class References(Images):
         self.assertIn(f"rights of user {NOBODY}", self.refusal("top.qcow2"))
         (self.folder / "base.raw").chmod(0o644)
         self.check_import("top.qcow2", self.content)
-        (self.folder / "private").mkdir(0o700)
-        with open(shutil.copy(self.folder / "base.raw", self.folder / "private"), "rb") as private:
-            self.qemu(f"create -f qcow2 -b /proc/{os.getpid()}/fd/{private.fileno()} -F raw by_proc.qcow2")
+        inner = self.folder / "private/inner"
+        inner.mkdir(parents=True)
+        inner.chmod(0o755)
+        inner.parent.chmod(0o700)
+        shutil.copy(self.folder / "base.raw", inner)
+        with subprocess.Popen(["cat"], stdin=subprocess.PIPE, cwd=inner) as within:
+            self.qemu(f"create -f qcow2 -b /proc/{within.pid}/cwd/base.raw -F raw by_proc.qcow2")
             self.assertIn("backing file", self.refusal("by_proc.qcow2"))
 
     @unittest.skipUnless(os.geteuid() == 0, "needs root, to act for another user")
