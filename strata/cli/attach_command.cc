@@ -56,13 +56,13 @@ Result<AttachTarget> find_attach_target(const std::string& data, const std::stri
   const std::string path = host::real_path(expand_home(name_or_file));
   std::set<std::string> names;
   std::string of_file;
-  std::set<std::string> ids_of_file;
+  std::set<std::pair<std::string, std::string>> made_for_file;  // names and ids
   io::PosixFileSystem files;
   for (const host::Attachment& one : host::AttachmentStore(files, data).all()) {
     names.insert(one.volume);
     if (one.image != path) continue;
     of_file = one.volume;
-    ids_of_file.insert(one.volume_id);
+    made_for_file.emplace(one.volume, one.volume_id);
   }
   const Status is_name = volume::check_volume_name(name_or_file);
   std::error_code unknown;
@@ -76,7 +76,7 @@ Result<AttachTarget> find_attach_target(const std::string& data, const std::stri
     if (!to_detach) of_file.clear();
     for (const routes::Volume& one : listed->volumes) {
       names.insert(one.name);
-      if (ids_of_file.contains(one.id)) of_file = one.name;
+      if (made_for_file.contains({one.name, one.id})) of_file = one.name;
       if (one.in_place && one.image_path == path && of_file.empty()) of_file = one.name;
     }
   }
@@ -110,17 +110,6 @@ Result<bool> make_volume_of(VolumeArguments arguments, const std::string& file) 
   return true;
 }
 
-Status delete_image_volume(const std::string& data, const host::Attachment& known) {
-  TRY_ASSIGN(const routes::Volume now, call_route(data, routes::kGetVolume, {known.volume}));
-  if (now.id != known.volume_id) return {};
-  if (known.copy && !is_one_of(kReadOnlyLayer, now.layers)) {
-    return Error(Code::kConflict,
-                 "it is no longer read-only, and may hold writes that the file lacks");
-  }
-  TRY(call_route(data, routes::kDeleteVolume, {known.volume}));
-  return {};
-}
-
 // A volume that is created for an image file is deleted again if the attach fails.
 Result<Attached> attach_target(VolumeArguments arguments, const AttachTarget& target) {
   const std::string file = expand_home(std::exchange(arguments.name, target.volume));
@@ -142,10 +131,13 @@ Result<Attached> attach_target(VolumeArguments arguments, const AttachTarget& ta
               .partition = arguments.partition});
   if (makes && !attached.ok()) {
     (void)call_route(arguments.data, routes::kDeleteVolume, {arguments.name});
-  } else if (!attached.ok() && earlier.ok() && *earlier && (*earlier)->copy) {
-    // Without its record, no detach would ever delete the copy.
+  } else if (!attached.ok() && earlier.ok() && *earlier && !(*earlier)->image.empty()) {
+    // Only the record tells detach that the volume was made for the file.
+    host::Attachment record = **earlier;
+    record.device.clear();
+    record.mount.clear();
     const auto left = records.load(arguments.name);
-    if (left.ok() && !*left) (void)delete_image_volume(arguments.data, **earlier);
+    if (left.ok() && !*left) (void)records.save(record);
   }
   return attached;
 }
@@ -178,6 +170,17 @@ struct Detached {
   bool was_attached = false;
   JSON_FIELDS(Detached, volume, was_attached)
 };
+
+Status delete_image_volume(const std::string& data, const host::Attachment& known) {
+  TRY_ASSIGN(const routes::Volume now, call_route(data, routes::kGetVolume, {known.volume}));
+  if (now.id != known.volume_id) return {};
+  if (known.copy && !is_one_of(kReadOnlyLayer, now.layers)) {
+    return Error(Code::kConflict,
+                 "it is no longer read-only, and may hold writes that the file lacks");
+  }
+  TRY(call_route(data, routes::kDeleteVolume, {known.volume}));
+  return {};
+}
 
 ExitCode detach(const VolumeArguments& arguments) {
   const Result<AttachTarget> target = find_attach_target(arguments.data, arguments.name, true);

@@ -92,9 +92,19 @@ class Images(Disks):
                 self.verb("delete", "vm")
                 self.assertIn("no volumes", self.verb("list").stdout)
 
-    def test_a_second_attach_that_fails_leaves_no_copy(self) -> None:
-        self.refused("attach", self.broken_attachment_of("qcow2"), "--partition", "9")
-        self.assertIn("no volumes", self.verb("list").stdout)
+    def test_a_second_attach_that_fails_leaves_the_volume_to_detach(self) -> None:
+        for image_format in ("qcow2", "raw"):
+            image = self.broken_attachment_of(image_format)
+            self.refused("attach", image, "--partition", "9")
+            self.verb("show", "vm")
+            self.verb("detach", image)
+            self.assertIn("no volumes", self.verb("list").stdout)
+
+    def test_a_file_is_detached_after_its_copy_was_renamed(self) -> None:
+        image = self.broken_attachment_of("qcow2")
+        self.verb("rename", "vm", "kept")
+        self.assertIn("volume vm is detached", self.verb("detach", image).stdout)
+        self.verb("show", "kept")
 
 
 class Partitions(Disks):

@@ -80,6 +80,9 @@ int find_without_magic_links(const std::string& path) {
 Result<UniqueFd> open_regular_file(const std::string& path, bool for_other_user) {
   const UniqueFd found(for_other_user ? find_without_magic_links(path)
                                       : open(path.c_str(), O_PATH | O_CLOEXEC));
+  if (!found.valid() && errno == ELOOP && for_other_user) {
+    return Error(Code::kPermissionDenied, path + " leads through a link of /proc, or in a loop");
+  }
   struct stat info{};
   if (!found.valid() || fstat(found.get(), &info) != 0)
     return errno_error(errno, "opening " + path);
