@@ -153,9 +153,11 @@ std::string not_tried_text(const PassReport& pass) {
 }
 
 std::string passed_text(const CrashReport& report, const VolumeSpec& volume) {
-  std::string out =
-      fmt::format("Passed: {}{}.\n", count_of_states(report.states(), "crash "),
-                  report.passes.front().exhausted ? "; no further different ones were found" : "");
+  const PassReport& first = report.passes.front();
+  const bool exhausted =
+      first.exhausted && (first.pass == Pass::kPlain || report.passes.size() == 1);
+  std::string out = fmt::format("Passed: {}{}.\n", count_of_states(report.states(), "crash "),
+                                exhausted ? "; no further different ones were found" : "");
   if (!volume.has_filesystem()) return out;
   std::string further;
   std::string not_tried;
@@ -168,7 +170,7 @@ std::string passed_text(const CrashReport& report, const VolumeSpec& volume) {
                            pass.exhausted ? "all " : "", pass.states, pass_name(pass.pass));
   }
   out += fmt::format("That was on {}, in the pass {}.{}{}\n", mounted_as(volume),
-                     pass_name(report.passes.front().pass), further, further.empty() ? "" : ".");
+                     pass_name(first.pass), further, further.empty() ? "" : ".");
   if (report.replayed) not_tried = "Not tried: the other passes, since a recording holds one.\n";
   return out + not_tried + skipped_text(report);
 }
