@@ -40,7 +40,8 @@ void add_fault_test_options(CLI::App& command, FaultTestArguments& into) {
   const auto flag = [&](const char* name, bool& value, const char* help) {
     command.add_flag(name, value, help)->group(group);
   };
-  option("--setup", into.setup, "COMMAND", "Runs before each run of the workload, without faults");
+  option("--setup", into.setup, "COMMAND",
+         "Runs before each run of the workload; its requests get no fault");
   option("--run", into.run, "COMMAND", "The workload");
   option("--check", into.check, "COMMAND", "The checker; it exits with 0 if the result is right");
   flag("--must-succeed", into.must_succeed, "The workload may not give up after a single fault");

@@ -64,13 +64,19 @@ def test_conflicts_with_itself(s3):
 def test_lists(s3):
     s3.list_objects_v2(Bucket="shop")["Contents"]
 
+@pytest.fixture
+def paused_twice(strata, s3):
+    with strata.no_faults():
+        pass
+    s3.put_object(Bucket="shop", Key="c", IfNoneMatch="*")
+
 @pytest.mark.strata_fault_test(runs=2)
-def test_lists_without_faults(strata, s3):
+def test_lists_without_faults(strata, s3, paused_twice):
     s3.put_object(Bucket="shop", Key="b")
     with strata.no_faults():
         with strata.no_faults():
             pass
-        assert s3.list_objects_v2(Bucket="shop")["KeyCount"] == 2
+        assert s3.list_objects_v2(Bucket="shop")["KeyCount"] == 3
 
 @pytest.fixture
 def checked(s3):
@@ -106,19 +112,40 @@ def test_by_a_read(s3):
     save(s3)
     s3.get_object(Bucket="shop", Key="b")
 
+def test_by_a_listing(s3):
+    save(s3)
+    s3.list_objects_v2(Bucket="shop", Prefix="b")["Contents"]
+
 def test_without_faults(strata, s3):
     save(s3)
     with strata.no_faults():
-        s3.list_objects_v2(Bucket="shop")["Contents"][1]
+        1 / s3.list_objects_v2(Bucket="shop", Prefix="b")["KeyCount"]
+
+class Case(unittest.TestCase):
+    @pytest.fixture(autouse=True)
+    def client(self, s3):
+        self.s3 = s3
+
+    def test_by_its_tear_down(self):
+        save(self.s3)
+
+    def tearDown(self):
+        1 / self.s3.list_objects_v2(Bucket="shop", Prefix="b")["KeyCount"]
 
 def test_by_a_finalizer(s3, request):
-    request.addfinalizer(lambda: s3.get_object(Bucket="shop", Key="b"))
+    request.addfinalizer(lambda: 1 / s3.list_objects_v2(Bucket="shop", Prefix="b")["KeyCount"])
     save(s3)
 
 def test_in_a_subtest(s3, subtests):
     save(s3)
     with subtests.test():
         assert s3.list_objects_v2(Bucket="shop")["KeyCount"] == 2
+
+def test_looks_before_it_gives_up(s3):
+    try:
+        s3.put_object(Bucket="shop", Key="b")
+    except Exception:
+        s3.head_object(Bucket="shop", Key="b")
 
 @pytest.mark.strata_fault_test(only="cut")
 def test_a_later_read_is_no_retry(s3):
@@ -128,7 +155,8 @@ def test_a_later_read_is_no_retry(s3):
         s3.get_object(Bucket="shop", Key="a")
 ''')
         self.assertEqual(results.pop("test_a_later_read_is_no_retry"), "passed")
-        self.assertEqual(list(results.values()), [OUTAGE.format("b")] * 4)
+        self.assertEqual(results.pop("test_looks_before_it_gives_up"), "passed")
+        self.assertEqual(list(results.values()), [OUTAGE.format("b")] * 6)
 
     def test_pytests_own_ways_are_kept(self):
         results = results_of('''

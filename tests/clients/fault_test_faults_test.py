@@ -128,17 +128,15 @@ class Events(FaultTestCase):
                    '-d "Action=ReceiveMessage&MaxNumberOfMessages=10&QueueUrl=$AWS_ENDPOINT_URL/123456789012/uploads" '
                    "$AWS_ENDPOINT_URL/")
         seen = self.observed("--init", "init.json", "--account", "123456789012", "--only", "duplicate,reorder",
-                             "--skip", "reorder:*/keyS:1",
                              setup="put keyS 0", run="put keyX 1; put keyY 2",
                              check=receive + " | grep -o 'key[SXY]' | xargs")
         self.assertEqual(seen, {"duplicate:Event:shop/keyS:1": "keyS keyS keyX keyY",
                                 "duplicate:Event:shop/keyX:1": "keyS keyX keyX keyY",
                                 "duplicate:Event:shop/keyY:1": "keyS keyX keyY keyY",
                                 "reorder:Event:shop/keyX:1": "keyS keyY keyX"})
-        # The setup's event is waited for, so none overtakes it.
-        report = self.report("--init", "init.json", "--only", "reorder", setup="put keyS 0",
-                             run="put keyX 1; put keyY 2", check="true")
-        self.assertEqual([one["outcome"] for one in report["faults"]], ["not_reached", "passed"])
+        run = "put keyX 1; put keyY 2; echo >> runs; test $(wc -l < runs) -gt 2 || put keyZ 3"
+        report = self.report("--init", "init.json", "--only", "reorder", run=run, check="true")
+        self.assertEqual([one["outcome"] for one in report["faults"]], ["passed", "not_reached"])
 
 
 class TwoCopies(FaultTestCase):

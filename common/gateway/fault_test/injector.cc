@@ -77,11 +77,12 @@ void Injector::add_routes(gateway::Router& router, const std::function<bool()>& 
     trial->change_copy(change);
     return {};
   });
-  router.add(kPauseTrial, [this, delivers_events](const PauseChange& change) -> Status {
+  router.add(kPauseTrial, [this, delivers_events](PauseChange change) -> Result<PauseChange> {
     TRY_ASSIGN(const auto trial, running());
-    trial->set_paused(change.paused);
+    const bool was_paused = trial->set_paused(true);
     wait_for_events(delivers_events);
-    return {};
+    trial->set_paused(change.paused);
+    return PauseChange{was_paused};
   });
   router.add(kEndTrial, [this, delivers_events]() -> Result<Trace> {
     TRY_ASSIGN(const auto trial, running());

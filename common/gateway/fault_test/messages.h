@@ -57,9 +57,8 @@ struct Trace {
   uint64_t total = 0;
   uint64_t requests = 0;  // of the total; the rest are events
   bool fired = false;
-  bool retried = false;          // the request was sent again, and then had no fault
-  bool ends_in_refusal = false;  // the last request was a read that got a 4xx, and no fault
-  JSON_FIELDS(Trace, lines, total, requests, fired, retried, ends_in_refusal)
+  bool retried = false;  // the request was sent again, and then had no fault
+  JSON_FIELDS(Trace, lines, total, requests, fired, retried)
 };
 inline constexpr size_t kTraceLinesMax = 20'000;
 
@@ -86,8 +85,8 @@ inline constexpr gateway::Route<gateway::Empty, TrialState> kGetTrial{
     {"getTrial", "GET", "/v1/trial", "Tell whether a request is held", gateway::Channel::kSocket}};
 inline constexpr gateway::Route<CopyChange, gateway::Empty> kChangeCopy{
     {"changeCopy", "POST", "/v1/trial/copy", "Name the copy that runs now", gateway::Channel::kSocket}};
-inline constexpr gateway::Route<PauseChange, gateway::Empty> kPauseTrial{
-    {"pauseTrial", "POST", "/v1/trial/pause", "Leave requests alone for a while", gateway::Channel::kSocket}};
+inline constexpr gateway::Route<PauseChange, PauseChange> kPauseTrial{
+    {"pauseTrial", "POST", "/v1/trial/pause", "Leave requests alone, or not; return the earlier state", gateway::Channel::kSocket}};
 inline constexpr gateway::Route<gateway::Empty, Trace> kEndTrial{
     {"endTrial", "DELETE", "/v1/trial", "Let late writes and events land, and return the trace", gateway::Channel::kSocket}};
 // clang-format on

@@ -2,6 +2,7 @@
 #include "common/gateway/fault_test/trial.h"
 
 #include <set>
+#include <utility>
 
 #include "common/auth/access/pattern.h"
 #include "common/gateway/fault_test/key_shape.h"
@@ -82,7 +83,6 @@ void Trial::complete(TraceLine line) {
   const MutexLock lock(mutex_);
   if (line.writes && line.status != 0 && line.status < 400) ++writes_since_hold_;
   summary_.fired = summary_.fired || !line.note.empty();
-  summary_.ends_in_refusal = !line.writes && line.status / 100 == 4 && line.note.empty();
   const auto found = lines_.find(line.number);
   if (found == lines_.end()) return;
   line.copy = found->second.copy;
@@ -138,12 +138,21 @@ void Trial::change_copy(const CopyChange& change) {
   if (hold_ == Hold::kHeld && change.release) hold_ = after_hold();
 }
 
-void Trial::set_paused(bool paused) {
+bool Trial::set_paused(bool paused) {
   UniqueLock lock(mutex_);
-  paused_ = paused;
-  if (!paused) return;
+  const bool before = std::exchange(paused_, paused);
+  if (!paused) {
+    // The events so far have been waited for, so nothing can overtake the last of a target.
+    std::set<std::string_view> targets;
+    for (auto at = lines_.rbegin(); at != lines_.rend(); ++at) {
+      TraceLine& line = at->second;
+      if (targets.insert(line.target).second) std::erase(line.fits, FaultKind::kReorder);
+    }
+    return before;
+  }
   if (hold_ == Hold::kHeld) hold_ = after_hold();
   left_.wait_for(lock, kRunningWritesTimeout, [this]() REQUIRES(mutex_) { return entered_ == 0; });
+  return before;
 }
 
 void Trial::drop_late_write() {

@@ -48,8 +48,8 @@ class Trial {
   void change_copy(const CopyChange& change);
   // While paused, as at first, requests are neither recorded nor counted. Events still are, since
   // a workload may consume those of its setup. Pausing ends a hold, and blocks until the running
-  // writes have ended.
-  void set_paused(bool paused);
+  // writes have ended. Returns whether it was paused before.
+  bool set_paused(bool paused);
   // Blocks until a late write is gone or has landed. A reset calls it first.
   void drop_late_write();
   [[nodiscard]] Trace trace() const;

@@ -39,7 +39,6 @@ class Emulator(Server):
         self.region = self._option("--region") or Server.region
         self._aws = clients.AwsClients()
         self._watches: list[Watch] = []
-        self._pauses = 0
         self._failed_check: Optional[Exception] = None  # the last exception that left no_faults()
 
     def __enter__(self) -> "Emulator":
@@ -114,23 +113,22 @@ class Emulator(Server):
     def no_faults(self) -> Iterator[None]:
         """For a test's own checks: in this block, the marker strata_fault_test leaves requests alone. Late writes and
         held events land before it begins, and any exception in it fails the run. Rules of fault() still apply."""
-        self._pauses += 1
+        was_paused = self._pause_trial(True)
         try:
-            self._pause_trial(True)
             yield
         except Exception as error:
             self._failed_check = error
             raise
         finally:
-            self._pauses -= 1
-            self._pause_trial(self._pauses > 0)
+            self._pause_trial(was_paused)
 
-    def _pause_trial(self, paused: bool) -> None:
+    def _pause_trial(self, paused: bool) -> bool:
         try:
-            self._control.call("POST", "trial/pause", {"paused": paused})
+            return bool(self._control.call("POST", "trial/pause", {"paused": paused})["paused"])
         except StrataError as error:
-            if error.status != 404:  # the test is not being explored
+            if error.status != 404:
                 raise
+            return True  # the test is not being explored
 
     def profile(self, profile: Union[str, Mapping[str, Any]], bucket: Optional[str] = None) -> Profile:
         """Makes one bucket, or all, as slow as a cloud: a name such as "s3-standard" or "none", or a profile of your

@@ -19,6 +19,7 @@ from strata_storage.server import Server
 
 MESSAGE_CHARACTERS_MAX = 2000
 FRAMES_MAX = 6
+CHAINED_ERRORS_MAX = 20
 
 
 class _Hung(BaseException):
@@ -55,6 +56,25 @@ def _describe(error: BaseException) -> str:
     return text.encode(errors="replace").decode()
 
 
+def _says_missing(error: BaseException) -> bool:
+    """Knows the errors of AWS's, Google's and Azure's libraries, and of those that act as filesystems."""
+    response = getattr(error, "response", None)
+    statuses = (response.get("ResponseMetadata", {}).get("HTTPStatusCode") if isinstance(response, dict) else None,
+                getattr(response, "status_code", None), getattr(error, "status_code", None),
+                getattr(error, "code", None))
+    return isinstance(error, (LookupError, FileNotFoundError)) or 404 in statuses
+
+
+def _only_misses_something(error: Optional[BaseException]) -> bool:
+    """No fault gives a 404 or a KeyError: the test has gone on, and lacks what it expects. That does not hold for
+    one that is raised while another error is handled."""
+    for _ in range(CHAINED_ERRORS_MAX):
+        if error is None or not _says_missing(error):
+            break
+        error = error.__cause__ or error.__context__
+    return error is None
+
+
 class _MutedHooks:
     """pytest's hooks, without those by which subtests report and --pdb stops."""
 
@@ -75,6 +95,7 @@ class Run:
         self._request = request
         self._result: RunResult = {}
         self._server: Optional[Server] = None
+        self._method_returned = False  # of a unittest.TestCase; later errors are its tearDown's
 
     def make(self) -> RunResult:
         item = self._item
@@ -118,6 +139,7 @@ class Run:
         def with_faults(method: Any) -> None:
             with self._faults():
                 call_method(method)
+            self._method_returned = True
 
         setattr(case, "_callTestMethod", with_faults)
         yield
@@ -135,14 +157,14 @@ class Run:
 
     def note(self, phase: str, error: BaseException) -> None:
         end = {"failure": f"raised {type(error).__name__}", "output": _describe(error)}
-        is_check = (isinstance(error, (AssertionError, pytest.fail.Exception))
+        is_check = (isinstance(error, (AssertionError, pytest.fail.Exception)) or _only_misses_something(error)
                     or error is getattr(self._server, "_failed_check", None))
         if phase == "setup":
             self._result["error"] = f"the test's set-up {end['failure']}\n{end['output']}"
         elif isinstance(error, _Hung):
             self._result["workload"] = {**end, "failure": "did not end", "timed_out": True}
         # After a test has given up, its clean-up may well miss something.
-        elif is_check or (phase == "teardown" and "workload" not in self._result):
+        elif is_check or self._method_returned or (phase == "teardown" and "workload" not in self._result):
             self._result.setdefault("checker", {**end, "failure": "failed"})
         else:
             self._result.setdefault("workload", end)

@@ -133,9 +133,6 @@ std::string Search::why_failed(const RunResult& result, const PlannedFault& faul
                        result.checker.failure);
   }
   if (result.workload.failure.empty()) return {};
-  if (settings_.is_pytest && result.trace.ends_in_refusal) {
-    return "the test went on after the fault, and ended at a read that was refused";
-  }
   const Excuse excuse = traits_of(fault.kind).excuse;
   if (excuse == Excuse::kFull) return {};
   if (excuse == Excuse::kNone) {
@@ -150,7 +147,12 @@ std::string Search::why_failed(const RunResult& result, const PlannedFault& faul
 
 Status Search::record(const Run& run, RunResult result, double seconds) {
   ++report_.runs;
-  if (!result.error.empty()) return Error(Code::kIo, std::move(result.error));
+  if (!result.error.empty()) {
+    Error error(Code::kIo, std::move(result.error));
+    // The fault of an event may have hit the setup.
+    if (!run.fault) return error;
+    return error.with_context("in the run of " + report_.faults.at(*run.fault).fault.name);
+  }
   if (!run.fault) {
     run_ms_ = std::max(run_ms_, static_cast<uint64_t>(seconds * 1000));
     return record_baseline(std::move(result));
