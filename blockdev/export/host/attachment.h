@@ -34,7 +34,8 @@ struct Attachment {
   bool copy = false;       // that volume is a read-only copy of the file, not the file itself
   uint32_t partition = 0;  // the one that was chosen for the mount; 0: none
   JSON_FIELDS(Attachment, required(volume), required(volume_id), required(token), required(method),
-              required(device), required(mount), read_only, image, copy, partition)
+              required(device), required(mount), read_only, image, omit_empty(copy),
+              omit_empty(partition))
 };
 
 class AttachmentStore {
