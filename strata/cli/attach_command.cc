@@ -75,9 +75,11 @@ Result<AttachTarget> find_attach_target(const std::string& data, const std::stri
   if (const auto listed = call_route(data, routes::kListVolumes); listed.ok()) {
     if (!to_detach) of_file.clear();
     for (const routes::Volume& one : listed->volumes) {
-      names.insert(one.name);
+      const bool is_attached = !names.insert(one.name).second;
       if (made_for_file.contains({one.name, one.id})) of_file = one.name;
-      if (one.in_place && one.image_path == path && of_file.empty()) of_file = one.name;
+      if (one.in_place && one.image_path == path && (of_file.empty() || is_attached)) {
+        of_file = one.name;
+      }
     }
   }
   if (names.contains(name_or_file)) return AttachTarget{name_or_file};

@@ -100,6 +100,13 @@ class Images(Disks):
             self.verb("detach", image)
             self.assertIn("no volumes", self.verb("list").stdout)
 
+    def test_a_files_live_attachment_wins_over_a_stale_record(self) -> None:
+        image = self.broken_attachment_of("raw")
+        self.refused("attach", image, "--partition", "9")
+        self.verb("rename", "vm", "kept")
+        self.attach(image)
+        self.assertIn("volume kept is detached", self.verb("detach", image).stdout)
+
     def test_a_file_is_detached_after_its_copy_was_renamed(self) -> None:
         image = self.broken_attachment_of("qcow2")
         self.verb("rename", "vm", "kept")
