@@ -1,4 +1,4 @@
-// Which passes apply to a volume, and how they divide the states.
+// Which passes apply to a volume, and how many states each checks.
 #include "blockdev/crash_test/passes.h"
 
 #include <fmt/format.h>
