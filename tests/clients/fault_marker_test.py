@@ -141,6 +141,16 @@ def test_in_a_subtest(s3, subtests):
     with subtests.test():
         assert s3.list_objects_v2(Bucket="shop")["KeyCount"] == 2
 
+def test_after_overlapping_pauses(strata, s3):
+    first, second = strata.no_faults(), strata.no_faults()
+    first.__enter__(), second.__enter__(), first.__exit__(None, None, None), second.__exit__(None, None, None)
+    save(s3)
+    s3.get_object(Bucket="shop", Key="b")
+
+def test_cleans_up_after_giving_up(s3, request):
+    request.addfinalizer(lambda: s3.head_object(Bucket="shop", Key="b"))
+    s3.put_object(Bucket="shop", Key="b")
+
 def test_looks_before_it_gives_up(s3):
     try:
         s3.put_object(Bucket="shop", Key="b")
@@ -156,7 +166,8 @@ def test_a_later_read_is_no_retry(s3):
 ''')
         self.assertEqual(results.pop("test_a_later_read_is_no_retry"), "passed")
         self.assertEqual(results.pop("test_looks_before_it_gives_up"), "passed")
-        self.assertEqual(list(results.values()), [OUTAGE.format("b")] * 6)
+        self.assertEqual(results.pop("test_cleans_up_after_giving_up"), "passed")
+        self.assertEqual(list(results.values()), [OUTAGE.format("b")] * 7)
 
     def test_pytests_own_ways_are_kept(self):
         results = results_of('''

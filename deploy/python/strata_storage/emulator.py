@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import threading
 from collections.abc import Iterator, Mapping
 from typing import Any, Optional, Union
 
@@ -39,6 +40,9 @@ class Emulator(Server):
         self.region = self._option("--region") or Server.region
         self._aws = clients.AwsClients()
         self._watches: list[Watch] = []
+        self._pause_lock = threading.Lock()
+        self._pauses = 0  # open blocks of no_faults(), which may overlap
+        self._was_paused = True  # before the first of them, as during fixtures
         self._failed_check: Optional[Exception] = None  # the last exception that left no_faults()
 
     def __enter__(self) -> "Emulator":
@@ -113,14 +117,20 @@ class Emulator(Server):
     def no_faults(self) -> Iterator[None]:
         """For a test's own checks: in this block, the marker strata_fault_test leaves requests alone. Late writes and
         held events land before it begins, and any exception in it fails the run. Rules of fault() still apply."""
-        was_paused = self._pause_trial(True)
+        with self._pause_lock:
+            if self._pauses == 0:
+                self._was_paused = self._pause_trial(True)
+            self._pauses += 1
         try:
             yield
         except Exception as error:
             self._failed_check = error
             raise
         finally:
-            self._pause_trial(was_paused)
+            with self._pause_lock:
+                self._pauses -= 1
+                if self._pauses == 0:
+                    self._pause_trial(self._was_paused)
 
     def _pause_trial(self, paused: bool) -> bool:
         try:

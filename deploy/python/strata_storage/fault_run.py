@@ -157,14 +157,16 @@ class Run:
 
     def note(self, phase: str, error: BaseException) -> None:
         end = {"failure": f"raised {type(error).__name__}", "output": _describe(error)}
-        is_check = (isinstance(error, (AssertionError, pytest.fail.Exception)) or _only_misses_something(error)
-                    or error is getattr(self._server, "_failed_check", None))
+        # After a test has given up, its clean-up may well miss something.
+        gave_up = "workload" in self._result
+        is_check = (isinstance(error, (AssertionError, pytest.fail.Exception))
+                    or error is getattr(self._server, "_failed_check", None)
+                    or (not gave_up and _only_misses_something(error)))
         if phase == "setup":
             self._result["error"] = f"the test's set-up {end['failure']}\n{end['output']}"
         elif isinstance(error, _Hung):
             self._result["workload"] = {**end, "failure": "did not end", "timed_out": True}
-        # After a test has given up, its clean-up may well miss something.
-        elif is_check or self._method_returned or (phase == "teardown" and "workload" not in self._result):
+        elif is_check or self._method_returned or (phase == "teardown" and not gave_up):
             self._result.setdefault("checker", {**end, "failure": "failed"})
         else:
             self._result.setdefault("workload", end)
