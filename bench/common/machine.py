@@ -3,6 +3,7 @@
 import os
 import pathlib
 import platform
+import re
 import shutil
 import subprocess
 
@@ -60,4 +61,12 @@ def _version(command):
         run = subprocess.run(command, capture_output=True, text=True, check=False, timeout=10)
     except (OSError, subprocess.TimeoutExpired):
         return "missing"
-    return (run.stdout + run.stderr).strip().splitlines()[0] if run.stdout or run.stderr else ""
+    line = (run.stdout + run.stderr).strip().partition("\n")[0]
+    return line if re.search(r"\d[.-]\d", line) else _conda_package(command[0]) or line
+
+
+def _conda_package(program: str) -> str:
+    """Name and version of its package. conda-forge's Garage gives only a commit id itself."""
+    path = pathlib.Path(shutil.which(program) or program)
+    records = sorted(path.parent.parent.glob(f"conda-meta/{path.name}-[0-9]*.json"))
+    return " ".join(records[0].name.rsplit("-", 2)[:2]) if records else ""

@@ -5,6 +5,7 @@ import sys
 from bench.common import command, report
 from bench.object import (rows_blocks, rows_cost, rows_large, rows_memory, rows_pairs, rows_small, rows_stored,
                           rows_wires)
+from bench.object.nginx import installed_nginx
 from bench.object.setting import OPTIONS, ObjectSetting
 
 BENCH = command.Bench(
@@ -20,7 +21,7 @@ BENCH = command.Bench(
     quick="two runs of two seconds, 100,000 keys, uploads of 64 MiB, 2,000 connections",
     out="build/bench-object", disk_gib=40,
     tools={"wrk": ["wrk", "--version"], "fio": ["fio", "--version"],
-           "openssl": ["openssl", "version"]},
+           "openssl": ["openssl", "version"], "nginx": [installed_nginx() or "nginx", "-v"]},
     steps=(
         (("put-small",), rows_small.put_small),
         (("get-small", "get-cpu"), rows_small.get_small),

@@ -34,12 +34,18 @@ http {{
 """
 
 
-def find_nginx():
+def installed_nginx() -> str | None:
     built = pathlib.Path("build/nginx/usr/sbin/nginx")
     for candidate in (str(built.resolve()) if built.exists() else None, shutil.which("nginx"),
                       "/usr/sbin/nginx"):
         if candidate and pathlib.Path(candidate).exists():
             return candidate
+    return None
+
+
+def find_nginx():
+    if found := installed_nginx():
+        return found
     raise BenchError("no nginx was found; './dev bench object' fetches it")
 
 

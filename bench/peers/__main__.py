@@ -53,6 +53,13 @@ def parse(arguments):
     return options
 
 
+def version_commands() -> dict[str, list[str]]:
+    """Of the peers that are installed."""
+    commands = {kind.programs[0]: [kind.found(), kind.version_argument] for kind in objects.PEERS if kind.found()}
+    return commands | {program: [program, "--version"] for kind in blocks.PEERS for program in kind.programs
+                       if shutil.which(program)}
+
+
 def prepare(peer, ground, jobs):
     """Writes what reads will ask for."""
     for size, count in {(load.bytes, count) for load, _, count in jobs}:
@@ -152,7 +159,7 @@ def main(arguments):
     folder = make_scratch(options.out.absolute())
     try:
         ground = Ground(folder, fio.find(options.fio), options.seconds)
-        report["machine"] = machine.describe(folder, {"fio": [ground.fio, "--version"]})
+        report["machine"] = machine.describe(folder, {"fio": [ground.fio, "--version"], **version_commands()})
         with contextlib.suppress(KeyboardInterrupt):
             for half in HALVES if options.half == "both" else (options.half,):
                 report["halves"][half] = measure(half, options, ground, raw)

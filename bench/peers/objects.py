@@ -30,6 +30,7 @@ class ObjectPeer:
     durability = ""  # what its answer to a PUT promises by default, as documented
     region = "us-east-1"
     speaks_s3 = True
+    version_argument = "--version"
 
     def __init__(self, ground):
         self.ground = ground
@@ -255,6 +256,7 @@ class RustFs(ObjectPeer):
 class SeaweedFs(ObjectPeer):
     name = "seaweedfs"
     programs = ("weed",)
+    version_argument = "version"
     durability = "one copy, without a flush"
 
     def command(self):
