@@ -81,3 +81,17 @@ build_preset() {
     return 1
   fi
 }
+
+# ensure_program: installs and builds what the release program needs. A second terminal waits for the first.
+ensure_program() {
+  local lock
+  mkdir -p build
+  exec {lock}>>build/program.lock
+  if ! flock --nonblock "$lock"; then
+    echo "Waiting for the build in another terminal"
+    flock "$lock"
+  fi
+  ensure_packages build
+  build_preset release strata
+  exec {lock}>&-
+}

@@ -20,6 +20,10 @@ packages_test=(
   python3-libnbd  # nbdsh
   protobuf-compiler python3-grpcio python3-protobuf  # the CSI driver
 )
+packages_clients=(  # what ./dev env gives a terminal, beside the clients from PyPI
+  python3 python3-venv curl libnbd-bin qemu-utils
+  fuse3 e2fsprogs mount util-linux  # volume attach and crash-test
+)
 packages_ceph=(ceph-mon ceph-osd ceph-mgr ceph-common librbd1 python3-rados fio haproxy nftables)  # a cluster on loopback
 packages_bench_ceph=(radosgw wrk)  # beside it
 packages_npm=(npm)

@@ -4,6 +4,7 @@ set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 source tools/packages.sh
 source tools/build.sh
+source tools/clients.sh
 
 preset='test'
 filter=()
@@ -179,6 +180,7 @@ if [ ${#released[@]} -gt 0 ]; then
   PATH=$PWD/build/sdk/bin:$PATH:/usr/sbin:/sbin exec build/venv/bin/python3 "${released[@]}"
 fi
 
+ensure_clients
 build_preset "$preset" all
 if [ "$all" -gt 0 ]; then
   # Debian's toolchains where the machine has none. Its Go and Rust are too old for the SDKs.

@@ -114,3 +114,19 @@ def build_sdist(sdist_directory: str, config_settings: Settings = None) -> str:
             info.flush()
             archive.add(info.name, f"{name}/PKG-INFO")
     return f"{name}.tar.gz"
+
+
+def link_checkout(site_packages: pathlib.Path) -> None:
+    """Makes the checkout's package, without the program, known to a Python environment and to its pytest."""
+    info = site_packages / f"{PACKAGE}-{version()}.dist-info"
+    info.mkdir()
+    (info / "METADATA").write_text(metadata())
+    (info / "entry_points.txt").write_text(ENTRY_POINTS)
+    (site_packages / f"{PACKAGE}.pth").write_text(f"{HERE}\n")
+    # With this list, pip can replace it by the wheel.
+    names = [f"{PACKAGE}.pth", *(f"{info.name}/{name}" for name in ("METADATA", "entry_points.txt", "RECORD"))]
+    (info / "RECORD").write_text("".join(f"{name},,\n" for name in names))
+
+
+if __name__ == "__main__":
+    link_checkout(pathlib.Path(sys.argv[1]))

@@ -198,7 +198,7 @@ class Move(unittest.TestCase):
             for refused in ("volume delete db", "volume resize db 8M", "key create new", "instance add node2"):
                 self.assertRaisesRegex(RuntimeError, "being moved", here.verb, *refused.split())
 
-            reader.take(serving)
+            reader.serve(serving.command)
             old, here = here, Clients(reader.folder / ("strata-data" if on_ceph else "new-data"))
             self.assertEqual(here.see(), before)
             self.assertEqual({one["on"] == "ceph" for one in here.volumes()}, {on_ceph})

@@ -1,4 +1,4 @@
-"""Runs the code blocks of a page of the manual as its reader would: in an empty folder, in one shell, with a server.
+"""Runs the code blocks of a page of the manual as its reader would: in an empty folder, in one shell.
 
     ```sh        each command is run, and must succeed
     ```console   so is each line after "$ "; the other lines must be in its output (numbers may differ, ... is anything)
@@ -10,14 +10,15 @@ A comment in the page's source changes that:
     <!-- not run: REASON -->    the next block is left out
     <!-- file: NAME -->         the next block is written to this file
     <!-- exit status: N -->     the next block's commands must end with this status
-    <!-- given: COMMAND -->     is run here, and readers do not see it
+    <!-- check: COMMAND -->     must succeed here; it runs in a subshell, and must leave no new file
 
-The server is `strata serve --testing` until the page starts another. It listens on free ports, which take the place of
-the usual ones in commands.
+There is no server and there are no keys until the page makes them. A guide has the PATH of `./dev env`; the README has
+the system's. A server listens on free ports, which take the place of the usual ones in commands.
 """
 
 import contextlib
 import dataclasses
+import functools
 import json
 import os
 import pathlib
@@ -27,15 +28,15 @@ import shlex
 import shutil
 import signal
 import subprocess
-import sys
 import tempfile
 
-from python_package import PACKAGE
+from python_package import ROOT
 from strata_server import BINARY, READY_SECONDS, wait_for
 
 COMMAND_SECONDS = 60
+SYSTEM_PATH = "/usr/local/bin:/usr/bin:/bin"
 USUAL_PORTS = {"9000": "s3", "9001": "admin", "10809": "nbd", "4443": "gcs", "10000": "azure", "4445": "gce"}
-PIECE = re.compile(r"^ *<!-- (?P<mark>not run|file|exit status|given): (?P<value>.+?) -->$"
+PIECE = re.compile(r"^ *<!-- (?P<mark>not run|file|exit status|check|given): (?P<value>.+?) -->$"
                    r"|^(?P<indent> *)```(?P<language>\w*)\n(?P<code>.*?)^ *```$", re.M | re.S)
 LOOPBACK = re.compile(r"\b(127\.0\.0\.1|localhost):(\d+)")
 
@@ -51,6 +52,7 @@ class Step:
     shown: list[str] = dataclasses.field(default_factory=list)  # lines of its output
     file: tuple[str, str] | None = None  # name and text, written before the command
     status: str = "0"
+    is_check: bool = False
 
 
 def is_complete(command: str) -> bool:
@@ -86,7 +88,9 @@ def steps_of(text: str) -> list[Step]:
     for piece in PIECE.finditer(text):
         line = text.count("\n", 0, piece.start()) + 1
         if piece["mark"] == "given":
-            steps.append(Step(line, piece["value"]))
+            raise PageError(f"line {line}: hidden set-up; show the reader what to type")
+        if piece["mark"] == "check":
+            steps.append(Step(line, piece["value"], is_check=True))
         elif piece["mark"]:
             mark, value = piece["mark"], piece["value"]
         else:
@@ -117,19 +121,33 @@ def missing_line(shown: list[str], output: str) -> str | None:
     return None
 
 
-class Reader:
-    """The folder, shell and server of one page."""
+@functools.cache
+def dev_env() -> dict[str, str]:
+    """What `./dev env` gives before there is a server."""
+    with tempfile.TemporaryDirectory() as no_server:
+        given = subprocess.run(
+            ["bash", "-c", 'lines=$("$0" env) && eval "$lines" && printenv PATH STRATA_BINARY', ROOT / "dev"],
+            env=os.environ | {"PATH": SYSTEM_PATH, "STRATA_BINARY": os.path.abspath(BINARY), "STRATA_DATA": no_server},
+            stdout=subprocess.PIPE, text=True, timeout=600, check=True)
+    return dict(zip(("PATH", "STRATA_BINARY"), given.stdout.splitlines(), strict=True))
 
-    def __init__(self) -> None:
+
+class Reader:
+    """The folder, shell and server of one page. In a checkout the folder has ./dev, and the PATH has nothing of it."""
+
+    def __init__(self, in_checkout: bool = False) -> None:
         self.own = pathlib.Path(tempfile.mkdtemp(prefix="strata-page-"))
         self.folder = self.own / "home"
         self.folder.mkdir()
-        (self.own / "strata").symlink_to(os.path.abspath(BINARY))
+        # The real one, but for the program under test and a data folder that is not the checkout's.
+        (self.folder / "dev").write_text(
+            f"#!/bin/sh\nSTRATA_BINARY={shlex.quote(os.path.abspath(BINARY))} STRATA_DATA={self.folder}/strata-data "
+            f'exec {shlex.quote(str(ROOT / "dev"))} "$@"\n')
+        (self.folder / "dev").chmod(0o755)
         environment = {
-            "PATH": f"{self.own}:{os.path.dirname(sys.executable)}:{os.environ['PATH']}", "HOME": str(self.folder),
-            "LANG": "C.UTF-8", "PYTHONPATH": str(PACKAGE), "PYTHONDONTWRITEBYTECODE": "1",
-            "PYTEST_PLUGINS": "strata_storage.fixtures", "AWS_EC2_METADATA_DISABLED": "true",
-            "AWS_ACCESS_KEY_ID": "strata", "AWS_SECRET_ACCESS_KEY": "strata-secret", "AWS_DEFAULT_REGION": "us-east-1",
+            "PATH": SYSTEM_PATH, "HOME": str(self.folder), "LANG": "C.UTF-8", "PYTHONDONTWRITEBYTECODE": "1",
+            "AWS_EC2_METADATA_DISABLED": "true",  # so that a page without keys fails on this machine
+            **({} if in_checkout else dev_env()),
             **{name: value for name, value in os.environ.items() if name.endswith("SAN_OPTIONS")}}
         self.shell = subprocess.Popen(["bash", "-o", "pipefail"], cwd=self.folder, env=environment, text=True,
                                       stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True)
@@ -167,6 +185,7 @@ class Reader:
         environment = dict(entry.split("=", 1) for entry in self.run("env -0").split("\0") if entry)
         environment |= {f"STRATA_{name.upper()}": "127.0.0.1:0" for name in USUAL_PORTS.values()}
         arguments = ["127.0.0.1:0" if LOOPBACK.fullmatch(word) else word for word in words if word != "&"]
+        arguments[0] = os.path.abspath(BINARY)
         with open(self.own / "log", "w") as log:
             self.server = subprocess.Popen(arguments, cwd=self.folder, env=environment, stdin=subprocess.DEVNULL,
                                            stdout=log, stderr=log)
@@ -174,14 +193,13 @@ class Reader:
         listeners = wait_for(lambda: self._listeners(data, environment), READY_SECONDS, "the server")
         self.ports = {port: listeners[name].rpartition(":")[2] for port, name in (USUAL_PORTS | named).items()
                       if name in listeners}
-        self.run(f"export AWS_ENDPOINT_URL=http://{listeners['s3']}")
         return (self.own / "log").read_text()
 
     def _listeners(self, data: list[str], environment: dict[str, str]) -> dict[str, str] | None:
         if self.server and self.server.poll() is not None:
             raise PageError("the server ended: " + (self.own / "log").read_text()[-2000:])
-        status = subprocess.run(["strata", "status", "--json", *data], cwd=self.folder, env=environment,
-                                capture_output=True, timeout=60)
+        status = subprocess.run([os.path.abspath(BINARY), "status", "--json", *data], cwd=self.folder,
+                                env=environment, capture_output=True, timeout=60)
         return json.loads(status.stdout)["listeners"] if status.returncode == 0 else None
 
     def with_real_ports(self, text: str) -> str:
@@ -193,10 +211,25 @@ class Reader:
 
         return LOOPBACK.sub(real, re.sub(r"(nbd://(127\.0\.0\.1|localhost))/", r"\1:10809/", text))
 
+    def check(self, command: str) -> None:
+        before = set(self.folder.iterdir())
+        self.run(f"({self.with_real_ports(command)})")
+        if made := set(self.folder.iterdir()) - before:
+            raise PageError(f"hidden set-up: the check made {made.pop().name}")
+
+    def expect_no_server(self) -> None:
+        if self.server and self.server.poll() is None:
+            try:
+                self.server.wait(5)  # `strata stop` returns just before the end of the process
+            except subprocess.TimeoutExpired:
+                raise PageError("the server still runs: the page must stop it") from None
+
     def take(self, step: Step) -> None:
-        starts_server = re.match(r"strata serve\b", step.command)
-        if not self.server and not starts_server:
-            self.serve("strata serve --testing")
+        if step.is_check:
+            return self.check(step.command)
+        starts_server = re.match(r"(strata|\./dev) serve\b", step.command)
+        if starts_server:
+            self.expect_no_server()
         if step.file:
             name, text = step.file
             (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
@@ -207,13 +240,15 @@ class Reader:
             raise PageError(f"the page shows\n{line}\nbut the output is\n{output[-2000:]}")
 
 
-def follow(text: str) -> int:
-    """Does what the page says, and returns the number of its steps."""
+def follow(text: str, in_checkout: bool = False) -> int:
+    """Does what the page says, and returns the number of its steps. A guide leaves no server to the next."""
     steps = steps_of(text)
-    with contextlib.closing(Reader()) as reader:
+    with contextlib.closing(Reader(in_checkout)) as reader:
         for step in steps:
             try:
                 reader.take(step)
             except PageError as error:
                 raise PageError(f"line {step.line}: {step.command}\n{error}") from None
+        if not in_checkout:
+            reader.expect_no_server()
     return len(steps)

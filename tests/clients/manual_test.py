@@ -14,14 +14,19 @@ class Pages(unittest.TestCase):
 
 for path in PAGES:
     def test(self, page=path):
-        follow(page.read_text())
+        follow(page.read_text(), in_checkout=page.parent == ROOT)
     setattr(Pages, "test_" + path.stem.lower().replace("-", "_"), test)
 
 
 class WrongPages(unittest.TestCase):
     def test_each_kind_of_mistake_is_found(self):
         for page, complaint in [
-            ("```sh\nstrata bucket create a-1\nstrata bucket make a-2\n```\n", "line 3: .*\nexit status 2"),
+            ("```sh\nstrata serve &\nstrata bucket make a-2\n```\n", "line 3: .*\nexit status 2"),
+            ("```sh\nstrata bucket list\n```\n", "exit status 3"),
+            ("```sh\nstrata serve &\nprintenv AWS_ACCESS_KEY_ID\n```\n", "exit status 1"),
+            ("```sh\nstrata serve &\n```\n", "must stop it"),
+            ("<!-- given: true -->\n", "hidden set-up"),
+            ("<!-- check: touch image -->\n", "hidden set-up"),
             ("```console\n$ echo 3 buckets\n4 volumes\n```\n", "the page shows\n4 volumes"),
             ("<!-- exit status: 1 -->\n```sh\ntrue\n```\n", "exit status 0"),
             ("```python\nraise SystemExit(5)\n```\n", "exit status 5"),
@@ -31,6 +36,10 @@ class WrongPages(unittest.TestCase):
         ]:
             with self.subTest(page), self.assertRaisesRegex(PageError, complaint):
                 follow(page)
+
+    def test_the_readme_has_no_program_before_it_asks_for_one(self):
+        with self.assertRaisesRegex(PageError, "exit status 127"):
+            follow("```sh\nstrata version\n```\n", in_checkout=True)
 
 
 if __name__ == "__main__":

@@ -1,0 +1,18 @@
+# shellcheck shell=bash
+# The clients that the README and the guides use. Sourced by the tools, after packages.sh.
+
+# ensure_clients: Debian's clients, and build/clients: a Python environment with the aws CLI, boto3 and pytest in the
+# versions of the tests, and with the checkout's package strata_storage.
+ensure_clients() {
+  local venv=$PWD/build/clients pins=tests/clients/requirements.txt stamp site
+  ensure_packages clients
+  # An environment does not survive a move of the checkout.
+  stamp=$(readlink -m "$venv"; /usr/bin/python3 --version; cat $pins)
+  [ "$stamp" != "$(cat "$venv/stamp" 2>/dev/null)" ] || return 0
+  echo "Installing the aws CLI, boto3 and pytest into build/clients"
+  /usr/bin/python3 -m venv --clear --system-site-packages "$venv"  # the benchmarks need Debian's modules
+  "$venv/bin/pip" install --quiet --disable-pip-version-check --constraint $pins awscli boto3 pytest
+  site=$("$venv/bin/python3" -I -c 'import sysconfig; print(sysconfig.get_path("purelib"))')
+  "$venv/bin/python3" -B deploy/python/strata_wheel.py "$site"
+  echo "$stamp" >"$venv/stamp"
+}
