@@ -6,6 +6,10 @@ source tools/packages.sh
 source tools/build.sh
 source tools/clients.sh
 
+# After ./dev env, these lead to the user's own server.
+unset STRATA_DATA STRATA_CONTROL_URL STRATA_NBD_URL STORAGE_EMULATOR_HOST AZURE_STORAGE_CONNECTION_STRING \
+  GOOGLE_CLOUD_PROJECT "${!AWS_@}" "${!CLOUDSDK_API_@}" "${!CLOUDSDK_AUTH_@}" CLOUDSDK_CORE_PROJECT
+
 preset='test'
 filter=()
 fuzz_seconds=0
@@ -74,6 +78,7 @@ while [ $# -gt 0 ]; do
     --guests) long=(-L guest) ;;
     --packages) packages=1 ;;
     --sanitizers) exec tools/test_sanitizers.sh "${@:2}" ;;
+    --readme) exec python3 tests/readme/type_readme.py "${@:2}" ;;
     --toolchains) exec tools/test_toolchains.sh "${@:2}" ;;
     *)
       cat >&2 <<'TEXT'
@@ -87,6 +92,7 @@ usage: ./dev test [--asan | --tsan] [--full | --all] [--new-seeds] [--label LABE
        ./dev test [--asan | --tsan] --released [COMMIT [FILE...]]
        ./dev test --sanitizers [asan] [tsan]
        ./dev test --packages
+       ./dev test --readme [--ccache] [--keep] [--without COMMAND]
        ./dev test --toolchains [debian13] [conda]
   a plain run leaves out the tests of tests/long_tests.toml; --full runs them too, as CI does
   labels: unit, model, crash, fault, house, client, fuzz, soak, released; --only takes ctest's regular expressions on names
@@ -111,6 +117,7 @@ usage: ./dev test [--asan | --tsan] [--full | --all] [--new-seeds] [--label LABE
   --sanitizers runs the C++ tests and a short soak under ASan with UBSan and under TSan, as CI does; it builds
   with clang and leaves out the tests of tests/slow_with_sanitizers.toml. --asan and --tsan run all tests, by GCC
   --packages builds every artefact of deploy/ and uses it (tests/packages); as root, about an hour
+  --readme types the README in a fresh Debian 12 chroot, as a user with sudo; as root, about half an hour
   --toolchains builds with Debian 13 in a chroot (as root) and with conda-forge's newest compiler and libraries
   (needs micromamba), and runs the unit tests and the first steps with each; about half an hour
 TEXT
