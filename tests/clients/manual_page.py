@@ -128,7 +128,9 @@ def dev_env() -> dict[str, str]:
         given = subprocess.run(
             ["bash", "-c", 'lines=$("$0" env) && eval "$lines" && printenv PATH STRATA_BINARY', ROOT / "dev"],
             env=os.environ | {"PATH": SYSTEM_PATH, "STRATA_BINARY": os.path.abspath(BINARY), "STRATA_DATA": no_server},
-            stdout=subprocess.PIPE, text=True, timeout=600, check=True)
+            capture_output=True, text=True, timeout=600)
+    if given.returncode != 0:
+        raise PageError("./dev env failed: " + given.stderr)
     return dict(zip(("PATH", "STRATA_BINARY"), given.stdout.splitlines(), strict=True))
 
 

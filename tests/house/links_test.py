@@ -61,6 +61,7 @@ def names_nothing(page: str, name: str) -> bool:
 
 def page_problems(page: str) -> list[str]:
     problems = []
+    readers_files = re.findall(r"<!-- file: (\S+) -->", prose(page))
     for number, line in enumerate(prose(page).splitlines(), 1):
         for path, anchor in links(page, line):
             if path not in PATHS:
@@ -68,7 +69,7 @@ def page_problems(page: str) -> list[str]:
             elif anchor and path.endswith(".md") and anchor not in anchors(path):
                 problems.append(f"{page}:{number}: {path} has no heading #{anchor}")
         problems += [f"{page}:{number}: names {name}, which does not exist"
-                     for name in re.findall(r"`([^`]+)`", line) if names_nothing(page, name)]
+                     for name in re.findall(r"`([^`]+)`", line) if name not in readers_files and names_nothing(page, name)]
     return problems
 
 

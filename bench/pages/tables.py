@@ -1,0 +1,66 @@
+"""A benchmark's report as one table of the manual. The targets in a report are for developers, and are left out."""
+
+import statistics
+from typing import Any
+
+from bench.common.report import number
+from bench.common.stats import BUSY_SHARE_MAX
+from bench.peers.__main__ import OBJECT_JOBS, ratio
+
+Report = dict[str, Any]
+DISTURBED = f"† Other processes used more than {BUSY_SHARE_MAX:.0%} of the cores during one of these runs."
+OTHER_SIDES = {"strata": "Strata with io_uring", "our own NBD": "Strata over NBD"}
+
+
+def markdown(heads: list[str], numeric: set[int], rows: list[list[str]]) -> str:
+    rule = "|" + "".join("---:|" if column in numeric else "---|" for column in range(len(heads)))
+    head, *body = ("| " + " | ".join(cells) + " |" for cells in [heads, *rows])
+    text = "\n".join([head, rule, *body])
+    return f"{text}\n\n{DISTURBED}" if "†" in text else text
+
+
+def median(samples: list[Report], field: str) -> float | None:
+    values = [sample[field] for sample in samples if sample.get(field) is not None]
+    return statistics.median(values) if values else None
+
+
+def microseconds(value: float | None) -> str:
+    return "-" if value is None else f"{value:,.1f}" if value < 100 else f"{value:,.0f}"
+
+
+def of_rows(report: Report) -> str:
+    """The rows that compare two rates. Those about a row's CPU or latency are its columns."""
+    rows = []
+    for row in report["rows"]:
+        if row["unit"] not in ("ops/s", "B/s") or row["reached_unit"] != "x":
+            continue
+        sides = row["ours"], row["other"]
+        ratios = [ours["value"] / other["value"] for ours, other in zip(*sides)]
+        ours, other = (number(median(side, "value"), row["unit"]) for side in sides)
+        rows.append([row["title"] + (" †" if row["busy_share"] > BUSY_SHARE_MAX else ""), ours,
+                     OTHER_SIDES.get(row["against"], row["against"]), other,
+                     f"**{row['reached']:.2f}** ({min(ratios):.2f} to {max(ratios):.2f})",
+                     " / ".join(microseconds(median(side, "server_cpu_us")) for side in sides)])
+    return markdown(["job", "Strata", "compared with", "its rate", "ratio (range)", "server's CPU, µs"],
+                    {1, 3, 4, 5}, rows)
+
+
+def of_peers(report: Report) -> str:
+    """A column for each server."""
+    peers = [peer for peer in report["halves"]["object"] if not peer["missing"]]
+
+    def cell(peer: Report, operation: str) -> str:
+        runs = [run[operation] for run in peer["runs"]]
+        rate = f"{median(runs, 'operations_per_second'):,.0f}/s"
+        disturbed = max(run["others_share"] + run["steal_share"] for run in runs) > BUSY_SHARE_MAX
+        times = "" if peer is peers[0] else f" (**{ratio(peers[0], peer, operation)} x**)"
+        return f"{rate}{times}{' †' if disturbed else ''}<br>{microseconds(median(runs, 'server_cpu_us'))} µs"
+
+    rows = [[f"{load.title}, {clients} clients", *(cell(peer, load.operation) for peer in peers)]
+            for load, clients, _ in OBJECT_JOBS]
+    rows.append(["what a 200 promises", *(peer["durability"] for peer in peers)])
+    return markdown(["job", *(peer["name"] for peer in peers)], set(), rows)
+
+
+def as_printed(report: Report) -> str:
+    return str(report["output"]).strip()
