@@ -1,7 +1,7 @@
 // The operations of the EBS direct API, with their methods and paths.
 //
-// The table is the router. docs/reference/ec2.md is compared with it by a test. Source: EBS direct
-// APIs reference.
+// The table is the router. docs/reference/supported-operations.md is made from it. Source: EBS
+// direct APIs reference.
 #pragma once
 
 #include <optional>

@@ -1,6 +1,6 @@
 // The supported EC2 operations: volumes, snapshots, and the related calls that clients need.
 //
-// The table is the router. docs/reference/ec2.md is compared with it by a test. Source: EC2 API
+// The table is the router. docs/reference/supported-operations.md is made from it. Source: EC2 API
 // reference.
 #pragma once
 

@@ -1,6 +1,6 @@
 // The supported Compute Engine methods: disks, snapshots, images, and related calls.
 //
-// The table is the router. docs/reference/gce.md is compared with it by a test. Source: Compute
+// The table is the router. docs/reference/supported-operations.md is made from it. Source: Compute
 // Engine API reference (v1).
 #pragma once
 

@@ -15,7 +15,7 @@ using enum Trait;
 
 constexpr bool kLakeApi = true;
 
-// The first row that fits counts. docs/reference/azure.md has the same table; a test compares them.
+// The first row that fits counts. docs/reference/supported-operations.md is made from this table.
 // clang-format off
 constexpr OperationInfo kOperations[] = {
     // The Data Lake API, on the same addresses.

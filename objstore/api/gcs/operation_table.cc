@@ -11,7 +11,7 @@ using namespace gateway::presets;
 using enum Surface;
 using enum Trait;
 
-// The first row that fits counts. docs/reference/gcs.md has the same table; a test compares them.
+// The first row that fits counts. docs/reference/supported-operations.md is made from this table.
 // clang-format off
 constexpr OperationInfo kOperations[] = {
     // Buckets.

@@ -1,7 +1,7 @@
 // The routing table: every S3 operation, the request that selects it and the function that runs it.
 //
-// Requests are routed by this table alone. A test compares it with
-// docs/reference/s3-compatibility.md.
+// Requests are routed by this table alone. It is the source of
+// docs/reference/supported-operations.md.
 // Source: Amazon S3 API reference, "Actions", Amazon S3.
 #pragma once
 
