@@ -17,7 +17,7 @@ namespace {
 constexpr std::string_view kOwnPrefix = "STRATA_";
 // Variables that are read or set but are not options, without the prefix.
 constexpr auto kOtherVariables = std::to_array<std::string_view>(
-    {"CONFIG", "SERVER_FILE", "COMPARE_DIR", "COMPARE_PYTHON", "CONTROL_URL", "NBD_URL"});
+    {"BINARY", "CONFIG", "SERVER_FILE", "COMPARE_DIR", "COMPARE_PYTHON", "CONTROL_URL", "NBD_URL"});
 // Likely mistakes that edit distance would not find.
 constexpr auto kGuessedVariables = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"PORT", "S3"},
