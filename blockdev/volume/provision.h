@@ -2,7 +2,7 @@
 // layers that its owner configured.
 //
 // The profiles follow the volume types of Amazon EBS and the disk types of Google
-// (docs/guides/volumes.md has the table). An explicit number overrides the profile's, within the
+// (docs/reference/volumes.md has the table). An explicit number overrides the profile's, within the
 // profile's bounds.
 #pragma once
 

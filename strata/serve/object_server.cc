@@ -65,7 +65,7 @@ Error without_accounts(const Error& error) {
   if (error.reason != object::reason::kTooFewDrives) {
     return error.with_context("the accounts and users cannot be read");
   }
-  // A drive that waits (docs/guides/drives.md) has not lost anything.
+  // A drive that waits (docs/reference/drives.md) has not lost anything.
   if (error.message.find(": waiting: ") != std::string::npos) {
     return error.with_context(
         "the accounts, users and policies are on a drive that cannot be used now; nothing is lost: "

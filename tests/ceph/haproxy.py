@@ -1,4 +1,4 @@
-"""A real haproxy before two servers, with the `global` and `defaults` of docs/guides/ceph.md."""
+"""A real haproxy before two servers, with the `global` and `defaults` of docs/reference/ceph.md."""
 
 import collections
 import csv
@@ -13,7 +13,7 @@ import threading
 
 from strata_server import wait_for
 
-GUIDE = pathlib.Path(__file__).parents[2] / "docs/guides/ceph.md"
+GUIDE = pathlib.Path(__file__).parents[2] / "docs/reference/ceph.md"
 PROGRAM = shutil.which("haproxy") or "/usr/sbin/haproxy"
 SEATS = ("first", "second")
 WITH_TLS = ("s3", "gcs", "azure", "gce")  # the admin port answers in the clear too

@@ -27,7 +27,7 @@ std::pair<ExitCode, std::string> output_of(const std::string& command) {
 }
 
 TEST(DurabilityDocument, every_output_in_it_is_what_the_command_prints) {
-  std::ifstream file(tests::source_path("docs/reference/durability.md"));
+  std::ifstream file(tests::source_path("docs/internals/durability-model.md"));
   ASSERT_TRUE(file.good());
   int commands = 0;
   std::string line;
@@ -41,7 +41,8 @@ TEST(DurabilityDocument, every_output_in_it_is_what_the_command_prints) {
       expected.clear();
       inside = true;
     } else if (inside && line == "```") {
-      EXPECT_EQ(output_of(command).second, expected) << "docs/reference/durability.md: " << command;
+      EXPECT_EQ(output_of(command).second, expected)
+          << "docs/internals/durability-model.md: " << command;
       inside = false;
       ++commands;
     } else if (inside) {
