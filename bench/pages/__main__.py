@@ -10,7 +10,7 @@ import sys
 import tempfile
 from collections.abc import Callable
 
-from bench.common import machine
+from bench.common import documents, machine
 from bench.pages import page, tables
 
 
@@ -18,7 +18,7 @@ from bench.pages import page, tables
 class Benchmark:
     table: Callable[[tables.Report], str]
     arguments: str = ""
-    writes_report: bool = True  # else it prints its table
+    writes_report: bool = True  # else the table that it prints is used
     tools: dict[str, list[str]] = dataclasses.field(default_factory=dict)  # of one that prints its table
 
 
@@ -34,12 +34,14 @@ BENCHMARKS = {
                        "--only strata,strata-temporary,minio,minio-one-drive,garage,seaweedfs"),
     "startup": Benchmark(tables.as_printed, writes_report=False,
                          tools={"minio": ["minio", "--version"], "moto": MOTO_VERSION}),
+    "ceph": Benchmark(tables.without_goals, "--seconds 2", writes_report=False,
+                      tools={"Ceph": ["ceph", "--version"], "fio": ["fio", "--version"]}),
     "growth": Benchmark(tables.as_printed, writes_report=False),
 }
 
 
 def report_path(name: str) -> pathlib.Path:
-    return pathlib.Path(f"build/bench-{name}/report.json")
+    return pathlib.Path(f"build/bench-{name}", "report.json" if BENCHMARKS[name].writes_report else "output.json")
 
 
 def measure(name: str) -> None:
@@ -69,7 +71,7 @@ def main() -> None:
     for name in names:
         if not options.from_reports:
             measure(name)
-        report = json.loads(report_path(name).read_text())
+        report = documents.read_json(report_path(name))
         target = pathlib.Path(f"docs/reference/bench-{name}.md")
         target.write_text(page.render(name, BENCHMARKS[name].table(report), report["machine"]))
         print("wrote", target)

@@ -64,3 +64,9 @@ def of_peers(report: Report) -> str:
 
 def as_printed(report: Report) -> str:
     return str(report["output"]).strip()
+
+
+def without_goals(report: Report) -> str:
+    lines = [line.split("|") for line in as_printed(report).splitlines() if line.startswith("|")]
+    goal = lines[0].index(" goal ")
+    return "\n".join("|".join(cells[:goal] + cells[goal + 1:]) for cells in lines)

@@ -42,6 +42,10 @@ class Tables(unittest.TestCase):
         self.assertIn("| 3,000/s<br>250 µs | 1,000/s (**3.00 x**)<br>250 µs |", lines[2])
         self.assertIn("what slow says", lines[-1])
 
+    def test_a_printed_table_loses_its_goals(self):
+        self.assertEqual(tables.without_goals({"output": "starting\n| a | goal | b |\n|---|---|---|\n| 1 | 2 | 3 |\n"}),
+                         "| a | b |\n|---|---|\n| 1 | 3 |")
+
     def test_versions_are_without_commit_ids(self):
         self.assertEqual(page.versions({"minio": "minio version RELEASE.2025-01-20T14-49-07Z (commit-id=827004c)",
                                         "weed": "version 30GB 4.18 linux", "wrk": "missing"}),
