@@ -4,10 +4,14 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <array>
-#include <sstream>
+#include <optional>
 
+#include "common/base/strings.h"
+#include "strata/base/command_aliases.h"
 #include "strata/base/command_tree.h"
 #include "strata/base/commands.h"
+#include "strata/base/help_text.h"
+#include "strata/base/suggestions.h"
 #include "strata/base/terminal.h"
 #include "strata/base/version.h"
 #include "strata/serve/emulator_arguments.h"
@@ -18,7 +22,8 @@
 namespace strata::app {
 namespace {
 
-// The order in which --help shows them.
+// Those that start a server come first: see add_commands(). base/help_groups.cc has the order of
+// the help.
 constexpr auto kCommands = std::to_array<AddCommand>({
     add_serve_command,    add_server_command,     add_exec_command,
     add_env_command,      add_stop_command,       add_status_command,
@@ -35,15 +40,18 @@ constexpr auto kCommands = std::to_array<AddCommand>({
     add_events_command,   add_operations_command, add_version_command,
 });
 
-constexpr const char* kFooter =
+constexpr const char* kProgramDescription =
+    "Strata is a storage emulator: S3, Google Cloud Storage, Azure Blob Storage and block volumes.";
+
+constexpr const char* kProgramFooter =
     "Examples:\n"
-    "  strata serve                          everything on 127.0.0.1, data in ./strata-data\n"
-    "  strata exec -- npm test               a command with a temporary server of its own\n"
-    "  strata status                         what the server of ./strata-data is doing\n"
-    "  strata volume create db 10G           a volume, served as the NBD export 'db'\n"
-    "  strata help serve                     the options of one command\n"
-    "\n"
-    "Exit status: 0 done, 1 failed, 2 wrong usage or configuration, 3 no server answers,\n"
+    "  strata serve                  everything on 127.0.0.1, data in ./strata-data\n"
+    "  strata exec -- npm test       a command with a temporary server of its own\n"
+    "  strata bucket create photos   a bucket, served by all three object APIs\n"
+    "  strata volume create db 10G   a volume, served over NBD as 'db'\n"
+    "  strata help volume create     the options and examples of one command\n"
+    "--data DIR, --config FILE and --json may also come before a command that takes them.\n"
+    "Exit status: 0 done, 1 failed, 2 wrong usage or configuration, 3 no server responds,\n"
     "4 the data folder is in use by another server.";
 
 // Declaring every option takes a tenth of a server's start, so this stops at the wanted command.
@@ -54,7 +62,9 @@ void add_commands(CLI::App& program, CommandAction& chosen, const std::string& w
     add(program, chosen);
     if (!describes_all && !program.get_subcommands(is_wanted).empty()) return;
   }
-  program.add_subcommand("help", "Show the options of a command: strata help COMMAND");
+  CLI::App* help = program.add_subcommand("help", "Show the options and examples of a command");
+  help->add_option("COMMAND")->description("A command, with or without one of its subcommands");
+  help->footer("Examples:\n  strata help serve\n  strata help volume resize");
 }
 
 // `strata help COMMAND` is `strata COMMAND --help`, and `strata help` is `strata --help`.
@@ -75,42 +85,90 @@ void rewrite_other_programs(std::vector<std::string>& arguments) {
   normalize_minio_arguments(arguments);
 }
 
+// How far the parser got in the tree of commands.
+struct ParsedCommand {
+  const Command* command;  // the last one that is not hidden
+  // The first word that it could not use: where a subcommand belongs, or an unknown option.
+  std::optional<std::string> unknown;
+};
+
+ParsedCommand parsed_command(const CLI::App& program, const Command& tree,
+                             const std::vector<std::string>& words) {
+  const CLI::App* parser = &program;
+  const Command* command = &tree;
+  for (size_t depth = 0;; ++depth) {
+    // After a right subcommand, what is left here came from behind it.
+    const bool leads_on = depth < words.size() && command->find(words[depth]) != nullptr;
+    for (const std::string& word : parser->remaining()) {
+      if (word == "--" || (leads_on && command->needs_action)) break;
+      const bool is_option = word.size() > 1 && word[0] == '-' && !is_digit(word[1]);
+      if (is_option || (!command->actions.empty() && !leads_on)) return {command, word};
+    }
+    if (parser->get_subcommands().empty()) return {command, std::nullopt};
+    parser = parser->get_subcommands().front();
+    const Command* const below = command->find(parser->get_name());
+    if (below == nullptr) return {command, std::nullopt};
+    command = below;
+  }
+}
+
+ExitCode report_wrong_usage(const Command& command, std::string_view message) {
+  print_error(message);
+  const std::string help = command.path + " --help";
+  if (message.find(help) == std::string_view::npos) print_note("Try: " + help);
+  return ExitCode::kUsage;
+}
+
+// Prints the help or the version that was asked for, or else what is wrong.
+ExitCode report_parse_end(const CLI::App& program, const CLI::ParseError& end,
+                          const std::vector<std::string>& words) {
+  if (end.get_name() == "CallForVersion") {
+    print_exact(std::string(end.what()) + "\n");
+    return ExitCode::kOk;
+  }
+  const Command tree = describe(program);
+  const auto [command, unknown] = parsed_command(program, tree, words);
+  if (unknown && !unknown->starts_with('-')) {
+    return report_wrong_usage(*command, advise_on_command(*command, *unknown));
+  }
+  const bool asked = end.get_exit_code() == 0;
+  if (unknown && !asked) return report_wrong_usage(*command, advise_on_option(*command, *unknown));
+  if (!asked && !(command->needs_action && end.what() == std::string("A subcommand is required"))) {
+    return report_wrong_usage(*command, end.what());
+  }
+  print_help(help_text(*command, end.get_name() == "CallForAllHelp"), asked);
+  return asked ? ExitCode::kOk : ExitCode::kUsage;
+}
+
 }  // namespace
 
-ExitCode run_command_line(std::vector<std::string> arguments) {
+ExitCode run_command_line(std::vector<std::string> arguments, CommandLineMode mode) {
   CommandAction chosen;
-  CLI::App program("An S3-compatible object server and a block-volume server in one program.",
-                   "strata");
+  CLI::App program(kProgramDescription, "strata");
+  program.set_help_flag("-h,--help", "Print this help");
   if (!linked_name().empty()) arguments.emplace(arguments.begin(), linked_name());
   if (!arguments.empty() && arguments.front() == "minio") {
     program.set_version_flag("-v,--version", minio_version());
   } else {
     program.set_version_flag("--version", std::string("strata ") + std::string(kVersion));
   }
+  program.get_version_ptr()->description("Print the version");
   program.require_subcommand(1);
-  program.footer(kFooter);
   rewrite_other_programs(arguments);
-  add_commands(program, chosen, arguments.empty() ? "" : arguments.front());
-  if (arguments.empty()) {
-    std::istringstream help(program.help());
-    for (std::string line; std::getline(help, line);) print_note(line);
-    return ExitCode::kUsage;
-  }
+  std::vector<std::string> common_options = take_common_options(arguments, 0);
   rewrite_help(arguments);
-  const std::vector<std::string> words = arguments;
-  std::reverse(arguments.begin(), arguments.end());  // as CLI11 wants them
+  add_commands(program, chosen, arguments.empty() ? "" : arguments.front());
+  program.footer(kProgramFooter);  // only now, or the commands would inherit it
+  add_aliases(program);
+  insert_common_options(program, std::move(common_options), arguments);
+  std::vector<std::string> reversed(arguments.rbegin(), arguments.rend());  // as CLI11 wants them
   try {
-    program.parse(arguments);
-  } catch (const CLI::Success& request) {  // help or the version
-    (void)program.exit(request);
-    return ExitCode::kOk;
-  } catch (const CLI::ParseError& error) {
-    const std::optional<std::string> advice = suggest_correction(describe(program), words);
-    print_error(advice.value_or(error.what()));
-    print_note("Try: strata --help");
-    return ExitCode::kUsage;
+    program.parse(reversed);
+  } catch (const CLI::ParseError& end) {
+    return report_parse_end(program, end, arguments);
   }
-  return chosen ? chosen() : ExitCode::kUsage;
+  if (!chosen) return ExitCode::kUsage;
+  return mode == CommandLineMode::kRun ? chosen() : ExitCode::kOk;
 }
 
 }  // namespace strata::app

@@ -11,6 +11,7 @@
 #include <memory>
 
 #include "common/base/byte_scan.h"
+#include "common/base/colour.h"
 #include "common/base/escape.h"
 #include "common/base/log_batch.h"
 
@@ -35,6 +36,7 @@ struct Sink {
   std::shared_ptr<spdlog::logger> logger;
   std::atomic<Level> level{Level::kWarning};
   std::atomic<Format> format{Format::kHuman};
+  std::atomic<bool> with_colour{false};
 };
 
 // The process has one standard error, so this is the one place that keeps state for it.
@@ -134,9 +136,17 @@ void append_value(std::string& out, const Value& value, bool json) {
       value);
 }
 
+// On a terminal, the level of a warning or an error has colour.
+std::string with_level_colour(std::string line, Level level) {
+  if (level < Level::kWarning || !sink().with_colour.load(std::memory_order_relaxed)) return line;
+  return coloured(line, 0, level_name(level).size(),
+                  level == Level::kWarning ? Colour::kYellow : Colour::kRed);
+}
+
 }  // namespace
 
 void start(Level level, Format format) {
+  sink().with_colour = format == Format::kHuman && takes_colour(STDERR_FILENO);
   sink().level = level;
   sink().format = format;
   sink().logger->set_pattern(pattern_of(format), spdlog::pattern_time_type::utc);
@@ -176,8 +186,8 @@ void write(Level level, std::string_view event, Fields fields) {
   if (!enabled(level)) return;
   if (batch_of_thread != nullptr) batch_of_thread->flush();
   // Passed as a plain string, so that spdlog does not look for placeholders in it.
-  const std::string line =
-      render(sink().format.load(std::memory_order_relaxed), level, event, fields);
+  const std::string line = with_level_colour(
+      render(sink().format.load(std::memory_order_relaxed), level, event, fields), level);
   sink().logger->log(spdlog::level::info, spdlog::string_view_t(line.data(), line.size()));
   sink().logger->flush();
 }
@@ -205,7 +215,7 @@ void Batch::add(Level level, std::string_view event, Fields fields) {
     flush();
     lines_ = std::make_unique<Lines>(format);
   }
-  const std::string line = render(format, level, event, fields);
+  const std::string line = with_level_colour(render(format, level, event, fields), level);
   const spdlog::details::log_msg message("", spdlog::level::info,
                                          spdlog::string_view_t(line.data(), line.size()));
   lines_->with_time.format(message, lines_->text);

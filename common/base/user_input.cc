@@ -71,6 +71,20 @@ size_t edit_distance(std::string_view from, std::string_view to) {
   return steps[from.size()][to.size()];
 }
 
+// A few errors turn a short word into another: "port" into "cors", "detach" into "attach", "resume"
+// into "rename". So beyond one error, the word must be longer and begin as the name does.
+bool is_plausible_typo(std::string_view word, std::string_view name, size_t errors) {
+  if (errors == 0) return true;
+  if (word.size() < 3 || name.empty()) return false;
+  if (errors == 1) return word.size() > 4 || word.front() == name.front();
+  if (word.size() < 6 || word.front() != name.front()) return false;
+  if (word.size() >= 8) return errors <= (word.size() >= 12 ? 3 : 2);
+  const auto has_letters = [](std::string_view text, std::string_view letters) {
+    return letters.find_first_not_of(text) == std::string_view::npos;
+  };
+  return errors == 2 && (has_letters(word, name) || has_letters(name, word));
+}
+
 }  // namespace
 
 std::string decode_text_file(std::string_view raw) {
@@ -111,10 +125,10 @@ std::optional<std::string> nearest_name(std::string_view word, std::span<const s
   constexpr size_t kWordBytesMax = 64;
   if (word.size() > kWordBytesMax) return std::nullopt;
   std::optional<std::string> best;
-  size_t fewest = word.size() / 3 + 1;  // one error in a short word, more in a long one
+  size_t fewest = 0;
   for (const std::string& name : names) {
     const size_t errors = edit_distance(word, name);
-    if (errors > fewest || (errors == fewest && best)) continue;
+    if ((best && errors >= fewest) || !is_plausible_typo(word, name, errors)) continue;
     best = name;
     fewest = errors;
   }

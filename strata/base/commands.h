@@ -1,7 +1,8 @@
 // The functions that register the program's commands with the parser.
 //
 // To add a command, write NAME_command.cc with a function add_NAME_command, declare it here and add
-// its line to the table in strata/command_line.cc.
+// its line to the table in strata/command_line.cc and its name to help_groups.cc. Its footer has an
+// example of the command, and of each subcommand: see command_examples.h.
 #pragma once
 
 #include <functional>

@@ -8,10 +8,12 @@
 
 #include <cerrno>
 #include <nlohmann/json.hpp>
+#include <optional>
 
 #include "common/base/codec/json.h"
 #include "common/net/http/server.h"
 #include "strata/base/data_folder.h"
+#include "strata/base/progress_line.h"
 #include "strata/base/terminal.h"
 #include "strata/options/options.h"
 
@@ -45,6 +47,8 @@ Result<nlohmann::json> call_server(const std::string& data, std::string_view met
                                    std::string_view target, std::string_view body,
                                    std::chrono::seconds timeout) {
   const std::string socket = control_socket_path(data);
+  std::optional<ProgressLine> progress;
+  if (timeout > kResponseTimeout) progress.emplace(std::string("the server is working"));
   const Result<http::ClientResponse> response =
       http::request_over_unix(socket, method, target, body, timeout);
   if (!response.ok()) {

@@ -15,7 +15,8 @@ namespace strata::app {
 
 inline constexpr std::chrono::seconds kResponseTimeout{60};
 
-// Calls the data folder's server. kClosed if none responds; other errors are the server's.
+// Calls the data folder's server. kClosed if none responds; other errors are the server's. With a
+// longer timeout than the usual one, a terminal shows how long the call has taken.
 [[nodiscard]] Result<nlohmann::json> call_server(const std::string& data, std::string_view method,
                                                  std::string_view target, std::string_view body,
                                                  std::chrono::seconds timeout = kResponseTimeout);

@@ -1,14 +1,71 @@
 // Writes escaped or verbatim text and progress lines to standard output and error.
 #include "strata/base/terminal.h"
 
+#include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <iostream>
 #include <nlohmann/json.hpp>
+#include <utility>
+
 #include "common/base/codec/json.h"
+#include "common/base/colour.h"
+#include "common/base/mutex.h"
+#include "common/base/strings.h"
+#include "strata/base/highlight.h"
 
 namespace strata::app {
+namespace {
+
+Mutex progress_mutex;
+// Of the progress line that the cursor is in; 0: there is none.
+size_t progress_columns GUARDED_BY(progress_mutex) = 0;
+
+void erase_progress_line() REQUIRES(progress_mutex) {
+  const size_t taken = std::exchange(progress_columns, 0);
+  if (taken > 0) std::cerr << "\r" + std::string(taken, ' ') + "\r";
+}
+
+void write_over_progress(std::ostream& stream, std::string_view text) {
+  if (text.empty()) return;
+  const MutexLock lock(progress_mutex);
+  erase_progress_line();
+  stream << text << std::flush;
+}
+
+std::string shown_lines(std::string_view lines, int descriptor,
+                        std::string (*highlight)(std::string_view)) {
+  const bool with_colour = takes_colour(descriptor);
+  std::string out;
+  while (!lines.empty()) {
+    const bool has_end = lines.find('\n') != std::string_view::npos;
+    const std::string line = escape_text(take_until(lines, '\n'));
+    out += with_colour ? highlight(line) : line;
+    if (has_end) out += '\n';
+  }
+  return out;
+}
+
+// A line that wraps cannot be overwritten, so a long one loses its middle.
+std::string fitted_to_terminal(std::string line) {
+  constexpr size_t kColumnsMin = 20;
+  constexpr std::string_view kGap = "...";
+  winsize size{};
+  if (ioctl(STDERR_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_col < kColumnsMin ||
+      columns(line) < size.ws_col) {
+    return line;
+  }
+  const size_t usable = size_t{size.ws_col} - 1 - kGap.size();
+  size_t head = usable / 3;
+  size_t tail = line.size() - (usable - head);
+  const auto continues = [&](size_t at) { return (static_cast<uint8_t>(line[at]) >> 6U) == 2; };
+  while (continues(head)) --head;
+  while (continues(tail)) ++tail;
+  return line.replace(head, tail - head, kGap);
+}
+
+}  // namespace
 
 nlohmann::json shown_json(const nlohmann::json& value) {
   if (value.is_string()) return escape_text(value.get_ref<const std::string&>());
@@ -23,18 +80,16 @@ nlohmann::json shown_json(const nlohmann::json& value) {
 }
 
 void print(std::string_view lines) {
-  while (!lines.empty()) {
-    const size_t end = lines.find('\n');
-    std::cout << escape_text(lines.substr(0, end));
-    if (end == std::string_view::npos) break;
-    std::cout << '\n';
-    lines.remove_prefix(end + 1);
-  }
-  std::cout << std::flush;
+  print_exact(shown_lines(lines, STDOUT_FILENO, highlight_result));
+}
+
+void print_help(std::string_view lines, bool asked) {
+  write_over_progress(asked ? std::cout : std::cerr,
+                      shown_lines(lines, asked ? STDOUT_FILENO : STDERR_FILENO, highlight_help));
 }
 
 void print_exact(std::string_view text) {
-  std::cout << text << std::flush;
+  write_over_progress(std::cout, text);
 }
 
 ExitCode print_json(const nlohmann::json& value) {
@@ -43,11 +98,15 @@ ExitCode print_json(const nlohmann::json& value) {
 }
 
 void print_note(std::string_view line) {
-  std::cerr << escape_text(line) << '\n';
+  write_over_progress(std::cerr,
+                      shown_lines(escape_text(line) + "\n", STDERR_FILENO, highlight_result));
 }
 
 void print_error(std::string_view message) {
-  std::cerr << "strata: " << escape_text(message) << '\n';
+  const std::string line = "strata: " + escape_text(message) + "\n";
+  write_over_progress(std::cerr, takes_colour(STDERR_FILENO)
+                                     ? coloured(line, 0, line.find(' '), Colour::kRed)
+                                     : line);
 }
 
 void print_on_both_streams(std::string_view line) {
@@ -72,12 +131,26 @@ ExitCode report_usage(const Error& error) {
   return ExitCode::kUsage;
 }
 
+bool shows_progress() {
+  return isatty(STDERR_FILENO) != 0;
+}
+
 void print_progress(std::string_view line) {
-  if (isatty(STDERR_FILENO) != 0) std::cerr << '\r' << escape_text(line) << "   " << std::flush;
+  if (!shows_progress()) return;
+  const std::string shown = fitted_to_terminal(escape_text(line));
+  const MutexLock lock(progress_mutex);
+  std::cerr << "\r" + pad_to_columns(shown, progress_columns);
+  progress_columns = std::max(progress_columns, columns(shown));
 }
 
 void end_progress() {
-  if (isatty(STDERR_FILENO) != 0) std::cerr << '\n';
+  const MutexLock lock(progress_mutex);
+  if (std::exchange(progress_columns, 0) > 0) std::cerr << '\n';
+}
+
+void erase_progress() {
+  const MutexLock lock(progress_mutex);
+  erase_progress_line();
 }
 
 }  // namespace strata::app

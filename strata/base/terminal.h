@@ -3,6 +3,7 @@
 //
 // Names, keys, paths and messages of the server are untrusted, so their line breaks and control
 // characters are escaped (common/base/escape.h). Output for programs is printed verbatim.
+// A terminal also gets colour (common/base/colour.h, highlight.h).
 #pragma once
 
 #include <fmt/format.h>
@@ -23,6 +24,8 @@ namespace strata::app {
 
 // Lines for people, on standard output.
 void print(std::string_view lines);
+// A command's help: on standard output if it was asked for, else on standard error.
+void print_help(std::string_view lines, bool asked);
 // For programs: JSON, a device's path.
 void print_exact(std::string_view text);
 ExitCode print_json(const nlohmann::json& value);  // returns kOk
@@ -35,10 +38,13 @@ void print_on_both_streams(std::string_view line);
 [[nodiscard]] std::string last_message(std::string_view text);
 // Prints the error, and returns kUsage.
 [[nodiscard]] ExitCode report_usage(const Error& error);
-// Overwrites the previous progress line, if standard error is a terminal. end_progress() moves to
-// the next line.
+// Whether standard error is a terminal.
+[[nodiscard]] bool shows_progress();
+// Overwrites the previous progress line, if shows_progress(); from any thread. end_progress() keeps
+// that line and moves to the next. Any other output erases it first.
 void print_progress(std::string_view line);
 void end_progress();
+void erase_progress();
 
 // The type of an argument of lines() after escaping.
 template <typename T>

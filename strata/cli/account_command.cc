@@ -33,6 +33,7 @@ constexpr const char* kAccountFooter =
     "Examples:\n"
     "  strata account create team-b\n"
     "  strata account create team-b --access-key TEAMB --secret-key a-long-secret\n"
+    "  strata account list\n"
     "  strata account delete team-b";
 
 constexpr const char* kUserFooter =
@@ -43,6 +44,7 @@ constexpr const char* kUserFooter =
     "  strata user create alice --policy AmazonS3ReadOnlyAccess\n"
     "  strata user create bob --account team-b --policy AdministratorAccess\n"
     "  strata user attach alice --policy readwrite\n"
+    "  strata user list\n"
     "  strata user delete alice";
 
 // Validated here because the name becomes part of a request path.
@@ -156,8 +158,8 @@ void add_keys(CLI::App& action, const SharedAccountArguments& arguments) {
 
 void add_account_command(CLI::App& program, CommandAction& chosen) {
   const CommandGroup<AccountArguments> group(program, chosen, "account",
-                                             "Accounts: make, list, delete", kAccountFooter);
-  CLI::App* create = group.add("create", "Make an account and its root keys", create_account);
+                                             "Create, list and delete accounts", kAccountFooter);
+  CLI::App* create = group.add("create", "Create an account and its owner's keys", create_account);
   add_account_name(*create, group.arguments, "Name of the account");
   add_keys(*create, group.arguments);
   group.add("list", "List the accounts", list_accounts);
@@ -167,7 +169,7 @@ void add_account_command(CLI::App& program, CommandAction& chosen) {
 
 void add_user_command(CLI::App& program, CommandAction& chosen) {
   const CommandGroup<AccountArguments> group(
-      program, chosen, "user", "Users of an account: make, list, delete", kUserFooter);
+      program, chosen, "user", "Create, list and delete an account's users", kUserFooter);
   CLI::App* create = group.add("create", "Make a user with a key", create_user);
   add_account_name(*create, group.arguments, "Name of the user");
   add_keys(*create, group.arguments);
@@ -185,7 +187,7 @@ void add_user_command(CLI::App& program, CommandAction& chosen) {
   add_account_name(*remove, group.arguments, "Name of the user");
   for (CLI::App* action : {create, attach, list, remove}) {
     action->add_option("--account", group.arguments->account,
-                       "Account; the server's own keys' otherwise");
+                       "The user's account (default: the owner's)");
   }
 }
 

@@ -226,14 +226,15 @@ void add_attach_target(CLI::App& action, const SharedVolumeArguments& arguments)
 
 void add_attach_actions(const CommandGroup<VolumeArguments>& group) {
   CLI::App* on = group.add(
-      "attach", "Make a volume or an image a block device (as root, but for ublk)", attach);
+      "attach", "Make a volume or an image a block device (needs sudo, except with ublk)", attach);
   add_attach_target(*on, group.arguments);
   on->add_option("--as", group.arguments->method, "auto, ublk, nbd, or fuse (with a loop device)")
       ->transform(one_of({"auto", "ublk", "nbd", "fuse"}));
   on->add_option("--queues", group.arguments->attach_queues, "Queues of a ublk device")
       ->check(CLI::Range(1U, uint32_t{ublk::kQueuesMax}));
   on->add_flag("--no-zero-copy", group.arguments->attach_copy, "Of ublk: copy data in any case");
-  on->add_flag("--read-only", group.arguments->read_only, "Attach for reading; many may");
+  on->add_flag("--read-only", group.arguments->read_only,
+               "Attach read-only, so that others can attach it too");
   on->add_option("--mkfs", group.arguments->mkfs,
                  "Make a filesystem, if the volume is blank: ext4, xfs")
       ->transform(one_of({"ext4", "xfs"}));
@@ -243,7 +244,7 @@ void add_attach_actions(const CommandGroup<VolumeArguments>& group) {
   add_image_format(*on, group.arguments);
   add_self_contained(*on, group.arguments);
   on->footer("A raw image is attached in place. Of any other image, a copy is attached read-only.");
-  CLI::App* off = group.add("detach", "Undo an attach, its mount too (as root)", detach);
+  CLI::App* off = group.add("detach", "Undo an attach and its mount (needs sudo)", detach);
   add_attach_target(*off, group.arguments);
   // An internal subcommand of attach, hidden from the help.
   CLI::App* file = group.add(host::kServeFileAction, "Show an export as a file", serve_file);

@@ -27,6 +27,7 @@ constexpr const char* kBucketFooter =
     "Examples:\n"
     "  strata bucket create photos\n"
     "  strata bucket create site --public --if-absent\n"
+    "  strata bucket list\n"
     "  strata bucket public photos            everybody may list and read it\n"
     "  strata bucket public inbox --write     and upload and delete, too\n"
     "  strata bucket private photos\n"
@@ -102,11 +103,11 @@ CLI::App* add_bucket_action(const CommandGroup<BucketArguments>& group, const ch
 }  // namespace
 
 void add_bucket_command(CLI::App& program, CommandAction& chosen) {
-  const CommandGroup<BucketArguments> group(
-      program, chosen, "bucket",
-      "Buckets: make, list, delete, open to everybody; without a client of S3", kBucketFooter);
-  CLI::App* create = add_bucket_action(group, "create", "Make a bucket of the server's own account",
-                                       create_bucket);
+  const CommandGroup<BucketArguments> group(program, chosen, "bucket",
+                                            "Create, list and delete buckets, or make them public",
+                                            kBucketFooter);
+  CLI::App* create =
+      add_bucket_action(group, "create", "Create a bucket in the owner's account", create_bucket);
   create->add_flag("--public", group.arguments->everybody, "Everybody may list and read it");
   create->add_flag("--if-absent", group.arguments->if_absent, "Succeed if it is there");
   group.add("list", "List the buckets of all accounts", list_buckets);
@@ -116,8 +117,8 @@ void add_bucket_command(CLI::App& program, CommandAction& chosen) {
                    "Delete first what is in it, old versions too; locked objects stay");
   CLI::App* open =
       add_bucket_action(group, "public", "Let everybody list and read the bucket", make_public);
-  open->add_flag("--write", group.arguments->write, "And upload and delete");
-  (void)add_bucket_action(group, "private", "Take that back", make_private);
+  open->add_flag("--write", group.arguments->write, "Let everybody upload and delete, too");
+  (void)add_bucket_action(group, "private", "Undo `public`", make_private);
 }
 
 }  // namespace strata::app

@@ -42,8 +42,10 @@ ExitCode become_comparison(const std::vector<std::string>& arguments) {
 
 void add_compare_command(CLI::App& program, CommandAction& chosen) {
   auto* command = program.add_subcommand(
-      "compare",
-      "The storage-choice table by experiment on both halves ('compare --help' says how)");
+      "compare", "Run the same jobs on objects and on a volume, and report which suits each");
+  command->footer(
+      "`strata compare --help` lists its options; docs/reference/compare.md explains the report.\n"
+      "Examples:\n  strata compare --quick");
   // Its options, --help too, are the comparison's own.
   command->set_help_flag();
   command->prefix_command();

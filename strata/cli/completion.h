@@ -1,4 +1,5 @@
-// Shell completion: a script that completes commands, actions, options and file names.
+// Shell completion: a script that completes commands, subcommands, options, their choices and file
+// names. It offers no aliases, but goes on after one.
 #pragma once
 
 #include <string>

@@ -4,6 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <fstream>
 #include <memory>
+#include <nlohmann/json.hpp>
 
 #include "strata/base/commands.h"
 #include "strata/base/control_client.h"
@@ -11,6 +12,7 @@
 #include "strata/base/version.h"
 #include "strata/cli/completion.h"
 #include "strata/cli/manual.h"
+#include "strata/cli/manual_json.h"
 
 namespace strata::app {
 namespace {
@@ -24,6 +26,7 @@ ExitCode print_or_report(const Result<std::string>& text) {
 struct ManualArguments {
   std::string command;
   std::string folder;
+  bool json = false;
 };
 
 ExitCode write_pages(const Command& program, const std::string& folder) {
@@ -47,7 +50,9 @@ ExitCode write_pages(const Command& program, const std::string& folder) {
 void add_completion_command(CLI::App& program, CommandAction& chosen) {
   CLI::App* command = program.add_subcommand("completion", "Print a completion script for a shell");
   const auto shell = std::make_shared<std::string>();
-  command->add_option("SHELL", *shell, "bash, zsh or fish")->required();
+  command->add_option("SHELL", *shell, "bash, zsh or fish")
+      ->required()
+      ->check(CLI::IsMember({"bash", "zsh", "fish"}));
   command->footer(
       "Examples:\n"
       "  source <(strata completion bash)\n"
@@ -63,15 +68,20 @@ void add_manual_command(CLI::App& program, CommandAction& chosen) {
   CLI::App* command =
       program.add_subcommand("manual", "Print a manual page, to read with `man -l -`");
   const auto arguments = std::make_shared<ManualArguments>();
-  command->add_option("VERB", arguments->command, "Page of this verb (default: of the program)");
-  command->add_option("--into", arguments->folder, "Write every page into this folder instead")
-      ->type_name("DIR");
+  CLI::Option* name = command->add_option("COMMAND", arguments->command,
+                                          "Page of this command (default: of the program)");
+  CLI::Option* into =
+      command->add_option("--into", arguments->folder, "Write every page into this folder instead")
+          ->type_name("DIR");
+  command->add_flag("--json", arguments->json, "Print all commands and options as JSON instead")
+      ->excludes(name, into);
   command->footer(
       "Examples:\n"
       "  strata manual volume | man -l -");
   command->callback([&program, &chosen, arguments] {
     chosen = [&program, arguments] {
       const Command all = describe(program);
+      if (arguments->json) return print_json(manual_json(all));
       if (!arguments->folder.empty()) return write_pages(all, arguments->folder);
       return print_or_report(manual_page(all, arguments->command, kVersion));
     };

@@ -20,7 +20,8 @@ ExitCode run_cost(const CostArguments& arguments) {
 }  // namespace
 
 void add_cost_command(CLI::App& program, CommandAction& chosen) {
-  CLI::App* command = program.add_subcommand("cost", "What it would cost at AWS, Google and Azure");
+  CLI::App* command = program.add_subcommand(
+      "cost", "Show what the traffic and data would cost at AWS, Google and Azure");
   command->footer(
       "Traffic since the mark or the start, and a month of what is stored now.\n"
       "See docs/reference/cost.md.\n"

@@ -150,7 +150,7 @@ void add_volume_encryption(CLI::App& action, const SharedVolumeArguments& argume
 
 void add_create_action(const CommandGroup<VolumeArguments>& group) {
   CLI::App* create =
-      group.add("create", "Make a volume: full of zeroes, of a snapshot, of an image, on a disk",
+      group.add("create", "Create a volume: empty, from a snapshot or an image, or on a device",
                 create_volume);
   add_volume_name(*create, group.arguments);
   CLI::Option* size =
@@ -163,7 +163,7 @@ void add_create_action(const CommandGroup<VolumeArguments>& group) {
       create->add_option("--from-snapshot", group.arguments->from_snapshot, "Name of a snapshot");
   create
       ->add_option("--from-place", group.arguments->location,
-                   "Where the snapshot is, if not in this server's own object half")
+                   "Snapshot repository that has it, if not the built-in one")
       ->type_name("URL")
       ->needs(snapshot);
   CLI::Option* image = create->add_option("--from-image", group.arguments->from_image,

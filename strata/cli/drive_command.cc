@@ -119,8 +119,7 @@ ExitCode accept_loss(const DriveArguments& arguments) {
 void add_drive_command(CLI::App& program, CommandAction& chosen) {
   const CommandGroup<DriveArguments> group(
       program, chosen, "drive",
-      "List, add, drain and replace drives, bring them back, give them up or salvage them",
-      kDriveFooter);
+      "List, add, drain, replace and salvage the drives that hold objects", kDriveFooter);
   group.add("list", "List the drives", list_drives);
   CLI::App* add = group.add("add", "Make an empty folder one more drive", add_drive);
   add->add_option("PATH", group.arguments->path, "Folder of the new drive")->required();
@@ -130,7 +129,7 @@ void add_drive_command(CLI::App& program, CommandAction& chosen) {
                               drain_drive);
   drain->add_option("DRIVE", group.arguments->drive, "Id or path of the drive")->required();
   CLI::App* replace =
-      group.add("replace", "Fill an empty folder in the place of a drive", replace_drive);
+      group.add("replace", "Replace a drive with an empty folder, and fill that", replace_drive);
   replace->add_option("OLD", group.arguments->drive, "Id or path of the drive to replace")
       ->required();
   replace->add_option("PATH", group.arguments->path, "Folder of the new drive")->required();

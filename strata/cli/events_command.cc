@@ -77,7 +77,7 @@ void add_events_command(CLI::App& program, CommandAction& chosen) {
   const auto add = [&](const char* name, const char* help, auto run) {
     return add_action(command, name, help, arguments, chosen, run);
   };
-  add("list", "How many events wait for which target, and why", list_backlogs);
+  add("list", "Show how many events wait for which target, and why", list_backlogs);
   CLI::App* const parked =
       add("parked", "List refused events, with the reasons", list_parked_events);
   CLI::App* const retry =

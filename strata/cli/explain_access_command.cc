@@ -49,11 +49,11 @@ void add_explain_access_command(CLI::App& program, CommandAction& chosen) {
   const auto arguments = std::make_shared<ExplainArguments>();
   make_client_command(*command, arguments, chosen, explain_access);
   routes::AccessQuery& query = arguments->query;
-  command->add_option("USER", query.user, "A user, role/NAME, root or anonymous")->required();
+  command->add_option("USER", query.user, "A user, role/NAME, anonymous, or root for the owner")
+      ->required();
   command->add_option("ACTION", query.action, "As policies name it: s3:GetObject")->required();
   command->add_option("RESOURCE", query.resource, "bucket, bucket/key or an ARN")->required();
-  command->add_option("--account", query.account,
-                      "Account of the user; the server's own keys' otherwise");
+  command->add_option("--account", query.account, "The user's account (default: the owner's)");
   command
       ->add_option("--with", arguments->with,
                    "KEY=VALUE: what the request would tell to conditions; may come again")

@@ -80,7 +80,8 @@ void add_export_actions(const CommandGroup<VolumeArguments>& group) {
   add_volume_name(*end, group.arguments);
   end->add_option("--vhost-user", group.arguments->vhost_user, "Only the one at this socket")
       ->type_name("PATH");
-  end->add_flag("--while-in-use", group.arguments->in_use, "Also while a machine uses it");
+  end->add_flag("--while-in-use", group.arguments->in_use,
+                "End it even while a virtual machine uses it");
   group.add("exports", "List the volumes that are virtual machines' disks", list_exports);
 }
 

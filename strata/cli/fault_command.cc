@@ -125,6 +125,8 @@ void add_fault_command(CLI::App& program, CommandAction& chosen) {
       "Examples:\n"
       "  strata fault add error --error SlowDown --operation PutObject --probability 10%\n"
       "  strata fault add lost-answer --bucket orders --times 1\n"
+      "  strata fault list\n"
+      "  strata fault operations\n"
       "  strata fault remove --all");
   const RuleAction add =
       rule_action(command, chosen, "add", "Add a rule and print its id", add_rule);
@@ -138,8 +140,9 @@ void add_fault_command(CLI::App& program, CommandAction& chosen) {
   for (const auto& [name, type, help] : kRuleOptions) {
     add.takes(std::string("--") + name, name, help)->type_name(type);
   }
-  rule_action(command, chosen, "list", "The rules, and how often each has hit", list_rules);
-  rule_action(command, chosen, "operations", "The operations that rules can name", list_operations);
+  rule_action(command, chosen, "list", "List the rules, and how often each has hit", list_rules);
+  rule_action(command, chosen, "operations", "List the operations that rules can name",
+              list_operations);
   const RuleAction remove =
       rule_action(command, chosen, "remove", "Remove a rule, or all", remove_rules);
   auto all = [into = remove.arguments] { into->given["id"] = "all"; };
@@ -153,14 +156,17 @@ void add_profile_command(CLI::App& program, CommandAction& chosen) {
       "A choice lasts until the server stops. docs/reference/profiles.md says more.\n"
       "Examples:\n"
       "  strata profile set s3-standard\n"
+      "  strata profile list\n"
+      "  strata profile show\n"
       "  strata profile set none --bucket scratch");
   const RuleAction set = rule_action(
       command, chosen, "set", "Choose the profile of all buckets, or of one", choose_profile);
   set.takes("NAME", "profile", "s3-standard, s3-express, gcs, azure, one of your own, or none")
       ->required();
   set.takes("--bucket", "bucket", "Only this bucket")->type_name("NAME");
-  rule_action(command, chosen, "list", "Which bucket has which profile", choose_profile);
-  rule_action(command, chosen, "show", "All profiles, as --profile-file takes them", show_profiles);
+  rule_action(command, chosen, "list", "Show which bucket has which profile", choose_profile);
+  rule_action(command, chosen, "show", "Print all profiles, as --profile-file takes them",
+              show_profiles);
 }
 
 }  // namespace strata::app

@@ -6,6 +6,7 @@
 
 #include "common/base/parse.h"
 #include "strata/base/find_server.h"
+#include "strata/base/progress_line.h"
 #include "strata/cli/client_command.h"
 #include "strata/routes/status.h"
 
@@ -35,6 +36,7 @@ ExitCode show_health(const HealthArguments& arguments) {
   using std::chrono::seconds;
   using std::chrono::steady_clock;
   const auto end = steady_clock::now() + arguments.wait.value_or(kHealthTimeout);
+  const ProgressLine progress("waiting for the server to be ready");
   while (true) {
     // At each try: a server that is starting may not have made its folder yet.
     const Result<std::string> data = find_data_folder(arguments.data, arguments.config);

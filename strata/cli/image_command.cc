@@ -2,6 +2,7 @@
 // fills a file that becomes the volume's image; for an export qemu-img reads the server's NBD.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
@@ -22,6 +23,7 @@
 #include "strata/base/control_client.h"
 #include "strata/base/data_folder.h"
 #include "strata/base/nbd_address.h"
+#include "strata/base/progress_line.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
 #include "strata/cli/volume_command.h"
@@ -32,6 +34,49 @@ namespace {
 // Timeouts for the server's part: adopting the image, or encrypting it or copying it to Ceph.
 constexpr std::chrono::minutes kTakeTime{10};
 constexpr std::chrono::hours kSendTime{24};
+
+// For an import or an export, a progress line appears at once.
+constexpr std::chrono::milliseconds kNoProgressDelay{0};
+constexpr uint64_t kStatBlockBytes = 512;  // the unit of st_blocks
+
+// The data in the files that this process has open and that have no name yet: a download, an
+// unpacked image, a copy. Other programs write into these files too, so only their size tells.
+uint64_t unnamed_files_bytes() {
+  uint64_t total = 0;
+  std::error_code failed;
+  for (std::filesystem::directory_iterator entry("/proc/self/fd", failed);
+       !failed && entry != std::filesystem::directory_iterator(); entry.increment(failed)) {
+    struct stat file{};
+    if (::stat(entry->path().c_str(), &file) != 0 || !S_ISREG(file.st_mode)) continue;
+    if (file.st_nlink == 0) total += static_cast<uint64_t>(file.st_blocks) * kStatBlockBytes;
+  }
+  return total;
+}
+
+Result<host::ImageSource> open_image_source(const VolumeArguments& arguments,
+                                            const std::string& source) {
+  const ProgressLine progress([&] {
+    const uint64_t bytes = unnamed_files_bytes();
+    return bytes == 0
+               ? "reading " + source
+               : fmt::format("reading {}: {} fetched or unpacked", source, format_size(bytes));
+  });
+  const host::ImageOptions options{arguments.format, arguments.partition,
+                                   !arguments.self_contained};
+  return host::ImageSource::open(source, options, arguments.data);
+}
+
+// "exporting db: 1.0 GiB written; " and then `whole`. Holes are not written, so no total is exact.
+ProgressLine copy_progress(const std::string& what, const host::UnnamedFile& target,
+                           const std::string& whole) {
+  const auto text = [what, whole, descriptor = target.descriptor()] {
+    struct stat file{};
+    (void)fstat(descriptor, &file);
+    const uint64_t bytes = static_cast<uint64_t>(file.st_blocks) * kStatBlockBytes;
+    return fmt::format("{}: {} written; {}", what, format_size(bytes), whole);
+  };
+  return ProgressLine(text, kNoProgressDelay);
+}
 
 Result<uint64_t> size_for(const host::ImageSource& image, const std::string& wanted) {
   const uint64_t least = std::max(image.disk_bytes(), volume::kVolumeBytesMin);
@@ -89,6 +134,9 @@ Result<routes::Volume> export_to_file(const VolumeArguments& arguments) {
   const std::string name = std::filesystem::path(target).filename().string();
   TRY_ASSIGN(host::UnnamedFile file,
              host::UnnamedFile::create(io::parent_path(target), name + ".part", kMode));
+  const ProgressLine progress =
+      copy_progress("exporting " + arguments.name, file,
+                    fmt::format("the volume has {} of data", format_size(shown.allocated_bytes)));
   TRY(host::run_or_fail({"qemu-img", "convert", "-f", "raw", "-O",
                          arguments.format == "auto" ? "raw" : arguments.format,
                          server.uri(arguments.name + ":ro"), file.path()},
@@ -117,9 +165,7 @@ Result<routes::Volume> import_image(const VolumeArguments& arguments, const std:
   TRY_ASSIGN(const auto settings, volume_settings(arguments));
   TRY(volume::apply_change({}, settings.limits));
   TRY(check_name_free(data, arguments.name));
-  const host::ImageOptions options{arguments.format, arguments.partition,
-                                   !arguments.self_contained};
-  TRY_ASSIGN(const host::ImageSource image, host::ImageSource::open(source, options, data));
+  TRY_ASSIGN(const host::ImageSource image, open_image_source(arguments, source));
   note_other_files(image.other_files());
   TRY_ASSIGN(const uint64_t size, size_for(image, arguments.size));
   // Created beside the volumes, so that it can become a volume's image without a copy. Until it is
@@ -132,6 +178,8 @@ Result<routes::Volume> import_image(const VolumeArguments& arguments, const std:
              host::UnnamedFile::create(volumes, incoming + ".part", kOwnerOnly));
   TRY(file.set_size(size));
   file.set_owner_of(volumes);
+  const ProgressLine progress = copy_progress(
+      "importing " + arguments.name, file, "the disk's size is " + format_size(image.disk_bytes()));
   TRY(image.copy_to(file, volumes));
   const std::string path = io::join_path(volumes, incoming);
   TRY(file.give_name(path));
@@ -146,7 +194,7 @@ Result<routes::Volume> import_image(const VolumeArguments& arguments, const std:
 CLI::Option* add_image_format(CLI::App& action, const SharedVolumeArguments& arguments) {
   std::vector<std::string> names = host::image_format_names();
   const std::string help =
-      fmt::format("Of the image: {}, or auto: as it looks", fmt::join(names, ", "));
+      fmt::format("Format of the image: {}, or auto to detect it", fmt::join(names, ", "));
   names.insert(names.begin(), "auto");
   return action.add_option("--format", arguments->format, help)->transform(one_of(names));
 }
@@ -179,19 +227,23 @@ void add_image_actions(const CommandGroup<VolumeArguments>& group) {
                      "Size of the volume, if larger than the image's");
   add_volume_encryption(*import, group.arguments);
   add_volume_location(*import, group.arguments);
-  CLI::App* out = group.add(
-      "export", "Copy a volume to a new image file, or make it a machine's disk", export_volume);
+  CLI::App* out =
+      group.add("export", "Copy a volume to a new image file, or serve it to a virtual machine",
+                export_volume);
   add_volume_name(*out, group.arguments);
   out->add_option("FILE", group.arguments->other, "The file to make");
-  out->add_option("--format", group.arguments->format, "raw (as auto) or qcow2")
+  out->add_option("--format", group.arguments->format,
+                  "Format of the file; auto, the default, is raw")
       ->transform(one_of({"auto", "raw", "qcow2"}));
-  out->add_flag("--while-in-use", group.arguments->in_use, "Also while the volume is written to");
+  out->add_flag("--while-in-use", group.arguments->in_use,
+                "Copy it even while a client has it open for writing");
   out->add_option("--vhost-user", group.arguments->vhost_user,
                   "Instead of a file: serve it to a virtual machine at this socket")
       ->type_name("PATH");
   out->add_option("--queues", group.arguments->queues,
-                  "vhost-user: at most so many queues, 1 to 16 (16)");
-  out->add_flag("--read-only", group.arguments->read_only, "vhost-user: for reading; many may");
+                  "With --vhost-user: most queues, 1 to 16 (default: 16)");
+  out->add_flag("--read-only", group.arguments->read_only,
+                "With --vhost-user: read-only, so that several machines can share it");
 }
 
 }  // namespace strata::app

@@ -22,7 +22,8 @@ constexpr const char* kInstanceFooter =
     "docs/reference/ec2.md says more.\n"
     "Examples:\n"
     "  strata instance add node1 --address 10.0.0.7\n"
-    "  strata instance list";
+    "  strata instance list\n"
+    "  strata instance remove node1";
 
 constexpr const char* kInstanceRow = "{:<19}  {:<24}  {:<15}  {}\n";
 
@@ -62,8 +63,9 @@ CLI::App* add_named(const CommandGroup<InstanceArguments>& group, const char* na
 
 void add_instance_command(CLI::App& program, CommandAction& chosen) {
   const CommandGroup<InstanceArguments> group(
-      program, chosen, "instance", "Other machines that volumes are attached to", kInstanceFooter);
-  group.add("list", "The machines, and the volumes attached to each", list_instances);
+      program, chosen, "instance", "Register other machines that volumes are attached to",
+      kInstanceFooter);
+  group.add("list", "List the machines, and the volumes attached to each", list_instances);
   add_named(group, "add", "Register a machine, or change its address", add_instance_now)
       ->add_option("--address", group.arguments->address,
                    "IP address that it connects from; without: any machine may connect")

@@ -21,6 +21,7 @@ constexpr const char* kKeyFooter =
     "older ones stay as they are and can be read as before. docs/guides/encryption.md says more.\n"
     "Examples:\n"
     "  strata key list\n"
+    "  strata key create team-b\n"
     "  strata key rotate aws/s3";
 
 ExitCode print_keys(const KeyArguments& arguments) {
@@ -47,8 +48,8 @@ ExitCode change_key(const KeyArguments& arguments) {
 
 void add_key_command(CLI::App& program, CommandAction& chosen) {
   const CommandGroup<KeyArguments> group(
-      program, chosen, "key", "List and renew the keys of encrypted objects", kKeyFooter);
-  group.add("list", "The keys and their newest generations", print_keys);
+      program, chosen, "key", "List, create and rotate the keys of encrypted objects", kKeyFooter);
+  group.add("list", "List the keys and their newest generations", print_keys);
   for (CLI::App* action : {group.add("create", "Make a key that SSE-KMS can name",
                                      change_key<routes::KeyAction::kCreate>),
                            group.add("rotate", "Make a new generation, which encrypts from now on",

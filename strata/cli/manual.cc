@@ -2,6 +2,9 @@
 #include "strata/cli/manual.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "strata/base/help_text.h"
 
 namespace strata::app {
 namespace {
@@ -35,14 +38,15 @@ std::string option_text(const CommandOption& option) {
   return fmt::format(".TP\n{}\n{}\n", names, plain(option.help));
 }
 
-std::string synopsis(const Command& command, const std::string& path) {
-  std::string out = fmt::format(".B {}\n", plain(path));
-  if (!command.actions.empty()) out += ".I ACTION\n";
-  if (!command.options.empty()) out += ".RI [ OPTIONS ]\n";
-  for (const CommandOption& argument : command.arguments) {
-    out += fmt::format(".I {}\n", plain(argument.value));
-  }
-  return out;
+std::string synopsis(const Command& command) {
+  std::string out = fmt::format("\\fB{}\\fR{}\n", plain(command.path),
+                                plain(command.usage().substr(command.path.size())));
+  if (command.aliases.empty()) return out;
+  return out + fmt::format(".br\nAliases: {}\n", fmt::join(command.aliases, ", "));
+}
+
+std::string unfilled(const std::string& lines) {
+  return lines.empty() ? "" : fmt::format(".PP\n.nf\n{}.fi\n", plain(lines));
 }
 
 std::string options_of(const Command& command) {
@@ -52,12 +56,22 @@ std::string options_of(const Command& command) {
   return out;
 }
 
-// What an action does, and below it its own actions.
-std::string section_of(const Command& action, const std::string& path) {
-  std::string out = fmt::format(".SS {}\n{}\n.PP\n{}{}", plain(path), plain(action.help),
-                                synopsis(action, path), options_of(action));
-  if (!action.footer.empty()) out += fmt::format(".PP\n.nf\n{}\n.fi\n", plain(action.footer));
-  for (const Command& below : action.actions) out += section_of(below, path + " " + below.name);
+// What a subcommand does. The parent's notes are on the page already.
+std::string section_of(const Command& action, const Command& parent) {
+  return fmt::format(".SS {}\n{}\n.PP\n{}{}{}{}", plain(action.path), plain(action.help),
+                     synopsis(action), options_of(action), unfilled(examples_text(action, "  ")),
+                     action.notes == parent.notes ? "" : unfilled(action.notes));
+}
+
+std::string commands_of(const Command& program) {
+  std::string out;
+  std::string_view group;
+  for (const Command& command : program.actions) {
+    if (command.group != group) out += fmt::format(".SS {}\n", plain(command.group));
+    group = command.group;
+    out += fmt::format(".TP\n.BR {}\\-{} (1)\n{}\n", plain(program.name), plain(command.name),
+                       plain(command.help));
+  }
   return out;
 }
 
@@ -68,23 +82,21 @@ Result<std::string> manual_page(const Command& program, const std::string& comma
   const Command* const subject = command.empty() ? &program : program.find(command);
   if (subject == nullptr)
     return Error(Code::kNotFound, fmt::format("there is no command '{}'", command));
-  const std::string path = command.empty() ? program.name : program.name + " " + command;
   const std::string page = command.empty() ? program.name : program.name + "-" + command;
   std::string out = fmt::format(
       ".TH \"{}\" 1 \"\" \"{} {}\" \"User Commands\"\n.SH NAME\n{} \\- {}\n.SH SYNOPSIS\n{}", page,
-      program.name, version, plain(page), plain(subject->help), synopsis(*subject, path));
+      program.name, version, plain(page), plain(subject->help), synopsis(*subject));
   if (const std::string options = options_of(*subject); !options.empty()) {
     out += ".SH OPTIONS\n" + options;
   }
-  if (!subject->actions.empty()) out += command.empty() ? ".SH VERBS\n" : ".SH ACTIONS\n";
-  for (const Command& action : subject->actions) {
-    out += command.empty() ? fmt::format(".TP\n.BR {}\\-{} (1)\n{}\n", plain(program.name),
-                                         plain(action.name), plain(action.help))
-                           : section_of(action, path + " " + action.name);
+  if (command.empty()) {
+    out += ".SH COMMANDS\n" + commands_of(program);
+  } else if (!subject->actions.empty()) {
+    out += ".SH SUBCOMMANDS\n";
+    for (const Command& action : subject->actions) out += section_of(action, *subject);
   }
-  if (!subject->footer.empty()) {
-    out += fmt::format(".SH NOTES\n.nf\n{}\n.fi\n", plain(subject->footer));
-  }
+  out += ".SH EXAMPLES\n" + unfilled(examples_text(*subject, ""));
+  if (!subject->notes.empty()) out += ".SH NOTES\n" + unfilled(subject->notes);
   return out;
 }
 

@@ -34,11 +34,11 @@ constexpr const char* kInterrupted =
     "it was interrupted, and no change is taken: `strata move --finish` goes on with it";
 
 constexpr const char* kMoveFooter =
-    "PLACE is ceph:POOL, or an empty folder that becomes a data folder with drives of its own.\n"
+    "TARGET is ceph:POOL, or an empty folder that becomes a data folder with drives of its own.\n"
     "The server serves while everything is copied, and the copy is then kept in step. Interrupt\n"
     "the command at will: the server goes on, and after a restart `--to` goes on where it was.\n"
     "`--finish` ends it: the server takes no changes any more, copies the last ones, and says how\n"
-    "to start at the new place. It only reads, also after a restart, until `--cancel`. Volumes\n"
+    "to start on the target. It only reads, also after a restart, until `--cancel`. Volumes\n"
     "go along. docs/guides/ceph.md has the steps.\n"
     "Examples:\n"
     "  strata move --to ceph:strata\n"
@@ -162,7 +162,7 @@ void add_move_command(CLI::App& program, CommandAction& chosen) {
   const auto arguments = std::make_shared<MoveArguments>();
   make_client_command(*command, arguments, chosen, run_move);
   CLI::Option* const to =
-      command->add_option("--to", arguments->to, "Where to")->type_name("PLACE");
+      command->add_option("--to", arguments->to, "Where to move the data")->type_name("TARGET");
   command
       ->add_option("--data-pool", arguments->data_pool,
                    "Keep the data in a second pool, as `strata serve` does; when a move begins")

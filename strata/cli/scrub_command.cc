@@ -54,8 +54,8 @@ ExitCode print_scrub(const ClientArguments& arguments) {
 }  // namespace
 
 void add_scrub_command(CLI::App& program, CommandAction& chosen) {
-  const CommandGroup<ClientArguments> group(program, chosen, "scrub",
-                                            "Verify every copy of everything now", kScrubFooter);
+  const CommandGroup<ClientArguments> group(
+      program, chosen, "scrub", "Verify and repair every copy of every object", kScrubFooter);
   group.add("start", "Begin a pass now, or hurry the one under way", start_scrub);
   group.add("status", "Show its progress and findings", print_scrub);
 }

@@ -37,13 +37,19 @@ struct SnapshotArguments : ClientArguments {
 
 constexpr std::chrono::milliseconds kJobPollInterval{200};
 constexpr const char* kSnapshotFooter =
-    "Snapshots are kept in the bucket strata-snapshots of the server's own object half, or in any\n"
+    "The snapshot repository is the server's own bucket strata-snapshots, or any other\n"
     "S3 bucket: --to 's3://BUCKET/PREFIX?endpoint=https://HOST:PORT', with the credentials in the\n"
     "server's AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. docs/guides/snapshots.md says more.\n"
     "Examples:\n"
     "  strata snapshot create db --name db-monday\n"
+    "  strata snapshot list\n"
+    "  strata snapshot show db-monday\n"
     "  strata snapshot restore db-monday db-copy\n"
     "  strata snapshot diff db-monday db-tuesday\n"
+    "  strata snapshot verify db-monday\n"
+    "  strata snapshot delete db-monday\n"
+    "  strata snapshot gc\n"
+    "  strata snapshot hydration\n"
     "  nbdcopy nbd://127.0.0.1/snap:db-monday monday.img";
 
 void show_progress(std::string_view what, uint64_t done, uint64_t total) {
@@ -185,7 +191,9 @@ void add_create(const CommandGroup<SnapshotArguments>& group) {
   create->add_option("VOLUME", group.arguments->volume, "Name of the volume")->required();
   create->add_option("--name", group.arguments->name,
                      "Name of the snapshot; else VOLUME and the time");
-  create->add_option("--to", group.arguments->location, "Another bucket to keep it in")
+  create
+      ->add_option("--to", group.arguments->location,
+                   "Snapshot repository to keep it in (default: the built-in one)")
       ->type_name("URL");
   create->add_option("--rate", group.arguments->rate, "Bytes a second to copy at most, as in 50M");
   create->add_flag("--full", group.arguments->full,
@@ -204,7 +212,9 @@ void add_snapshot_command(CLI::App& program, CommandAction& chosen) {
   add_create(group);
   const auto add = [&](const char* name, const char* help, auto run, bool named) {
     CLI::App* action = group.add(name, help, run);
-    action->add_option("--from", group.arguments->location, "Where the snapshots are, if not here")
+    action
+        ->add_option("--from", group.arguments->location,
+                     "Snapshot repository, if not the built-in one")
         ->type_name("URL");
     if (named)
       action->add_option("NAME", group.arguments->name, "Name of the snapshot")->required();
@@ -223,7 +233,7 @@ void add_snapshot_command(CLI::App& program, CommandAction& chosen) {
   CLI::App* gc = add("gc", "Remove the chunks that no snapshot needs", collect_chunks, false);
   gc->add_flag("--forget-missing", group.arguments->forget_missing,
                "Also remove what is kept for restored volumes whose files are gone");
-  add("hydration", "Restored volumes that are still being fetched", show_hydration, false);
+  add("hydration", "List the restored volumes that are still being fetched", show_hydration, false);
 }
 
 }  // namespace strata::app

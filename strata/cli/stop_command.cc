@@ -11,6 +11,7 @@
 #include "common/runtime/async/socket.h"
 #include "common/runtime/io/posix_file_system.h"
 #include "strata/base/data_folder.h"
+#include "strata/base/progress_line.h"
 #include "strata/cli/client_command.h"
 #include "strata/routes/launchers.h"
 
@@ -40,6 +41,7 @@ UniqueFd watch_server_process(const std::string& data) {
 
 bool wait_for_server_exit(const UniqueFd& process, const std::string& data) {
   io::PosixFileSystem files;
+  const ProgressLine progress("waiting for the server to end");
   const Deadline deadline = Deadline::after(kServerExitTimeout);
   while (!deadline.passed(std::chrono::steady_clock::now())) {
     pollfd ended{process.get(), POLLIN, 0};
@@ -68,7 +70,7 @@ ExitCode stop_server(const ClientArguments& arguments) {
 
 void add_stop_command(CLI::App& program, CommandAction& chosen) {
   CLI::App* command =
-      program.add_subcommand("stop", "Stop the running server, and wait for its end");
+      program.add_subcommand("stop", "Stop the running server, and wait until it has ended");
   command->footer(
       "Requests in flight are finished first. Afterwards the ports and the data folder are free.\n"
       "Examples:\n"

@@ -36,7 +36,7 @@ constexpr std::pair<const char*, const char*> kTraceFilters[] = {
     {"bucket", "A bucket, container, disk or snapshot"},
     {"key", "An object's key"},
     {"caller", "An ARN or an access key"},
-    {"status", "As in 404 or 5xx; 0: no answer was sent"},
+    {"status", "As in 404 or 5xx; 0: no response was sent"},
     {"error", "The API's code of the error"},
     {"rule", "The id of the rule that fired; '*': any"}};
 
@@ -83,7 +83,8 @@ Status follow_journal(const TraceArguments& asked) {
       print_note(fmt::format("{} requests left the journal before they were read", found.lost));
     }
     for (const gateway::JournalRecord& record : found.requests) {
-      print_exact((asked.json ? codec::encode_json(record) : trace_line(record)) + "\n");
+      asked.json ? print_exact(codec::encode_json(record) + "\n")
+                 : print(trace_line(record) + "\n");
     }
     shown += found.requests.size();
     // Records that existed at the start are always read, however short the timeout.
@@ -113,9 +114,9 @@ void add_trace_command(CLI::App& program, CommandAction& chosen) {
   }
   command->get_option("--api")->description(
       fmt::format("{}", fmt::join(gateway::api_names(), ", ")));
-  command->add_flag("--kept", spec.kept, "Print the requests that the journal has, and end");
+  command->add_flag("--kept", spec.kept, "Print the requests that the trace holds, and end");
   command
-      ->add_option("--after", spec.after, "Begin after this id; 0: with all that the journal has")
+      ->add_option("--after", spec.after, "Begin after this id; 0: with all that the trace holds")
       ->check(CLI::NonNegativeNumber);
   command->add_option("--count", spec.count, "End after so many requests")
       ->check(CLI::PositiveNumber);

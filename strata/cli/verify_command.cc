@@ -1,9 +1,11 @@
 // strata verify: check every copy of an object, or of all objects in a bucket.
 #include <CLI/CLI.hpp>
+#include <atomic>
 #include <memory>
 
 #include "common/base/parse.h"
 #include "strata/base/control_client.h"
+#include "strata/base/progress_line.h"
 #include "strata/base/terminal.h"
 #include "strata/base/time_text.h"
 #include "strata/cli/client_command.h"
@@ -24,8 +26,7 @@ struct VerifyArguments : ClientArguments {
 constexpr const char* kVerifyFooter =
     "Reads every copy of the object, or of every object of the bucket, from the drives and prints\n"
     "a receipt: where each copy is, whether its record and its data are good, their XXH3\n"
-    "checksums, the place of the write in the order of changes, with relaxed durability whether "
-    "it\n"
+    "checksums, the write's sequence number, with relaxed durability whether it\n"
     "is flushed yet, and since when a scrub has verified it. The checksum of the data is that of\n"
     "`xxhsum -H3`. Nothing is repaired: that is the scrub's work.\n"
     "For a bucket it also reads all that a start needs of each drive's index.\n"
@@ -103,10 +104,15 @@ ExitCode print_receipts(const VerifyArguments& arguments) {
   routes::VerifyRequest request{arguments.name.substr(0, slash)};
   if (!whole_bucket) request.key = arguments.name.substr(slash + 1);
   Tally tally;
+  std::atomic<uint64_t> verified_bytes = 0;
+  const ProgressLine progress(
+      [&] { return "verifying: " + format_size(verified_bytes) + " done"; });
   for (uint64_t i = 0; i < kRequestsMax; ++i) {
     const auto page = call_route(arguments.data, routes::kVerify, request, kVerifyTimeout);
     if (!page.ok()) return report(page.error());
-    print_exact(receipts_text(*page, arguments.json, whole_bucket, tally));
+    (arguments.json ? print_exact
+                    : print)(receipts_text(*page, arguments.json, whole_bucket, tally));
+    verified_bytes = tally.bytes;
     const std::optional<std::string>& next = page->next;
     if (!next) break;
     request.after = *next;

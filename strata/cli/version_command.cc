@@ -9,6 +9,7 @@ namespace strata::app {
 
 void add_version_command(CLI::App& program, CommandAction& chosen) {
   CLI::App* command = program.add_subcommand("version", "Print the version");
+  command->footer("Examples:\n  strata version");
   const CLI::Option* json = command->add_flag("--json")->description("Print JSON");
   command->callback([&chosen, json] {
     chosen = [json] {

@@ -16,12 +16,14 @@
 namespace strata::app {
 namespace {
 
-constexpr const char* kVolumeFooter =
+constexpr const char* kVolumeLimitsFooter =
     "Sizes are bytes or have a unit: 4096, 512M, 10G, 1.5T (powers of 1024).\n"
     "Profiles: gp2, gp3, io1, io2, st1, sc1, standard (as the EBS volume types), local (no limits\n"
     "but those given).\n"
     "Layers, outermost first: meter, read-only, throttle:iops=N, delay:2ms, fault:on=write,...,\n"
-    "pause:for=10s, volatile-cache.\n"
+    "pause:for=10s, volatile-cache.";
+
+constexpr const char* kVolumeFooter =
     "Examples:\n"
     "  strata volume create db 10G --profile gp3\n"
     "  strata volume create secret 10G --encrypted\n"
@@ -30,14 +32,29 @@ constexpr const char* kVolumeFooter =
     "  strata volume create disk --image disk.raw        the file itself, not a copy\n"
     "  strata volume create disk --device /dev/disk/by-id/wwn-0x5000c500a1b2c3d4\n"
     "  strata volume create shared 100G --on ceph        for all servers of the cluster\n"
+    "  strata volume list\n"
+    "  strata volume list --json\n"
+    "  strata volume show db\n"
     "  strata volume set db --iops 500 --latency 2ms     also while it is used\n"
     "  strata volume set db --layer meter --layer fault:on=write,probability=0.01\n"
-    "  strata volume power-cut db --keep random          with --layer volatile-cache\n"
+    "  strata volume resize db 20G\n"
+    "  strata volume rename db db-old\n"
+    "  strata volume fsck db\n"
+    "  strata volume fsck db --read --repair\n"
+    "  strata volume power-cut db --keep random          after set --layer volatile-cache\n"
+    "  strata volume power-cut db --at-write 100 --wait\n"
+    "  strata volume import disk ./disk.qcow2\n"
+    "  strata volume import boot https://example.com/vm.ova --partition 1\n"
+    "  strata volume export db db.qcow2 --format qcow2\n"
     "  strata volume attach db --mkfs ext4 --mount /mnt/db\n"
     "  strata volume attach ./disk.raw --mount /mnt/disk\n"
     "  strata volume attach ./vm.vhdx --partition 2 --mount /mnt/vm   a read-only copy\n"
+    "  strata volume detach db\n"
     "  strata volume export db --vhost-user /run/db.sock  a virtual machine's disk\n"
-    "  strata volume list --json\n"
+    "  strata volume exports\n"
+    "  strata volume unexport db\n"
+    "  strata volume rbd-snapshot create shared monday\n"
+    "  strata volume rbd-snapshot list shared\n"
     "  strata volume delete db";
 
 std::string rate_text(uint64_t rate, uint64_t baseline, bool bytes) {
@@ -201,7 +218,8 @@ void add_volume_name(CLI::App& action, const SharedVolumeArguments& arguments) {
 
 void add_volume_command(CLI::App& program, CommandAction& chosen) {
   const CommandGroup<VolumeArguments> group(
-      program, chosen, "volume", "Block volumes: make, limit, attach, copy, delete", kVolumeFooter);
+      program, chosen, "volume", "Create, limit, attach, import, export and delete block volumes",
+      kVolumeFooter);
   add_making(group);
   add_changing(group);
   add_power_cut_action(group.command, chosen);
@@ -209,6 +227,9 @@ void add_volume_command(CLI::App& program, CommandAction& chosen) {
   add_rbd_snapshot_action(group);
   add_export_actions(group);
   add_attach_actions(group);
+  for (const char* name : {"create", "set"}) {
+    group.command.get_subcommand(name)->footer(kVolumeLimitsFooter);
+  }
 }
 
 }  // namespace strata::app

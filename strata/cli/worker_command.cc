@@ -26,8 +26,10 @@ constexpr const char* kWorkerFooter =
     "says what each worker does.\n"
     "Examples:\n"
     "  strata worker list\n"
+    "  strata worker start scrub\n"
     "  strata worker rate scrub 20M\n"
-    "  strata worker pause resync";
+    "  strata worker pause resync\n"
+    "  strata worker resume resync";
 
 std::string worker_rate_text(const worker::WorkerStatus& one) {
   return one.rate == 0 ? "none" : format_size(one.rate) + "/s";
@@ -85,7 +87,7 @@ std::string check_worker_name(const std::string& name) {
 void add_worker_command(CLI::App& program, CommandAction& chosen) {
   const CommandGroup<WorkerArguments> group(
       program, chosen, "worker", "List and control the background workers", kWorkerFooter);
-  group.add("list", "What each worker is doing", print_workers);
+  group.add("list", "Show what each worker is doing", print_workers);
   const auto add = [&](const char* name, const char* help, auto run) {
     CLI::App* action = group.add(name, help, run);
     action->add_option("NAME", group.arguments->name, "Name of the worker")

@@ -64,7 +64,7 @@ void add_model_options(CLI::App& command, loss_model::DurabilityArguments& into)
 
 void add_durability_command(CLI::App& program, CommandAction& chosen) {
   CLI::App* command = program.add_subcommand(
-      "durability", "Reckon how likely it is to lose an object within a year");
+      "durability", "Estimate the probability of losing an object within a year");
   command->footer(
       "Examples:\n"
       "  strata durability --drives 6 --replicas 3 --afr 1.5% --capacity 4TB\n"

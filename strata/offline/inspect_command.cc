@@ -3,8 +3,10 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "common/base/parse.h"
 #include "common/runtime/io/posix_file_system.h"
 #include "strata/base/commands.h"
+#include "strata/base/progress_line.h"
 #include "strata/base/terminal.h"
 #include "strata/offline/inspection.h"
 
@@ -18,6 +20,8 @@ struct InspectArguments {
 
 ExitCode run_inspect(const InspectArguments& arguments) {
   io::PosixFileSystem files;
+  const ProgressLine progress(
+      [] { return "inspecting: " + format_size(process_bytes_read()) + " read"; });
   const Result<Inspection> inspection = inspect(files, arguments.request);
   if (!inspection.ok()) {
     print_error(inspection.error().message);

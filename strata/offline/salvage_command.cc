@@ -15,6 +15,7 @@
 #include "common/runtime/io/posix_file_system.h"
 #include "objstore/services/salvage/salvage.h"
 #include "strata/base/drive_list.h"
+#include "strata/base/progress_line.h"
 #include "strata/base/terminal.h"
 
 namespace strata::app {
@@ -153,6 +154,8 @@ class SalvageReport {
 ExitCode run_salvage(const SalvageArguments& arguments) {
   io::PosixFileSystem files;
   SalvageReport report(arguments);
+  const ProgressLine progress(
+      [] { return "salvaging: " + format_size(process_bytes_written()) + " written"; });
   const Result<salvage::Salvaged> salvaged =
       salvage::salvage_drive({.old_files = files,
                               .old_path = resolved_path(arguments.old_path),

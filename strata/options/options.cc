@@ -325,20 +325,4 @@ std::string_view nbd_tls_name(nbd::TlsMode mode) noexcept {
   return kNames.at(static_cast<size_t>(mode));
 }
 
-std::string options_markdown() {
-  std::string out =
-      "| Option | Variable | TOML key | Default | Meaning |\n"
-      "|---|---|---|---|---|\n";
-  for (const OptionSpec& spec : option_table()) {
-    const std::string_view gap = spec.value_name.empty() ? "" : " ";
-    const std::string option =
-        spec.on_command_line ? fmt::format("`--{}{}{}`", spec.name, gap, spec.value_name) : "none";
-    const std::string fallback = spec.default_note.empty() ? fmt::format("`{}`", spec.default_value)
-                                                           : std::string(spec.default_note);
-    out += fmt::format("| {} | `{}` | `{}` | {} | {}{} |\n", option, spec.variable(), spec.key(),
-                       fallback, spec.help, spec.list ? " (a list)" : "");
-  }
-  return out;
-}
-
 }  // namespace strata::app

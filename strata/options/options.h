@@ -241,9 +241,6 @@ class OptionValues {
 // "off", "optional" or "required", as --nbd-tls takes it.
 [[nodiscard]] std::string_view nbd_tls_name(nbd::TlsMode mode) noexcept;
 
-// The table of docs/reference/configuration.md, in Markdown.
-[[nodiscard]] std::string options_markdown();
-
 // Adds to a listen error the option that sets another address.
 [[nodiscard]] Error listen_error(const Error& error, std::string_view option);
 

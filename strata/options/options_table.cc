@@ -22,8 +22,8 @@ constexpr std::array<OptionSpec, kOptionCount> kTable = {{
      .help = "Copies of each object, each on another drive", .usual = true,
      .apply = apply_count<&ServeOptions::replicas, kDrivesMax>},
     {.name = "durability", .value_name = "MODE", .default_value = "strict", .default_note = "",
-     .help = "Answer a write after it is flushed on all its drives (strict), or up to 1 s earlier "
-             "(relaxed)",
+     .help = "Acknowledge a write after it is flushed on all its drives (strict), or up to 1 s "
+             "earlier (relaxed)",
      .apply = apply_durability},
     {.name = "accept-loss", .value_name = "ID", .default_value = "", .default_note = "none",
      .help = "Id of a drive that is gone for good: start without it; what only it had is lost",
@@ -67,8 +67,7 @@ constexpr std::array<OptionSpec, kOptionCount> kTable = {{
      .default_note = "as `--nbd-memory`", .help = "Memory for NBD requests of one volume",
      .apply = apply_nbd_memory<&ServeOptions::nbd_export_memory_bytes>},
     {.name = "like", .value_name = "SERVER", .default_value = "strata", .default_note = "",
-     .help = "Use the defaults of strata, aws, minio, localstack or moto; see Defaults of other "
-             "servers",
+     .help = "Use the defaults of strata, aws, minio, localstack or moto",
      .usual = true, .apply = apply_like},
     {.name = "weak-credentials", .value_name = "WHERE", .default_value = "loopback",
      .default_note = "",
@@ -79,7 +78,7 @@ constexpr std::array<OptionSpec, kOptionCount> kTable = {{
      .default_note = "any that a client names, else `us-east-1`",
      .help = "Region that buckets report and that signatures must name", .apply = apply_region},
     {.name = "account", .value_name = "ID", .default_value = "000000000001", .default_note = "",
-     .help = "Number of the account that the server's own keys belong to", .apply = apply_account},
+     .help = "Number of the owner's account", .apply = apply_account},
     {.name = "domain", .value_name = "NAME", .default_value = "localhost", .default_note = "",
      .help = "Name under which `BUCKET.NAME` addresses a bucket; path style always works",
      .list = true, .apply = apply_domains},

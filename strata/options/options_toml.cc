@@ -57,7 +57,7 @@ std::string unknown_key(std::string_view key) {
   std::vector<std::string> keys;
   for (const OptionSpec& option : option_table()) keys.push_back(option.key());
   const std::optional<std::string> meant = nearest_name(ascii_lower(key), keys);
-  return fmt::format("unknown key '{}'; {}docs/reference/configuration.md lists the keys", key,
+  return fmt::format("unknown key '{}'; {}docs/reference/options.md lists the keys", key,
                      meant ? fmt::format("did you mean '{}'? ", *meant) : "");
 }
 

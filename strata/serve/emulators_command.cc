@@ -35,8 +35,8 @@ ExitCode serve_as_emulator(Translate translate_words, const std::vector<std::str
 CLI::App* add_emulator(CLI::App& program, CommandAction& chosen, const std::string& name,
                        const std::string& help, Translate translate_words) {
   CLI::App* command = program.add_subcommand(name, help);
-  command->set_help_flag("--help", "Print this help message and exit");
-  command->set_version_flag("--version", "strata " + std::string(kVersion));
+  command->set_help_flag("--help", "Print this help");
+  command->set_version_flag("--version", "strata " + std::string(kVersion), "Print the version");
   command->prefix_command();
   command->callback([&chosen, command, translate_words] {
     chosen = [words = command->remaining(), translate_words] {
@@ -54,7 +54,7 @@ void add_azurite_command(CLI::App& program, CommandAction& chosen) {
       ->footer(
           "Takes --blobHost, --blobPort, --location, --inMemoryPersistence, --cert, --key,\n"
           "--silent, --debug and AZURITE_ACCOUNTS; docs/guides/coming-from.md has the rest.\n"
-          "The ports of queues and tables answer with errors; azurite-blob leaves them closed.\n"
+          "The ports of queues and tables respond with errors; azurite-blob leaves them closed.\n"
           "Examples:\n"
           "  strata azurite --blobPort 10000 --location /srv/blobs");
   add_emulator(program, chosen, "azurite-blob", "The command azurite, with the blob port only",

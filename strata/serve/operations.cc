@@ -83,7 +83,8 @@ ExitCode print_operations(std::string_view only_api, bool as_json) {
                     {"faults", effects},
                     {"served", served}});
   }
-  print_exact(as_json ? nlohmann::json{{"operations", std::move(list)}}.dump() + "\n" : text);
+  as_json ? print_exact(nlohmann::json{{"operations", std::move(list)}}.dump() + "\n")
+          : print(text);
   return ExitCode::kOk;
 }
 

@@ -46,8 +46,9 @@ constexpr std::chrono::seconds kStopBound{30};
 constexpr const char* kServeFooter =
     "Every option but --config and --ready-fd is also a key of the TOML file and a STRATA_*\n"
     "variable; the command line wins over the environment, the environment over the file.\n"
-    "docs/reference/configuration.md has the table. Credentials come from STRATA_ROOT_USER and\n"
-    "STRATA_ROOT_PASSWORD.\n"
+    "The owner's keys come from STRATA_ROOT_USER and STRATA_ROOT_PASSWORD.\n"
+    "docs/reference/options.md has the table; docs/reference/configuration.md explains TLS,\n"
+    "credentials and the defaults of --like.\n"
     "Examples:\n"
     "  strata serve\n"
     "  strata serve --temporary\n"

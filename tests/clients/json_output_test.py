@@ -14,11 +14,9 @@ WITHOUT_JSON = {
     "serve": "runs the server; its log has --log-format json",
     "azurite": "runs the server with another program's options",
     "fake-gcs-server": "runs the server with another program's options",
-    "clock advance": "takes the options of `clock`, so its own help lacks them; it is run below",
     "exec": "its output is that of the command it runs",
     "compare": "writes report.json into its folder",
     "completion": "prints a shell script",
-    "manual": "prints manual pages",
     "help": "prints text for people",
 }
 
@@ -27,25 +25,19 @@ def output(*words):
     return subprocess.run([BINARY, *words], capture_output=True, text=True, timeout=60, check=True).stdout
 
 
-def leaf_commands(*words):
-    """Each command without subcommands, with its help."""
-    if " ".join(words) in WITHOUT_JSON:
-        yield " ".join(words), ""
-        return
-    text = output(*words, "--help")
-    listed = text.partition("\nSubcommands:\n")[2].partition("\n\n")[0]
-    if not listed:
-        yield " ".join(words), text
-    for name in re.findall(r"^  ([a-z][-a-z]*)", listed, re.M):
-        yield from leaf_commands(*words, name)
+def leaf_commands(command):
+    """The name of each command without subcommands, with its options."""
+    if not command["subcommands"]:
+        yield command["path"].removeprefix("strata "), [option["title"] for option in command["options"]]
+    for below in command["subcommands"]:
+        yield from leaf_commands(below)
 
 
 class JsonOutput(unittest.TestCase):
     def test_every_command_has_the_option(self):
-        helps = dict(leaf_commands())
-        self.assertLessEqual({"version", "drive salvage", "volume list"}, set(helps))
-        self.assertEqual({name for name, text in helps.items() if not re.search(r"^  --json\b", text, re.M)},
-                         set(WITHOUT_JSON))
+        options = dict(leaf_commands(json.loads(output("manual", "--json"))["command"]))
+        self.assertLessEqual({"version", "drive salvage", "volume list"}, set(options))
+        self.assertEqual({name for name, titles in options.items() if "--json" not in titles}, set(WITHOUT_JSON))
 
     def test_version(self):
         self.assertEqual(json.loads(output("version", "--json")), {"version": output("version").split()[1]})

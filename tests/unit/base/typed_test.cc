@@ -53,6 +53,10 @@ TEST(NearestName, is_given_only_when_it_is_close) {
   const std::vector<std::string> names = {"buckets", "volumes"};
   EXPECT_EQ(nearest_name("bukcet", names), "buckets");
   EXPECT_EQ(nearest_name("colour", names), std::nullopt);
+  const std::vector<std::string> other_words = {"cors", "attach", "rename"};
+  for (const char* word : {"port", "detach", "resume"}) {
+    EXPECT_EQ(nearest_name(word, other_words), std::nullopt) << word;
+  }
 }
 
 }  // namespace

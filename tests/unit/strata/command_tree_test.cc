@@ -26,8 +26,8 @@ Said say(std::vector<std::string> arguments) {
 TEST(CommandTree, a_wrong_verb_is_named_with_the_nearest_right_one) {
   const std::vector<std::pair<std::vector<std::string>, std::string>> cases = {
       {{"sevre"}, "did you mean `strata serve`?"},
-      {{"volume", "ls"}, "did you mean `strata volume list`?"},
-      {{"volume", "rm", "db"}, "did you mean `strata volume delete`?"},
+      {{"volume", "lsit"}, "did you mean `strata volume list`?"},
+      {{"volume", "del", "db"}, "did you mean `strata volume delete`?"},
       {{"snapshot", "creat", "db"}, "did you mean `strata snapshot create`?"},
       {{"juggle"}, "`strata --help` lists what there is"},
   };

@@ -18,13 +18,6 @@ std::string read_text(const std::string& path) {
   return text.str();
 }
 
-TEST(Documentation, the_table_in_configuration_md_is_the_table_in_the_code) {
-  const std::string text = read_text(tests::source_path("docs/reference/configuration.md"));
-  EXPECT_NE(text.find(options_markdown()), std::string::npos)
-      << "docs/reference/configuration.md must hold exactly this:\n\n"
-      << options_markdown();
-}
-
 TEST(Documentation, the_defaults_of_other_servers_are_those_in_the_code) {
   const std::string text = read_text(tests::source_path("docs/reference/configuration.md"));
   EXPECT_NE(text.find(like_markdown()), std::string::npos)
