@@ -3,7 +3,6 @@
 import contextlib
 import json
 import os
-import pathlib
 import re
 import subprocess
 import threading
@@ -11,7 +10,7 @@ import unittest
 
 from ec2_instances_test import Machine, own_call
 from ec2_test import BLOCK, ZONE, Refusals, client, download, upload
-from strata_server import StrataServer, wait_for
+from strata_server import BINARY, StrataServer, wait_for
 
 SOON = {"WaiterConfig": {"Delay": 0.1, "MaxAttempts": 1200}}
 
@@ -206,9 +205,10 @@ class Places(OwnServer):
 class Filters(OwnServer):
     def test_every_filter_of_the_reference_is_known(self):
         from botocore import xform_name
-        manual = (pathlib.Path(__file__).parents[2] / "docs/reference/ec2.md").read_text()
+        listed = subprocess.check_output([BINARY, "operations", "--api", "ec2", "--json"], timeout=60)
+        served = [row["name"] for row in json.loads(listed)["operations"] if row["served"]]
         tried = 0
-        for call in re.findall(r"\| (Describe\w+) \| served", manual):
+        for call in (name for name in served if name.startswith("Describe")):
             filters = self.ec2.meta.service_model.operation_model(call).input_shape.members.get("Filters")
             text = filters.documentation if filters else ""
             # Lists within the list are of values.

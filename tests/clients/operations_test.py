@@ -58,20 +58,6 @@ class Listing(unittest.TestCase):
             listed = re.search(r"\| (`s3`, .*`gce`)", page(name))[1]
             self.assertCountEqual(re.findall(r"`(\w+)`", listed), apis, name)
 
-    def test_tables_of_served_and_refused_operations(self):
-        unrouted = {"batch", "preflight", "Blob Batch", "Preflight Blob Request"}
-        for name, *apis in (("gcs.md", "gcs"), ("azure.md", "azure"), ("ec2.md", "ec2", "ebs"), ("gce.md", "gce")):
-            self.assertEqual(set(re.findall(r"^\| (.*?) \| (served|refused) \| ", page(name), re.MULTILINE)),
-                             {(row["name"], "served" if row["served"] else "refused")
-                              for row in rows(*apis) if row["name"] not in unrouted}, name)
-
-    def test_tables_of_operations_by_family(self):
-        for name, heading, *apis in (("queues.md", "SQS", "sqs"), ("queues.md", "SNS", "sns"),
-                                     ("access.md", "Calls", "iam", "sts")):
-            table = re.search(rf"## {heading}\n.*?\|---\|\n(.*?)\n\n", page(name), re.DOTALL)[1]
-            of_aws = {row["name"] for row in rows(*apis) if not row["permission"].startswith("admin:")}
-            self.assertEqual(set(re.findall(r" ([A-Z][a-z]\w+)", table)), of_aws, heading)
-
     def test_operations_of_google_and_azure_have_a_permission(self):
         self.assertEqual({row["name"] for row in rows("gcs", "azure") if not row["permission"]},
                          {"batch", "preflight", "Blob Batch", "Preflight Blob Request"})

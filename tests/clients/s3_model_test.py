@@ -4,6 +4,7 @@ import gzip
 import json
 import pathlib
 import re
+import subprocess
 import sys
 import unittest
 import urllib.error
@@ -12,7 +13,7 @@ import urllib.request
 
 import botocore
 
-from strata_server import StrataServer
+from strata_server import BINARY, StrataServer
 
 MODEL = pathlib.Path(botocore.__file__).parent / "data/s3/2006-03-01/service-2.json"
 PAGE = pathlib.Path("docs/reference/s3-compatibility.md")
@@ -39,7 +40,8 @@ class Model(unittest.TestCase):
         cls.page = PAGE.read_text()
 
     def test_every_operation_is_in_the_table(self):
-        known = set(re.findall(r"^\| (\w+) \| (?:served|unset|refused) \|", self.page, re.M))
+        listed = subprocess.check_output([BINARY, "operations", "--api", "s3", "--json"], timeout=60)
+        known = {row["name"] for row in json.loads(listed)["operations"]}
         asked = {RENAMED.get(name, name) for name in self.model["operations"]}
         self.assertEqual(asked - known, set(), "S3 has new operations: add rows to operation_table.cc")
 

@@ -68,28 +68,6 @@ TEST(Route, every_row_names_an_action_and_every_unset_row_an_error) {
   }
 }
 
-TEST(Route, the_compatibility_page_says_what_the_table_says) {
-  std::map<std::string, std::string> documented;
-  std::ifstream page(tests::source_path("docs/reference/s3-compatibility.md"));
-  ASSERT_TRUE(page.good());
-  for (std::string line; std::getline(page, line) && line != "## Request headers";) {
-    const size_t second = line.find(" | ");
-    if (!line.starts_with("| ") || second == std::string::npos) continue;
-    const size_t third = line.find(" | ", second + 3);
-    if (third == std::string::npos) continue;
-    documented[line.substr(2, second - 2)] = line.substr(second + 3, third - second - 3);
-  }
-  documented.erase("operation");
-  for (const OperationInfo& row : operations()) {
-    const char* here = row.handler == nullptr                ? "refused"
-                       : row.handler == &unset_configuration ? "unset"
-                                                             : "served";
-    EXPECT_EQ(documented[std::string(row.name)], here) << row.name;
-    documented.erase(std::string(row.name));
-  }
-  for (const auto& [name, here] : documented) ADD_FAILURE() << name << " is not an operation";
-}
-
 TEST(AmzFields, the_compatibility_page_says_what_the_table_says) {
   std::ifstream page(tests::source_path("docs/reference/s3-compatibility.md"));
   const std::map<std::string, HeaderUse> uses = {{"| done | ", HeaderUse::kServed},
