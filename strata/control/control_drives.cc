@@ -1,5 +1,6 @@
 // Handles /v1/drives, and keeps the DriveList in step with the store.
 #include <algorithm>
+#include <map>
 
 #include "strata/control/object_routes.h"
 #include "strata/options/drive_paths.h"
@@ -15,8 +16,21 @@ struct DriveRouteDeps {
   bool temporary;
 };
 
+std::vector<std::vector<std::string>> shared_disks(const store::StoreStatus& status) {
+  std::map<uint64_t, std::vector<std::string>> by_filesystem;
+  for (const store::DriveStatus& drive : status.drives) {
+    if (drive.in_service) by_filesystem[drive.filesystem].push_back(drive.id);
+  }
+  std::vector<std::vector<std::string>> groups;
+  for (auto& [filesystem, ids] : by_filesystem) {
+    if (ids.size() > 1) groups.push_back(std::move(ids));
+  }
+  return groups;
+}
+
 routes::Drives describe_drives(const store::StoreStatus& status, std::optional<bool> remembered) {
-  return {status.replicas, status.relaxed ? "relaxed" : "strict", status.drives, remembered};
+  return {status.replicas, status.relaxed ? "relaxed" : "strict", status.drives, remembered,
+          shared_disks(status)};
 }
 
 // Whether a drive is listed by that very path.

@@ -13,7 +13,9 @@ struct Drives {
   std::string durability;  // "strict", "relaxed" or "none"
   std::vector<store::DriveStatus> drives;
   std::optional<bool> remembered;  // after a change: the path was recorded for the next start
-  JSON_FIELDS(Drives, replicas, durability, drives, remembered)
+  // Each group has the ids of two or more drives in service that are on one filesystem.
+  std::vector<std::vector<std::string>> shared_disks{};
+  JSON_FIELDS(Drives, replicas, durability, drives, remembered, omit_empty(shared_disks))
 };
 
 enum class DriveAction : uint8_t { kAdd, kDrain, kReplace, kReturn, kAcceptLoss };
