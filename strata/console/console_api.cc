@@ -12,6 +12,7 @@
 #include "strata/console/console_response.h"
 #include "strata/console/page.h"
 #include "strata/console/presign.h"
+#include "strata/console/queue_calls.h"
 #include "strata/console/volume_images.h"
 #include "strata/console/web_origin.h"
 #include "strata/console/zip_download.h"
@@ -99,7 +100,7 @@ class ConsoleApi::Handler final : public ControlApiHandler {
   async::Task<Status> authorize() override {
     if (call_.access != Access::kUser && !console_.sign_in_.is_administrator(*who_, head_)) {
       co_return Error(Code::kPermissionDenied,
-                      "this is for administrators: the server's own key, or one whose policies "
+                      "this is for administrators: the owner's key, or one whose policies "
                       "allow strata:Administer");
     }
     if (is_below(path_, std::string(kControlPrefix).append(routes::kAddImageFile.info.path))) {
@@ -153,6 +154,11 @@ class ConsoleApi::Handler final : public ControlApiHandler {
          [](Handler& h) { return h.console_.calls_.pass(h.request_, h.who_->keys); }},
         {"/console/iam", Access::kUser,
          [](Handler& h) { return h.console_.calls_.pass_form(h.request_, h.who_->keys); }},
+        {kQueuesPath, Access::kUser,
+         [](Handler& h) {
+           return handle_queue_call(h.request_, h.console_.queue_calls_, h.who_->keys, h.s3_url());
+         },
+         true},
         {"/console/zip", Access::kUser,
          [](Handler& h) { return handle_zip(h.request_, h.console_.calls_, h.who_->keys); }},
         {"/console/presign", Access::kUser, [](Handler& h) { return h.presign(); }},
@@ -253,6 +259,7 @@ ConsoleApi::ConsoleApi(ConsoleDeps deps, ConsoleInfo info)
       images_{deps_.control, deps_.files, deps_.pool,       deps_.images,
               jobs_,         deps_.data,  deps_.open_volume},
       calls_(deps_.s3, deps_.clock, info_.region),
+      queue_calls_(deps_.queues, deps_.clock, info_.region),
       sign_in_(calls_, *deps_.kv_store, deps_.random, deps_.secret, deps_.administers) {}
 
 async::Task<gateway::Protocol*> ConsoleApi::choose(const http::RequestHead& head) {

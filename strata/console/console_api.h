@@ -5,6 +5,7 @@
 //        /console/session             sign_in.h
 //   any  /console/s3?strata-path=...  S3, signed with the session's key (signed_calls.h)
 //   POST /console/iam                 IAM and STS, the same way
+//   POST /console/queues/...          SQS and SNS, the same way: queue_calls.h
 //   POST /console/presign             {"url": "..."}: see presign.h
 //   POST /console/zip                 many objects as one file: zip_download.h
 // and for administrators:
@@ -50,6 +51,7 @@ struct ConsoleDeps {
   async::LoopThreads& loops;
   std::shared_ptr<sessions::KeyValueStore> kv_store;  // of sessions and jobs
   std::string secret;                                 // sessions end when it changes
+  gateway::Protocol& queues;  // SQS and SNS, by the service in the signature
 };
 
 struct ConsoleInfo {
@@ -78,6 +80,7 @@ class ConsoleApi final : public gateway::Protocol {
   sessions::JobList jobs_;
   const ImageDeps images_;
   const SignedCalls calls_;
+  const SignedCalls queue_calls_;
   SignIn sign_in_;
 };
 

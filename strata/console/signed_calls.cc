@@ -25,11 +25,13 @@ Result<http::RequestHead> SignedCalls::signed_head(const http::RequestHead& oute
   const std::string payload = call.service == "s3"
                                   ? std::string(sigv4::kUnsignedPayload)
                                   : codec::to_hex(digest::sha256(as_bytes(call.body)));
-  TRY(sigv4::sign_request(request, keys, region_, now, payload, call.service));
+  const std::string& region = call.region.empty() ? region_ : call.region;
+  TRY(sigv4::sign_request(request, keys, region, now, payload, call.service));
   http::RequestHead head;
   head.method = call.method;
   head.set_target(call.query.empty() ? call.path : call.path + "?" + call.query);
   head.copy_client_from(outer);
+  if (!call.public_url.empty()) head.public_url = call.public_url;
   for (auto& [name, value] : request.headers) head.headers.add(std::move(name), std::move(value));
   return head;
 }
@@ -64,7 +66,7 @@ gateway::ResponseTask SignedCalls::pass_form(gateway::Request& outer,
 
 gateway::ResponseTask SignedCalls::send(const gateway::Request& outer, const sigv4::Keys& keys,
                                         const InternalCall& call, http::Summary* summary) const {
-  http::Headers headers;
+  http::Headers headers = call.headers;
   if (call.service != "s3") headers.add("content-type", std::string(kFormType));
   CO_TRY_ASSIGN(http::RequestHead head, signed_head(outer.head, call, std::move(headers), keys));
   head.content_length = call.body.size();

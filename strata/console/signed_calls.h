@@ -1,4 +1,4 @@
-// SignedCalls: signs S3, IAM and STS calls with a session's key, and runs them in this process. So
+// SignedCalls: signs calls of AWS's APIs with a session's key, and runs them in this process. So
 // everything is decided as for any other client that has the key.
 //
 // Thread rule: any loop.
@@ -18,8 +18,11 @@ struct InternalCall {
   std::string method = "GET";
   std::string path = "/";  // encoded
   std::string query{};     // encoded
-  std::string body{};      // a form, for IAM and STS
+  std::string body{};      // a form, for all services but S3
   std::string_view service = "s3";
+  std::string region{};      // empty: the server's
+  std::string public_url{};  // for the URLs that the service writes; empty: the console's
+  http::Headers headers{};
 };
 // All arguments outlive the tasks; `outer` is the browser's request.
 class SignedCalls {

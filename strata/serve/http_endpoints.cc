@@ -195,7 +195,7 @@ Status HttpEndpoints::open_admin(const AccessDeps& access) {
             },
             *runtime_.loops,
             std::make_shared<sessions::KeyValueStore>(runtime_.clock, &services_.objects->store()),
-            owner_secrets(runtime_.credentials, any_key)},
+            owner_secrets(runtime_.credentials, any_key), *aws_router_},
         std::move(info));
     row.protocol = console_.get();
     row.more.admit = services_.objects->admission();

@@ -26,6 +26,7 @@ struct Call {
   std::string address{};               // of the server, as the client knows it
   http::Exchange* exchange = nullptr;  // null: the call cannot wait
   std::string trace_header{};
+  bool peek = false;  // x-strata-peek: ReceiveMessage only looks, as the console does
   // Set by admit().
   Arn arn{};
   Resource resource{};  // its ARN is empty if it does not exist

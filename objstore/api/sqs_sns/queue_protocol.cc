@@ -68,6 +68,7 @@ class QueueProtocol::Handler final : public gateway::Handler {
   gateway::ResponseTask run() override {
     call_.address = http::address_of_request(request_.head);
     call_.trace_header = gateway::trace_header_of(request_.head);
+    call_.peek = request_.head.headers.find("x-strata-peek") != nullptr;
     call_.exchange = request_.exchange;
     CO_TRY_ASSIGN(const Json result, co_await call_.operation->run(call_));
     gateway::Response response = make_response(result);

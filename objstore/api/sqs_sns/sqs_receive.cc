@@ -12,6 +12,7 @@ namespace strata::queues {
 namespace {
 
 constexpr uint64_t kHandleCounts = 1U << 16;
+constexpr size_t kPeekedMax = 100;
 
 // A receipt handle: the message key, a number, and a hash that binds both to the queue. The number
 // is the time of the receive times kHandleCounts, plus the count. Older releases give only the
@@ -72,6 +73,24 @@ Json received_as_json(const Call& call, Received one, const ReceiveOptions& how)
     out["MD5OfMessageAttributes"] = md5_of(message.attributes);
   }
   return out;
+}
+
+// The oldest visible messages. They stay visible, no receive is counted, none becomes a dead
+// letter, and they come without a receipt handle.
+Reply peek_messages(const Call& call) {
+  MessageStore& message_store = call.deps.message_store;
+  const Resource& queue = call.resource;
+  const uint64_t age_ms = 1000 * number_at(queue, "MessageRetentionPeriod");
+  CO_TRY(co_await message_store.expire(queue.queue_id, age_ms));
+  const ReceiveOptions how{.count = kPeekedMax, .peek = true};
+  CO_TRY_ASSIGN(auto seen, co_await message_store.receive(queue.queue_id, how));
+  Json result = Json::object();
+  for (Received& one : seen) {
+    Json shown = received_as_json(call, std::move(one), how);
+    shown.erase("ReceiptHandle");
+    result["Messages"].push_back(std::move(shown));
+  }
+  co_return std::move(result);
 }
 
 // Writes to the dead-letter queue first, so a failure before the delete leaves the message in both.
@@ -162,9 +181,7 @@ Result<VisibilityChange> read_visibility_change(const Call& call, const Json& en
   return VisibilityChange{std::move(message_key), 1000 * seconds};
 }
 
-}  // namespace
-
-Reply receive_message(const Call& call) {
+Reply take_messages(const Call& call) {
   std::optional<Resource> queue = call.resource;
   CO_TRY_ASSIGN(const uint64_t count, number_of(call.input, "MaxNumberOfMessages", 1, 10, 1));
   CO_TRY_ASSIGN(const uint64_t hide,
@@ -193,6 +210,12 @@ Reply receive_message(const Call& call) {
     CO_TRY_ASSIGN(queue, co_await call.deps.catalog.find(call.resource.arn));
   }
   co_return resource_not_found(call.resource.arn);
+}
+
+}  // namespace
+
+Reply receive_message(const Call& call) {
+  return call.peek ? peek_messages(call) : take_messages(call);
 }
 
 Reply delete_message(const Call& call) {

@@ -37,7 +37,7 @@ class Console : public s3::S3Fixture {
                     [](const std::string& volume) -> Result<std::unique_ptr<io::File>> {
                       return Error(Code::kNotFound, volume);
                     },
-                    *loops_, std::make_shared<sessions::KeyValueStore>(clock_), "owner"},
+                    *loops_, std::make_shared<sessions::KeyValueStore>(clock_), "owner", *dialect_},
         facts_);
   }
   // As the page asks.
