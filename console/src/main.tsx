@@ -10,6 +10,7 @@ import { Shell } from "./app/shell";
 import { Empty } from "./ui/parts";
 import { Buckets } from "./buckets/list";
 import { BucketPage } from "./buckets/page";
+import { QueuesPage } from "./queues/page";
 import { Volumes } from "./volumes/list";
 import { VolumePage } from "./volumes/page";
 import { ServerPage } from "./server/page";
@@ -21,9 +22,10 @@ function Page({ who }: { who: Session }) {
   const [place, name] = parts;
   if (!place || (place === "buckets" && !name)) return <Buckets />;
   if (place === "buckets") return <BucketPage key={name} bucket={name ?? ""} />;
+  if (place === "queues") return <QueuesPage administrator={who.administrator} />;
   if (!who.administrator) {
-    return <Empty icon="lock" title="This place is for administrators">
-      <p>Sign in with the server's own key, or with a key whose policies allow strata:Administer.</p>
+    return <Empty icon="lock" title="This page is for administrators">
+      <p>Sign in with the owner's key, or with a key whose policies allow strata:Administer.</p>
     </Empty>;
   }
   if (place === "volumes") return name ? <VolumePage key={name} name={name} /> : <Volumes />;

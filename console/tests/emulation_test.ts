@@ -1,9 +1,9 @@
-// Fault rules, the journal and the bill, as the page words them.
+// Fault rules, the trace and the bill, as the page words them.
 import { assert, test } from "./check";
 import type { Bill, FaultInfo, JournalMatches, JournalRecord, TrafficBill } from "control-api";
 import { decimalsFor, dollarsText, monthGroups, trafficGroups } from "../src/emulation/bill";
 import { inForce, oddsText, profileText, ruleOf, settingsText } from "../src/emulation/rules";
-import { follow, matches, notFollowed, toggled } from "../src/server/journal";
+import { follow, matches, notFollowed, toggled } from "../src/server/trace";
 
 const fault = (more: Partial<FaultInfo>): FaultInfo => ({ id: "1", effect: "error", matched: 0, hits: 0, ...more });
 const request = (more: Partial<JournalRecord>): JournalRecord => ({
@@ -55,7 +55,7 @@ test("the filter of requests", () => {
   assert.equal(toggled("is:held cat", "is:held"), "cat");
 });
 
-test("following the journal keeps the newest and counts the rest", async () => {
+test("following the trace keeps the newest and counts the rest", async () => {
   let newest = 5000;
   let gone = 0;
   const find = async (after: number, limit: number): Promise<JournalMatches> => {

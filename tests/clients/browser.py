@@ -143,6 +143,12 @@ class Browser:
         self.run(f"(() => {{ const field = T.field({json.dumps(label)}); field.focus(); field.select(); }})()")
         self.call("Input.insertText", text=text)
 
+    def choose(self, label: str, value: str) -> None:
+        """Picks the option with this value from a menu."""
+        field = f"T.field({json.dumps(label)})"
+        self.until(f"[...{field}?.options ?? []].some((one) => one.value === {json.dumps(value)})")
+        self.run(f"{field}.value = {json.dumps(value)}; {field}.dispatchEvent(new Event('change', {{bubbles: true}}))")
+
     def give_files(self, label: str, files: list[str]) -> None:
         found = self.call("Runtime.evaluate",
                           expression=f"document.querySelector('input[type=file][aria-label={json.dumps(label)}]')")

@@ -1,4 +1,4 @@
-"""The console's fault rules, profiles, journal and cost in a real browser, checked with boto3 and the command line."""
+"""The console's fault rules, profiles, trace and cost in a real browser, checked with boto3 and the command line."""
 
 import json
 import unittest
@@ -27,19 +27,13 @@ class ConsoleEmulationTest(unittest.TestCase):
     def tearDown(self) -> None:
         self.assertEqual(self.browser.problems, [], "the page threw")
 
-    def choose(self, label: str, value: str) -> None:
-        field = f"T.field({json.dumps(label)})"
-        self.browser.until(f"{field}?.isConnected")
-        self.browser.run(f"{field}.value = {json.dumps(value)};"
-                         f"{field}.dispatchEvent(new Event('change', {{bubbles: true}}))")
-
     def see_requests(self, *texts: str) -> None:
         """The list has exactly one row for each text, the newest first."""
         self.browser.until(f"((rows, texts) => rows.length === texts.length && texts.every((text, at) => "
                            f"rows[at].innerText.includes(text)))"
                            f"(document.querySelectorAll('.requests tbody tr'), {json.dumps(texts)})")
 
-    def test_rules_are_added_found_in_the_journal_and_removed(self) -> None:
+    def test_rules_are_added_found_in_the_trace_and_removed(self) -> None:
         browser = self.browser
         browser.click("New rule")
         browser.until("document.querySelector('option[value=PutObject]') !== null")
@@ -83,7 +77,7 @@ class ConsoleEmulationTest(unittest.TestCase):
         browser.fill("Bucket", "orders")
         browser.click("Choose")
         browser.see("1 bucket has a profile")
-        self.choose("Profile of all buckets", "gcs")
+        browser.choose("Profile of all buckets", "gcs")
         browser.see("Buckets have the profile gcs, except 1")
         self.assertEqual(self.server.status()["object_profiles"], {"*": "gcs", "orders": "s3-standard"})
         self.server.run_verb("clock", "advance", "3d")

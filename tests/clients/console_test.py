@@ -179,6 +179,10 @@ class ConsoleTest(unittest.TestCase):
         self.sign_in()
         self.go("#/buckets/full")
         self.browser.see("key-000000")
+        self.browser.see("are loaded, so more folders may follow")
+        self.browser.click("Size")
+        self.browser.see("are loaded, so only these are sorted")
+        self.browser.click("Name")
         # As fast as the page follows, and no faster: each step waits for its rows.
         self.browser.run("""(async () => {
           const frame = () => new Promise((done) => requestAnimationFrame(done));

@@ -23,6 +23,7 @@ export function whenSignedOut(run: Listener): void {
 // What a person can do about the errors that come up most.
 const advice: Record<string, string> = {
   AccessDenied: "This key may not do that. An administrator can see why under Server, Why denied?",
+  "AWS.SimpleQueueService.NonExistentQueue": "There is no such queue in this region. It may have been deleted.",
   AccessControlListNotSupported: "Access control lists are off in this bucket; use a policy.",
   InsufficientStorage: "The drives are full. Delete something or add a drive.",
   SlowDown: "The server is busy. Try again in a moment.",
@@ -49,10 +50,10 @@ export function failureOf(status: number, text: string): Failure {
     const message = textAt(at, "Message");
     if (code) return new Failure(advice[code] ?? sentence(message || code), code, status);
   }
-  if (status === 0) return new Failure("The server does not answer. Is it running?", "offline", 0);
+  if (status === 0) return new Failure("The server does not respond. Is it running?", "offline", 0);
   if (status === 404) return new Failure("There is no such thing on the server.", "404", status);
   if (status === 403) return new Failure(advice["AccessDenied"] ?? "", "AccessDenied", status);
-  return new Failure(`The server answered with status ${status}.`, String(status), status);
+  return new Failure(`The server responded with status ${status}.`, String(status), status);
 }
 
 export function sentence(text: string): string {

@@ -12,6 +12,7 @@ export interface ObjectHead {
   encryption: string;
   storage: string;
   expires: string;
+  restore: { running: boolean; until: string }; // of an archived object; until: "" without a restored copy
   // The headers that CopyObject has to repeat when it replaces metadata.
   kept: Record<string, string>;
   metadata: Pair[];
@@ -55,8 +56,20 @@ export async function headObject(bucket: string, key: string, version?: string,
     version: header("x-amz-version-id") || undefined,
     encryption: header("x-amz-server-side-encryption"),
     storage: header("x-amz-storage-class") || "STANDARD", expires: header("x-amz-expiration"),
+    restore: {
+      running: header("x-amz-restore").includes('ongoing-request="true"'),
+      until: /expiry-date="([^"]*)"/.exec(header("x-amz-restore"))?.[1] ?? "",
+    },
     kept, metadata,
   };
+}
+
+export async function restoreObject(bucket: string, key: string, version: string | undefined, days: string,
+                                    tier: string): Promise<void> {
+  const body = writeTree(branch("RestoreRequest", leaf("Days", days), branch("GlacierJobParameters", leaf("Tier", tier))));
+  await s3(bucket, key, {
+    method: "POST", query: { restore: "", versionId: version }, body, headers: { "Content-Type": "application/xml" },
+  });
 }
 
 export function copySource(bucket: string, key: string, version?: string): string {

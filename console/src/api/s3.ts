@@ -25,7 +25,7 @@ export function s3(bucket: string, key = "", given: S3Call = {}): Promise<Respon
 
 async function treeFrom(bucket: string, key: string, given: S3Call): Promise<Tree> {
   const tree = readTree(await (await s3(bucket, key, given)).text());
-  if (!tree) throw new Error("The server's answer could not be read.");
+  if (!tree) throw new Error("The server's response could not be read.");
   return tree;
 }
 

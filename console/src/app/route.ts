@@ -29,6 +29,11 @@ export function address(parts: string[], query: Given = {}): string {
   return "#/" + parts.map(encodeURIComponent).join("/") + (tail ? "?" + tail : "");
 }
 
+// The same page with some of its parameters changed; undefined removes one.
+export function withQuery(route: Route, changes: Given): string {
+  return address(route.parts, { ...Object.fromEntries(route.query), ...changes });
+}
+
 // A prefix keeps its slashes, so that the address can be read.
 export function bucketAddress(bucket: string, prefix = "", query: Given = {}): string {
   return address(["buckets", bucket, ...(prefix ? prefix.split("/") : [])], query);

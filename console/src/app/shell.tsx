@@ -15,6 +15,7 @@ import { reasonOf } from "../api/http";
 interface Place { id: string; text: string; icon: IconName; key: string; administrators?: boolean }
 const places: Place[] = [
   { id: "buckets", text: "Buckets", icon: "bucket", key: "b" },
+  { id: "queues", text: "Queues", icon: "queue", key: "q" },
   { id: "volumes", text: "Volumes", icon: "volume", key: "v", administrators: true },
   { id: "server", text: "Server", icon: "server", key: "s", administrators: true },
   { id: "emulation", text: "Emulation", icon: "bolt", key: "e", administrators: true },
@@ -84,7 +85,7 @@ export function Shell({ session, children }: { session: Session; children: React
         event.preventDefault();
         document.querySelector<HTMLElement>("main h1")?.focus();
       }}>To the content</a>
-      <nav className="side" aria-label="Places">
+      <nav className="side" aria-label="Sections">
         <a className="brand" href="#/buckets"><Logo /> <span>Strata</span></a>
         <div className="places">
           {mine.map((one) => (
@@ -96,7 +97,8 @@ export function Shell({ session, children }: { session: Session; children: React
         <div className="who">
           <div className="who_name" title={`Account ${session.account}`}>
             <Icon name="person" size={18} />
-            <span><strong>{session.user}</strong>{server && <small>Strata {server.version}</small>}</span>
+            <span><strong>{session.root && session.administrator ? "owner" : session.user}</strong>
+              {server && <small>Strata {server.version}</small>}</span>
           </div>
           <ThemeButton />
           <Button kind="quiet" icon="keyboard" label="Keyboard shortcuts" onClick={() => setHelp(true)} />

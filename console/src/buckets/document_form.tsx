@@ -6,6 +6,7 @@ import { readTree, writeTree } from "../api/xml";
 import { useAction, useLoad } from "../app/load";
 import { Codec } from "./codec";
 import { Button, Loading, Notice, Problem, tell } from "../ui/parts";
+import { jsonDocument } from "../ui/json";
 import { confirm } from "../ui/confirm";
 
 export interface DocumentKind<Model> {
@@ -21,7 +22,7 @@ export interface DocumentKind<Model> {
 }
 
 function indented(text: string): string {
-  if (text.startsWith("{")) return JSON.stringify(JSON.parse(text), null, 2) + "\n";
+  if (text.startsWith("{")) return jsonDocument(text);
   const tree = readTree(text);
   return tree ? writeTree(tree) : text;
 }

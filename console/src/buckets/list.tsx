@@ -1,11 +1,11 @@
 // All buckets that this key may see.
 import { useEffect, useMemo, useState } from "react";
-import { createBucket, listBuckets } from "../api/s3";
+import { Bucket, createBucket, listBuckets } from "../api/s3";
 import { listBucketAccess } from "../api/control";
 import { useLoad } from "../app/load";
 import { bucketAddress, go } from "../app/route";
 import { session } from "../app/session";
-import { useStore } from "../app/store";
+import { Store, useStore } from "../app/store";
 import { useShortcuts } from "../app/keys";
 import { countObjects, Usage } from "../objects/listing";
 import { Slots } from "../objects/slots";
@@ -15,6 +15,7 @@ import { Icon } from "../ui/icons";
 import { bytes, count, fullTime, when } from "../ui/format";
 import { FormDialog } from "../ui/form_dialog";
 import { Connect } from "./connect";
+import { SortTitle, useSorted } from "../ui/sorting";
 
 // S3 has no call for the size of a bucket, so it is listed: small ones whole, large ones as far as
 // this, until somebody asks for the rest.
@@ -22,9 +23,11 @@ const countedMost = 10_000;
 const slots = new Slots(2);
 const known = new Map<string, { at: number; usage: Usage }>();
 const knownForMs = 60_000;
+const counted = new Store(0); // changes with `known`
+const identityOf = (bucket: Bucket) => `${bucket.name} ${bucket.created}`;
 
-function Size({ bucket }: { bucket: string }) {
-  const fresh = known.get(bucket);
+function Size({ bucket, identity }: { bucket: string; identity: string }) {
+  const fresh = known.get(identity);
   const [usage, setUsage] = useState<Usage | null>(
     fresh && Date.now() - fresh.at < knownForMs ? fresh.usage : null);
   const [most, setMost] = useState(usage ? 0 : countedMost);
@@ -35,7 +38,8 @@ function Size({ bucket }: { bucket: string }) {
       const leave = await slots.enter(end.signal);
       try {
         const got = await countObjects(bucket, "", most, end.signal, setUsage);
-        known.set(bucket, { at: Date.now(), usage: got });
+        known.set(identity, { at: Date.now(), usage: got });
+        counted.change((before) => before + 1);
         setMost(0);
       } finally {
         leave();
@@ -83,6 +87,10 @@ export function Buckets() {
   useShortcuts([{ keys: "n", text: "New bucket", run: () => setMaking(true) }]);
   const open = useMemo(() => new Map(loaded.data?.map((one) => [one.name, one.access])), [loaded.data]);
   const shown = data?.filter((one) => one.name.includes(filter.trim().toLowerCase())) ?? [];
+  useStore(counted);
+  const { order, sorted } = useSorted(shown, {
+    name: (one) => one.name, size: (one) => known.get(identityOf(one))?.usage.bytes ?? -1, made: (one) => one.created,
+  });
   return (
     <>
       <Head title="Buckets">
@@ -99,9 +107,10 @@ export function Buckets() {
         </Empty>
       ) : (
         <table className="table links">
-          <thead><tr><th scope="col">Name</th><th scope="col">Size</th>
-            <th scope="col" className="wide_only">Made</th></tr></thead>
-          <tbody>{shown.map((one) => {
+          <thead><tr><SortTitle order={order} by="name">Name</SortTitle>
+          <SortTitle order={order} by="size">Size</SortTitle>
+            <SortTitle order={order} by="made" wideOnly>Made</SortTitle></tr></thead>
+          <tbody>{sorted.map((one) => {
             const access = open.get(one.name) ?? "none";
             return (
               <tr key={one.name}>
@@ -110,7 +119,7 @@ export function Buckets() {
                   {access !== "none" && <Badge kind={access === "custom" ? "" : "warning"}>
                     {access === "custom" ? "own policy" : access === "read" ? "public"
                       : "public, writable"}</Badge>}</td>
-                <td><Size bucket={one.name} /></td>
+                <td><Size bucket={one.name} identity={identityOf(one)} /></td>
                 <td className="wide_only" title={fullTime(one.created)}>{when(one.created)}</td>
               </tr>
             );

@@ -9,14 +9,15 @@ import { s3 } from "../api/s3";
 import { emptyBucket, work, workText } from "../objects/actions";
 import { DocumentForm } from "./document_form";
 import * as kinds from "./kinds";
+import { Notifications } from "./notifications";
 import { Uploads } from "./unfinished";
-import { Badge, Button, Loading, Notice, Problem, tell } from "../ui/parts";
+import { Badge, Button, Loading, Notice, Problem, Tabs, tell } from "../ui/parts";
 import { confirm } from "../ui/confirm";
 
 const places = [
   ["versioning", "Versioning"], ["lock", "Object lock"], ["access", "Public access"], ["policy", "Policy"],
   ["lifecycle", "Lifecycle"], ["encryption", "Encryption"], ["cors", "CORS"], ["website", "Website"],
-  ["tags", "Tags"], ["uploads", "Unfinished uploads"], ["delete", "Delete"],
+  ["notifications", "Notifications"], ["tags", "Tags"], ["uploads", "Unfinished uploads"], ["delete", "Delete"],
 ] as const;
 
 const accessTexts: Record<string, string> = {
@@ -97,11 +98,9 @@ export function Settings({ bucket, tab, changed }: { bucket: string; tab: string
   const [opened, setOpened] = useState(0);
   return (
     <div className="settings">
-      <nav aria-label="Settings" className="subnav">
-        {places.map(([id, text]) =>
-          <a key={id} href={bucketAddress(bucket, "", { view: "settings", tab: id })}
-             aria-current={tab === id ? "page" : undefined}>{text}</a>)}
-      </nav>
+      <Tabs label="Settings" look="subnav" tabs={places.map(([id, text]) => ({
+        to: bucketAddress(bucket, "", { view: "settings", tab: id }), text, on: tab === id,
+      }))} />
       <div key={tab} className="settings_body">
         {tab === "versioning" && <DocumentForm bucket={bucket} kind={kinds.versioning} changed={changed} />}
         {tab === "lock" && <DocumentForm bucket={bucket} kind={kinds.lock} changed={changed} />}
@@ -114,6 +113,7 @@ export function Settings({ bucket, tab, changed }: { bucket: string; tab: string
         {tab === "encryption" && <DocumentForm bucket={bucket} kind={kinds.encryption} />}
         {tab === "cors" && <DocumentForm bucket={bucket} kind={kinds.cors} />}
         {tab === "website" && <DocumentForm bucket={bucket} kind={kinds.website} />}
+        {tab === "notifications" && <Notifications bucket={bucket} />}
         {tab === "tags" && <DocumentForm bucket={bucket} kind={kinds.tagging} />}
         {tab === "uploads" && <Uploads bucket={bucket} />}
         {tab === "delete" && <Delete bucket={bucket} />}

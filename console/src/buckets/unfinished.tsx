@@ -4,6 +4,7 @@ import { all, textAt } from "../api/xml";
 import { useAction, useLoad } from "../app/load";
 import { Button, Loading, Name, Problem } from "../ui/parts";
 import { fullTime } from "../ui/format";
+import { SortTitle, useSorted } from "../ui/sorting";
 
 interface Unfinished { key: string; id: string; begun: string }
 
@@ -17,6 +18,7 @@ async function listUnfinished(bucket: string): Promise<Unfinished[]> {
 export function Uploads({ bucket }: { bucket: string }) {
   const { data, error, reload } = useLoad(() => listUnfinished(bucket), [bucket]);
   const { busy, error: problem, run } = useAction(reload);
+  const { order, sorted } = useSorted(data, { name: (one) => one.key, begun: (one) => one.begun });
   const abort = (some: Unfinished[]) => run(async () => {
     for (const one of some) await s3(bucket, one.key, { method: "DELETE", query: { uploadId: one.id } });
   });
@@ -27,8 +29,9 @@ export function Uploads({ bucket }: { bucket: string }) {
       <Problem text={error || problem} />
       {!data ? !error && <Loading /> : data.length === 0 ? <p className="muted">There are none.</p> : <>
         <table className="table">
-          <thead><tr><th scope="col">Object</th><th scope="col">Begun</th><th /></tr></thead>
-          <tbody>{data.map((one) => (
+          <thead><tr><SortTitle order={order} by="name">Object</SortTitle>
+          <SortTitle order={order} by="begun">Begun</SortTitle><th /></tr></thead>
+          <tbody>{sorted.map((one) => (
             <tr key={one.id}>
               <td><Name>{one.key}</Name></td><td>{fullTime(one.begun)}</td>
               <td className="end"><Button kind="quiet" icon="trash" label="Remove its parts" disabled={busy}

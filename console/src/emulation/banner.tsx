@@ -20,7 +20,7 @@ export function EmulationBanner() {
   return (
     <Notice kind="warning">
       <ul className="in_force">{lines.map(({ text, to }) =>
-        <li key={to}>{to ? <a href={to}>{text}</a> : text}</li>)}</ul>
+        <li key={to}><a href={to}>{text}</a></li>)}</ul>
     </Notice>
   );
 }

@@ -1,5 +1,6 @@
 // The server's bill as groups of lines, the dearest first, and dollars as people read them.
 import type { Bill, Dollars, OperationCost, TrafficBill } from "control-api";
+import { apiName } from "../ui/api_names";
 import { bytes, plural } from "../ui/format";
 
 export const clouds = ["aws", "gcp", "azure"] as const;
@@ -30,7 +31,7 @@ function operationLine(one: OperationCost): Line {
   const dollars = { ...one.cost };
   for (const cloud of clouds) dollars[cloud] += one.retrieval[cloud];
   return {
-    name: `${one.api === "s3" ? "" : one.api} ${one.operation || "unknown"}`.trim(), dollars,
+    name: `${one.api === "s3" ? "" : apiName(one.api)} ${one.operation || "unknown"}`.trim(), dollars,
     ...one.price_class === "not_priced" && { unpriced: true },
     note: noted([plural(one.requests, "request"), one.errors && plural(one.errors, "error"),
       one.price_class.replace("_", " "), unlessStandard(one.storage_class),

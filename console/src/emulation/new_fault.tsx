@@ -4,6 +4,7 @@ import { control } from "../api/control";
 import { useLoad } from "../app/load";
 import { effects, Field, ruleOf, Setting, Draft } from "./rules";
 import { SelectField, TextField } from "../ui/fields";
+import { apiName } from "../ui/api_names";
 import { FormDialog } from "../ui/form_dialog";
 
 const meanings = ["throttle", "unavailable", "internal", "timeout", "denied", "expired", "not-found",
@@ -17,7 +18,7 @@ function lookOf(setting: Setting, effect: string): Look {
     status: { label: "Status", placeholder: "the error's", help: "400 to 599." },
     delay: { label: "Delay", help: "As in 250ms or 2s.", required: effect === "delay" },
     p99: { label: "99th percentile", help: "With it, the delay is the median." },
-    bytes: { label: "At byte", help: "A place in the body, as in 64K." },
+    bytes: { label: "At byte", help: "An offset in the body, as in 64K." },
     entries: { label: "Entries", placeholder: "1" },
   };
   return looks[setting];
@@ -40,7 +41,7 @@ export function NewFault({ onClose }: { onClose: () => void }) {
       </div>
       <div className="pair_fields">
         <SelectField label="API" value={draft.api ?? ""} onChange={(api) => setDraft({ ...draft, api })}
-                     choices={["", ...Object.keys(apis)].map((value) => ({ value, text: value || "any" }))} />
+                     choices={["", ...Object.keys(apis)].map((value) => ({ value, text: apiName(value) || "any" }))} />
         {field("operation", { label: "Operation", placeholder: "any", options: operations })}
         {field("bucket", { label: "Bucket", placeholder: "any" })}
         {field("key", { label: "Key", placeholder: "any, or invoices/*" })}

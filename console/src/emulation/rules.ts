@@ -1,17 +1,17 @@
 // Fault rules and profiles in words, and the rule that a form asks for.
 import type { FaultInfo, ProfileList, ServerStatus } from "control-api";
 import { RequestOf } from "../api/control";
-import { bytes, count, duration, latency, plural } from "../ui/format";
+import { bytes, count, latency, period, plural } from "../ui/format";
 
 export const everyBucket = "*";
 
 export type Setting = "error" | "status" | "delay" | "p99" | "bytes" | "entries";
 export const effects: Record<string, { text: string; takes: Setting[] }> = {
-  "error": { text: "answer with an error", takes: ["error", "status", "bytes"] },
-  "delay": { text: "answer later", takes: ["delay", "p99"] },
+  "error": { text: "respond with an error", takes: ["error", "status", "bytes"] },
+  "delay": { text: "respond later", takes: ["delay", "p99"] },
   "stall": { text: "hang until the client gives up", takes: ["delay", "bytes"] },
   "reset": { text: "reset the connection", takes: ["bytes"] },
-  "lost-answer": { text: "do it, then lose the answer", takes: ["error", "status"] },
+  "lost-answer": { text: "do it, then lose the response", takes: ["error", "status"] },
   "cut": { text: "end the body early", takes: ["bytes"] },
   "corrupt": { text: "change one bit of the body", takes: ["bytes"] },
   "error-in-200": { text: "an error inside status 200", takes: ["error", "status"] },
@@ -92,6 +92,6 @@ export function inForce(status: Emulated): { text: string; to: string }[] {
     : slowed ? `${plural(slowed, "bucket has", "buckets have")} a profile` : "";
   if (profiles) lines.push({ text: profiles, to: "#/emulation/profiles" });
   const ahead = status.clock_offset_seconds;
-  if (ahead) lines.push({ text: `The clock is ${duration(ahead * 1000)} ahead`, to: "" });
+  if (ahead) lines.push({ text: `The clock is ${period(ahead)} ahead`, to: "#/emulation/clock" });
   return lines;
 }

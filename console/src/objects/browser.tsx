@@ -1,10 +1,11 @@
 // The objects of one folder of a bucket.
-import { useCallback, useEffect, useRef, useState } from "react";
+import { useCallback, useEffect, useMemo, useRef, useState } from "react";
 import { Entry, s3 } from "../api/s3";
 import { Store, useStore } from "../app/store";
 import { bucketAddress, go, useRoute } from "../app/route";
 import { useShortcuts } from "../app/keys";
 import { Listing } from "./listing";
+import { entryColumns, isServersOrder, orderEntries } from "./folder_order";
 import { useSelection } from "./selection";
 import { download, remove, work, workText } from "./actions";
 import { addUploads, whenUploaded } from "./uploads";
@@ -14,6 +15,7 @@ import { ObjectPanel } from "./panel";
 import { NewFolder } from "./new_folder";
 import { Crumbs } from "./crumbs";
 import { Button, Empty, Notice, Problem } from "../ui/parts";
+import { useOrder } from "../ui/sorting";
 import { Icon } from "../ui/icons";
 import { bytes, count, lastPart, plural } from "../ui/format";
 
@@ -39,6 +41,8 @@ export function Browser({ bucket, folder, versioned }: Given) {
   const search = query.get("search") ?? "";
   const deep = query.get("deep") === "1";
   const shown = query.get("object");
+  const sort = query.get("sort") ?? undefined;
+  const order = useOrder(entryColumns);
   const { listing, reload } = useListing(bucket, folder, search, deep);
   const [over, setOver] = useState(false);
   const [naming, setNaming] = useState(false);
@@ -50,11 +54,11 @@ export function Browser({ bucket, folder, versioned }: Given) {
 
   const place = useCallback((more: Record<string, string | undefined>, below = folder) =>
     bucketAddress(bucket, below, {
-      search: search || undefined, deep: deep ? "1" : undefined, ...more,
-    }), [bucket, folder, search, deep]);
+      search: search || undefined, deep: deep ? "1" : undefined, sort, ...more,
+    }), [bucket, folder, search, deep, sort]);
 
-  const rows = listing?.rows ?? [];
-  const keyAt = useCallback((at: number) => listing?.rows[at]?.key, [listing]);
+  const rows = useMemo(() => orderEntries(listing?.rows ?? [], order), [listing, listing?.rows.length, sort]);
+  const keyAt = useCallback((at: number) => rows[at]?.key, [rows]);
   const selection = useSelection(keyAt, rows.length);
   const { chosen, choose } = selection;
   useEffect(() => choose([]), [bucket, folder, search, deep]);
@@ -70,12 +74,12 @@ export function Browser({ bucket, folder, versioned }: Given) {
   }, [bucket, folder]);
 
   const open = (entry: Entry) => {
-    if (entry.folder) go(bucketAddress(bucket, entry.key));
+    if (entry.folder) go(bucketAddress(bucket, entry.key, { sort }));
     else go(place({ object: entry.key }));
   };
   const up = () => {
     if (shown) go(place({}));
-    else if (folder) go(bucketAddress(bucket, folder.slice(0, folder.slice(0, -1).lastIndexOf("/") + 1)));
+    else if (folder) go(bucketAddress(bucket, folder.slice(0, folder.slice(0, -1).lastIndexOf("/") + 1), { sort }));
     else go("#/buckets");
   };
   const at = rows[selection.cursor];
@@ -162,6 +166,10 @@ export function Browser({ bucket, folder, versioned }: Given) {
       {now && <Notice>{workText(now)} <Button kind="quiet" onClick={() => now.stop.abort()}>Stop</Button>
         </Notice>}
       <Problem text={listing?.error ?? ""} />
+      {listing && !listing.ended && rows.length > 0 && <p className="muted partly">
+        Only the first {count(rows.length)} items by name are loaded, so{" "}
+        {isServersOrder(order) ? "more folders may follow" : "only these are sorted"}.{" "}
+        <button type="button" className="link" onClick={() => listing.readFurther()}>Load more</button></p>}
       <div className="split">
         {listing && rows.length === 0 && listing.ended ? (
           <Empty icon={search ? "search" : "upload"}
@@ -170,10 +178,10 @@ export function Browser({ bucket, folder, versioned }: Given) {
               : "Drop files or folders here, or choose them with Upload."}</p>
           </Empty>
         ) : listing && (
-          <ObjectList listing={listing} selection={selection} shown={shown} open={open} up={up}
+          <ObjectList listing={listing} rows={rows} order={order} selection={selection} shown={shown} open={open} up={up}
                       follow={(entry) => { if (shown && !entry.folder) go(place({ object: entry.key }),
                         true); }}
-                      address={(entry) => entry.folder ? bucketAddress(bucket, entry.key)
+                      address={(entry) => entry.folder ? bucketAddress(bucket, entry.key, { sort })
                         : place({ object: entry.key })} />
         )}
         {shown && <ObjectPanel key={shown} bucket={bucket} name={shown} versioned={versioned}

@@ -5,6 +5,7 @@ import { useAction, useLoad } from "../app/load";
 import { Button, Empty, Loading, Name, Problem, tell } from "../ui/parts";
 import { fullTime, plural } from "../ui/format";
 import { Crumbs } from "./crumbs";
+import { SortTitle, useSorted } from "../ui/sorting";
 
 const pagesMost = 20; // of one look; there may be few deletions among many versions
 
@@ -28,6 +29,7 @@ export function Deleted({ bucket, folder }: { bucket: string; folder: string }) 
   const { data, error, reload } =
     useLoad((signal) => findDeleted(bucket, folder, from, signal), [bucket, folder, from]);
   const { busy, error: problem, run } = useAction(reload);
+  const { order, sorted } = useSorted(data?.markers, { name: (one) => one.key, deleted: (one) => one.modified });
   const restore = (some: Version[]) => run(async () => {
     const failed = await deleteSome(bucket, some.map((one) => ({ key: one.key, id: one.id })));
     if (failed[0]) throw new Error(failed[0]);
@@ -45,8 +47,9 @@ export function Deleted({ bucket, folder }: { bucket: string; folder: string }) 
         : data.markers.length === 0 && !data.next ? <Empty icon="trash" title="Nothing here was deleted">
             <p>What is deleted in this folder appears here, as long as its versions are kept.</p></Empty>
         : <table className="table">
-          <thead><tr><th scope="col">Object</th><th scope="col">Deleted</th><th /></tr></thead>
-          <tbody>{data.markers.map((one) => (
+          <thead><tr><SortTitle order={order} by="name">Object</SortTitle>
+          <SortTitle order={order} by="deleted">Deleted</SortTitle><th /></tr></thead>
+          <tbody>{sorted.map((one) => (
             <tr key={one.key}>
               <td><Name>{one.key.slice(folder.length)}</Name></td><td>{fullTime(one.modified)}</td>
               <td className="end"><Button disabled={busy} onClick={() => void restore([one])}>Restore</Button>
@@ -54,7 +57,10 @@ export function Deleted({ bucket, folder }: { bucket: string; folder: string }) 
             </tr>
           ))}</tbody>
         </table>}
-      {data?.next && <Button onClick={() => setFrom(data.next)}>Look further</Button>}
+      {data && (data.next || from) && <div className="bar">
+        <p className="muted">This is one part of the folder's deletions, and only this part is sorted.</p>
+        {data.next && <Button onClick={() => setFrom(data.next)}>Look further</Button>}
+      </div>}
     </section>
   );
 }

@@ -34,6 +34,12 @@ export class Listing {
     void this.read();
   }
 
+  // For an order in which scrolling cannot tell what is missing.
+  readFurther(): void {
+    this.wanted = this.rows.length + aheadMost;
+    void this.read();
+  }
+
   retry(): void {
     this.error = "";
     void this.read();

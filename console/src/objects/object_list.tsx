@@ -2,15 +2,21 @@
 import { KeyboardEvent, MouseEvent, useCallback } from "react";
 import { Entry } from "../api/s3";
 import { useStore } from "../app/store";
+import { isArchived } from "./archive";
+import { isServersOrder } from "./folder_order";
 import { Listing } from "./listing";
 import { Selection } from "./selection";
 import { VirtualList } from "../ui/virtual_list";
-import { Button, Name } from "../ui/parts";
+import { Order } from "../ui/order";
+import { Badge, Button, Name } from "../ui/parts";
+import { ariaSort, SortButton } from "../ui/sorting";
 import { Icon } from "../ui/icons";
 import { bytes, fullTime, when } from "../ui/format";
 
 interface Given {
   listing: Listing;
+  rows: Entry[]; // those of the listing, in this order
+  order: Order;
   selection: Selection;
   shown: string | null;
   open: (entry: Entry) => void;
@@ -21,12 +27,13 @@ interface Given {
 
 const rowHeight = 44;
 const pageRows = 12;
+const titles = [["name", "what", "Name"], ["size", "size", "Size"], ["changed", "time", "Changed"]] as const;
 
-export function ObjectList({ listing, selection, shown, open, follow, up, address }: Given) {
+export function ObjectList({ listing, rows, order, selection, shown, open, follow, up, address }: Given) {
   useStore(listing.changed);
-  const { rows } = listing;
   const { cursor, chosen, move, toggle, choose } = selection;
-  const onRange = useCallback((_: number, last: number) => listing.want(last), [listing]);
+  const follows = isServersOrder(order);
+  const onRange = useCallback((_: number, last: number) => listing.want(follows ? last : 0), [listing, follows]);
 
   const goTo = (to: number, range: boolean) => {
     move(to, range);
@@ -34,6 +41,7 @@ export function ObjectList({ listing, selection, shown, open, follow, up, addres
     if (entry && !range) follow(entry);
   };
   const onKey = (event: KeyboardEvent) => {
+    if (event.target instanceof HTMLButtonElement) return; // a column's title takes Enter and Space itself
     const steps: Record<string, number> = {
       ArrowDown: cursor + 1, ArrowUp: cursor - 1, PageDown: cursor + pageRows,
       PageUp: cursor - pageRows, Home: 0, End: rows.length - 1,
@@ -79,6 +87,7 @@ export function ObjectList({ listing, selection, shown, open, follow, up, addres
            onClick={(event) => onRow(event, at, entry)}>
           <Icon name={entry.folder ? "folder" : "file"} />
           <Name>{entry.folder ? name.slice(0, -1) || "(no name)" : name}</Name>
+          {isArchived(entry.storage) && <Badge>{entry.storage}</Badge>}
         </a>
         <span role="gridcell" className="size">{entry.folder ? "" : bytes(entry.size)}</span>
         <span role="gridcell" className="time" title={fullTime(entry.modified)}>
@@ -107,9 +116,8 @@ export function ObjectList({ listing, selection, shown, open, follow, up, addres
                    checked={chosen.size > 0 && chosen.size === rows.length}
                    onChange={() => choose(chosen.size === rows.length ? [] : rows.map((one) => one.key))} />
           </span>
-          <span role="columnheader" className="what">Name</span>
-          <span role="columnheader" className="size">Size</span>
-          <span role="columnheader" className="time">Changed</span>
+          {titles.map(([by, look, text]) => <span key={by} role="columnheader" className={look} aria-sort={ariaSort(order, by)}>
+            <SortButton order={order} by={by}>{text}</SortButton></span>)}
         </div>
       </VirtualList>
     </div>

@@ -4,6 +4,7 @@ import { useRoute } from "../app/route";
 import { useLoad } from "../app/load";
 import { headObject, ObjectHead } from "../api/objects";
 import { downloadAddress } from "./actions";
+import { Archive, isArchived } from "./archive";
 import { Preview } from "./preview";
 import { Versions } from "./versions";
 import { Labels } from "./labels";
@@ -76,6 +77,8 @@ export function ObjectPanel(given: Given) {
             changed={changed} />
           : tab === "protection" ? <ProtectionForm bucket={bucket} name={name} version={version} />
           : tab === "details" ? <Details head={head} bucket={bucket} name={name} />
+          : isArchived(head.storage) ? <Archive key={version} bucket={bucket} name={name} version={version} head={head}>
+            <Preview bucket={bucket} name={name} version={version} head={head} /></Archive>
           : <Preview bucket={bucket} name={name} version={version} head={head} />}
       </div>
     </aside>

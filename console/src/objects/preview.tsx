@@ -10,6 +10,7 @@ import { readJsonLines } from "./json_lines";
 import { decodeText } from "./text";
 import { footerLength, readFooter, tailBytes } from "./parquet";
 import { Empty, Facts, Loading, Problem } from "../ui/parts";
+import { TextView } from "../ui/text_view";
 import { bytes, count, lastPart } from "../ui/format";
 
 interface Given { bucket: string; name: string; version: string | undefined; head: ObjectHead }
@@ -45,7 +46,7 @@ function TextPreview({ given }: { given: Given }) {
   if (data === undefined) return error ? <Problem text={error} /> : <Loading />;
   return (
     <>
-      <pre className="text_preview" tabIndex={0}>{data || "(empty)"}</pre>
+      <TextView text={data} whole={given.head.size <= textMost} />
       {given.head.size > textMost && <Cut given={given} shown={`The first ${bytes(textMost)}`} />}
     </>
   );

@@ -51,7 +51,7 @@ export function ProtectionForm({ bucket, name, version }: Given) {
         <SelectField label="Retention" value={mode} onChange={setMode} choices={[
           { value: "", text: "None" },
           { value: "GOVERNANCE", text: "Governance: those who may bypass it can shorten it" },
-          { value: "COMPLIANCE", text: "Compliance: nobody can shorten it, not even the root" },
+          { value: "COMPLIANCE", text: "Compliance: nobody can shorten it, not even the owner" },
         ]} disabled={data.mode === "COMPLIANCE"} />
         {mode && <TextField label="Until" type="datetime-local" value={until} onChange={setUntil} required />}
         {mode === "COMPLIANCE" && data.mode !== "COMPLIANCE" && until && <Notice kind="warning">

@@ -60,6 +60,7 @@ export function Versions({ bucket, name, versioned, shown, changed, place }: Giv
                 : <a href={place(one.id)}>{fullTime(one.modified)}</a>}
               <small>{!one.marker && bytes(one.size)} {one.latest && <Badge
                 kind="accent">latest</Badge>}</small>
+              <small>Version <code>{one.id}</code></small>
             </div>
             {!one.latest && !one.marker &&
               <Button disabled={busy} onClick={() => void restore(one)}>Restore</Button>}

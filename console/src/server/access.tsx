@@ -10,6 +10,7 @@ import { Badge, Button, Empty, Loading, Name, Problem } from "../ui/parts";
 import { Icon } from "../ui/icons";
 import { SelectField } from "../ui/fields";
 import { fullTime, when } from "../ui/format";
+import { SortTitle, useSorted } from "../ui/sorting";
 
 // "-" is the account of the server's own keys.
 export function policyName(policy: string): string {
@@ -28,6 +29,10 @@ function Users({ account }: { account: string }) {
   const { data: accounts } = useLoad(listAccounts, []);
   const [making, setMaking] = useState(false);
   useShortcuts([{ keys: "n", text: "New user", run: () => setMaking(true) }]);
+  const { order, sorted } = useSorted(data, {
+    name: (one) => one.name, policies: (one) => one.policies.map(policyName).join(), groups: (one) => one.groups.join(),
+    keys: (one) => one.access_keys.length, made: (one) => one.created_ms,
+  });
   const of = account === "-" ? undefined : account;
   return (
     <>
@@ -36,7 +41,7 @@ function Users({ account }: { account: string }) {
           ? <SelectField label="Account" value={account} onChange={(id) =>
               go(address(["server", "users"], { account: id === "-" ? undefined : id }))}
               choices={accounts.map((one, at) => ({ value: at === 0 ? "-" : one.id, text: at === 0
-                ? "The server's own" : one.name }))} />
+                ? "The owner's" : one.name }))} />
           : <p className="muted">A user has keys of its own, and may do what its policies allow.</p>}
         <div className="actions"><Button icon="plus" kind="primary"
           onClick={() => setMaking(true)}>New user</Button></div>
@@ -46,11 +51,13 @@ function Users({ account }: { account: string }) {
         <p>Give each person and each program a key of its own, with only what it needs.</p>
         <Button kind="primary" icon="plus" onClick={() => setMaking(true)}>Make the first one</Button></Empty>
       : <table className="table links">
-        <thead><tr><th scope="col">Name</th><th scope="col">Policies</th>
-          <th scope="col" className="wide_only">Groups</th>
-          <th scope="col" className="wide_only">Keys</th><th scope="col" className="wide_only">Made</th></tr>
+        <thead><tr><SortTitle order={order} by="name">Name</SortTitle>
+          <SortTitle order={order} by="policies">Policies</SortTitle>
+          <SortTitle order={order} by="groups" wideOnly>Groups</SortTitle>
+          <SortTitle order={order} by="keys" wideOnly>Keys</SortTitle>
+          <SortTitle order={order} by="made" wideOnly>Made</SortTitle></tr>
             </thead>
-        <tbody>{data.map((one) => (
+        <tbody>{sorted.map((one) => (
           <tr key={one.arn}>
             <td><a className="main_link" href={address(["server", "users", one.name], { account: of })}>
               <Icon name="person" /><Name>{one.name}</Name></a></td>

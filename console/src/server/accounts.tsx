@@ -9,12 +9,13 @@ import { Button, Loading, Problem } from "../ui/parts";
 import { TextField } from "../ui/fields";
 import { confirm } from "../ui/confirm";
 import { FormDialog } from "../ui/form_dialog";
+import { SortTitle, useSorted } from "../ui/sorting";
 
 function NewAccount({ onClose }: { onClose: () => void }) {
   const [name, setName] = useState("");
   const [keys, setKeys] = useState<NewKeys | null>(null);
   const make = async () => setKeys(await control("POST /v1/accounts", { name }));
-  if (keys) return <ShownKeys keys={keys} onClose={onClose} title={`Root keys of ${name}`} />;
+  if (keys) return <ShownKeys keys={keys} onClose={onClose} title={`Keys of the account ${name}`} />;
   return (
     <FormDialog title="New account" action="Make account" onClose={onClose} onSubmit={make}>
       <TextField label="Name" value={name} onChange={setName} required focus
@@ -27,6 +28,8 @@ export function Accounts() {
   const { data, error, reload } = useLoad(listAccounts, []);
   const [making, setMaking] = useState(false);
   const { busy, error: problem, run } = useAction();
+  const isOwners = (one: Account) => one === data?.[0];
+  const { order, sorted } = useSorted(data, { name: (one) => (isOwners(one) ? "" : one.name), number: (one) => one.id });
   const remove = async (one: Account) => {
     if (await confirm({
       title: `Delete the account ${one.name}?`, action: "Delete it", typed: one.name,
@@ -41,14 +44,15 @@ export function Accounts() {
       </div>
       <Problem text={error || problem} />
       {!data ? !error && <Loading /> : <table className="table links">
-        <thead><tr><th scope="col">Name</th><th scope="col">Number</th><th /></tr></thead>
-        <tbody>{data.map((one, at) => (
+        <thead><tr><SortTitle order={order} by="name">Name</SortTitle>
+          <SortTitle order={order} by="number">Number</SortTitle><th /></tr></thead>
+        <tbody>{sorted.map((one) => (
           <tr key={one.id}>
             <td><a className="main_link"
-              href={address(["server", "users"], { account: at === 0 ? undefined : one.id })}>
-              {at === 0 ? "The server's own" : one.name}</a></td>
+              href={address(["server", "users"], { account: isOwners(one) ? undefined : one.id })}>
+              {isOwners(one) ? "The owner's account" : one.name}</a></td>
             <td><code>{one.id}</code></td>
-            <td className="end">{at > 0 && <Button kind="quiet" icon="trash" disabled={busy}
+            <td className="end">{!isOwners(one) && <Button kind="quiet" icon="trash" disabled={busy}
               label={`Delete ${one.name}`} onClick={() => void remove(one)} />}</td>
           </tr>
         ))}</tbody>

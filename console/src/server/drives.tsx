@@ -16,7 +16,7 @@ const nameOf = (one: DriveStatus) => one.path || one.id.slice(0, 8);
 // The first thing to try, by how it is.
 function adviceFor(one: DriveStatus): string {
   if (one.in_service && one.full) return "Its disk is full: new data is refused. Delete something, or add a drive.";
-  if (one.in_service && one.suspect) return "Its reads take long. Other drives answer first; look at the disk's health.";
+  if (one.in_service && one.suspect) return "Its reads take long. Other drives are read first; look at the disk's health.";
   if (one.in_service || one.joining || one.leaving) return "";
   if (/folder is (gone|empty)|no folder/.test(one.state)) return "Mount its disk again: the server notices by itself. If the disk is lost, replace the drive.";
   if (one.state.startsWith("waiting")) return "Remove the cause. The drive comes back by itself.";
@@ -65,12 +65,18 @@ export function Drives() {
   return (
     <>
       <div className="bar">
-        <p className="muted">{plural(data.replicas, "copy", "copies")} of everything, each on another drive.
+        <p className="muted">{plural(data.replicas, "copy", "copies")} of each object{data.replicas > 1 && ", each on another drive"}.
+          A local volume has one copy.
           {working < data.drives.length && ` ${working} of ${data.drives.length} drives are in service.`}</p>
         <div className="actions"><Button icon="plus"
           onClick={() => setMove({ action: "add" })}>Add a drive</Button></div>
       </div>
       <Problem text={error || problem} />
+      {data.shared_disks?.map((ids) => <Notice key={ids.join()} kind="warning">
+        {ids.length === data.drives.length ? `All ${ids.length} drives`
+          : `The drives ${data.drives.filter((one) => ids.includes(one.id)).map(nameOf).join(", ")}`} share one disk, and
+        its free space. If it fails, {ids.length === data.drives.length ? "every copy is lost" : "all of them are lost at once"}.
+      </Notice>)}
       <ul className="cards">
         {data.drives.map((one) => {
           const used = one.capacity_bytes - one.available_bytes;

@@ -58,7 +58,7 @@ export function Explain() {
         <h2>Why is this denied?</h2>
         <TextField label="Who" value={asked.user} onChange={(user) => set({ user })} required
                    options={[...(users ?? []).map((one) => one.name), "root", "anonymous"]}
-                   help="A user, role/NAME, root or anonymous." />
+                   help="A user, role/NAME, anonymous, or root for the account's own keys." />
         <TextField label="Wants to" value={asked.action} onChange={(action) => set({ action })} required
                    options={commonActions} />
         <TextField label="On" value={asked.resource} onChange={(resource) => set({ resource })} required
@@ -68,8 +68,8 @@ export function Explain() {
         <FormFoot error={error}><Button submit kind="primary" busy={busy}>Explain</Button></FormFoot>
       </form>
       <section className={answer ? "block" : "aside"} aria-live="polite">
-        {!answer && <p className="muted">The answer comes from the same rules as on the S3 port, and names
-          the one that decided. Requests that were refused have a link to here, under Requests.</p>}
+        {!answer && <p className="muted">The decision comes from the same rules as on the S3 port, and names
+          the one that decided. Requests that were refused have a link to here, in the trace.</p>}
         {answer && <>
           <h2><Badge kind={answer.allowed ? "good" : "bad"}>{answer.allowed ? "Allowed" : "Denied"}</Badge></h2>
           <p><strong>{sentence(answer.decision.replace(/^\w+: /, ""))}</strong></p>

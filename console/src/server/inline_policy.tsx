@@ -7,6 +7,7 @@ import { useAction, useLoad } from "../app/load";
 import { Editor } from "../buckets/document_form";
 import { policyCodec, Statement } from "../buckets/policy";
 import { statementsForm } from "../buckets/rules";
+import { jsonDocument } from "../ui/json";
 import { Button, Loading, Problem, tell } from "../ui/parts";
 
 // The console writes one such policy; others, under other names, stay as they are.
@@ -21,7 +22,7 @@ export const userForm = statementsForm(freshStatement, false);
 async function read(user: string): Promise<string> {
   try {
     const answer = await iam("GetUserPolicy", { UserName: user, PolicyName: policy });
-    return JSON.stringify(JSON.parse(decodeURIComponent(textAt(answer, "PolicyDocument"))), null, 2) + "\n";
+    return jsonDocument(decodeURIComponent(textAt(answer, "PolicyDocument")));
   } catch (error) {
     if (error instanceof Failure && error.status === 404) return "";
     throw error;

@@ -7,6 +7,7 @@ import { Button, Empty, Loading, Name, Problem, tell } from "../ui/parts";
 import { TextField } from "../ui/fields";
 import { fullTime, when } from "../ui/format";
 import { FormDialog } from "../ui/form_dialog";
+import { SortTitle, useSorted } from "../ui/sorting";
 
 function NewKey({ onClose }: { onClose: () => void }) {
   const [name, setName] = useState("");
@@ -23,6 +24,9 @@ export function Keys() {
   const { data, error, reload } = useLoad(async () => (await control("GET /v1/keys")).keys, []);
   const [making, setMaking] = useState(false);
   const { busy, error: problem, run } = useAction(reload);
+  const { order, sorted } = useSorted(data, {
+    name: (one) => one.name, generations: (one) => one.generations, made: (one) => one.created_ms,
+  });
   const rotate = (one: Key) => run(async () => {
     await control("POST /v1/keys", { action: "rotate", name: one.name });
     tell(`${one.name} has a new generation. Older objects stay readable.`);
@@ -37,9 +41,11 @@ export function Keys() {
       {!data ? !error && <Loading /> : data.length === 0 ? <Empty icon="lock" title="No keys yet">
         <p>The first one is made by itself when an object is encrypted.</p></Empty>
       : <table className="table">
-        <thead><tr><th scope="col">Name</th><th scope="col">Generations</th><th scope="col">Made</th><th /></tr>
+        <thead><tr><SortTitle order={order} by="name">Name</SortTitle>
+          <SortTitle order={order} by="generations">Generations</SortTitle>
+          <SortTitle order={order} by="made">Made</SortTitle><th /></tr>
           </thead>
-        <tbody>{data.map((one) => (
+        <tbody>{sorted.map((one) => (
           <tr key={one.name}>
             <td><Name>{one.name}</Name></td><td>{one.generations}</td>
             <td title={fullTime(one.created_ms)}>{when(one.created_ms)}</td>

@@ -5,6 +5,7 @@ import { histogram, quantile, sum } from "../api/metrics";
 import { useLoad } from "../app/load";
 import { beatSeconds, useReadings } from "./readings";
 import { VolumeProblems } from "../volumes/list";
+import { apiName } from "../ui/api_names";
 import { Chart } from "../ui/chart";
 import { Badge, Facts, Loading, Meter, Notice, Problem } from "../ui/parts";
 import { bytes, count, duration, latency } from "../ui/format";
@@ -51,19 +52,15 @@ function Charts() {
 
 export function Overview() {
   const { data, error } = useLoad(() => control("GET /v1/status"), [], 5000);
-  const wires: Record<string, string> = {
-    s3: "S3", admin: "Console and metrics", nbd: "NBD", nbd_socket: "NBD socket", control: "Command line",
-    website: "Websites",
-  };
   const rows = (): [string, ReactNode][] => data ? [
     ["Version", data.version], ["Up for", duration(data.uptime_ms)],
     ["Durability", data.durability],
-    ["Copies", `${data.store.replicas}, of which ${data.store.write_quorum} must confirm a write`],
+    ["Copies of an object", `${data.store.replicas}, of which ${data.store.write_quorum} must confirm a write`],
     ["Damage", data.store.corrupt_found === 0 ? "none found"
       : `${count(data.store.corrupt_found)} found, ${count(data.store.corrupt_healed)} healed`],
     ["Connections", `${count(data.connections.http)} HTTP, ${count(data.connections.nbd)} NBD`],
-    ["Events", `${count(data.events?.waiting ?? 0)} waiting, ${count(data.events?.parked ?? 0)} parked, `
-      + `${count(data.events?.delivered ?? 0)} delivered`],
+    ["Events", <a key="events" href="#/queues/events">{count(data.events.waiting)} waiting,{" "}
+      {count(data.events.parked)} parked, {count(data.events.delivered)} delivered</a>],
     ["I/O", data.io.engine], ["Data", <code key="data">{data.data}</code>],
   ] : [];
   const away = data ? data.store.drives.length - data.store.drives_in_service : 0;
@@ -73,7 +70,8 @@ export function Overview() {
         : `${away} drives are`} out of service.{" "}
         <a href="#/server/drives">See what to do</a></Notice>}
       <VolumeProblems volumes={data?.volumes ?? []} />
-      {data?.warnings.map((one) => <Notice key={one} kind="warning">{one}</Notice>)}
+      {data?.warnings.map((one) => <Notice key={one} kind="warning">{one}
+        {one.startsWith("events for ") && <> <a href="#/queues/events">See the waiting events</a></>}</Notice>)}
       <Charts />
       <Problem text={error} />
       {!data ? !error && <Loading /> : <div className="grid">
@@ -87,8 +85,8 @@ export function Overview() {
           <p className="muted">{bytes(data.memory.used_bytes)} of {bytes(data.memory.limit_bytes)} in use,{" "}
             {bytes(data.memory.requests_bytes)} of it for requests</p>
           <h2>Addresses</h2>
-          <Facts rows={Object.entries(data.listeners).map(([wire, at]) => [wires[wire] ?? wire, <code
-            key={wire}>{at}</code>])} />
+          <Facts rows={Object.entries(data.listeners).map(([api, at]) => [apiName(api), <code
+            key={api}>{at}</code>])} />
           {data.nbd_tls !== "off" && <p>TLS for NBD: <Badge>{data.nbd_tls}</Badge></p>}
         </section>
       </div>}

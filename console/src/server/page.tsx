@@ -7,26 +7,27 @@ import { Explain } from "./explain";
 import { Keys } from "./keys";
 import { Overview } from "./overview";
 import { Policies } from "./policies";
-import { Requests } from "./requests";
+import { Trace } from "./trace_page";
 import { Workers } from "./workers";
 import { Head, Tabs } from "../ui/parts";
 
 const places = [
-  ["now", "Now"], ["drives", "Drives"], ["workers", "Workers"], ["requests", "Requests"],
+  ["now", "Now"], ["drives", "Drives"], ["workers", "Workers"], ["trace", "Trace"],
   ["users", "Users"], ["policies", "Policies"], ["accounts", "Accounts"], ["denied", "Why denied?"],
     ["keys", "Keys"],
 ] as const;
 
 export function ServerPage() {
   const { parts } = useRoute();
-  const at = parts[1] || "now";
+  // "requests" is the address that the trace had in earlier releases.
+  const at = parts[1] === "requests" ? "trace" : parts[1] || "now";
   return (
     <>
       <Head title="Server" />
       <Tabs label="Server" tabs={places.map(([id, text]) => ({
         to: id === "now" ? "#/server" : `#/server/${id}`, text, on: at === id,
       }))} />
-      {at === "drives" ? <Drives /> : at === "workers" ? <Workers /> : at === "requests" ? <Requests />
+      {at === "drives" ? <Drives /> : at === "workers" ? <Workers /> : at === "trace" ? <Trace />
         : at === "users" ? <Access name={parts[2]} /> : at === "policies" ? <Policies name={parts[2]} />
         : at === "accounts" ? <Accounts /> : at === "denied" ? <Explain /> : at === "keys" ? <Keys />
         : <Overview />}

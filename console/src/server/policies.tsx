@@ -9,7 +9,9 @@ import { userForm, userPolicy } from "./inline_policy";
 import { Badge, Button, Loading, Name, Notice, Problem, tell } from "../ui/parts";
 import { FormFoot, TextField } from "../ui/fields";
 import { Icon } from "../ui/icons";
+import { jsonDocument } from "../ui/json";
 import { confirm } from "../ui/confirm";
+import { SortTitle, useSorted } from "../ui/sorting";
 
 const versionsMost = 5;
 
@@ -26,7 +28,7 @@ async function saveVersion(policy: Policy, text: string): Promise<void> {
 
 function PolicyPage({ policy, changed }: { policy: Policy | null; changed: () => void }) {
   const { data, error } = useLoad(async () => policy
-    ? JSON.stringify(JSON.parse(await readPolicy(policy)), null, 2) + "\n"
+    ? jsonDocument(await readPolicy(policy))
     : userPolicy.print(userPolicy.empty), [policy?.arn, policy?.version]);
   const [text, setText] = useState("");
   const [name, setName] = useState("");
@@ -73,6 +75,7 @@ function PolicyPage({ policy, changed }: { policy: Policy | null; changed: () =>
 
 export function Policies({ name }: { name: string | undefined }) {
   const { data, error, reload } = useLoad(listPolicies, []);
+  const { order, sorted } = useSorted(data, { name: (one) => one.name, attached: (one) => one.attached });
   if (!data) return error ? <Problem text={error} /> : <Loading />;
   if (name === "+") return <PolicyPage key="+" policy={null} changed={reload} />;
   const chosen = data.find((one) => one.name === name);
@@ -86,8 +89,9 @@ export function Policies({ name }: { name: string | undefined }) {
           <Icon name="plus" size={18} />New policy</a></div>
       </div>
       <table className="table links">
-        <thead><tr><th scope="col">Name</th><th scope="col">Attached to</th><th scope="col" /></tr></thead>
-        <tbody>{data.map((one) => (
+        <thead><tr><SortTitle order={order} by="name">Name</SortTitle>
+          <SortTitle order={order} by="attached">Attached to</SortTitle><th scope="col" /></tr></thead>
+        <tbody>{sorted.map((one) => (
           <tr key={one.arn}>
             <td><a className="main_link" href={address(["server", "policies", one.name])}><Name>
               {one.name}</Name></a></td>

@@ -5,6 +5,7 @@ import { control, RequestOf } from "../api/control";
 import { useAction, useLoad } from "../app/load";
 import { Badge, Button, Facts, Loading, Meter, Notice, Problem } from "../ui/parts";
 import { bytes, count, duration, fullTime, parseSize, plural } from "../ui/format";
+import { SortTitle, useSorted } from "../ui/sorting";
 
 const findingTexts: Record<string, string> = {
   bad: "damaged copies", missing: "missing copies", stale: "outdated copies", surplus: "copies of deleted data",
@@ -84,6 +85,7 @@ function ScrubState() {
 export function Workers() {
   const { data, error, reload } = useLoad(async () => (await control("GET /v1/workers")).workers, [], 2000);
   const { busy, error: problem, run } = useAction(reload);
+  const { order, sorted } = useSorted(data, { name: (one) => one.name, state: (one) => one.state });
   const act = (one: WorkerStatus, action: RequestOf<"POST /v1/workers/{name}">["action"]) => run(() =>
     control("POST /v1/workers/{name}", { name: one.name, action }));
   return (
@@ -91,9 +93,10 @@ export function Workers() {
       <ScrubState />
       <Problem text={error || problem} />
       {!data ? !error && <Loading /> : <table className="table fold">
-        <thead><tr><th scope="col">Worker</th><th scope="col">State</th><th scope="col">Rate</th><th /></tr>
+        <thead><tr><SortTitle order={order} by="name">Worker</SortTitle>
+          <SortTitle order={order} by="state">State</SortTitle><th scope="col">Rate</th><th /></tr>
           </thead>
-        <tbody>{data.map((one) => (
+        <tbody>{sorted.map((one) => (
           <tr key={one.name}>
             <td><strong>{one.name}</strong><small>{one.purpose}</small></td>
             <td>

@@ -39,6 +39,14 @@ export function duration(ms: number): string {
   return `${Math.floor(hours / 24)} days`;
 }
 
+// Exact, unlike duration(): "1 day 2 h 5 s".
+export function period(seconds: number): string {
+  const days = Math.floor(seconds / 86_400);
+  const rest = [[Math.floor(seconds / 3600) % 24, "h"], [Math.floor(seconds / 60) % 60, "min"], [seconds % 60, "s"]];
+  return [days && plural(days, "day"), ...rest.map(([value, unit]) => value && `${value} ${unit}`)]
+    .filter(Boolean).join(" ") || "0 s";
+}
+
 export function latency(seconds: number | null): string {
   if (seconds === null) return "–";
   if (seconds < 0.001) return `${Math.round(seconds * 1e6)} µs`;

@@ -83,7 +83,8 @@ export function Head({ title, lead, children, back }:
 }
 
 export interface Tab { to: string; text: string; on: boolean }
-export function Tabs({ tabs, label }: { tabs: Tab[]; label: string }) {
+// look: "subnav" is a column where the page is wide.
+export function Tabs({ tabs, label, look = "tabs" }: { tabs: Tab[]; label: string; look?: "tabs" | "subnav" }) {
   const row = useRef<HTMLElement>(null);
   const chosen = tabs.findIndex((one) => one.on);
   // On a phone the row is wider than the page.
@@ -93,7 +94,7 @@ export function Tabs({ tabs, label }: { tabs: Tab[]; label: string }) {
     row.current.scrollLeft = at.offsetLeft - row.current.offsetLeft - row.current.clientWidth / 3;
   }, [chosen]);
   return (
-    <nav className="tabs" aria-label={label} ref={row}>
+    <nav className={look} aria-label={label} ref={row}>
       {tabs.map((one) =>
         <a key={one.to} href={one.to} aria-current={one.on ? "page" : undefined}>{one.text}</a>)}
     </nav>

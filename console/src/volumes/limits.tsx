@@ -64,8 +64,10 @@ const presets: Choice[] = [
   { value: "meter", text: "meter: count and time requests" },
   { value: "read-only", text: "read-only: refuse writes" },
   { value: "throttle:iops=1000", text: "throttle: limit the rate" },
-  { value: "delay:2ms", text: "delay: answer later" },
+  { value: "delay:2ms", text: "delay: respond later" },
+  { value: "pause:for=30s", text: "pause: hold requests for a time" },
   { value: "fault:on=write,effect=error,probability=0.01,seed=1", text: "fault: fail some requests" },
+  { value: "volatile-cache", text: "volatile-cache: lose unflushed writes in a power cut" },
 ];
 
 function Layers({ layers, onChange }: { layers: string[]; onChange: (next: string[]) => void }) {
@@ -75,7 +77,8 @@ function Layers({ layers, onChange }: { layers: string[]; onChange: (next: strin
   return (
     <fieldset className="pairs">
       <legend>Layers</legend>
-      <p className="help">A request passes them from the first to the last, then the limits, then the disk.</p>
+      <p className="help">A request passes them from the first to the last, then the limits, then the disk.
+        A volatile-cache is always next to the disk.</p>
       {layers.map((one, at) => (
         <div key={at} className="pair layer">
           <input aria-label={`Layer ${at + 1}`} value={one} spellCheck={false}

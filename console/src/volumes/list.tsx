@@ -10,6 +10,7 @@ import { NewVolume } from "./new_volume";
 import { Badge, Button, Empty, Head, Loading, Meter, Name, Notice, Problem } from "../ui/parts";
 import { Icon } from "../ui/icons";
 import { bytes } from "../ui/format";
+import { SortTitle, useSorted } from "../ui/sorting";
 
 function inUse(volume: Volume): string {
   if (volume.attachments.length > 0) return `attached: ${volume.attachments.join(", ")}`;
@@ -34,6 +35,9 @@ export function VolumeProblems({ volumes }: { volumes: Volume[] }) {
 export function Volumes() {
   const { data, error, reload } = useLoad(async () => (await control("GET /v1/volumes")).volumes, [], 5000);
   const [making, setMaking] = useState(false);
+  const { order, sorted } = useSorted(data, {
+    name: (one) => one.name, space: (one) => one.allocated_bytes, use: inUse, profile: (one) => one.profile,
+  });
   useShortcuts([{ keys: "n", text: "New volume", run: () => setMaking(true) }]);
   return (
     <>
@@ -50,9 +54,11 @@ export function Volumes() {
         </Empty>
       ) : (
         <table className="table links">
-          <thead><tr><th scope="col">Name</th><th scope="col">Space</th><th scope="col">Use</th>
-            <th scope="col" className="wide_only">Profile</th></tr></thead>
-          <tbody>{data.map((one) => (
+          <thead><tr><SortTitle order={order} by="name">Name</SortTitle>
+          <SortTitle order={order} by="space">Space</SortTitle>
+          <SortTitle order={order} by="use">Use</SortTitle>
+            <SortTitle order={order} by="profile" wideOnly>Profile</SortTitle></tr></thead>
+          <tbody>{sorted.map((one) => (
             <tr key={one.id}>
               <td><a className="main_link" href={address(["volumes", one.name])}><Icon name="volume" /><Name>
                 {one.name}</Name></a></td>

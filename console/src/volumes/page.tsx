@@ -10,6 +10,7 @@ import { Images } from "./images";
 import { UseBadge, VolumeProblems } from "./list";
 import { LimitsForm } from "./limits";
 import { Live } from "./live";
+import { PowerCuts } from "./power_cut";
 import { Jobs, Snapshots, TakeSnapshot } from "./snapshots";
 import { Upkeep } from "./upkeep";
 import { Button, Facts, Head, Loading, Meter, Name, Problem, Tabs } from "../ui/parts";
@@ -70,6 +71,7 @@ export function VolumePage({ name }: { name: string }) {
         { to: place(), text: "Now", on: tab === "state" },
         { to: place("snapshots"), text: "Snapshots", on: tab === "snapshots" },
         { to: place("limits"), text: "Limits and layers", on: tab === "limits" },
+        { to: place("power"), text: "Power cut", on: tab === "power" },
         { to: place("images"), text: "Export", on: tab === "images" },
         { to: place("upkeep"), text: "Upkeep", on: tab === "upkeep" },
       ]} />
@@ -78,6 +80,7 @@ export function VolumePage({ name }: { name: string }) {
       {!data ? !error && <Loading />
         : tab === "snapshots" ? <Snapshots volume={data} take={() => setTaking(true)} />
         : tab === "limits" ? <LimitsForm key={data.profile} volume={data} changed={reload} />
+        : tab === "power" ? <PowerCuts volume={data} changed={reload} />
         : tab === "images" ? <Images volume={data} />
         : tab === "upkeep" ? <Upkeep volume={data} changed={reload} />
         : <Overview volume={data} changed={reload} />}

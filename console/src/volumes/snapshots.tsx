@@ -13,6 +13,7 @@ import { TextField } from "../ui/fields";
 import { confirm } from "../ui/confirm";
 import { bytes, fullTime, when } from "../ui/format";
 import { FormDialog } from "../ui/form_dialog";
+import { SortTitle, useSorted } from "../ui/sorting";
 
 export function TakeSnapshot({ volume, onClose }: { volume: string; onClose: () => void }) {
   const [name, setName] = useState("");
@@ -67,6 +68,9 @@ export function Snapshots({ volume, take }: { volume: Volume; take: () => void }
   const [comparing, setComparing] = useState<Snapshot | null>(null);
   const { busy, error: problem, run } = useAction();
   const own = data?.filter((one) => one.volume_id === volume.id).sort((a, b) => b.created_ms - a.created_ms);
+  const { order, sorted } = useSorted(own, {
+    name: (one) => one.name, taken: (one) => one.created_ms, new: (one) => one.new_bytes, all: (one) => one.data_bytes,
+  }, "-taken");
 
   const remove = async (one: Snapshot) => {
     if (!await confirm({
@@ -94,9 +98,11 @@ export function Snapshots({ volume, take }: { volume: Volume; take: () => void }
         </Empty>
       ) : (
         <table className="table fold">
-          <thead><tr><th scope="col">Name</th><th scope="col">Taken</th><th scope="col">New data</th>
-            <th scope="col" className="wide_only">All data</th><th /></tr></thead>
-          <tbody>{own.map((one) => (
+          <thead><tr><SortTitle order={order} by="name">Name</SortTitle>
+          <SortTitle order={order} by="taken">Taken</SortTitle>
+          <SortTitle order={order} by="new">New data</SortTitle>
+            <SortTitle order={order} by="all" wideOnly>All data</SortTitle><th /></tr></thead>
+          <tbody>{sorted.map((one) => (
             <tr key={one.id}>
               <td><Name>{one.name}</Name></td>
               <td title={fullTime(one.created_ms)}>{when(one.created_ms)}</td>

@@ -1,11 +1,15 @@
-// The last requests to the clouds' APIs, as they come.
+// The trace: the last requests to the clouds' APIs, as they come.
 import { useEffect, useRef, useState } from "react";
 import type { JournalRecord } from "control-api";
 import { control } from "../api/control";
 import { reasonOf } from "../api/http";
-import { address, go, useRoute } from "../app/route";
-import { follow, Followed, keptMost, matches, notFollowed, requestsAddress, toggled } from "./journal";
+import { go, useRoute, withQuery } from "../app/route";
+import { RequestDetails, StatusBadge, WhyDenied } from "./request_details";
+import { follow, Followed, keptMost, matches, notFollowed, toggled } from "./trace";
 import { Badge, Button, Empty, Name, Notice, Problem } from "../ui/parts";
+import { apiName } from "../ui/api_names";
+import { Columns } from "../ui/order";
+import { SortTitle, useSorted } from "../ui/sorting";
 import { Icon } from "../ui/icons";
 import { bytes, count, latency, plural } from "../ui/format";
 
@@ -13,39 +17,32 @@ const shownMost = 200;
 const clock = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" });
 const kinds = [["rule:", "Hit by a rule"], ["is:held", "Delayed"], ["is:reset", "Connection reset"]] as const;
 
-// The operation's name is the action's too, but for these.
-const actions: Record<string, string> = {
-  HeadObject: "GetObject", ListObjects: "ListBucket", ListObjectsV2: "ListBucket", HeadBucket: "ListBucket",
-  ListObjectVersions: "ListBucketVersions", UploadPart: "PutObject", CreateMultipartUpload: "PutObject",
-  CompleteMultipartUpload: "PutObject", CopyObject: "PutObject", UploadPartCopy: "PutObject",
-  DeleteObjects: "DeleteObject", ListBuckets: "ListAllMyBuckets",
+const callerOf = (one: JournalRecord) => one.access_key || one.caller.split(/[/:]/).pop() || "–";
+const columns: Columns<JournalRecord> = {
+  time: (one) => one.id, status: (one) => one.status, request: (one) => (one.bucket ? `${one.bucket}/${one.key}` : one.path),
+  took: (one) => one.elapsed_us, bytes: (one) => one.bytes_in + one.bytes_out, caller: callerOf,
 };
-function whyAddress(one: JournalRecord): string {
-  const resource = one.key ? `${one.bucket}/${one.key}` : one.bucket;
-  return address(["server", "denied"], {
-    key: one.access_key, action: `s3:${actions[one.operation] ?? one.operation}`, resource,
-  });
-}
 
-function Row({ one }: { one: JournalRecord }) {
+// details: their address. The whole row leads there, except where it has a link or the reader selects text.
+function Row({ one, details }: { one: JournalRecord; details: string }) {
   return (
-    <tr>
-      <td>{clock.format(one.time_ms)}</td>
-      <td><Badge kind={one.status >= 500 || one.status === 0 ? "bad" : one.status >= 400 ? "warning" : ""}>
-        {one.status || "reset"}</Badge></td>
+    <tr onClick={({ target }) => {
+      if (!(target as Element).closest("a") && getSelection()?.isCollapsed !== false) go(details);
+    }}>
+      <td><a href={details} aria-label={`Details of request ${one.id}`}>{clock.format(one.time_ms)}</a></td>
+      <td><StatusBadge status={one.status} /></td>
       <td className="path"><strong>{one.method}</strong>{" "}
         {one.bucket ? <><span className="muted"><Name>{one.bucket}</Name>{one.key && "/"}</span><Name>{one.key}</Name></>
           : <Name>{one.path}</Name>}
-        <small>{one.api !== "s3" && `${one.api} `}{one.operation}{one.error && `: ${one.error}`}
-          {one.status === 403 && one.api === "s3" && <> <a href={whyAddress(one)}>why?</a></>}
+        <small>{one.api !== "s3" && `${apiName(one.api)} `}{one.operation}{one.error && `: ${one.error}`}
+          <WhyDenied one={one} />
           {one.rule && <> <Badge kind="accent">
             {one.rule.startsWith("profile:") ? one.rule.replace(":", " ") : `rule ${one.rule}`}</Badge></>}
         </small></td>
       <td className="took">{latency(one.elapsed_us / 1e6)}
         {one.held_us > 0 && <small>held {latency(one.held_us / 1e6)}</small>}</td>
       <td className="wide_only">{bytes(one.bytes_in + one.bytes_out)}</td>
-      <td className="wide_only"><code title={one.caller}>
-        {one.access_key || one.caller.split(/[/:]/).pop() || "–"}</code></td>
+      <td className="wide_only"><code title={one.caller}><Name>{callerOf(one)}</Name></code></td>
     </tr>
   );
 }
@@ -82,19 +79,21 @@ function useFollowed(paused: boolean): Followed & { error: string } {
   return { ...followed, error };
 }
 
-export function Requests() {
-  const addressed = useRoute().query.get("filter") ?? "";
+export function Trace() {
+  const route = useRoute();
+  const opened = Number(route.query.get("request"));
+  const addressed = route.query.get("filter") ?? "";
   // The address changes too late for a field that is being typed into.
   const [filter, setTyped] = useState(addressed);
   useEffect(() => setTyped(addressed), [addressed]);
   const setFilter = (text: string) => {
     setTyped(text);
-    go(requestsAddress(text), true);
+    go(withQuery(route, { filter: text || undefined }), true);
   };
   const [paused, setPaused] = useState(false);
   const { list, lost, error } = useFollowed(paused);
   const [lostSeen, setLostSeen] = useState(0);
-  const found = list.filter((one) => matches(one, filter));
+  const { order, sorted: found } = useSorted(list.filter((one) => matches(one, filter)), columns, "-time");
   return (
     <>
       <div className="bar">
@@ -118,14 +117,21 @@ export function Requests() {
       {found.length === 0 ? <Empty icon="server" title={list.length ? "No request fits the filter"
         : "No requests yet"}>
         {list.length ? <p>It searches the last {count(keptMost)} requests. <code>strata trace --kept</code> searches
-          the whole journal.</p>
-          : <p>Requests to S3, GCS, Azure, websites and the disk APIs appear here as they come.</p>}</Empty>
-      : <table className="table tight requests fold">
-        <thead><tr><th scope="col">Time</th><th scope="col">Status</th><th scope="col">Request</th>
-          <th scope="col">Took</th><th scope="col" className="wide_only">Bytes</th>
-            <th scope="col" className="wide_only">Caller</th></tr></thead>
-        <tbody>{found.slice(0, shownMost).map((one) => <Row key={one.id} one={one} />)}</tbody>
+          the whole trace.</p>
+          : <p>Clients' requests for objects, queues, users and disks appear here as they come.</p>}</Empty>
+      : <table className="table tight links requests fold">
+        <thead><tr><SortTitle order={order} by="time">Time</SortTitle><SortTitle order={order} by="status">Status</SortTitle>
+          <SortTitle order={order} by="request">Request</SortTitle><SortTitle order={order} by="took">Took</SortTitle>
+          <SortTitle order={order} by="bytes" wideOnly>Bytes</SortTitle>
+          <SortTitle order={order} by="caller" wideOnly>Caller</SortTitle></tr></thead>
+        <tbody>{found.slice(0, shownMost).map((one) =>
+          <Row key={one.id} one={one} details={withQuery(route, { request: String(one.id) })} />)}</tbody>
       </table>}
+      {found.length > shownMost && <p className="muted">These are {shownMost} of {count(found.length)} matching
+        requests. The page keeps the last {count(keptMost)}.</p>}
+      {Number.isSafeInteger(opened) && opened > 0 &&
+        <RequestDetails key={opened} id={opened} known={list.find((one) => one.id === opened)}
+                        onClose={() => go(withQuery(route, { request: undefined }), true)} />}
     </>
   );
 }

@@ -1,6 +1,7 @@
-// Follows the server's journal of requests, and filters what has come.
+// Follows the server's trace of requests, and filters what has come.
 import type { JournalMatches, JournalRecord } from "control-api";
 import { address } from "../app/route";
+import { apiName } from "../ui/api_names";
 
 export const keptMost = 1000;
 
@@ -11,7 +12,7 @@ export interface Followed {
 }
 export const notFollowed: Followed = { list: [], last: null, lost: 0 };
 
-// The journal gives its oldest records first, so its end is asked for before them.
+// The server gives its oldest records first, so its end is asked for before them.
 export async function follow(before: Followed,
                              find: (after: number, limit: number) => Promise<JournalMatches>): Promise<Followed> {
   const newest = (await find(Number.MAX_SAFE_INTEGER, 0)).last_id;
@@ -24,8 +25,8 @@ export async function follow(before: Followed,
   };
 }
 
-export function requestsAddress(filter: string): string {
-  return address(["server", "requests"], { filter: filter || undefined });
+export function traceAddress(filter: string): string {
+  return address(["server", "trace"], { filter: filter || undefined });
 }
 
 function fits(one: JournalRecord, word: string, line: string): boolean {
@@ -41,8 +42,8 @@ function fits(one: JournalRecord, word: string, line: string): boolean {
 // Every word has to be somewhere in the line; a status such as 4xx means all of them.
 // rule:ID, bucket:NAME, key:PREFIX, is:held and is:reset look at one member.
 export function matches(one: JournalRecord, filter: string): boolean {
-  const line = [one.method, one.path, one.bucket, one.key, one.operation, one.access_key, one.api, one.caller,
-    one.error, one.rule.startsWith("profile:") ? one.rule : "", one.status ? "" : "reset"].join(" ").toLowerCase();
+  const line = [one.method, one.path, one.bucket, one.key, one.operation, one.access_key, one.api, apiName(one.api),
+    one.caller, one.error, one.rule.startsWith("profile:") ? one.rule : "", one.status ? "" : "reset"].join(" ").toLowerCase();
   return filter.toLowerCase().split(/\s+/).filter(Boolean).every((word) => fits(one, word, line));
 }
 
