@@ -1,4 +1,4 @@
-"""Where a suite notices that Strata is not moto: the table of docs/guides/coming-from.md, as a pytest suite.
+"""Where a suite notices that Strata is not moto: the list in docs/reference/moto.md, as a pytest suite.
 python_moto_option_test.py runs it on both."""
 
 import json

@@ -38,7 +38,8 @@ def from_manual(language):
 
 def documented_options():
     """The manual's command line after `strata serve`, on free ports."""
-    return shlex.split(re.sub(r"(127\.0\.0\.1):\d+", r"\1:0", from_manual("sh").replace("\\\n", "")))[2:]
+    options = re.search(r"^strata serve (.*) &$", from_manual("sh").replace("\\\n", ""), re.MULTILINE)[1]
+    return shlex.split(re.sub(r"(127\.0\.0\.1):\d+", r"\1:0", options))
 
 
 def find_nginx():

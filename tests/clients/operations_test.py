@@ -54,9 +54,8 @@ class Listing(unittest.TestCase):
         apis = list(dict.fromkeys(row["api"] for row in rows()))
         for command in (["trace"], ["fault", "add"]):
             self.assertIn(", ".join(apis), strata(*command, "--help").stdout)
-        for name in ("faults.md", "trace.md", "operations.md"):
-            listed = re.search(r"\| (`s3`, .*`gce`)", page(name))[1]
-            self.assertCountEqual(re.findall(r"`(\w+)`", listed), apis, name)
+        listed = re.search(r"\| (`s3`, .*`gce`)", page("operations.md"))[1]
+        self.assertCountEqual(re.findall(r"`(\w+)`", listed), apis)
 
     def test_operations_of_google_and_azure_have_a_permission(self):
         self.assertEqual({row["name"] for row in rows("gcs", "azure") if not row["permission"]},

@@ -17,7 +17,7 @@ LINK = re.compile(r"\]\(([^)\s]+)\)|\b(?:src|href)=\"([^\"]+)\"")
 SOURCE_FILE = re.compile(r"[\w./-]*\w\.(h|cc|py|sh|md|ts|tsx|cmake)")
 PAGE_IN_CODE = re.compile(r"(?:/usr/share/doc/strata/|(?<![\w/.-])(?=docs/))([\w/-]+\.(?:md|svg|png))")
 # Files of the reader's own, which examples name.
-EXAMPLES = {"conftest.py", "report.md"}
+EXAMPLES = {"conftest.py", "pay.py", "report.md", "shop.py", "test_shop.py"}
 
 FILES = set(listing.files())
 FOLDERS = {path[:slash.start()] for path in FILES for slash in re.finditer("/", path)}
