@@ -39,7 +39,7 @@ constexpr std::chrono::milliseconds kJobPollInterval{200};
 constexpr const char* kSnapshotFooter =
     "The snapshot repository is the server's own bucket strata-snapshots, or any other\n"
     "S3 bucket: --to 's3://BUCKET/PREFIX?endpoint=https://HOST:PORT', with the credentials in the\n"
-    "server's AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. docs/guides/snapshots.md says more.\n"
+    "server's AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. See docs/reference/snapshots.md.\n"
     "Examples:\n"
     "  strata snapshot create db --name db-monday\n"
     "  strata snapshot list\n"

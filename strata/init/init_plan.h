@@ -1,5 +1,5 @@
 // InitPlan: an `--init` document (TOML or JSON), parsed into S3 and IAM calls, users, volumes and
-// uploads. docs/guides/init.md describes the document.
+// uploads. docs/reference/init-file.md describes the document.
 #pragma once
 
 #include <cstdint>

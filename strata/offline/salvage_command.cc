@@ -29,7 +29,7 @@ struct SalvageArguments {
 
 constexpr const char* kSalvageFooter =
     "Needs no server, and is refused while one has OLD open. OLD is only read. NEW gets its\n"
-    "identity, so the two are never used together. docs/guides/drives.md explains the losses.\n"
+    "identity, so the two are never used together. docs/reference/drives.md has the losses.\n"
     "Exit status 0: nothing is lost. 1: something is or may be lost, or the salvage failed. Only\n"
     "after a failure the file NEW/identity does not exist, and --json has \"error\".\n"
     "Example:\n"

@@ -112,7 +112,7 @@ std::string like_markdown() {
         options += fmt::format("{}`--{}{}`", options.empty() ? "" : " ", row.option, value);
       }
     }
-    if (options.empty()) options = "the defaults of the table above";
+    if (options.empty()) options = "Strata's own defaults";
     out += fmt::format("| `{}` | {} |\n", name.name, options);
   }
   return out;

@@ -1,5 +1,5 @@
 // The options of `strata serve`: one table, from which come the command line, the STRATA_*
-// variables, the keys of the TOML file and the table in docs/reference/configuration.md.
+// variables, the keys of the TOML file and the table in docs/reference/options.md.
 //
 // Precedence: command line, then environment, then file, then default. A list given in a higher
 // layer replaces the list of a lower one as a whole.
