@@ -64,6 +64,21 @@ class ConsolePagesTest(ConsoleCase):
         browser.until("T.has('The server is reset') && !T.has('ahead')")
         self.assertEqual([one["Name"] for one in self.s3.list_buckets()["Buckets"]], ["first"])
 
+    def test_an_object_that_is_written_anew_keeps_its_class_and_encryption(self):
+        self.s3.create_bucket(Bucket="kept")
+        self.s3.put_bucket_versioning(Bucket="kept", VersioningConfiguration={"Status": "Enabled"})
+        self.s3.put_object(Bucket="kept", Key="k", Body=b"old", StorageClass="STANDARD_IA",
+                           ServerSideEncryption="aws:kms")
+        self.s3.put_object(Bucket="kept", Key="k", Body=b"newer")
+        for tab, button, done in (("versions", "Restore", "the latest one again"),
+                                  ("labels", "Save metadata", "Metadata saved")):
+            self.go(f"#/buckets/kept?object=k&tab={tab}")
+            self.browser.click(button)
+            self.browser.see(done)
+            head = self.s3.head_object(Bucket="kept", Key="k")
+            self.assertEqual((head["ContentLength"], head.get("StorageClass"), head["ServerSideEncryption"]),
+                             (3, "STANDARD_IA", "aws:kms"), tab)
+
     def test_without_testing_the_page_says_how_to_get_clock_and_reset(self):
         self.addCleanup(self.sign_in, self.server)
         with StrataServer(arguments=["--replicas", "1"]) as server:

@@ -23,7 +23,11 @@ export interface Pair {
   value: string;
 }
 
-const keptHeaders = ["cache-control", "content-disposition", "content-encoding", "content-language"];
+const keptHeaders = ["cache-control", "content-disposition", "content-encoding", "content-language",
+                     "expires"];
+// A copy does not inherit these from its source.
+const storageHeaders = ["x-amz-storage-class", "x-amz-server-side-encryption",
+                        "x-amz-server-side-encryption-aws-kms-key-id", "x-amz-website-redirect-location"];
 
 // S3 answers with names outside ASCII encoded by RFC 2047.
 export function decodeWords(text: string): string {
@@ -77,12 +81,16 @@ export function copySource(bucket: string, key: string, version?: string): strin
   return version ? `${path}?versionId=${encodeURIComponent(version)}` : path;
 }
 
-// A copy of an old version becomes the latest one.
+// A copy of an old version becomes the latest one. It is stored and encrypted as its source is.
 export async function copyObject(bucket: string, from: string, to: string, version?: string,
                                  headers: Record<string, string> = {}): Promise<void> {
-  const answer = await s3(bucket, to, {
-    method: "PUT", headers: { "x-amz-copy-source": copySource(bucket, from, version), ...headers },
-  });
+  const source = await s3(bucket, from, { method: "HEAD", query: { versionId: version } });
+  const sent: Record<string, string> = { "x-amz-copy-source": copySource(bucket, from, version), ...headers };
+  for (const name of storageHeaders) {
+    const value = source.headers.get(name);
+    if (value) sent[name] = value;
+  }
+  const answer = await s3(bucket, to, { method: "PUT", headers: sent });
   // S3 may find an error after it has answered 200.
   const text = await answer.text();
   if (text.includes("<Error>")) throw new Error("The copy failed. Try again.");
