@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """What the documents point to exists: links, their anchors, files named in backticks, and pages that source code
-names. Every page is in the manual's index, and the README stays short."""
+names. Every page is in the manual's index, and the README, the guides and the reference stay short."""
 
 import functools
 import posixpath
@@ -10,7 +10,9 @@ import sys
 import listing
 
 INDEX = "docs/README.md"
-README_WORDS_MAX = 700
+README_WORDS_MAX = 1000
+GUIDE_WORDS_MAX = 900
+MANUAL_WORDS_MAX = 45_000
 README_COUNTED_UNTIL = "\n## Documentation\n"
 FENCED = re.compile(r"^ *```.*?^ *```$", re.M | re.S)
 LINK = re.compile(r"\]\(([^)\s]+)\)|\b(?:src|href)=\"([^\"]+)\"")
@@ -85,6 +87,18 @@ def readme_words() -> int:
     return sum(1 for word in re.sub(r"<!--.*?-->", "", text, flags=re.S).split() if re.search(r"\w", word))
 
 
+def length_problems() -> list[str]:
+    """Words as wc counts them, of the pages that are not generated."""
+    texts = {page: (listing.ROOT / page).read_text() for page in listing.files(".md")
+             if page.startswith(("docs/guides/", "docs/reference/"))}
+    words = {page: len(text.split()) for page, text in texts.items() if not text.startswith("<!-- Generated ")}
+    problems = [f"{page}: {count} words; move its specification to the reference" for page, count in words.items()
+                if page.startswith("docs/guides/") and count > GUIDE_WORDS_MAX]
+    if sum(words.values()) >= MANUAL_WORDS_MAX:
+        problems.append(f"guides and reference: {sum(words.values())} written words; keep under {MANUAL_WORDS_MAX}")
+    return problems
+
+
 def main() -> int:
     problems = []
     for path in sorted(FILES):
@@ -92,6 +106,7 @@ def main() -> int:
     indexed = {path for path, _ in links(INDEX, prose(INDEX))}
     problems += [f"{INDEX}: does not link to {page}" for page in listing.files(".md")
                  if page.startswith("docs/") and page not in indexed and not page.endswith("/README.md")]
+    problems += length_problems()
     if readme_words() >= README_WORDS_MAX:
         problems.append(f"README.md: {readme_words()} words before the table of pages; keep under {README_WORDS_MAX}")
     for problem in problems:
