@@ -83,6 +83,8 @@ Connection::Connection(ConnectionContext context, Listener arrival, uint64_t id)
     self.context_.pumps.add(self);
   };
   Negotiation::greeting(handshake_out_);
+  const SteadyTime greet_at = context.greeting_delay.greet_at(context.now);
+  if (greet_at > context.now) greet_at_ = greet_at;
   set_due(Deadline::after(context.options.handshake_time).when());
 }
 
@@ -194,7 +196,23 @@ void Connection::on_received() noexcept {
   receive_end_ += bytes;
 }
 
+bool Connection::may_greet() noexcept {
+  if (available() == 0 && context_.now < *greet_at_) {
+    poll_within(*greet_at_ - context_.now);
+    receive();
+    return false;
+  }
+  greet_at_.reset();
+  const Bytes first(receive_buffer_.get() + receive_begin_, available());
+  if (foreign_client_problem(first).empty()) return true;
+  // The negotiation refuses these bytes, once this response has been sent.
+  const std::string response = response_for_http_client();
+  handshake_out_.assign(as_bytes(response).begin(), as_bytes(response).end());
+  return true;
+}
+
 void Connection::pump_handshake() noexcept {
+  if (greet_at_ && !may_greet()) return;
   // One reply at a time: the next option is read once the last reply has been sent.
   while (state_ == State::kHandshake && !send_op_.started) {
     if (secure_ != nullptr && !pump_tls_handshake()) return;
@@ -242,6 +260,7 @@ void Connection::feed_handshake() noexcept {
   const Negotiation::Step step = negotiation_->consume(input, handshake_out_);
   receive_begin_ += step.consumed;
   handshake_state_ = step.state;
+  if (negotiation_->has_foreign_client()) context_.greeting_delay.saw_foreign_client(context_.now);
   if (step.state != Negotiation::State::kTransmission) return;
   // Acquire everything that transmission needs before the client is told of success.
   lease_ = negotiation_->take_lease();

@@ -35,6 +35,7 @@
 
 #include "blockdev/device/export_table.h"
 #include "blockdev/export/nbd/buffer_pool.h"
+#include "blockdev/export/nbd/foreign_client.h"
 #include "blockdev/export/nbd/instruments.h"
 #include "blockdev/export/nbd/negotiation.h"
 #include "blockdev/export/nbd/request.h"
@@ -79,6 +80,7 @@ struct ConnectionContext {
   ExportConnections& uses;
   ExportBytes& export_bytes;
   AsyncLeases& async_leases;
+  GreetingDelay& greeting_delay;
 };
 
 class Connection {
@@ -150,6 +152,8 @@ class Connection {
   void parse_received() noexcept;
   void on_received() noexcept;
   void pump_handshake() noexcept;
+  // False while the greeting is delayed. Replaces the greeting for a client that is not NBD's.
+  [[nodiscard]] bool may_greet() noexcept;
   void feed_handshake() noexcept;
   void enter_transmission() noexcept;
   void watch_progress() noexcept;
@@ -267,6 +271,7 @@ class Connection {
   Bytes sending_secure_;                // ciphertext being sent
   std::unique_ptr<Negotiation> negotiation_;
   PollTimer poll_timer_;
+  std::optional<SteadyTime> greet_at_;  // absent: the greeting is not delayed
   ByteVector handshake_out_;
   size_t handshake_sent_ = 0;
   Negotiation::State handshake_state_ = Negotiation::State::kContinue;

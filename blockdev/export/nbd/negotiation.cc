@@ -7,6 +7,7 @@
 #include <array>
 
 #include "blockdev/device/exclusive_name.h"
+#include "blockdev/export/nbd/foreign_client.h"
 #include "blockdev/export/nbd/meta_context.h"
 #include "blockdev/export/nbd/request.h"
 #include "common/base/field_reader.h"
@@ -116,7 +117,9 @@ Negotiation::State Negotiation::close(std::string_view problem) noexcept {
 Negotiation::State Negotiation::on_client_flags() {
   const auto flags = load_big<uint32_t>(pending_.data());
   if ((flags & ~uint32_t{kHandshakeFixedNewstyle | kHandshakeNoZeroes}) != 0) {
-    return close("unknown client flags");
+    const std::string_view foreign = foreign_client_problem(pending_);
+    foreign_client_ = !foreign.empty();
+    return close(foreign_client_ ? foreign : "unknown client flags");
   }
   fixed_newstyle_ = (flags & kHandshakeFixedNewstyle) != 0;
   no_zeroes_ = (flags & kHandshakeNoZeroes) != 0;
@@ -162,7 +165,11 @@ Negotiation::State Negotiation::on_option(ByteVector& out) {
   if (option == Option::kStartTls) {
     state = on_start_tls(out);
   } else if (needs_tls()) {
-    reply_error(out, OptionReply::kErrorTlsRequired, "STARTTLS comes first here");
+    constexpr std::string_view kAdvice = "STARTTLS comes first here: use nbds:// in the URL";
+    if (may_log_refusal()) {
+      log::info("nbd.tls_required", {{"code", "NBD_REP_ERR_TLS_REQD"}, {"error", kAdvice}});
+    }
+    reply_error(out, OptionReply::kErrorTlsRequired, kAdvice);
   } else {
     state = on_protected_option(option, out);
   }
@@ -209,7 +216,8 @@ Negotiation::State Negotiation::on_start_tls(ByteVector& out) {
     return State::kContinue;
   }
   if (tls_ == TlsMode::kOff) {
-    reply_error(out, OptionReply::kErrorUnsupported, "this server has no certificate or key");
+    reply_error(out, OptionReply::kErrorUnsupported,
+                "this server has no certificate or key: use nbd:// in the URL");
     return State::kContinue;
   }
   reply(out, OptionReply::kAck);
@@ -432,14 +440,18 @@ void Negotiation::reply_error(ByteVector& out, OptionReply type, std::string_vie
   reply(out, type, as_bytes(message));
 }
 
-void Negotiation::reply_lease_error(ByteVector& out, const Error& error) const {
+void Negotiation::reply_lease_error(ByteVector& out, const Error& error) {
   if (pending_lease_ != nullptr) return;  // the lease is still pending
   if (error.code == Code::kNotFound || error.code == Code::kInvalidArgument) {
-    log::info("nbd.export_unknown", {{"error", error.message}});
-    return reply_error(out, OptionReply::kErrorUnknown, "no such export; LIST shows the names");
+    if (may_log_refusal()) {
+      log::info("nbd.export_unknown", {{"error", error.message}, {"code", "NBD_REP_ERR_UNKNOWN"}});
+    }
+    return reply_error(out, OptionReply::kErrorUnknown,
+                       "no such export; LIST shows the names, as does `strata volume list`. The "
+                       "URL ends with one: nbd://HOST:PORT/NAME");
   }
   // The details go to the operator's log; the client learns only that it is refused.
-  log::warning("nbd.export_refused", {{"error", error.to_string()}});
+  if (may_log_refusal()) log::warning("nbd.export_refused", {{"error", error.to_string()}});
   const bool damaged = error.code == Code::kCorrupt || error.code == Code::kIo;
   reply_error(out, OptionReply::kErrorPolicy,
               damaged ? "the files of this export are damaged or missing; see the log"

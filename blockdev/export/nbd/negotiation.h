@@ -25,6 +25,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "blockdev/device/export_table.h"
 #include "blockdev/export/nbd/async_leases.h"
@@ -90,6 +91,8 @@ class Negotiation {
 
   // Why the handshake ended; empty after an orderly end. Points at static storage.
   [[nodiscard]] std::string_view problem() const noexcept { return problem_; }
+  // Whether it ended because the client sent HTTP or TLS.
+  [[nodiscard]] bool has_foreign_client() const noexcept { return foreign_client_; }
   // The export name that the client requested; an empty name selects the only export.
   [[nodiscard]] std::string_view export_name() const noexcept { return export_name_; }
   // The negotiated options. Valid after kTransmission.
@@ -130,7 +133,9 @@ class Negotiation {
                                                            device::ExportLease& lease) const;
   void reply(ByteVector& out, OptionReply type, Bytes data = {}) const;
   void reply_error(ByteVector& out, OptionReply type, std::string_view message) const;
-  void reply_lease_error(ByteVector& out, const Error& error) const;
+  void reply_lease_error(ByteVector& out, const Error& error);
+  // True once, so that a client cannot fill the log by repeating an option.
+  [[nodiscard]] bool may_log_refusal() noexcept { return !std::exchange(refusal_logged_, true); }
   void reply_infos(ByteVector& out, std::string_view name, Bytes wanted,
                    const device::Geometry& geometry, const device::Capabilities& offer) const;
   [[nodiscard]] State close(std::string_view problem) noexcept;
@@ -156,6 +161,8 @@ class Negotiation {
   bool no_zeroes_ = false;
   const TlsMode tls_;
   bool protected_ = false;
+  bool foreign_client_ = false;
+  bool refusal_logged_ = false;
   Session session_;
   device::Capabilities capabilities_;
   std::string context_export_;  // the export that session_.allocation is about

@@ -162,7 +162,8 @@ void QueueThread::take_inbox() {
                                     priority_id_,
                                     shared_.uses,
                                     export_bytes_,
-                                    shared_.async_leases};
+                                    shared_.async_leases,
+                                    shared_.greeting_delay};
     auto connection =
         std::make_unique<Connection>(context, std::move(arrival), shared_.next_id.fetch_add(1));
     connection->index_ = connections_.size();

@@ -34,6 +34,7 @@ struct ServerShared {
   const ServerOptions options;
   ExportConnections uses;
   AsyncLeases async_leases;
+  GreetingDelay greeting_delay;
   std::atomic<uint32_t> connections{0};
   std::atomic<uint64_t> next_id{1};
 };
