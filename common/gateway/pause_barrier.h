@@ -29,6 +29,9 @@ class PauseBarrier {
                                       http::Headers& headers) override {
       return inner_.refusal(status, why, request_id, headers);
     }
+    [[nodiscard]] std::string_view refusal_code(int status) override {
+      return inner_.refusal_code(status);
+    }
 
    private:
     PauseBarrier* const barrier_;

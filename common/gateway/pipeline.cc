@@ -18,8 +18,16 @@ Response refused(Request& request, const Handler& handler, const Error& error,
   ApiError api_error = handler.map_error(error);
   const bool for_caller =
       error.code == Code::kUnauthenticated || error.code == Code::kPermissionDenied;
-  if (for_caller && !request.hint.empty()) api_error.message += " " + request.hint;
+  if (for_caller && !request.hint.empty()) {
+    add_sentence(api_error.message, request.hint);
+    request.summary.reason = request.hint;
+  }
+  std::optional<Response> instead;
+  if (const Advisor* const advisor = request.pipeline.advisor()) {
+    instead = advisor->advise(request, error, api_error);
+  }
   request.summary.error = api_error.code;
+  if (instead) return std::move(*instead);
   Response response = handler.render(api_error, error_headers);
   for (const auto& [name, value] : error_headers.all()) response.head.headers.add(name, value);
   return response;
@@ -83,6 +91,16 @@ ResponseTask run_stages(Request& request, Handler& handler, const Admit& admit) 
   co_return std::move(done);
 }
 
+// Stands for a request that the HTTP layer rejected.
+struct UnparsedRequest {
+  const Pipeline& pipeline;
+  const std::string id;
+  const http::RequestHead nothing{};
+  async::MemorySource no_body{Bytes()};
+  http::Summary summary{};
+  Request request{pipeline, nothing, no_body, id, summary};
+};
+
 }  // namespace
 
 async::Task<void> Pipeline::handle(http::Exchange& exchange) {
@@ -126,16 +144,17 @@ async::Task<Response> Pipeline::handle_nested(const Request& outer, const http::
 
 std::string Pipeline::refusal(int status, std::string_view why, std::string_view request_id,
                               http::Headers& headers) {
-  const http::RequestHead nothing;
-  async::MemorySource no_body{Bytes()};
-  const std::string id(request_id);
-  http::Summary summary;
-  Request request{*this, nothing, no_body, id, summary};
-  const std::unique_ptr<gateway::Handler> handler = protocol_.begin(request);
+  UnparsedRequest unparsed{*this, std::string(request_id)};
+  const std::unique_ptr<gateway::Handler> handler = protocol_.begin(unparsed.request);
   Response response = handler->render(handler->map_http_error(status, why), {});
   headers = std::move(response.head.headers);
   handler->add_common_headers(headers);
   return std::move(response.body);
+}
+
+std::string_view Pipeline::refusal_code(int status) {
+  UnparsedRequest unparsed{*this, {}};
+  return protocol_.begin(unparsed.request)->map_http_error(status, {}).code;
 }
 
 }  // namespace strata::gateway

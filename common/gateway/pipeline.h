@@ -11,6 +11,7 @@
 #include <functional>
 #include <utility>
 
+#include "common/gateway/advisor.h"
 #include "common/gateway/fault_injector.h"
 #include "common/gateway/protocol.h"
 
@@ -22,13 +23,17 @@ using Admit = std::function<async::Task<Status>()>;
 
 class Pipeline final : public http::Handler {
  public:
-  // The protocol and the fault injector (which may be null) outlive this.
-  explicit Pipeline(Protocol& protocol, FaultInjector* rules = nullptr, Admit admit = {})
-      : protocol_(protocol), rules_(rules), admit_(std::move(admit)) {}
+  // The protocol, the fault injector and the advisor outlive this. The last two may be null.
+  explicit Pipeline(Protocol& protocol, FaultInjector* rules = nullptr, Admit admit = {},
+                    const Advisor* advisor = nullptr)
+      : protocol_(protocol), rules_(rules), admit_(std::move(admit)), advisor_(advisor) {}
+
+  [[nodiscard]] const Advisor* advisor() const noexcept { return advisor_; }
 
   [[nodiscard]] async::Task<void> handle(http::Exchange& exchange) override;
   [[nodiscard]] std::string refusal(int status, std::string_view why, std::string_view request_id,
                                     http::Headers& headers) override;
+  [[nodiscard]] std::string_view refusal_code(int status) override;
 
   // Runs a nested request, made by a batch or by the console. It passes the same stages under the
   // outer request's id, but the response is returned instead of sent. The arguments outlive the
@@ -42,6 +47,7 @@ class Pipeline final : public http::Handler {
   Protocol& protocol_;
   FaultInjector* const rules_;
   const Admit admit_;
+  const Advisor* const advisor_;
 };
 
 }  // namespace strata::gateway

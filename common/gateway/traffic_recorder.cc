@@ -1,10 +1,34 @@
 // Updates request metrics and writes access log lines.
 #include "common/gateway/traffic_recorder.h"
 
+#include <algorithm>
+
 #include "common/base/log_batch.h"
 #include "common/gateway/api.h"
 
 namespace strata::gateway {
+namespace {
+
+// Writes a request's line: the fields that all have, and then `more`.
+template <typename... More>
+void log_request(log::Level level, const http::ExchangeRecord& record,
+                 std::string_view listener_name, std::string_view operation, More... more) {
+  const double milliseconds = std::chrono::duration<double, std::milli>(record.elapsed).count();
+  log::write_batched(level, "request",
+                     {{"id", record.request_id},
+                      {"wire", listener_name},
+                      {"operation", operation},
+                      {"method", record.method},
+                      {"path", record.path},
+                      {"status", record.status},
+                      {"in", record.request_bytes},
+                      {"out", record.response_bytes},
+                      {"ms", milliseconds},
+                      {"peer", record.peer},
+                      more...});
+}
+
+}  // namespace
 
 TrafficRecorder::TrafficRecorder(metrics::Registry& registry, std::string listener_name,
                                  log::Level level, Journal* journal)
@@ -68,19 +92,27 @@ void TrafficRecorder::exchange_done(const http::ExchangeRecord& record) noexcept
   const std::string_view label = api_of(record.summary).metrics_label;
   count(label.empty() ? operation : label, record.status, record.elapsed);
   if (journal_ != nullptr) journal_->add(record);
-  if (!log::enabled(level_)) return;
-  const double milliseconds = std::chrono::duration<double, std::milli>(record.elapsed).count();
-  log::write_batched(level_, "request",
-                     {{"id", record.request_id},
-                      {"wire", listener_name_},
-                      {"operation", operation},
-                      {"method", record.method},
-                      {"path", record.path},
-                      {"status", record.status},
-                      {"in", record.request_bytes},
-                      {"out", record.response_bytes},
-                      {"ms", milliseconds},
-                      {"peer", record.peer}});
+  if (record.status >= 400) return log_failure(record, operation);
+  if (log::enabled(level_)) log_request(level_, record, listener_name_, operation);
+}
+
+void TrafficRecorder::log_failure(const http::ExchangeRecord& record,
+                                  std::string_view operation) const {
+  const log::Level level = record.first_reason ? std::max(level_, log::Level::kInfo) : level_;
+  if (!log::enabled(level)) return;
+  const http::Summary& summary = record.summary;
+  std::string code(summary.error.empty() ? http::status_text(record.status) : summary.error);
+  std::erase(code, ' ');
+  const log::Field error("error", code);
+  if (summary.reason.empty()) return log_request(level, record, listener_name_, operation, error);
+  log_request(level, record, listener_name_, operation, error,
+              log::Field("reason", summary.reason));
+}
+
+void TrafficRecorder::connection_failed(std::string_view peer, std::string_view error,
+                                        std::string_view reason) noexcept {
+  log::info("connection.failed",
+            {{"wire", listener_name_}, {"peer", peer}, {"error", error}, {"reason", reason}});
 }
 
 }  // namespace strata::gateway

@@ -17,14 +17,16 @@ namespace strata::gateway {
 // Thread rule: called on the loops of its server; the registry outlives it.
 class TrafficRecorder final : public http::Observer {
  public:
-  // listener_name: the metrics label, such as "s3". level: the level of access log lines. journal:
-  // may be null.
+  // listener_name: the metrics label, such as "s3". level: the level of access log lines; a
+  // connection's first explained error has at least info. journal: may be null.
   TrafficRecorder(metrics::Registry& registry, std::string listener_name, log::Level level,
                   Journal* journal = nullptr);
 
   void connection_opened() noexcept override;
   void connection_closed() noexcept override;
   void exchange_done(const http::ExchangeRecord& record) noexcept override;
+  void connection_failed(std::string_view peer, std::string_view error,
+                         std::string_view reason) noexcept override;
 
   [[nodiscard]] int64_t connections() const noexcept {
     return open_.load(std::memory_order_relaxed);
@@ -37,6 +39,7 @@ class TrafficRecorder final : public http::Observer {
     std::map<int, metrics::Counter*> by_status;
   };
   void count(std::string_view operation, int status, std::chrono::nanoseconds elapsed);
+  void log_failure(const http::ExchangeRecord& record, std::string_view operation) const;
 
   metrics::Registry& registry_;
   const std::string listener_name_;

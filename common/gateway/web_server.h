@@ -22,6 +22,7 @@ class WebServer {
     PauseBarrier* barrier = nullptr;  // null: its requests are never held
     FaultInjector* rules = nullptr;   // null: no fault or profile reaches its requests
     Admit admit{};
+    const Advisor* advisor = nullptr;  // null: errors stay as the API words them
   };
 
   // listener_name: such as "s3" or "admin". The admin, control and website listeners log at debug
@@ -36,7 +37,7 @@ class WebServer {
                 ? log::Level::kDebug
                 : log::Level::kInfo,
             more.journal),
-        pipeline_(protocol, more.rules, std::move(more.admit)),
+        pipeline_(protocol, more.rules, std::move(more.admit), more.advisor),
         guarded_(more.barrier, pipeline_),
         server_(loops.all(), std::move(listener), guarded_.handler(), &traffic_, limits, more.tls,
                 more.allow_plaintext, std::move(more.site)) {}

@@ -73,6 +73,7 @@ class CompatibilityHandler final : public ControlApiHandler {
   }
   gateway::ResponseTask run() override {
     const std::string& path = request_.head.path;
+    request_.summary.error = "NotImplemented";
     co_return gateway::text_response(501, "application/json", minio_admin_refusal(path));
   }
 };

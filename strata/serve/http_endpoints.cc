@@ -161,7 +161,7 @@ Status HttpEndpoints::open_apis(bool by_default) {
   for (Listeners::Row row : rows) {
     if (testing_.is_set()) row.more.barrier = &runtime_.barrier;
     row.more.admit = services_.objects->admission();
-    if (row.by_default == by_default) TRY(web_->open(std::move(row)));
+    if (row.by_default == by_default) TRY(open_advised(std::move(row)));
   }
   return {};
 }
@@ -205,6 +205,18 @@ Status HttpEndpoints::open_admin(const AccessDeps& access) {
   row.more.allow_plaintext = true;
   // Operators need few connections, and must get in while the other ports are at their limit.
   row.limits.connections_max = kOperatorConnectionsMax;
+  return open_advised(std::move(row));
+}
+
+Status HttpEndpoints::open_advised(Listeners::Row row) {
+  if (!row.address || row.protocol == nullptr) return {};
+  const std::string port = row.api.substr(0, row.api.find('_'));  // "gcs" of "gcs_plain"
+  const PortAdvisor& advisor =
+      advisors_.emplace_back(port, options_, *web_, services_.objects->directory());
+  row.more.advisor = &advisor;
+  if (port == "admin" || port == "gcs") {
+    row.protocol = &filters_.emplace_back(*row.protocol, advisor, port == "admin");
+  }
   return web_->open(std::move(row));
 }
 

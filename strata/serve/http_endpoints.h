@@ -1,6 +1,7 @@
 // HttpEndpoints: the server's HTTP ports and control socket, with the protocol that serves each.
 #pragma once
 
+#include <list>
 #include <memory>
 #include <string>
 
@@ -13,6 +14,7 @@
 #include "strata/serve/certificate_monitor.h"
 #include "strata/serve/google_azure_apis.h"
 #include "strata/serve/listeners.h"
+#include "strata/serve/port_advisor.h"
 #include "strata/serve/server_health.h"
 #include "strata/serve/services.h"
 #include "strata/serve/testing_mark.h"
@@ -50,6 +52,8 @@ class HttpEndpoints {
   // Health and metrics, and the console unless it is switched off.
   [[nodiscard]] Status open_admin(const AccessDeps& access);
   [[nodiscard]] http::ServerLimits web_limits() noexcept;
+  // Opens the row's port with an advisor.
+  [[nodiscard]] Status open_advised(Listeners::Row row);
 
   Runtime& runtime_;
   const ServeOptions& options_;
@@ -70,6 +74,8 @@ class HttpEndpoints {
   std::unique_ptr<ImageJobs> images_;
   std::unique_ptr<ConsoleApi> console_;              // null: switched off
   std::unique_ptr<CertificateMonitor> certificate_;  // null: no TLS
+  std::list<PortAdvisor> advisors_;
+  std::list<LostClientFilter> filters_;
   std::unique_ptr<Listeners> web_;
   std::unique_ptr<gateway::WebServer> control_server_;
 };

@@ -25,6 +25,8 @@ constexpr Duration kLingerSilence = 2s;
 constexpr uint64_t kLingerBytesMax = 64 * kMiB;
 // Response heads and request heads beyond this are not kept by idle connections.
 constexpr size_t kIdleTextMax = 2 * kKiB;
+// Health checks that only connect leave sooner than this.
+constexpr Duration kSilenceReported = 500ms;
 
 // An IPv4 client of an IPv6 listener has its IPv4 address. The port is 0 where there is none.
 HostPort peer_of(int fd) {
@@ -117,6 +119,13 @@ async::Task<bool> Connection::secure() {
   const bool in_clear = !begun.ok() && begun.error().reason == tls::kReasonNotTls;
   if (begun.ok() || (in_clear && shard_.common.allow_plaintext)) co_return true;
   log::debug("http.tls_refused", {{"peer", peer_}, {"error", begun.error().to_string()}});
+  if (begun.error().reason == tls::kReasonHandshakeFailed && shard_.common.observer != nullptr) {
+    shard_.common.observer->connection_failed(
+        peer_, "TlsHandshakeFailed",
+        begun.error().message + "; the client must trust the certificate of --tls-cert");
+  } else if (!in_clear) {
+    report_silence();
+  }
   if (!in_clear) co_return false;
   // Reply in plaintext, so that a plain HTTP client can read the error.
   refusal_ = {400, "this port speaks HTTPS: use https:// in the URL"};
@@ -134,7 +143,11 @@ async::Task<void> Connection::run() {
     const HeadResult head_result = co_await receive_head();
     if (broken_off_) co_return;
     if (head_result == HeadResult::kEnd) {
-      if (channel_.encryption) send_close_notify(channel_);
+      if (channel_.encryption) {
+        send_close_notify(channel_);
+      } else if (request_id_.empty() && channel_.received == 0) {
+        report_silence();
+      }
       co_return;
     }
     idle_ = false;
@@ -230,7 +243,19 @@ async::Task<void> Connection::refuse() {
       co_await channel_.send(as_bytes(scratch_), as_bytes(body), shard_.common.limits.body_timeout);
   static_cast<void>(sent);  // a failure sets channel_.broken
   head_ = RequestHead();    // a partly parsed head must not reach the log
-  report({.operation = "refused", .parts = {}}, refusal_.status);
+  report({.operation = "refused",
+          .error = shard_.common.handler.refusal_code(refusal_.status),
+          .reason = std::string(refusal_.why),
+          .parts = {}},
+         refusal_.status);
+}
+
+void Connection::report_silence() noexcept {
+  if (shard_.common.observer == nullptr || broken_off_ || address_ == "unix") return;
+  if (std::chrono::steady_clock::now() - began_ < kSilenceReported) return;
+  shard_.common.observer->connection_failed(
+      peer_, "NoRequest",
+      "the client waited and sent no request; if it is an NBD client, it needs the NBD port");
 }
 
 async::Task<void> Connection::linger() {
@@ -261,6 +286,7 @@ void Connection::report(const Summary& summary, int status) noexcept {
   record.request_bytes = channel_.received - channel_.buffer.bytes().size();
   record.response_bytes = channel_.sent;
   record.elapsed = std::chrono::steady_clock::now() - began_;
+  if (!summary.reason.empty()) record.first_reason = !std::exchange(gave_reason_, true);
   shard_.common.observer->exchange_done(record);
 }
 

@@ -49,6 +49,8 @@ class Connection {
   [[nodiscard]] async::Task<void> linger();
   void prepare_next();
   void report(const Summary& summary, int status) noexcept;
+  // Reports a client that waited for the server to speak first.
+  void report_silence() noexcept;
 
   Shard& shard_;
   Channel channel_;
@@ -61,6 +63,7 @@ class Connection {
   SteadyTime began_ = std::chrono::steady_clock::now();
   bool idle_ = true;
   bool broken_off_ = false;
+  bool gave_reason_ = false;
 };
 
 // Serves a connected socket. Call on the shard's loop, after counting the socket in

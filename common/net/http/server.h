@@ -40,6 +40,7 @@ struct Summary {
   std::string_view operation{};             // the row's name, or a label such as "unknown"
   std::string caller{};                     // verified by the signature; empty: anonymous
   std::string_view error{};                 // the API's code of the error, if it was one
+  std::string reason{};                     // explains the error in the log; holds no secret
   // "BUCKET", "BUCKET/KEY" or a disk. Empty for the service, or if only the operation can tell.
   std::string resource{};
   std::string rule{};  // the id of the fault rule that fired, or the limit that was hit
@@ -110,6 +111,8 @@ class Handler {
   // The body of the response to a request that did not parse or was refused before the handler.
   [[nodiscard]] virtual std::string refusal(int status, std::string_view why,
                                             std::string_view request_id, Headers& headers) = 0;
+  // The error code in that body, for the log; empty if it has none. Has static storage.
+  [[nodiscard]] virtual std::string_view refusal_code(int /*status*/) { return {}; }
 };
 
 // Passed to the Observer after every exchange, and before that for each part of a batch. The
@@ -125,6 +128,7 @@ struct ExchangeRecord {
   uint64_t request_bytes = 0;
   uint64_t response_bytes = 0;
   std::chrono::nanoseconds elapsed{};
+  bool first_reason = false;  // the first exchange of its connection whose summary has a reason
 };
 class Observer {
  public:
@@ -132,6 +136,9 @@ class Observer {
   virtual void connection_opened() noexcept = 0;
   virtual void connection_closed() noexcept = 0;
   virtual void exchange_done(const ExchangeRecord& record) noexcept = 0;
+  // A connection ended before its first request, in a way that suggests a client's mistake.
+  virtual void connection_failed(std::string_view /*peer*/, std::string_view /*error*/,
+                                 std::string_view /*reason*/) noexcept {}
 };
 
 struct ServerLimits {

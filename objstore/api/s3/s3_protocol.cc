@@ -6,6 +6,7 @@
 
 #include "common/base/codec/http_date.h"
 #include "common/base/parse.h"
+#include "common/gateway/advisor.h"
 #include "common/runtime/async/take_memory.h"
 #include "common/runtime/io/movable_clock.h"
 #include "objstore/api/s3/call/encryption_headers.h"
@@ -124,8 +125,14 @@ class S3Protocol::Handler final : public api::ObjectHandler {
     // Version 2 signs the bucket that the client meant, not the host.
     const bool other_bucket =
         api_error.code == code::kSignatureDoesNotMatch && parsed->query().has("AWSAccessKeyId");
-    if (other_bucket || may_mean_host(api_error.code)) {
-      api_error.message += unknown_host_hint(request_.head.headers.get("host"), service_.domains);
+    // A listing of objects at "/" has its bucket in the host.
+    const bool lacks_bucket =
+        parsed->level() == Level::kService && parsed->query().has("list-type");
+    if (other_bucket || may_mean_host(api_error.code) ||
+        (lacks_bucket && api_error.status == 400)) {
+      std::string hint = unknown_host_hint(request_.head.headers.get("host"), service_.domains);
+      if (!hint.empty()) gateway::add_sentence(api_error.message, hint);
+      request_.summary.reason = std::move(hint);
     }
     return api_error;
   }
@@ -205,7 +212,11 @@ class S3Protocol::Handler final : public api::ObjectHandler {
   }
 
   ResponseTask run_public() {
-    if (is_json_call(*parsed_)) co_return reject_json_call(*parsed_);
+    if (is_json_call(*parsed_)) {
+      request_.summary.error = "UnknownOperationException";
+      request_.summary.reason = kMissingServiceAdvice;
+      co_return reject_json_call(*parsed_);
+    }
     CO_TRY(check_preflight(request_.head.headers));
     Response response = empty_response(200);
     Result<Cors> cors = co_await allow_origin(response.head.headers);

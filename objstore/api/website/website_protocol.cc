@@ -250,6 +250,7 @@ class WebsiteProtocol::Handler final : public api::ObjectHandler {
     }
     Response response = document(*found);
     response.head.status = reported.status;
+    request_.summary.error = reported.code;
     add_error_headers(reported, response.head.headers);
     co_return std::move(response);
   }

@@ -33,7 +33,8 @@ Response reject_json_call(const ParsedRequest& request) {
   const std::string other(other_service_of(request.head()));
   response.body = R"({"__type":"UnknownOperationException","message":")" +
                   plain(request.head().headers.get(kTarget)) + ": this server has no such service" +
-                  (other.empty() ? "" : " (" + other + ")") + R"(."})";
+                  (other.empty() ? "" : " (" + other + ")") + ". " +
+                  std::string(kMissingServiceAdvice) + R"("})";
   return response;
 }
 

@@ -19,7 +19,7 @@ std::string unknown_host_hint(std::string_view host, std::span<const std::string
     return name == domain || name.ends_with("." + domain);
   });
   if (known) return {};
-  return " The host '" + name +
+  return "The host '" + name +
          "' is below no domain that this server knows, so the bucket was taken from the path. If "
          "'" +
          name.substr(0, dot) + "' is the bucket, start the server with --domain " +

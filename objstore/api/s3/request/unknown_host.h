@@ -7,7 +7,7 @@
 
 namespace strata::s3 {
 
-// A hint (" The host ...") to append to the error of a path-style request whose host looks like
+// A hint ("The host ...") to append to the error of a path-style request whose host looks like
 // BUCKET.DOMAIN. Empty for an IP address, a name without a dot, or a configured domain.
 [[nodiscard]] std::string unknown_host_hint(std::string_view host,
                                             std::span<const std::string> domains);
