@@ -15,7 +15,10 @@
 #include "common/base/codec/text.h"
 #include "common/base/codec/toml_reader.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "common/base/user_input.h"
+#include "strata/options/json_syntax.h"
+#include "strata/options/options.h"
 #include "strata/routes/volumes.h"
 
 namespace strata::app {
@@ -77,15 +80,6 @@ Error bad_init(std::string text) {
   return {Code::kInvalidArgument, std::move(text)};
 }
 
-// The parser's own text is left out: it may quote a secret.
-std::string json_syntax_error(std::string_view text, const Error& error) {
-  const std::optional<size_t> fault = codec::find_json_error(text, kInitJson);
-  if (!fault) return error.message;
-  const std::string_view before = text.substr(0, *fault);
-  return fmt::format("line {}: not valid JSON{}", std::ranges::count(before, '\n') + 1,
-                     trim_lines(before).ends_with(',') ? " after a comma" : "");
-}
-
 // JSON if it begins with a brace, else TOML.
 Result<json> parse_document(std::string_view text, std::string_view name) {
   if (text.size() > kInitBytesMax) {
@@ -94,7 +88,9 @@ Result<json> parse_document(std::string_view text, std::string_view name) {
   if (trim_lines(text).starts_with('{')) {
     Result<json> document = codec::parse_json(text, kInitJson);
     if (document.ok()) return document;
-    return bad_init(fmt::format("{}: {}", name, json_syntax_error(text, document.error())));
+    const std::string syntax = json_syntax_error(text, kInitJson);
+    return bad_init(
+        fmt::format("{}: {}", name, syntax.empty() ? document.error().message : syntax));
   }
   const auto parsed = codec::parse_toml(text);
   if (const auto* const fault = std::get_if<codec::TomlError>(&parsed)) {
@@ -123,7 +119,13 @@ json public_read_policy(const std::string& bucket) {
 Result<std::string> cors_document(const json& cors) {
   if (cors.is_object()) return codec::aws_json_to_xml("CORSConfiguration", cors);
   if (!cors.is_array()) return bad_init("a list of origins, or AWS's CORSRules");
-  const json rule = {{"AllowedOrigins", cors},
+  // A browser's origin never ends with a slash.
+  json origins = cors;
+  for (json& origin : origins) {
+    std::string* const text = origin.get_ptr<std::string*>();
+    if (text != nullptr && text->ends_with('/')) text->pop_back();
+  }
+  const json rule = {{"AllowedOrigins", origins},
                      {"AllowedMethods", {"GET", "HEAD", "PUT", "POST", "DELETE"}},
                      {"AllowedHeaders", {"*"}},
                      {"ExposeHeaders", {"ETag", "x-amz-version-id"}},
@@ -181,7 +183,21 @@ Status plan_notification(InitNotifications& planned, const NotificationEntry& en
   return {};
 }
 
+InitBucket named_in(const BucketEntry& entry) {
+  InitBucket bucket{entry.name, entry.object_lock};
+  for (const auto& [key, named] : {std::pair{"versioning", entry.versioning.has_value()},
+                                   {"policy", !entry.policy.is_null() || !entry.open.empty()},
+                                   {"cors", !entry.cors.is_null()},
+                                   {"lifecycle", !entry.lifecycle.is_null()},
+                                   {"website", !entry.website.is_null()},
+                                   {"tags", entry.tags.has_value()}}) {
+    if (named) bucket.settings.emplace_back(key);
+  }
+  return bucket;
+}
+
 Status plan_entry(InitPlan& plan, const BucketEntry& entry) {
+  plan.bucket_entries.push_back(named_in(entry));
   BucketCalls calls(plan, entry.name);
   InitCall& made = calls.add("", "PUT", "", "");
   made.fine = "BucketAlreadyOwnedByYou";
@@ -241,7 +257,12 @@ Status plan_entry(InitPlan& plan, const UserEntry& entry) {
     return bad_init("it needs the key 'secret_key'");
   }
   user.secret_key = entry.secret_key.value_or("");
+  for (const std::string& bucket : entry.buckets) {
+    if (!bucket.starts_with("arn:") && bucket.find("://") == std::string::npos) continue;
+    return bad_init(fmt::format("'buckets' takes the name of a bucket alone, not '{}'", bucket));
+  }
   const auto add_policy = [&](const char* name, const std::string& document) {
+    user.inline_policies.emplace_back(name);
     InitCall& call = plan.user_policies.emplace_back();
     call.what = "user " + user.name + ", policy";
     call.method = "POST";
@@ -285,10 +306,27 @@ Status plan_each(Plan& plan, const std::string& kind, const std::vector<json>& l
     const Result<std::string> name = codec::json_string(item, "name");
     const std::string what =
         name.ok() ? fmt::format("{} {}", kind, *name) : fmt::format("an entry of '{}s'", kind);
-    if (!item.is_object()) return bad_init(what + " must be a table of keys");
+    if (!item.is_object()) {
+      return bad_init(what + " must be a table of keys" +
+                      (is_one_of(kind, {"bucket", "volume"})
+                           ? "; a list of names belongs in the file of --config"
+                           : ""));
+    }
     const Result<Entry> entry = codec::read_json<Entry>(item, codec::UnknownMembers::kRefuse);
     const Status planned = entry.ok() ? plan_entry(plan, *entry) : Status(entry.error());
     if (!planned.ok()) return planned.error().with_context(what);
+  }
+  return {};
+}
+
+Status check_not_configuration(const json& tree, std::string_view name) {
+  for (const auto& member : tree.items()) {
+    if (is_one_of(member.key(), {"buckets", "volumes"}) || !find_option_by_key(member.key()))
+      continue;
+    return bad_init(
+        fmt::format("{}: '{}' is an option of the server, so it belongs in the file of "
+                    "--config, not in that of --init",
+                    name, member.key()));
   }
   return {};
 }
@@ -297,6 +335,7 @@ Status plan_each(Plan& plan, const std::string& kind, const std::vector<json>& l
 
 Result<InitPlan> read_init_document(std::string_view text, std::string_view name) {
   TRY_ASSIGN(const json tree, parse_document(text, name));
+  TRY(check_not_configuration(tree, name));
   const auto document = codec::read_json<InitDocument>(tree, codec::UnknownMembers::kRefuse);
   if (!document.ok()) return document.error().with_context(name);
   InitPlan plan;

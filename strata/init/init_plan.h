@@ -34,8 +34,16 @@ struct InitUser {
   std::string name;
   std::string access_key;  // both or neither
   std::string secret_key;
-  std::string secret_key_file;        // instead of secret_key; relative to the document
-  std::vector<std::string> policies;  // managed policies, by name or ARN
+  std::string secret_key_file;                    // instead of secret_key; relative to the document
+  std::vector<std::string> policies;              // managed policies, by name or ARN
+  std::vector<std::string_view> inline_policies;  // the names of those that the plan puts
+};
+
+// What a bucket's entry names, to compare it with a bucket that exists.
+struct InitBucket {
+  std::string name;
+  bool object_lock = false;
+  std::vector<std::string_view> settings{};  // keys of the entry; "public" counts as "policy"
 };
 
 struct InitVolume {
@@ -78,6 +86,7 @@ struct InitNotifications {
 
 // The members are in execution order.
 struct InitPlan {
+  std::vector<InitBucket> bucket_entries;
   std::vector<InitCall> buckets;
   std::vector<InitQueue> queues;
   std::vector<InitTopic> topics;

@@ -3,8 +3,6 @@
 
 #include <fmt/format.h>
 
-#include <filesystem>
-
 #include "common/auth/sigv4/client.h"
 #include "common/base/codec/text.h"
 #include "common/base/codec/xml.h"
@@ -14,9 +12,9 @@
 #include "common/gateway/web_server.h"
 #include "common/net/http/client.h"
 #include "common/runtime/io/movable_clock.h"
-#include "common/runtime/io/text_file.h"
 #include "objstore/object/run_once.h"
 #include "objstore/services/iam/user_admin.h"
+#include "strata/init/init_differences.h"
 #include "strata/init/init_events.h"
 #include "strata/init/init_plan.h"
 #include "strata/init/init_uploads.h"
@@ -101,7 +99,8 @@ Status Init::carry_out(const InitCall& call) const {
     message = error.child_text("Message");
   }
   if (!call.fine.empty() && code == call.fine) return {};
-  return Error(Code::kInvalidArgument, fmt::format("{}: {} ({})", call.what, message, code));
+  return Error(code_of_refusal(response.status),
+               fmt::format("{}: {} ({})", call.what, message, code));
 }
 
 Status Init::add_user(const InitUser& user, const std::string& folder) const {
@@ -110,12 +109,7 @@ Status Init::add_user(const InitUser& user, const std::string& folder) const {
   wanted.name = user.name;
   wanted.policies = user.policies;
   wanted.access_key = user.access_key;
-  wanted.secret = user.secret_key;
-  if (!user.secret_key_file.empty()) {
-    const std::filesystem::path file =
-        folder / std::filesystem::path(expand_home(user.secret_key_file));
-    TRY_ASSIGN(wanted.secret, io::read_secret_file(deps_.files, file.string()));
-  }
+  TRY_ASSIGN(wanted.secret, secret_of(user, folder, deps_.files));
   const Result<iam::User> made =
       deps_.access.loops.run(iam::make_user(deps_.access.directory, std::move(wanted),
                                             deps_.access.clock.wall_now(), deps_.access.random));
@@ -130,19 +124,16 @@ Status Init::add_volume(const InitVolume& volume) const {
   return made.error().with_context("volume " + volume.name);
 }
 
-bool is_document(const std::string& init) {
-  return init.find('\n') != std::string::npos || trim_lines(init).starts_with('{');
-}
-
 }  // namespace
 
 Status run_init(const std::string& init, const InitDeps& deps) {
   std::string text = init;
   std::string name = "the document of --init";
   std::string folder = ".";
-  if (!is_document(init)) {
-    TRY_ASSIGN(const ByteVector bytes, io::read_file(deps.files, init, kInitBytesMax));
-    text = to_string(bytes);
+  if (!is_init_text(init)) {
+    const Result<ByteVector> bytes = io::read_file(deps.files, init, kInitBytesMax);
+    if (!bytes.ok()) return Error(Code::kInvalidArgument, "--init: " + bytes.error().message);
+    text = to_string(*bytes);
     name = init;
     folder = io::parent_path(init);
   }
@@ -150,12 +141,16 @@ Status run_init(const std::string& init, const InitDeps& deps) {
   const std::string done_path = io::join_path(deps.data, kDoneFile);
   const auto done = io::read_file(deps.files, done_path, 2 * digest.size());
   const object::RunOnce once{deps.access.objects, deps.access.loops, "set-up", digest};
+  const Result<InitPlan> read = read_init_document(decode_text_file(text), name);
   if (done.ok() && as_text(*done) == digest && !deps.again && !deps.replace) {
     once.record_if_missing();
+    if (read.ok()) warn_about_changed_files(*read, folder, done_path, deps);
     return {};
   }
 
-  TRY_ASSIGN(const InitPlan plan, read_init_document(decode_text_file(text), name));
+  if (!read.ok()) return read.error();
+  const InitPlan& plan = *read;
+  if (!deps.again) warn_about_stale_objects(plan, folder, deps);
   const std::string socket = io::join_path(deps.data, "init.sock");
   TRY_ASSIGN(async::Listener listener, async::Listener::unix_socket(socket, 0600));
   metrics::Registry registry;  // not the server's, which would outlive the listener's gauges
@@ -168,7 +163,8 @@ Status run_init(const std::string& init, const InitDeps& deps) {
   (void)deps.files.remove_file(socket);  // the next start would replace it
   if (!made.ok()) return made.error().with_context(name);
   if (deps.replace) return {};
-  log::info("init.done", {{"buckets", plan.buckets.size()},
+  if (!deps.again) warn_about_kept_state(plan, folder, deps);
+  log::info("init.done", {{"buckets", plan.bucket_entries.size()},
                           {"users", plan.users.size()},
                           {"volumes", plan.volumes.size()}});
   return io::write_file_atomic(deps.files, done_path, as_bytes(digest));

@@ -16,9 +16,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// A larger file goes up in parts of this size.
-constexpr uint64_t kPartBytes = 32 * kMiB;
-
 constexpr auto kMediaTypes = std::to_array<std::pair<std::string_view, std::string_view>>({
     {".css", "text/css"},          {".csv", "text/csv"},        {".gif", "image/gif"},
     {".htm", "text/html"},         {".html", "text/html"},      {".ico", "image/x-icon"},
@@ -52,7 +49,7 @@ class Upload {
     if (!in_) return Error(Code::kIo, "cannot read " + file_.string());
     TRY_ASSIGN(const http::ClientResponse there, call("HEAD", "", ""));
     if (there.status == 200 && !replace) return {};
-    if (size > kPartBytes) return in_parts(size);
+    if (size > kInitPartBytes) return in_parts(size);
     TRY_ASSIGN(std::string body, next(size));
     return succeeded(call("PUT", "", std::move(body)));
   }
@@ -77,7 +74,7 @@ class Upload {
   [[nodiscard]] Status succeeded(const Result<http::ClientResponse>& response) const {
     if (!response.ok()) return response.error();
     if (response->status < 300) return {};
-    return Error(Code::kInvalidArgument,
+    return Error(code_of_refusal(response->status),
                  fmt::format("{} could not be stored: {}", file_.string(), response->body));
   }
   Status in_parts(uint64_t size);
@@ -95,8 +92,8 @@ Status Upload::in_parts(uint64_t size) {
   const std::string id = codec::uri_encode(response.child_text("UploadId"), true);
   codec::XmlWriter list("CompleteMultipartUpload", "http://s3.amazonaws.com/doc/2006-03-01/");
   uint64_t number = 0;
-  for (uint64_t at = 0; at < size; at += kPartBytes) {
-    TRY_ASSIGN(std::string part, next(std::min(kPartBytes, size - at)));
+  for (uint64_t at = 0; at < size; at += kInitPartBytes) {
+    TRY_ASSIGN(std::string part, next(std::min(kInitPartBytes, size - at)));
     // This client does not see the ETag headers, so they are taken from the listing of parts.
     TRY(succeeded(
         call("PUT", fmt::format("partNumber={}&uploadId={}", ++number, id), std::move(part))));
@@ -121,8 +118,7 @@ Status Upload::in_parts(uint64_t size) {
 
 }  // namespace
 
-Status upload_folder(const InitUpload& upload, const std::string& folder, bool replace,
-                     const SendCall& send) {
+Result<std::vector<InitFile>> files_to_upload(const InitUpload& upload, const std::string& folder) {
   const fs::path root = fs::path(folder) / upload.folder;
   std::error_code error;
   std::vector<fs::path> files;
@@ -145,11 +141,22 @@ Status upload_folder(const InitUpload& upload, const std::string& folder, bool r
                  fmt::format("cannot read {}: {}", root.string(), error.message()));
   }
   std::ranges::sort(files);
+  std::vector<InitFile> found;
   for (const fs::path& file : files) {
     const std::string key = upload.prefix + file.lexically_relative(root).generic_string();
     const uint64_t size = fs::file_size(file, error);
     if (error) return Error(Code::kIo, fmt::format("{}: {}", file.string(), error.message()));
-    TRY(Upload(send, upload.bucket, key, file).run(size, replace));
+    found.push_back({file.string(), key, size});
+  }
+  return found;
+}
+
+Status upload_folder(const InitUpload& upload, const std::string& folder, bool replace,
+                     const SendCall& send) {
+  TRY_ASSIGN(const std::vector<InitFile> files, files_to_upload(upload, folder));
+  for (const InitFile& file : files) {
+    const fs::path path = file.path;
+    TRY(Upload(send, upload.bucket, file.key, path).run(file.size_bytes, replace));
   }
   return {};
 }

@@ -9,6 +9,7 @@
 
 #include "common/base/strings.h"
 #include "common/base/user_input.h"
+#include "common/net/http/site.h"
 #include "strata/options/listener_table.h"
 
 namespace strata::app {
@@ -50,6 +51,23 @@ std::string usual_address(const OptionSpec& option, std::string_view address) {
     if (address.ends_with('/')) address.remove_suffix(1);
   }
   return ascii_lower(address);
+}
+
+// "s3.test" of "http://*.s3.test:9000/".
+std::string usual_domain(std::string_view name) {
+  if (const size_t scheme = name.find("://"); scheme != std::string_view::npos) {
+    name.remove_prefix(scheme + 3);
+  }
+  if (name.ends_with('/')) name.remove_suffix(1);
+  if (name.starts_with("*.")) name.remove_prefix(1);
+  if (name.starts_with('.')) name.remove_prefix(1);
+  return std::string(http::without_port(name));
+}
+
+// As browsers send it: in lower case, and without a slash at its end.
+std::string usual_origin(std::string_view origin) {
+  if (origin.ends_with('/') && !origin.ends_with("://")) origin.remove_suffix(1);
+  return ascii_lower(origin);
 }
 
 std::string usual_word(const OptionSpec& option, std::string_view typed) {
@@ -95,6 +113,9 @@ std::string normalize_value(const OptionSpec& option, const std::string& value) 
   const bool may_be_off = is_one_of(kind, {"HOST:PORT", "TIME", "ORIGIN", "LEVEL"}) ||
                           is_one_of(option.name, {"console", "sigv2", "nbd-tls", "nbd-socket"});
   if (may_be_off && parse_switch(typed) == false) return "off";
+  if (option.name == "nbd-socket" && typed != "1" && parse_switch(typed) == true) return "on";
+  if (option.name == "domain") return usual_domain(typed);
+  if (option.name == "cors") return usual_origin(typed);
   if (is_one_of(kind, {"DIR", "FILE", "PATH"})) return normalize_path(value);
   if (kind == "HOST:PORT") return usual_address(option, typed);
   if (is_one_of(kind, {"MODE", "ENGINE", "SERVER", "WHERE", "LEVEL", "FORMAT"})) {

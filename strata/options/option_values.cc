@@ -151,6 +151,7 @@ Status apply_io(ServeOptions& into, Values values) {
 
 Status apply_region(ServeOptions& into, Values values) {
   const std::string& region = values.front();
+  if (is_one_of(region, {"any", "*", "off", "none"})) return {};
   const bool good = region.size() <= 64 && std::all_of(region.begin(), region.end(), [](char c) {
                       return is_lower(c) || is_digit(c) || c == '-';
                     });
@@ -200,7 +201,9 @@ Status apply_cors(ServeOptions& into, Values values) {
   into.cors_origins.clear();
   if (values.size() == 1 && values.front() == "off") return {};
   for (const std::string& origin : values) {
-    const bool good = origin == "*" || origin.find("://") != std::string::npos;
+    const size_t scheme = origin.find("://");
+    const bool good = origin == "*" || (scheme != std::string::npos &&
+                                        origin.find('/', scheme + 3) == std::string::npos);
     if (!good || std::count(origin.begin(), origin.end(), '*') > 1) {
       return bad_value(
           fmt::format("'{}' is not an origin, as in https://example.com or "
@@ -277,7 +280,12 @@ Status apply_domains(ServeOptions& into, Values values) {
   if (values.size() > kListItemsMax)
     return bad_value(fmt::format("more than {} names", kListItemsMax));
   into.domains.clear();
-  for (const std::string& name : values) into.domains.push_back(ascii_lower(name));
+  for (const std::string& name : values) {
+    if (name.find_first_of("/* ") != std::string::npos) {
+      return bad_value(fmt::format("'{}' is not a host name, as in s3.example.com", name));
+    }
+    into.domains.push_back(ascii_lower(name));
+  }
   return {};
 }
 
@@ -319,18 +327,25 @@ Status apply_buckets(ServeOptions& into, Values values) {
   into.buckets.clear();
   into.public_buckets.clear();
   for (const std::string& item : values) {
+    if (item.find("://") != std::string::npos) {
+      return bad_value(fmt::format("'{}' is a URL: give the name of the bucket alone", item));
+    }
     const size_t colon = item.find(':');
     const std::string name = item.substr(0, colon);
     into.buckets.push_back(name);
     if (colon == std::string::npos) continue;
     const std::string access = ascii_lower(item.substr(colon + 1));
     using enum PublicAccess;
+    const PublicAccess earlier = into.public_buckets[name];
     const Status known =
         choose(into.public_buckets[name], Values(&access, 1),
                {{"public", kRead}, {"public-write", kWrite}, {"public-upload", kUpload}});
     if (!known.ok()) {
       return bad_value(fmt::format(
           "'{}' is not NAME, NAME:public, NAME:public-write or NAME:public-upload", item));
+    }
+    if (earlier != kNone && earlier != into.public_buckets[name]) {
+      return bad_value(fmt::format("the bucket {} is named with two kinds of access", name));
     }
   }
   return {};

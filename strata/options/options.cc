@@ -2,6 +2,7 @@
 #include "strata/options/options.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <thread>
@@ -16,6 +17,7 @@
 #include "strata/options/memory_bound.h"
 #include "strata/options/normalize.h"
 #include "strata/options/option_values.h"
+#include "strata/options/option_warnings.h"
 
 namespace strata::app {
 namespace {
@@ -121,6 +123,25 @@ Status derive_other_clouds(ServeOptions& options) {
   return {};
 }
 
+// Refuses what would become a file with an odd name. A path that exists is always accepted.
+Status check_path(const OptionSpec& option, const std::string& value) {
+  if (!is_one_of(option.value_name, {"DIR", "FILE", "PATH"})) return {};
+  if (::access(value.c_str(), F_OK) == 0 || (option.name == "init" && is_init_text(value)))
+    return {};
+  if (value.starts_with("--")) {
+    return bad_value(fmt::format("its value is missing before '{}'", value));
+  }
+  if (value.find("://") != std::string::npos) {
+    return bad_value("it takes a path on this machine, not a URL");
+  }
+  if (option.name == "nbd-socket" && value.find('/') == std::string::npos &&
+      (parse_u64(value) || parse_host_port(value).ok())) {
+    return bad_value(
+        fmt::format("'{}' is not the path of a socket; --nbd takes an address", value));
+  }
+  return {};
+}
+
 Status derive(ServeOptions& options) {
   if (options.data.empty()) return bad_value("--data: the name of the data folder is empty");
   options.drives_given = !options.drives.empty();
@@ -141,7 +162,7 @@ Status derive(ServeOptions& options) {
   TRY(derive_other_clouds(options));
   if (options.kms_key_file.empty()) options.kms_key_file = io::join_path(options.data, "keys");
   derive_memory(options);
-  if (!options.nbd_socket) {
+  if (!options.nbd_socket || *options.nbd_socket == "on") {
     options.nbd_socket = io::join_path(options.data, "nbd.sock");
   } else if (*options.nbd_socket == "off") {
     options.nbd_socket.reset();
@@ -202,11 +223,27 @@ std::optional<size_t> find_option_by_key(std::string_view key) noexcept {
   return std::nullopt;
 }
 
+void log_option_warning(const OptionWarning& warning) {
+  log::warning("option.check", {{"option", warning.option}, {"note", warning.note}});
+}
+
+Error blame_option(Error error) {
+  using enum Code;
+  if (is_one_of(error.code, std::array{kInvalidArgument, kNotFound, kTooLarge})) {
+    error.reason = kBadOptionReason;
+  }
+  return error;
+}
+
 Error listen_error(const Error& error, std::string_view option) {
   return Error(
       error.code, error.reason,
       fmt::format("{}; stop what listens there, or name another address with --{} HOST:PORT",
                   error.message, option));
+}
+
+bool is_init_text(std::string_view value) noexcept {
+  return value.find('\n') != std::string_view::npos || trim_lines(value).starts_with('{');
 }
 
 std::vector<std::string> split_list(std::string_view text) {
@@ -308,6 +345,9 @@ Result<ServeOptions> OptionValues::resolve() const {
                                      origin(i), kOptionBytesMax));
       }
       value = normalize_value(option_table()[i], value);
+      if (const Status path = check_path(option_table()[i], value); !path.ok()) {
+        return path.error().with_context(origin(i));
+      }
     }
     if (const Status applied = option_table()[i].apply(options, values); !applied.ok()) {
       return applied.error().with_context(origin(i));
@@ -317,6 +357,7 @@ Result<ServeOptions> OptionValues::resolve() const {
   if (options.temporary && given("testing").empty() && options.only_loopback()) {
     options.testing = true;
   }
+  options.warnings = find_option_warnings(*this, options);
   return options;
 }
 

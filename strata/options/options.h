@@ -69,6 +69,13 @@ enum class SignatureV2 : uint8_t { kOff, kUrls, kOn };
 // everybody.
 enum class ConsoleUse : uint8_t { kOff, kOn, kInsecure };
 
+// An option that is accepted, but does not do what was probably meant.
+struct OptionWarning {
+  std::string option;  // as it was given: "--nbd-memory", "STRATA_NBD_MEMORY"
+  std::string note;
+};
+void log_option_warning(const OptionWarning& warning);
+
 // The options, parsed and complete. A listener that is absent is switched off.
 struct ServeOptions {
   std::string data;
@@ -158,6 +165,7 @@ struct ServeOptions {
   notifications::Webhooks webhooks;          // secret: never printed
   std::string sqs_endpoint;                  // a URL; empty: the built-in queues get the events
   std::string pubsub_endpoint;               // a URL; empty: none
+  std::vector<OptionWarning> warnings;       // for the log, once it has started
 
   // "ceph:POOL", or `of_drives` if the objects are on this machine.
   [[nodiscard]] std::string store_name(std::string_view of_drives) const {
@@ -214,6 +222,8 @@ class OptionValues {
   [[nodiscard]] const std::vector<std::string>& given(std::string_view key) const;
   // Whether that came from another server's variable.
   [[nodiscard]] bool is_foreign(std::string_view key) const;
+  // Where the option's value came from, for messages: "--memory", "STRATA_MEMORY".
+  [[nodiscard]] std::string origin(size_t option) const;
   // Parses everything and derives what was left open. kInvalidArgument says where the bad value
   // came from and what would be good.
   [[nodiscard]] Result<ServeOptions> resolve() const;
@@ -225,7 +235,6 @@ class OptionValues {
     bool given = false;
     std::string variable{};  // of kForeign
   };
-  [[nodiscard]] std::string origin(size_t option) const;
   std::array<Entry, kOptionCount> entries_;
 };
 
@@ -241,8 +250,16 @@ class OptionValues {
 // "off", "optional" or "required", as --nbd-tls takes it.
 [[nodiscard]] std::string_view nbd_tls_name(nbd::TlsMode mode) noexcept;
 
+// Marks a failed start as the fault of an option or of its file, if the error's code allows that
+// reading. The program then exits with the status for wrong usage.
+inline constexpr std::string_view kBadOptionReason = "bad_option";
+[[nodiscard]] Error blame_option(Error error);
+
 // Adds to a listen error the option that sets another address.
 [[nodiscard]] Error listen_error(const Error& error, std::string_view option);
+
+// Whether the value of --init is the document itself: it has a line break or begins with a brace.
+[[nodiscard]] bool is_init_text(std::string_view value) noexcept;
 
 // "a,b , c" -> a b c; empty items are dropped.
 [[nodiscard]] std::vector<std::string> split_list(std::string_view text);

@@ -4,6 +4,7 @@
 #include <toml++/toml.h>
 
 #include "common/base/codec/toml_reader.h"
+#include "common/base/strings.h"
 #include "common/base/user_input.h"
 #include "common/runtime/io/text_file.h"
 #include "strata/options/normalize.h"
@@ -53,6 +54,11 @@ Result<std::vector<std::string>> values_of(std::string_view file, const OptionSp
   return values;
 }
 
+bool is_init_entry(std::string_view key, const toml::node& node) {
+  return is_one_of(key, {"users", "objects", "queues", "topics"}) ||
+         (is_one_of(key, {"buckets", "volumes"}) && node.is_array_of_tables());
+}
+
 std::string unknown_key(std::string_view key) {
   std::vector<std::string> keys;
   for (const OptionSpec& option : option_table()) keys.push_back(option.key());
@@ -69,12 +75,23 @@ Status read_toml(std::string_view text, std::string_view name, OptionValues& int
                  fmt::format("{} is larger than {}; a configuration is a few lines", name,
                              format_size(kConfigBytesMax)));
   }
+  if (trim_lines(text).starts_with('{')) {
+    return Error(
+        Code::kInvalidArgument,
+        fmt::format("{} is JSON, and --config takes TOML; give an init file to --init", name));
+  }
   const auto parsed = codec::parse_toml(text);
   if (const auto* const fault = std::get_if<codec::TomlError>(&parsed)) {
     return Error(Code::kInvalidArgument,
                  fmt::format("{}, line {}: not valid TOML: {}", name, fault->line, fault->why));
   }
   for (const auto& [key, node] : std::get<toml::table>(parsed)) {
+    if (is_init_entry(key.str(), node)) {
+      return bad_entry(name, node.source(),
+                       fmt::format("[[{}]] belongs in an init file: give that to --init, not to "
+                                   "--config",
+                                   key.str()));
+    }
     const std::optional<size_t> option = find_option_by_key(key.str());
     if (!option) {
       return bad_entry(name, node.source(), unknown_key(key.str()));

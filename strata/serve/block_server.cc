@@ -37,8 +37,8 @@ Status ensure_volume(volume::Catalog& catalog, const VolumeOption& spec) {
   }
   if (there.error().code != Code::kNotFound) return there.error();
   const Result<volume::VolumeInfo> made = catalog.create(spec.name, spec.size_bytes);
-  if (!made.ok()) return made.error().with_context(fmt::format("cannot make volume {}", spec.name));
-  return {};
+  if (made.ok()) return {};
+  return blame_option(made.error().with_context(fmt::format("cannot make volume {}", spec.name)));
 }
 
 // What is missing for volumes on Ceph: the option, and perhaps the library.

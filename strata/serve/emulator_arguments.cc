@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <span>
@@ -104,8 +105,13 @@ Status read_flags(std::span<const Flag> known, const std::vector<std::string>& w
     if (const size_t equals = word.find('='); equals != std::string::npos) {
       value = word.substr(equals + 1);
     } else if (flag->has_value) {
-      if (++at == words.size()) return bad_flag(word, "needs a value");
+      if (++at == words.size() || find_flag(known, words[at]) != nullptr) {
+        return bad_flag(word, "needs a value");
+      }
       value = words[at];
+    }
+    if (!flag->has_value && !parse_switch(value).has_value()) {
+      return bad_flag(word, "is a switch: it is true or false");
     }
     if (flag->has_value || parse_switch(value) != false) into[std::string(flag->name)] = value;
   }
@@ -143,6 +149,10 @@ class Translation {
   }
   void pass(std::string_view flag, std::string_view key) {
     if (has(flag)) set(key, value(flag));
+  }
+  void warn_if(bool applies, std::string_view flag, std::string note) {
+    if (!applies || !has(flag)) return;
+    command.arguments.warnings.push_back({std::string(flag), std::move(note)});
   }
   // The listen address. Defaults come from `own_variable`, which the container images set.
   [[nodiscard]] std::string address(const char* own_variable, std::string_view host_flag,
@@ -184,6 +194,16 @@ Result<nlohmann::json> azurite_users(const std::string& accounts, ServeArguments
   return users;
 }
 
+void warn_about_fake_gcs_flags(Translation& to, std::string_view scheme) {
+  to.warn_if(scheme == "https" || (scheme == "http" && to.has("port")), "port-http",
+             "a second port needs -scheme both");
+  to.warn_if(scheme == "http", "cert-location", "it has no effect with -scheme http");
+  to.warn_if(to.command.in_memory, "filesystem-root", "nothing is kept there with -backend memory");
+  std::error_code unknown;
+  to.warn_if(!to.value("data").empty() && !std::filesystem::is_directory(to.value("data"), unknown),
+             "data", to.value("data") + " is not a folder, so no buckets are loaded");
+}
+
 // FAKE_GCS_PORT_HTTP stands for -port-http.
 Flags fake_gcs_variables(const GetVariable& variable) {
   Flags flags;
@@ -213,10 +233,13 @@ Result<EmulatorCommand> translate_azurite(const std::vector<std::string>& words,
   if (to.has("silent")) to.set("log_level", "warning");
   if (to.has("debug")) to.set("log_level", "debug");
   to.command.in_memory = to.has("inMemoryPersistence");
+  to.warn_if(to.command.in_memory, "location", "nothing is kept there with --inMemoryPersistence");
   ServeArguments& arguments = to.command.arguments;
   arguments.emulator.program = EmulatorProgram::kAzurite;
   const auto queue = parse_host_port(to.address("STRATA_AZURE", "queueHost", "queuePort", 10001));
   const auto table = parse_host_port(to.address("STRATA_AZURE", "tableHost", "tablePort", 10002));
+  to.warn_if(!queue.ok(), "queuePort", "it is not a port, so none is opened");
+  to.warn_if(!table.ok(), "tablePort", "it is not a port, so none is opened");
   if (queue.ok()) arguments.emulator.azure_queue = *queue;
   if (table.ok()) arguments.emulator.azure_table = *table;
   // Azurite has no block on public containers.
@@ -266,6 +289,7 @@ Result<EmulatorCommand> translate_fake_gcs(const std::vector<std::string>& words
   }
   to.command.in_memory = backend == "memory";
   to.pass("filesystem-root", "data");
+  warn_about_fake_gcs_flags(to, scheme);
   const std::string level = ascii_lower(to.value("log-level"));
   if (level == "trace") {
     to.set("log_level", "debug");

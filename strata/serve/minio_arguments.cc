@@ -98,6 +98,14 @@ Result<std::vector<std::string>> expand_folders(const std::vector<std::string>& 
 
 Status translate(const MinioCommand& command, ServeArguments& into) {
   TRY_ASSIGN(const std::vector<std::string> folders, expand_folders(command.folders));
+  const auto warn_if_given = [&into](std::string_view key, const char* option, bool applies) {
+    if (!applies || into.values.at(find_option_by_key(key).value()).empty()) return;
+    into.warnings.push_back({option, fmt::format("it has no effect beside --{}", key)});
+  };
+  warn_if_given("data", "FOLDER", folders.size() == 1);
+  warn_if_given("drive", "each FOLDER after the first", folders.size() > 1);
+  warn_if_given("s3", "--address", command.address != MinioCommand().address);
+  warn_if_given("admin", "--console-address", !command.console_address.empty());
   if (!folders.empty()) set_unless_given(into, "data", {folders.front()});
   if (folders.size() > 1) {
     std::vector<std::string> drives;

@@ -37,7 +37,7 @@ async::Task<Status> ensure_buckets(object::ObjectStore& objects, const ServeOpti
       log::warning("bucket", {{"name", name}, {"error", made.error().to_string()}});
       continue;
     }
-    co_return made.error().with_context(fmt::format("cannot make bucket {}", name));
+    co_return blame_option(made.error().with_context(fmt::format("cannot make bucket {}", name)));
   }
   co_return Status();
 }

@@ -10,7 +10,9 @@
 #include "common/base/thread.h"
 #include "common/gateway/journal.h"
 #include "common/runtime/io/text_file.h"
+#include "objstore/object/records/names.h"
 #include "strata/base/git_ignore.h"
+#include "strata/options/json_syntax.h"
 #include "strata/serve/operations.h"
 #include "strata/serve/ports.h"
 #include "strata/serve/process.h"
@@ -23,6 +25,18 @@ constexpr size_t kPoolThreads = 16;
 // The memory of an idle server, and that of the indexes' write buffers under load.
 constexpr uint64_t kProgramBytes = 48 * kMiB + gateway::Journal::kMemoryBytes;
 constexpr uint64_t kIndexWritesLikely = 64 * kMiB;
+
+Status check_profile_choice(const std::string& choice) {
+  const size_t equals = choice.find('=');
+  if (equals == std::string::npos) return {};
+  const std::string what = "--object-profile " + choice;
+  if (choice.ends_with('='))
+    return Error(Code::kInvalidArgument, what + ": the profile is missing");
+  const std::string bucket = choice.substr(0, equals);
+  const Status named =
+      bucket == faults::kEveryBucket ? Status() : object::check_bucket_name(bucket);
+  return named.ok() ? named : named.error().with_context(what);
+}
 
 }  // namespace
 
@@ -41,6 +55,11 @@ Status Runtime::choose_profiles() {
     own = io::read_text_file(files, options.profile_file, codec::kJsonRequestBytesMax);
   }
   if (!own.ok()) return Error(Code::kInvalidArgument, "--profile-file: " + own.error().message);
+  const std::string syntax = own->empty() ? "" : json_syntax_error(*own, codec::kOwnJson);
+  if (!syntax.empty()) {
+    return Error(Code::kInvalidArgument, "--profile-file: " + options.profile_file + ": " + syntax);
+  }
+  for (const std::string& choice : options.object_profiles) TRY(check_profile_choice(choice));
   return emulator.choose_profiles(options.object_profiles, *own);
 }
 

@@ -75,7 +75,11 @@ Status ScriptSetup::find_scripts() {
       return Error(Code::kInvalidArgument, "--init-scripts: " + named + " is not a folder");
     }
     TRY_ASSIGN(const bool has_stages, scripts_.add_stages(named));
-    return has_stages ? Status() : scripts_.add_folder(InitStage::kReady, named);
+    if (!has_stages) TRY(scripts_.add_folder(InitStage::kReady, named));
+    if (scripts_.progress().scripts.empty()) {
+      log_option_warning({"--init-scripts", named + " has no script: only *.sh and *.py are run"});
+    }
+    return {};
   }
   if (options_.like != Like::kLocalStack) return {};
   TRY(scripts_.add_stages(kLocalStackScripts));

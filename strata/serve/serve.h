@@ -36,6 +36,7 @@ struct ServeArguments {
   bool self_signed = false;  // TLS with a certificate that is made in the data folder
   // Flags that were accepted and change nothing here; the log names them.
   std::vector<std::string> without_effect;
+  std::vector<OptionWarning> warnings;  // about arguments that others override
 };
 
 // --config and every option of the table.

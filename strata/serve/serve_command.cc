@@ -78,6 +78,7 @@ void warn_about_settings(const ServeArguments& arguments, const MinioVariables& 
   };
   warn("minio.variables", minio.unused(arguments.of_minio),
        "set, and without effect in this program");
+  std::ranges::for_each(arguments.warnings, log_option_warning);
   warn("emulator.flags", arguments.without_effect, "this program lacks what they configure");
 }
 
@@ -100,6 +101,11 @@ Status use_self_signed(io::FileSystem& files, ServeOptions& options) {
 ExitCode fail(const Error& error, ExitCode code) {
   print_error(error.message);
   return code;
+}
+
+ExitCode exit_code_of_start(const Error& error) {
+  if (error.reason == kDataInUseReason) return ExitCode::kDataInUse;
+  return error.reason == kBadOptionReason ? ExitCode::kUsage : ExitCode::kFailed;
 }
 
 void warn_about_reach(const ServeOptions& options) {
@@ -159,6 +165,7 @@ ExitCode serve(const ServeArguments& arguments) {
     return fail(engine.error().with_context("--io uring"), ExitCode::kFailed);
   }
   warn_about_settings(arguments, *minio);
+  std::ranges::for_each(options->warnings, log_option_warning);
   const Result<Credentials> credentials = find_credentials(arguments, *minio, *options);
   if (!credentials.ok()) return fail(credentials.error(), ExitCode::kUsage);
   trust_emulator_clients(*options, *credentials, !linked_name().empty());
@@ -179,10 +186,7 @@ ExitCode serve(const ServeArguments& arguments) {
   InitScripts& scripts = setup.scripts();
   if (!scripts.run(InitStage::kBoot) || !scripts.run(InitStage::kStart)) return ExitCode::kOk;
   Result<std::unique_ptr<Server>> server = Server::start(*options, *credentials, scripts);
-  if (!server.ok()) {
-    const bool in_use = server.error().reason == kDataInUseReason;
-    return fail(server.error(), in_use ? ExitCode::kDataInUse : ExitCode::kFailed);
-  }
+  if (!server.ok()) return fail(server.error(), exit_code_of_start(server.error()));
   record_data_folder(options->data);
   if (set_up_and_announce(arguments, options->like, **server, setup)) {
     log::info("server.ready", {{"data", options->data},
@@ -219,8 +223,11 @@ void add_serve_options(CLI::App& command, const std::shared_ptr<ServeArguments>&
     const std::string help =
         fmt::format("{} (default: {})", plain_text(spec.help), plain_text(fallback));
     if (spec.value_name.empty()) {
-      auto set = [arguments, i] { arguments->values.at(i) = {"on"}; };
-      command.add_flag_callback(fmt::format("--{}", spec.name), set, help);
+      // --testing=off counts below zero.
+      auto set = [arguments, i](int64_t count) {
+        arguments->values.at(i) = {count > 0 ? "on" : "off"};
+      };
+      command.add_flag_function(fmt::format("--{}", spec.name), set, help);
       continue;
     }
     CLI::Option* option =

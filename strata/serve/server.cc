@@ -17,6 +17,7 @@
 #include "strata/serve/process.h"
 #include "strata/serve/ready_lines.h"
 #include "strata/serve/start_steps.h"
+#include "strata/serve/stored_conflicts.h"
 
 namespace strata::app {
 namespace {
@@ -42,7 +43,9 @@ Result<std::unique_ptr<Server>> Server::start(ServeOptions options, Credentials 
 }
 
 Status Server::open_storage() {
-  TRY(runtime_.choose_profiles());
+  if (const Status chosen = runtime_.choose_profiles(); !chosen.ok()) {
+    return blame_option(chosen.error());
+  }
   TRY(runtime_.open_data_folder());
   health_.check_for_lost_folders();
   TRY(runtime_.start_threads());
@@ -80,7 +83,10 @@ Status Server::bind_and_serve() {
   TRY(open_move(runtime_, services_, *control_));
   TRY(services_.blocks->listen(options_));
   TRY(endpoints_->bind_defaults());
-  if (services_.move->notice().empty()) TRY(reset_->set_up());
+  if (services_.move->notice().empty()) {
+    if (const Status set_up = reset_->set_up(); !set_up.ok()) return blame_option(set_up.error());
+    warn_about_stored_conflicts(options_, runtime_.credentials, services_.access_deps());
+  }
   // Only now is it known whether the data has moved away, and --init or a reset is complete.
   TRY(services_.blocks->start(options_));
   TRY(services_.scheduler->start());

@@ -50,10 +50,14 @@ Status sum_stored_data(Runtime& runtime, Services& services, cost::Usage& usage)
 Status add_cost_routes(gateway::Router& router, Runtime& runtime, Services& services) {
   ByteVector own;
   if (!runtime.options.prices.empty()) {
-    TRY_ASSIGN(own, io::read_file(runtime.files, runtime.options.prices, cost::kPriceFileBytesMax));
+    auto read = io::read_file(runtime.files, runtime.options.prices, cost::kPriceFileBytesMax);
+    if (!read.ok()) return blame_option(read.error().with_context("--prices"));
+    own = std::move(*read);
   }
   Result<cost::Prices> prices = cost::read_prices(decode_text_file(as_text(own)));
-  if (!prices.ok()) return prices.error().with_context("--prices " + runtime.options.prices);
+  if (!prices.ok()) {
+    return blame_option(prices.error().with_context("--prices " + runtime.options.prices));
+  }
   router.add(routes::kGetCost, [&runtime, &services, prices]() -> Result<cost::Bill> {
     const cost::Reading traffic = services.meter.read();
     cost::Usage usage(*prices);

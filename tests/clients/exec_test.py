@@ -140,7 +140,7 @@ class Command(ExecCase):
         self.assertIn("after --", self.failure(2, "strata", "exec", "echo", "ran"))
         self.assertIn("--buckets?", self.failure(2, "strata", "exec", "--bucket=a", "--", "echo", "ran"))
         self.assertIn("--replicas", self.failure(2, "strata", "exec", "--replicas", "2", "--", "echo", "ran"))
-        self.assertIn("none.toml", self.failure(1, "strata", "exec", "--init", "none.toml", "--", "echo", "ran"))
+        self.assertIn("none.toml", self.failure(2, "strata", "exec", "--init", "none.toml", "--", "echo", "ran"))
 
 
 class Signals(ExecCase):

@@ -77,7 +77,7 @@ class CleaningUp(Started):
         self.assertEqual(os.listdir(self.tmp) + os.listdir(self.here), [])
 
     def test_a_failed_start_leaves_nothing(self):
-        self.strata("serve", "--temporary", *PORTS, "--init=missing.toml", status=1)
+        self.strata("serve", "--temporary", *PORTS, "--init=missing.toml", status=2)
         self.assertEqual(os.listdir(self.tmp), [])
 
     def test_a_kill_of_the_process_group_leaves_nothing(self):
