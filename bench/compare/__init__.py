@@ -1,4 +1,4 @@
-"""`strata compare`: the storage-choice table, answered by experiment on both halves."""
+"""`strata compare`: the storage-choice table, answered by experiment on both sides."""
 
 import sys
 

@@ -1,7 +1,9 @@
 """Two runs side by side: what differs by more than its noise."""
 
-from bench.compare import answers
-from bench.compare.numbers import rate, time
+from bench.common.processes import BenchError
+from bench.compare import answers, markdown, rates
+from bench.compare.model import MACHINE
+from bench.compare.numbers import Pen, milliseconds, rate
 from bench.compare.spread import overlap
 
 
@@ -26,17 +28,44 @@ def compare(ours, other):
     return out
 
 
+def _rates(report, names):
+    """By row and measure, both sides' rates and their ratio."""
+    return {(row["name"], told.what + ("" if view == MACHINE else ", in the cloud")): told.cells()[1:]
+            for number, row in enumerate(report["rows"]) if row["name"] in names
+            for view in answers.views(report) for told in rates.of_view(Pen(report), number, view)}
+
+
+def _both_sides(ours, other, names):
+    now, then = _rates(ours, names), _rates(other, names)
+    return markdown.table(["row", "measure", "run", "objects", "volume", "ratio"],
+                          [[*key, run, *cells[key]] for key in now | then
+                           for run, cells in (("--against", then), ("--out", now)) if key in cells])
+
+
+def _unlike(ours, other):
+    """What makes the two runs' figures other things."""
+    named = {"quick": "--quick", "job": "--job", "volume_profile": "--profile", "s3_profile": "--s3-profile",
+             "s3_endpoint": "--s3-endpoint", "block_device": "--block-device"}
+    unlike = [name for key, name in named.items() if ours["settings"].get(key) != other["settings"].get(key)]
+    if ours["stage"].get("raw_disk") != other["stage"].get("raw_disk"):
+        unlike.append("how the raw disk was measured")
+    return [f"\nNot the same in the two runs: {', '.join(unlike)}."] if unlike else []
+
+
 def render(ours, other):
+    before = {row["name"]: row["verdict"] for row in other["rows"]}
+    shared = [row for row in ours["rows"] if row["name"] in before]
+    if not shared:
+        raise BenchError("the two runs have no row in common; --out names the one run, and --against the other")
     lines = ["| row | point | what | --against | --out | ratio | |", "|---|---|---|---|---|---|---|"]
     said = {True: "differs", False: "within the noise", None: "one run: noise unknown"}
     for row, point, what, one, two, differs in compare(ours, other):
-        form = rate if what == "operations/s" else time
+        form = rate if what == "operations/s" else milliseconds
         ratio = one["median"] / two["median"] if two["median"] else float("inf")
         lines.append(f"| {row} | {point} | {what} | {form(two['median'])} | {form(one['median'])} | "
                      f"{ratio:.2f} | {said[differs]} |")
-    before = {row["name"]: row["verdict"] for row in other["rows"]}
-    for row in ours["rows"]:
-        if row["name"] in before:
-            one, two = answers.plain(row["verdict"]), answers.plain(before[row["name"]])
-            lines.append(f"\n{row['name']}: {two}" + (f" then, {one} now" if one != two else " in both"))
-    return "\n".join(lines)
+    lines += ["", *_both_sides(ours, other, {row["name"] for row in shared})[:-1]]
+    for row in shared:
+        one, two = answers.plain(row["verdict"]), answers.plain(before[row["name"]])
+        lines.append(f"\n{row['name']}: {two}" + (f" then, {one} now" if one != two else " in both"))
+    return "\n".join(lines + _unlike(ours, other))

@@ -1,7 +1,7 @@
 """The small pictures of the first screen: a bar for each side, to scale from zero. They are plain HTML, so they need
 no matplotlib and fit any width."""
 
-from bench.compare.answers import Evidence, Figure
+from bench.compare.evidence import Evidence, Figure
 from bench.compare.words import SIDE_NAMES
 
 

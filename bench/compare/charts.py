@@ -128,7 +128,7 @@ def _by_side(contest: Data) -> dict[str, list[Data]]:
 
 def throughput(contest: Data) -> Chart:
     chart = Chart(f"Throughput against concurrency: {contest['title']}")
-    axes = chart.panel("Operations a second, by operations under way", "under way", "operations/s (log)")
+    axes = chart.panel("Operations a second, by operations at once", "at once", "operations/s (log)")
     for side, points in _by_side(contest).items():
         _ranges(axes, side, [one["concurrency"] for one in points], [one["operations_per_second"] for one in points])
     levels = sorted({point["concurrency"] for point in contest["points"] if not point["failed"]})
@@ -218,7 +218,7 @@ def flips(curves: Sequence[Data], note: str = "") -> Chart:
 
 
 def break_even(rows: Sequence[Data]) -> Chart:
-    """For each row a bar over the request rate, in the colour of the cheaper half."""
+    """For each row a bar over the request rate, in the colour of the cheaper side."""
     chart = Chart("The request rate at which objects and a volume cost the same, for each job",
                   height=1.25 + 0.27 * len(rows))
     axes = chart.panel("Which is cheaper, by requests a second", "requests/s, mean (log)", "", left=0.23)

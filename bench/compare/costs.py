@@ -1,4 +1,4 @@
-"""What a month of a row's work costs on each half, at the list prices of prices.toml."""
+"""What a month of a row's work costs on each side, at the list prices of prices.toml."""
 
 import pathlib
 

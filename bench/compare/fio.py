@@ -35,6 +35,7 @@ class Job:
     options: dict
     secrets: dict = dataclasses.field(default_factory=dict)
     pieces: int = 1  # of fio's requests that make one operation
+    environment: dict = dataclasses.field(default_factory=dict)  # what fio needs beside its options
 
 
 def load_options(load, concurrency, seconds):
@@ -128,7 +129,8 @@ def parse(text, durable=False, pieces=1):
 
 
 def write_job_file(path, name, job):
-    lines = [f"[{name}]", *(f"{key}={value}" for key, value in job.options.items())]
+    lines = [*(f"; run with {key}={value}" for key, value in job.environment.items()),
+             f"[{name}]", *(f"{key}={value}" for key, value in job.options.items())]
     # fio reads ${NAME} from its environment.
     lines += [f"{key}=${{{key}}}" for key in job.secrets]
     path.write_text("\n".join(lines) + "\n")
@@ -143,7 +145,7 @@ def execute(program, job, files, seconds, environment):
     json_path.unlink(missing_ok=True)
     write_job_file(job_path, files.name, job)
     with Child([program, "--output-format=json", f"--output={json_path}", job_path], log,
-               environment | {key: str(value) for key, value in job.secrets.items()}) as child:
+               environment | job.environment | {key: str(value) for key, value in job.secrets.items()}) as child:
         try:
             status = child.process.wait(seconds + GRACE_SECONDS)
         except subprocess.TimeoutExpired:

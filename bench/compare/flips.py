@@ -1,4 +1,4 @@
-"""Where the faster half changes: both at full speed over the size of a request, and over the size of the file in which
+"""Where the faster side changes: both at full speed over the size of a request, and over the size of the file in which
 4 KiB change."""
 
 import math
@@ -58,7 +58,7 @@ def points(stage: Any) -> list[Point]:
 
 
 def crossing(found: list[Cell]) -> tuple[float | None, str | None]:
-    """(the size from which the other half stays the faster, the half that is faster below it). Between two sizes the
+    """(the size from which the other side stays the faster, the side that is faster below it). Between two sizes the
     ratio is taken to be a straight line on logarithmic axes."""
     ratios = [(one["bytes"], math.log(one[OBJECT]["operations_per_second"]["median"]
                                       / one[VOLUME]["operations_per_second"]["median"]))

@@ -1,4 +1,4 @@
-"""How each half did against each limit, from the kept runs of a row: for the report, and to choose the next run."""
+"""How each side did against each limit, from the kept runs of a row: for the report, and to choose the next run."""
 
 from collections.abc import Sequence
 from typing import Any

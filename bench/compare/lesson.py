@@ -14,8 +14,8 @@ from collections.abc import Callable
 from typing import Any
 
 from bench.common.processes import BenchError
-from bench.compare import answers, charts, markdown, results, tables, words
-from bench.compare.model import CLOUD, MACHINE, METHOD, VIEWS
+from bench.compare import answers, charts, evidence, markdown, rates, results, tables, words
+from bench.compare.model import BOTH, CLOUD, MACHINE, METHOD, OBJECT, VIEWS, VOLUME
 from bench.compare.numbers import Pen
 from bench.compare.rows import ROWS
 from bench.compare.stage import ROOT
@@ -42,8 +42,11 @@ def objections(report: Report) -> list[str]:
         f"it is not from the release build of a checkout, but from {build or 'an unknown one'}": build != "release",
         "it measured a profile, a job file or other storage": any(settings.get(name) for name in _OTHER_STORAGE),
         "the curves over size are missing": any(len(_curves(report, view)) < 2 for view in VIEWS),
+        "it does not say up to which rate a limit is kept": any(
+            sum(bool(one[side]) for one in row["ceilings"][view] for side in BOTH) < len(BOTH) * len(kind.needs)
+            for kind in ROWS if kind.ceilings for row in rows if row["name"] == kind.name for view in VIEWS),
         "points of the curves were disturbed": any(point[side] and point[side]["disturbed"] for curve in report["flips"]
-                                                   for point in curve["points"] for side in answers.HALVES)}
+                                                   for point in curve["points"] for side in BOTH)}
     named = {
         "missing": [row.name for row in ROWS if row.name not in {one["name"] for one in rows}],
         "no answer": [row["name"] for row in rows if UNKNOWN in (row["verdict"]["winner"], row["cloud"]["winner"])],
@@ -53,16 +56,17 @@ def objections(report: Report) -> list[str]:
 
 
 def _ratios(report: Report) -> list[str]:
-    pen, rows = Pen(report), []
+    pen, rows, measures = Pen(report), [], tables.MEASURES[1:]  # the table of answers has the rates
     for number, row in enumerate(report["rows"]):
         for n, ratio in enumerate(row["ratios"]):
             at = f"rows/{number}/ratios/{n}"
             rows.append([f"{row['title']}: {ratio['short']}",
-                         *(pen.number(f"{at}/{field}/object_to_volume", "times") for field, _, _ in tables.MEASURES),
+                         *(pen.number(f"{at}/{field}/object_to_volume", "times") for field, _, _ in measures),
+                         pen.number(f"{at}/operations_per_second/raw", "rate"),
                          pen.number(f"{at}/operations_per_second/volume_to_raw", "times")])
-    return markdown.table(["objects / volume", *(title for _, title, _ in tables.MEASURES),
-                           "operations a second, volume / raw disk"],
-                          [row for row in rows if set(row[1:]) != {"-"}])
+    return [*markdown.table(["objects / volume", *(title for _, title, _ in measures), "raw disk, operations/s",
+                             "volume / raw disk"], [row for row in rows if set(row[1:]) != {"-"}]),
+            *(line for sentence in answers.above_raw(report) for line in (sentence, ""))]
 
 
 def _flips(report: Report) -> list[str]:
@@ -78,13 +82,24 @@ def _break_even(report: Report) -> list[str]:
                              for number, row in enumerate(report["rows"]))]
 
 
+def _pair(told: evidence.Evidence) -> str:
+    return f"{told.figures[OBJECT].words} / {told.figures[VOLUME].words}"
+
+
 def short_table(report: Report) -> list[str]:
-    """For the README: both answers, and what decided in the cloud."""
-    rows = [[job, here, f"**{cloud}**", f"{what}: {objects} / {volume}"]
-            for (job, here, *_), (_, cloud, what, objects, volume, _)
-            in zip(answers.table(Pen(report), MACHINE), answers.table(Pen(report), CLOUD))]
-    return [*markdown.table(["Job", *(answers.title(report, view) for view in VIEWS), "Why (objects / volume)"], rows),
-            f"![{FLIP_WORDS}]({PICTURES}/{FLIP_FILES[CLOUD]})", ""]
+    """For the README: both answers, one rate of each row, and what decided in the cloud."""
+    pen, rows, below = Pen(report), [], []
+    for number, row in enumerate(report["rows"]):
+        rate = rates.headline(pen, number)
+        why = "; ".join(f"{told.what}: {_pair(told)}" for told in evidence.decided(pen, number, CLOUD))
+        rows.append([row["title"], f"**{answers.plain(row['verdict'])}**",
+                     f"{_pair(rate)} {rate.what.partition(',')[0]}", rate.ratio, f"**{answers.plain(row['cloud'])}**",
+                     why])
+        if ceilings := rates.within_limits(pen, number, MACHINE):
+            kept = " and ".join(f"{_pair(told)} {told.what}" for told in ceilings)
+            below += [f"{row['title']} keeps its p99 limits on this machine up to {kept}.", ""]
+    heads = ["Job", answers.title(report, MACHINE), "Objects / volume", "Ratio", answers.title(report, CLOUD), "Why"]
+    return [*markdown.table(heads, rows), *below, f"![{FLIP_WORDS}]({PICTURES}/{FLIP_FILES[CLOUD]})", ""]
 
 
 PARTS: dict[str, Callable[[Report], list[str]]] = {

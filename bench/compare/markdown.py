@@ -24,8 +24,8 @@ def listed(sentences: Iterable[str]) -> list[str]:
 
 def summary(report: Report, view: str) -> list[str]:
     """A view's table of answers, as lines."""
-    rows = [[job, f"**{answer}**", *rest] for job, answer, *rest in answers.table(Pen(report), view)]
-    return table(answers.heads(report), rows)
+    rows = [[job, answer and f"**{answer}**", *rest] for job, answer, *rest in answers.table(Pen(report), view)]
+    return table(answers.heads(report, view), rows)
 
 
 def flips(report: Report, view: str) -> list[str]:
@@ -44,8 +44,10 @@ def _view(pen: Pen, at: str, view: str) -> list[str]:
     for n in range(len(row["latency"][view])):
         need = f"{at}/latency/{view}/{n}"
         lines += [tables.need(pen, need), "", *table(*tables.latency(pen, need))]
+    if row["ceilings"][view]:
+        lines += [words.CEILINGS, "", *table(*tables.ceilings(pen, f"{at}/ceilings/{view}"))]
     for n, ratio in enumerate(row["ratios"] if view == MACHINE else ()):
-        lines += [f"Beside the raw disk: {ratio['short']}.", "", *table(*tables.ratios(pen, f"{at}/ratios/{n}"))]
+        lines += [tables.beside_raw(pen, ratio), "", *table(*tables.ratios(pen, f"{at}/ratios/{n}"))]
     field = "cloud_contests" if view == CLOUD else "contests"
     for n, contest in enumerate(row[field]):
         lines += [f"At full speed: {contest['title']}.", "", *table(*tables.points(pen, f"{at}/{field}/{n}"))]
@@ -67,7 +69,7 @@ def render(report: Report) -> str:
     lines = ["# Object or block?", ""]
     for view in answers.views(report):
         lines += [f"## {answers.title(report, view)}", "", words.view(report, view), "", *summary(report, view)]
-    lines += listed([*answers.warnings(report), *words.READING])
+    lines += listed([*answers.warnings(report), words.legend(report), *words.READING])
     for view in answers.views(report) if report["flips"] else ():
         lines += [f"## Where it flips: {answers.title(report, view).lower()}", "", *flips(report, view)]
     for number in range(len(report["rows"])):

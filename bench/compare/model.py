@@ -4,15 +4,18 @@ import dataclasses
 from typing import Any
 
 OBJECT, VOLUME, RAW = "object", "volume", "raw"
-SIDES = (OBJECT, VOLUME, RAW)
-# Both halves at full speed and without prices; both under a cloud's profiles and with its prices.
+BOTH = (OBJECT, VOLUME)  # what is compared
+SIDES = (*BOTH, RAW)
+# Both sides at full speed and without prices; both under a cloud's profiles and with its prices.
 MACHINE, CLOUD = "machine", "cloud"
 VIEWS = (MACHINE, CLOUD)
+FOREIGN = {OBJECT: "s3_endpoint", VOLUME: "block_device"}  # the settings that name a side that is not ours
 METHOD = 2  # in the settings of a run; before 2 there was one view, and latency was judged at full speed
 # Begins the reason of a point that was not measured because this machine lacks something: that says
-# nothing about the half.
+# nothing about the side.
 UNTRIED = "not tried: "
 KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
+HUGE_PAGE_BYTES = 2 * MIB
 
 
 @dataclasses.dataclass(frozen=True)
@@ -38,7 +41,7 @@ def point_id(operation, side, concurrency, view=MACHINE):
 
 @dataclasses.dataclass(frozen=True)
 class Point:
-    """One cell of the experiment: a load on a side at full speed with so many operations under way, or
+    """One cell of the experiment: a load on a side at full speed with so many operations at once, or
     paced, at the job's rate."""
 
     load: Load
@@ -52,6 +55,7 @@ class Point:
     in_cloud: bool = True  # whether it is measured under the cloud's profiles too
     view: str = MACHINE  # rows leave this to the schedule
     prepare: Any = None  # a function of the stage, once, before the first run
+    on_demand: bool = False  # measured only if the search of ceilings.py comes to it
 
     @property
     def id(self):
@@ -63,7 +67,7 @@ class Need:
     """What the row's users need: this operation, so often, within this time."""
 
     operation: str
-    concurrency: int  # under way at full speed
+    concurrency: int  # at once at full speed
     latency_ms_p99_max: float
     rate_per_second: float  # of the job's busy times: the limit is judged at this rate
     clients: int | None = None  # among which that rate is shared, if not `concurrency`
@@ -93,7 +97,7 @@ class Row:
     conventional: str  # OBJECT or VOLUME
     conventional_words: str  # as the table says it
     question: str
-    what: tuple  # sentences: what runs, on which half
+    what: tuple  # sentences: what runs, on which side
     held_equal: tuple
     limits: tuple  # what this experiment cannot show
     loads: tuple
@@ -102,6 +106,7 @@ class Row:
     points: Any  # a function of the stage: the Points, in the order in which they run
     prepare: Any = None  # a function of the stage, once, before the first point
     facts: Any = None  # a function of the stage: what else was seen; a list of Fact
+    ceilings: bool = False  # whether the report says up to which rate each side keeps the limits
 
     def decides(self, point):
         """Whether the row's ratios are made of this point."""

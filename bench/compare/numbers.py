@@ -27,6 +27,16 @@ def time(microseconds):
     return f"{microseconds:.0f} us"
 
 
+def milliseconds(microseconds):
+    """For latencies that stand beside each other: always in one unit."""
+    value = microseconds / 1000
+    return (f"{value:,.0f}" if value >= 100 else f"{value:.1f}" if value >= 1 else significant(value)) + " ms"
+
+
+def microseconds(value):
+    return f"{value:,.0f} us" if value >= 10 else f"{value:.1f} us"
+
+
 def limit(value):
     """Milliseconds as a row's author wrote them."""
     return f"{value:g} ms"
@@ -42,6 +52,13 @@ def dollars(value):
 
 def times(value):
     return f"{value:,.0f} x" if value >= 100 else f"{value:.1f} x" if value >= 1 else f"{significant(value)} x"
+
+
+def ratio(value):
+    """Of objects to the volume, with 1 for the smaller."""
+    larger = max(value, 1 / value)
+    shown = f"{larger:,.0f}" if larger >= 9.95 else f"{larger:.1f}"
+    return f"{shown} : 1" if value > 1 else f"1 : {shown}"
 
 
 def significant(value):
@@ -70,7 +87,7 @@ def share(value):
 
 FORMATS = {"rate": rate, "time": time, "limit": limit, "throughput": throughput,
            "dollars": dollars, "times": times, "share": share, "count": count, "significant": significant,
-           "size": size, "about_size": about_size}
+           "size": size, "about_size": about_size, "ms": milliseconds, "us": microseconds, "ratio": ratio}
 
 
 @dataclasses.dataclass(frozen=True)

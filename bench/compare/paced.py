@@ -8,6 +8,7 @@ from when it was due. So storage that does not keep up shows it in its latency. 
 A bucket's secret key comes from the environment variable http_s3_key, as in the fio job files.
 """
 
+import contextlib
 import http.client
 import itertools
 import mmap
@@ -25,6 +26,7 @@ from bench.common import nbd_wire
 from bench.common.documents import read_json
 from bench.common.processes import BenchError
 from bench.compare import small_files, workers
+from bench.compare.model import HUGE_PAGE_BYTES
 from bench.object.presign import Presigner
 
 SECRET_VARIABLE = "http_s3_key"
@@ -71,14 +73,18 @@ def _nbd(stream: Stream, _client: int) -> Operation:
 def _file(stream: Stream, _client: int) -> Operation:
     to, size = stream["target"], stream["bytes"]
     descriptor = os.open(to["path"], os.O_RDWR | (os.O_DIRECT if to["direct"] else 0))
-    buffer = mmap.mmap(-1, size)  # aligned, as direct I/O needs it
-    buffer.write(os.urandom(size))
+    # Aligned, as direct I/O needs it, and in huge pages, as the server's buffers are.
+    memory = mmap.mmap(-1, -(-size // HUGE_PAGE_BYTES) * HUGE_PAGE_BYTES, mmap.MAP_PRIVATE)
+    with contextlib.suppress(OSError):  # a kernel without them
+        memory.madvise(mmap.MADV_HUGEPAGE)
+    buffer = memoryview(memory)[:size]
+    buffer[:] = os.urandom(size)
 
     def operate(reads: bool, place: int) -> None:
         if (os.preadv if reads else os.pwritev)(descriptor, [buffer], place * size) != size:
             raise BenchError(f"{to['path']} took or gave less than was asked")
         if not reads and stream["durable"]:
-            os.fsync(descriptor)
+            os.fdatasync(descriptor)
     return operate
 
 

@@ -3,9 +3,9 @@
 import pathlib
 from typing import Any
 
-from bench.compare import answers, bars, charts, costs, tables, words
+from bench.compare import answers, bars, charts, costs, evidence, rates, tables, words
 from bench.compare.markup import figure, folded, items, table, text, winner
-from bench.compare.model import MACHINE
+from bench.compare.model import BOTH, MACHINE, OBJECT, VOLUME
 from bench.compare.numbers import Pen
 from bench.compare.section import Section
 
@@ -16,23 +16,35 @@ _KEY = ('<p class="key"><span class="object">objects</span> <span class="volume"
         '<span class="interval">95% interval</span> <span class="note">max: too few samples for p99</span></p>')
 
 
+def _rate(told: evidence.Evidence) -> str:
+    """In one line, where there is no room for a picture."""
+    ratio = f" ({told.ratio})" if told.ratio != "-" else ""
+    return (f'{told.what}: <span class="object">{told.figures[OBJECT].words}</span> / '
+            f'<span class="volume">{told.figures[VOLUME].words}</span>{ratio}')
+
+
+def _view(pen: Pen, number: int, view: str) -> str:
+    answer = winner(pen.report["rows"][number][answers.FIELDS[view]])
+    drawn = "".join(f"<p>{'' if n else answer} <small>{told.what}</small></p>{bars.draw(told)}"
+                    for n, told in enumerate(evidence.decided(pen, number, view)))
+    ceilings = "".join(f'<p class="ceiling"><small>{_rate(told)}</small></p>'
+                       for told in rates.within_limits(pen, number, view))
+    return f'<td class="{view}">{drawn}{ceilings}</td>'
+
+
 def _answer(pen: Pen, number: int) -> str:
     """One row of the first table."""
     row = pen.report["rows"][number]
-    taught = answers.taught(pen.report, row)
-    other = any(row[field]["winner"] in answers.HALVES and not row[field]["agrees"]
-                for field in answers.FIELDS.values())
-    notes = f'<small class="{"no" if other else ""}">taught: {taught}</small>' if taught else ""
+    usual = answers.usual(pen.report, row)
+    other = any(row[field]["winner"] in BOTH and not row[field]["agrees"] for field in answers.FIELDS.values())
+    notes = f'<small class="usual{" no" if other else ""}">usual: {usual}</small>' if usual else ""
     if not row["trusted"]:
         notes += '<small class="no">disturbed</small>'
-    cells = ""
-    for view in answers.views(pen.report):
-        told = answers.evidence(pen, number, view)
-        cells += (f'<td class="{view}"><p>{winner(row[answers.FIELDS[view]])} <small>{told.what}</small></p>'
-                  f"{bars.draw(told)}</td>")
-        if view == MACHINE:
-            told = answers.speed(pen, number)
-            cells += f'<td class="speed"><p><small>{told.what}</small></p>{bars.draw(told)}</td>'
+    told = rates.headline(pen, number)
+    notes += f'<small class="rate">{_rate(told)}</small>'
+    ratio = f' <b class="ratio">{told.ratio}</b>' if told.ratio != "-" else ""
+    speed = f'<td class="speed"><p><small>{told.what}</small>{ratio}</p>{bars.draw(told)}</td>'
+    cells = "".join(_view(pen, number, view) + speed * (view == MACHINE) for view in answers.views(pen.report))
     return f'<tr><th scope="row"><a href="#{row["name"]}">{text(row["title"])}</a>{notes}</th>{cells}</tr>'
 
 
@@ -44,7 +56,7 @@ def _answers(pen: Pen) -> str:
         heads += (f'<th scope="col" class="{view}">{text(about["title"])}{label}'
                   f"<small>{text(words.view(pen.report, view))}</small></th>")
         if view == MACHINE:
-            heads += '<th scope="col" class="speed"><small>At full speed; longer is better.</small></th>'
+            heads += '<th scope="col" class="speed"><small>At full speed, and objects : volume.</small></th>'
     rows = "".join(_answer(pen, number) for number in range(len(pen.report["rows"])))
     return (f'<table class="answers"><thead><tr><th scope="col">Job</th>{heads}</tr></thead><tbody>{rows}</tbody>'
             f"</table>{_KEY}")
@@ -80,7 +92,7 @@ def _about(report: Report) -> str:
                for entry in report["prices"].values() if "source" in entry]
     rule = "".join(f"<li>{text(one)}</li>" for one in report["rule"])
     return ("<h2>About the measurements</h2>"
-            + folded("<h3>How to read it</h3>", items(words.READING))
+            + folded("<h3>How to read it</h3>", items([words.legend(report), *words.READING]))
             + folded("<h3>The rule that decides</h3>", f"<ol>{rule}</ol>", "rule")
             + folded("<h3>Machine and settings</h3>", items(words.conditions(report)))
             + folded("<h3>What this cannot show</h3>", items(words.LIMITS))

@@ -1,9 +1,9 @@
-"""On this machine: each operation of a row on both halves beside the raw disk, as figures and their ratios."""
+"""On this machine: each operation of a row on both sides beside the raw disk, as figures and their ratios."""
 
 from collections.abc import Sequence
 from typing import Any
 
-from bench.compare.model import OBJECT, RAW, SIDES, VOLUME, Row, point_id
+from bench.compare.model import BOTH, OBJECT, RAW, SIDES, VOLUME, Row, point_id
 
 PAIRS = ((OBJECT, VOLUME), (OBJECT, RAW), (VOLUME, RAW))
 Data = dict[str, Any]
@@ -33,6 +33,12 @@ def _written_bytes(point: Data, changed_bytes: int) -> float | None:
     return float(counted["median"] * sent_bytes / changed_bytes)
 
 
+def _above_raw(ratios: Data) -> list[str]:
+    """The sides that did better than the raw disk, in rate or in latency."""
+    return [side for side in BOTH if (ratios["operations_per_second"][f"{side}_to_raw"] or 0) > 1
+            or (ratios["latency_us"][f"{side}_to_raw"] or 1) < 1]
+
+
 def describe(row: Row, points: dict[str, Data], needs: Sequence[Data]) -> list[Data]:
     """points: at full speed, by their ids. needs: the latency at the job's rate."""
     out = []
@@ -42,12 +48,13 @@ def describe(row: Row, points: dict[str, Data], needs: Sequence[Data]) -> list[D
                  if (point := points.get(point_id(need.operation, side, need.concurrency))) and not point["failed"]}
         paced: Data = next((one["sides"] for one in needs if one["operation"] == need.operation), {})
         if found:
-            out.append({
+            one = {
                 "operation": need.operation, "short": load.short, "concurrency": need.concurrency,
                 "operations_per_second": _with_ratios({side: point["operations_per_second"]["median"]
                                                        for side, point in found.items()}),
                 "latency_us": _with_ratios({side: one["median_us"] for side, one in paced.items()}),
                 "cpu_us": _with_ratios({side: _cpu_us(point) for side, point in found.items()}),
                 "written_bytes": _with_ratios({side: _written_bytes(point, load.bytes)
-                                               for side, point in found.items()})})
+                                               for side, point in found.items()})}
+            out.append({**one, "above_raw": _above_raw(one)})
     return out

@@ -5,8 +5,8 @@ import datetime
 import statistics
 
 from bench.common.stats import BUSY_SHARE_MAX
-from bench.compare import costs, flips, latency, ratios, rows, spread, trial, verdict, watch
-from bench.compare.model import CLOUD, MACHINE, OBJECT, RAW, SIDES, UNTRIED, VIEWS, VOLUME
+from bench.compare import ceilings, costs, flips, latency, ratios, rows, spread, trial, verdict, watch
+from bench.compare.model import BOTH, CLOUD, FOREIGN, MACHINE, OBJECT, RAW, SIDES, UNTRIED, VIEWS, VOLUME
 from bench.compare.spread import summary
 from bench.compare.verdict import Half
 
@@ -14,25 +14,17 @@ SCHEMA = "strata-compare-2"
 FIELDS = ("operations_per_second", "bytes_per_second", "latency_us_mean", "client_cpu_us", "server_cpu_us",
           "storage_written_bytes", "disk_written_bytes")
 FEW = 100  # operations of all runs: with fewer p99 is just the slowest
-HALVES = (OBJECT, VOLUME)
 TITLES = {MACHINE: "On this machine", CLOUD: "As in the cloud"}
-FOREIGN = {OBJECT: "s3_endpoint", VOLUME: "block_device"}  # the settings that name a half that is not ours
-
-
-def _counted(records):
-    """The runs that figures are made of: the undisturbed ones, if any of those succeeded."""
-    quiet = [record for record in records if not watch.disturbed(record)]
-    return quiet if any(not record["failed"] for record in quiet) else records
 
 
 def _busy_share(records):
     """Half of the runs were less disturbed, as what is told of them is their median."""
-    return statistics.median(one["others_share"] + one["steal_share"] for one in _counted(records))
+    return statistics.median(one["others_share"] + one["steal_share"] for one in watch.counted(records))
 
 
 def point_of(all_records):
     """One cell at full speed: its runs and their medians. A run that failed is told; others count all the same."""
-    records = _counted(all_records)
+    records = watch.counted(all_records)
     good = [record for record in records if not record["failed"]]
     first = records[0]
     operations = sum(record["operations"] for record in good)
@@ -116,14 +108,14 @@ def _contests(row, points, view):
 
 def _view(row, view, settings, records, points, facts, per_month):
     """(the latency against each limit, the verdict) of one view."""
-    measured_in = {side: _measured_in(settings, view, side) for side in (SIDES if view == MACHINE else HALVES)}
+    measured_in = {side: _measured_in(settings, view, side) for side in (SIDES if view == MACHINE else BOTH)}
     if "method" in settings:
         needs = latency.describe(row, records, view, measured_in)
         records = [one for one in records if one["paced"]]
     else:
         needs = latency.describe_old(row, list(points.values())) if view == MACHINE else []
     halves = [_half(side, needs, [one for one in records if (one["side"], one["view"]) == (side, measured_in[side])],
-                    facts, per_month[side] if view == CLOUD else None) for side in HALVES]
+                    facts, per_month[side] if view == CLOUD else None) for side in BOTH]
     return needs, _judged(halves, row.conventional)
 
 
@@ -131,9 +123,9 @@ def _services(settings, prices, view):
     """What stands for each half in a view."""
     own = {OBJECT: settings.get("s3_profile"), VOLUME: settings.get("volume_profile")}
     if view == CLOUD:
-        own = {side: prices["rules"][side] for side in HALVES}
+        own = {side: prices["rules"][side] for side in BOTH}
     return {side: settings.get(FOREIGN[side]) or (prices[own[side]]["name"] if own[side] in prices else "Strata")
-            for side in HALVES}
+            for side in BOTH}
 
 
 def row_of(row, store, prices):
@@ -154,6 +146,8 @@ def row_of(row, store, prices):
             "what": list(row.what), "held_equal": list(row.held_equal), "limits": list(row.limits),
             "contests": _contests(row, points, MACHINE), "cloud_contests": _contests(row, points, CLOUD),
             "latency": {view: needs for view, (needs, _) in views.items()},
+            "ceilings": {view: ceilings.describe(row, records, {side: _measured_in(settings, view, side)
+                                                                for side in BOTH}) for view in VIEWS},
             "ratios": ratios.describe(row, points, views[MACHINE][0]), "facts": facts, "costs": money,
             "verdict": views[MACHINE][1],
             "cloud": {**views[CLOUD][1], "added_ms": estimated, "services": _services(settings, prices, CLOUD)},

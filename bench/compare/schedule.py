@@ -7,15 +7,16 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from bench.common.processes import BenchError
-from bench.compare import at_rate, flips, latency, watch
+from bench.compare import at_rate, ceilings, flips, latency, watch
 from bench.compare.model import CLOUD, MACHINE, RAW, Measurement, Point, Row
 from bench.compare.store import Store
 
 # Why a point gets another run, the most urgent first.
-FIRST, UNDECIDED, CURVE, DISTURBED, SAMPLES, SPREAD = range(6)
+FIRST, UNDECIDED, CEILING, CURVE, DISTURBED, CLOUD_CEILING, SAMPLES, SPREAD = range(8)
 # The quick form begins a run for these reasons only if it ends within so many seconds from the start.
 QUICK_SECONDS = 0.5
-QUICK_DEADLINES = {UNDECIDED: 160, CURVE: 150, DISTURBED: 140, SAMPLES: 130, SPREAD: 125}
+QUICK_DEADLINES = {UNDECIDED: 160, CEILING: 150, CURVE: 160, DISTURBED: 140, CLOUD_CEILING: 130,
+                   SAMPLES: 130, SPREAD: 125}
 # Beyond --runs.
 MORE_IF_UNDECIDED, MORE_IF_DISTURBED = 4, 1
 PACED_RUNS = 3  # of the full form, at least
@@ -39,18 +40,22 @@ class Task:
 
     def words(self) -> str:
         point = self.point
-        under_way = "" if point.paced else f", {point.concurrency} under way"
-        return (f"{self.name}: {point.load.title}, {point.side}{under_way}"
+        at_once = "" if point.paced else f", {point.concurrency} at once"
+        return (f"{self.name}: {point.load.title}, {point.side}{at_once}"
                 f"{', as in the cloud' if point.view == CLOUD else ''}, run {len(self.records) + 1}")
 
 
 def in_both_views(stage: Any, row: Row | None) -> list[Point]:
     """A row's points, or those of the curves. What is not ours has no profile, and is measured once for both views."""
     points = row.points(stage) if row else flips.points(stage)
-    again = [point for point in points if point.in_cloud and point.side != RAW and stage.ours(point.side)
-             and (not row or point.paced or not stage.quick and row.decides(point))]
-    return [*points, *(dataclasses.replace(point, view=CLOUD, runs_max=point.runs_max if point.paced else 1)
-                       for point in again)]
+    again = []
+    for point in points:
+        always = not row or point.paced or not stage.quick and row.decides(point)
+        searched = row and row.ceilings and any(need.operation == point.load.operation for need in row.needs)
+        if point.in_cloud and point.side != RAW and stage.ours(point.side) and (always or searched):
+            again.append(dataclasses.replace(point, view=CLOUD, runs_max=point.runs_max if point.paced else 1,
+                                             on_demand=not always))
+    return [*points, *again]
 
 
 def _place(reason: int, task: Task) -> tuple[int, bool, bool, bool]:
@@ -72,11 +77,18 @@ class Schedule:
     def _facts(self, task: Task) -> list[dict[str, Any]]:
         return list(self.store.noted(f"{task.name}-facts", []))
 
+    def _records(self, row: Row) -> list[dict[str, Any]]:
+        return [record for task in self.tasks if task.row is row for record in task.records]
+
     def _wants(self, task: Task) -> str | None:
         if not task.row or not task.point.paced or task.point.side == RAW:
             return None
-        records = [record for other in self.tasks if other.row is task.row for record in other.records]
-        return latency.wants(task.row, records, self._facts(task), task.point)
+        return latency.wants(task.row, self._records(task.row), self._facts(task), task.point)
+
+    def _searched(self, row: Row, point: Point) -> bool:
+        """Whether the search for a ceiling has come to this point."""
+        return any(ceilings.Search(row, need, self._records(row), point.view, point.side).next_level()
+                   == point.concurrency for need in row.needs if need.operation == point.load.operation)
 
     def _brief(self, task: Task) -> bool:
         """Whether the next run of a paced point need give no more than its median."""
@@ -89,6 +101,8 @@ class Schedule:
     def _reason(self, task: Task) -> int | None:
         """Why it should run again; None if it has had enough."""
         row, point, count, runs = task.row, task.point, len(task.records), self.options.runs
+        if not count and row and point.on_demand:
+            return (CEILING if point.view == MACHINE else CLOUD_CEILING) if self._searched(row, point) else None
         if not count:
             return FIRST if row else CURVE
         last = task.records[-1]
@@ -106,7 +120,7 @@ class Schedule:
             return None
         if point.paced:
             return SAMPLES if wants or not self.stage.quick and count < PACED_RUNS else None
-        return SPREAD if not self.stage.quick or row and row.decides(point) else None
+        return SPREAD if not self.stage.quick or point.on_demand or row and row.decides(point) else None
 
     def _seconds(self, task: Task) -> float:
         return task.seconds or (self.spent / self.done if self.done else GUESS_SECONDS)
@@ -159,7 +173,8 @@ class Schedule:
         """What is to come is a guess: each point that has had no run, and in the full form each run."""
         runs = 1 if self.stage.quick else self.options.runs
         coming = [(one, max(one in waiting, min(runs, one.point.runs_max) - len(one.records))) for one in self.tasks
-                  if one in waiting or not one.records or not one.point.paced and not one.records[-1]["failed"]]
+                  if one in waiting or (not one.point.paced and not one.records[-1]["failed"] if one.records
+                                        else not one.point.on_demand)]
         left = sum(self._seconds(one) * count for one, count in coming)
         if self.stage.quick:
             left = min(left, max(self._left(SAMPLES), self._seconds(task)))

@@ -14,7 +14,7 @@ class Section:
         self.row = pen.at(self.at)
 
     def _counted(self, at: str) -> str:
-        """What the server counted, with as many under way as the row's ratios have."""
+        """What the server counted, with as many at once as the row's ratios have."""
         contest, out = self.pen.at(at), ""
         for p, point in enumerate(contest["points"]):
             counted = [f"{text(name)} {self.pen.number(f'{at}/points/{p}/requests_per_operation/{name}', 'rate')}"
@@ -50,9 +50,11 @@ class Section:
             out += f'<p class="caption">{tables.need(pen, at)}</p>{table(*tables.latency(pen, at), "cards")}'
         drawn = "".join(figure(lambda: charts.latency(need)) for need in row["latency"][view])
         out += f'<div class="charts">{drawn}</div>'
+        if row["ceilings"][view]:
+            out += (f'<p class="caption">{text(words.CEILINGS)}</p>'
+                    + table(*tables.ceilings(pen, f"{self.at}/ceilings/{view}"), "cards"))
         for n, ratio in enumerate(row["ratios"] if view == MACHINE else ()):
-            out += (f'<p class="caption">Beside the raw disk: {text(ratio["short"])}. Latency is at the job\'s rate, '
-                    f"the rest at full speed with {ratio['concurrency']} under way.</p>"
+            out += (f'<p class="caption">{tables.beside_raw(pen, ratio)}</p>'
                     + table(*tables.ratios(pen, f"{self.at}/ratios/{n}"), "cards"))
         field = "cloud_contests" if view == CLOUD else "contests"
         return out + "".join(self._contest(f"{self.at}/{field}/{n}") for n in range(len(row[field])))

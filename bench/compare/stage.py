@@ -1,5 +1,5 @@
 """Where the experiments run: a server of our own with a bucket and a volume, and a raw file beside them,
-all on one disk, all removed at the end. Either half may be somebody else's: an S3 endpoint, a block device."""
+all on one disk, all removed at the end. Either side may be somebody else's: an S3 endpoint, a block device."""
 
 import collections
 import contextlib
@@ -12,7 +12,7 @@ import shutil
 import time
 
 from bench.common.processes import BenchError, Child, storage_bytes
-from bench.compare import costs, fio, metrics, mounts
+from bench.compare import baseline, costs, fio, metrics, mounts
 from bench.compare.model import CLOUD, MACHINE, MIB, OBJECT, RAW, VOLUME, Load
 from bench.compare.targets import Bucket, Device, Disk, Nbd
 from bench.object.presign import Presigner
@@ -31,9 +31,9 @@ WEBSITE = ('<WebsiteConfiguration xmlns="http://s3.amazonaws.com/doc/2006-03-01/
            "<Suffix>index.html</Suffix></IndexDocument></WebsiteConfiguration>")
 FILL = Load("fill", "fill the disk", "write", MIB)
 CLOUD_PROFILES = {OBJECT: "s3-standard", VOLUME: "gp3"}
-CACHES = ("Caches are equal: on both halves and on the raw file, what is read comes from memory, and what is written "
+CACHES = ("Caches are equal: on both sides and on the raw file, what is read comes from memory, and what is written "
           "goes past the page cache to the disk. Under a profile, the profile sets the time.")
-FOREIGN_CACHES = "The caches of storage that is not Strata's are not known, and may differ from the other half's."
+FOREIGN_CACHES = "The caches of storage that is not Strata's are not known, and may differ from the other side's."
 
 
 class Stage:
@@ -75,7 +75,7 @@ class Stage:
         self._stack.callback(function, *arguments)
 
     def _find(self):
-        """Both halves: ours, unless others are named."""
+        """Both sides: ours, unless others are named."""
         endpoint, device = self.options.s3_endpoint, self.options.block_device
         self._sizes = set()
         self.device = Device(device, self.span_bytes) if device else None
@@ -87,7 +87,7 @@ class Stage:
         self._volume = self.device.raw() if device else Nbd(f"nbd+unix:///{NAME}?socket={self.nbd_socket}")
         self._raw = Disk(str(self.folder / "raw.img"))
         self._about |= {"object_half": endpoint or "Strata", "block_half": device or "Strata",
-                        "caches": FOREIGN_CACHES if endpoint or device else CACHES}
+                        "caches": FOREIGN_CACHES if endpoint or device else CACHES, "raw_disk": baseline.WORDS}
 
     def _serve(self, data, environment, *arguments):
         """Starts a server with one volume; its status."""
@@ -127,7 +127,7 @@ class Stage:
         """Same durability is a condition of the comparison, so it is looked at, not assumed."""
         replicas = status["store"]["replicas"]
         if not status["durability"].startswith("strict") or replicas < 1:
-            raise BenchError("the server answers before what it was given is flushed: "
+            raise BenchError("the server responds to a write before it is flushed: "
                              f"{status['durability']}")
         self._about |= {"version": status["version"], "durability": status["durability"],
                         "replicas": replicas}
@@ -148,7 +148,7 @@ class Stage:
         return blocks
 
     def enter(self, view):
-        """Gives our halves the profiles of a view. On this machine they have those that the options name, if any."""
+        """Gives our sides the profiles of a view. On this machine they have those that the options name, if any."""
         if view == self.view:
             return
         self.view = None  # until all is set
@@ -174,7 +174,7 @@ class Stage:
         return last - first
 
     def levels(self, decisive):
-        """Operations under way; the one that the ratios are of is always among them."""
+        """Operations at once; the one that the ratios are of is always among them."""
         return [decisive] if self.quick else sorted({1, 4, decisive, 64})
 
     def blocks(self, side, load):

@@ -1,15 +1,20 @@
 """The tables and sentences of figures that the page and the Markdown share, written with either's pen."""
 
+from typing import Any
+
 from bench.compare import trial
-from bench.compare.model import OBJECT, SIDES, VOLUME
+from bench.compare.ceilings import AT_LEAST, FULL_SPEED, LIMIT, NEVER
+from bench.compare.model import BOTH, OBJECT, SIDES, VOLUME
 from bench.compare.numbers import Pen
 from bench.compare.words import SIDE_NAMES
 
 Table = tuple[list[str], list[list[str]]]  # (heads, rows)
 STATES = {trial.MEETS: "kept", trial.CLOSE: "close", trial.MISSES: "missed", trial.DISTURBED: "not confirmed"}
-MEASURES = (("operations_per_second", "operations a second", "rate"), ("latency_us", "median latency", "time"),
-            ("cpu_us", "CPU for one operation", "time"), ("written_bytes", "bytes to disk per byte changed", "times"))
+MEASURES = (("operations_per_second", "operations a second", "rate"), ("latency_us", "median latency", "ms"),
+            ("cpu_us", "CPU for one operation", "us"), ("written_bytes", "bytes to disk per byte changed", "times"))
 RATIOS = {"object_to_volume": "objects / volume", "object_to_raw": "objects / raw", "volume_to_raw": "volume / raw"}
+BOUNDS = {LIMIT: "more at once miss the limit", FULL_SPEED: "it is at its full speed", NEVER: "it misses the limit",
+          AT_LEAST: "more at once were not measured"}
 _IS = {OBJECT: "objects are", VOLUME: "the volume is"}
 _OTHER = {OBJECT: VOLUME, VOLUME: OBJECT}
 
@@ -17,7 +22,7 @@ _OTHER = {OBJECT: VOLUME, VOLUME: OBJECT}
 def need(pen: Pen, at: str) -> str:
     """What is asked of an operation."""
     one = pen.at(at)
-    load = f"at full speed with {one['clients']} under way"
+    load = f"at full speed with {one['clients']} at once"
     if one["rate_per_second"]:
         load = f"{pen.number(f'{at}/rate_per_second', 'rate')} a second among {one['clients']} clients"
     cached = "" if one["percentile"] == "99" else f" Behind a cache, that is the storage's p{one['percentile']}."
@@ -34,16 +39,31 @@ def latency(pen: Pen, at: str) -> Table:
     for side in (side for side in SIDES if side in sides):
         one, here = sides[side], f"{at}/sides/{side}"
         rows.append([SIDE_NAMES[side], STATES[one["state"]],
-                     *(pen.between(f"{here}/percentiles/{name}", ("us", "low_us", "high_us"), "time")
+                     *(pen.between(f"{here}/percentiles/{name}", ("us", "low_us", "high_us"), "ms")
                        if name in one["percentiles"] else "-" for name in names),
-                     pen.number(f"{here}/slowest_us", "time"), pen.number(f"{here}/samples", "count"),
+                     pen.number(f"{here}/slowest_us", "ms"), pen.number(f"{here}/samples", "count"),
                      pen.number(f"{here}/over_limit", "count"),
                      str(one["runs"]) + (f" ({one['disturbed_runs']} disturbed)" if one["disturbed_runs"] else "")])
     return ["", "limit", *(f"p{name}" for name in names), "max", "samples", "over the limit", "runs"], rows
 
 
+def ceilings(pen: Pen, at: str) -> Table:
+    """Of a row's ceilings in one view."""
+    rows = [[f"{pen.text(one['short'])}, {SIDE_NAMES[side]}", pen.number(f"{at}/{n}/limit_ms", "limit"),
+             pen.number(f"{at}/{n}/{side}/operations_per_second", "rate"), str(one[side]["concurrency"]),
+             pen.number(f"{at}/{n}/{side}/p99_us", "ms"), BOUNDS[one[side]["bound"]]]
+            for n, one in enumerate(pen.at(at)) for side in BOTH if one[side]]
+    return ["", "limit", "kept up to, a second", "at once", "p99", "why no more"], rows
+
+
+def beside_raw(pen: Pen, ratio: dict[str, Any]) -> str:
+    """The caption of ratios()."""
+    return (f"Beside the raw disk: {pen.text(ratio['short'])}. Latency is at the job's rate, the rest at full speed "
+            f"with {ratio['concurrency']} at once.")
+
+
 def ratios(pen: Pen, at: str) -> Table:
-    """Of an operation on this machine: both halves beside the raw disk."""
+    """Of an operation on this machine: both sides beside the raw disk."""
     rows = [[words, *(pen.number(f"{at}/{field}/{side}", form) for side in SIDES),
              *(pen.number(f"{at}/{field}/{name}", "times") for name in RATIOS)]
             for field, words, form in MEASURES if any(pen.at(at)[field].values())]
@@ -61,14 +81,14 @@ def _point(pen: Pen, at: str) -> list[str]:
     rate = median("operations_per_second", "rate")
     if len(point["runs"]) > 1:
         rate = pen.between(f"{at}/operations_per_second", ("median", "min", "max"), "rate")
-    return [*first, rate, median("bytes_per_second", "throughput"), median("latency_us_mean", "time"),
-            *(pen.number(f"{at}/latency_us/{name}/median", "time") if name in point["enough"] else "-"
-              for name in ("50", "99")), median("server_cpu_us", "time"), median("client_cpu_us", "time")]
+    return [*first, rate, median("bytes_per_second", "throughput"), median("latency_us_mean", "ms"),
+            *(pen.number(f"{at}/latency_us/{name}/median", "ms") if name in point["enough"] else "-"
+              for name in ("50", "99")), median("server_cpu_us", "us"), median("client_cpu_us", "us")]
 
 
 def points(pen: Pen, at: str) -> Table:
     """Of an operation at full speed."""
-    return (["", "under way", "operations/s", "throughput", "mean", "p50", "p99", "server CPU", "client CPU"],
+    return (["", "at once", "operations/s", "throughput", "mean", "p50", "p99", "server CPU", "client CPU"],
             [_point(pen, f"{at}/points/{p}") for p in range(len(pen.at(at)["points"]))])
 
 

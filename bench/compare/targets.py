@@ -8,8 +8,8 @@ import urllib.parse
 
 from bench.common.nbd_wire import REQUEST_BYTES_MAX
 from bench.common.processes import BenchError
-from bench.compare import fio
-from bench.compare.model import OBJECT, RAW, VOLUME, Point
+from bench.compare import baseline, fio
+from bench.compare.model import OBJECT, VOLUME, Point
 
 REMOVE_TIMEOUT_SECONDS = 30
 SECTOR_BYTES = 512
@@ -166,10 +166,10 @@ def block_point(load, side, concurrency, note="", share=1, **more):
 
 
 def sweep(stage, load, count, decisive):
-    """A load on both halves over the levels, the sides in turn; on the raw file where it decides."""
+    """A load on both sides over the levels, the sides in turn; on the raw file where it decides."""
     points = []
     for level in stage.levels(decisive):
         points += [object_point(load, level, count), block_point(load, VOLUME, level)]
         if level == decisive:
-            points.append(block_point(load, RAW, level))
+            points.append(baseline.point(load, level))
     return points

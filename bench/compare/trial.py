@@ -1,4 +1,4 @@
-"""Whether one half keeps one latency limit, from the runs of the job at its rate.
+"""Whether one side keeps one latency limit, from the runs of the job at its rate.
 
 Two things make this the same from one comparison to the next. A run counts as a miss only if its samples prove it,
 and a miss has to come again. And since a disturbance only slows things, a disturbed run may show that a limit is

@@ -26,7 +26,7 @@ _SHARED = (
     f"is above {FAR} times the limit. A row with a miss that is not confirmed has no answer.",
 )
 _LAST = {
-    MACHINE: "On this machine, if both are left, either will do. The ratios at full speed say what each takes.",
+    MACHINE: "On this machine, if both are left, either will do. The rates at full speed show how far apart they are.",
     CLOUD: "As in the cloud, if both are left, the lower list price of a month decides. Prices that differ by less "
            f"than {COST_TIE:.0%} are equal.",
 }

@@ -18,6 +18,12 @@ def disturbed(record: dict[str, Any]) -> bool:
     return bool(record["others_share"] + record["steal_share"] > BUSY_SHARE_MAX or record["disk_disturbed"])
 
 
+def counted(records: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    """The runs that figures are made of: the undisturbed ones, if any of those succeeded."""
+    quiet = [record for record in records if not disturbed(record)]
+    return quiet if any(not record["failed"] for record in quiet) else records
+
+
 def slightly(record: dict[str, Any]) -> bool:
     """A virtual machine with nothing else to do loses that much to its host now and then."""
     return bool(record["others_share"] + record["steal_share"] <= SLIGHT_SHARE_MAX and not record["disk_disturbed"])

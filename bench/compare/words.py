@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from bench.compare.ceilings import AT_LEAST
 from bench.compare.model import CLOUD, OBJECT, RAW, VOLUME
 
 SIDE_NAMES = {OBJECT: "objects", VOLUME: "volume", RAW: "raw disk"}
@@ -9,9 +10,10 @@ READING = (
     "Latency is judged at the job's own rate. p99 is the time within which 99 of 100 operations are done.",
     "A percentile is given only from enough samples, and with its 95% interval. With fewer, \"max\" is the slowest "
     "operation of all.",
-    "\"Either\" means that both keep the limit. \"Close\" means that the samples show neither that a limit is kept "
-    "nor that it is missed. \"Taught\" is what courses and cloud guides commonly recommend.",
+    "\"Close\" means that the samples show neither that a limit is kept nor that it is missed.",
 )
+CEILINGS = ("Up to which rate each side keeps the limit: the fastest run whose p99 is within it, with one kind of "
+            "operation and 1 to 64 at once. For the volume's durable writes, p99 is an upper bound.")
 LIMITS = (
     "Everything is on one machine: there is no network between clients and servers, and all copies of an object "
     "compete for one disk. On separate disks objects would be written faster.",
@@ -20,6 +22,18 @@ LIMITS = (
     "Prices are list prices of the dates shown, without transfer, taxes, or discounts. No source confirms "
     "the built-in price of the server in front of a volume.",
 )
+
+
+def legend(report: dict[str, Any]) -> str:
+    """How to read the table of answers."""
+    ceilings = [one[side] for row in report["rows"] for view in row["ceilings"].values() for one in view
+                for side in (OBJECT, VOLUME) if one[side]]
+    return " ".join([
+        "Limits are for p99 at the job's own rate; \"either\" means that both sides keep them. Rates are at full "
+        "speed, and the ratio is objects : volume.",
+        *["\"Within\" gives the highest measured rate at which p99 stayed within the limit."] * bool(ceilings),
+        *["With +, no higher rate was tried."] * any(one["bound"] == AT_LEAST for one in ceilings),
+        *["\"Usual\" is what courses and cloud guides recommend."] * (not report["settings"].get("job"))])
 
 
 def view(report: dict[str, Any], name: str) -> str:
@@ -51,10 +65,11 @@ def conditions(report: dict[str, Any]) -> list[str]:
         f"Machine: {'a virtual machine with ' if machine.get('virtual') else ''}{machine.get('processor')}, "
         f"{machine.get('cores')} cores, {gib:.0f} GiB of memory, Linux {machine.get('kernel')}, disk "
         f"{machine.get('disk')} with {machine.get('filesystem')}. Clients and servers share its cores.",
-        f"Strata {stage.get('version')}{build} and {machine.get('tools', {}).get('fio', 'fio')}. A PUT is answered "
+        f"Strata {stage.get('version')}{build} and {machine.get('tools', {}).get('fio', 'fio')}. A PUT returns "
         f"when {stage.get('replicas')} copies are flushed, all to the one disk; a durable block write is one copy, "
         "written and flushed.",
         _method(report),
+        stage.get("raw_disk", "An earlier version measured the raw disk, with one fsync for each write."),
         f"On this machine the volume has the profile {stage.get('volume_profile')}, the objects "
         f"{stage.get('s3_profile', 'local')}.",
     ]

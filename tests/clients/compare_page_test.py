@@ -2,6 +2,7 @@
 shows was never measured, so this needs no load tool."""
 
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
@@ -68,6 +69,8 @@ class ComparePage(unittest.TestCase):
         self.assertLess(browser.run(HEIGHT), 5 * PHONE[1])
         pictures = "[...document.querySelectorAll('.answers tbody tr')].filter((one) => one.querySelector('.fill'))"
         self.assertEqual(browser.run(f"{pictures}.length"), 7)
+        shown = browser.run("document.querySelector('.answers').innerText")
+        self.assertEqual(len(re.findall(r"at once: [\d,.]+ / [\d,.]+ \(1 : ", shown)), 7)
 
     def press_enter(self, browser: Browser) -> None:
         key = {"key": "Enter", "code": "Enter", "windowsVirtualKeyCode": 13}

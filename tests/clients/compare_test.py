@@ -78,6 +78,8 @@ class Compare(unittest.TestCase):
                         self.assertEqual(run["operations"], job["read"]["total_ios"] + job["write"]["total_ios"])
                     self.assertAlmostEqual(point["operations_per_second"]["median"], statistics.median(rates))
                     self.assertEqual(point["operations_per_second"]["max"], max(rates))
+                    if point["side"] == "raw":
+                        self.assertEqual(rates, [max(run["extra"]["ways"].values()) for run in point["runs"]])
                     checked += 1
         self.assertGreaterEqual(checked, 12)
         # The cloud's view ran under both profiles (medians of 30 ms and 1 ms), and its figures are of kept samples.
@@ -106,6 +108,7 @@ class Compare(unittest.TestCase):
         run = self.run_it("--job", str(job), "--runs", "1")
         self.assert_clean()
         self.assertRegex(run.stdout, r"(?s)On this machine.*Your job +objects +a second writer.*modelled.*job +objects")
+        self.assertRegex(run.stdout, r"4 KiB change/s, 8 at once +[\d,.]+ +[\d,.]+ +[\d,.]+ : [\d,.]+\n")
         (row,) = self.report()["rows"]
         moved = {point["side"]: point["bytes_per_second"]["median"] / point["operations_per_second"]["median"]
                  for point in row["contests"][0]["points"]}
@@ -147,6 +150,10 @@ class Compare(unittest.TestCase):
                       if point["id"] == "read-volume-32")
         self.assertGreater(volume["latency_us"]["99"]["median"], 10_000)
         self.assertNotEqual(slow["verdict"]["winner"], "volume")
+        ceiling = slow["ceilings"]["machine"][0]["volume"]
+        self.assertLess(ceiling["concurrency"], 32)
+        self.assertEqual(ceiling["bound"] == "never", ceiling["p99_us"] > 10_000)
+        self.assertEqual(slow["ceilings"]["cloud"][0]["object"]["bound"], "never")  # S3 takes 30 ms
         # 30 ms in the middle and 200 ms at p99, where 100 ms are needed.
         self.run_it("--rows", "website", "--runs", "1", "--s3-profile", "s3-standard")
         self.assertNotEqual(self.report()["rows"][0]["verdict"]["winner"], "object")

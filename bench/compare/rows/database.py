@@ -1,8 +1,8 @@
 """Database data files: small overwrites inside a large file, each durable before the next."""
 
-from bench.compare import mounts, postgres
+from bench.compare import baseline, mounts, postgres
 from bench.compare.at_rate import Part, job_points
-from bench.compare.model import KIB, MIB, OBJECT, RAW, VOLUME, Fact, Load, Need, Point, Row, Workload
+from bench.compare.model import KIB, MIB, OBJECT, VOLUME, Fact, Load, Need, Point, Row, Workload
 from bench.compare.targets import block_point, object_point
 
 PAGE = 8 * KIB
@@ -28,7 +28,7 @@ def points(stage):
                                     "one page changed is one PUT of the whole file of 16 MiB"))
         out.append(block_point(OVERWRITE, VOLUME, level))
         if level == WRITERS:
-            out.append(block_point(OVERWRITE, RAW, level))
+            out.append(baseline.point(OVERWRITE, level))
     out += job_points([Part(OVERWRITES, OVERWRITE, FILES, REPLACE)])
     if not stage.quick:
         out += [_pgbench(side, need) for need in (None, TRANSACTIONS) for side in (VOLUME, OBJECT)]
@@ -63,7 +63,7 @@ ROW = Row(
     conventional=VOLUME,
     conventional_words="block",
     question="A database changes one page of a large file and must know that it is safe before it "
-             "answers. What does a page cost?",
+             "responds. What does a page cost?",
     what=(
         "Volume: 8 KiB overwritten at a random place, then a flush, as PostgreSQL does for its log and at "
         "checkpoints.",

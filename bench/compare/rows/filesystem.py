@@ -79,7 +79,7 @@ ROW = Row(
         "On both, a file is given a second name (a hard link), as dpkg, git and mail servers do.",
     ),
     held_equal=("program", "processes", "a flush before each rename"),
-    limits=("s3fs and rclone answer a flush when the object has been PUT; what they keep in memory of names "
+    limits=("s3fs and rclone finish a flush when the object has been PUT; what they keep in memory of names "
             "and sizes may differ from what another machine sees.",),
     loads=(SAVE, SAVE_XFS),
     needs=(SAVES,),

@@ -3,11 +3,11 @@
 import math
 from typing import Any
 
-from bench.compare import numbers
+from bench.compare import baseline, numbers
 from bench.compare.at_rate import LONGEST, Part, job_points
 from bench.compare.costs import SECONDS_A_MONTH
 from bench.compare.job_file import CHANGE, READ, Job, Operation
-from bench.compare.model import MIB, OBJECT, RAW, VOLUME, Load, Need, Point, Row, Workload
+from bench.compare.model import MIB, OBJECT, VOLUME, Load, Need, Point, Row, Workload
 from bench.compare.rows import sharing
 from bench.compare.targets import block_point, object_point
 
@@ -69,7 +69,7 @@ def row(job: Job) -> Row:
             for level in stage.levels(part.need.concurrency):
                 if level * (part.object_load or part.load).bytes <= IN_FLIGHT_BYTES:
                     out += [object_point(part.object_load, level, part.count), block_point(part.load, VOLUME, level)]
-            out.append(block_point(part.load, RAW, part.need.concurrency))
+            out.append(baseline.point(part.load, part.need.concurrency))
         return out + job_points(parts)
     changes = job.writers == 1 and any(one.kind == CHANGE for one in job.operations)
     mix = "; ".join(f"{one.share:.1%} {part.load.title}" for one, part in zip(job.operations, parts))

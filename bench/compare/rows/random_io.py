@@ -1,8 +1,8 @@
 """Random I/O: 4 KiB anywhere, one at a time and many at once."""
 
-from bench.compare import timed
+from bench.compare import baseline, ceilings, timed
 from bench.compare.at_rate import Part, job_points
-from bench.compare.model import KIB, MIB, OBJECT, RAW, VOLUME, Load, Need, Point, Row, Workload
+from bench.compare.model import KIB, MIB, OBJECT, VOLUME, Load, Need, Point, Row, Workload
 from bench.compare.targets import block_point, object_point
 
 SIZE = 4 * KIB
@@ -35,7 +35,9 @@ def points(stage):
         for level in stage.levels(DEPTH):
             out += [object_point(load, level, COUNT), block_point(load, VOLUME, level)]
             if level == DEPTH or not stage.quick:
-                out.append(block_point(load, RAW, level))
+                out.append(baseline.point(load, level))
+        for level in (level for level in ceilings.LEVELS if level not in stage.levels(DEPTH)):
+            out += [object_point(load, level, COUNT, on_demand=True), block_point(load, VOLUME, level, on_demand=True)]
     if not stage.quick and not stage.bucket.https:
         out += [_ranged(1), _ranged(DEPTH)]
     return out + job_points([Part(READS, READ, COUNT), Part(WRITES, WRITE, COUNT)])
@@ -50,15 +52,15 @@ ROW = Row(
     question="Something reads and writes 4 KiB here and there, hundreds of times a second. What does each "
              "cost in time, processor and money?",
     what=(
-        "Volume: fio reads and writes 4 KiB at random places over NBD, with up to 32 under way; each write "
+        "Volume: fio reads and writes 4 KiB at random places over NBD, with up to 32 at once; each write "
         "is followed by a flush.",
         "Objects: every block is an object of 4 KiB of its own, read by GET and replaced by PUT; "
         "in the full form also ranged GETs inside one object of 64 MiB.",
     ),
-    held_equal=("bytes of an operation", "operations under way", "durable when acknowledged"),
-    limits=("Reads come from memory on both halves. Data that is larger than memory adds the disk's time to both.",),
+    held_equal=("bytes of an operation", "operations at once", "durable when acknowledged"),
+    limits=("Reads come from memory on both sides. Data that is larger than memory adds the disk's time to both.",),
     loads=(READ, WRITE, RANGE),
     needs=(READS, WRITES),
     workload=Workload("100 GB; 500 reads and 200 writes a second all month", 100, 500 * 2_628_000,
                       200 * 2_628_000),
-    points=points, prepare=prepare)
+    points=points, prepare=prepare, ceilings=True)

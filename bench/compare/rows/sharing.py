@@ -19,7 +19,8 @@ def prepare(stage):
 
 def points(stage):
     return [*(object_point(SHARE, level, COUNT) for level in stage.levels(SERVICES)),
-            block_point(SHARE, VOLUME, 1, "the only writer that there can be; it reads from the disk"),
+            *(block_point(SHARE, VOLUME, level, "processes of one machine; they read from the disk")
+              for level in stage.levels(SERVICES) if level <= SERVICES),
             *job_points([Part(SHARES, SHARE, COUNT)], [OBJECT])]
 
 
@@ -42,11 +43,12 @@ ROW = Row(
     question="Several services, each on its own machine, read and write the same things. Who lets them?",
     what=(
         "Objects: 1 to many independent client processes read and write the same 512 objects of 16 KiB.",
-        "Volume: one process does the same work in place; then a second machine asks to write.",
+        "Volume: as many processes of one machine do the same work in place; then a second machine asks to write.",
     ),
     held_equal=("bytes of an operation", "share of reads", "durable when acknowledged"),
     limits=("A cluster filesystem or a file server over a volume can be shared; that is another system with "
-            "its own costs.",),
+            "its own costs.",
+            "The volume's reads go to the disk here, while the objects' come from memory."),
     loads=(SHARE,),
     needs=(SHARES,),
     workload=Workload("50 GB; 20 million reads and 2 million writes a month from several machines", 50, 20e6,

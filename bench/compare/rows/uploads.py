@@ -36,7 +36,7 @@ ROW = Row(
         "Volume: each client writes or reads 256 KiB at a random place; a write is followed by a flush. "
         "Finding the place by a name is what a filesystem would add, so this flatters the volume.",
     ),
-    held_equal=("bytes of an operation", "operations under way", "durable when acknowledged"),
+    held_equal=("bytes of an operation", "operations at once", "durable when acknowledged"),
     limits=("The clients are processes of the same machine: the network is loopback.",),
     loads=(UPLOAD, DOWNLOAD),
     needs=(UPLOADS, DOWNLOADS),

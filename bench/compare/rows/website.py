@@ -99,8 +99,8 @@ ROW = Row(
         "of the filesystem, were taken out of the page cache.",
     ),
     held_equal=("bytes of an asset", "visitors at once"),
-    limits=("A CDN answers most requests from its own caches near the visitor. It is not run. As in the cloud it "
-            "stands before both halves and passes on 1 request in 20, in the price and in the latency: the visitors' "
+    limits=("A CDN serves most requests from its own caches near the visitor. It is not run. As in the cloud it "
+            "stands before both sides and passes on 1 request in 20, in the price and in the latency: the visitors' "
             "p99 is then the storage's p80. Without it S3 Standard would miss this limit.",),
     loads=(ASSET, ENDPOINT, SERVED, FIRST),
     needs=(READS,),

@@ -67,7 +67,7 @@ export function ComparePage() {
   return (
     <>
       <Head title="Object or block?"
-        lead="Should a program keep its data in a bucket or on a volume? This measures both here, task by task, and says which one won.">
+        lead="Should a program keep its data in a bucket or on a volume? This runs seven jobs on both, and shows which one each job needs, with both rates and their ratio.">
         {data?.running ? <Button busy={busy} onClick={() => void stop()}>Stop</Button>
           : <>
             <Button kind="quiet" disabled={busy || !data?.available}
@@ -83,7 +83,7 @@ export function ComparePage() {
       {data?.running && <Progress state={data} />}
       {!data ? !error && <Loading /> : data.reports.length === 0 ? !data.running &&
         <Empty icon="compare" title="No reports yet">
-          <p>A quick comparison takes a few minutes and loads this machine meanwhile.</p></Empty>
+          <p>A quick comparison takes up to three minutes and loads this machine meanwhile.</p></Empty>
       : <table className="table links">
         <thead><tr><th scope="col">Report</th><th scope="col">Made</th></tr></thead>
         <tbody>{data.reports.map((one) => (

@@ -18,7 +18,7 @@ import xml.etree.ElementTree
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT))
 
-from bench.compare import answers, command, lesson, markdown, numbers, page, results  # noqa: E402
+from bench.compare import answers, command, lesson, markdown, numbers, page, results, terminal  # noqa: E402
 from bench.compare.model import CLOUD, MACHINE, OBJECT, VOLUME  # noqa: E402
 from bench.compare.progress import Progress  # noqa: E402
 from bench.compare.rows import ROWS  # noqa: E402
@@ -44,8 +44,9 @@ class Answers(WithStore):
     def told(self, **filled):
         """By view and row: answer, what decided, objects, volume."""
         report = results.report(fill(self.store, **filled))
-        return {(view, row["name"]): cells[1:5] for view in answers.views(report)
-                for row, cells in zip(report["rows"], answers.table(numbers.Pen(report), view))}
+        names = {row.title: row.name for row in ROWS}
+        return {(view, names[cells[0]]): cells[1:5] for view in answers.views(report)
+                for cells in answers.table(numbers.Pen(report), view) if cells[0]}
 
     def test_the_figure_beside_an_answer_is_the_one_that_decided(self):
         def latency(side, operation):
@@ -60,10 +61,11 @@ class Answers(WithStore):
         self.assertEqual(told[MACHINE, "sharing"], ["objects", "a second writer", "yes", "no"])
 
     def test_two_that_fail_at_different_things_are_each_shown_with_theirs(self):
-        told = self.told(latency_ms=lambda side, operation: 90 if (side, operation) in (
-            (OBJECT, "write"), (VOLUME, "read")) else 1)
-        self.assertEqual(told[MACHINE, "random-io"][2:], [
-            "p99 92.7 ms: random write, limit 20 ms", "p99 92.7 ms: random read, limit 10 ms"])
+        slow = ((OBJECT, "write"), (VOLUME, "read"))
+        fill(self.store, lambda side, operation: 90 if (side, operation) in slow else 1, rows=ROWS[4:5])
+        self.assertEqual([cells[2:5] for cells in answers.table(numbers.Pen(results.report(self.store)), MACHINE)[:2]],
+                         [["random read, limit 10 ms", "p99 1.0 ms", "p99 92.7 ms"],
+                          ["random write, limit 20 ms", "p99 92.7 ms", "p99 1.0 ms"]])
 
     def test_one_that_is_too_slow_beside_one_that_cannot_is_not_the_answer(self):
         answer, _, *figures = self.told(latency_ms=lambda side, operation: 900)[MACHINE, "sharing"]
@@ -77,13 +79,13 @@ class Answers(WithStore):
             path.write_text(json.dumps(record))
         report = results.report(self.store)
         self.assertEqual(answers.table(numbers.Pen(report), MACHINE)[0][3], "max 1.0 ms")
-        self.assertIn("| objects | kept | 505 us (505 us to 505 us) | 1.0 ms (1.0 ms to 1.0 ms) | - | 1.0 ms | 100 |",
-                      markdown.render(report))
+        self.assertIn("| objects | kept | 0.51 ms (0.51 ms to 0.51 ms) | 1.0 ms (1.0 ms to 1.0 ms) | - | 1.0 ms | "
+                      "100 |", markdown.render(report))
 
     def test_a_disturbed_row_is_said_to_be_so_everywhere(self):
         report = results.report(fill(self.store, busy=["uploads"]))
         with without_charts():
-            whole = [markdown.render(report), "\n".join(answers.lines(report)), page.render(report)]
+            whole = [markdown.render(report), " ".join(terminal.lines(report)), page.render(report)]
         for told in whole:
             for wanted in ("no answer", "other programs disturbed", "--rows uploads ", "modelled"):
                 self.assertIn(wanted, told)
@@ -151,7 +153,9 @@ class Lesson(WithStore):
                 xml.etree.ElementTree.fromstring(after[path.parent / picture])
         self.assertEqual(len(after), len(before) + 3)
         table = generated.search(after[self.root / lesson.README])[0]
-        self.assertLess(sum(bool(re.search(r"\w", word)) for word in table.split()), 110)
+        self.assertLess(sum(bool(re.search(r"\w", word)) for word in table.split()), 170)
+        self.assertIn("| 980 / 980 random write/s | 1 : 1.0 |", table)
+        self.assertIn("up to 980 / 980 random read/s within 10 ms", table)
         self.generate()
         self.assertEqual(self.written(), after)
 

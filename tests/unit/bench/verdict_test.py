@@ -181,6 +181,12 @@ class Comparison(unittest.TestCase):
         self.assertNotIn("$", " ".join(row["verdict"]["steps"]))
         self.assertEqual([row["latency"][view][0]["sides"][OBJECT]["runs"] for view in (MACHINE, CLOUD)], [1, 2])
 
+    def test_ceilings_are_searched_in_both_views_with_no_needless_run(self):
+        row = self.compare("random-io", self.usual)
+        self.assertEqual([[row["ceilings"][view][0][side]["bound"] for side in (OBJECT, VOLUME)]
+                          for view in (MACHINE, CLOUD)], [["full speed", "full speed"], ["never", "full speed"]])
+        self.assertEqual({point.concurrency for point in self.order if point.on_demand}, {1, 2, 32, 64})
+
     def test_a_cdn_counts_in_the_cloud_only(self):
         row = self.compare("website", lambda point, _: 150 if point.side == OBJECT else 1)
         self.assertEqual(self.answers(row), (VOLUME, OBJECT))

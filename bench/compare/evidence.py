@@ -1,0 +1,79 @@
+"""What decided a row, as figures of both sides that can be held against each other: the same statistic of the same
+operation, in the same unit."""
+
+import dataclasses
+from typing import Any
+
+from bench.compare.model import BOTH, CLOUD, MACHINE
+from bench.compare.numbers import Pen
+from bench.compare.trial import MISSES
+from bench.compare.verdict import ABILITY, COST
+
+Data = dict[str, Any]
+FIELDS = {MACHINE: "verdict", CLOUD: "cloud"}  # where a row has its answer
+CANNOT, NOT_MEASURED = "cannot do it", "not measured"
+
+
+@dataclasses.dataclass(frozen=True)
+class Figure:
+    """What one side did: as the pen wrote it and, for a picture, as a number."""
+
+    words: str
+    value: float | None = None
+    interval: tuple[float, float] | None = None
+
+
+@dataclasses.dataclass(frozen=True)
+class Evidence:
+    what: str
+    figures: dict[str, Figure] = dataclasses.field(default_factory=dict)
+    limit: float | None = None  # in the unit of the figures
+    ratio: str = ""  # of rates, objects : volume
+
+    def cells(self) -> list[str]:
+        return [self.what, *(self.figures[side].words if self.figures else "-" for side in BOTH), self.ratio]
+
+
+def _statistic(trials: list[Data], asked: str) -> str | None:
+    """The percentile of the limit if all have enough samples for it. Else the median if that is too slow on a side;
+    else None, for the slowest operation."""
+    if all(asked in trial["percentiles"] for trial in trials):
+        return asked
+    return "50" if any(trial["median_state"] == MISSES for trial in trials) else None
+
+
+def _waited(pen: Pen, at: str, name: str | None) -> Figure:
+    trial = pen.at(at)
+    if found := trial["percentiles"].get(name):
+        return Figure(f"p{name} {pen.number(f'{at}/percentiles/{name}/us', 'ms')}", found["us"],
+                      (found["low_us"], found["high_us"]))
+    label, field = ("p50", "median_us") if name else ("max", "slowest_us")
+    return Figure(f"{label} {pen.number(f'{at}/{field}', 'ms')}", trial[field])
+
+
+def _by_latency(pen: Pen, at: str, unable: list[str]) -> Evidence:
+    need = pen.at(at)
+    sides = [side for side in BOTH if side in need["sides"] and side not in unable]
+    name = _statistic([need["sides"][side] for side in sides], need["percentile"])
+    return Evidence(f"{pen.text(need['short'])}, limit {pen.number(f'{at}/limit_ms', 'limit')}",
+                    {side: _waited(pen, f"{at}/sides/{side}", name) if side in sides
+                     else Figure(CANNOT if side in unable else NOT_MEASURED) for side in BOTH},
+                    need["limit_ms"] * 1000)
+
+
+def decided(pen: Pen, number: int, view: str) -> list[Evidence]:
+    """What decided a row in a view: two things where each side misses another limit, else one."""
+    row = pen.report["rows"][number]
+    verdict = row[FIELDS[view]]
+    if verdict["decided_by"] is None:
+        return [Evidence("disturbed, or runs disagree" if verdict["busy"] else "not measured on both")]
+    if verdict["decided_by"] == COST:
+        at = f"rows/{number}/costs/per_month"
+        return [Evidence("price a month",
+                         {side: Figure(pen.number(f"{at}/{side}", "dollars"), pen.at(at)[side]) for side in BOTH})]
+    if verdict["decided_by"] == ABILITY:
+        tried = next((fact["name"] for fact in row["facts"] if fact["excludes"]), "able to do the job")
+        return [Evidence(pen.text(tried), {side: Figure("no", 0) if side in verdict["unable"] else Figure("yes", 1)
+                                           for side in BOTH})]
+    return [_by_latency(pen, f"rows/{number}/latency/{view}/{n}", verdict["unable"])
+            for n, need in enumerate(row["latency"][view]) if need["operation"] in verdict["operations"].values()]

@@ -1,0 +1,64 @@
+"""The rates beside an answer: what each side does at full speed on this machine, and up to which rate it keeps a
+limit."""
+
+from typing import Any
+
+from bench.compare import ceilings
+from bench.compare.evidence import CANNOT, NOT_MEASURED, Evidence, Figure
+from bench.compare.model import BOTH, MACHINE, RAW, UNTRIED
+from bench.compare.numbers import Pen
+
+Data = dict[str, Any]
+
+
+def _why_missing(row: Data, ratio: Data | None, side: str) -> str:
+    failures = [point["failed"] for contest in row["contests"] for point in contest["points"]
+                if ratio and point["side"] == side and point["failed"]
+                and (point["operation"], point["concurrency"]) == (ratio["operation"], ratio["concurrency"])]
+    if any(not why.startswith(UNTRIED) for why in failures):
+        return "failed"
+    return CANNOT if side in row["verdict"]["unable"] else NOT_MEASURED
+
+
+def at_full_speed(pen: Pen, number: int) -> list[Evidence]:
+    """One for each operation that the row has a limit for."""
+    row, out = pen.report["rows"][number], []
+    for n, ratio in enumerate(row["ratios"]):
+        at, values = f"rows/{number}/ratios/{n}/operations_per_second", ratio["operations_per_second"]
+        figures = {side: Figure(pen.number(f"{at}/{side}", "rate"), values[side]) if values[side]
+                   else Figure(_why_missing(row, ratio, side)) for side in (*BOTH, RAW) if side != RAW or values[RAW]}
+        out.append(Evidence(f"{pen.text(ratio['short'])}/s, {ratio['concurrency']} at once", figures,
+                            ratio=pen.number(f"{at}/object_to_volume", "ratio")))
+    return out or [Evidence("operations/s", {side: Figure(_why_missing(row, None, side)) for side in BOTH}, ratio="-")]
+
+
+def headline(pen: Pen, number: int) -> Evidence:
+    """Where there is room for one: the row's first write, else its first operation."""
+    row = pen.report["rows"][number]
+    durable = {contest["operation"] for contest in row["contests"] if contest["durable"]}
+    return at_full_speed(pen, number)[next((n for n, ratio in enumerate(row["ratios"])
+                                            if ratio["operation"] in durable), 0)]
+
+
+def _ceiling(pen: Pen, at: str) -> Figure:
+    found = pen.at(at)
+    if not found:
+        return Figure(NOT_MEASURED)
+    if found["bound"] == ceilings.NEVER:
+        return Figure("at no rate", 0)
+    return Figure(pen.number(f"{at}/operations_per_second", "rate") + "+" * (found["bound"] == ceilings.AT_LEAST),
+                  found["operations_per_second"])
+
+
+def within_limits(pen: Pen, number: int, view: str) -> list[Evidence]:
+    out = []
+    for n, one in enumerate(pen.report["rows"][number]["ceilings"][view]):
+        at = f"rows/{number}/ceilings/{view}/{n}"
+        out.append(Evidence(f"{pen.text(one['short'])}/s within {pen.number(f'{at}/limit_ms', 'limit')}",
+                            {side: _ceiling(pen, f"{at}/{side}") for side in BOTH},
+                            ratio=pen.number(f"{at}/object_to_volume", "ratio")))
+    return out
+
+
+def of_view(pen: Pen, number: int, view: str) -> list[Evidence]:
+    return [*(at_full_speed(pen, number) if view == MACHINE else ()), *within_limits(pen, number, view)]

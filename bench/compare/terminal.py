@@ -1,0 +1,75 @@
+"""The table for a terminal: within 100 columns, and in colour where that is wanted."""
+
+import itertools
+import os
+import textwrap
+from collections.abc import Sequence
+from typing import Any, TextIO
+
+from bench.compare import answers, words
+from bench.compare.model import OBJECT, VOLUME
+from bench.compare.numbers import Pen
+from bench.compare.verdict import TIE
+
+COLUMNS, GAP = 100, "  "
+# (column, width): while a table is too wide, answer, job and measure are wrapped in this order, to no less.
+WRAPPED = ((1, 10), (0, 14), (2, 28), (2, 14))
+FIGURES = range(3, 6)  # the columns that are aligned right
+# Select Graphic Rendition, ECMA-48.
+BOLD, FAINT, WARNING, NO_CHOICE = "1", "2", "33", "1;31"
+ANSWERS = {answers.PLAIN[OBJECT]: "1;34", answers.PLAIN[VOLUME]: "1;35", answers.PLAIN[TIE]: "1;32"}
+
+
+def _widths(rows: Sequence[Sequence[str]]) -> list[int]:
+    widths = [max(map(len, column)) for column in zip(*rows)]
+    for column, least in WRAPPED:
+        over = sum(widths) + len(GAP) * (len(widths) - 1) - COLUMNS
+        if over > 0:
+            widths[column] = min(widths[column], max(least, widths[column] - over))
+    return widths
+
+
+class _Writer:
+    def __init__(self, colour: bool) -> None:
+        self.colour = colour
+        self.lines: list[str] = []
+
+    def _paint(self, text: str, style: str) -> str:
+        return f"\x1b[{style}m{text}\x1b[0m" if self.colour and style and text else text
+
+    def paragraph(self, text: str, style: str = "") -> None:
+        self.lines += [self._paint(line, style) for line in textwrap.wrap(text, COLUMNS, break_on_hyphens=False)]
+
+    def _row(self, cells: Sequence[str], widths: Sequence[int], styles: Sequence[str]) -> None:
+        for pieces in itertools.zip_longest(*map(textwrap.wrap, cells, widths), fillvalue=""):
+            line = []
+            for column, (piece, width, style) in enumerate(zip(pieces, widths, styles)):
+                padding, painted = " " * (width - len(piece)), self._paint(piece, style)
+                line.append(padding + painted if column in FIGURES else painted + padding)
+            self.lines.append(GAP.join(line).rstrip())
+
+    def table(self, heads: Sequence[str], rows: Sequence[Sequence[str]]) -> None:
+        widths = _widths([heads, *rows])
+        for cells in (heads, ["-" * width for width in widths]):
+            self._row(cells, widths, [FAINT] * len(widths))
+        for cells in rows:
+            answer = ANSWERS.get(cells[1].partition(" (")[0], NO_CHOICE)
+            self._row(cells, widths, ["", answer, *[""] * len(widths)])
+        self.lines.append("")
+
+
+def lines(report: dict[str, Any], colour: bool = False) -> list[str]:
+    out = _Writer(colour)
+    for view in answers.views(report):
+        out.paragraph(answers.title(report, view), BOLD)
+        out.table(answers.heads(report, view), answers.table(Pen(report), view))
+    out.paragraph(words.legend(report), FAINT)
+    for warning in answers.warnings(report):
+        out.paragraph(warning, WARNING)
+    return out.lines
+
+
+def show(report: dict[str, Any], stream: TextIO) -> None:
+    colour = stream.isatty() and not os.environ.get("NO_COLOR") and os.environ.get("TERM") != "dumb"
+    encoding = stream.encoding or "utf-8"  # which may lack a letter of a job's name
+    print("\n".join(lines(report, colour)).encode(encoding, "replace").decode(encoding), file=stream)
