@@ -5,8 +5,10 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 
 namespace strata::volume {
 namespace {
@@ -201,6 +203,28 @@ Error wrong(std::string message) {
   return Error(Code::kInvalidArgument, "volume_limits", std::move(message));
 }
 
+// Not a part of parse_layer(), which also reads the layers that volumes have stored.
+Status check_new_layer(std::string_view text, const layers::LayerSpec& layer) {
+  const auto* const fault = std::get_if<layers::FaultSettings>(&layer);
+  const auto* const spike = std::get_if<layers::SpikeSettings>(&layer);
+  if ((fault != nullptr && fault->per_million == 0) ||
+      (spike != nullptr && spike->per_million == 0)) {
+    return wrong("the layer could never fire: its probability is 0; the least is 0.000001");
+  }
+  take_until(text, ':');
+  std::set<std::string_view> names;
+  for (std::string_view option : split(text, ',')) {
+    const std::string_view name = take_until(option, '=');
+    if (name == "times" && parse_u64(option) == 0U) {
+      return wrong("`times` is at least 1; without it there is no limit");
+    }
+    if (name.empty() || names.insert(name).second) continue;
+    return wrong(
+        fmt::format("a layer takes `{}` once; add a second layer for the other value", name));
+  }
+  return {};
+}
+
 }  // namespace
 
 std::string profile_names() {
@@ -263,6 +287,7 @@ Result<Provision> apply_change(const Provision& now, const ProvisionChange& chan
     out.layers.clear();
     for (const std::string& text : *change.layers) {
       TRY_ASSIGN(auto layer, layers::parse_layer(text));
+      TRY(check_new_layer(text, layer));
       out.layers.push_back(layer);
     }
   }

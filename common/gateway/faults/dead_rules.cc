@@ -1,4 +1,4 @@
-// Compares a rule's patterns and effect with the shapes of its operations.
+// Compares a rule's patterns and effect with the shapes of its operations and with valid names.
 #include "common/gateway/faults/dead_rules.h"
 
 #include <fmt/format.h>
@@ -6,6 +6,11 @@
 
 #include <algorithm>
 #include <set>
+
+#include "common/auth/access/pattern.h"
+#include "common/base/escape.h"
+#include "common/base/parse.h"
+#include "common/base/strings.h"
 
 namespace strata::faults {
 namespace {
@@ -20,11 +25,18 @@ std::string_view lacking_in(const FaultRule& rule, const gateway::ListedOperatio
   const gateway::OperationShape& has = one.shape;
   // Google's XML API takes AWS's signatures.
   const bool has_region = one.api->is_aws || one.api == &gateway::kGcsApi;
-  const bool has_key = one.api->has_buckets && (has.key || rule.effect == Effect::kPartial);
+  const bool of_objects = one.api->has_buckets && !one.row->name.starts_with("storage.buckets.");
+  const bool has_key = of_objects && (has.key || rule.effect == Effect::kPartial);
   if (needs_value(rule.region) && !has_region) return "region";
-  if (needs_value(rule.bucket) && !has.bucket) return "bucket";
+  const bool takes_anonymous =
+      rule.caller == "nobody" || access::glob_matches(rule.caller, "anonymous");
+  if (one.api == &gateway::kWebsiteApi && !rule.caller.empty() && !takes_anonymous) return "caller";
+  const bool names_nothing =
+      is_one_of(one.api, std::array{&gateway::kIamApi, &gateway::kStsApi, &gateway::kEc2Api});
+  if (needs_value(rule.bucket) && (!has.bucket || names_nothing)) return "bucket";
   if (needs_value(rule.key) && !has_key) return "key";
   if (rule.effect == Effect::kCut || rule.effect == Effect::kCorrupt) {
+    if (!one.served) return "successful response, as they are not served";
     return has.response_body ? "" : "response body; 'reset' with 'bytes' breaks an upload";
   }
   if (!rule.bytes || has.request_body) return {};
@@ -32,12 +44,45 @@ std::string_view lacking_in(const FaultRule& rule, const gateway::ListedOperatio
   return "request body; 'cut' breaks a download";
 }
 
-}  // namespace
+// Whether the rule names queues or topics, whose names may be short or have capitals.
+bool is_about_queues(const FaultRule& rule, const gateway::OperationList& operations) {
+  const auto selects_any = [&](auto of_api) {
+    return std::ranges::any_of(operations, [&](const gateway::ListedOperation& one) {
+      return of_api(one.api) && rule_selects(rule, one);
+    });
+  };
+  if (rule.api == kEventsApi) return false;
+  const auto has_queues = [](auto* api) {
+    return api == &gateway::kSqsApi || api == &gateway::kSnsApi;
+  };
+  const auto has_buckets = [](auto* api) { return api->has_buckets; };
+  return !selects_any(has_buckets) || (!rule.api.empty() && selects_any(has_queues));
+}
 
-Status check_can_fire(const FaultRule& rule, const gateway::OperationList& operations) {
+Status check_patterns(const FaultRule& rule, const gateway::OperationList& operations) {
+  const bool plain = is_alphanumeric_or(rule.bucket, "*?._-");
+  if (!plain || !is_about_queues(rule, operations)) TRY(check_bucket_pattern(rule.bucket));
+  TRY(check_key_pattern(rule.key));
+  const std::string_view region = rule.region;
+  if (!is_alphanumeric_or(region, "*?._-")) {
+    return bad_setting("'region' is one name or pattern, as in us-east-1 or eu-*");
+  }
+  const size_t size = region.size();
+  if (std::ranges::count(region, '-') == 2 && is_letter(region.back()) &&
+      is_digit(region[size - 2]) && region[size - 3] == '-') {
+    return bad_setting(fmt::format("{} is a zone; requests are signed for its region, {}", region,
+                                   region.substr(0, size - 1)));
+  }
+  if (rule.caller == "anonymous" && needs_value(region)) {
+    return bad_setting("an anonymous request has no signature, and so no region");
+  }
+  return {};
+}
+
+Status check_shapes(const FaultRule& rule, const gateway::OperationList& operations) {
   // "PutObject" also selects Google's "PUT Object", but is judged as the operation that it spells.
   const auto is_spelled = [&rule](const gateway::ListedOperation& one) {
-    return one.row->name == rule.operation && rule_selects(rule, one);
+    return ascii_iequals(one.row->name, rule.operation) && rule_selects(rule, one);
   };
   const bool any_spelled = std::ranges::any_of(operations, is_spelled);
   std::set<std::string_view> all_lacking;
@@ -48,8 +93,54 @@ Status check_can_fire(const FaultRule& rule, const gateway::OperationList& opera
     all_lacking.insert(lacking);
   }
   if (all_lacking.empty()) return {};  // a rule about events
-  return bad_setting(fmt::format("the rule could never fire: its operations have no {}",
-                                 fmt::join(all_lacking, " or no ")));
+  return bad_setting(fmt::format("its operations have no {}", fmt::join(all_lacking, " or no ")));
+}
+
+}  // namespace
+
+Status check_bucket_pattern(std::string_view pattern) {
+  // A name that matches, if any does.
+  std::string name;
+  for (const char c : pattern) name.append(c == '*' ? 3 : 1, c == '*' || c == '?' ? 'a' : c);
+  const auto wrong = [pattern](std::string_view why) {
+    return bad_setting(fmt::format("no bucket is named like '{}': {}", escape_text(pattern), why));
+  };
+  if (name.empty()) return {};
+  if (name.find_first_of("/:") != std::string::npos) {
+    return wrong("give the name alone, without a scheme, a slash or a key");
+  }
+  if (name.starts_with('$')) return wrong("$web is azure-web here, and $root is azure-root");
+  if (!is_alphanumeric_or(name, "._-")) {
+    return wrong("give one name of letters, digits and ._-, with * and ? as wildcards");
+  }
+  if (name.size() < 3 || std::ranges::any_of(name, is_upper)) {
+    return wrong(
+        "a name has 3 or more characters and no capitals; for a queue or topic, name its API");
+  }
+  if (!is_alphanumeric(name.front()) || !is_alphanumeric(name.back()) ||
+      name.find("..") != std::string::npos) {
+    return wrong("a name begins and ends with a letter or digit, and has no two dots in a row");
+  }
+  return {};
+}
+
+Status check_key_pattern(std::string_view pattern) {
+  const std::string_view scheme = pattern.substr(0, pattern.find("://"));
+  const bool is_url = scheme.size() < pattern.size() && has_word("s3 s3a gs gcs az azure", scheme);
+  if (!is_url && !pattern.starts_with('/') && !pattern.starts_with("arn:aws:s3:::")) return {};
+  return bad_setting(fmt::format(
+      "'{}' is not a key: write what follows the bucket's name and its slash. For keys that do "
+      "begin so, write ? for the first character",
+      escape_text(pattern)));
+}
+
+Status check_can_fire(const FaultRule& rule, const gateway::OperationList& operations) {
+  Status can = check_shapes(rule, operations);
+  if (can.ok()) can = check_patterns(rule, operations);
+  if (can.ok() && rule.odds.per_million == 0) {
+    can = bad_setting("its probability is 0; the least is 0.000001");
+  }
+  return can.ok() ? can : can.error().with_context("the rule could never fire");
 }
 
 }  // namespace strata::faults

@@ -77,9 +77,18 @@ bool list_takes(std::string_view list, std::string_view name, bool idempotent = 
 
 bool caller_matches(std::string_view pattern, const gateway::Request& request) {
   if (pattern.empty()) return true;
-  if (request.caller.is_anonymous()) return access::glob_matches(pattern, "anonymous");
+  if (request.caller.is_anonymous()) {
+    return pattern == "nobody" || access::glob_matches(pattern, "anonymous");
+  }
   const access::Principal& who = *request.caller.principal;
-  const std::string_view names[] = {who.arn, who.role_arn, who.username, who.account,
+  // The end of an ARN, such as "root" or "user/alice", is what the trace shows.
+  const auto end_of = [](std::string_view arn) { return arn.substr(arn.rfind(':') + 1); };
+  const std::string_view names[] = {who.arn,
+                                    who.role_arn,
+                                    end_of(who.arn),
+                                    end_of(who.role_arn),
+                                    who.username,
+                                    who.account,
                                     gateway::claimed_access_key(request.head)};
   return std::ranges::any_of(names, [pattern](std::string_view name) {
     return !name.empty() && access::glob_matches(pattern, name);
@@ -283,7 +292,8 @@ bool rule_matches(const FaultRule& rule, const CallInfo& call, std::string_view 
          effect_fits(row_of(rule.effect), api, call.traits) &&
          pattern_takes(rule.bucket, call.bucket) && pattern_takes(rule.key, key) &&
          caller_matches(rule.caller, call.request) &&
-         (rule.region.empty() || pattern_takes(rule.region, signed_region(call.request.head)));
+         (rule.region.empty() || access::glob_matches(rule.region, signed_region(call.request.head),
+                                                      access::CaseMatch::kAnyCase));
 }
 
 std::vector<std::string_view> special_effects(const gateway::Api& api,
