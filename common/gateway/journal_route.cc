@@ -41,6 +41,17 @@ Status normalize_query(JournalQuery& query) {
   return {};
 }
 
+// The caller as `strata trace` shows it ("root", "user/alice", "nobody"), or as a fault rule names
+// it.
+bool is_short_name_of_caller(std::string_view name, std::string_view arn) {
+  if (arn.empty()) return name == "nobody" || name == "anonymous";
+  const size_t colon = arn.rfind(':');
+  const std::string_view end = arn.substr(colon + 1);
+  const std::string_view front = arn.substr(0, colon);
+  return access::glob_matches(name, end) || name == end.substr(end.rfind('/') + 1) ||
+         name == front.substr(front.rfind(':') + 1);
+}
+
 bool query_matches(const JournalQuery& query, const JournalRecord& record) {
   // "*" matches only a non-empty field, and "" only an empty one.
   const auto fits = [](const JournalQuery::Filter& glob, std::string_view text) {
@@ -48,10 +59,14 @@ bool query_matches(const JournalQuery& query, const JournalRecord& record) {
   };
   return fits(query.api, record.api) && fits(query.operation, record.operation) &&
          fits(query.method, record.method) && fits(query.bucket, record.bucket) &&
-         fits(query.key, record.key) && fits(query.error, record.error) &&
+         fits(query.key, record.key) &&
+         (fits(query.error, record.error) ||
+          ascii_iequals(query.error.value_or(""), record.error)) &&
          fits(query.rule, record.rule) && fits(query.request_id, record.request_id) &&
          fits(query.status, std::to_string(record.status)) &&
          (fits(query.caller, record.caller) ||
+          (query.caller && !query.caller->empty() &&
+           is_short_name_of_caller(*query.caller, record.caller)) ||
           (!record.access_key.empty() && fits(query.caller, record.access_key)));
 }
 

@@ -56,8 +56,7 @@ async::Task<Result<std::vector<store::Row>>> bucket_rows(store::Store& store) {
 }  // namespace
 
 Error no_such_bucket(std::string_view name) {
-  return Error(Code::kNotFound, reason::kNoSuchBucket,
-               fmt::format("there is no bucket {}: create it first", name));
+  return Error(Code::kNotFound, reason::kNoSuchBucket, fmt::format("there is no bucket {}", name));
 }
 
 Buckets::Buckets(store::Store& store, const io::Clock& clock)

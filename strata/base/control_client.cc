@@ -60,8 +60,10 @@ Result<nlohmann::json> call_server(const std::string& data, std::string_view met
                              "STRATA_DATA, or its file with --config",
                              socket, response.error().message, data));
   }
-  TRY_ASSIGN(nlohmann::json reply, codec::parse_json(response->body, codec::kOwnJson));
-  if (response->status < 300) return reply;
+  Result<nlohmann::json> parsed = codec::parse_json(response->body, codec::kOwnJson);
+  if (!parsed.ok()) return not_understood(parsed.error());
+  if (response->status < 300) return parsed;
+  nlohmann::json& reply = *parsed;
   if (!reply.is_object() || !reply.contains("error")) {
     return Error(Code::kInternal, fmt::format("the server answered {} without saying why; its log "
                                               "may say more",
@@ -81,6 +83,10 @@ Error not_understood(const Error& why) {
 }
 
 ExitCode report(const Error& error) {
+  return error.code == Code::kInvalidArgument ? report_usage(error) : report_failure(error);
+}
+
+ExitCode report_failure(const Error& error) {
   print_error(error.message);
   if (error.reason == kUnreachable) return ExitCode::kUnreachable;
   return ExitCode::kFailed;

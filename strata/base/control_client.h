@@ -52,7 +52,11 @@ template <typename Route>
   return read_response<typename Route::Response>(json);
 }
 
-// Prints "strata: message" to standard error and gives the exit status that fits.
+// Prints "strata: message" to standard error and gives the exit status that fits: kUsage for
+// kInvalidArgument, whether this process or the server found it.
 [[nodiscard]] ExitCode report(const Error& error);
+// The same without kUsage, for work on a file or device of the user. There kInvalidArgument is
+// about its content or state, and the command line may be right.
+[[nodiscard]] ExitCode report_failure(const Error& error);
 
 }  // namespace strata::app

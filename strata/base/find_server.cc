@@ -47,13 +47,17 @@ Result<std::string> data_folder_in(io::FileSystem& files, const std::string& con
 // Empty if nothing names one.
 Result<std::string> named_data_folder(io::FileSystem& files, const std::string& data,
                                       const std::string& config) {
+  // A mistyped file is an error even where it would not count.
+  TRY_ASSIGN(std::string configured,
+             config.empty() ? std::string() : data_folder_in(files, config));
   if (!data.empty()) return normalize_path(data);
   if (const std::string note = path_in_variable(kServerFileVariable); !note.empty()) {
     const Result<ByteVector> noted = io::read_file(files, note, kOptionBytesMax);
     if (noted.ok() && !noted->empty()) return to_string(*noted);
   }
   if (std::string named = path_in_variable("STRATA_DATA"); !named.empty()) return named;
-  const std::string file = config.empty() ? path_in_variable("STRATA_CONFIG") : config;
+  if (!config.empty()) return configured;
+  const std::string file = path_in_variable("STRATA_CONFIG");
   return file.empty() ? std::string() : data_folder_in(files, file);
 }
 

@@ -148,7 +148,7 @@ ExitCode attach(const VolumeArguments& arguments) {
   const Result<AttachTarget> target = find_attach_target(arguments.data, arguments.name, false);
   if (!target.ok()) return report_usage(target.error());
   const Result<Attached> attached = attach_target(arguments, *target);
-  if (!attached.ok()) return report(attached.error());
+  if (!attached.ok()) return report_failure(attached.error());
   const host::Attachment& now = attached->attachment;
   if (now.copy && !arguments.read_only) {
     print_note(
@@ -190,7 +190,12 @@ ExitCode detach(const VolumeArguments& arguments) {
   io::PosixFileSystem files;
   const auto known = host::AttachmentStore(files, arguments.data).load(target->volume);
   const auto detached = detach_volume(files, arguments.data, target->volume);
-  if (!detached.ok()) return report(detached.error());
+  if (!detached.ok()) return report_failure(detached.error());
+  // A mistyped name must not look like a volume that is safe to use elsewhere.
+  if (!*detached && target->new_image.empty() && known.ok() && !*known) {
+    const auto there = call_route(arguments.data, routes::kGetVolume, {target->volume});
+    if (!there.ok() && there.error().code == Code::kNotFound) return report(there.error());
+  }
   print_json_or(arguments, Detached{target->volume, *detached},
                 lines("volume {} {}\n", target->new_image.empty() ? target->volume : arguments.name,
                       *detached ? "is detached" : "was not attached"));
@@ -215,7 +220,7 @@ Status serve_export(const VolumeArguments& arguments) {
 
 ExitCode serve_file(const VolumeArguments& arguments) {
   const Status served = serve_export(arguments);
-  return served.ok() ? ExitCode::kOk : report(served.error());
+  return served.ok() ? ExitCode::kOk : report_failure(served.error());
 }
 
 void add_attach_target(CLI::App& action, const SharedVolumeArguments& arguments) {

@@ -4,7 +4,9 @@
 #include <CLI/CLI.hpp>
 
 #include "objstore/object/records/names.h"
+#include "strata/base/bucket_url.h"
 #include "strata/base/control_client.h"
+#include "strata/base/plural.h"
 #include "strata/base/terminal.h"
 #include "strata/base/time_text.h"
 #include "strata/cli/client_command.h"
@@ -34,13 +36,27 @@ constexpr const char* kBucketFooter =
     "  strata bucket delete photos --force    with all that is in it";
 
 // Validated here because the name becomes part of a request path.
-std::string check_bucket(const std::string& name) {
-  const Status checked = object::check_bucket_name(name);
-  return checked.ok() ? std::string() : checked.error().message;
+void read_bucket_name(const std::string& given, std::string& name) {
+  const Result<std::string> bucket = bucket_in_url(given, "this command takes a whole bucket");
+  if (!bucket.ok()) throw CLI::ValidationError(bucket.error().message);
+  if (const Status valid = object::check_bucket_name(*bucket); !valid.ok()) {
+    throw CLI::ValidationError(fmt::format("'{}' is {}", *bucket, valid.error().message));
+  }
+  name = *bucket;
+}
+
+void note_if_private(const BucketArguments& arguments) {
+  const auto list = call_route(arguments.data, routes::kListBuckets);
+  if (!list.ok()) return;
+  const auto one = std::ranges::find(list->buckets, arguments.name, &routes::Bucket::name);
+  if (one == list->buckets.end() || one->access != "none") return;
+  print_note(fmt::format("{0} exists and stays private; to open it: strata bucket public {0}",
+                         arguments.name));
 }
 
 ExitCode create_bucket(const BucketArguments& arguments) {
   const PublicAccess access = arguments.everybody ? PublicAccess::kRead : PublicAccess::kNone;
+  if (arguments.everybody && arguments.if_absent) note_if_private(arguments);
   const routes::NewBucket request{arguments.name, access, arguments.if_absent};
   return call_and_print(arguments, routes::kCreateBucket, request, [](const auto& one) {
     return fmt::format("the bucket {} is {}\n", one.name, one.made ? "made" : "there already");
@@ -72,7 +88,9 @@ ExitCode delete_bucket(const BucketArguments& arguments) {
   if (arguments.force) end_progress();
   return call_and_print(arguments, routes::kDeleteBucket, {arguments.name}, [&](auto) {
     return lines("the bucket {} is deleted{}\n", arguments.name,
-                 deleted == 0 ? "" : fmt::format(", with {} objects and versions", deleted));
+                 deleted == 0
+                     ? ""
+                     : ", with " + count_of(deleted, "object or version", "objects and versions"));
   });
 }
 
@@ -94,9 +112,10 @@ ExitCode make_private(const BucketArguments& arguments) {
 CLI::App* add_bucket_action(const CommandGroup<BucketArguments>& group, const char* name,
                             const char* help, ExitCode (*run)(const BucketArguments&)) {
   CLI::App* action = group.add(name, help, run);
-  action->add_option("NAME", group.arguments->name, "The bucket")
-      ->required()
-      ->check(CLI::Validator(check_bucket, "", "name"));
+  const auto take = [into = group.arguments](const std::string& given) {
+    read_bucket_name(given, into->name);
+  };
+  action->add_option_function<std::string>("NAME", take, "The bucket")->required();
   return action;
 }
 

@@ -8,6 +8,7 @@
 #include "strata/base/control_client.h"
 #include "strata/base/find_server.h"
 #include "strata/base/terminal.h"
+#include "strata/base/value_checks.h"
 
 namespace strata::app {
 
@@ -16,6 +17,7 @@ void add_server_options(CLI::App& command, std::string& data, std::string& confi
       ->type_name("DIR");
   command.add_option("--config", config, "Configuration file of the server (or STRATA_CONFIG)")
       ->type_name("FILE");
+  check_values(command);
 }
 
 void find_server_first(CLI::App& command, std::string& data, CommandAction& chosen,
@@ -47,8 +49,7 @@ void add_timeout_option(CLI::App& command, std::optional<std::chrono::millisecon
 ExitCode report_stream_end(const Status& ended) {
   if (ended.ok()) return ExitCode::kOk;
   const ExitCode code = report(ended.error());
-  if (ended.error().code == Code::kClosed) return ExitCode::kUnreachable;
-  return ended.error().code == Code::kInvalidArgument ? ExitCode::kUsage : code;
+  return ended.error().code == Code::kClosed ? ExitCode::kUnreachable : code;
 }
 
 }  // namespace strata::app

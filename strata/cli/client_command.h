@@ -45,7 +45,7 @@ template <typename Route, std::invocable<typename Route::Response> Text>
   return ExitCode::kOk;
 }
 
-// Adds --data and --config, for find_data_folder().
+// Adds --data and --config, for find_data_folder(), and applies check_values().
 void add_server_options(CLI::App& command, std::string& data, std::string& config);
 
 // Adds these two options, and sets `run` as the command's action. `data`, which must live as long

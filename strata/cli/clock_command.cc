@@ -3,6 +3,7 @@
 
 #include "common/base/parse.h"
 #include "strata/base/time_text.h"
+#include "strata/base/value_checks.h"
 #include "strata/cli/client_command.h"
 #include "strata/routes/testing.h"
 
@@ -21,8 +22,13 @@ std::string clock_text(const routes::ClockTime& clock) {
 
 ExitCode run_clock_command(const ClockArguments& asked) {
   if (!asked.advance) return call_and_print(asked, routes::kGetClock, {}, clock_text);
-  const Result<uint64_t> ms = parse_duration_ms(*asked.advance);
+  std::string_view text = *asked.advance;
+  if (text.starts_with('+')) text.remove_prefix(1);
+  const Result<uint64_t> ms = parse_duration_ms(text);
   if (!ms.ok()) return report(ms.error());
+  if (text.ends_with('M') && parse_u64(text.substr(0, text.size() - 1))) {
+    print_note("M is minutes; for months, write days, as in 30d");
+  }
   return call_and_print(asked, routes::kAdvanceClock, {static_cast<double>(*ms) / 1000}, clock_text,
                         std::chrono::hours(1));
 }
@@ -43,6 +49,7 @@ void add_clock_command(CLI::App& program, CommandAction& chosen) {
   CLI::App* advance = command->add_subcommand("advance", "Move it on, and do all that becomes due");
   advance->add_option("duration", arguments->advance, "As in 90s, 5h or 40d")->required();
   advance->fallthrough();
+  check_values(*advance);
 }
 
 }  // namespace strata::app

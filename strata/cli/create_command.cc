@@ -10,6 +10,7 @@
 #include "strata/base/control_client.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
+#include "strata/cli/typed_values.h"
 #include "strata/cli/volume_command.h"
 #include "strata/routes/drives.h"
 #include "strata/routes/snapshots.h"
@@ -48,13 +49,11 @@ bool store_is_ceph(const std::string& data) {
 }
 
 ExitCode create_volume(const VolumeArguments& arguments) {
-  std::optional<uint64_t> size;
-  if (!arguments.size.empty()) {
-    const Result<uint64_t> parsed = parse_size(arguments.size);
-    if (!parsed.ok()) return report_usage(parsed.error());
-    size = *parsed;
-  } else if (arguments.from_snapshot.empty() && arguments.from_image.empty() &&
-             arguments.image.empty() && arguments.device.empty()) {
+  const bool reads_host = !(arguments.from_image + arguments.image + arguments.device).empty();
+  const bool has_source = reads_host || !arguments.from_snapshot.empty();
+  const auto size = size_of_new_volume(arguments, has_source);
+  if (!size.ok()) return report_usage(size.error());
+  if (!*size && !has_source) {
     return report_usage(
         Error(Code::kInvalidArgument,
               "say how large the volume is to be, as in 10G, or what it is made from: "
@@ -62,6 +61,9 @@ ExitCode create_volume(const VolumeArguments& arguments) {
   }
   const auto settings = volume_settings(arguments);
   if (!settings.ok()) return report_usage(settings.error());
+  const auto limits = volume::apply_change({}, settings->limits);
+  const Status sound = limits.ok() ? check_volume_layers(*settings, *size) : limits.error();
+  if (!sound.ok()) return report_usage(sound.error());
   // `strata move --finish` printed such commands for scripts; the volume may be migrated already.
   if (arguments.from_snapshot.starts_with("move-")) {
     const auto there = call_route(arguments.data, routes::kGetVolume, {arguments.name});
@@ -70,8 +72,8 @@ ExitCode create_volume(const VolumeArguments& arguments) {
                            lines("volume {} is ready: it came with the move\n", arguments.name));
     }
   }
-  const Result<routes::Volume> shown = create_now(arguments, *settings, size);
-  if (!shown.ok()) return report(shown.error());
+  const Result<routes::Volume> shown = create_now(arguments, *settings, *size);
+  if (!shown.ok()) return reads_host ? report_failure(shown.error()) : report(shown.error());
   std::string more;
   if (arguments.on == "ceph") {
     more = ", on all servers that use the pool";
@@ -105,8 +107,12 @@ Result<routes::Volume> create_in_place(const VolumeArguments& arguments, const s
 void add_volume_limits(CLI::App& action, const SharedVolumeArguments& arguments) {
   action.add_option("--profile", arguments->profile,
                     "gp2, gp3, io1, io2, st1, sc1, standard or local");
-  action.add_option("--iops", arguments->iops,
-                    "I/O a second in units of 256 KiB; 0: the profile's");
+  action
+      .add_option("--iops", arguments->iops, "I/O a second in units of 256 KiB; 0: the profile's")
+      ->check([](const std::string& text) {
+        const Status whole = check_not_relative("it", text);
+        return whole.ok() ? std::string() : whole.error().message;
+      });
   action.add_option("--throughput", arguments->throughput,
                     "Bytes a second, as in 125M; 0: the profile's");
   action.add_option("--latency", arguments->latency,
@@ -119,7 +125,8 @@ Result<routes::VolumeSettings> volume_settings(const VolumeArguments& arguments)
   routes::VolumeSettings out{.limits = {.iops = arguments.iops}, .encrypted = arguments.encrypted};
   if (!arguments.profile.empty()) out.limits.profile = ascii_lower(arguments.profile);
   if (!arguments.throughput.empty()) {
-    TRY_ASSIGN(out.limits.bytes_per_second, parse_size(arguments.throughput));
+    TRY(check_not_relative("--throughput", arguments.throughput));
+    TRY_ASSIGN(out.limits.bytes_per_second, read_typed_size(arguments.throughput));
   }
   if (!arguments.latency.empty()) out.limits.latency = arguments.latency;
   // `none` is the empty list.

@@ -43,7 +43,8 @@ std::string drives_text(const routes::Drives& response) {
                        pad_to_columns(drive.path.empty() ? "-" : drive.path, 28), drive.state);
   }
   const uint32_t replicas = response.replicas;
-  out += fmt::format("{} {} of everything", replicas, replicas == 1 ? "copy" : "copies");
+  out += replicas == 1 ? "1 copy of everything"
+                       : fmt::format("{} copies of each object, 1 of each volume", replicas);
   out += response.durability == "relaxed" ? "; relaxed: a success is flushed within 1 s\n" : "\n";
   return out;
 }

@@ -36,7 +36,7 @@ ExitCode print_dotenv(const EnvironmentChanges& changes) {
     if (!value) {
       print_error(name + " may lead clients elsewhere, and dotenv cannot remove it: unset it");
     } else if (has_control_character(*value)) {
-      return report(
+      return report_failure(
           {Code::kInvalidArgument, name + " has a control character: use another format"});
     } else {
       text += fmt::format("{}={}\n", name, *value);

@@ -2,6 +2,8 @@
 #include <fmt/format.h>
 
 #include "objstore/services/events/report.h"
+#include "strata/base/bucket_url.h"
+#include "strata/base/value_checks.h"
 #include "strata/cli/client_command.h"
 
 namespace strata::app {
@@ -23,7 +25,18 @@ ExitCode list_backlogs(const BacklogArguments& arguments) {
   return call_and_print(arguments, events::kListEvents, {}, events::events_text);
 }
 
+// A mistyped target would look like one without parked events.
+void note_idle_target(const BacklogArguments& arguments) {
+  const std::string& target = arguments.query.filter.target;
+  if (target.empty()) return;
+  const auto state = call_route(arguments.data, events::kListEvents);
+  if (!state.ok() || std::ranges::count(state->targets, target, &events::TargetState::target) != 0)
+    return;
+  print_note(fmt::format("no event waits for a target named {}: see `strata events list`", target));
+}
+
 ExitCode list_parked_events(const BacklogArguments& arguments) {
+  note_idle_target(arguments);
   return call_and_print(arguments, events::kListParkedEvents, arguments.query, events::parked_text,
                         kBacklogScanTimeout);
 }
@@ -52,13 +65,19 @@ ExitCode drop_backlog(const BacklogArguments& arguments) {
 }
 
 void add_parked_filter(CLI::App& action, events::ParkedFilter& filter) {
-  // An empty value, as from an unset shell variable, must not choose everything.
-  const auto filled = [](const std::string& text) { return text.empty() ? "it is empty" : ""; };
+  const auto reduce_url = [](std::string& text) {
+    const Result<std::string> bucket = bucket_in_url(text, "write --bucket NAME --key KEY");
+    if (bucket.ok()) text = *bucket;
+    return bucket.ok() ? std::string() : bucket.error().message;
+  };
+  const auto plain_key = [](const std::string& text) {
+    return without_bucket_scheme(text) == text ? "" : "write the key without s3://BUCKET/";
+  };
   action.add_option("TARGET", filter.target, "As `events list` shows it");
   action.add_option("--bucket", filter.bucket, "Only the parked events of this bucket")
-      ->check(filled);
-  action.add_option("--key", filter.key, "Only those of this key in the bucket")->check(filled);
-  action.add_option("--id", filter.id, "One event, as `events parked` shows it")->check(filled);
+      ->transform(CLI::Validator(reduce_url, ""));
+  action.add_option("--key", filter.key, "Only those of this key in the bucket")->check(plain_key);
+  action.add_option("--id", filter.id, "One event, as `events parked` shows it");
 }
 
 }  // namespace
@@ -89,6 +108,7 @@ void add_events_command(CLI::App& program, CommandAction& chosen) {
   }
   parked->add_option("--limit", arguments->query.limit, "At most so many; 100 by default");
   parked->add_option("--after", arguments->query.after, "Go on where a list ended");
+  check_values(*parked, "--after");
   drop->add_flag("--parked", arguments->only_parked, "Only the target's parked events");
 }
 

@@ -4,6 +4,9 @@
 #include <CLI/CLI.hpp>
 #include <memory>
 
+#include "common/base/parse.h"
+#include "common/base/strings.h"
+#include "strata/base/value_checks.h"
 #include "strata/cli/client_command.h"
 #include "strata/routes/access.h"
 
@@ -27,6 +30,21 @@ constexpr const char* kExplainAccessFooter =
     "  strata explain-access anonymous s3:ListBucket photos\n"
     "  strata explain-access alice s3:GetObject photos/cat.jpg --with aws:SecureTransport=false";
 
+// A condition on a value of the wrong kind would silently not match.
+std::string check_stated_value(const std::string& pair) {
+  if (pair.find('=') == std::string::npos) return "it takes KEY=VALUE";
+  std::string_view value = pair;
+  const std::string key = ascii_lower(take_until(value, '='));
+  const bool is_switch = is_one_of(key, {"aws:securetransport", "aws:multifactorauthpresent"});
+  if (is_switch && !is_one_of(ascii_lower(value), {"true", "false"}))
+    return pair + ": write true or false";
+  if (key == "aws:sourceip" &&
+      (value.empty() || value.find_first_not_of("0123456789abcdefABCDEF.:") != value.npos)) {
+    return pair + ": write one IP address";
+  }
+  return {};
+}
+
 ExitCode explain_access(const ExplainArguments& arguments) {
   routes::AccessQuery query = arguments.query;
   for (const std::string& pair : arguments.with) {
@@ -48,6 +66,7 @@ void add_explain_access_command(CLI::App& program, CommandAction& chosen) {
   command->footer(kExplainAccessFooter);
   const auto arguments = std::make_shared<ExplainArguments>();
   make_client_command(*command, arguments, chosen, explain_access);
+  check_values(*command, "RESOURCE");  // s3:ListAllMyBuckets has none
   routes::AccessQuery& query = arguments->query;
   command->add_option("USER", query.user, "A user, role/NAME, anonymous, or root for the owner")
       ->required();
@@ -58,9 +77,7 @@ void add_explain_access_command(CLI::App& program, CommandAction& chosen) {
       ->add_option("--with", arguments->with,
                    "KEY=VALUE: what the request would tell to conditions; may come again")
       ->allow_extra_args(false)
-      ->check([](const std::string& pair) {
-        return pair.find('=') == std::string::npos ? "--with takes KEY=VALUE" : std::string();
-      });
+      ->check(check_stated_value);
 }
 
 }  // namespace strata::app

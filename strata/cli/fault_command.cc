@@ -6,15 +6,19 @@
 #include <nlohmann/json.hpp>
 
 #include "common/gateway/api.h"
+#include "common/gateway/faults/dead_rules.h"
 #include "common/gateway/faults/routes.h"
+#include "strata/base/bucket_url.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
+#include "strata/cli/typed_values.h"
+#include "strata/routes/access.h"
 
 namespace strata::app {
 namespace {
 
 struct RuleArguments : ClientArguments {
-  std::map<std::string, std::string> given;  // by the names of the control API
+  GivenOptions given;  // by the names of the control API
 };
 
 // clang-format off
@@ -48,7 +52,32 @@ std::string rules_text(const faults::RuleList& list) {
   return list.faults.empty() ? "no fault rules\n" : faults::faults_text(list.faults);
 }
 
-ExitCode add_rule(const RuleArguments& arguments) {
+// Requests carry the number of an account, not its name. A user of that name wins.
+void resolve_account_name(const std::string& data, std::string& caller) {
+  const auto accounts = call_route(data, routes::kListAccounts);
+  const auto users = call_route(data, routes::kListUsers, {"-"});
+  if (!accounts.ok() || !users.ok()) return;
+  if (std::ranges::count(users->users, caller, &routes::User::name) != 0) return;
+  const auto named = std::ranges::find(accounts->accounts, caller, &routes::Account::name);
+  if (named != accounts->accounts.end()) caller = named->id;
+}
+
+ExitCode add_rule(const RuleArguments& typed) {
+  if (typed.given.empty()) {
+    print_error(
+        "name an effect or an option, as in: strata fault add error --operation PutObject. "
+        "`strata fault add error` alone fails every request");
+    return ExitCode::kUsage;
+  }
+  RuleArguments arguments = typed;
+  GivenOptions& given = arguments.given;
+  if (const Status read = read_bucket_and_key(given); !read.ok()) return report(read.error());
+  if (given.contains("caller")) resolve_account_name(arguments.data, given["caller"]);
+  const bool partial = given.contains("effect") && given["effect"] == "partial";
+  if (given.contains("seed") && !given.contains("probability") && !given.contains("p99") &&
+      !partial) {
+    print_note("--seed has no effect without --probability: every request that matches is hit");
+  }
   return call_with_given(arguments, faults::kAddFault,
                          [](const faults::FaultInfo& rule) { return rule.id + "\n"; });
 }
@@ -85,7 +114,15 @@ ExitCode choose_profile(const RuleArguments& arguments) {
                                         : faults::emulation_text({{}, list.object_profiles});
   };
   if (arguments.given.empty()) return call_and_print(arguments, faults::kListProfiles, {}, text);
-  return call_with_given(arguments, faults::kChooseProfile, text);
+  RuleArguments choice = arguments;
+  if (const auto url = choice.given.find("bucket"); url != choice.given.end()) {
+    const auto bucket = bucket_in_url(url->second, "a profile applies to a whole bucket");
+    if (!bucket.ok()) return report(bucket.error());
+    const Status valid = faults::check_bucket_pattern(*bucket);
+    if (!valid.ok()) return report(valid.error());
+    url->second = *bucket;
+  }
+  return call_with_given(choice, faults::kChooseProfile, text);
 }
 
 // The output is the same with --json.

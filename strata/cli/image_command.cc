@@ -103,8 +103,10 @@ void note_other_files(const std::vector<std::string>& paths) {
 }
 
 ExitCode import_volume(const VolumeArguments& arguments) {
+  if (const auto size = size_of_new_volume(arguments, true); !size.ok())
+    return report(size.error());
   const auto done = import_image(arguments, arguments.other);
-  if (!done.ok()) return report(done.error());
+  if (!done.ok()) return report_failure(done.error());
   return print_json_or(arguments, *done,
                        lines("volume {} is imported from {}\n", arguments.name, arguments.other));
 }
@@ -150,6 +152,8 @@ ExitCode export_volume(const VolumeArguments& arguments) {
     return report(Error(Code::kInvalidArgument,
                         "say where to: a FILE to make, or --vhost-user PATH for a machine's disk"));
   }
+  if (const Status sound = check_export_options(arguments); !sound.ok())
+    return report(sound.error());
   if (!arguments.vhost_user.empty()) return export_vhost_user(arguments);
   const auto done = export_to_file(arguments);
   if (!done.ok()) return report(done.error());

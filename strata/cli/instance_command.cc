@@ -5,6 +5,7 @@
 #include <CLI/CLI.hpp>
 #include <memory>
 
+#include "common/base/strings.h"
 #include "strata/cli/client_command.h"
 #include "strata/routes/exports.h"
 
@@ -43,6 +44,12 @@ ExitCode list_instances(const InstanceArguments& arguments) {
 ExitCode add_instance_now(const InstanceArguments& arguments) {
   routes::NewInstance request{arguments.name};
   if (!arguments.address.empty()) request.address = arguments.address;
+  const bool like_address = std::ranges::count(arguments.name, '.') == 3 &&
+                            std::ranges::none_of(arguments.name, is_letter);
+  if (like_address && !request.address) {
+    print_note(arguments.name +
+               " is only the instance's name: without --address any machine may connect");
+  }
   return call_and_print(arguments, routes::kAddInstance, request, instance_text);
 }
 

@@ -10,6 +10,7 @@
 #include "common/base/parse.h"
 #include "strata/base/control_client.h"
 #include "strata/base/drive_list.h"
+#include "strata/base/plural.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
 #include "strata/routes/workers.h"
@@ -47,8 +48,9 @@ constexpr const char* kMoveFooter =
 
 std::string move_text(const routes::Move& move) {
   if (move.state == MoveState::kNone) return "no move is under way\n";
-  std::string out = fmt::format("{}: {}, {} rows and {} copied and compared\n", move.to,
-                                codec::json_name(move.state), move.rows, format_size(move.bytes));
+  std::string out =
+      fmt::format("{}: {}, {} and {} copied and compared\n", move.to, codec::json_name(move.state),
+                  count_of(move.rows, "row"), format_size(move.bytes));
   const std::string& error = move.error;
   if (!error.empty()) out += fmt::format("the last step failed and is tried again: {}\n", error);
   if (move.interrupted) out += fmt::format("{}\n", kInterrupted);
@@ -137,6 +139,9 @@ ExitCode follow(const MoveArguments& arguments, uint64_t failures_before) {
 
 ExitCode run_move(const MoveArguments& arguments) {
   routes::MoveChange change;
+  if (arguments.to.find("://") != std::string::npos) {
+    return report({Code::kInvalidArgument, "--to takes ceph:POOL or a folder, not a URL"});
+  }
   if (!arguments.to.empty()) {
     change.to = arguments.to.starts_with("ceph:") ? arguments.to : absolute_path(arguments.to);
     if (!arguments.data_pool.empty()) change.data_pool = arguments.data_pool;
@@ -150,6 +155,7 @@ ExitCode run_move(const MoveArguments& arguments) {
   const auto after = call_route(arguments.data, routes::kChangeMove, change, kActionTimeout);
   if (!after.ok()) return report(after.error());
   if (!arguments.cancel) return follow(arguments, before->failures);
+  if (before->state == MoveState::kNone) return print_move(arguments, *after, move_text(*before));
   return print_move(arguments, *after, "the move is given up; the copy stays as it is\n");
 }
 

@@ -7,6 +7,7 @@
 #include "blockdev/volume/catalog.h"
 #include "common/base/parse.h"
 #include "common/runtime/io/posix_file_system.h"
+#include "strata/base/plural.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
 #include "strata/cli/volume_command.h"
@@ -35,9 +36,9 @@ std::string losses_text(const routes::CutVolume& volume) {
   const uint64_t torn = volume.torn.value_or(0);
   const uint64_t kept = volume.kept.value_or(0);
   const uint64_t lost = dropped + torn;
-  std::string out =
-      lines("{}: {} unflushed writes: {} dropped, {} torn, {} kept; {} lost\n", volume.name,
-            lost + kept, dropped, torn, kept, format_size(volume.lost_bytes.value_or(0)));
+  std::string out = lines("{}: {}: {} dropped, {} torn, {} kept; {} lost\n", volume.name,
+                          count_of(lost + kept, "unflushed write"), dropped, torn, kept,
+                          format_size(volume.lost_bytes.value_or(0)));
   for (size_t i = 0; volume.lost && i < std::min(volume.lost->size(), kLossesPrinted); ++i) {
     const routes::LostWrite& one = volume.lost->at(i);
     out += lines("  {} of {} bytes at {}: {}\n", one.op_name, one.length, one.offset,
@@ -45,7 +46,8 @@ std::string losses_text(const routes::CutVolume& volume) {
   }
   if (lost > kLossesPrinted) out += lines("  and {} more\n", lost - kLossesPrinted);
   if (const uint64_t early = volume.written_back.value_or(0); early != 0) {
-    out += lines("  {} other unflushed writes survive: the cache had no room for them\n", early);
+    out +=
+        lines("  {} survived, as the cache was full\n", count_of(early, "other unflushed write"));
   }
   if (volume.attachments && !volume.attachments->empty()) {
     out += lines(
@@ -73,14 +75,32 @@ std::string power_cut_text(const routes::PowerCut& cut) {
   return out;
 }
 
+// --cancel and --wait find the cut by its first volume, and must not ignore the other names.
+Status check_one_cut(const routes::PowerCut& cut, const std::vector<std::string>& names) {
+  for (const std::string& name : names) {
+    if (std::ranges::count(cut.volumes, name, &routes::CutVolume::name) != 0) continue;
+    return Error(
+        Code::kNotFound,
+        fmt::format("{} is not in the last power cut of {}: name it alone", name, names.front()));
+  }
+  return {};
+}
+
 Result<routes::PowerCut> request_power_cut(const PowerCutArguments& given) {
   constexpr std::chrono::hours kLong{1};
   routes::NewPowerCut request = given.options;
   request.name = given.names.front();
   request.with.assign(given.names.begin() + 1, given.names.end());
-  if (given.cancel) return call_route(given.data, routes::kCancelPowerCut, {request.name}, kLong);
   const auto latest = [&] { return call_route(given.data, routes::kGetPowerCut, {request.name}); };
   const bool only_waits = given.wait && given.options == routes::NewPowerCut();
+  if (given.cancel || only_waits) {
+    TRY_ASSIGN(const routes::PowerCut last, latest());
+    TRY(check_one_cut(last, given.names));
+    if (given.cancel && last.state == CutState::kDone) {
+      print_note("there is nothing to cancel: this power cut has happened");
+    }
+  }
+  if (given.cancel) return call_route(given.data, routes::kCancelPowerCut, {request.name}, kLong);
   auto cut = only_waits ? latest() : call_route(given.data, routes::kCutPower, request, kLong);
   while (given.wait && cut.ok() && cut->state == CutState::kArmed) {
     poll(nullptr, 0, 50);
@@ -110,6 +130,13 @@ ExitCode cut_power(const PowerCutArguments& given) {
   for (const std::string& name : given.names) {
     if (const Status good = volume::check_volume_name(name); !good.ok())
       return report_usage(good.error());
+  }
+  if (given.options.seed && !given.options.keep) {
+    return report({Code::kInvalidArgument, "--seed needs --keep random"});
+  }
+  if (given.options.sector_bytes && !given.options.keep) {
+    return report(
+        {Code::kInvalidArgument, "--sector-size needs --keep random: only then are writes torn"});
   }
   const Result<routes::PowerCut> cut = request_power_cut(given);
   if (!cut.ok()) return report(cut.error());

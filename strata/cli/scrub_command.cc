@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "common/base/parse.h"
+#include "strata/base/plural.h"
 #include "strata/base/time_text.h"
 #include "strata/cli/client_command.h"
 #include "strata/routes/workers.h"
@@ -27,18 +28,20 @@ std::string scrub_text(const routes::Scrub& scrub) {
   std::string out = fmt::format(
       "state      {}{}\nperiod     {}\npass       began {}, last one ended {}\n"
       "read       {} of about {} in this pass\nfindings   {} in this pass\n"
-      "verified   {} records, {} small blobs, {} blob files since the start\n",
+      "verified   {}, {}, {} since the start\n",
       codec::json_name(scrub.worker.state),
       progress.note.empty() ? std::string() : ": " + progress.note,
       scrub.period_ms == 0 ? "only when asked" : duration_text(scrub.period_ms),
       when(progress.pass_started_ms), when(progress.pass_finished_ms), format_size(progress.done),
-      format_size(progress.total), progress.findings, scrub.verified.records,
-      scrub.verified.small_blobs, scrub.verified.blob_files);
+      format_size(progress.total), progress.findings, count_of(scrub.verified.records, "record"),
+      count_of(scrub.verified.small_blobs, "small blob"),
+      count_of(scrub.verified.blob_files, "blob file"));
   for (const auto& [kind, count] : scrub.findings) {
     if (count > 0) out += fmt::format("found      {} {} since the start\n", count, kind);
   }
   if (scrub.failed > 0) {
-    out += fmt::format("           {} repairs could not be done; the log says why\n", scrub.failed);
+    out += fmt::format("           {} could not be done; the log says why\n",
+                       count_of(scrub.failed, "repair"));
   }
   return out;
 }

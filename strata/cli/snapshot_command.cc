@@ -6,12 +6,17 @@
 #include <memory>
 #include <thread>
 
+#include "common/base/deadline.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
+#include "strata/base/bucket_url.h"
 #include "strata/base/control_client.h"
 #include "strata/base/terminal.h"
 #include "strata/base/time_text.h"
 #include "strata/cli/client_command.h"
+#include "strata/cli/typed_values.h"
 #include "strata/cli/volume_command.h"
+#include "strata/routes/buckets.h"
 #include "strata/routes/snapshots.h"
 
 namespace strata::app {
@@ -36,6 +41,8 @@ struct SnapshotArguments : ClientArguments {
 };
 
 constexpr std::chrono::milliseconds kJobPollInterval{200};
+constexpr std::chrono::milliseconds kInstantPollInterval{5};
+constexpr std::chrono::seconds kInstantTimeout{5};
 constexpr const char* kSnapshotFooter =
     "The snapshot repository is the server's own bucket strata-snapshots, or any other\n"
     "S3 bucket: --to 's3://BUCKET/PREFIX?endpoint=https://HOST:PORT', with the credentials in the\n"
@@ -57,9 +64,28 @@ void show_progress(std::string_view what, uint64_t done, uint64_t total) {
       fmt::format("{}: {} of {}", what, format_size(done), total == 0 ? "?" : format_size(total)));
 }
 
+// Waits until later writes cannot get into the snapshot, or warns that they still can.
+Status wait_for_instant(const std::string& data, const routes::SnapshotJobId& id) {
+  const Deadline end = Deadline::after(kInstantTimeout);
+  for (; !end.passed(std::chrono::steady_clock::now());
+       std::this_thread::sleep_for(kInstantPollInterval)) {
+    TRY_ASSIGN(const routes::SnapshotJob job, call_route(data, routes::kGetSnapshotJob, id));
+    if (job.instant) return {};
+    if (job.ended) return job.failed ? Error(Code::kIo, job.message) : Status();
+  }
+  print_note(
+      "the snapshot still waits for its repository or for the volume's data: writes from now on "
+      "may get into it");
+  return {};
+}
+
 // Waits for the job's end, unless told otherwise.
 ExitCode follow_job(const SnapshotArguments& given, const Result<routes::SnapshotJobId>& begun) {
   if (!begun.ok()) return report(begun.error());
+  if (const Status past = given.no_wait ? wait_for_instant(given.data, *begun) : Status();
+      !past.ok()) {
+    return report(past.error());
+  }
   if (given.no_wait) return print_json_or(given, *begun, lines("job {} has begun\n", begun->job));
   for (;; std::this_thread::sleep_for(kJobPollInterval)) {
     const auto job = call_route(given.data, routes::kGetSnapshotJob, *begun);
@@ -74,7 +100,7 @@ ExitCode follow_job(const SnapshotArguments& given, const Result<routes::Snapsho
 }
 
 ExitCode create_snapshot(const SnapshotArguments& given) {
-  const Result<uint64_t> rate = given.rate.empty() ? uint64_t{0} : parse_size(given.rate);
+  const Result<uint64_t> rate = given.rate.empty() ? uint64_t{0} : read_typed_size(given.rate);
   if (!rate.ok()) return report_usage(rate.error());
   const routes::NewSnapshot request{given.repository(), given.volume, given.name, *rate,
                                     given.full,         given.urgent};
@@ -102,7 +128,25 @@ std::string snapshot_text(const routes::Snapshot& one) {
       one.parent_id.empty() ? "none" : one.parent_id, one.key ? "with the key " + *one.key : "no");
 }
 
+// The server takes a bucket of its own that does not exist for an empty snapshot repository.
+Status check_repository_exists(const SnapshotArguments& given) {
+  if (!given.location.starts_with("s3://") || given.location.find('?') != std::string::npos)
+    return {};
+  std::string_view path = without_bucket_scheme(given.location);
+  const std::string bucket(take_until(path, '/'));
+  const auto list = call_route(given.data, routes::kListBuckets);
+  if (!list.ok() || bucket == "strata-snapshots") return {};
+  if (std::ranges::count(list->buckets, bucket, &routes::Bucket::name) != 0) return {};
+  return Error(
+      Code::kNotFound,
+      fmt::format("there is no bucket {} on this server; for another server, add ?endpoint=URL",
+                  bucket));
+}
+
 ExitCode list_snapshots(const SnapshotArguments& given) {
+  if (const Status there = check_repository_exists(given); !there.ok()) {
+    print_note(there.error().message);
+  }
   return call_and_print(given, routes::kListSnapshots, given.repository(), snapshots_text);
 }
 
@@ -158,7 +202,7 @@ ExitCode restore_snapshot(const SnapshotArguments& given) {
   const Status fetched = wait_for_hydration(given.data, given.volume);
   end_progress();
   if (!fetched.ok()) return report(fetched.error());
-  if (!given.json) print(lines("all of volume {} is in its image\n", given.volume));
+  if (!given.json) print(lines("volume {} is fetched completely\n", given.volume));
   return ExitCode::kOk;
 }
 
@@ -167,13 +211,16 @@ ExitCode verify_snapshot(const SnapshotArguments& given) {
 }
 
 ExitCode collect_chunks(const SnapshotArguments& given) {
+  if (const Status there = check_repository_exists(given); !there.ok())
+    return report(there.error());
   const routes::SnapshotCollect request{given.repository(), given.forget_missing};
   return follow_job(given, call_route(given.data, routes::kCollectChunks, request));
 }
 
 ExitCode show_hydration(const SnapshotArguments& given) {
+  if (!given.location.empty()) print_note("--from has no effect: all restored volumes are listed");
   return call_and_print(given, routes::kListHydration, {}, [](const routes::HydrationList& list) {
-    if (list.volumes.empty()) return std::string("every volume is all in its image\n");
+    if (list.volumes.empty()) return std::string("no volume is being fetched from a snapshot\n");
     constexpr auto kRow = "{:<24} {:<32} {:>10} {:>10}\n";
     std::string out = fmt::format(kRow, "VOLUME", "SNAPSHOT", "FETCHED", "OF");
     for (const snapshot::HydrationInfo& one : list.volumes) {

@@ -11,8 +11,11 @@
 #include "common/gateway/api.h"
 #include "common/gateway/journal_route.h"
 #include "strata/base/control_client.h"
+#include "strata/base/plural.h"
 #include "strata/base/terminal.h"
+#include "strata/base/value_checks.h"
 #include "strata/cli/client_command.h"
+#include "strata/cli/trace_filters.h"
 
 namespace strata::app {
 namespace {
@@ -23,10 +26,10 @@ constexpr uint64_t kTracePage = 250;
 constexpr int64_t kTraceWaitMs = 2000;
 
 struct TraceArguments : ClientArguments {
-  std::map<std::string, std::string> filters;  // by the names of JournalQuery's members
-  std::optional<uint64_t> after;               // absent: from now, or all stored records
-  bool kept = false;                           // stored records only; do not wait
-  uint64_t count = 0;                          // stop after this many; 0: no limit
+  GivenOptions filters;           // by the names of JournalQuery's members
+  std::optional<uint64_t> after;  // absent: from now, or all stored records
+  bool kept = false;              // stored records only; do not wait
+  uint64_t count = 0;             // stop after this many; 0: no limit
   std::optional<std::chrono::milliseconds> timeout;
 };
 
@@ -64,11 +67,14 @@ std::string trace_line(const gateway::JournalRecord& record) {
 Status follow_journal(const TraceArguments& asked) {
   using std::chrono::milliseconds;
   const Deadline end = asked.timeout ? Deadline::after(*asked.timeout) : Deadline::never();
-  TRY_ASSIGN(auto query, codec::read_json<gateway::JournalQuery>(asked.filters));
+  GivenOptions filters = asked.filters;
+  TRY(settle_trace_filters(asked.data, filters));
+  TRY_ASSIGN(auto query, codec::read_json<gateway::JournalQuery>(filters));
   query.after = UINT64_MAX;  // finds nothing, but checks the filters and gives the newest id
   TRY_ASSIGN(auto found, call_route(asked.data, gateway::kFindRequests, query));
   const uint64_t newest = found.last_id;
   query.after = std::min(asked.after.value_or(asked.kept ? 0 : newest), newest);
+  if (asked.after > newest) print_note(fmt::format("the newest id is only {}", newest));
   if (!asked.kept) print_note(fmt::format("following the requests after id {}", query.after));
   uint64_t shown = 0;
   for (bool more = true; more && (asked.count == 0 || shown < asked.count);) {
@@ -80,7 +86,7 @@ Status follow_journal(const TraceArguments& asked) {
     TRY_ASSIGN(found, call_route(asked.data, gateway::kFindRequests, query));
     query.after = found.last_id;
     if (found.lost > 0) {
-      print_note(fmt::format("{} requests left the journal before they were read", found.lost));
+      print_note(count_of(found.lost, "request") + " left the journal unread");
     }
     for (const gateway::JournalRecord& record : found.requests) {
       asked.json ? print_exact(codec::encode_json(record) + "\n")
@@ -91,7 +97,8 @@ Status follow_journal(const TraceArguments& asked) {
     more = query.after < newest || (!asked.kept && !end.passed(std::chrono::steady_clock::now()));
   }
   if (shown >= asked.count) return {};
-  return Error(Code::kTimeout, fmt::format("only {} of {} requests came", shown, asked.count));
+  return Error(Code::kTimeout,
+               fmt::format("only {} of {} came", shown, count_of(asked.count, "request")));
 }
 
 ExitCode run_trace(const TraceArguments& arguments) {
@@ -122,6 +129,7 @@ void add_trace_command(CLI::App& program, CommandAction& chosen) {
       ->check(CLI::PositiveNumber);
   add_timeout_option(*command, arguments->timeout);
   make_client_command(*command, arguments, chosen, run_trace);
+  check_values(*command, "--api --operation --bucket --key --caller --error --rule");
   command->get_option("--json")->description("Print a line of JSON for each request");
 }
 

@@ -4,7 +4,9 @@
 #include <memory>
 
 #include "common/base/parse.h"
+#include "strata/base/bucket_url.h"
 #include "strata/base/control_client.h"
+#include "strata/base/plural.h"
 #include "strata/base/progress_line.h"
 #include "strata/base/terminal.h"
 #include "strata/base/time_text.h"
@@ -59,11 +61,12 @@ std::string copy_text(const routes::VerifiedCopy& copy) {
 }
 
 std::string receipt_text(const routes::Receipt& receipt) {
-  std::string out = lines(
-      "{}/{}\n  etag {}, {} bytes: {}{}\n", receipt.bucket, receipt.key, receipt.etag,
-      receipt.size_bytes, receipt.good ? "all copies are good" : "NOT all copies are good",
-      receipt.durability == "relaxed" ? "; relaxed durability: a success is flushed within 1 s"
-                                      : "");
+  std::string out = lines("{}/{}\n  etag {}, {}: {}{}\n", receipt.bucket, receipt.key, receipt.etag,
+                          count_of(receipt.size_bytes, "byte"),
+                          receipt.good ? "all copies are good" : "NOT all copies are good",
+                          receipt.durability == "relaxed"
+                              ? "; relaxed durability: a success is flushed within 1 s"
+                              : "");
   if (!receipt.error.empty()) out += lines("  error: {}\n", receipt.error);
   for (const routes::VerifiedCopy& copy : receipt.copies) out += copy_text(copy);
   return out;
@@ -93,16 +96,21 @@ std::string receipts_text(const routes::Receipts& response, bool json, bool whol
 }
 
 std::string summary_of(const Tally& tally) {
-  if (tally.bad_objects > 0) return lines("{} objects need attention", tally.bad_objects);
-  if (tally.bad_drives > 0) return lines("{} drives need attention", tally.bad_drives);
+  if (tally.bad_objects > 0) {
+    return count_of(tally.bad_objects, "object needs", "objects need") + " attention";
+  }
+  if (tally.bad_drives > 0) {
+    return count_of(tally.bad_drives, "drive needs", "drives need") + " attention";
+  }
   return "all are good";
 }
 
 ExitCode print_receipts(const VerifyArguments& arguments) {
-  const size_t slash = arguments.name.find('/');
-  const bool whole_bucket = slash == std::string::npos || slash + 1 == arguments.name.size();
-  routes::VerifyRequest request{arguments.name.substr(0, slash)};
-  if (!whole_bucket) request.key = arguments.name.substr(slash + 1);
+  const std::string name(without_bucket_scheme(arguments.name));
+  const size_t slash = name.find('/');
+  const bool whole_bucket = slash == std::string::npos || slash + 1 == name.size();
+  routes::VerifyRequest request{name.substr(0, slash)};
+  if (!whole_bucket) request.key = name.substr(slash + 1);
   Tally tally;
   std::atomic<uint64_t> verified_bytes = 0;
   const ProgressLine progress(
@@ -118,8 +126,9 @@ ExitCode print_receipts(const VerifyArguments& arguments) {
     request.after = *next;
   }
   if (whole_bucket && !arguments.json) {
-    print(lines("{} objects, {}, {} copies read: {}\n", tally.objects, format_size(tally.bytes),
-                tally.copies, summary_of(tally)));
+    print(lines("{}, {}, {} read: {}\n", count_of(tally.objects, "object"),
+                format_size(tally.bytes), count_of(tally.copies, "copy", "copies"),
+                summary_of(tally)));
   }
   return tally.bad_objects + tally.bad_drives == 0 ? ExitCode::kOk : ExitCode::kFailed;
 }

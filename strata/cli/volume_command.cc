@@ -9,9 +9,11 @@
 #include "blockdev/volume/catalog.h"
 #include "common/base/parse.h"
 #include "strata/base/control_client.h"
+#include "strata/base/plural.h"
 #include "strata/base/terminal.h"
 #include "strata/base/time_text.h"
 #include "strata/cli/client_command.h"
+#include "strata/cli/typed_values.h"
 
 namespace strata::app {
 namespace {
@@ -88,18 +90,19 @@ std::string volume_text(const routes::Volume& volume) {
   for (const std::string& layer : volume.layers) out += fmt::format("layer      {}\n", layer);
   if (volume.io) out += fmt::format("i/o        {}\n", *volume.io);
   if (const auto& cached = volume.unflushed) {
-    out += fmt::format("unflushed  {} writes, {}\n", cached->writes, format_size(cached->bytes));
+    out += fmt::format("unflushed  {}, {}\n", count_of(cached->writes, "write"),
+                       format_size(cached->bytes));
   }
   if (limits.iops_baseline != 0 && volume.iops_credit) {
     out += fmt::format("credits    {} I/O left for bursts\n", *volume.iops_credit);
   }
-  if (volume.faults > 0U) out += fmt::format("faults     {} requests hit\n", *volume.faults);
+  if (volume.faults > 0U)
+    out += fmt::format("faults     {} hit\n", count_of(*volume.faults, "request"));
   if (!volume.meter) return out;
   for (const auto& [kind, seen] : *volume.meter) {
-    out +=
-        fmt::format("  {:<8} {} requests, {} errors, {}, mean {} us, p50 <= {} us, p99 <= {} us\n",
-                    kind, seen.requests, seen.errors, format_size(seen.bytes), seen.mean_us,
-                    seen.p50_us, seen.p99_us);
+    out += fmt::format("  {:<8} {}, {}, {}, mean {} us, p50 <= {} us, p99 <= {} us\n", kind,
+                       count_of(seen.requests, "request"), count_of(seen.errors, "error"),
+                       format_size(seen.bytes), seen.mean_us, seen.p50_us, seen.p99_us);
   }
   return out;
 }
@@ -132,14 +135,34 @@ ExitCode set_volume(const VolumeArguments& arguments) {
         Error(Code::kInvalidArgument,
               "say what to set: --profile, --iops, --throughput, --latency, --layer"));
   }
+  if (given->limits.layers) {
+    const auto now = call_route(arguments.data, routes::kGetVolume, {arguments.name});
+    const Status sound = now.ok() ? check_volume_layers(*given, now->size_bytes) : now.error();
+    if (!sound.ok()) return report(sound.error());
+  }
   return call_and_print(arguments, routes::kSetVolume, {arguments.name, given->limits},
                         volume_text);
 }
 
 ExitCode resize_volume(const VolumeArguments& arguments) {
-  const Result<uint64_t> size = parse_size(arguments.size);
+  const std::string_view text = trim(arguments.size);
+  if (text.starts_with('-')) {
+    return report(
+        {Code::kInvalidArgument, "a volume can only grow: what is cut off would be lost"});
+  }
+  const Result<uint64_t> size = read_typed_size(text);
   if (!size.ok()) return report_usage(size.error());
-  return call_and_print(arguments, routes::kResizeVolume, {arguments.name, *size}, volume_text);
+  const auto now = call_route(arguments.data, routes::kGetVolume, {arguments.name});
+  if (!now.ok()) return report(now.error());
+  // "+20G" adds to the size, as in qemu-img and truncate.
+  const uint64_t base = text.starts_with('+') ? now->size_bytes : 0;
+  const uint64_t wanted = base + std::min(*size, UINT64_MAX - base);
+  if (wanted == now->size_bytes) print_note("the volume has that size already; +SIZE adds to it");
+  const ExitCode resized =
+      call_and_print(arguments, routes::kResizeVolume, {arguments.name, wanted}, volume_text);
+  // A device or file that is too small is no fault of the command line.
+  const bool on_host = now->device || now->in_place;
+  return on_host && resized == ExitCode::kUsage ? ExitCode::kFailed : resized;
 }
 
 ExitCode rename_volume(const VolumeArguments& arguments) {
@@ -192,7 +215,8 @@ void add_changing(const CommandGroup<VolumeArguments>& group) {
   CLI::App* resize =
       group.add("resize", "Make a volume larger, also while it is used", resize_volume);
   add_volume_name(*resize, group.arguments);
-  resize->add_option("SIZE", group.arguments->size, "The new size")->required();
+  resize->add_option("SIZE", group.arguments->size, "The new size; +SIZE adds to the present one")
+      ->required();
   CLI::App* rename = group.add("rename", "Rename a volume that is not in use", rename_volume);
   add_volume_name(*rename, group.arguments);
   rename->add_option("NEW", group.arguments->other, "The new name")

@@ -57,6 +57,14 @@ void add_volume_limits(CLI::App& action, const SharedVolumeArguments& arguments)
 void add_volume_encryption(CLI::App& action, const SharedVolumeArguments& arguments);
 // The values of the options for limits, encryption and --on. kInvalidArgument for a malformed size.
 [[nodiscard]] Result<routes::VolumeSettings> volume_settings(const VolumeArguments& arguments);
+// SIZE or --size; nullopt if it is not given. copies: the volume begins as a snapshot or an image.
+[[nodiscard]] Result<std::optional<uint64_t>> size_of_new_volume(const VolumeArguments& arguments,
+                                                                 bool copies);
+// kInvalidArgument for a malformed layer, or a fault beyond the volume's size, if that is known.
+[[nodiscard]] Status check_volume_layers(const routes::VolumeSettings& settings,
+                                         std::optional<uint64_t> size);
+// kInvalidArgument, or a note, for what `volume export` would ignore or misread.
+[[nodiscard]] Status check_export_options(const VolumeArguments& arguments);
 
 // Adds an option that takes one of the JSON names of Enum, in any letter case.
 template <typename Enum, typename Target>

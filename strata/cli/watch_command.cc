@@ -1,8 +1,12 @@
 // strata watch: print bucket events as they happen.
 #include "common/base/deadline.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "objstore/services/notifications/watch.h"
+#include "strata/base/bucket_url.h"
+#include "strata/base/plural.h"
 #include "strata/base/terminal.h"
+#include "strata/base/value_checks.h"
 #include "strata/cli/client_command.h"
 
 namespace strata::app {
@@ -35,20 +39,49 @@ Result<uint64_t> print_watched(const WatchArguments& arguments, const std::strin
       if (++shown == arguments.count) return shown;
     }
     if (batch.missed > 0) {
-      print_note(lines("{} events came too fast and are left out", batch.missed));
+      print_note("left out " + count_of(batch.missed, "event") + " that came too fast");
     }
   }
   return shown;
 }
 
+// The bucket may be a URL with a prefix. A star is dropped where it changes nothing.
+Result<notifications::NewWatch> read_watch(notifications::NewWatch spec) {
+  std::string_view path = without_bucket_scheme(spec.bucket);
+  const std::string bucket(take_until(path, '/'));
+  if (!path.empty() && !spec.prefix.empty()) {
+    return Error(Code::kInvalidArgument, "the prefix is given twice: in BUCKET and by --prefix");
+  }
+  if (!path.empty()) spec.prefix = path;
+  spec.bucket = bucket;
+  if (spec.prefix.ends_with('*')) spec.prefix.pop_back();
+  if (spec.suffix.starts_with('*')) spec.suffix.erase(0, 1);
+  if ((spec.prefix + spec.suffix).find('*') != std::string::npos) {
+    return Error(
+        Code::kInvalidArgument,
+        "--prefix and --suffix are plain text, not patterns: write --prefix logs/ --suffix .gz");
+  }
+  if (without_bucket_scheme(spec.prefix) != spec.prefix) {
+    return Error(Code::kInvalidArgument,
+                 "--prefix is the beginning of a key, without s3://BUCKET/");
+  }
+  if (spec.prefix.starts_with('/') || spec.prefix.starts_with(bucket + "/")) {
+    print_note(
+        "few keys begin like this prefix: a key is what follows the bucket's name and its slash");
+  }
+  return spec;
+}
+
 Status follow_watch(const WatchArguments& arguments) {
   const std::string& data = arguments.data;
-  TRY_ASSIGN(const auto watch, call_route(data, notifications::kCreateWatch, arguments.spec));
-  print_note("watching " + arguments.spec.bucket);
+  TRY_ASSIGN(const notifications::NewWatch spec, read_watch(arguments.spec));
+  TRY_ASSIGN(const auto watch, call_route(data, notifications::kCreateWatch, spec));
+  print_note("watching " + spec.bucket);
   TRY_ASSIGN(const uint64_t shown, print_watched(arguments, watch.id));
   (void)call_route(data, notifications::kDeleteWatch, {watch.id});  // on failure, the watch expires
   if (shown >= arguments.count) return {};
-  return Error(Code::kTimeout, lines("{} of {} events came in time", shown, arguments.count));
+  return Error(Code::kTimeout,
+               lines("{} of {} came in time", shown, count_of(arguments.count, "event")));
 }
 
 ExitCode run_watch(const WatchArguments& arguments) {
@@ -74,6 +107,7 @@ void add_watch_command(CLI::App& program, CommandAction& chosen) {
       ->check(CLI::PositiveNumber);
   add_timeout_option(*command, arguments->timeout);
   make_client_command(*command, arguments, chosen, run_watch);
+  check_values(*command, "--prefix --suffix");
   command->get_option("--json")->description("Print a line of JSON for each event");
 }
 

@@ -9,6 +9,7 @@
 #include "strata/base/terminal.h"
 #include "strata/base/time_text.h"
 #include "strata/cli/client_command.h"
+#include "strata/cli/typed_values.h"
 #include "strata/routes/workers.h"
 
 namespace strata::app {
@@ -62,7 +63,10 @@ ExitCode change_worker(const WorkerArguments& arguments) {
   if (arguments.rate == "none") {
     change.rate = 0;
   } else if (kAction == WorkerAction::kRate && arguments.rate != "default") {
-    const Result<uint64_t> rate = parse_size(arguments.rate);
+    if (const Status whole = check_not_relative("RATE", arguments.rate); !whole.ok()) {
+      return report(whole.error());
+    }
+    const Result<uint64_t> rate = read_typed_size(arguments.rate);
     if (!rate.ok() || *rate == 0) {
       return report_usage(
           {Code::kInvalidArgument,

@@ -8,6 +8,8 @@
 #include "common/gateway/protocol.h"
 #include "objstore/api/shared/permission.h"
 #include "objstore/services/iam/principals.h"
+#include "strata/base/bucket_url.h"
+#include "strata/control/access_question.h"
 #include "strata/control/object_routes.h"
 #include "strata/routes/access.h"
 
@@ -73,9 +75,7 @@ object::Extras object_of(const AccessDeps& deps, const access::Resource& target)
 }
 
 access::Resource resource_of(std::string_view named) {
-  for (const std::string_view prefix : {"arn:aws:s3:::", "s3://"}) {
-    if (named.starts_with(prefix)) named.remove_prefix(prefix.size());
-  }
+  named = without_bucket_scheme(named);
   const std::string_view bucket = take_until(named, '/');
   return {bucket, named};
 }
@@ -98,21 +98,27 @@ Result<access::Decision> decide(const AccessDeps& deps, const access::Caller& ca
 }
 
 Result<routes::AccessExplanation> explain(const AccessDeps& deps,
+                                          const gateway::OperationList& operations,
                                           const routes::AccessQuery& query) {
   TRY_ASSIGN(const std::string account, account_id(deps.directory, query.account));
   TRY_ASSIGN(const access::Caller caller, find_caller(deps.directory, account, query.user));
   TRY_ASSIGN(Stated stated, stated_context(query));
   const SimulatedContext overrides(std::move(stated));
+  const access::Resource target = resource_of(query.resource);
+  TRY_ASSIGN(const std::string action, action_asked_about(operations, query.action, target));
   access::Trace trace;
   TRY_ASSIGN(const access::Decision decision,
-             decide(deps, caller, query.action, resource_of(query.resource), overrides, trace));
+             decide(deps, caller, action, target, overrides, trace));
+  if (action != query.action)
+    trace.insert(trace.begin(), "in policies, this is the action " + action);
   return routes::AccessExplanation{decision.allowed, decision.explain(), std::move(trace)};
 }
 
 }  // namespace
 
-void add_explain_access_route(gateway::Router& router, const AccessDeps& deps) {
-  router.add(routes::kExplainAccess, std::bind_front(explain, deps));
+void add_explain_access_route(gateway::Router& router, const AccessDeps& deps,
+                              const gateway::OperationList& operations) {
+  router.add(routes::kExplainAccess, std::bind_front(explain, deps, std::cref(operations)));
 }
 
 bool may_administer(const AccessDeps& deps, const std::string& access_key,

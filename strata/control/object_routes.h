@@ -5,6 +5,7 @@
 #include <atomic>
 
 #include "common/base/random.h"
+#include "common/gateway/api.h"
 #include "common/gateway/router.h"
 #include "common/net/http/message.h"
 #include "common/runtime/async/loop_threads.h"
@@ -44,7 +45,8 @@ inline constexpr const char* kAdministerAction = "strata:Administer";
                                   const http::RequestHead& head);
 
 void add_account_routes(gateway::Router& router, const AccessDeps& deps);
-void add_explain_access_route(gateway::Router& router, const AccessDeps& deps);
+void add_explain_access_route(gateway::Router& router, const AccessDeps& deps,
+                              const gateway::OperationList& operations);
 void add_bucket_routes(gateway::Router& router, const AccessDeps& deps, s3::NewBuckets new_buckets);
 void add_key_routes(gateway::Router& router, encryption::KeyRing& keys);
 void add_worker_routes(gateway::Router& router, worker::Scheduler& scheduler);

@@ -7,6 +7,7 @@
 #include "common/runtime/harness/output.h"
 #include "strata/base/commands.h"
 #include "strata/base/short_help.h"
+#include "strata/base/value_checks.h"
 #include "strata/fault_test/fault_test.h"
 
 namespace strata::app {
@@ -106,8 +107,15 @@ void add_fault_test_command(CLI::App& program, CommandAction& chosen) {
   command->footer(kFaultTestFooter);
   const auto arguments = std::make_shared<FaultTestArguments>();
   add_fault_test_options(*command, *arguments);
+  const std::vector<CLI::Option*> own = command->get_options();
   const auto server = std::make_shared<ServeArguments>();
   add_job_server_options(*command, server);
+  // The server's options have their own rules.
+  std::string may_be_empty = "--setup --again";
+  for (const CLI::Option* option : command->get_options()) {
+    if (!is_one_of(option, own)) may_be_empty += " " + option->get_name();
+  }
+  check_values(*command, may_be_empty);
   command->callback([&chosen, command, arguments, server] {
     if (arguments->again.empty()) arguments->again = command_for_one_fault(*command);
     chosen = [arguments, server] { return run_fault_test(*arguments, *server); };

@@ -5,6 +5,7 @@
 #include "blockdev/crash_test/crash_test.h"
 #include "strata/base/commands.h"
 #include "strata/base/terminal.h"
+#include "strata/base/value_checks.h"
 
 namespace strata::app {
 namespace {
@@ -100,6 +101,7 @@ void add_crash_test_command(CLI::App& program, CommandAction& chosen) {
   command->footer(kCrashTestFooter);
   const auto arguments = std::make_shared<crash_test::CrashArguments>();
   add_crash_test_options(*command, *arguments);
+  check_values(*command, "--setup --mount-options");
   command->callback([&chosen, command, arguments] {
     refuse_idle_options(*command);
     chosen = [arguments] {

@@ -3,6 +3,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "common/base/parse.h"
 #include "objstore/store/loss_model/report.h"
 #include "strata/base/commands.h"
 #include "strata/base/terminal.h"
@@ -15,6 +16,23 @@ struct DurabilityCommand {
   bool json = false;
   bool table = false;
 };
+
+// Data sheets give a failure rate in percent. Without the sign, 1.5 would be 150%.
+void check_failure_rate(const std::string& option, const std::string& text) {
+  const Result<double> number = parse_number(text);
+  if (!number.ok() || *number < 0.2) return;
+  const std::string advice =
+      fmt::format("{0} without % is {1:g}%; did you mean {0}%?", text, *number * 100);
+  if (*number >= 1) throw CLI::ValidationError(option, advice);
+  print_note(option + ": " + advice);
+}
+
+void note_options_outside_table(const CLI::App& command) {
+  for (const char* option : {"--replicas", "--rebuild-rate", "--detection-time", "--repair",
+                             "--weibull-shape", "--repair-time", "--trials", "--seed"}) {
+    if (command.count(option) > 0) print_note(fmt::format("{} has no effect on --table", option));
+  }
+}
 
 ExitCode run_durability(const DurabilityCommand& arguments) {
   const Result<loss_model::DurabilityInput> input = loss_model::parse_durability(arguments.input);
@@ -76,8 +94,12 @@ void add_durability_command(CLI::App& program, CommandAction& chosen) {
       "--table", arguments->table,
       "Print nines (a given object / any) for 1 to 4 copies and several repair times");
   command->add_flag("--json", arguments->json, "Print JSON");
-  command->callback(
-      [&chosen, arguments] { chosen = [arguments] { return run_durability(*arguments); }; });
+  command->callback([&chosen, command, arguments] {
+    check_failure_rate("--afr", arguments->input.afr);
+    check_failure_rate("--machine-afr", arguments->input.machine_afr);
+    if (arguments->table) note_options_outside_table(*command);
+    chosen = [arguments] { return run_durability(*arguments); };
+  });
 }
 
 }  // namespace strata::app

@@ -8,6 +8,7 @@
 #include "strata/base/commands.h"
 #include "strata/base/progress_line.h"
 #include "strata/base/terminal.h"
+#include "strata/base/value_checks.h"
 #include "strata/offline/inspection.h"
 
 namespace strata::app {
@@ -71,6 +72,7 @@ void add_inspect_command(CLI::App& program, CommandAction& chosen) {
                    "cannot be verified")
       ->type_name("HEX");
   command->add_flag("--json", arguments->json, "Print JSON");
+  check_values(*command, "--key");
   command->callback(
       [&chosen, arguments] { chosen = [arguments] { return run_inspect(*arguments); }; });
 }

@@ -13,6 +13,7 @@
 #include "objstore/object/records/inspect.h"
 #include "objstore/services/iam/directory.h"
 #include "objstore/store/local/drive/inspect_drive.h"
+#include "strata/base/bucket_url.h"
 
 namespace strata::app {
 namespace {
@@ -276,6 +277,21 @@ Result<Inspection> inspect_file(io::FileSystem& files, const InspectRequest& req
   return Inspection{.subject = std::move(*described)};
 }
 
+Status check_options_apply(io::FileSystem& files, const InspectRequest& request) {
+  const auto wrong = [](const char* why) { return Error(Code::kInvalidArgument, why); };
+  if (request.table.empty() && !request.key.empty())
+    return wrong("--key needs --table, as in --table rows");
+  if (!request.table.empty() && !is_drive(files, request.path))
+    return wrong("--table needs the folder of a drive");
+  if (!request.verify) return {};
+  if (!request.table.empty())
+    return wrong("--table lists records and verifies no blobs: run --verify alone");
+  if (has(files, request.path, "metadata") || name_of(request.path) == "volumes") {
+    return wrong("--verify is for drives; to read a volume, use `strata volume fsck NAME --read`");
+  }
+  return {};
+}
+
 }  // namespace
 
 bool Inspection::damaged() const {
@@ -290,13 +306,10 @@ Result<Inspection> inspect(io::FileSystem& below, const InspectRequest& original
     return Error(Code::kInvalidArgument,
                  fmt::format("--limit: give a number from 1 to {}", kInspectRecordsMax));
   }
+  request.key = without_bucket_scheme(original.key);
   TRY_ASSIGN(const io::FileInfo info, files.info(request.path));
-  if (info.is_directory) {
-    if (!request.table.empty() && !is_drive(files, request.path)) {
-      return Error(Code::kInvalidArgument, "--table needs the folder of a drive");
-    }
-    return inspect_folder(files, request);
-  }
+  TRY(check_options_apply(files, request));
+  if (info.is_directory) return inspect_folder(files, request);
   return inspect_file(files, request, info.size_bytes);
 }
 

@@ -17,6 +17,7 @@
 #include "strata/base/drive_list.h"
 #include "strata/base/progress_line.h"
 #include "strata/base/terminal.h"
+#include "strata/base/value_checks.h"
 
 namespace strata::app {
 namespace {
@@ -189,6 +190,7 @@ void add_salvage_action(CLI::App& drive_command, CommandAction& chosen) {
   action->add_option("NEW", arguments->new_path, "Folder of the new drive, missing or empty")
       ->required();
   action->add_flag("--json", arguments->json, "Print JSON");
+  check_values(*action);
   action->callback(
       [&chosen, arguments] { chosen = [arguments] { return run_salvage(*arguments); }; });
 }

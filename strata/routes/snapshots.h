@@ -84,7 +84,7 @@ struct SnapshotJobId {
 
 struct SnapshotJob : worker::JobStatus {
   std::string error_code;  // empty unless it failed
-  JSON_FIELDS(SnapshotJob, named("job", id), what, ended, failed, message,
+  JSON_FIELDS(SnapshotJob, named("job", id), what, ended, failed, instant, message,
               named("code", error_code), done_bytes, total_bytes)
 };
 

@@ -60,7 +60,7 @@ void mount_control_routes(Runtime& runtime, Services& services, ControlApi& cont
   add_block_routes(control.router(), runtime, services);
   mount_drives(runtime, services, control);
   const AccessDeps access = services.access_deps();
-  add_explain_access_route(control.router(), access);
+  add_explain_access_route(control.router(), access, runtime.emulator.faults.operations());
   add_account_routes(control.router(), access);
   add_worker_routes(control.router(), *services.scheduler);
   add_key_routes(control.router(), services.objects->keys());
