@@ -17,7 +17,8 @@ void note_unlikely_key(const std::string& bucket, const std::string& key) {
   if (key.ends_with('/')) {
     print_note(fmt::format("--key matches whole keys; for those below {0}, write '{0}*'", key));
   }
-  if ((!bucket.empty() && key.starts_with(bucket + "/")) || key.find("://") != std::string::npos) {
+  if (key.starts_with('/') || (!bucket.empty() && key.starts_with(bucket + "/")) ||
+      key.find("://") != std::string::npos) {
     print_note("--key is only what follows the bucket's name and its slash");
   }
   if (key.find_first_of("[{^$|\\") != std::string::npos || key.starts_with(".*") ||

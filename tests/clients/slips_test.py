@@ -106,10 +106,11 @@ class Slips(unittest.TestCase):
     def test_a_fault_rule_that_cannot_fire_is_refused(self):
         self.each(2, {"fault add": "name an effect", "fault add slowdown": "no effect"} | {
             "fault add " + options: words for options, words in {
-                "error --bucket s3://demo/dir": "--key", "error --bucket Demo": "capitals", "error --bucket ab": "3 or",
-                "error --bucket one,two": "one name", "error --bucket demo-": "ends with",
+                "error --bucket s3://demo/dir": "--key", "error --api s3 --bucket Demo": "capitals",
+                "error --operation PutObject --bucket ab": "3 or",
+                "error --bucket one,two": "one name", "error --api s3 --bucket demo-": "ends with",
                 "duplicate --bucket A": "3 or",
-                "error --key /dir/a": "not a key", "error --key s3://demo/dir/a": "not a key",
+                "error --key s3://demo/dir/a": "not a key",
                 "error --probability 0": "is 0", "error --probability 1e-9": "is 0", "error --probability 10": "5%",
                 "error --api iam --bucket demo": "no bucket", "error --api ec2 --bucket demo": "no bucket",
                 "error --operation storage.buckets.delete --key k": "no key",
@@ -123,6 +124,21 @@ class Slips(unittest.TestCase):
         for options in ("--bucket not-yet", "--bucket '*'", "--api sqs --bucket Q", "--operation Publish --bucket T",
                         "--key '?dir/a'", "--key 'https://example.com/*'"):
             self.done("fault add error " + options)
+
+    def test_capitals_and_a_leading_slash_hit_what_they_hit_before_and_what_was_meant(self):
+        sqs = self.server.boto3("sqs", config={"retries": {"total_max_attempts": 1}})
+        queue = sqs.create_queue(QueueName="Demo")["QueueUrl"]
+        self.addCleanup(self.done, "fault remove --all")
+        self.done("fault add error --bucket Demo")
+        self.assertRaises(ClientError, sqs.send_message, QueueUrl=queue, MessageBody="m")
+        self.assertRaises(ClientError, self.s3.head_object, Bucket="demo", Key="dir/a")
+        self.done("fault remove --all")
+        self.done("fault add error --key '/*'")
+        self.s3.head_object(Bucket="demo", Key="dir/a")
+        self.done("fault remove --all")
+        self.done("fault add error --key '/dir/*'")
+        for key in ("dir/a", "/dir/a"):
+            self.assertRaisesRegex(ClientError, "503", self.s3.head_object, Bucket="demo", Key=key)
 
     def test_a_layer_that_cannot_fire_is_refused(self):
         self.each(2, {"volume set db --layer fault:times=0": "at least 1",
@@ -143,7 +159,7 @@ class Slips(unittest.TestCase):
         self.each(2, {"trace --kept " + options: words for options, words in {
             "--api s4": "no API", "--operation PutObjekt": "did you mean PutObject", "--error 404": "--status",
             "--api sqs --operation PutObject": "no operation of sqs", "--error throttle": "SlowDown",
-            "--key /dir/a": "not a key", "--api iam --key a": "no key"}.items()})
+            "--key s3://demo/a": "not a key", "--api iam --key a": "no key"}.items()})
 
     def test_explain_access_is_asked_what_a_request_would_ask(self):
         self.done("user create reader --policy AmazonS3ReadOnlyAccess")

@@ -44,24 +44,18 @@ std::string_view lacking_in(const FaultRule& rule, const gateway::ListedOperatio
   return "request body; 'cut' breaks a download";
 }
 
-// Whether the rule names queues or topics, whose names may be short or have capitals.
-bool is_about_queues(const FaultRule& rule, const gateway::OperationList& operations) {
-  const auto selects_any = [&](auto of_api) {
-    return std::ranges::any_of(operations, [&](const gateway::ListedOperation& one) {
-      return of_api(one.api) && rule_selects(rule, one);
-    });
-  };
-  if (rule.api == kEventsApi) return false;
-  const auto has_queues = [](auto* api) {
-    return api == &gateway::kSqsApi || api == &gateway::kSnsApi;
-  };
-  const auto has_buckets = [](auto* api) { return api->has_buckets; };
-  return !selects_any(has_buckets) || (!rule.api.empty() && selects_any(has_queues));
+// Whether the rule can hit queues, topics or disks, whose names may be short or have capitals.
+bool selects_more_than_buckets(const FaultRule& rule, const gateway::OperationList& operations) {
+  return std::ranges::any_of(operations, [&](const gateway::ListedOperation& one) {
+    return !one.api->has_buckets && rule_selects(rule, one) && lacking_in(rule, one).empty();
+  });
 }
 
 Status check_patterns(const FaultRule& rule, const gateway::OperationList& operations) {
   const bool plain = is_alphanumeric_or(rule.bucket, "*?._-");
-  if (!plain || !is_about_queues(rule, operations)) TRY(check_bucket_pattern(rule.bucket));
+  if (!plain || !selects_more_than_buckets(rule, operations)) {
+    TRY(check_bucket_pattern(rule.bucket));
+  }
   TRY(check_key_pattern(rule.key));
   const std::string_view region = rule.region;
   if (!is_alphanumeric_or(region, "*?._-")) {
@@ -114,8 +108,7 @@ Status check_bucket_pattern(std::string_view pattern) {
     return wrong("give one name of letters, digits and ._-, with * and ? as wildcards");
   }
   if (name.size() < 3 || std::ranges::any_of(name, is_upper)) {
-    return wrong(
-        "a name has 3 or more characters and no capitals; for a queue or topic, name its API");
+    return wrong("a name has 3 or more characters and no capitals");
   }
   if (!is_alphanumeric(name.front()) || !is_alphanumeric(name.back()) ||
       name.find("..") != std::string::npos) {
@@ -127,7 +120,7 @@ Status check_bucket_pattern(std::string_view pattern) {
 Status check_key_pattern(std::string_view pattern) {
   const std::string_view scheme = pattern.substr(0, pattern.find("://"));
   const bool is_url = scheme.size() < pattern.size() && has_word("s3 s3a gs gcs az azure", scheme);
-  if (!is_url && !pattern.starts_with('/') && !pattern.starts_with("arn:aws:s3:::")) return {};
+  if (!is_url && !pattern.starts_with("arn:aws:s3:::")) return {};
   return bad_setting(fmt::format(
       "'{}' is not a key: write what follows the bucket's name and its slash. For keys that do "
       "begin so, write ? for the first character",

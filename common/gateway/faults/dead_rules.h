@@ -11,7 +11,7 @@ namespace strata::faults {
 
 // kInvalidArgument, with the rule, if no valid name of a bucket matches. Empty matches all.
 [[nodiscard]] Status check_bucket_pattern(std::string_view pattern);
-// kInvalidArgument for a URL such as s3://..., or a path with a leading slash.
+// kInvalidArgument for a URL such as s3://..., or an ARN.
 [[nodiscard]] Status check_key_pattern(std::string_view pattern);
 
 }  // namespace strata::faults

@@ -54,8 +54,17 @@ bool effect_fits(const EffectRow& effect, const gateway::Api& api,
   return (traits.special_faults & effect.needs) == effect.needs;
 }
 
-bool pattern_takes(std::string_view pattern, std::string_view value) {
-  return pattern.empty() || access::glob_matches(pattern, value);
+// A bucket's name has no capitals, so "Demo" can only mean demo. A queue's name may have them.
+bool bucket_matches(std::string_view pattern, const gateway::Api& api, std::string_view name) {
+  if (pattern.empty() || access::glob_matches(pattern, name)) return true;
+  return api.has_buckets && access::glob_matches(pattern, name, access::CaseMatch::kAnyCase);
+}
+
+// "/logs/*" usually means the key logs/a, but /logs/a is a key too. "/*" means only the latter.
+bool key_matches(std::string_view pattern, std::string_view key) {
+  if (pattern.empty() || access::glob_matches(pattern, key)) return true;
+  return pattern.size() > 1 && pattern[0] == '/' && pattern != "/*" &&
+         access::glob_matches(pattern.substr(1), key);
 }
 
 // Removes and returns the first name of a comma-separated list.
@@ -290,7 +299,7 @@ bool rule_matches(const FaultRule& rule, const CallInfo& call, std::string_view 
   return list_takes(rule.api, api.name) &&
          list_takes(rule.operation, call.operation, call.traits.is_idempotent()) &&
          effect_fits(row_of(rule.effect), api, call.traits) &&
-         pattern_takes(rule.bucket, call.bucket) && pattern_takes(rule.key, key) &&
+         bucket_matches(rule.bucket, api, call.bucket) && key_matches(rule.key, key) &&
          caller_matches(rule.caller, call.request) &&
          (rule.region.empty() || access::glob_matches(rule.region, signed_region(call.request.head),
                                                       access::CaseMatch::kAnyCase));
