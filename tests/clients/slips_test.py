@@ -5,9 +5,11 @@ import shlex
 import subprocess
 import unittest
 
+import boto3
+from botocore.config import Config
 from botocore.exceptions import ClientError
 
-from strata_server import BINARY, StrataServer
+from strata_server import ACCESS_KEY, BINARY, SECRET_KEY, StrataServer
 from watched_server import begin_control, end_control
 
 MIB = 1 << 20
@@ -126,7 +128,8 @@ class Slips(unittest.TestCase):
             self.done("fault add error " + options)
 
     def test_capitals_and_a_leading_slash_hit_what_they_hit_before_and_what_was_meant(self):
-        sqs = self.server.boto3("sqs", config={"retries": {"total_max_attempts": 1}})
+        sqs = boto3.client("sqs", "us-east-1", endpoint_url=self.server.endpoint, aws_access_key_id=ACCESS_KEY,
+                           aws_secret_access_key=SECRET_KEY, config=Config(retries={"total_max_attempts": 1}))
         queue = sqs.create_queue(QueueName="Demo")["QueueUrl"]
         self.addCleanup(self.done, "fault remove --all")
         self.done("fault add error --bucket Demo")
