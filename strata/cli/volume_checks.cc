@@ -14,8 +14,8 @@ Result<std::optional<uint64_t>> size_of_new_volume(const VolumeArguments& argume
   if (arguments.size.empty()) return std::optional<uint64_t>();
   if (copies) TRY(check_not_relative("the size", arguments.size));
   TRY_ASSIGN(const uint64_t size, read_typed_size(arguments.size));
-  // The server would take 0 for the size of the snapshot.
-  if (size == 0) TRY(volume::check_volume_size(size));
+  // With a snapshot, 0 stands for its size.
+  if (size == 0 && arguments.from_snapshot.empty()) TRY(volume::check_volume_size(size));
   return std::optional(size);
 }
 
@@ -29,7 +29,8 @@ Status check_volume_layers(const routes::VolumeSettings& settings, std::optional
       return Error(Code::kInvalidArgument,
                    "the fault could never fire: the layer read-only before it lets no write pass");
     }
-    if (fault != nullptr && size && fault->from >= *size) {
+    const bool has_range = fault != nullptr && fault->on != layers::FaultTarget::kFlush;
+    if (has_range && size && fault->from >= *size) {
       return Error(Code::kInvalidArgument,
                    fmt::format("the fault could never fire: it begins at {}, and the volume has {}",
                                format_size(fault->from), format_size(*size)));

@@ -176,6 +176,13 @@ class Slips(unittest.TestCase):
             "s3:GetObject demo/a --with aws:SourceIp=10.0.0.0/8": "one IP address",
             "s3:ListBucket demo/a": "without a key"}.items()})
 
+    def test_a_size_of_0_is_the_snapshots_and_a_flush_is_in_every_range(self):
+        self.done("volume create origin 2M --layer fault:on=flush,from=1G,after=1000")
+        self.done("snapshot create origin --name of-origin")
+        made = json.loads(self.done("volume create same 0 --from-snapshot of-origin --json"))
+        self.assertEqual(made["size_bytes"], 2 * MIB)
+        self.each(2, {"volume create e 0": "4 KiB"})
+
     def test_usage_errors_exit_with_2(self):
         self.each(2, {"volume create e 1M --profile gp4": "gp3", "volume create e 10": "4096",
                       "volume create e --from-image disk.raw --profile gp4": "gp3", "clock advance 30": "duration",
