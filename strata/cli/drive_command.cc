@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "common/base/parse.h"
+#include "common/base/user_input.h"
 #include "strata/base/drive_list.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
@@ -52,7 +53,13 @@ std::string drives_text(const routes::Drives& response) {
 // An id is passed as it is; a path is made absolute.
 std::string drive_name(const std::string& given) {
   const bool is_id = given.find_first_not_of("0123456789abcdef") == std::string::npos;
-  return is_id ? given : absolute_path(given);
+  return is_id ? given : absolute_path(expand_home(given));
+}
+
+// `strata move` takes ceph:POOL, but here it would become a folder of that name.
+std::string check_not_pool(const std::string& path) {
+  if (!path.starts_with("ceph:")) return {};
+  return "a drive is a folder; for a Ceph pool, use `strata move --to " + path + "`";
 }
 
 ExitCode list_drives(const DriveArguments& arguments) {
@@ -76,7 +83,7 @@ ExitCode send_drive_action(const DriveArguments& arguments, const routes::DriveC
 }
 
 ExitCode add_drive(const DriveArguments& arguments) {
-  const std::string path = absolute_path(arguments.path);
+  const std::string path = absolute_path(expand_home(arguments.path));
   return send_drive_action(arguments, {DriveAction::kAdd, {}, path}, path + " joins");
 }
 
@@ -88,13 +95,13 @@ ExitCode drain_drive(const DriveArguments& arguments) {
 
 ExitCode replace_drive(const DriveArguments& arguments) {
   const std::string drive = drive_name(arguments.drive);
-  const std::string path = absolute_path(arguments.path);
+  const std::string path = absolute_path(expand_home(arguments.path));
   return send_drive_action(arguments, {DriveAction::kReplace, drive, path},
                            fmt::format("{} takes the place of {}", path, drive));
 }
 
 ExitCode return_drive(const DriveArguments& arguments) {
-  const std::string path = absolute_path(arguments.path);
+  const std::string path = absolute_path(expand_home(arguments.path));
   return send_drive_action(arguments, {DriveAction::kReturn, {}, path}, path + " comes back");
 }
 
@@ -123,7 +130,9 @@ void add_drive_command(CLI::App& program, CommandAction& chosen) {
       "List, add, drain, replace and salvage the drives that hold objects", kDriveFooter);
   group.add("list", "List the drives", list_drives);
   CLI::App* add = group.add("add", "Make an empty folder one more drive", add_drive);
-  add->add_option("PATH", group.arguments->path, "Folder of the new drive")->required();
+  add->add_option("PATH", group.arguments->path, "Folder of the new drive")
+      ->required()
+      ->check(check_not_pool);
   CLI::App* drain = group.add("drain",
                               "Move everything off a drive, and let it go; also gives up an add "
                               "or replace under way",
@@ -133,7 +142,9 @@ void add_drive_command(CLI::App& program, CommandAction& chosen) {
       group.add("replace", "Replace a drive with an empty folder, and fill that", replace_drive);
   replace->add_option("OLD", group.arguments->drive, "Id or path of the drive to replace")
       ->required();
-  replace->add_option("PATH", group.arguments->path, "Folder of the new drive")->required();
+  replace->add_option("PATH", group.arguments->path, "Folder of the new drive")
+      ->required()
+      ->check(check_not_pool);
   CLI::App* back = group.add(
       "return", "Bring back a drive that was away or out; also gives up its drain", return_drive);
   back->add_option("PATH", group.arguments->path, "Folder of the drive")->required();

@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "common/base/parse.h"
+#include "common/base/user_input.h"
 #include "strata/base/control_client.h"
 #include "strata/base/drive_list.h"
 #include "strata/base/plural.h"
@@ -142,8 +143,13 @@ ExitCode run_move(const MoveArguments& arguments) {
   if (arguments.to.find("://") != std::string::npos) {
     return report({Code::kInvalidArgument, "--to takes ceph:POOL or a folder, not a URL"});
   }
+  if (arguments.to == "ceph" && ::access("ceph", F_OK) != 0) {
+    return report(
+        {Code::kInvalidArgument, "name the pool: --to ceph:POOL; for a new folder, write ./ceph"});
+  }
   if (!arguments.to.empty()) {
-    change.to = arguments.to.starts_with("ceph:") ? arguments.to : absolute_path(arguments.to);
+    change.to =
+        arguments.to.starts_with("ceph:") ? arguments.to : absolute_path(expand_home(arguments.to));
     if (!arguments.data_pool.empty()) change.data_pool = arguments.data_pool;
   } else if (arguments.finish || arguments.cancel) {
     change.action = arguments.finish ? routes::MoveAction::kFinish : routes::MoveAction::kCancel;

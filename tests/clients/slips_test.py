@@ -183,6 +183,16 @@ class Slips(unittest.TestCase):
         self.assertEqual(made["size_bytes"], 2 * MIB)
         self.each(2, {"volume create e 0": "4 KiB"})
 
+    def test_ceph_and_a_tilde_do_not_become_folders(self):
+        self.each(2, {"move --to ceph": "ceph:POOL", "drive add ceph:pool": "strata move --to ceph:pool",
+                      "drive replace 0a ceph:pool": "strata move"})
+        home = self.server.folder / "home"
+        with StrataServer() as other:
+            added = subprocess.run([BINARY, "drive", "add", "~/second", "--data", other.data], text=True,
+                                   env=other.environment | {"HOME": str(home)}, cwd=other.folder,
+                                   capture_output=True, timeout=60, check=True)
+        self.assertIn(f"{home}/second joins", added.stdout)
+
     def test_usage_errors_exit_with_2(self):
         self.each(2, {"volume create e 1M --profile gp4": "gp3", "volume create e 10": "4096",
                       "volume create e --from-image disk.raw --profile gp4": "gp3", "clock advance 30": "duration",
