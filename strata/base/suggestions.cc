@@ -69,6 +69,7 @@ constexpr auto kOptionSynonyms = std::to_array<Synonyms>({
     {"access-key root-user user", "root-user-file"},
     {"password root-password secret-key", "root-password-file"},
     {"f r recursive", "force"},
+    {"f o", "format"},
     {"format o output", "json"},
     {"readonly ro", "read-only"},
     {"op", "operation"},

@@ -19,13 +19,26 @@ std::string read_as_decimal(std::string& text) {
   return {};
 }
 
+// CLI11's own message prints the largest double, with its 309 digits.
+CLI::Validator short_range_check(bool positive) {
+  const auto check = [positive](std::string& text) -> std::string {
+    if (positive) return CLI::PositiveNumber(text).empty() ? "" : "write a whole number from 1";
+    return CLI::NonNegativeNumber(text).empty() ? "" : "write a whole number from 0";
+  };
+  return CLI::Validator(check, "");
+}
+
 }  // namespace
 
 void check_values(CLI::App& command, std::string may_be_empty) {
   command.preparse_callback([&command, exempt = std::move(may_be_empty)](size_t /*arguments*/) {
     for (CLI::Option* option : command.get_options()) {
       if (option->get_expected_min() == 0 && !option->get_positional()) continue;  // a flag
-      if (option->get_type_name().starts_with("UINT")) {
+      const std::string type = option->get_type_name();
+      if (type.ends_with(":POSITIVE") || type.ends_with(":NONNEGATIVE")) {
+        option->transform(short_range_check(type.ends_with(":POSITIVE")));
+      }
+      if (type.starts_with("UINT")) {
         option->transform(CLI::Validator(read_as_decimal, ""));
       }
       if (!has_word(exempt, option->get_name())) {

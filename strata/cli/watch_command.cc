@@ -49,6 +49,10 @@ Result<uint64_t> print_watched(const WatchArguments& arguments, const std::strin
 Result<notifications::NewWatch> read_watch(notifications::NewWatch spec) {
   std::string_view path = without_bucket_scheme(spec.bucket);
   const std::string bucket(take_until(path, '/'));
+  if (bucket.ends_with(':')) {
+    return Error(Code::kInvalidArgument,
+                 "'" + spec.bucket + "' is not a bucket: write NAME or s3://NAME");
+  }
   if (!path.empty() && !spec.prefix.empty()) {
     return Error(Code::kInvalidArgument, "the prefix is given twice: in BUCKET and by --prefix");
   }

@@ -86,7 +86,7 @@ snapshot::SnapshotService::MakeBackend snapshot_backends(ObjectServer& objects,
                             std::string_view(location).substr(kBucketScheme.size()), damage);
     }
     return Error(Code::kInvalidArgument,
-                 fmt::format("'{}' is no place for snapshots; give 's3://BUCKET[/PREFIX]', and "
+                 fmt::format("'{}' is no snapshot repository; give 's3://BUCKET[/PREFIX]', and "
                              "'?endpoint=http://HOST:PORT' for one elsewhere",
                              location));
   };

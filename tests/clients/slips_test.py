@@ -193,6 +193,14 @@ class Slips(unittest.TestCase):
                                    capture_output=True, timeout=60, check=True)
         self.assertIn(f"{home}/second joins", added.stdout)
 
+    def test_refusals_say_what_to_write(self):
+        self.each(2, {"trace --kept --count 0": "--count: write a whole number from 1\n",
+                      "trace --kept --after 1h": "--after: write a whole number from 0\n",
+                      "volume export db -O qcow2 db.qcow2": "did you mean --format",
+                      "volume import e -f raw disk.raw": "did you mean --format",
+                      "watch http://localhost/demo": "is not a bucket",
+                      "snapshot list --from demo": "no snapshot repository"})
+
     def test_usage_errors_exit_with_2(self):
         self.each(2, {"volume create e 1M --profile gp4": "gp3", "volume create e 10": "4096",
                       "volume create e --from-image disk.raw --profile gp4": "gp3", "clock advance 30": "duration",
