@@ -76,6 +76,7 @@ object::Extras object_of(const AccessDeps& deps, const access::Resource& target)
 
 access::Resource resource_of(std::string_view named) {
   named = without_bucket_scheme(named);
+  if (named == "*") return {};  // as policies write it for an action without a resource
   const std::string_view bucket = take_until(named, '/');
   return {bucket, named};
 }

@@ -166,7 +166,8 @@ class Slips(unittest.TestCase):
 
     def test_explain_access_is_asked_what_a_request_would_ask(self):
         self.done("user create reader --policy AmazonS3ReadOnlyAccess")
-        for question in ("GetObject gs://demo/a", "s3:getobjectversion demo/a", "s3:ListAllMyBuckets ''"):
+        for question in ("GetObject gs://demo/a", "s3:getobjectversion demo/a", "s3:ListAllMyBuckets ''",
+                         "s3:ListAllMyBuckets '*'"):
             self.assertTrue(json.loads(self.done("explain-access --json reader " + question))["allowed"], question)
         self.assertIn("the action s3:ListBucket\n", self.done("explain-access reader s3:ListObjectsV2 demo"))
         self.each(2, {"explain-access reader " + question: words for question, words in {
