@@ -223,11 +223,11 @@ void add_serve_options(CLI::App& command, const std::shared_ptr<ServeArguments>&
     const std::string help =
         fmt::format("{} (default: {})", plain_text(spec.help), plain_text(fallback));
     if (spec.value_name.empty()) {
-      // --testing=off counts below zero.
-      auto set = [arguments, i](int64_t count) {
-        arguments->values.at(i) = {count > 0 ? "on" : "off"};
+      // The value is "true", or what follows the sign in --testing=off.
+      auto set = [arguments, i](const std::string& value) {
+        arguments->values.at(i).assign(1, value);
       };
-      command.add_flag_function(fmt::format("--{}", spec.name), set, help);
+      command.add_flag(fmt::format("--{}", spec.name), help)->each(set);
       continue;
     }
     CLI::Option* option =

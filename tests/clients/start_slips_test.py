@@ -106,7 +106,7 @@ class Options(SlipCase):
                 ("--buckets abc:public,abc:public-write", "two kinds"), ("--volumes db:10", "multiple of 4096"),
                 ("--cors http://a.test/app", "not an origin"), ("--domain a.test/s3", "not a host name"),
                 ("--kms-key-file --testing", "value is missing"), ("--kms-key-file s3://keys", "not a URL"),
-                ("--nbd-socket 10809", "--nbd takes an address")):
+                ("--nbd-socket 10809", "--nbd takes an address"), ("--testing=maybe", "--testing: ")):
             with self.subTest(arguments):
                 self.assertRegex(self.refusal(server, *server.command()[1:], *arguments.split()), words)
         self.assertIn("needs a value", self.refusal(server, "azurite", "--location", "--silent"))
