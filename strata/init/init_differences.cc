@@ -16,6 +16,8 @@
 #include "common/base/strings.h"
 #include "common/base/user_input.h"
 #include "common/runtime/io/text_file.h"
+#include "objstore/services/iam/aws_policies.h"
+#include "strata/control/public_bucket.h"
 #include "strata/init/init_uploads.h"
 
 namespace strata::app {
@@ -42,9 +44,10 @@ void compare_secret(const InitUser& wanted, const iam::User& user, const std::st
   warn_about_key(wanted, "the user exists with another secret key, and keeps that one");
 }
 
-// Policies have a name in any letter case, or an ARN.
+// Policies have a name in any letter case, one of MinIO's names, or an ARN.
 bool names_policy(std::string_view name, std::string_view arn) {
-  return name == arn || ascii_iequals(name, arn.substr(arn.rfind('/') + 1));
+  return name == arn || iam::aws_policy_arn(name) == arn ||
+         ascii_iequals(name, arn.substr(arn.rfind('/') + 1));
 }
 
 void compare_policies(const InitUser& wanted, const iam::User& user) {
@@ -106,6 +109,8 @@ void compare_bucket(const InitBucket& wanted, const InitDeps& deps) {
   for (const auto& [setting, key] : kSettings) {
     if (bucket->settings->find(setting) == nullptr || is_one_of(key, wanted.settings)) continue;
     if (setting == kVersioning && locked) continue;
+    // This policy comes from --buckets or `strata bucket public`, never from an entry.
+    if (setting == kPolicy && public_access_of(*bucket).has_value()) continue;
     kept.push_back(setting == kPolicy ? "policy or public access" : key);
   }
   if (kept.empty()) return;

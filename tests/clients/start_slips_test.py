@@ -80,6 +80,12 @@ class ChangedSetUp(SlipCase):
             "user twin: .*not created", "bucket box: .*without object_lock", "bucket box: .*public access",
             "volume db: .*8 MiB, not 16 MiB")
 
+    def test_a_set_up_that_is_applied_in_full_has_no_warning(self):
+        user = {"name": "app", "access_key": "app-key", "secret_key": "app-secret",
+                "policies": ["readwrite", "consoleAdmin"]}
+        init = json.dumps({"buckets": [{"name": "open"}], "users": [user]})
+        self.assert_warnings(self.warnings("--buckets", "open:public", "--init", init))
+
     def test_options_that_disagree_with_the_stored_data(self):
         users = json.dumps({"users": [{"name": "app", "access_key": "app-key", "secret_key": "app-secret"}]})
         self.assert_warnings(self.warnings("--buckets", "closed,open:public", "--init", users))
