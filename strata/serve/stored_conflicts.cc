@@ -20,6 +20,16 @@ void warn_about_public_buckets(const ServeOptions& options, const AccessDeps& ac
                                                  "keeps it; `strata bucket public` changes it",
                                                  name)});
   }
+  for (const std::string& name : options.buckets) {
+    if (options.public_buckets.contains(name)) continue;
+    const Result<object::BucketInfo> bucket = access.loops.run(access.objects.bucket(name));
+    if (!bucket.ok()) continue;
+    if (public_access_of(*bucket).value_or(PublicAccess::kNone) == PublicAccess::kNone) continue;
+    log_option_warning({"--buckets", fmt::format("the bucket {0} is public, and stays so; write "
+                                                 "{0}:public, or close it with `strata bucket "
+                                                 "private {0}`",
+                                                 name)});
+  }
 }
 
 // The owner's account has no row of its own, so its users stay behind when its number changes.

@@ -91,6 +91,7 @@ class ChangedSetUp(SlipCase):
         self.assert_warnings(self.warnings("--buckets", "closed,open:public", "--init", users))
         self.assert_warnings(self.warnings("--buckets", "closed:public,open:public", "--account", "123456789012"),
                              "--buckets: the bucket closed ", "--account: .*--account 000000000001")
+        self.assert_warnings(self.warnings("--buckets", "closed,open"), "--buckets: the bucket open is public")
 
 
 class Options(SlipCase):
