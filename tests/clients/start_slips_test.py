@@ -2,6 +2,7 @@
 
 import json
 import pathlib
+import socket
 import subprocess
 import tempfile
 import unittest
@@ -117,6 +118,13 @@ class Options(SlipCase):
             with self.subTest(arguments):
                 self.assertRegex(self.refusal(server, *server.command()[1:], *arguments.split()), words)
         self.assertIn("needs a value", self.refusal(server, "azurite", "--location", "--silent"))
+
+    def test_two_options_with_one_port(self):
+        with socket.socket() as probe:
+            probe.bind(("127.0.0.1", 0))
+            port = str(probe.getsockname()[1])
+        self.assertIn(f"--s3 and --admin both have the port {port}", self.refusal(
+            StrataServer(self.folder), "serve", "--temporary", "--s3", port, "--admin", port, "--nbd", "off"))
 
     def refusal(self, server, *arguments):
         run = subprocess.run([pathlib.Path(BINARY).resolve(), *arguments], env=server.environment, cwd=self.folder,
