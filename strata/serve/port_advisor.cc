@@ -91,6 +91,11 @@ bool PortAdvisor::is_wrong_port(ClientKind kind, const http::RequestHead& head,
   if (kind == ClientKind::kAws && port_ == "gcs") {
     return !is_one_of(s3::named_service(head), {"", "s3", "storage"});
   }
+  // Only the path marks Google's clients, and these errors show that it names a bucket here.
+  if ((kind == ClientKind::kGcs || kind == ClientKind::kGce) &&
+      is_one_of(error.code, {"AccessDenied", "NoSuchWebsiteConfiguration"})) {
+    return false;
+  }
   // Any client may read from a public bucket, whatever its name.
   return !is_one_of(error.code, {"NoSuchKey", "PreconditionFailed", "InvalidRange"});
 }
@@ -107,7 +112,10 @@ std::string PortAdvisor::advice_on_port(ClientKind kind, const http::RequestHead
   }
   if (kind != ClientKind::kAws) return {};
   if (port_ == "gcs") {
-    return error.status == 400 || error.status == 501 ? directions("s3", head) : std::string();
+    // Other errors, such as a wrong digest, would be the same on S3's port.
+    const bool differs =
+        error.status == 501 || (error.status == 400 && error.code == "InvalidArgument");
+    return differs ? directions("s3", head) : std::string();
   }
   return std::string(is_missing_aws_service(head) ? s3::kMissingServiceAdvice : "");
 }
@@ -147,7 +155,8 @@ bool LostClientFilter::is_lost(const http::RequestHead& head) const {
     return plain && client_kind_of(head) == ClientKind::kBrowser;
   }
   // Monitoring systems may sign what they send.
-  for (const char* own : {"/health", "/metrics", "/minio/health/", "/minio/v2/", "/console/"}) {
+  if (is_one_of(head.path, {"/health", "/metrics"})) return false;
+  for (const char* own : {"/health/", "/minio/health/", "/minio/v2/", "/console/"}) {
     if (head.path.starts_with(own)) return false;
   }
   return !listener_of(client_kind_of(head)).empty();

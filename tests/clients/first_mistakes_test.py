@@ -155,6 +155,18 @@ class Mistakes(MistakeCase):
         response = self.send("gcs", Request("GET", "/compute/v1/projects/test/zones"))
         self.assertIn(self.ports["gce"], json.loads(response.body)["error"]["message"])
 
+    def test_names_like_the_paths_of_other_apis(self):
+        self.aws().create_bucket(Bucket="compute")
+        self.addCleanup(self.aws().delete_bucket, Bucket="compute")
+        for port, status in (("s3", 403), ("website", 404)):
+            self.assertEqual(self.send(port, Request("GET", "/compute/v1/projects/a")).status, status)
+        self.explained(self.aws(port="admin").list_objects_v2, "InvalidRequest", self.ports["s3"], Bucket="health-data")
+
+    def test_an_ordinary_error_on_googles_port_has_no_directions(self):
+        with self.assertRaisesRegex(ClientError, "BadDigest") as caught:
+            self.aws(port="gcs").put_object(Bucket="demo", Key="k", Body=b"v", ContentMD5="A" * 22 + "==")
+        self.assertNotIn("port for", str(caught.exception))
+
     def test_a_browser_learns_where_the_console_is_unless_it_is_remote(self):
         for port in ("s3", "gcs", "azure", "gce", "website"):
             with self.subTest(port):
