@@ -76,6 +76,12 @@ std::vector<std::string> default_buckets(std::string_view text) {
   return buckets;
 }
 
+// Such an origin matches no request. --cors refuses it, but a list for MinIO may have one.
+bool has_path(const std::string& origin) {
+  const size_t scheme = origin.find("://");
+  return scheme != std::string::npos && origin.find('/', scheme + 3) < origin.size() - 1;
+}
+
 bool is_off(std::string_view value) {
   return value.empty() || parse_switch(value) == false;
 }
@@ -116,9 +122,12 @@ void MinioVariables::read_into(OptionValues& values) const {
     const char* const value = find(same.variable);
     if (value == nullptr) continue;
     const size_t option = find_option_by_key(same.key).value();
-    values.set_foreign(
-        option, std::string(same.variable),
-        option_table()[option].list ? split_list(value) : std::vector<std::string>{value});
+    std::vector<std::string> items =
+        option_table()[option].list ? split_list(value) : std::vector<std::string>{value};
+    const size_t given = items.size();
+    if (same.key == "cors") std::erase_if(items, has_path);
+    if (items.empty() && given > 0) items.emplace_back("off");
+    values.set_foreign(option, std::string(same.variable), std::move(items));
   }
   if (const char* const browser = find("MINIO_BROWSER"); browser != nullptr && is_off(browser)) {
     values.set_foreign(find_option_by_key("console").value(), "MINIO_BROWSER", {"off"});

@@ -144,6 +144,13 @@ class Options(SlipCase):
         self.assertIn(b"<Name>demo</Name><Prefix>", response.body)
         self.assertEqual(response.headers["Access-Control-Allow-Origin"], "http://app.test")
 
+    def test_an_origin_with_a_path_in_minios_variable_spares_the_others(self):
+        with StrataServer(environment={"MINIO_API_CORS_ALLOW_ORIGIN": "http://a.test/app,http://b.test"}) as server:
+            with Line(server.s3_address) as line:
+                for origin, allowed in (("http://a.test", None), ("http://b.test", "http://b.test")):
+                    request = AMAZON.in_header(Request("GET", "/", headers={"Origin": origin}), line.host, OWNER)
+                    self.assertEqual(line.send(request).headers.get("Access-Control-Allow-Origin"), allowed)
+
     def test_options_without_effect(self):
         (self.folder / "scripts").mkdir()
         self.assert_warnings(
