@@ -18,6 +18,8 @@ from typing import Any
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 FOLDER = ROOT / "docs/reference"
 COLUMNS = 120
+sys.path.insert(0, str(ROOT))
+from bench.compare.options import make_parser  # noqa: E402
 
 Json = dict[str, Any]
 
@@ -210,8 +212,19 @@ def operations_blocks(rows: list[Json]) -> Iterator[str]:
         yield from api_blocks(api, members)
 
 
+def compare_options() -> Iterator[Json]:
+    """The program passes them on to the comparison, so only its parser knows them."""
+    for group in make_parser()._action_groups:
+        for action in group._group_actions:
+            value = action.metavar or "|".join(action.choices or ())
+            yield {"names": action.option_strings, "title": f"{', '.join(action.option_strings)} {value}".strip(),
+                   "group": str(group.title).capitalize(), "help": str(action.help)[0].upper() + str(action.help)[1:]}
+
+
 def pages() -> dict[str, str]:
     manual = program_json("manual")
+    compare = next(one for one in manual["command"]["subcommands"] if last_name(one) == "compare")
+    compare["options"] += compare_options()
     operations = program_json("operations")["operations"]
     return {"commands.md": page("Commands", "manual", commands_blocks(manual)),
             "options.md": page("Options of the server", "manual", server_options_blocks(manual)),

@@ -97,7 +97,7 @@ def default_program() -> str:
     return str(built) if built.exists() else shutil.which("strata") or str(built)
 
 
-def _parser() -> argparse.ArgumentParser:
+def make_parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="strata compare", usage="%(prog)s [OPTIONS]", description=_ABOUT,
                                      epilog=_EXAMPLES, formatter_class=argparse.RawDescriptionHelpFormatter)
     add = parser.add_argument_group("what to measure").add_argument
@@ -186,7 +186,7 @@ def _check_reading(parser: argparse.ArgumentParser, options: argparse.Namespace)
 
 
 def parse(arguments: Sequence[str]) -> argparse.Namespace:
-    parser = _parser()
+    parser = make_parser()
     options = parser.parse_args(arguments)
     if options.render or options.against:
         _check_reading(parser, options)
