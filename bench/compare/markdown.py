@@ -70,8 +70,9 @@ def render(report: Report) -> str:
     for view in answers.views(report):
         lines += [f"## {answers.title(report, view)}", "", words.view(report, view), "", *summary(report, view)]
     lines += listed([*answers.warnings(report), words.legend(report), *words.READING])
-    for view in answers.views(report) if report["flips"] else ():
-        lines += [f"## Where it flips: {answers.title(report, view).lower()}", "", *flips(report, view)]
+    for view in answers.views(report):
+        if any(curve["view"] == view for curve in report["flips"]):
+            lines += [f"## Where it flips: {answers.title(report, view).lower()}", "", *flips(report, view)]
     for number in range(len(report["rows"])):
         lines += _section(Pen(report), f"rows/{number}")
     lines += ["## How it is decided", "", *rule(report), "## What the numbers belong to", "",

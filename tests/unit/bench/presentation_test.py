@@ -90,6 +90,11 @@ class Answers(WithStore):
             for wanted in ("no answer", "other programs disturbed", "--rows uploads ", "modelled"):
                 self.assertIn(wanted, told)
 
+    def test_a_view_without_curves_has_no_heading_for_them(self):
+        report = results.report(fill(self.store))
+        report["flips"] = [curve for curve in report["flips"] if curve["view"] == MACHINE]
+        self.assertEqual(re.findall("## Where it flips: (.*)", markdown.render(report)), ["on this machine"])
+
     def test_a_run_of_an_earlier_version_has_one_view(self):
         with without_charts():
             command.render(fill(self.store, old=True), self.out)
