@@ -82,7 +82,8 @@ build_preset() {
   fi
 }
 
-# ensure_program: installs and builds what the release program needs. A second terminal waits for the first.
+# ensure_program [GROUP...]: installs what the release program needs and these groups of packages, and builds it.
+# A second terminal waits for the first.
 ensure_program() {
   local lock
   mkdir -p build
@@ -91,7 +92,7 @@ ensure_program() {
     echo "Waiting for the build in another terminal"
     flock "$lock"
   fi
-  ensure_packages build
+  ensure_packages build "$@"
   build_preset release strata
   exec {lock}>&-
 }

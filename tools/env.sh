@@ -30,6 +30,7 @@ quoted() {
 
 program=$(realpath -ms "${STRATA_BINARY:-build/release/strata}")
 {
+  # shellcheck disable=SC2119 # no further packages
   if [ "$program" = "$PWD/build/release/strata" ]; then ensure_program; fi
   ensure_clients
 } >&2
