@@ -143,7 +143,8 @@ class Reader:
         self.folder.mkdir()
         # The real one, but for the program under test and a data folder that is not the checkout's.
         (self.folder / "dev").write_text(
-            f"#!/bin/sh\nSTRATA_BINARY={shlex.quote(os.path.abspath(BINARY))} STRATA_DATA={self.folder}/strata-data "
+            f"#!/bin/sh\nSTRATA_BINARY={shlex.quote(os.path.abspath(BINARY))} "
+            f"STRATA_DATA={shlex.quote(str(self.folder))}/strata-data "
             f'exec {shlex.quote(str(ROOT / "dev"))} "$@"\n')
         (self.folder / "dev").chmod(0o755)
         environment = {
@@ -168,7 +169,8 @@ class Reader:
     def run(self, command: str, expected: str = "0") -> str:
         assert self.shell.stdin and self.shell.stdout
         (self.own / "command").write_text(command + "\n")
-        print(f". {self.own}/command </dev/null >{self.own}/output 2>&1; echo $?", file=self.shell.stdin, flush=True)
+        own = shlex.quote(str(self.own))
+        print(f". {own}/command </dev/null >{own}/output 2>&1; echo $?", file=self.shell.stdin, flush=True)
         ended = select.select([self.shell.stdout], [], [], COMMAND_SECONDS)[0]
         status = self.shell.stdout.readline().strip() if ended else "none: it still runs"
         output = (self.own / "output").read_text(errors="replace")
