@@ -57,9 +57,7 @@ ClientKind client_kind_of(const http::RequestHead& head) {
       head.query.find("AWSAccessKeyId=") != std::string::npos) {
     return ClientKind::kAws;
   }
-  if (authorization.starts_with("SharedKey") || head.headers.find("x-ms-version") != nullptr) {
-    return ClientKind::kAzure;
-  }
+  if (authorization.starts_with("SharedKey")) return ClientKind::kAzure;
   if (begins_with_any(head.path,
                       {"/compute/v1/projects/", "/compute/beta/projects/", "/batch/compute/"})) {
     return ClientKind::kGce;
@@ -69,6 +67,8 @@ ClientKind client_kind_of(const http::RequestHead& head) {
                                   "/upload/storage/v1/b/", "/download/storage/v1/b/"})) {
     return ClientKind::kGcs;
   }
+  // The weakest mark: a program that uses several clouds may send it to all.
+  if (head.headers.find("x-ms-version") != nullptr) return ClientKind::kAzure;
   const bool navigates = head.method == "GET" &&
                          head.headers.get("accept").starts_with("text/html") &&
                          head.headers.get("user-agent").starts_with("Mozilla/");

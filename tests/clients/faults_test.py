@@ -99,7 +99,7 @@ class Matching(Emulated):
                            ({"api": "azure", "region": "eu-*"}, "no region"),
                            ({"operation": "ListBuckets", "key": "k"}, "no key"),
                            ({"operation": "List Containers", "bucket": "b"}, "no bucket"),
-                           ({"bucket": "s3://box"}, "without a scheme"), ({"key": "/k"}, "not a key"),
+                           ({"bucket": "s3://box"}, "without a scheme"), ({"key": "s3://box/k"}, "not a key"),
                            ({"buckets": "box"}, "bucket,"), ({"key": "k" * 2000}, "1024"),
                            ({"error": "a\r\nb: c", "status": 500}, "letters")):
             with self.subTest(rule=str(rule)[:60]):
