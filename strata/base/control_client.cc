@@ -55,7 +55,7 @@ Result<nlohmann::json> call_server(const std::string& data, std::string_view met
     std::string theirs = owner_note(socket, data);
     if (!theirs.empty()) return Error(Code::kPermissionDenied, kUnreachable, std::move(theirs));
     return Error(Code::kClosed, kUnreachable,
-                 fmt::format("no server answers on {} ({}). Start one with `strata serve --data "
+                 fmt::format("no server responds on {} ({}). Start one with `strata serve --data "
                              "{}`, or name the data folder of the running one with --data DIR or "
                              "STRATA_DATA, or its file with --config",
                              socket, response.error().message, data));

@@ -84,7 +84,7 @@ class RunningServer(LauncherCase):
         (self.home / "strata-data").mkdir()
         (self.home / "strata-data/server.pid").write_text(f"{bystander.pid}\n")
         for words in (["stop"], ["env"], ["health", "--wait", "30ms"], ["health", "--wait=0"]):
-            self.assertIn("no server answers", self.failure(3, "strata", *words))
+            self.assertIn("no server responds", self.failure(3, "strata", *words))
         self.assertIn("--wait", self.failure(2, "strata", "health", "--wait", "soon"))
         self.finish(bystander)
 
