@@ -1,4 +1,4 @@
-"""PUT and GET of 4 KiB by Google's and Azure's wires, against the same by S3's on the same server."""
+"""PUT and GET of 4 KiB by Google's and Azure's APIs, against the same by S3's on the same server."""
 
 import base64
 import datetime
@@ -87,12 +87,12 @@ def run(setting: ObjectSetting, wanted: Sequence[str]) -> Iterable[Row]:
                 return side
 
             if f"{wire}-get" in wanted:
-                row = Row(f"{wire}-get", f"GET 4 KiB by {wire.title()}'s wire", "the same by S3's", "ops/s", ASKED)
+                row = Row(f"{wire}-get", f"GET 4 KiB by {wire.title()}'s API", "the same by S3's", "ops/s", ASKED)
                 row.ours, row.other = setting.interleaved(
                     row.title, get(host, gets), get(server.host, server.folder / "s3"))
                 rows.append(row.finish_ratio())
             if f"{wire}-put" in wanted:
-                row = Row(f"{wire}-put", f"PUT 4 KiB by {wire.title()}'s wire", "the same by S3's", "ops/s", ASKED)
+                row = Row(f"{wire}-put", f"PUT 4 KiB by {wire.title()}'s API", "the same by S3's", "ops/s", ASKED)
                 row.ours, row.other = setting.interleaved(row.title, put(True), put(False))
                 rows.append(row.finish_ratio())
     return rows

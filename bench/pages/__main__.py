@@ -36,7 +36,7 @@ BENCHMARKS = {
                          tools={"minio": ["minio", "--version"], "moto": MOTO_VERSION}),
     "ceph": Benchmark(tables.without_goals, "--seconds 2", writes_report=False,
                       tools={"Ceph": ["ceph", "--version"], "fio": ["fio", "--version"]}),
-    "growth": Benchmark(tables.as_printed, writes_report=False),
+    "growth": Benchmark(tables.as_printed, "--scale 0.2", writes_report=False),
 }
 
 

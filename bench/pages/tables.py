@@ -24,7 +24,7 @@ def median(samples: list[Report], field: str) -> float | None:
     return statistics.median(values) if values else None
 
 
-def microseconds(value: float | None) -> str:
+def plain_number(value: float | None) -> str:
     return "-" if value is None else f"{value:,.1f}" if value < 100 else f"{value:,.0f}"
 
 
@@ -40,7 +40,7 @@ def of_rows(report: Report) -> str:
         rows.append([row["title"] + (" †" if row["busy_share"] > BUSY_SHARE_MAX else ""), ours,
                      OTHER_SIDES.get(row["against"], row["against"]), other,
                      f"**{row['reached']:.2f}** ({min(ratios):.2f} to {max(ratios):.2f})",
-                     " / ".join(microseconds(median(side, "server_cpu_us")) for side in sides)])
+                     " / ".join(plain_number(median(side, "server_cpu_us")) for side in sides)])
     return markdown(["job", "Strata", "compared with", "its rate", "ratio (range)", "server's CPU, µs"],
                     {1, 3, 4, 5}, rows)
 
@@ -51,10 +51,10 @@ def of_peers(report: Report) -> str:
 
     def cell(peer: Report, operation: str) -> str:
         runs = [run[operation] for run in peer["runs"]]
-        rate = f"{median(runs, 'operations_per_second'):,.0f}/s"
+        rate = plain_number(median(runs, "operations_per_second")) + "/s"
         disturbed = max(run["others_share"] + run["steal_share"] for run in runs) > BUSY_SHARE_MAX
         times = "" if peer is peers[0] else f" (**{ratio(peers[0], peer, operation)} x**)"
-        return f"{rate}{times}{' †' if disturbed else ''}<br>{microseconds(median(runs, 'server_cpu_us'))} µs"
+        return f"{rate}{times}{' †' if disturbed else ''}<br>{plain_number(median(runs, 'server_cpu_us'))} µs"
 
     rows = [[f"{load.title}, {clients} clients", *(cell(peer, load.operation) for peer in peers)]
             for load, clients, _ in OBJECT_JOBS]

@@ -53,11 +53,12 @@ def parse(arguments):
     return options
 
 
-def version_commands() -> dict[str, list[str]]:
-    """Of the peers that are installed."""
-    commands = {kind.programs[0]: [kind.found(), kind.version_argument] for kind in objects.PEERS if kind.found()}
-    return commands | {program: [program, "--version"] for kind in blocks.PEERS for program in kind.programs
-                       if shutil.which(program)}
+def version_commands(options: argparse.Namespace) -> dict[str, list[str]]:
+    """Of the other servers that take part."""
+    kinds = [kind for half, (of_half, _) in HALVES.items() if options.half in (half, "both") for kind in of_half
+             if not options.only or kind.name in options.only.split(",")]
+    return {program: [program, getattr(kind, "version_argument", "--version")]
+            for kind in kinds if not kind.missing() for program in kind.programs}
 
 
 def prepare(peer, ground, jobs):
@@ -159,7 +160,7 @@ def main(arguments):
     folder = make_scratch(options.out.absolute())
     try:
         ground = Ground(folder, fio.find(options.fio), options.seconds)
-        report["machine"] = machine.describe(folder, {"fio": [ground.fio, "--version"], **version_commands()})
+        report["machine"] = machine.describe(folder, {"fio": [ground.fio, "--version"], **version_commands(options)})
         with contextlib.suppress(KeyboardInterrupt):
             for half in HALVES if options.half == "both" else (options.half,):
                 report["halves"][half] = measure(half, options, ground, raw)

@@ -30,7 +30,6 @@ class ObjectPeer:
     durability = ""  # what its answer to a PUT promises by default, as documented
     region = "us-east-1"
     speaks_s3 = True
-    version_argument = "--version"
 
     def __init__(self, ground):
         self.ground = ground
