@@ -71,7 +71,8 @@ def page_problems(page: str) -> list[str]:
             elif anchor and path.endswith(".md") and anchor not in anchors(path):
                 problems.append(f"{page}:{number}: {path} has no heading #{anchor}")
         problems += [f"{page}:{number}: names {name}, which does not exist"
-                     for name in re.findall(r"`([^`]+)`", line) if name not in readers_files and names_nothing(page, name)]
+                     for name in re.findall(r"`([^`]+)`", line)
+                     if name not in readers_files and names_nothing(page, name)]
     return problems
 
 
