@@ -166,6 +166,7 @@ std::string advise_on_option(const Command& command, const std::string& word) {
     return problem + fmt::format("{} is an argument: {}", argument.value, command.usage());
   }
   std::vector<std::string> names;
+  names.reserve(command.options.size());
   for (const CommandOption& option : command.options) {
     names.push_back(option.names.back().substr(2));
   }

@@ -105,7 +105,8 @@ Status read_flags(std::span<const Flag> known, const std::vector<std::string>& w
     if (const size_t equals = word.find('='); equals != std::string::npos) {
       value = word.substr(equals + 1);
     } else if (flag->has_value) {
-      if (++at == words.size() || find_flag(known, words[at]) != nullptr) {
+      ++at;
+      if (at == words.size() || find_flag(known, words[at]) != nullptr) {
         return bad_flag(word, "needs a value");
       }
       value = words[at];
