@@ -5,7 +5,7 @@ from typing import Any
 
 from bench.compare import evidence, rates
 from bench.compare.evidence import FIELDS
-from bench.compare.model import FOREIGN, MACHINE, OBJECT, VIEWS, VOLUME
+from bench.compare.model import FOREIGN, MACHINE, OBJECT, UNTRIED, VIEWS, VOLUME
 from bench.compare.numbers import Pen
 from bench.compare.verdict import NEITHER, THEM, TIE, UNKNOWN
 
@@ -69,6 +69,17 @@ def above_raw(report: Data) -> list[str]:
     return [f"Faster than the raw disk: {'; '.join(found)}. {why}"] if found else []
 
 
+def untried(report: Data) -> list[str]:
+    """Why a row, or a part of it, was not measured."""
+    out = []
+    for row in report["rows"]:
+        failures = [point["failed"] or "" for contest in row["contests"] for point in contest["points"]]
+        reasons = dict.fromkeys(why.removeprefix(UNTRIED) for why in failures if why.startswith(UNTRIED))
+        if reasons:
+            out.append(f"Not all of {row['title']} was measured: {'; '.join(reasons)}.")
+    return out
+
+
 def warnings(report: Data) -> list[str]:
     """What must be said beside the answers."""
     rows, out = report["rows"], []
@@ -84,4 +95,4 @@ def warnings(report: Data) -> list[str]:
                    "but the figures may be too slow.")
     if not report["settings"].get("finished", True):
         out.append("This run was interrupted: rows or runs are missing.")
-    return out + above_raw(report)
+    return out + untried(report) + above_raw(report)

@@ -59,6 +59,11 @@ class Rates(WithStore):
         table = answers.table(Pen(self.filled(*ROWS)), MACHINE)
         self.assertEqual([table[n + 1][5] for n, cells in enumerate(table) if cells[0]], ["1 : 4.5"] * 7)
 
+    def test_a_row_that_was_not_tried_gives_the_reason(self):
+        self.assertEqual(answers.warnings(self.filled(filesystem.ROW)), [])
+        report = self.changed("filesystem/save-*", lambda _: {"failed": "not tried: it needs root"})
+        self.assertIn("Not all of VM filesystem was measured: it needs root.", answers.warnings(report))
+
     def test_a_missing_rate_says_why(self):
         self.filled(filesystem.ROW)
         for why, words in (("s3fs ended", "failed"), ("not tried: no root", "not measured")):
