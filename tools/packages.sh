@@ -13,6 +13,7 @@ packages_build=(
 packages_test=(
   libgtest-dev librapidcheck-dev python3 python3-venv curl
   mold  # links the test programs
+  file  # without it nbdinfo prints garbage for a volume's content
   valgrind fio libnbd-bin fuse3 qemu-utils e2fsprogs xfsprogs btrfs-progs mount util-linux rclone python3-boto3 openssl
   postgresql qemu-system-x86 busybox-static nbd-client
   python3-matplotlib s3fs chromium  # the comparison: its charts, a mounted bucket, a look at its page
@@ -21,7 +22,7 @@ packages_test=(
   protobuf-compiler python3-grpcio python3-protobuf  # the CSI driver
 )
 packages_clients=(  # what ./dev env gives a terminal, beside the clients from PyPI
-  python3 python3-venv curl libnbd-bin qemu-utils
+  python3 python3-venv curl libnbd-bin file qemu-utils
   fuse3 e2fsprogs mount util-linux  # volume attach and crash-test
 )
 packages_ceph=(ceph-mon ceph-osd ceph-mgr ceph-common librbd1 python3-rados fio haproxy nftables)  # a cluster on loopback

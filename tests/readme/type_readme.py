@@ -19,7 +19,7 @@ HOME = CHROOT / "home/reader"
 COMMAND_SECONDS = 3600
 # With these arguments each command installs and builds all that it needs, and does nothing else.
 DOWNLOADS = {"./dev serve": "./dev serve --help", "./dev env": "./dev env", "./dev compare": "./dev compare --help",
-             "./dev test": "./dev test --only NOTHING || true"}
+             "./dev test": "./dev test --only NOTHING; tools/fetch_nginx.sh && tools/build_fio.sh"}
 # In namespaces of its own, so that its mounts and processes end with it.
 ENTER = """set -e
 mount --bind "$0" "$0"; mount -t proc proc "$0/proc"; mount --rbind /dev "$0/dev"; mount --rbind /sys "$0/sys"
