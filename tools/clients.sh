@@ -2,8 +2,20 @@
 # The clients that the README and the guides use. Sourced by the tools, after packages.sh.
 
 # ensure_clients: Debian's clients, and build/clients: a Python environment with the aws CLI, boto3 and pytest in the
-# versions of the tests, and with the checkout's package strata_storage.
+# versions of the tests, and with the checkout's package strata_storage. A second terminal waits for the first.
 ensure_clients() {
+  local lock
+  mkdir -p build
+  exec {lock}>>build/clients.lock
+  if ! flock --nonblock "$lock"; then
+    echo "Waiting for the clients that another terminal installs"
+    flock "$lock"
+  fi
+  install_missing_clients
+  exec {lock}>&-
+}
+
+install_missing_clients() {
   local venv=$PWD/build/clients pins=tests/clients/requirements.txt stamp site
   ensure_packages clients
   # An environment does not survive a move of the checkout.
