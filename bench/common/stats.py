@@ -24,9 +24,11 @@ class Sample:
 
 
 def median_of(samples, field):
-    """The median of a field over the samples that have it; None when none has."""
-    values = [getattr(s, field) for s in samples if getattr(s, field) is not None]
-    return statistics.median(values) if values else None
+    """The median of a field over the samples that have it; None when none has. Samples that were read back from a
+    report are dicts."""
+    values = [s.get(field) if isinstance(s, dict) else getattr(s, field) for s in samples]
+    known = [value for value in values if value is not None]
+    return statistics.median(known) if known else None
 
 
 def ratio_of_pairs(ours, against, field="value"):

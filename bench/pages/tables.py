@@ -1,10 +1,9 @@
 """A benchmark's report as one table of the manual. The targets in a report are for developers, and are left out."""
 
-import statistics
 from typing import Any
 
 from bench.common.report import number
-from bench.common.stats import BUSY_SHARE_MAX
+from bench.common.stats import BUSY_SHARE_MAX, median_of
 from bench.peers.__main__ import OBJECT_JOBS, ratio
 
 Report = dict[str, Any]
@@ -19,11 +18,6 @@ def markdown(heads: list[str], numeric: set[int], rows: list[list[str]]) -> str:
     return f"{text}\n\n{DISTURBED}" if "†" in text else text
 
 
-def median(samples: list[Report], field: str) -> float | None:
-    values = [sample[field] for sample in samples if sample.get(field) is not None]
-    return statistics.median(values) if values else None
-
-
 def plain_number(value: float | None) -> str:
     return "-" if value is None else f"{value:,.1f}" if value < 100 else f"{value:,.0f}"
 
@@ -36,11 +30,11 @@ def of_rows(report: Report) -> str:
             continue
         sides = row["ours"], row["other"]
         ratios = [ours["value"] / other["value"] for ours, other in zip(*sides)]
-        ours, other = (number(median(side, "value"), row["unit"]) for side in sides)
+        ours, other = (number(median_of(side, "value"), row["unit"]) for side in sides)
         rows.append([row["title"] + (" †" if row["busy_share"] > BUSY_SHARE_MAX else ""), ours,
                      OTHER_SIDES.get(row["against"], row["against"]), other,
                      f"**{row['reached']:.2f}** ({min(ratios):.2f} to {max(ratios):.2f})",
-                     " / ".join(plain_number(median(side, "server_cpu_us")) for side in sides)])
+                     " / ".join(plain_number(median_of(side, "server_cpu_us")) for side in sides)])
     return markdown(["job", "Strata", "compared with", "its rate", "ratio (range)", "server's CPU, µs"],
                     {1, 3, 4, 5}, rows)
 
@@ -51,10 +45,10 @@ def of_peers(report: Report) -> str:
 
     def cell(peer: Report, operation: str) -> str:
         runs = [run[operation] for run in peer["runs"]]
-        rate = plain_number(median(runs, "operations_per_second")) + "/s"
+        rate = plain_number(median_of(runs, "operations_per_second")) + "/s"
         disturbed = max(run["others_share"] + run["steal_share"] for run in runs) > BUSY_SHARE_MAX
         times = "" if peer is peers[0] else f" (**{ratio(peers[0], peer, operation)} x**)"
-        return f"{rate}{times}{' †' if disturbed else ''}<br>{plain_number(median(runs, 'server_cpu_us'))} µs"
+        return f"{rate}{times}{' †' if disturbed else ''}<br>{plain_number(median_of(runs, 'server_cpu_us'))} µs"
 
     rows = [[f"{load.title}, {clients} clients", *(cell(peer, load.operation) for peer in peers)]
             for load, clients, _ in OBJECT_JOBS]
