@@ -11,7 +11,8 @@ import tempfile
 from collections.abc import Callable
 
 from bench.common import documents, machine
-from bench.pages import page, tables
+from bench.common.processes import BenchError
+from bench.pages import page, readme, tables
 
 
 @dataclasses.dataclass(frozen=True)
@@ -57,6 +58,17 @@ def measure(name: str) -> None:
         path.write_text(json.dumps({"machine": machine.describe(tempfile.gettempdir(), tools), "output": run.stdout}))
 
 
+def write(name: str, report: tables.Report, root: pathlib.Path) -> None:
+    """The page, and the README with its ratios; neither if the report will not do."""
+    text = page.render(name, BENCHMARKS[name].table(report), report["machine"])
+    files = {f"docs/reference/bench-{name}.md": text}
+    if name in readme.PAGES:
+        files["README.md"] = readme.render(root, {name: text})
+    for path, content in files.items():
+        (root / path).write_text(content)
+        print("wrote", path)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(prog="./dev bench pages", description=__doc__)
     parser.add_argument("names", nargs="*", metavar="NAME", help=f"{', '.join(BENCHMARKS)} (default: all, in an hour)")
@@ -68,13 +80,16 @@ def main() -> None:
             parser.error(f"there is no page '{name}'; there are {', '.join(BENCHMARKS)}")
         if options.from_reports and not report_path(name).exists():
             parser.error(f"{report_path(name)} is missing: measure first")
+    status = 0
     for name in names:
         if not options.from_reports:
             measure(name)
-        report = documents.read_json(report_path(name))
-        target = pathlib.Path(f"docs/reference/bench-{name}.md")
-        target.write_text(page.render(name, BENCHMARKS[name].table(report), report["machine"]))
-        print("wrote", target)
+        try:
+            write(name, documents.read_json(report_path(name)), pathlib.Path())
+        except BenchError as error:
+            print(f"bench pages: {error}, so the page '{name}' stays as it is", file=sys.stderr)
+            status = 1
+    sys.exit(status)
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from bench.common.processes import BenchError
 from bench.common.report import number
 from bench.common.stats import BUSY_SHARE_MAX, median_of
 from bench.peers.__main__ import OBJECT_JOBS, ratio
@@ -41,6 +42,10 @@ def of_rows(report: Report) -> str:
 
 def of_peers(report: Report) -> str:
     """A column for each server."""
+    for peer in report["halves"]["object"]:
+        # Without Strata's column, the ratios would be of the next server.
+        if peer["missing"].startswith("failed"):
+            raise BenchError(f"{peer['name']} {peer['missing']}")
     peers = [peer for peer in report["halves"]["object"] if not peer["missing"]]
 
     def cell(peer: Report, operation: str) -> str:

@@ -1,14 +1,19 @@
 """The manual's benchmark pages: what a report becomes, and that nobody edited the result."""
 
+import contextlib
+import io
 import pathlib
 import re
+import shutil
 import sys
+import tempfile
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT))
-from bench.pages import page, tables  # noqa: E402
-from bench.pages.__main__ import BENCHMARKS  # noqa: E402
+from bench.common.processes import BenchError  # noqa: E402
+from bench.pages import page, readme, tables  # noqa: E402
+from bench.pages.__main__ import BENCHMARKS, write  # noqa: E402
 from bench.peers.__main__ import OBJECT_JOBS  # noqa: E402
 
 
@@ -52,7 +57,36 @@ class Tables(unittest.TestCase):
                          "minio RELEASE.2025-01-20, weed 4.18")
 
 
+class Written(unittest.TestCase):
+    def setUp(self):
+        self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (self.root / "docs/reference").mkdir(parents=True)
+        for path in ("README.md", *readme.PAGES.values()):
+            shutil.copy(ROOT / path, self.root / path)
+
+    def write(self, *peers):
+        machine = {"tools": {}, "virtual": True, "cores": 2, "processor": "", "memory_bytes": 0, "kernel": "",
+                   "filesystem": ""}
+        with contextlib.redirect_stdout(io.StringIO()):
+            write("peers", {"halves": {"object": peers}, "machine": machine}, self.root)
+
+    def test_a_new_run_reaches_the_readme(self):
+        self.write(peer("strata", 3000), peer("garage", 1), peer("minio", 1200))
+        self.assertIn("| PUT / GET of 4 KiB | 2.5 / 2.5 |", (self.root / "README.md").read_text())
+
+    def test_a_run_without_minio_or_with_a_failed_server_changes_nothing(self):
+        for why, peers in (("'minio'", [peer("strata", 1), peer("minio", 1, "missing: minio")]),
+                           ("strata failed", [peer("strata", 1, "failed: x"), peer("garage", 1), peer("minio", 1)])):
+            with self.assertRaisesRegex(BenchError, why):
+                self.write(*peers)
+        for path in ("README.md", *readme.PAGES.values()):
+            self.assertEqual((self.root / path).read_text(), (ROOT / path).read_text())
+
+
 class Published(unittest.TestCase):
+    def test_the_readme_has_the_ratios_of_the_pages(self):
+        self.assertEqual((ROOT / "README.md").read_text(), readme.render(ROOT, {}))
+
     def test_each_page_is_its_method_around_one_table(self):
         for name in BENCHMARKS:
             with self.subTest(name):
