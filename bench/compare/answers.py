@@ -37,7 +37,7 @@ def usual(report: Data, row: Data) -> str:
 
 def _extras(report: Data, view: str) -> tuple[bool, bool]:
     """Whether a view's table has ratios, and the usual choices."""
-    return (view == MACHINE or any(row["ceilings"][view] for row in report["rows"]),
+    return (view == MACHINE or any(row["ceilings"][view] or row["cloud_ratios"] for row in report["rows"]),
             view == views(report)[-1] and bool(usual(report, report["rows"][0])))
 
 

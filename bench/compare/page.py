@@ -5,7 +5,7 @@ from typing import Any
 
 from bench.compare import answers, bars, charts, costs, evidence, rates, tables, words
 from bench.compare.markup import figure, folded, items, table, text, winner
-from bench.compare.model import BOTH, MACHINE, OBJECT, VOLUME
+from bench.compare.model import BOTH, CLOUD, MACHINE, OBJECT, VOLUME
 from bench.compare.numbers import Pen
 from bench.compare.section import Section
 
@@ -24,12 +24,15 @@ def _rate(told: evidence.Evidence) -> str:
 
 
 def _view(pen: Pen, number: int, view: str) -> str:
-    answer = winner(pen.report["rows"][number][answers.FIELDS[view]])
+    row = pen.report["rows"][number]
+    answer = winner(row[answers.FIELDS[view]])
     drawn = "".join(f"<p>{'' if n else answer} <small>{told.what}</small></p>{bars.draw(told)}"
                     for n, told in enumerate(evidence.decided(pen, number, view)))
-    ceilings = "".join(f'<p class="ceiling"><small>{_rate(told)}</small></p>'
-                       for told in rates.within_limits(pen, number, view))
-    return f'<td class="{view}">{drawn}{ceilings}</td>'
+    below = rates.within_limits(pen, number, view)
+    if view == CLOUD and row["cloud_ratios"] and not below:  # this machine's rates have a column of their own
+        below = [rates.headline(pen, number, view)]
+    lines = "".join(f'<p class="ceiling"><small>{_rate(told)}</small></p>' for told in below)
+    return f'<td class="{view}">{drawn}{lines}</td>'
 
 
 def _answer(pen: Pen, number: int) -> str:

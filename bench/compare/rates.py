@@ -1,14 +1,14 @@
-"""The rates beside an answer: what each side does at full speed on this machine, and up to which rate it keeps a
-limit."""
+"""The rates beside an answer: what each side does at full speed, and up to which rate it keeps a limit."""
 
 from typing import Any
 
 from bench.compare import ceilings
 from bench.compare.evidence import CANNOT, NOT_MEASURED, Evidence, Figure
-from bench.compare.model import BOTH, MACHINE, RAW, UNTRIED
+from bench.compare.model import BOTH, CLOUD, MACHINE, RAW, UNTRIED
 from bench.compare.numbers import Pen
 
 Data = dict[str, Any]
+FIELDS = {MACHINE: "ratios", CLOUD: "cloud_ratios"}  # where a row has its rates
 
 
 def _why_missing(row: Data, ratio: Data | None, side: str) -> str:
@@ -20,24 +20,26 @@ def _why_missing(row: Data, ratio: Data | None, side: str) -> str:
     return CANNOT if side in row["verdict"]["unable"] else NOT_MEASURED
 
 
-def at_full_speed(pen: Pen, number: int) -> list[Evidence]:
-    """One for each operation that the row has a limit for."""
+def at_full_speed(pen: Pen, number: int, view: str) -> list[Evidence]:
+    """One for each operation that the row has a limit for; in the cloud only for those measured on both sides."""
     row, out = pen.report["rows"][number], []
-    for n, ratio in enumerate(row["ratios"]):
-        at, values = f"rows/{number}/ratios/{n}/operations_per_second", ratio["operations_per_second"]
+    for n, ratio in enumerate(row[FIELDS[view]]):
+        at, values = f"rows/{number}/{FIELDS[view]}/{n}/operations_per_second", ratio["operations_per_second"]
         figures = {side: Figure(pen.number(f"{at}/{side}", "rate"), values[side]) if values[side]
                    else Figure(_why_missing(row, ratio, side)) for side in (*BOTH, RAW) if side != RAW or values[RAW]}
         out.append(Evidence(f"{pen.text(ratio['short'])}/s, {ratio['concurrency']} at once", figures,
                             ratio=pen.number(f"{at}/object_to_volume", "ratio")))
-    return out or [Evidence("operations/s", {side: Figure(_why_missing(row, None, side)) for side in BOTH}, ratio="-")]
+    if out or view == CLOUD:
+        return out
+    return [Evidence("operations/s", {side: Figure(_why_missing(row, None, side)) for side in BOTH}, ratio="-")]
 
 
-def headline(pen: Pen, number: int) -> Evidence:
+def headline(pen: Pen, number: int, view: str = MACHINE) -> Evidence:
     """Where there is room for one: the row's first write, else its first operation."""
     row = pen.report["rows"][number]
     durable = {contest["operation"] for contest in row["contests"] if contest["durable"]}
-    return at_full_speed(pen, number)[next((n for n, ratio in enumerate(row["ratios"])
-                                            if ratio["operation"] in durable), 0)]
+    return at_full_speed(pen, number, view)[next((n for n, ratio in enumerate(row[FIELDS[view]])
+                                                  if ratio["operation"] in durable), 0)]
 
 
 def _ceiling(pen: Pen, at: str) -> Figure:
@@ -61,4 +63,4 @@ def within_limits(pen: Pen, number: int, view: str) -> list[Evidence]:
 
 
 def of_view(pen: Pen, number: int, view: str) -> list[Evidence]:
-    return [*(at_full_speed(pen, number) if view == MACHINE else ()), *within_limits(pen, number, view)]
+    return [*at_full_speed(pen, number, view), *within_limits(pen, number, view)]

@@ -1,4 +1,4 @@
-"""On this machine: each operation of a row on both sides beside the raw disk, as figures and their ratios."""
+"""Each operation of a row on both sides, as figures and their ratios; on this machine also beside the raw disk."""
 
 from collections.abc import Sequence
 from typing import Any
@@ -39,13 +39,15 @@ def _above_raw(ratios: Data) -> list[str]:
             or (ratios["latency_us"][f"{side}_to_raw"] or 1) < 1]
 
 
-def describe(row: Row, points: dict[str, Data], needs: Sequence[Data]) -> list[Data]:
-    """points: at full speed, by their ids. needs: the latency at the job's rate."""
+def describe(row: Row, points: dict[str, Data], needs: Sequence[Data], measured_in: dict[str, str]) -> list[Data]:
+    """points: at full speed, by their ids. needs: the latency at the job's rate. measured_in: by side, the view whose
+    runs stand for it."""
     out = []
     for need in row.needs:
         load = next(load for load in row.loads if load.operation == need.operation)
-        found = {side: point for side in SIDES
-                 if (point := points.get(point_id(need.operation, side, need.concurrency))) and not point["failed"]}
+        found = {side: point for side, view in measured_in.items()
+                 if (point := points.get(point_id(need.operation, side, need.concurrency, view)))
+                 and not point["failed"]}
         paced: Data = next((one["sides"] for one in needs if one["operation"] == need.operation), {})
         if found:
             one = {

@@ -86,9 +86,9 @@ def _judged(halves, conventional):
             "conventional": conventional, "agrees": made.agrees(conventional)}
 
 
-def _measured_in(settings, view, side):
-    """The view whose runs stand for a side: a half that is not ours is the same in both."""
-    return MACHINE if settings.get(FOREIGN.get(side)) else view
+def _measured_in(settings, view):
+    """By side, the view whose runs stand for it: a side that is not ours is the same in both."""
+    return {side: MACHINE if settings.get(FOREIGN.get(side)) else view for side in (SIDES if view == MACHINE else BOTH)}
 
 
 def _contests(row, points, view):
@@ -108,7 +108,7 @@ def _contests(row, points, view):
 
 def _view(row, view, settings, records, points, facts, per_month):
     """(the latency against each limit, the verdict) of one view."""
-    measured_in = {side: _measured_in(settings, view, side) for side in (SIDES if view == MACHINE else BOTH)}
+    measured_in = _measured_in(settings, view)
     if "method" in settings:
         needs = latency.describe(row, records, view, measured_in)
         records = [one for one in records if one["paced"]]
@@ -137,6 +137,7 @@ def row_of(row, store, prices):
     facts = store.noted(f"{row.name}-facts", [])
     money = costs.reckon(prices, row.workload, _requests_of_a_write(row, points))
     views = {view: _view(row, view, settings, records, points, facts, money["per_month"]) for view in VIEWS}
+    rates = {view: ratios.describe(row, points, views[view][0], _measured_in(settings, view)) for view in VIEWS}
     # The raw disk is only what the halves are held against.
     halves = [some for some in by_point.values() if some[0]["side"] != RAW] or list(by_point.values())
     estimated = {OBJECT: prices[prices["rules"][OBJECT]]["first_byte_ms_p99"],
@@ -146,9 +147,10 @@ def row_of(row, store, prices):
             "what": list(row.what), "held_equal": list(row.held_equal), "limits": list(row.limits),
             "contests": _contests(row, points, MACHINE), "cloud_contests": _contests(row, points, CLOUD),
             "latency": {view: needs for view, (needs, _) in views.items()},
-            "ceilings": {view: ceilings.describe(row, records, {side: _measured_in(settings, view, side)
-                                                                for side in BOTH}) for view in VIEWS},
-            "ratios": ratios.describe(row, points, views[MACHINE][0]), "facts": facts, "costs": money,
+            "ceilings": {view: ceilings.describe(row, records, _measured_in(settings, view)) for view in VIEWS},
+            "ratios": rates[MACHINE],
+            "cloud_ratios": [one for one in rates[CLOUD] if one["operations_per_second"]["object_to_volume"]],
+            "facts": facts, "costs": money,
             "verdict": views[MACHINE][1],
             "cloud": {**views[CLOUD][1], "added_ms": estimated, "services": _services(settings, prices, CLOUD)},
             "busy_share": max(map(_busy_share, halves)),
@@ -160,7 +162,7 @@ def report(store, prices=None):
     prices = prices or costs.load()
     settings = store.settings()
     curves = flips.describe({name: point_of(some) for name, some in store.runs(flips.NAME).items()},
-                            lambda view, side: _measured_in(settings, view, side))
+                            lambda view, side: _measured_in(settings, view)[side])
     return {"schema": SCHEMA, "method": settings.get("method", 1),
             "rendered": datetime.datetime.now(datetime.timezone.utc).isoformat(timespec="seconds"),
             "settings": settings, "machine": store.noted("machine", {}), "stage": store.noted("stage", {}),

@@ -31,6 +31,8 @@ def legend(report: dict[str, Any]) -> str:
     return " ".join([
         "Limits are for p99 at the job's own rate; \"either\" means that both sides keep them. Rates are at full "
         "speed, and the ratio is objects : volume.",
+        *["Without --quick, every job has its rates in the cloud too."] * (
+            report["method"] > 1 and bool(report["settings"].get("quick"))),
         *["\"Within\" gives the highest measured rate at which p99 stayed within the limit."] * bool(ceilings),
         *["With +, no higher rate was tried."] * any(one["bound"] == AT_LEAST for one in ceilings),
         *["\"Usual\" is what courses and cloud guides recommend."] * (not report["settings"].get("job"))])

@@ -13,8 +13,9 @@ sys.path.insert(0, str(ROOT))
 
 from bench.common import nbd_wire  # noqa: E402
 from bench.common.processes import BenchError  # noqa: E402
-from bench.compare import flips, paced, results, schedule, spread, stability, watch  # noqa: E402
+from bench.compare import answers, flips, paced, page, results, schedule, spread, stability, watch  # noqa: E402
 from bench.compare.model import CLOUD, MACHINE, METHOD, MIB, OBJECT, VOLUME, Measurement  # noqa: E402
+from bench.compare.numbers import Pen  # noqa: E402
 from bench.compare.rows import ROWS  # noqa: E402
 from bench.compare.store import Store  # noqa: E402
 from bench.compare.trial import CLOSE, DISTURBED, MEETS, MISSES, Run, Trial  # noqa: E402
@@ -148,7 +149,7 @@ class Comparison(unittest.TestCase):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.store, self.order, row = Store(pathlib.Path(folder.name)), [], BY_NAME[name]
-        self.store.begin({"method": METHOD, "rows": [name]}, False)
+        self.store.begin({"method": METHOD, "rows": [name], "quick": quick, "runs": 3, "seconds": 0.5}, False)
         self.store.note(f"{name}-facts", [])
         stage = Stage()
         vars(stage).update(options=types.SimpleNamespace(runs=3, flips=False), seconds=0.5, quick=quick, say=str,
@@ -226,6 +227,15 @@ class Comparison(unittest.TestCase):
         row = self.compare("logs", self.usual, quick=False)
         self.assertEqual({self.order.count(point) for point in self.order if point.view == MACHINE}, {3})
         self.assertTrue(row["cloud_contests"])
+
+    def test_the_clouds_table_has_the_rates_that_were_measured_there(self):
+        for quick, rates in ((False, [["log write/s, 4 at once", "5.00", "500", "1 : 100"],
+                                      ["log read/s, 4 at once", "5.00", "500", "1 : 100"]]), (True, [])):
+            self.compare("logs", self.usual, quick=quick)
+            report = results.report(self.store)
+            self.assertEqual([cells[2:6] for cells in answers.table(Pen(report), CLOUD)[1:]], rates)
+            with unittest.mock.patch("bench.compare.charts.available", lambda: False):
+                self.assertEqual(">1 : 100<" in page.render(report).partition("</table>")[0], not quick)
 
     def test_a_point_that_fails_is_not_tried_again(self):
         def fail(point, _run):
