@@ -8,15 +8,15 @@ from typing import Any
 
 from bench.common.processes import BenchError
 from bench.compare import at_rate, ceilings, flips, latency, watch
-from bench.compare.model import CLOUD, MACHINE, RAW, Measurement, Point, Row
+from bench.compare.model import CLOUD, MACHINE, RAW, SIDES, Measurement, Point, Row, point_id
 from bench.compare.store import Store
 
 # Why a point gets another run, the most urgent first.
-FIRST, UNDECIDED, CEILING, CURVE, DISTURBED, CLOUD_CEILING, SAMPLES, SPREAD = range(8)
+FIRST, UNDECIDED, CEILING, CURVE, DISTURBED, CLOUD_CEILING, SAMPLES, ABOVE_RAW, SPREAD = range(9)
 # The quick form begins a run for these reasons only if it ends within so many seconds from the start.
 QUICK_SECONDS = 0.5
 QUICK_DEADLINES = {UNDECIDED: 160, CEILING: 150, CURVE: 160, DISTURBED: 140, CLOUD_CEILING: 130,
-                   SAMPLES: 130, SPREAD: 125}
+                   SAMPLES: 130, ABOVE_RAW: 150, SPREAD: 125}
 # Beyond --runs.
 MORE_IF_UNDECIDED, MORE_IF_DISTURBED = 4, 1
 PACED_RUNS = 3  # of the full form, at least
@@ -90,6 +90,16 @@ class Schedule:
         return any(ceilings.Search(row, need, self._records(row), point.view, point.side).next_level()
                    == point.concurrency for need in row.needs if need.operation == point.load.operation)
 
+    def _above_raw(self, row: Row, point: Point) -> bool:
+        """Whether this is a side of ours that beat the raw disk in any run, or the raw disk that it beat. Both then get
+        all their runs: to stop at the first that looks right would bias the medians."""
+        ids = {point_id(point.load.operation, side, point.concurrency, point.view) for side in SIDES}
+        rates = {task.point.side: [one["operations_per_second"] for one in task.records if not one["failed"]]
+                 for task in self.tasks if task.row is row and task.point.id in ids}
+        raw = rates.pop(RAW, [])
+        return any(own > limit for side, some in rates.items() if point.side in (side, RAW) and self.stage.ours(side)
+                   for own, limit in zip(some, raw))
+
     def _brief(self, task: Task) -> bool:
         """Whether the next run of a paced point need give no more than its median."""
         if task.point.side in (RAW, *(fact["excludes"] for fact in self._facts(task))):
@@ -120,6 +130,8 @@ class Schedule:
             return None
         if point.paced:
             return SAMPLES if wants or not self.stage.quick and count < PACED_RUNS else None
+        if self.stage.quick and row and self._above_raw(row, point):
+            return ABOVE_RAW
         return SPREAD if not self.stage.quick or point.on_demand or row and row.decides(point) else None
 
     def _seconds(self, task: Task) -> float:

@@ -14,7 +14,7 @@ sys.path.insert(0, str(ROOT))
 from bench.common import nbd_wire  # noqa: E402
 from bench.common.processes import BenchError  # noqa: E402
 from bench.compare import answers, flips, paced, page, results, schedule, spread, stability, watch  # noqa: E402
-from bench.compare.model import CLOUD, MACHINE, METHOD, MIB, OBJECT, VOLUME, Measurement  # noqa: E402
+from bench.compare.model import CLOUD, MACHINE, METHOD, MIB, OBJECT, RAW, VOLUME, Measurement  # noqa: E402
 from bench.compare.numbers import Pen  # noqa: E402
 from bench.compare.rows import ROWS  # noqa: E402
 from bench.compare.store import Store  # noqa: E402
@@ -222,6 +222,14 @@ class Comparison(unittest.TestCase):
         row = self.compare("random-io", self.usual)
         self.assertEqual(self.answers(row), (TIE, VOLUME))
         self.assertEqual([point.id for point in self.order[len(set(self.order)):]], ["cloud-job-object-rate"])
+
+    def test_a_side_that_beat_the_raw_disk_is_measured_again_beside_it_when_time_is_short(self):
+        def p99_ms(point, run):
+            return 3 if (point.id, run) == ("seal-raw-4", 1) else {OBJECT: 9, VOLUME: 2, RAW: 1}[point.side]
+        self.each = 10  # there is time for four more runs
+        row = self.compare("logs", p99_ms)
+        self.assertEqual([point.id for point in self.order[len(set(self.order)):]], ["seal-volume-4", "seal-raw-4"] * 2)
+        self.assertEqual(row["ratios"][0]["above_raw"], [])
 
     def test_the_full_form_runs_everything_as_often_as_asked(self):
         row = self.compare("logs", self.usual, quick=False)
