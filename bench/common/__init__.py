@@ -1,1 +1,1 @@
-"""What the benches of both halves share: processes, pairs of runs, the report."""
+"""What the benchmarks of objects and volumes share: processes, pairs of runs, the report."""

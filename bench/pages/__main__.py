@@ -31,7 +31,7 @@ BENCHMARKS = {
                        "page-cache-write-32,memory-read-32,memory-write-32,sequential-read,sequential-write,"
                        "raw-read-32,flush-32,flush-32x1,threads-read-32,threads-write-32,vhost-memory-read,"
                        "vhost-raw-read,vhost-raw-write"),
-    "peers": Benchmark(tables.of_peers, "--half object --runs 3 --seconds 2 "
+    "peers": Benchmark(tables.of_peers, "--kind object --runs 3 --seconds 2 "
                        "--only strata,strata-temporary,minio,minio-one-drive,garage,seaweedfs"),
     "startup": Benchmark(tables.as_printed, writes_report=False,
                          tools={"minio": ["minio", "--version"], "moto": MOTO_VERSION}),

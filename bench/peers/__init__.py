@@ -1,1 +1,1 @@
-"""`./dev bench peers`: both halves beside whatever else of their kind is installed."""
+"""`./dev bench peers`: objects and volumes beside whatever else of their kind is installed."""

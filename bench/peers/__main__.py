@@ -37,9 +37,10 @@ HALVES = {"object": (objects.PEERS, OBJECT_JOBS), "block": (blocks.PEERS, BLOCK_
 
 def parse(arguments):
     parser = argparse.ArgumentParser(
-        prog="./dev bench peers", description="Both halves beside whatever else of their kind is installed: the "
-        "same fio jobs, one server at a time; what is missing is listed.")
-    parser.add_argument("--half", choices=(*HALVES, "both"), default="both")
+        prog="./dev bench peers", description="Objects and volumes beside whatever else of their kind is installed: "
+        "the same fio jobs, one server at a time; what is missing is listed.")
+    parser.add_argument("--kind", dest="half", choices=(*HALVES, "both"), default="both", help="of the servers")
+    parser.add_argument("--half", choices=(*HALVES, "both"), help=argparse.SUPPRESS)  # its name in earlier releases
     parser.add_argument("--only", help="these servers, by comma")
     parser.add_argument("--runs", type=int, default=3, choices=range(1, 26), metavar="N")
     parser.add_argument("--seconds", type=float, default=3)
@@ -129,16 +130,16 @@ def cells(peer, first, operation):
 
 
 def markdown(report):
-    lines = ["# Both halves beside their peers", "",
+    lines = ["# Objects and volumes beside their peers", "",
              f"{report['settings']['runs']} runs of {report['settings']['seconds']:g} s each, in turn; medians. "
              "Clients and servers share the cores. Ratios are to the first server of the table, in the same run. "
-             "Durability differs: it is stated, and an answer that promises less is cheaper.", ""]
+             "Durability differs: it is stated, and a response that promises less is cheaper.", ""]
     for half, peers in report["halves"].items():
         jobs = [(load, concurrency) for load, concurrency, _ in HALVES[half][1]]
         if half == "object":
             jobs += [job for job in warp.JOBS if any(job[0].operation in run for one in peers for run in one["runs"])]
         for load, concurrency in jobs:
-            lines += [f"## {load.title}, {concurrency} under way", "",
+            lines += [f"## {load.title}, {concurrency} at once", "",
                       "| server | operations/s | ratio | p50 | p99 | server CPU | durability |",
                       "|---|---:|---:|---:|---:|---:|---|"]
             lines += ["| " + " | ".join([peer["name"], *cells(peer, peers[0], load.operation), peer["durability"]])

@@ -65,5 +65,11 @@ class Peers(unittest.TestCase):
             warp.parse_output("warp: <ERROR> Access Denied.")
 
 
+class Options(unittest.TestCase):
+    def test_the_kind_of_server_is_also_chosen_by_its_released_name(self):
+        self.assertEqual([bench.parse(given).half for given in ([], ["--kind", "block"], ["--half", "object"])],
+                         ["both", "block", "object"])
+
+
 if __name__ == "__main__":
     unittest.main(verbosity=2)
