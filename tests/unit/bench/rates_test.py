@@ -63,6 +63,11 @@ class Rates(WithStore):
         self.assertEqual(answers.warnings(self.filled(filesystem.ROW)), [])
         report = self.changed("filesystem/save-*", lambda _: {"failed": "not tried: it needs root"})
         self.assertIn("Not all of VM filesystem was measured: it needs root.", answers.warnings(report))
+        self.assertEqual(answers.untried(self.changed("filesystem/save-*", lambda _: {"failed": "s3fs ended"})), [])
+
+    def test_the_ratio_says_which_side_is_faster(self):
+        self.assertEqual(self.cells(self.filled(database.ROW, objects=1, volume=4.5))[-1][1:],
+                         ["980", "218", "4.5 : 1"])
 
     def test_a_missing_rate_says_why(self):
         self.filled(filesystem.ROW)
@@ -90,6 +95,12 @@ class Rates(WithStore):
         self.assertIn("Faster than the raw disk: the volume in Database files", answers.warnings(report)[0])
         report["settings"]["block_device"] = "/dev/faster"
         self.assertEqual(answers.warnings(report), [])
+
+    def test_a_lower_latency_than_the_raw_disks_is_named_too(self):
+        self.filled(database.ROW)
+        report = self.changed("database/job-raw-*", lambda record: {
+            "samples_us": {name: [one * 3 for one in some] for name, some in record["samples_us"].items()}})
+        self.assertRegex(" ".join(answers.warnings(report)), r"the volume in Database files \(.*, median latency\)")
 
 
 class Terminal(WithStore):
@@ -136,13 +147,13 @@ class Baseline(unittest.TestCase):
 
 
 class Ceilings(unittest.TestCase):
-    def search(self, storage, need=random_io.READS, side=VOLUME):
+    def search(self, storage, need=random_io.READS, side=VOLUME, operations=1000):
         """storage: gives (operations a second, p99 in ms) of a number at once. Gives those tried, and what is said."""
         records = []
         while level := (search := ceilings.Search(random_io.ROW, need, records, MACHINE, side)).next_level():
             rate, p99 = storage(level)
             records.append({"operation": need.operation, "view": MACHINE, "side": side, "concurrency": level,
-                            "operations": 1000, "operations_per_second": rate, "failed": not rate and "refused",
+                            "operations": operations, "operations_per_second": rate, "failed": not rate and "refused",
                             "latency_us": {"99": p99 * 1000, "99.5": p99 * 1500, "99.9": p99 * 3000},
                             "others_share": 0, "steal_share": 0, "disk_disturbed": False})
         found = search.describe()
@@ -158,6 +169,9 @@ class Ceilings(unittest.TestCase):
                 (lambda n: (100 * n * (n < 64), 1), [32, 64], ("at least", 3200)),
                 (lambda n: (0, 0), [32], None)):
             self.assertEqual(self.search(storage), (tried, found))
+
+    def test_too_few_operations_for_a_p99_are_judged_by_the_slowest(self):
+        self.assertEqual(self.search(lambda n: (100 * n, n), operations=100)[1], ("limit", 200))
 
     def test_a_write_and_its_flush_are_bounded_by_a_higher_percentile(self):
         self.assertEqual([self.search(lambda n: (100 * n, n), random_io.WRITES, side)[1] for side in (OBJECT, VOLUME)],
