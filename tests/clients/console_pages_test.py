@@ -7,7 +7,7 @@ import unittest
 from botocore.exceptions import ClientError
 from console_case import MARKUP, ConsoleCase
 from nbd_leaving_test import BLOCK, FLUSH, NEW, OLD, READ, WRITE, Client
-from strata_server import StrataServer
+from strata_server import StrataServer, wait_for
 
 ROWS = ".objects a.what .name"
 
@@ -64,20 +64,40 @@ class ConsolePagesTest(ConsoleCase):
         browser.until("T.has('The server is reset') && !T.has('ahead')")
         self.assertEqual([one["Name"] for one in self.s3.list_buckets()["Buckets"]], ["first"])
 
-    def test_an_object_that_is_written_anew_keeps_its_class_and_encryption(self):
-        self.s3.create_bucket(Bucket="kept")
-        self.s3.put_bucket_versioning(Bucket="kept", VersioningConfiguration={"Status": "Enabled"})
-        self.s3.put_object(Bucket="kept", Key="k", Body=b"old", StorageClass="STANDARD_IA",
-                           ServerSideEncryption="aws:kms")
-        self.s3.put_object(Bucket="kept", Key="k", Body=b"newer")
+    def written_anew(self, bucket, key):
+        """Restores the older of two versions, then saves its metadata. Yields after each."""
         for tab, button, done in (("versions", "Restore", "the latest one again"),
                                   ("labels", "Save metadata", "Metadata saved")):
-            self.go(f"#/buckets/kept?object=k&tab={tab}")
+            before = self.s3.head_object(Bucket=bucket, Key=key)["VersionId"]
+            self.go(f"#/buckets/{bucket}?object={key}&tab={tab}")
             self.browser.click(button)
-            self.browser.see(done)
+            self.browser.see(done)  # it may still stand there from an earlier copy
+            wait_for(lambda: self.s3.head_object(Bucket=bucket, Key=key)["VersionId"] != before, 30, "the copy")
+            yield tab
+
+    def versioned(self, bucket, **more):
+        self.s3.create_bucket(Bucket=bucket, **more)
+        self.s3.put_bucket_versioning(Bucket=bucket, VersioningConfiguration={"Status": "Enabled"})
+
+    def test_an_object_that_is_written_anew_keeps_its_class_and_encryption(self):
+        self.versioned("kept")
+        self.s3.put_object(Bucket="kept", Key="k", Body=b"old", StorageClass="STANDARD_IA",
+                           ServerSideEncryption="aws:kms", BucketKeyEnabled=True)
+        self.s3.put_object(Bucket="kept", Key="k", Body=b"newer")
+        for tab in self.written_anew("kept", "k"):
             head = self.s3.head_object(Bucket="kept", Key="k")
-            self.assertEqual((head["ContentLength"], head.get("StorageClass"), head["ServerSideEncryption"]),
-                             (3, "STANDARD_IA", "aws:kms"), tab)
+            self.assertEqual((head["ContentLength"], head.get("StorageClass"), head["ServerSideEncryption"],
+                              head.get("BucketKeyEnabled")), (3, "STANDARD_IA", "aws:kms", True), tab)
+
+    def test_an_object_that_is_written_anew_has_the_readers_that_it_had(self):
+        self.versioned("granted", ObjectOwnership="ObjectWriter")
+        self.s3.delete_public_access_block(Bucket="granted")
+        for key, acls in (("opened", ("private", "public-read")), ("closed", ("public-read", "private"))):
+            for acl in acls:
+                self.s3.put_object(Bucket="granted", Key=key, ACL=acl)
+            grants = self.s3.get_object_acl(Bucket="granted", Key=key)["Grants"]
+            for tab in self.written_anew("granted", key):
+                self.assertCountEqual(self.s3.get_object_acl(Bucket="granted", Key=key)["Grants"], grants, (key, tab))
 
     def test_without_testing_the_page_says_how_to_get_clock_and_reset(self):
         self.addCleanup(self.sign_in, self.server)

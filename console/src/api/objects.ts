@@ -27,7 +27,8 @@ const keptHeaders = ["cache-control", "content-disposition", "content-encoding",
                      "expires"];
 // A copy does not inherit these from its source.
 const storageHeaders = ["x-amz-storage-class", "x-amz-server-side-encryption",
-                        "x-amz-server-side-encryption-aws-kms-key-id", "x-amz-website-redirect-location"];
+                        "x-amz-server-side-encryption-aws-kms-key-id",
+                        "x-amz-server-side-encryption-bucket-key-enabled", "x-amz-website-redirect-location"];
 
 // S3 answers with names outside ASCII encoded by RFC 2047.
 export function decodeWords(text: string): string {
@@ -81,11 +82,35 @@ export function copySource(bucket: string, key: string, version?: string): strin
   return version ? `${path}?versionId=${encodeURIComponent(version)}` : path;
 }
 
-// A copy of an old version becomes the latest one. It is stored and encrypted as its source is.
+// The headers that give a new object the ACL of the key's latest version. None if only its owner has access, or if
+// there is no ACL that the session may read.
+async function grantHeaders(bucket: string, key: string): Promise<Record<string, string>> {
+  const acl = await s3Tree(bucket, key, { acl: "" }).catch((error: unknown) => {
+    if (error instanceof Failure && [403, 404, 405].includes(error.status)) return undefined;
+    throw error;
+  });
+  const grants = all(find(acl, "AccessControlList"), "Grant");
+  const headers: Record<string, string> = {};
+  if (grants.every((one) => textAt(one, "Grantee", "ID") === textAt(acl, "Owner", "ID"))) return headers;
+  for (const one of grants) {
+    const permission = textAt(one, "Permission");
+    if (permission === "WRITE") continue; // it means nothing for an object, and a copy refuses it
+    const name = "x-amz-grant-" + permission.toLowerCase().replace("_", "-");
+    const id = textAt(one, "Grantee", "ID");
+    const grantee = id ? `id="${id}"` : `uri="${textAt(one, "Grantee", "URI")}"`;
+    headers[name] = name in headers ? `${headers[name]}, ${grantee}` : grantee;
+  }
+  return headers;
+}
+
+// A copy of an old version becomes the latest one. It is stored and encrypted as its source is, and those who may
+// read the key now may read it afterwards.
 export async function copyObject(bucket: string, from: string, to: string, version?: string,
                                  headers: Record<string, string> = {}): Promise<void> {
   const source = await s3(bucket, from, { method: "HEAD", query: { versionId: version } });
-  const sent: Record<string, string> = { "x-amz-copy-source": copySource(bucket, from, version), ...headers };
+  const sent: Record<string, string> = {
+    "x-amz-copy-source": copySource(bucket, from, version), ...await grantHeaders(bucket, to), ...headers,
+  };
   for (const name of storageHeaders) {
     const value = source.headers.get(name);
     if (value) sent[name] = value;
