@@ -1,10 +1,14 @@
 #!/usr/bin/env bash
-# licenses.sh FOLDER FILE...: writes into FOLDER the licences of the Debian packages that the files come from and of
-# those that are compiled into the program, with a list of their versions and where their sources are.
+# licenses.sh [--without-program] FOLDER FILE...: writes into FOLDER the licences of the Debian packages that the files
+# come from and of those that are compiled into the program, with a list of their versions and where their sources are.
 set -euo pipefail
+compiled_in=(/usr/include/{boost/version.hpp,CLI/CLI.hpp,nlohmann/json.hpp} /usr/share/nodejs/react{,-dom}/package.json)
+if [ "$1" = --without-program ]; then
+  compiled_in=()
+  shift
+fi
 folder=$1
 shift
-compiled_in=(/usr/include/{boost/version.hpp,CLI/CLI.hpp,nlohmann/json.hpp} /usr/share/nodejs/react{,-dom}/package.json)
 
 # dpkg knows a file under one of its paths, with or without /usr.
 package_of() {

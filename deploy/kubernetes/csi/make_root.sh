@@ -24,18 +24,23 @@ dpkg -L "${python[@]}" | grep -E '^/usr/(bin|lib)/' |
   while read -r path; do
     if [ ! -d "$path" ] || [ -L "$path" ]; then printf '%s\n' "${path#/}"; fi
   done | sort -u | tar -C / -c --no-recursion -T - | tar -C "$root" -x
+licensed=()  # a file of each package
+for package in "${python[@]}"; do licensed+=("/usr/share/doc/$package/copyright"); done
 for program in "${programs[@]}"; do
   found=$(PATH=$PATH:/usr/sbin:/sbin command -v "$program") || { echo "make_root.sh: no $program here" >&2; exit 1; }
   install -m 755 "$(readlink -f "$found")" "$root/usr/bin/$program"
+  licensed+=("$found")
 done
 cp -r strata_csi "$root/usr/lib/strata-csi/"
 rm -rf "$root/usr/lib/strata-csi/strata_csi/__pycache__"
 protoc --python_out="$root/usr/lib/strata-csi" csi.proto
 
 mapfile -t linked < <(find "$root/usr" -type f \( -name '*.so*' -o -path '*/usr/bin/*' \))
-../../libraries.sh "${linked[@]}" | while read -r library; do
-  install -D -m 755 "$(readlink -f "$library")" "$root$library"
-done
+needed=$(../../libraries.sh "${linked[@]}")
+mapfile -t libraries <<<"$needed"
+for library in "${libraries[@]}"; do install -D -m 755 "$(readlink -f "$library")" "$root$library"; done
+../../licenses.sh --without-program "$root/usr/share/doc/strata/licenses" "${licensed[@]}" "${libraries[@]}"
+install -m 644 ../../../LICENSE "$root/usr/share/doc/strata/"
 # Compiled once here: containers start with a root that they cannot write to.
 python3 -m compileall -q --invalidation-mode unchecked-hash -s "$root" -p / "$root/usr/lib"
 cp /etc/mke2fs.conf "$root/etc/"
