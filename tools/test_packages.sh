@@ -7,7 +7,7 @@ source tools/packages.sh
 ensure_packages build packaging packages ceph
 export STRATA_BINARY=$PWD/build/package/strata  # the server that the CSI driver's image talks to
 passed=0 failed=0
-[ $# -gt 0 ] || set -- archive image ceph_image full_image csi_image compose kubernetes deb wheel arm64
+[ $# -gt 0 ] || set -- archive image ceph_image full_image csi_image compose kubernetes deb wheel release arm64
 for name in "$@"; do
   echo "== $name"
   if (cd tests/packages && /usr/bin/python3 "${name}_test.py"); then
