@@ -2,7 +2,7 @@
 """The house rules that a program can check: length of files, a README of at most 40 lines in each
 folder of code, no folder for leftovers, no unfinished business, no sleeping tests, no pairs of
 references, nothing that only makes sense on one machine, one reader for each format, one test for
-the owner, an annotation for each mutex."""
+the owner, an annotation for each mutex, one version."""
 
 import pathlib
 import re
@@ -52,8 +52,16 @@ def mutexes_without_annotation(text):
         rf"\b(GUARDED_BY|PT_GUARDED_BY|REQUIRES|EXCLUDES|ACQUIRED_BEFORE|ACQUIRED_AFTER)\([^)]*\b{name}\b", text)]
 
 
+def version_problems():
+    """The CSI driver runs without the rest of the checkout, so it has a copy of the version."""
+    version = re.search(r"^project\(strata VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text(), re.MULTILINE)[1]
+    lines = {"deploy/kubernetes/csi/strata_csi/__main__.py": f'VERSION = "{version}"', "CHANGELOG.md": f"## {version}"}
+    return [f"{path}: lacks the line '{line}', with the version of CMakeLists.txt" for path, line in lines.items()
+            if line not in (ROOT / path).read_text().splitlines()]
+
+
 def main():
-    problems = []
+    problems = version_problems()
     folders = set()
     for path in listing.files():
         parts = pathlib.PurePosixPath(path)
