@@ -70,6 +70,7 @@ constexpr auto kOptionSynonyms = std::to_array<Synonyms>({
     {"password root-password secret-key", "root-password-file"},
     {"f r recursive", "force"},
     {"f o", "format"},
+    {"dir folder o out output", "into"},
     {"format o output", "json"},
     {"readonly ro", "read-only"},
     {"op", "operation"},
@@ -97,6 +98,13 @@ constexpr auto kCommandAdvice = std::to_array<CommandAdvice>({
     {"strata", "queue queues sns sqs topic topics",
      "queues and topics are made by a client, as in: eval \"$(strata env)\"; aws sqs list-queues"},
 });
+
+// Other programs' options for what is an argument here. Case counts: qemu-img's -O is a format.
+bool names_argument(const Command& command, const CommandOption& argument, std::string_view typed) {
+  return command.path == "strata volume export" && argument.value == "FILE" &&
+         has_word("-o --dest --destination --out --output --output-file --path --target --to",
+                  typed);
+}
 
 // "unlock" and "lock", "no-wait" and "wait".
 bool is_negation(std::string_view word, std::string_view of) {
@@ -162,7 +170,7 @@ std::string advise_on_option(const Command& command, const std::string& word) {
   std::ranges::replace(name, '_', '-');
   const std::string problem = fmt::format("`{}` has no option {}; ", command.path, typed);
   for (const CommandOption& argument : command.arguments) {
-    if (ascii_lower(argument.value) != name) continue;
+    if (ascii_lower(argument.value) != name && !names_argument(command, argument, typed)) continue;
     return problem + fmt::format("{} is an argument: {}", argument.value, command.usage());
   }
   std::vector<std::string> names;

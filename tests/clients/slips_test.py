@@ -198,6 +198,8 @@ class Slips(unittest.TestCase):
         self.each(2, {"trace --kept --count 0": "--count: write a whole number from 1\n",
                       "trace --kept --after 1h": "--after: write a whole number from 0\n",
                       "volume export db -O qcow2 db.qcow2": "did you mean --format",
+                      "volume export db --output db.raw": "FILE is an argument",
+                      "volume export db -o db.raw": "FILE is an argument", "manual --output man": "did you mean --into",
                       "volume import e -f raw disk.raw": "did you mean --format",
                       "watch http://localhost/demo": "is not a bucket",
                       "snapshot list --from demo": "no snapshot repository"})
