@@ -20,8 +20,8 @@ namespace {
 
 // What requests are recorded as whose operation is in no table.
 constexpr std::string_view kUnlistedOperations =
-    "refused unknown JsonCall QueryCall ServiceCall S3Control MinioAdmin LocalStackInfo "
-    "QueueStorage TableStorage";
+    "refused,unknown,JsonCall,QueryCall,ServiceCall,S3Control,MinioAdmin,LocalStackInfo,"
+    "QueueStorage,TableStorage,Get Cloud Metadata";
 // These select an error in a fault rule, but are no cloud's code.
 constexpr std::string_view kErrorMeanings =
     "throttle internal timeout denied expired not-found precondition";
@@ -48,7 +48,7 @@ Result<std::string> traced_operation(const std::string& data, const std::string&
     const std::set<std::string>& of_api = by_api[std::string(api)];
     names.insert(names.end(), of_api.begin(), of_api.end());
   }
-  for (const std::string_view name : split(kUnlistedOperations, ' ')) names.emplace_back(name);
+  for (const std::string_view name : split(kUnlistedOperations, ',')) names.emplace_back(name);
   const auto matches = [&](const std::string& name) { return access::glob_matches(pattern, name); };
   if (std::ranges::any_of(names, matches)) return pattern;
   const auto respelled =

@@ -159,6 +159,7 @@ class Slips(unittest.TestCase):
         self.assertRaises(ClientError, self.s3.get_object, Bucket="demo", Key="missing")
         self.assertIn("demo/missing", self.done("trace --kept --error nosuchkey"))
         self.assertEqual(self.done("trace --kept --caller alice"), "")
+        self.done("trace --kept --operation 'Get Cloud Metadata'")
         self.each(2, {"trace --kept " + options: words for options, words in {
             "--api s4": "no API", "--operation PutObjekt": "did you mean PutObject", "--error 404": "--status",
             "--api sqs --operation PutObject": "no operation of sqs", "--error throttle": "SlowDown",
