@@ -106,6 +106,12 @@ class Backlog(Emulated):
             self.s3.put_object(Bucket="box", Key="twice", Body=b"x")
             self.assertEqual(self.heard(), [("ObjectCreated:Put", "twice")] * 2)
 
+    def test_a_fault_rule_for_events_may_have_capitals_and_a_leading_slash(self):
+        for patterns in ({"key": "/logs/*"}, {"bucket": "Box"}):
+            with self.subTest(patterns), self.fault("duplicate", hits=1, **patterns):
+                self.s3.put_object(Bucket="box", Key="logs/a", Body=b"x")
+                self.assertEqual(self.heard(), [("ObjectCreated:Put", "logs%2Fa")] * 2)
+
 
 class Kill(unittest.TestCase):
     def test_events_outlive_a_kill_and_pass_the_checks_of_the_drives(self):

@@ -77,6 +77,7 @@ class Slips(unittest.TestCase):
         self.each(2, {"bucket delete s3://demo/dir --force": "path within", "bucket public local/demo": "path within",
                       "bucket create Demo": "'Demo' is not a valid bucket name: use lower-case",
                       "profile set gcs --bucket s3://demo/dir": "path within", "profile set gcs --bucket x": "3 or",
+                      "profile set gcs --bucket Demo": "capitals",
                       "trace --kept --bucket http://host/demo": "not a bucket", "move --to s3://demo": "not a URL",
                       "volume export db s3://demo/db.raw": "local file"})
         self.done("bucket delete gs://by-url")
@@ -94,7 +95,8 @@ class Slips(unittest.TestCase):
                       "watch demo/a --prefix b": "twice"})
 
     def test_a_fault_rule_hits_what_it_was_meant_for(self):
-        for options in ("--bucket s3://demo", "--bucket demo/", "--caller root", "--region US-EAST-1"):
+        for options in ("--bucket s3://demo", "--bucket demo/", "--caller root", "--region US-EAST-1",
+                        "--api s3 --bucket Demo"):
             with self.subTest(options):
                 self.done("fault add error --times 1 " + options)
                 self.addCleanup(self.done, "fault remove --all")
@@ -105,10 +107,22 @@ class Slips(unittest.TestCase):
         self.addCleanup(self.done, "fault remove --all")
         self.assertEqual(json.loads(self.done("fault add error --caller team --json"))["caller"], number)
 
+    def test_a_pattern_for_the_names_of_users_does_not_hit_every_user(self):
+        self.done("user create carol --policy AmazonS3ReadOnlyAccess --access-key CAROLKEY --secret-key carols-secret")
+        carol = boto3.client("s3", "us-east-1", endpoint_url=self.server.endpoint, aws_access_key_id="CAROLKEY",
+                             aws_secret_access_key="carols-secret", config=Config(retries={"total_max_attempts": 1}))
+        self.addCleanup(self.done, "fault remove --all")
+        self.done("fault add error --caller 'user*'")
+        self.done("fault add error --caller 'ro*'")
+        carol.head_bucket(Bucket="demo")
+        self.s3.head_bucket(Bucket="demo")
+        self.done("fault add error --caller 'user/c*'")
+        self.assertRaisesRegex(ClientError, "503", carol.head_bucket, Bucket="demo")
+
     def test_a_fault_rule_that_cannot_fire_is_refused(self):
         self.each(2, {"fault add": "name an effect", "fault add slowdown": "no effect"} | {
             "fault add " + options: words for options, words in {
-                "error --bucket s3://demo/dir": "--key", "error --api s3 --bucket Demo": "capitals",
+                "error --bucket s3://demo/dir": "--key",
                 "error --operation PutObject --bucket ab": "3 or",
                 "error --bucket one,two": "one name", "error --api s3 --bucket demo-": "ends with",
                 "duplicate --bucket A": "3 or",
@@ -137,6 +151,7 @@ class Slips(unittest.TestCase):
         self.assertRaises(ClientError, self.s3.head_object, Bucket="demo", Key="dir/a")
         self.done("fault remove --all")
         self.done("fault add error --key '/*'")
+        self.done("fault add error --key '/**'")
         self.s3.head_object(Bucket="demo", Key="dir/a")
         self.done("fault remove --all")
         self.done("fault add error --key '/dir/*'")

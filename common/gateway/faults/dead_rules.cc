@@ -54,7 +54,7 @@ bool selects_more_than_buckets(const FaultRule& rule, const gateway::OperationLi
 Status check_patterns(const FaultRule& rule, const gateway::OperationList& operations) {
   const bool plain = is_alphanumeric_or(rule.bucket, "*?._-");
   if (!plain || !selects_more_than_buckets(rule, operations)) {
-    TRY(check_bucket_pattern(rule.bucket));
+    TRY(check_bucket_pattern(ascii_lower(rule.bucket)));  // as bucket_matches() reads it
   }
   TRY(check_key_pattern(rule.key));
   const std::string_view region = rule.region;

@@ -1,8 +1,8 @@
 // Matches fault rules against an event.
 #include "common/gateway/faults/event_faults.h"
 
-#include "common/auth/access/pattern.h"
 #include "common/gateway/faults/faults.h"
+#include "common/gateway/faults/name_patterns.h"
 
 namespace strata::faults {
 
@@ -15,8 +15,7 @@ EventFaults draw_event_faults(const Faults& faults, std::string_view target,
   for (const std::shared_ptr<Fault>& fault : *list) {
     const FaultRule& rule = fault->rule;
     if (rule.api != kEventsApi) continue;
-    if (!rule.bucket.empty() && !access::glob_matches(rule.bucket, bucket)) continue;
-    if (!rule.key.empty() && !access::glob_matches(rule.key, key)) continue;
+    if (!bucket_matches(rule.bucket, bucket) || !key_matches(rule.key, key)) continue;
     const std::optional<uint64_t> hit = fault->trigger.roll();
     if (!hit) continue;
     if (rule.effect == Effect::kDuplicate) {

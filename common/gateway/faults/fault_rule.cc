@@ -14,6 +14,7 @@
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "common/gateway/faults/event_faults.h"
+#include "common/gateway/faults/name_patterns.h"
 #include "common/gateway/journal.h"
 
 namespace strata::faults {
@@ -54,17 +55,10 @@ bool effect_fits(const EffectRow& effect, const gateway::Api& api,
   return (traits.special_faults & effect.needs) == effect.needs;
 }
 
-// A bucket's name has no capitals, so "Demo" can only mean demo. A queue's name may have them.
-bool bucket_matches(std::string_view pattern, const gateway::Api& api, std::string_view name) {
-  if (pattern.empty() || access::glob_matches(pattern, name)) return true;
-  return api.has_buckets && access::glob_matches(pattern, name, access::CaseMatch::kAnyCase);
-}
-
-// "/logs/*" usually means the key logs/a, but /logs/a is a key too. "/*" means only the latter.
-bool key_matches(std::string_view pattern, std::string_view key) {
-  if (pattern.empty() || access::glob_matches(pattern, key)) return true;
-  return pattern.size() > 1 && pattern[0] == '/' && pattern != "/*" &&
-         access::glob_matches(pattern.substr(1), key);
+// The name of a queue, topic or disk may have capitals.
+bool resource_matches(std::string_view pattern, const gateway::Api& api, std::string_view name) {
+  if (api.has_buckets) return bucket_matches(pattern, name);
+  return pattern.empty() || access::glob_matches(pattern, name);
 }
 
 // Removes and returns the first name of a comma-separated list.
@@ -90,14 +84,8 @@ bool caller_matches(std::string_view pattern, const gateway::Request& request) {
     return pattern == "nobody" || access::glob_matches(pattern, "anonymous");
   }
   const access::Principal& who = *request.caller.principal;
-  // The end of an ARN, such as "root" or "user/alice", is what the trace shows.
-  const auto end_of = [](std::string_view arn) { return arn.substr(arn.rfind(':') + 1); };
-  const std::string_view names[] = {who.arn,
-                                    who.role_arn,
-                                    end_of(who.arn),
-                                    end_of(who.role_arn),
-                                    who.username,
-                                    who.account,
+  if (arn_matches(pattern, who.arn) || arn_matches(pattern, who.role_arn)) return true;
+  const std::string_view names[] = {who.username, who.account,
                                     gateway::claimed_access_key(request.head)};
   return std::ranges::any_of(names, [pattern](std::string_view name) {
     return !name.empty() && access::glob_matches(pattern, name);
@@ -299,7 +287,7 @@ bool rule_matches(const FaultRule& rule, const CallInfo& call, std::string_view 
   return list_takes(rule.api, api.name) &&
          list_takes(rule.operation, call.operation, call.traits.is_idempotent()) &&
          effect_fits(row_of(rule.effect), api, call.traits) &&
-         bucket_matches(rule.bucket, api, call.bucket) && key_matches(rule.key, key) &&
+         resource_matches(rule.bucket, api, call.bucket) && key_matches(rule.key, key) &&
          caller_matches(rule.caller, call.request) &&
          (rule.region.empty() || access::glob_matches(rule.region, signed_region(call.request.head),
                                                       access::CaseMatch::kAnyCase));
