@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <map>
 #include <nlohmann/json.hpp>
 
@@ -11,8 +12,8 @@
 #include "strata/base/bucket_url.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/client_command.h"
+#include "strata/cli/rule_callers.h"
 #include "strata/cli/typed_values.h"
-#include "strata/routes/access.h"
 
 namespace strata::app {
 namespace {
@@ -52,16 +53,6 @@ std::string rules_text(const faults::RuleList& list) {
   return list.faults.empty() ? "no fault rules\n" : faults::faults_text(list.faults);
 }
 
-// Requests carry the number of an account, not its name. A user of that name wins.
-void resolve_account_name(const std::string& data, std::string& caller) {
-  const auto accounts = call_route(data, routes::kListAccounts);
-  const auto users = call_route(data, routes::kListUsers, {"-"});
-  if (!accounts.ok() || !users.ok()) return;
-  if (std::ranges::count(users->users, caller, &routes::User::name) != 0) return;
-  const auto named = std::ranges::find(accounts->accounts, caller, &routes::Account::name);
-  if (named != accounts->accounts.end()) caller = named->id;
-}
-
 ExitCode add_rule(const RuleArguments& typed) {
   if (typed.given.empty()) {
     print_error(
@@ -72,14 +63,16 @@ ExitCode add_rule(const RuleArguments& typed) {
   RuleArguments arguments = typed;
   GivenOptions& given = arguments.given;
   if (const Status read = read_bucket_and_key(given); !read.ok()) return report(read.error());
-  if (given.contains("caller")) resolve_account_name(arguments.data, given["caller"]);
+  const std::vector<std::string> notes = settle_caller_and_region(arguments.data, given);
   const bool partial = given.contains("effect") && given["effect"] == "partial";
   if (given.contains("seed") && !given.contains("probability") && !given.contains("p99") &&
       !partial) {
     print_note("--seed has no effect without --probability: every request that matches is hit");
   }
-  return call_with_given(arguments, faults::kAddFault,
-                         [](const faults::FaultInfo& rule) { return rule.id + "\n"; });
+  const ExitCode added = call_with_given(
+      arguments, faults::kAddFault, [](const faults::FaultInfo& rule) { return rule.id + "\n"; });
+  if (added == ExitCode::kOk) std::ranges::for_each(notes, print_note);
+  return added;
 }
 
 ExitCode list_rules(const RuleArguments& arguments) {

@@ -14,7 +14,9 @@ struct ClientSettings {
   std::string access_key;
   std::string secret_key;
   bool google_needs_key = false;
-  JSON_FIELDS(ClientSettings, urls, hosts, region, access_key, secret_key, google_needs_key)
+  bool any_region = true;  // a client may sign for another one
+  JSON_FIELDS(ClientSettings, urls, hosts, region, access_key, secret_key, google_needs_key,
+              any_region)
 };
 
 inline constexpr gateway::Route<gateway::Empty, ClientSettings> kGetClientSettings{

@@ -28,6 +28,7 @@ routes::ClientSettings client_settings(const ServeOptions& options, const Banner
   add("gce", web, info.gce);
   add("nbd", info.nbd_tls == nbd::TlsMode::kRequired ? "nbds://" : "nbd://", info.nbd);
   out.region = info.region;
+  out.any_region = info.any_region;
   out.access_key = info.credentials.user;
   out.secret_key = info.credentials.password;
   out.google_needs_key = !info.google_open;

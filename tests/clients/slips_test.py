@@ -119,6 +119,24 @@ class Slips(unittest.TestCase):
         self.done("fault add error --caller 'user/c*'")
         self.assertRaisesRegex(ClientError, "503", carol.head_bucket, Bucket="demo")
 
+    def test_an_unknown_caller_or_region_gets_a_note(self):
+        self.done("account create others")
+        self.done("user create dorothy --account others --access-key DOROTHYKEY --secret-key dorothys-secret")
+        self.addCleanup(self.done, "fault remove --all")
+        self.each(0, {"fault add error " + options: words for options, words in {
+            "--caller dorothi": "did you mean dorothy?", "--caller user/Dorothy": "did you mean user/dorothy?",
+            "--caller anonymus": "did you mean anonymous?", "--caller 'x*'": "no user or account",
+            "--region us-esat-1": "did you mean us-east-1?", "--region 'ue-*'": "no region"}.items()})
+        for options in [*(f"--caller '{name}'" for name in ("dorothy", "user/d*", "DOROTHYKEY", "others", "root", "*",
+                                                            "anonymous", "nobody", "role/deploy", ACCESS_KEY)),
+                        "--region EU-WEST-1", "--region 'ap-*'", "--region auto"]:
+            with self.subTest(options):
+                run = self.strata("fault add error " + options)
+                self.assertEqual((run.returncode, run.stderr), (0, ""))
+        with StrataServer(arguments=["--region", "home"]) as other:
+            self.assertEqual(other.run_verb("fault", "add", "--region", "home").stderr, "")
+            self.assertIn("region is home", other.run_verb("fault", "add", "--region", "us-east-1").stderr)
+
     def test_a_fault_rule_that_cannot_fire_is_refused(self):
         self.each(2, {"fault add": "name an effect", "fault add slowdown": "no effect"} | {
             "fault add " + options: words for options, words in {

@@ -69,4 +69,8 @@ bool is_aws_region(std::string_view name) noexcept {
   return std::binary_search(std::begin(kRegions), std::end(kRegions), name);
 }
 
+std::span<const std::string_view> aws_regions() noexcept {
+  return kRegions;
+}
+
 }  // namespace strata::s3
