@@ -111,8 +111,17 @@ void TrafficRecorder::log_failure(const http::ExchangeRecord& record,
 
 void TrafficRecorder::connection_failed(std::string_view peer, std::string_view error,
                                         std::string_view reason) noexcept {
-  log::info("connection.failed",
-            {{"wire", listener_name_}, {"peer", peer}, {"error", error}, {"reason", reason}});
+  std::optional<uint64_t> left_out;
+  {
+    const MutexLock lock(mutex_);
+    left_out = failed_connections_[std::string(error)].take(std::chrono::steady_clock::now());
+  }
+  if (!left_out) return;
+  log::info("connection.failed", {{"wire", listener_name_},
+                                  {"peer", peer},
+                                  {"error", error},
+                                  {"reason", reason},
+                                  {"left_out", *left_out}});
 }
 
 }  // namespace strata::gateway

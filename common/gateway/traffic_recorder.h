@@ -10,6 +10,7 @@
 #include "common/base/metrics/metrics.h"
 #include "common/base/mutex.h"
 #include "common/gateway/journal.h"
+#include "common/gateway/line_allowance.h"
 #include "common/net/http/server.h"
 
 namespace strata::gateway {
@@ -52,6 +53,8 @@ class TrafficRecorder final : public http::Observer {
   Mutex mutex_;
   // Handlers name static operations, so their number is bounded.
   std::map<std::string, Operation, std::less<>> operations_ GUARDED_BY(mutex_);
+  // By their error, so that a frequent one does not hide another.
+  std::map<std::string, LineAllowance> failed_connections_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::gateway

@@ -262,6 +262,15 @@ class WithTls(MistakeCase):
             self.assertRaises(ssl.SSLError, DISTRUSTFUL.wrap_socket, link, server_hostname="a")
         self.assertIn("must trust", self.logged(error="TlsHandshakeFailed")["reason"])
 
+    def test_failed_connections_do_not_fill_the_log(self):
+        for _ in range(40):
+            with self.connect("gce") as link:
+                self.assertRaises(ssl.SSLError, DISTRUSTFUL.wrap_socket, link, server_hostname="a")
+        self.send("gce", Request("GET", "/"))
+        self.logged(wire="gce", operation="refused")
+        lines = [one for one in self.events(0) if one["event"] == "connection.failed" and one["wire"] == "gce"]
+        self.assertIn(len(lines), range(1, 20))
+
 
 if __name__ == "__main__":
     unittest.main(verbosity=2)
