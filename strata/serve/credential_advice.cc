@@ -95,8 +95,11 @@ std::string_view advice_on_azure_account(const http::RequestHead& head,
                        exists(host.substr(0, host.find('.'))) ||
                        host.find(".blob.") != std::string_view::npos ||
                        host.find(".dfs.") != std::string_view::npos;
-    const bool malformed = error.status == 400 || error.code == "AuthenticationFailed";
-    return !named && malformed ? kAzureAccountAdvice : "";
+    // The container is then taken for the account, and the blob for a container. Any account will
+    // do for a public container, so a missing blob shows that the URL is right.
+    const bool may_be_shifted =
+        error.status == 400 || is_one_of(error.code, {"AuthenticationFailed", "ContainerNotFound"});
+    return !named && may_be_shifted ? kAzureAccountAdvice : "";
   }
   const std::string_view account = take_until(claim, ':');
   if (!in_path.starts_with(account) && !host.starts_with(account)) return kAzureAccountAdvice;

@@ -130,6 +130,18 @@ class Mistakes(MistakeCase):
                     self.azure(url, keys).create_container("box")
                 self.assertIn(words, self.logged(wire="azure", error=caught.exception.error_code)["reason"])
 
+    def test_an_anonymous_url_of_azure_without_an_account(self):
+        words = "must begin with the account"
+        self.server.run_verb("bucket", "create", "open", "--public")
+        self.addCleanup(self.server.run_verb, "bucket", "delete", "open")
+        for path in ("/open/a.txt", "/open/dir/a.txt", "/open/photo"):
+            with self.subTest(path):
+                self.assertIn(words, self.send("azure", Request("GET", path)).body.decode())
+                self.assertIn(words, self.logged(wire="azure").get("reason", ""))
+        for path in (f"/{ACCESS_KEY}/demo/a.txt", f"/{ACCESS_KEY}/none/a.txt", "/any/open/a.txt", "/any/demo/a.txt"):
+            with self.subTest(path):
+                self.assertNotIn(words, self.send("azure", Request("GET", path)).body.decode())
+
     def test_aws_clients_on_other_ports(self):
         right = "http://" + self.ports["s3"]
         for port in ("admin", "azure", "gce", "website"):
