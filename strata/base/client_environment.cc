@@ -20,6 +20,7 @@ namespace strata::app {
 namespace {
 
 constexpr const char* kGoogleProject = "test";
+constexpr const char* kAwsCredentialsFile = "aws-credentials";
 
 // With these a client would use another identity or another endpoint.
 // clang-format off
@@ -64,7 +65,7 @@ void add_aws_variables(const routes::ClientSettings& server, const std::string& 
   out["AWS_REGION"] = out["AWS_DEFAULT_REGION"] = server.region;
   // These hide ~/.aws, and exist only after `aws configure`. Some clients refuse /dev/null.
   out["AWS_CONFIG_FILE"] = io::join_path(data, "aws-config");
-  out["AWS_SHARED_CREDENTIALS_FILE"] = io::join_path(data, "aws-credentials");
+  out["AWS_SHARED_CREDENTIALS_FILE"] = io::join_path(data, kAwsCredentialsFile);
   out["AWS_EC2_METADATA_DISABLED"] = "true";
   if (!server.urls.contains("s3")) return;
   const std::string& url = server.urls.at("s3");
@@ -103,6 +104,11 @@ std::vector<std::string> variable_names() {
     names.emplace_back(take_until(text, '='));
   }
   return names;
+}
+
+bool has_client_environment() {
+  const std::filesystem::path file = environment_variable("AWS_SHARED_CREDENTIALS_FILE");
+  return file.filename() == kAwsCredentialsFile && !environment_variable("STRATA_DATA").empty();
 }
 
 Result<EnvironmentChanges> client_environment(const std::string& data) {

@@ -17,6 +17,9 @@ using EnvironmentChanges = std::map<std::string, std::optional<std::string>>;
 // result holds the owner's secret key. Errors are those of call_server().
 [[nodiscard]] Result<EnvironmentChanges> client_environment(const std::string& data);
 
+// Whether this process has the variables of some server, as after `eval "$(strata env)"`.
+[[nodiscard]] bool has_client_environment();
+
 // The names in this process's environment.
 [[nodiscard]] std::vector<std::string> variable_names();
 

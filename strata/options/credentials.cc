@@ -118,6 +118,15 @@ bool Credentials::trusts(LocalClients clients) const {
          (user == kMinioBuiltIn && password == kMinioBuiltIn);
 }
 
+bool is_built_in_pair(Like like, const KeyPair& pair) {
+  const Credentials built_in = built_in_pair(like);
+  const auto is_same = [&pair](const KeyPair& other) {
+    return other.user == pair.user && other.password == pair.password;
+  };
+  return is_same({built_in.user, built_in.password}) ||
+         std::ranges::any_of(built_in.others, is_same);
+}
+
 Result<std::string> secret_variable(const std::string& name) {
   const char* const path = std::getenv((name + "_FILE").c_str());
   if (path != nullptr && *path != '\0') {

@@ -43,6 +43,9 @@ struct Credentials {
 // clients.
 [[nodiscard]] bool any_key_is_owner(const ServeOptions& options, const Credentials& credentials);
 
+// Whether a server that has no keys set accepts this pair.
+[[nodiscard]] bool is_built_in_pair(Like like, const KeyPair& pair);
+
 // The content of the file that the variable NAME_FILE names, else the variable NAME, else empty.
 [[nodiscard]] Result<std::string> secret_variable(const std::string& name);
 

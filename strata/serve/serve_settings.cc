@@ -9,6 +9,7 @@
 #include "common/base/user_input.h"
 #include "common/runtime/io/posix_file_system.h"
 #include "objstore/services/notifications/webhook_list.h"
+#include "strata/base/client_environment.h"
 #include "strata/base/data_folder.h"
 #include "strata/base/find_server.h"
 #include "strata/serve/localstack_variables.h"
@@ -126,6 +127,12 @@ Result<Credentials> find_credentials(const ServeArguments& arguments, const Mini
     // The suite that starts a link has set them for its clients.
     if (linked_name() == "minio") break;
     TRY_ASSIGN(of_aws[name], secret_variable(name));
+  }
+  // A built-in pair that `strata env` has set for clients is not the user's choice.
+  if (!of_aws.empty() && has_client_environment() &&
+      is_built_in_pair(options.like,
+                       {of_aws["AWS_ACCESS_KEY_ID"], of_aws["AWS_SECRET_ACCESS_KEY"]})) {
+    of_aws.clear();
   }
   const auto variable = [&](const char* name) {
     const auto found = of_aws.find(name);

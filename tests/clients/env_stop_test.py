@@ -25,6 +25,23 @@ class RunningServer(LauncherCase):
     def variables(self) -> dict[str, str]:
         return dict(json.loads(self.output("strata", "env", "--json")))
 
+    def test_a_restart_with_the_variables_does_not_take_the_built_in_keys_for_the_users(self) -> None:
+        def start_and_stop() -> str:
+            server = self.start(*SERVE)
+            self.output("strata", "health", "--wait")
+            self.environment = {name: value for name, value in (self.environment | self.variables()).items() if value}
+            self.output("strata", "stop")
+            return "".join(self.finish(server))
+
+        self.assertIn("development pair", start_and_stop())
+        self.assertIn("development pair", start_and_stop())
+        self.assertIn("credentials are refused", self.failure(2, *SERVE, "--public-url", "http://127.0.0.1:1"))
+        self.environment["AWS_SECRET_ACCESS_KEY"] = "a-secret-of-my-own"
+        self.assertIn("the secret key you set", start_and_stop())
+        self.environment["AWS_SECRET_ACCESS_KEY"] = "strata-secret"
+        del self.environment["AWS_SHARED_CREDENTIALS_FILE"]
+        self.assertIn("the secret key you set", start_and_stop())
+
     def test_every_format_has_the_same_variables(self) -> None:
         self.serve("--temporary")
         expected = self.variables()
