@@ -99,6 +99,28 @@ class ConsolePagesTest(ConsoleCase):
             for tab in self.written_anew("granted", key):
                 self.assertCountEqual(self.s3.get_object_acl(Bucket="granted", Key=key)["Grants"], grants, (key, tab))
 
+    def test_objects_do_not_get_the_cache_control_of_the_browser(self):
+        self.versioned("cached")
+        for key, given in (("plain", {}), ("lasting", {"CacheControl": "max-age=60"})):
+            for _ in range(2):
+                self.s3.put_object(Bucket="cached", Key=key, **given)
+            for tab in self.written_anew("cached", key):
+                self.assertEqual(self.s3.head_object(Bucket="cached", Key=key).get("CacheControl"),
+                                 given.get("CacheControl"), tab)
+
+    def test_uploads_do_not_get_the_cache_control_of_the_browser(self):
+        self.s3.create_bucket(Bucket="uploaded")
+        files = {self.browser.folder / "whole": 1, self.browser.folder / "in-parts": 17 << 20}
+        for path, size in files.items():
+            path.write_bytes(bytes(size))
+        self.go("#/buckets/uploaded")
+        self.browser.see("Drop files")
+        self.browser.give_files("Files to upload", list(map(str, files)))
+        self.see_all(ROWS, ["in-parts", "whole"])
+        heads = [self.s3.head_object(Bucket="uploaded", Key=path.name) for path in files]
+        self.assertEqual([("-" in one["ETag"], one.get("CacheControl")) for one in heads],
+                         [(False, None), (True, None)])
+
     def test_without_testing_the_page_says_how_to_get_clock_and_reset(self):
         self.addCleanup(self.sign_in, self.server)
         with StrataServer(arguments=["--replicas", "1"]) as server:

@@ -19,8 +19,13 @@ export interface S3Call extends Call {
   query?: Query;
 }
 
+// A browser adds a Cache-Control of its own to a request that has none, and S3 would store it with the object.
+export function s3Headers(given: Record<string, string> = {}): Record<string, string> {
+  return { "cache-control": "", ...given };
+}
+
 export function s3(bucket: string, key = "", given: S3Call = {}): Promise<Response> {
-  return call(s3Address(bucket, key, given.query), given);
+  return call(s3Address(bucket, key, given.query), { ...given, headers: s3Headers(given.headers) });
 }
 
 async function treeFrom(bucket: string, key: string, given: S3Call): Promise<Tree> {

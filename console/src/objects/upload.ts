@@ -1,5 +1,5 @@
 // One file on its way into a bucket: one request, or parts of which several travel at once.
-import { s3, s3Address, s3Tree } from "../api/s3";
+import { s3, s3Address, s3Headers, s3Tree } from "../api/s3";
 import { Failure, isAborted, reasonOf } from "../api/http";
 import { all, branch, leaf, readTree, textAt, writeTree } from "../api/xml";
 import { partSize, partsOf, recall, remember, singleMost } from "./parts";
@@ -103,7 +103,7 @@ export class Upload {
       const leave = await this.slots.enter(this.stop.signal);
       try {
         return await send({
-          address: s3Address(this.bucket, this.key, query), method: "PUT", body, headers,
+          address: s3Address(this.bucket, this.key, query), method: "PUT", body, headers: s3Headers(headers),
           signal: this.stop.signal,
           sent: (bytes) => { this.travelling.set(number, bytes); this.changed(); },
         });
