@@ -160,12 +160,9 @@ async::Task<Result<bool>> LifecycleWorker::find_bucket() {
     bucket_ = bucket.name;
     phase_ = has_rules ? Phase::kVersions : Phase::kSoftDeleted;
     key_marker_.clear();
-    version_marker_.clear();
     upload_marker_.clear();
     generation_marker_ = 0;
-    pending_.reset();
-    last_key_.clear();
-    newer_noncurrent_ = newer_objects_ = 0;
+    position_ = {};
     co_return true;
   }
   co_return false;
@@ -259,47 +256,50 @@ async::Task<Status> LifecycleWorker::evaluate(PendingVersion pending, bool only_
 
 // Evaluation lags by one version: the action for a delete marker depends on what follows it.
 async::Task<Result<size_t>> LifecycleWorker::walk_versions() {
+  // A step that fails leaves the position as it was. Its page is read again, and counting the same
+  // versions twice would expire those that a rule keeps.
+  Position at = position_;
   object::ListVersionsRequest request;
   request.bucket = bucket_;
-  request.key_marker = key_marker_;
-  request.version_id_marker = version_marker_;
+  request.key_marker = at.key_marker;
+  request.version_id_marker = at.version_marker;
   request.versions_max = kStepEntries;
   CO_TRY_ASSIGN(object::ListVersionsPage page, co_await store_.list_versions(std::move(request)));
   const size_t seen = page.versions.size();
   for (object::ListedVersion& version : page.versions) {
-    const bool same_key = version.info.key == last_key_;
+    const bool same_key = version.info.key == at.last_key;
     // If the page marker "null" now names a newer version, skip those already evaluated.
-    if (pending_ && same_key && version.info.generation >= pending_->version.info.generation)
+    if (at.pending && same_key && version.info.generation >= at.pending->version.info.generation)
       continue;
-    if (pending_) {
-      const bool only = pending_->version.latest && !same_key;
-      PendingVersion ready = std::move(*pending_);
-      pending_.reset();
+    if (at.pending) {
+      const bool only = at.pending->version.latest && !same_key;
+      PendingVersion ready = std::move(*at.pending);
       CO_TRY(co_await evaluate(std::move(ready), only));
     }
-    if (!same_key) newer_noncurrent_ = newer_objects_ = 0;
+    if (!same_key) at.newer_noncurrent = at.newer_objects = 0;
     PendingVersion next;
-    next.noncurrent_since = last_modified_;
-    next.newer_noncurrent = newer_noncurrent_;
-    next.newer_objects = newer_objects_;
-    if (!version.latest) ++newer_noncurrent_;
-    if (!version.info.delete_marker) ++newer_objects_;
-    last_key_ = version.info.key;
-    last_modified_ = version.info.modified;
+    next.noncurrent_since = at.last_modified;
+    next.newer_noncurrent = at.newer_noncurrent;
+    next.newer_objects = at.newer_objects;
+    if (!version.latest) ++at.newer_noncurrent;
+    if (!version.info.delete_marker) ++at.newer_objects;
+    at.last_key = version.info.key;
+    at.last_modified = version.info.modified;
     next.version = std::move(version);
-    pending_ = std::move(next);
+    at.pending = std::move(next);
   }
-  key_marker_ = std::move(page.next_key_marker);
-  version_marker_ = std::move(page.next_version_id_marker);
-  if (page.truncated) co_return seen;
-  if (pending_) {
-    PendingVersion ready = std::move(*pending_);
-    pending_.reset();
+  if (page.truncated) {
+    at.key_marker = std::move(page.next_key_marker);
+    at.version_marker = std::move(page.next_version_id_marker);
+    position_ = std::move(at);
+    co_return seen;
+  }
+  if (at.pending) {
+    PendingVersion ready = std::move(*at.pending);
     const bool only = ready.version.latest;
     CO_TRY(co_await evaluate(std::move(ready), only));
   }
   phase_ = Phase::kUploads;
-  key_marker_.clear();
   co_return seen;
 }
 

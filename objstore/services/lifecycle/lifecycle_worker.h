@@ -42,6 +42,16 @@ class LifecycleWorker final : public worker::Worker {
     size_t newer_objects = 0;
     bucket_config::Time noncurrent_since{};
   };
+  // How far the walk over a bucket's versions has come.
+  struct Position {
+    std::string key_marker{};
+    std::string version_marker{};
+    std::optional<PendingVersion> pending{};
+    size_t newer_noncurrent = 0;          // of the key that is being walked
+    size_t newer_objects = 0;             // likewise, without delete markers
+    bucket_config::Time last_modified{};  // of the version listed last
+    std::string last_key{};
+  };
 
   [[nodiscard]] async::Task<Result<worker::Step>> walk();
   // The next bucket in the pass where something may be due; false: the pass is over.
@@ -73,15 +83,10 @@ class LifecycleWorker final : public worker::Worker {
   bucket_config::LifecycleConfiguration configuration_;
   bucket_config::ConditionLifecycle conditions_;
   bool restores_ = false;  // restore events have a consumer
-  std::string key_marker_;
-  std::string version_marker_;
+  Position position_;
+  std::string key_marker_;  // of uploads and soft-deleted versions
   std::string upload_marker_;
   uint64_t generation_marker_ = 0;
-  std::optional<PendingVersion> pending_;
-  size_t newer_noncurrent_ = 0;          // of the key that is being walked
-  size_t newer_objects_ = 0;             // likewise, without delete markers
-  bucket_config::Time last_modified_{};  // of the version listed last
-  std::string last_key_;
 
   mutable Mutex mutex_;
   worker::Progress shown_ GUARDED_BY(mutex_);

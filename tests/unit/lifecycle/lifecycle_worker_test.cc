@@ -100,6 +100,24 @@ TEST_F(LifecycleWorkerTest, the_newest_noncurrent_versions_can_be_kept) {
   EXPECT_EQ(versions(), (Names{"a latest", "a", "a"}));
 }
 
+TEST_F(LifecycleWorkerTest, a_step_that_failed_is_repeated_and_spares_the_versions_to_be_kept) {
+  keep_versions();
+  configure(
+      rule("<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays>"
+           "<NewerNoncurrentVersions>2</NewerNoncurrentVersions>"
+           "</NoncurrentVersionExpiration>"));
+  for (int i = 0; i < 5; ++i) ASSERT_TRUE(put("a", std::to_string(i)).ok());
+  clock.now += hours(72);
+  store.fail = [](testing::StoreCall call) -> std::optional<Error> {
+    if (call != testing::StoreCall::kCommit) return std::nullopt;
+    return Error(Code::kBusy, "the store does not respond");
+  };
+  EXPECT_FALSE(pass());
+  store.fail = nullptr;
+  ASSERT_TRUE(pass());
+  EXPECT_EQ(versions(), (Names{"a latest", "a", "a"}));
+}
+
 TEST_F(LifecycleWorkerTest, a_version_that_becomes_current_during_a_pass_does_not_expire) {
   // It is the last of a step's 500 entries, and is judged in the next step.
   keep_versions();
