@@ -123,6 +123,7 @@ worker::Step LifecycleWorker::end_pass() {
 }
 
 bool LifecycleWorker::take_configuration(const object::BucketInfo& bucket) {
+  settings_ = bucket.settings;
   configuration_ = {};
   conditions_ = {};
   const auto take = [&bucket](auto parsed, auto& into) {
@@ -141,6 +142,12 @@ bool LifecycleWorker::take_configuration(const object::BucketInfo& bucket) {
   }
   restores_ = wants_restore_events(bucket);
   return restores_ || !configuration_.rules.empty() || !conditions_.rules.empty();
+}
+
+async::Task<Status> LifecycleWorker::follow_configuration() {
+  CO_TRY_ASSIGN(const object::BucketInfo bucket, co_await store_.bucket(bucket_));
+  if (bucket.settings != settings_) (void)take_configuration(bucket);
+  co_return Status();
 }
 
 bucket_config::Due LifecycleWorker::due_for(const bucket_config::VersionInfo& candidate) const {
@@ -246,6 +253,8 @@ async::Task<Status> LifecycleWorker::evaluate(PendingVersion pending, bool only_
   candidate.newer_noncurrent_versions = pending.newer_noncurrent;
   candidate.newer_objects = pending.newer_objects;
   candidate.custom_time = info.extras.custom_time;
+  if (due_for(candidate).action == DueAction::kNothing) co_return Status();
+  CO_TRY(co_await follow_configuration());
   const bucket_config::Due due = due_for(candidate);
   if (due.action == DueAction::kNothing) co_return Status();
   Status done = co_await act(info, pending.version.latest, due);
@@ -310,6 +319,7 @@ async::Task<Result<size_t>> LifecycleWorker::walk_uploads() {
   request.upload_id_marker = upload_marker_;
   request.uploads_max = kStepEntries;
   CO_TRY_ASSIGN(object::ListUploadsPage page, co_await store_.list_uploads(std::move(request)));
+  CO_TRY(co_await follow_configuration());
   const bucket_config::Time now = clock_.wall_now();
   for (const object::UploadInfo& upload : page.uploads) {
     const std::optional<bucket_config::Expiry> abort =

@@ -61,6 +61,8 @@ class LifecycleWorker final : public worker::Worker {
   [[nodiscard]] async::Task<Result<size_t>> walk_soft_deleted();
   // Loads the bucket's lifecycle rules. False if it has no readable ones.
   [[nodiscard]] bool take_configuration(const object::BucketInfo& bucket);
+  // Loads them again if the bucket has changed. A pass can take hours, or be paused.
+  [[nodiscard]] async::Task<Status> follow_configuration();
   [[nodiscard]] bucket_config::Due due_for(const bucket_config::VersionInfo& candidate) const;
   [[nodiscard]] async::Task<Status> evaluate(PendingVersion pending, bool only_version);
   [[nodiscard]] async::Task<Status> act(const object::ObjectInfo& info, bool latest,
@@ -80,6 +82,7 @@ class LifecycleWorker final : public worker::Worker {
   bool in_pass_ = false;
   Phase phase_ = Phase::kBetweenBuckets;
   std::string bucket_;
+  std::shared_ptr<const object::BucketSettings> settings_;  // the source of the next three
   bucket_config::LifecycleConfiguration configuration_;
   bucket_config::ConditionLifecycle conditions_;
   bool restores_ = false;  // restore events have a consumer

@@ -273,6 +273,27 @@ TEST_F(LifecycleWorkerTest, an_upload_that_was_left_lying_is_aborted) {
   EXPECT_TRUE(run(objects.list_uploads(request)).value().uploads.empty());
 }
 
+TEST_F(LifecycleWorkerTest, rules_that_are_removed_during_a_pass_delete_nothing_more) {
+  configure(
+      rule("<Expiration><Days>1</Days></Expiration><AbortIncompleteMultipartUpload>"
+           "<DaysAfterInitiation>1</DaysAfterInitiation></AbortIncompleteMultipartUpload>"));
+  for (const int keys : {600, 0}) {
+    for (int i = 0; i < keys; ++i) ASSERT_TRUE(put("k" + std::to_string(i), "x").ok());
+    const object::UploadInfo upload = begin("upload").value();
+    clock.now += hours(48);
+    ASSERT_TRUE(worker_.step().ok());
+    const size_t left = versions().size();
+    ASSERT_EQ(left == 0, keys == 0);
+    const std::string rules =
+        *run(objects.bucket("bucket")).value().settings->find(BucketSetting::kLifecycle);
+    ASSERT_TRUE(run(objects.set_bucket_setting("bucket", BucketSetting::kLifecycle, {})).ok());
+    ASSERT_TRUE(pass());
+    EXPECT_EQ(versions().size(), left);
+    EXPECT_TRUE(part(upload, 1, "x").ok());
+    ASSERT_TRUE(run(objects.set_bucket_setting("bucket", BucketSetting::kLifecycle, rules)).ok());
+  }
+}
+
 TEST_F(LifecycleWorkerTest, more_keys_than_one_step_are_all_looked_at) {
   configure(rule("<Expiration><Days>1</Days></Expiration>"));
   for (int i = 0; i < 1'200; ++i) ASSERT_TRUE(put("k" + std::to_string(i), "x").ok());
