@@ -96,6 +96,13 @@ object::Conditions same_version(const object::ObjectInfo& info) {
   return conditions;
 }
 
+// By now the id "null" may name a newer object, and the tags that a rule matched may be gone.
+void require_unchanged(const object::ObjectInfo& info, object::Conditions& conditions) {
+  // Zero stands for a delete marker.
+  conditions.if_generation = info.delete_marker ? 0 : info.generation;
+  conditions.if_metageneration = info.delete_marker ? 0 : info.metageneration;
+}
+
 }  // namespace
 
 LifecycleWorker::LifecycleWorker(object::ObjectStore& store, const io::Clock& clock,
@@ -201,25 +208,21 @@ async::Task<Status> LifecycleWorker::act(const object::ObjectInfo& info, bool la
     Status gone = co_await remove_all_versions(store_, bucket_, info);
     co_return gone;
   }
-  const auto is_the_rule = [&due](const auto& rule) { return rule.id == due.rule_id; };
-  if (due.action == DueAction::kTransition && std::ranges::any_of(conditions_.rules, is_the_rule)) {
-    object::UpdateRequest update;  // for a GCS rule
+  if (due.action == DueAction::kTransition) {
+    const auto is_the_rule = [&due](const auto& rule) { return rule.id == due.rule_id; };
+    const bool of_gcs = std::ranges::any_of(conditions_.rules, is_the_rule);
+    object::UpdateRequest update;
     update.cause = object::lifecycle_cause();
     update.event = object::EventKind::kTransition;
     update.name = {bucket_, info.key, info.version_id};
-    update.edit = [&due](object::Attributes& attributes, object::Extras& extras) -> Status {
-      object::set_online_class(due.storage_class, attributes, extras);
+    require_unchanged(info, update.conditions);
+    update.from_archive = !of_gcs;
+    update.edit = [&due, of_gcs](object::Attributes& attributes, object::Extras& extras) -> Status {
+      if (of_gcs) object::set_online_class(due.storage_class, attributes, extras);
       attributes.storage_class = due.storage_class;  // also from one archive class to the other
       return {};
     };
     Result<object::ObjectInfo> moved = co_await store_.update(std::move(update));
-    co_return moved.ok() ? Status() : Status(std::move(moved).error());
-  }
-  if (due.action == DueAction::kTransition) {
-    object::VersionName name{bucket_, info.key, info.version_id};
-    std::string storage_class(due.storage_class);
-    Result<object::ObjectInfo> moved = co_await store_.set_storage_class(
-        std::move(name), std::move(storage_class), object::lifecycle_cause());
     co_return moved.ok() ? Status() : Status(std::move(moved).error());
   }
   object::RemoveRequest request;
@@ -229,8 +232,7 @@ async::Task<Status> LifecycleWorker::act(const object::ObjectInfo& info, bool la
   if (due.action != DueAction::kExpire) request.version_id = info.version_id;
   if (latest && due.action == DueAction::kExpire) request.conditions = same_version(info);
   request.if_noncurrent = !latest;  // a client may have removed the versions above it
-  // The id "null" may name a newer object by now. Generation 0 stands for a delete marker.
-  request.conditions.if_generation = info.delete_marker ? 0 : info.generation;
+  require_unchanged(info, request.conditions);
   Result<object::Removal> removed = co_await store_.remove(std::move(request));
   co_return removed.ok() ? Status() : Status(std::move(removed).error());
 }

@@ -260,6 +260,40 @@ TEST_F(LifecycleWorkerTest, an_object_moves_to_the_class_of_its_age) {
   EXPECT_EQ(run(objects.describe(std::move(name))).value().attributes.storage_class, "GLACIER");
 }
 
+TEST_F(LifecycleWorkerTest, an_object_that_is_replaced_during_a_pass_is_not_archived) {
+  // The key is the last of a step's 500 entries, and is judged in the next step.
+  configure(rule("<Transition><Days>1</Days><StorageClass>GLACIER</StorageClass></Transition>"));
+  for (int i = 0; i < 499; ++i) ASSERT_TRUE(put("a" + std::to_string(i), "x").ok());
+  const std::string body(bucket_config::kTransitionBytesMin, 'x');
+  for (const char* key : {"k", "z"}) ASSERT_TRUE(put(key, body).ok());
+  clock.now += hours(48);
+  ASSERT_TRUE(worker_.step().ok());
+  ASSERT_TRUE(put("k", body).ok());
+  ASSERT_TRUE(pass());
+  const auto class_of = [this](const char* key) {
+    return run(objects.describe({"bucket", key, std::nullopt})).value().attributes.storage_class;
+  };
+  EXPECT_EQ(class_of("k"), "");
+  EXPECT_EQ(class_of("z"), "GLACIER");
+}
+
+TEST_F(LifecycleWorkerTest, an_object_that_loses_its_tag_during_a_pass_does_not_expire) {
+  // The key is the last of a step's 500 entries, and is judged in the next step.
+  configure(rule("<Expiration><Days>1</Days></Expiration>",
+                 "<Filter><Tag><Key>expires</Key><Value>yes</Value></Tag></Filter>"));
+  for (int i = 0; i < 499; ++i) ASSERT_TRUE(put("a" + std::to_string(i), "x").ok());
+  for (const char* key : {"k", "z"}) {
+    ASSERT_TRUE(put(key, "x").ok());
+    ASSERT_TRUE(run(objects.set_tags({"bucket", key, std::nullopt}, {{"expires", "yes"}})).ok());
+  }
+  clock.now += hours(48);
+  ASSERT_TRUE(worker_.step().ok());
+  ASSERT_TRUE(run(objects.set_tags({"bucket", "k", std::nullopt}, {})).ok());
+  ASSERT_TRUE(pass());
+  EXPECT_TRUE(read("k").ok());
+  EXPECT_FALSE(read("z").ok());
+}
+
 TEST_F(LifecycleWorkerTest, an_upload_that_was_left_lying_is_aborted) {
   configure(
       rule("<AbortIncompleteMultipartUpload><DaysAfterInitiation>1</DaysAfterInitiation>"
