@@ -7,6 +7,17 @@ namespace strata::events {
 
 namespace rows = object::rows;
 
+namespace {
+
+// The store would let a commit without a blob use up the reserve of a full disk.
+async::Task<Status> check_space_to_park(store::Store& store, std::string placement) {
+  const auto space = co_await store.create_blob(placement, placement.size());
+  if (!space.ok() && space.error().code == Code::kNoSpace) co_return space.error();
+  co_return Status();
+}
+
+}  // namespace
+
 async::Task<Status> PendingEvents::park_key(const std::string& target, ParkReasons reasons) {
   store::Mutation mutation;
   mutation.placement = key_of_row(reasons.begin()->first);
@@ -32,11 +43,7 @@ async::Task<Status> PendingEvents::park_key(const std::string& target, ParkReaso
   }
   if (mutation.puts.empty()) co_return Status();
   const size_t moved = mutation.deletes.size();
-  if (moved != 0) {
-    // The store would take this commit for a delete and let it use up the reserve of a full disk.
-    const auto space = co_await store_.create_blob(mutation.placement, mutation.placement.size());
-    if (!space.ok() && space.error().code == Code::kNoSpace) co_return space.error();
-  }
+  if (moved != 0) CO_TRY(co_await check_space_to_park(store_, mutation.placement));
   // The bucket is listed first, because a commit that fails may still take effect.
   outbox_.add_parked(target, bucket, 0, 0);
   const Result<store::Sequence> done = co_await store_.commit(std::move(mutation));
@@ -73,6 +80,7 @@ async::Task<Status> PendingEvents::park_new(object::Notice notice, std::string r
   const std::string value = object::encode_event(event, notice.subscription, 0);
   store::Mutation mutation;
   mutation.placement = key_of_notice(notice);
+  CO_TRY(co_await check_space_to_park(store_, mutation.placement));
   mutation.puts.push_back({rows::parked_event(target, 0, event.bucket, event.object.key),
                            object::encode_parked({reason, value})});
   CO_TRY(co_await store_.commit(std::move(mutation)));

@@ -336,6 +336,23 @@ TEST_F(Delivery, parking_leaves_the_reserve_of_a_full_disk_to_deletes) {
   EXPECT_EQ(kinds_so_far(), (Texts{"put 1", "put 2"}));
 }
 
+TEST_F(Delivery, a_refused_post_is_not_parked_on_a_full_disk) {
+  one->refuses = 'k';
+  server.deliver();
+  Notice post;
+  post.event.kind = EventKind::kTest;
+  post.event.bucket = "topic";
+  post.event.object.key = "k";
+  post.subscription = puts_and_deletes("one");
+  const Error refusal(Code::kIo, "refused");
+  store.fail = [](StoreCall call) {
+    const bool fails = call == StoreCall::kCreateBlob;
+    return fails ? std::optional(Error(Code::kNoSpace, "full")) : std::nullopt;
+  };
+  EXPECT_FALSE(finish(server.dispatcher->park(post, refusal)).ok());
+  EXPECT_TRUE(waiting_rows().empty());
+}
+
 TEST_F(Delivery, an_unreadable_event_is_parked_as_it_is_and_holds_back_only_its_key) {
   using namespace std::string_literals;
   store::Mutation damage;
