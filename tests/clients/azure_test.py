@@ -168,6 +168,16 @@ class AzureBlobStorage(unittest.TestCase):
         blob.delete_blob()
         self.fails("BlobNotFound", blob.get_blob_properties)
 
+    def test_deleting_only_snapshots_keeps_the_uncommitted_blocks(self):
+        blob = self.blob("staged")
+        blob.upload_blob(b"first")
+        blob.create_snapshot()
+        blob.stage_block("one", b"second")
+        blob.delete_blob(delete_snapshots="only")
+        blob.commit_block_list([self.library.BlobBlock("one")])
+        self.assertEqual(blob.download_blob().readall(), b"second")
+        blob.delete_blob()
+
     def test_append_blobs(self):
         blob = self.blob("log")
         blob.create_append_blob()
