@@ -83,18 +83,6 @@ async::Task<Result<ObjectInfo>> ObjectStore::set_acl(VersionName name, std::stri
   co_return std::move(done);
 }
 
-async::Task<Result<ObjectInfo>> ObjectStore::set_storage_class(VersionName name,
-                                                               std::string storage_class,
-                                                               const CauseSource* cause) {
-  Impl::RecordChange change = [&storage_class](const BucketInfo&, ObjectRecord& record) -> Status {
-    record.attributes.storage_class = storage_class;
-    return check_attributes(record.attributes);
-  };
-  const EventTrigger why{EventKind::kTransition, cause};
-  Result<ObjectInfo> done = co_await impl_->change_version(std::move(name), std::move(change), why);
-  co_return std::move(done);
-}
-
 async::Task<Result<ObjectInfo>> ObjectStore::set_retention(VersionName name,
                                                            std::optional<Retention> retention,
                                                            bool bypass_governance,

@@ -414,9 +414,6 @@ class ObjectStore {
                                                          const CauseSource* cause = nullptr);
   [[nodiscard]] async::Task<Result<ObjectInfo>> set_acl(VersionName name, std::string acl,
                                                         const CauseSource* cause = nullptr);
-  // Records only the class's name; the data does not move.
-  [[nodiscard]] async::Task<Result<ObjectInfo>> set_storage_class(
-      VersionName name, std::string storage_class, const CauseSource* cause = nullptr);
   // kInvalidArgument/bucket_without_object_lock; kPermissionDenied/object_locked for a retention
   // that may not be shortened, removed or given another mode.
   [[nodiscard]] async::Task<Result<ObjectInfo>> set_retention(VersionName name,
