@@ -21,9 +21,10 @@ Error marker_named() {
 
 async::Task<Result<ObjectInfo>> ObjectStore::Impl::change_version(VersionName name,
                                                                   RecordChange change,
-                                                                  EventTrigger why, bool counts) {
+                                                                  EventTrigger why,
+                                                                  RewriteOptions options) {
   CO_TRY(check_names(name.bucket, name.key));
-  const auto attempt = [&] { return try_change_version(name, change, why, counts); };
+  const auto attempt = [&] { return try_change_version(name, change, why, options); };
   Result<ObjectInfo> changed = co_await records::retry_on_race(attempt);
   co_return std::move(changed);
 }
@@ -31,7 +32,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::change_version(VersionName na
 async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_change_version(const VersionName& name,
                                                                       const RecordChange& change,
                                                                       EventTrigger why,
-                                                                      bool counts) {
+                                                                      RewriteOptions options) {
   store::Mutation mutation;
   mutation.placement = rows::placement(name.bucket, name.key);
   const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
@@ -45,9 +46,10 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_change_version(const Vers
     if (target->marks.delete_marker) co_return marker_named();
   }
   if (!is_object(target)) co_return no_such_key(name.key);
-  CO_TRY(change(locked.info, *target));
-  if (counts) ++target->marks.metageneration;
   const bool is_current = target->version_id == current->version_id;
+  if (options.if_noncurrent && is_current) co_return current_again(name.key);
+  CO_TRY(change(locked.info, *target));
+  if (options.counts) ++target->marks.metageneration;
   mutation.puts.push_back({is_current ? rows::object(name.bucket, name.key)
                                       : row_of_older(name.bucket, name.key, *target),
                            encode(*target)});
@@ -126,8 +128,9 @@ async::Task<Status> ObjectStore::keep_crc32c(std::string bucket, const ObjectInf
     return {};
   };
   VersionName name{std::move(bucket), read.key, read.version_id};
+  const RewriteOptions unseen{.counts = false};
   CO_TRY(
-      co_await impl_->change_version(std::move(name), std::move(change), kNoChange.reason, false));
+      co_await impl_->change_version(std::move(name), std::move(change), kNoChange.reason, unseen));
   co_return Status();
 }
 

@@ -74,8 +74,9 @@ async::Task<Result<ObjectInfo>> ObjectStore::update(UpdateRequest request) {
   };
   VersionName name = request.name;
   const EventTrigger why{request.event, request.cause};
+  const RewriteOptions options{.counts = !request.unseen, .if_noncurrent = request.if_noncurrent};
   Result<ObjectInfo> done =
-      co_await impl_->change_version(std::move(name), std::move(change), why, !request.unseen);
+      co_await impl_->change_version(std::move(name), std::move(change), why, options);
   co_return std::move(done);
 }
 

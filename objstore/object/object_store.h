@@ -304,6 +304,7 @@ struct UpdateRequest {
   bool bypass_governance = false;  // requested and authorized
   bool unseen = false;             // invisible to clients: the metageneration stays
   bool from_archive = false;       // the edit may bring an archived version online
+  bool if_noncurrent = false;      // kConflict if the version is the current one
   const CauseSource* cause = nullptr;
   std::optional<EventKind> event = EventKind::kMetadata;  // absent: no event
 };

@@ -113,8 +113,7 @@ async::Task<Result<Removal>> ObjectStore::Impl::remove_version(const Buckets::Lo
   CO_TRY(check_removal_conditions(request, target));
   if (!target) co_return Removal{*request.version_id, false};
   if (request.if_noncurrent && target->version_id == current->version_id) {
-    co_return Error(Code::kConflict,
-                    fmt::format("this version of {} is current again", request.key));
+    co_return current_again(request.key);
   }
   CO_TRY(check_removable(locked.info, *target, clock.wall_now(), request.bypass_governance));
   if (tick_of_snapshot(target->version_id)) {

@@ -20,6 +20,11 @@
 
 namespace strata::object {
 
+struct RewriteOptions {
+  bool counts = true;          // increments the metageneration
+  bool if_noncurrent = false;  // as in UpdateRequest
+};
+
 // Order of locks: a key's, then (inside Buckets::commit) its bucket's. Neither is held while a body
 // is read from a client.
 struct ObjectStore::Impl {
@@ -135,15 +140,15 @@ struct ObjectStore::Impl {
                                                      const std::string& upload_id);
 
   using RecordChange = std::function<Status(const BucketInfo& bucket, ObjectRecord& record)>;
-  // Rewrites a version in place. `change` edits the record, and runs again on each retry. `counts`:
-  // increments the metageneration.
+  // Rewrites a version in place. `change` edits the record, and runs again on each retry.
   [[nodiscard]] async::Task<Result<ObjectInfo>> change_version(VersionName name,
                                                                RecordChange change,
                                                                EventTrigger why,
-                                                               bool counts = true);
+                                                               RewriteOptions options = {});
   [[nodiscard]] async::Task<Result<ObjectInfo>> try_change_version(const VersionName& name,
                                                                    const RecordChange& change,
-                                                                   EventTrigger why, bool counts);
+                                                                   EventTrigger why,
+                                                                   RewriteOptions options);
   // The stamp after which the key marker's versions resume; absent: resume with the next key. The
   // request outlives the task.
   [[nodiscard]] async::Task<Result<std::optional<store::Sequence>>> stamp_of_marker(
@@ -219,6 +224,7 @@ struct ObjectStore::Impl {
 [[nodiscard]] bool is_object(const MaybeRecord& record) noexcept;
 [[nodiscard]] Error no_such_key(std::string_view key);
 [[nodiscard]] Error no_such_version(std::string_view key);
+[[nodiscard]] Error current_again(std::string_view key);
 [[nodiscard]] Error invalid_version_id();
 [[nodiscard]] Error no_such_upload();
 

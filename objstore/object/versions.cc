@@ -56,6 +56,10 @@ Error no_such_version(std::string_view key) {
                fmt::format("there is no such version of {}", key));
 }
 
+Error current_again(std::string_view key) {
+  return Error(Code::kConflict, fmt::format("this version of {} is current again", key));
+}
+
 Error invalid_version_id() {
   return Error(Code::kInvalidArgument, reason::kInvalidVersionId, "Invalid version id specified");
 }

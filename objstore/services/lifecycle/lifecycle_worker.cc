@@ -216,6 +216,7 @@ async::Task<Status> LifecycleWorker::act(const object::ObjectInfo& info, bool la
     update.event = object::EventKind::kTransition;
     update.name = {bucket_, info.key, info.version_id};
     require_unchanged(info, update.conditions);
+    update.if_noncurrent = !latest;
     update.from_archive = !of_gcs;
     update.edit = [&due, of_gcs](object::Attributes& attributes, object::Extras& extras) -> Status {
       if (of_gcs) object::set_online_class(due.storage_class, attributes, extras);

@@ -139,6 +139,29 @@ TEST_F(LifecycleWorkerTest, a_version_that_becomes_current_during_a_pass_does_no
   EXPECT_EQ(*left, "old");
 }
 
+TEST_F(LifecycleWorkerTest, a_version_that_becomes_current_during_a_pass_is_not_archived) {
+  // It is the last of a step's 500 entries, and is judged in the next step.
+  keep_versions();
+  configure(
+      rule("<NoncurrentVersionTransition><NoncurrentDays>1</NoncurrentDays>"
+           "<StorageClass>GLACIER</StorageClass></NoncurrentVersionTransition>"));
+  for (int i = 0; i < 498; ++i) ASSERT_TRUE(put("a" + std::to_string(i), "x").ok());
+  const std::string body(bucket_config::kTransitionBytesMin, 'x');
+  const object::VersionName promoted{"bucket", "k", put("k", body).value().version_id};
+  const object::VersionName noncurrent{"bucket", "z", put("z", body).value().version_id};
+  ASSERT_TRUE(put("z", "new").ok());
+  object::RemoveRequest undo;
+  undo.bucket = "bucket";
+  undo.key = "k";
+  undo.version_id = put("k", "new").value().version_id;
+  clock.now += hours(72);
+  ASSERT_TRUE(worker_.step().ok());
+  ASSERT_TRUE(run(objects.remove(undo)).ok());
+  ASSERT_TRUE(pass());
+  EXPECT_EQ(run(objects.describe(promoted)).value().attributes.storage_class, "");
+  EXPECT_EQ(run(objects.describe(noncurrent)).value().attributes.storage_class, "GLACIER");
+}
+
 constexpr std::string_view kAllVersions =
     "<Expiration><Days>1</Days><ExpiredObjectAllVersions>true</ExpiredObjectAllVersions>"
     "</Expiration>";
