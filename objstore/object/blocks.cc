@@ -381,17 +381,4 @@ async::Task<Result<BlockLists>> ComposedObjects::list_blocks(VersionName name) {
   co_return std::move(lists);
 }
 
-async::Task<Status> ComposedObjects::discard_blocks(std::string bucket, std::string key) {
-  std::string row_key = rows::upload(bucket, key, UploadId::of_blocks());
-  std::string placement = rows::placement(bucket, key);
-  CO_TRY_ASSIGN(const std::optional<store::Row> row,
-                co_await impl_.store.get(std::move(placement), std::move(row_key)));
-  if (!row) co_return Status();
-  const std::string blocks = UploadId::of_blocks().to_text();
-  const auto attempt = [&] { return impl_.try_abort_upload(bucket, key, blocks); };
-  Status ended = co_await records::retry_on_race(attempt);
-  if (!ended.ok() && ended.error().reason == reason::kNoSuchUpload) co_return Status();
-  co_return ended;
-}
-
 }  // namespace strata::object

@@ -162,9 +162,9 @@ async::Task<Result<ObjectInfo>> ComposedObjects::create_sparse(CreateSparseReque
     record.extras.encryption = std::move(protection.envelope);
   }
   const EventTrigger why{EventKind::kPut, request.cause};
-  Result<ObjectInfo> made =
-      co_await impl_.add_version(std::move(request.bucket), std::move(request.key),
-                                 std::move(record), nullptr, std::move(request.conditions), why);
+  Result<ObjectInfo> made = co_await impl_.add_version(
+      std::move(request.bucket), std::move(request.key), std::move(record), nullptr,
+      std::move(request.conditions), why, request.discards_blocks);
   co_return std::move(made);
 }
 

@@ -71,6 +71,7 @@ struct CreateSparseRequest {
   uint64_t size_bytes = 0;  // of zeroes
   std::optional<encryption::Choice> encryption;
   const CauseSource* cause = nullptr;
+  bool discards_blocks = false;  // as in PutRequest
 };
 
 struct ChangeBytesRequest {
@@ -107,8 +108,6 @@ class ComposedObjects {
   [[nodiscard]] async::Task<Result<ObjectInfo>> commit_blocks(CommitBlocksRequest request);
   // kNotFound/no_such_key if there is neither an object nor a block.
   [[nodiscard]] async::Task<Result<BlockLists>> list_blocks(VersionName name);
-  // Discards the key's uncommitted blocks. Succeeds if there are none.
-  [[nodiscard]] async::Task<Status> discard_blocks(std::string bucket, std::string key);
 
   // Opens an upload from ObjectStore::create_upload for appending.
   [[nodiscard]] ResumableUpload resumable(UploadName name);

@@ -50,6 +50,7 @@ struct PutRequest {
   std::string etag{};
   const CauseSource* cause = nullptr;  // for its event, here and below; null: the server itself
   bool by_form = false;
+  bool discards_blocks = false;  // the key's uncommitted blocks go in the same commit
 };
 
 struct GetRequest {
@@ -120,7 +121,8 @@ struct RemoveRequest {
   // The generation and metageneration that the key's current version or delete marker must have,
   // whichever version is removed; else kConflict.
   std::optional<std::pair<uint64_t, uint64_t>> if_current{};
-  bool if_noncurrent = false;  // kConflict if the version is the current one
+  bool if_noncurrent = false;    // kConflict if the version is the current one
+  bool discards_blocks = false;  // as in PutRequest, unless only a version or snapshots go
 };
 struct Removal {
   std::string version_id;      // of the version removed, or of the marker made; empty: neither

@@ -65,7 +65,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::put(PutRequest request, async::Byte
   const EventTrigger why{request.by_form ? EventKind::kPost : EventKind::kPut, request.cause};
   Result<ObjectInfo> done = co_await impl.add_version(
       std::move(request.bucket), std::move(request.key), std::move(record), std::move(taken.writer),
-      std::move(request.conditions), why);
+      std::move(request.conditions), why, request.discards_blocks);
   co_return std::move(done);
 }
 

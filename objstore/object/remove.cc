@@ -8,6 +8,7 @@
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/records/version_id.h"
 #include "objstore/object/store_impl.h"
+#include "objstore/object/upload_removal.h"
 
 namespace strata::object {
 namespace {
@@ -195,6 +196,9 @@ async::Task<Result<Removal>> ObjectStore::Impl::try_remove(const RemoveRequest& 
     CO_TRY(co_await keep_shared(store, request.bucket, request.key, mutation));
   }
   if (for_good || request.snapshots == Snapshots::kOnly) {
+    if (request.discards_blocks && request.snapshots != Snapshots::kOnly) {
+      CO_TRY(co_await discard_blocks(store, request.bucket, request.key, mutation));
+    }
     const Change made =
         request.snapshots == Snapshots::kOnly ? kNoChange : change_that_ends(request, *current);
     CO_TRY(co_await buckets.commit(locked, std::move(mutation), made));
@@ -204,6 +208,9 @@ async::Task<Result<Removal>> ObjectStore::Impl::try_remove(const RemoveRequest& 
   marker.marks.delete_marker = true;
   marker.extras.owner = request.owner;
   CO_TRY(co_await make_current(locked.info, request.key, current, marker, mutation));
+  if (request.discards_blocks) {
+    CO_TRY(co_await discard_blocks(store, request.bucket, request.key, mutation));
+  }
   const Change made{{EventKind::kDeleteMarker, request.cause}, request.key, &marker, &current};
   CO_TRY(co_await buckets.commit(locked, std::move(mutation), made));
   co_return removal_of(marker);

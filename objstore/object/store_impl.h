@@ -97,13 +97,14 @@ struct ObjectStore::Impl {
   // key's lock. `writer`: the finished blob of the record, if any.
   [[nodiscard]] async::Task<Result<ObjectInfo>> add_version(
       std::string bucket, std::string key, ObjectRecord record,
-      std::unique_ptr<store::BlobWriter> writer, Conditions conditions, EventTrigger why);
+      std::unique_ptr<store::BlobWriter> writer, Conditions conditions, EventTrigger why,
+      bool discards_blocks = false);
   // One attempt of add_version(); the arguments outlive it. With `guess`, assumes that the key is
   // new.
   [[nodiscard]] async::Task<Status> try_add_version(
       const std::string& bucket, const std::string& key, ObjectRecord& record,
       const std::shared_ptr<store::BlobWriter>& writer, const Conditions& conditions,
-      EventTrigger why, bool guess);
+      EventTrigger why, bool discards_blocks, bool guess);
   // Assigns the record's stamp, time and id, and extends the mutation to make it current and to
   // keep or remove the previous version. The caller holds the key's and the bucket's locks; the
   // arguments outlive the task.

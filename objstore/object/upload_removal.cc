@@ -1,6 +1,8 @@
 // Builds the mutations that delete an upload with its parts or uncommitted blocks.
 #include "objstore/object/upload_removal.h"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 #include <vector>
 
@@ -70,6 +72,23 @@ async::Task<Result<store::Mutation>> upload_removal(store::Store& store, std::st
     if (shared) mutation.puts.push_back({mark, std::to_string(store.next_stamp().value())});
     CO_TRY(co_await commit_without_event(store, std::move(mutation)));
   }
+}
+
+async::Task<Status> discard_blocks(store::Store& store, std::string bucket, std::string key,
+                                   store::Mutation& mutation) {
+  const UploadId id = UploadId::of_blocks();
+  std::string name = rows::upload(bucket, key, id);
+  CO_TRY_ASSIGN(std::optional<store::Row> row, co_await store.get(mutation.placement, name));
+  const bool begun = row.has_value();
+  mutation.seen.push_back({std::move(name), std::move(row)});
+  if (!begun) co_return Status();
+  CO_TRY_ASSIGN(store::Mutation removal,
+                co_await upload_removal(store, std::move(bucket), std::move(key), id,
+                                        std::move(mutation.seen)));
+  mutation.seen = std::move(removal.seen);
+  std::ranges::move(removal.deletes, std::back_inserter(mutation.deletes));
+  std::ranges::copy(removal.drops, std::back_inserter(mutation.drops));
+  co_return Status();
 }
 
 async::Task<Status> remove_all_uploads(store::Store& store, std::string bucket) {

@@ -16,6 +16,12 @@ namespace strata::object {
     store::Store& store, std::string bucket, std::string key, UploadId id,
     std::vector<store::Mutation::Seen> seen);
 
+// Extends the mutation to remove the key's uncommitted blocks, if it has any. Call it last before
+// the commit: of kScanRowsMax blocks or more, most are removed at once. The caller holds the key's
+// lock; the mutation outlives the task.
+[[nodiscard]] async::Task<Status> discard_blocks(store::Store& store, std::string bucket,
+                                                 std::string key, store::Mutation& mutation);
+
 // Removes all uploads of a bucket, each in a commit of its own. The caller holds the bucket's lock
 // exclusively.
 [[nodiscard]] async::Task<Status> remove_all_uploads(store::Store& store, std::string bucket);

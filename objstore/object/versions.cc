@@ -9,6 +9,7 @@
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/records/version_id.h"
 #include "objstore/object/store_impl.h"
+#include "objstore/object/upload_removal.h"
 
 namespace strata::object {
 
@@ -215,17 +216,19 @@ async::Task<Status> ObjectStore::Impl::make_current(const BucketInfo& bucket,
 
 async::Task<Result<ObjectInfo>> ObjectStore::Impl::add_version(
     std::string bucket, std::string key, ObjectRecord record,
-    std::unique_ptr<store::BlobWriter> writer, Conditions conditions, EventTrigger why) {
+    std::unique_ptr<store::BlobWriter> writer, Conditions conditions, EventTrigger why,
+    bool discards_blocks) {
   const std::shared_ptr<store::BlobWriter> body = std::move(writer);
   if (hints != nullptr && conditions.empty() && hints->probably_new()) {
-    Status guessed = co_await try_add_version(bucket, key, record, body, conditions, why, true);
+    Status guessed =
+        co_await try_add_version(bucket, key, record, body, conditions, why, discards_blocks, true);
     const bool raced = !guessed.ok() && guessed.error().reason == store::kReasonRaced;
     if (guessed.ok() || raced) hints->learn(!raced);
     if (guessed.ok()) co_return record.take_info(std::move(key));
     if (!raced) co_return std::move(guessed).error();
   }
   const auto attempt = [&] {
-    return try_add_version(bucket, key, record, body, conditions, why, false);
+    return try_add_version(bucket, key, record, body, conditions, why, discards_blocks, false);
   };
   CO_TRY(co_await records::retry_on_race(attempt));
   co_return record.take_info(std::move(key));
@@ -234,7 +237,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::add_version(
 async::Task<Status> ObjectStore::Impl::try_add_version(
     const std::string& bucket, const std::string& key, ObjectRecord& record,
     const std::shared_ptr<store::BlobWriter>& writer, const Conditions& conditions,
-    EventTrigger why, bool guess) {
+    EventTrigger why, bool discards_blocks, bool guess) {
   store::Mutation mutation;
   mutation.placement = rows::placement(bucket, key);
   const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
@@ -248,6 +251,7 @@ async::Task<Status> ObjectStore::Impl::try_add_version(
   CO_TRY(check_replacement(conditions, current, key, record.extras));
   CO_TRY(apply_lock(locked.info, clock.wall_now(), record.extras));
   CO_TRY(co_await make_current(locked.info, key, current, record, mutation));
+  if (discards_blocks) CO_TRY(co_await discard_blocks(store, bucket, key, mutation));
   if (writer) mutation.adopts.push_back(writer);
   const Change made{why, key, &record, &current};
   Status committed = co_await buckets.commit(locked, std::move(mutation), made);

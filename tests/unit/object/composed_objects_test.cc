@@ -74,6 +74,15 @@ class Composed : public testing::ObjectFixture {
   ComposedObjects composed{objects};
 };
 
+template <typename Request>
+Request discarding() {
+  Request request;
+  request.bucket = "bucket";
+  request.key = "k";
+  request.discards_blocks = true;
+  return request;
+}
+
 TEST_F(Composed, blocks_become_an_object_in_the_order_of_the_list) {
   ASSERT_TRUE(put_block("k", "b", "world").ok());
   ASSERT_TRUE(put_block("k", "a", "gone").ok());
@@ -126,12 +135,38 @@ TEST_F(Composed, blocks_stay_as_long_as_a_soft_deleted_version_or_the_current_on
 
 TEST_F(Composed, blocks_that_are_not_committed_go_with_their_upload_or_bucket) {
   ASSERT_TRUE(put_block("k", "a", "x").ok());
-  ASSERT_TRUE(run(composed.discard_blocks("bucket", "k")).ok());
+  ASSERT_TRUE(put(discarding<PutRequest>(), "").ok());
+  ASSERT_TRUE(remove("k").ok());
   EXPECT_EQ(store.owned_blobs(), 0u);
   ASSERT_TRUE(put_block("k", "a", "x").ok());
   ASSERT_TRUE(run(objects.delete_bucket("bucket")).ok());
   EXPECT_EQ(store.owned_blobs(), 0u);
   EXPECT_EQ(store.rows(), 0u);
+}
+
+// A second commit would also take the blocks that were staged after the first.
+TEST_F(Composed, blocks_go_in_the_commit_that_replaces_or_removes_their_object) {
+  int commits = 0;
+  store.fail = [&commits](testing::StoreCall call) {
+    if (call == testing::StoreCall::kCommit) ++commits;
+    return std::optional<Error>();
+  };
+  const auto check = [&](const auto& change) {
+    ASSERT_TRUE(put_block("k", "a", "x").ok());
+    commits = 0;
+    ASSERT_TRUE(change().ok());
+    EXPECT_EQ(commits, 1);
+    EXPECT_EQ(store.owned_blobs(), 0u);
+    EXPECT_FAILS(commit("k", {{"a"}}), Code::kInvalidArgument, reason::kInvalidPart);
+  };
+  for (const bool versioned : {false, true}) {
+    if (versioned) {
+      ASSERT_TRUE(run(objects.set_versioning("bucket", Versioning::kEnabled)).ok());
+    }
+    check([this] { return put(discarding<PutRequest>(), ""); });
+    check([this] { return run(composed.create_sparse(discarding<CreateSparseRequest>())); });
+    check([this] { return run(objects.remove(discarding<RemoveRequest>())); });
+  }
 }
 
 TEST_F(Composed, changed_bytes_are_what_a_file_would_hold) {

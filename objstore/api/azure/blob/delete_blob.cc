@@ -60,9 +60,8 @@ ResponseTask delete_blob(const Call& call) {
     }
   }
   remove.conditions = conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion);
-  const bool ends_blob = !name.version_id && remove.snapshots != object::Snapshots::kOnly;
+  remove.discards_blocks = true;
   CO_TRY(co_await call.service.store.remove(std::move(remove)));
-  if (ends_blob) CO_TRY(co_await call.service.composed.discard_blocks(name.bucket, name.key));
   Response response = empty_response(202);
   const bool kept = object::soft_delete_of(*call.bucket.settings).count() > 0;
   response.head.headers.add("x-ms-delete-type-permanent", kept ? "false" : "true");

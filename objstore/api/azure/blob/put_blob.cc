@@ -28,10 +28,9 @@ async::Task<Result<object::ObjectInfo>> store_bytes(const Call& call, const NewB
                                                     std::optional<uint64_t> bytes) {
   auto put = write_request<object::PutRequest>(call, blob);
   put.size_bytes = bytes;
+  put.discards_blocks = true;
   CO_TRY_ASSIGN(put.encryption, encryption_of_new(call));
   CO_TRY_ASSIGN(object::ObjectInfo info, co_await call.service.store.put(std::move(put), body));
-  // Put Blob discards the blob's uncommitted blocks.
-  CO_TRY(co_await call.service.composed.discard_blocks(call.bucket.name, call.target.blob));
   co_return std::move(info);
 }
 
@@ -80,10 +79,10 @@ ResponseTask put_sparse(const Call& call, NewBlob blob) {
   }
   auto create = write_request<object::CreateSparseRequest>(call, blob);
   create.size_bytes = size_bytes;
+  create.discards_blocks = true;
   CO_TRY_ASSIGN(create.encryption, encryption_of_new(call));
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.composed.create_sparse(std::move(create)));
-  CO_TRY(co_await call.service.composed.discard_blocks(call.bucket.name, call.target.blob));
   co_return changed_response(201, info);
 }
 
