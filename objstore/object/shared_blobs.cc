@@ -83,9 +83,7 @@ async::Task<Status> keep_shared(store::Store& store, std::string bucket, std::st
 async::Task<Result<size_t>> ObjectStore::Impl::remove_snapshots(const std::string& bucket,
                                                                 const std::string& key,
                                                                 store::Mutation& mutation) {
-  store::ScanRequest request = rows::with_prefix(rows::snapshots_prefix(bucket, key),
-                                                 store::kScanRowsMax, mutation.placement);
-  CO_TRY_ASSIGN(const std::vector<store::Row> found, co_await store.scan(std::move(request)));
+  CO_TRY_ASSIGN(const std::vector<store::Row> found, co_await snapshot_rows(store, bucket, key));
   for (const store::Row& row : found) {
     CO_TRY_ASSIGN(const ObjectRecord record, decode_object(row.value));
     for (const store::BlobRef& blob : record.blobs()) mutation.drops.push_back(blob);

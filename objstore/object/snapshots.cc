@@ -1,4 +1,7 @@
 // Creates and lists object snapshots: read-only versions that share the object's blobs.
+#include <algorithm>
+#include <iterator>
+
 #include "common/runtime/records/race_retry.h"
 #include "objstore/object/composed_objects.h"
 #include "objstore/object/records/names.h"
@@ -65,6 +68,21 @@ struct SnapshotOps {
 
 }  // namespace
 
+async::Task<Result<std::vector<store::Row>>> snapshot_rows(store::Store& store, std::string bucket,
+                                                           std::string key) {
+  store::ScanRequest scan = rows::with_prefix(rows::snapshots_prefix(bucket, key),
+                                              store::kScanRowsMax, rows::placement(bucket, key));
+  std::vector<store::Row> all;
+  while (all.size() <= store::kMutationRowsMax) {
+    CO_TRY_ASSIGN(std::vector<store::Row> page, co_await store.scan(scan));
+    const bool last = page.size() < scan.rows_max;
+    std::ranges::move(page, std::back_inserter(all));
+    if (last) break;
+    scan.from = all.back().key + '\0';
+  }
+  co_return std::move(all);
+}
+
 async::Task<Result<ObjectInfo>> ComposedObjects::snapshot(SnapshotRequest request) {
   CO_TRY(check_names(request.bucket, request.key));
   SnapshotOps ops{impl_};
@@ -76,9 +94,8 @@ async::Task<Result<ObjectInfo>> ComposedObjects::snapshot(SnapshotRequest reques
 async::Task<Result<std::vector<ObjectInfo>>> ComposedObjects::snapshots(std::string bucket,
                                                                         std::string key) {
   CO_TRY(check_names(bucket, key));
-  store::ScanRequest request = rows::with_prefix(rows::snapshots_prefix(bucket, key),
-                                                 store::kScanRowsMax, rows::placement(bucket, key));
-  CO_TRY_ASSIGN(const std::vector<store::Row> found, co_await impl_.store.scan(std::move(request)));
+  CO_TRY_ASSIGN(const std::vector<store::Row> found,
+                co_await snapshot_rows(impl_.store, bucket, key));
   std::vector<ObjectInfo> infos;
   infos.reserve(found.size());
   for (auto row = found.rbegin(); row != found.rend(); ++row) {

@@ -210,6 +210,12 @@ struct ObjectStore::Impl {
 [[nodiscard]] std::string row_of_older(std::string_view bucket, std::string_view key,
                                        const ObjectRecord& record);
 
+// The rows of a key's snapshots, newest first. It stops once it has more than kMutationRowsMax, so
+// a commit that would remove only some of them is refused.
+[[nodiscard]] async::Task<Result<std::vector<store::Row>>> snapshot_rows(store::Store& store,
+                                                                         std::string bucket,
+                                                                         std::string key);
+
 // Removes from the mutation's drops the blobs that another version or snapshot of the key refers
 // to. The key is locked; the mutation outlives the task.
 [[nodiscard]] async::Task<Status> keep_shared(store::Store& store, std::string bucket,

@@ -169,6 +169,16 @@ TEST_F(Composed, blocks_go_in_the_commit_that_replaces_or_removes_their_object) 
   }
 }
 
+TEST_F(Composed, more_snapshots_than_one_scan_are_listed_and_go_with_their_object) {
+  const size_t rows_before = store.rows();
+  ASSERT_TRUE(put("k", "x").ok());
+  for (size_t i = 0; i <= store::kScanRowsMax; ++i) snapshot("k");
+  EXPECT_EQ(run(composed.snapshots("bucket", "k")).value().size(), store::kScanRowsMax + 1);
+  ASSERT_TRUE(remove("k", Snapshots::kRemove).ok());
+  EXPECT_EQ(store.rows(), rows_before);
+  EXPECT_EQ(store.owned_blobs(), 0u);
+}
+
 TEST_F(Composed, changed_bytes_are_what_a_file_would_hold) {
   std::mt19937_64 dice(strata::tests::test_seed());
   for (const bool with_snapshots : {false, true}) {
