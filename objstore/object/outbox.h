@@ -22,7 +22,8 @@ namespace strata::object {
 
 inline constexpr uint64_t kBacklogDefault = 1'000'000;
 
-// Whether a commit that failed with this error may have taken effect.
+// Whether a commit that failed with this error may have taken effect on local drives. On Ceph one
+// with kBusy may have too, but there the rows are always recounted, and name their predecessors.
 [[nodiscard]] inline bool may_be_applied(const Error& error) noexcept {
   return error.code != Code::kBusy && error.code != Code::kNoSpace;
 }
