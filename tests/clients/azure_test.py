@@ -178,6 +178,13 @@ class AzureBlobStorage(unittest.TestCase):
         self.assertEqual(blob.download_blob().readall(), b"second")
         blob.delete_blob()
 
+    def test_replacing_or_deleting_a_blob_discards_its_uncommitted_blocks(self):
+        blob = self.blob("restaged")
+        for change in (lambda: blob.upload_blob(b"whole"), blob.delete_blob):
+            blob.stage_block("one", b"stale")
+            change()
+            self.fails("InvalidBlockList", lambda: blob.commit_block_list([self.library.BlobBlock("one")]))
+
     def test_append_blobs(self):
         blob = self.blob("log")
         blob.create_append_blob()
