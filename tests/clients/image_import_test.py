@@ -266,6 +266,14 @@ class Archives(Images):
         os.truncate(self.folder / "vm.ova", MIB)
         self.assertIn("cut short", self.refusal("vm.ova"))
 
+    def test_with_a_format_every_usual_ending_is_unpacked(self) -> None:
+        for name, mode in (("disk.tgz", "w:gz"), ("DISK.TAR.GZ", "w:gz"), ("disk.txz", "w:xz"), ("disk.tbz2", "w:bz2")):
+            with self.subTest(name):
+                self.check_import(self.pack(name, "base.raw", mode=mode), self.content, "--format", "raw")
+        in_place = self.server.run_verb("volume", "create", "refused", "--image", str(self.folder / "disk.tgz"),
+                                        check=False)
+        self.assertIn("is packed by gzip", in_place.stderr)
+
     def test_sparse_members_of_gnu_tar(self) -> None:
         name = "disk-" + "x" * 120 + ".raw"
         with open(self.folder / name, "wb") as disk:

@@ -7,6 +7,7 @@
 #include <array>
 #include <filesystem>
 #include <set>
+#include <utility>
 
 #include "blockdev/device/image/references.h"
 #include "blockdev/export/host/command.h"
@@ -39,15 +40,32 @@ constexpr std::array kArchiveFormats = {
     ArchiveFormat{"tar", ".tar", 257, "ustar"sv, ""},
     ArchiveFormat{"tar", ".ova", 257, "ustar"sv, ""}};
 
+// The short forms of ".tar.gz" and the like.
+constexpr std::array<std::pair<std::string_view, std::string_view>, 5> kShortEndings = {
+    {{".tgz", ".tar.gz"},
+     {".txz", ".tar.xz"},
+     {".tzst", ".tar.zst"},
+     {".tbz", ".tar.bz2"},
+     {".tbz2", ".tar.bz2"}}};
+
 constexpr std::string_view kDiskEndings = ".vmdk .qcow2 .qcow .qed .vhd .vhdx .vdi .hds .img .raw";
 constexpr size_t kMembersNamedMax = 10;
+
+std::string with_long_ending(const std::string& name) {
+  for (const auto& [brief, full] : kShortEndings) {
+    if (ascii_lower(name).ends_with(brief))
+      return name.substr(0, name.size() - brief.size()).append(full);
+  }
+  return name;
+}
 
 Result<const ArchiveFormat*> archive_format_of(const NamedImage& image, bool by_magic_alone) {
   TRY_ASSIGN(const ByteVector first, image::read_up_to(*image.file, 0, image::kSectorBytes));
   const std::string_view head = as_text(first);
+  const std::string name = ascii_lower(with_long_ending(image.name));
   for (const ArchiveFormat& one : kArchiveFormats) {
     if (head.size() < one.offset || !head.substr(one.offset).starts_with(one.mark)) continue;
-    if (by_magic_alone || ascii_lower(image.name).ends_with(one.ending)) return &one;
+    if (by_magic_alone || name.ends_with(one.ending)) return &one;
   }
   return static_cast<const ArchiveFormat*>(nullptr);
 }
@@ -116,7 +134,8 @@ Result<NamedImage> decompress(NamedImage image, bool by_magic_alone, const std::
   const Status unpacked = run_copy({program, std::string(format->options), image.file->path()},
                                    folder, file.descriptor());
   if (!unpacked.ok()) return unpacked.error().with_context("it cannot be unpacked into " + folder);
-  if (image.name.ends_with(format->ending))
+  image.name = with_long_ending(image.name);
+  if (ascii_lower(image.name).ends_with(format->ending))
     image.name.resize(image.name.size() - format->ending.size());
   TRY_ASSIGN(image.file, LocalImage::of(std::move(file)));
   return image;
