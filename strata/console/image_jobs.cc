@@ -139,7 +139,8 @@ std::vector<sessions::Job> ImageJobs::list() {
 Status ImageJobs::import_now(const ImageJobSpec& spec) const {
   TRY_ASSIGN(const host::CommandOutput done, host::run_command(command(spec), host::kCopyTime));
   if (done.status == 0) return {};
-  return Error(Code::kInvalidArgument, last_message(done.errors));
+  return host::with_file_name(Error(Code::kInvalidArgument, last_message(done.errors)),
+                              spec.location, "the uploaded file");
 }
 
 void ImageJobs::stop() {

@@ -55,7 +55,7 @@ class ImageJobs {
   [[nodiscard]] Status start(uint64_t number, ImageJobSpec spec);
   // Each with its JSON for the page.
   [[nodiscard]] std::vector<sessions::Job> list();
-  // Runs an import and waits for it.
+  // Runs the import of an upload and waits for it.
   [[nodiscard]] Status import_now(const ImageJobSpec& spec) const;
   void stop();
 

@@ -193,6 +193,13 @@ class References(Images):
         self.make_images_that_name_others()
         for name in NAMING_OTHERS:
             self.assertIn("no other file is read", call("PUT", "volumes/up/image", (self.folder / name).read_bytes()))
+        cut = gzip.compress(self.content, 1)[:MIB]
+        (self.folder / "cut.gz").write_bytes(cut)
+        self.assertNotIn("/proc/", self.refusal("cut.gz"))
+        for body in (cut, (self.folder / "backed.qcow2").read_bytes()):
+            refusal = call("PUT", "volumes/up/image", body)
+            self.assertIn("the uploaded file: ", refusal)
+            self.assertNotIn("/proc/", refusal)
         job = {"action": "import", "volume": "up", "source": str(self.folder / "backed.qcow2")}
         call("POST", "images", json.dumps(job).encode())
         ended, = wait_for(lambda: [one for one in json.loads(call("GET", "images"))["jobs"] if one["ended"]], 60, "it")

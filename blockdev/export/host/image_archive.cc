@@ -133,7 +133,10 @@ Result<NamedImage> decompress(NamedImage image, bool by_magic_alone, const std::
   // A small file may expand without bound; run_copy() stops before the disk is full.
   const Status unpacked = run_copy({program, std::string(format->options), image.file->path()},
                                    folder, file.descriptor());
-  if (!unpacked.ok()) return unpacked.error().with_context("it cannot be unpacked into " + folder);
+  if (!unpacked.ok()) {
+    return with_file_name(unpacked.error(), image.file->path(), image.name)
+        .with_context("it cannot be unpacked into " + folder);
+  }
   image.name = with_long_ending(image.name);
   if (ascii_lower(image.name).ends_with(format->ending))
     image.name.resize(image.name.size() - format->ending.size());

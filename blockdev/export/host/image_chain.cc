@@ -215,10 +215,7 @@ Error ImageChain::with_file_names(Error error) const {
     text.replace(first, last + 2 - first, "the image");
   }
   for (const NamedImage& one : files_) {
-    const std::string path = one.file->path();
-    const size_t at = text.find(path);
-    if (at != std::string::npos && !is_digit(text[at + path.size()]))
-      text.replace(at, path.size(), one.name);
+    error = with_file_name(std::move(error), one.file->path(), one.name);
   }
   return error;
 }

@@ -9,6 +9,7 @@
 #include <cerrno>
 
 #include "blockdev/export/host/command.h"
+#include "common/base/strings.h"
 #include "common/base/zeros.h"
 
 namespace strata::host {
@@ -62,6 +63,17 @@ bool LocalImage::changed() const {
   struct stat now{};
   return fstat(fd_.get(), &now) != 0 || now.st_ctim.tv_sec != opened_.st_ctim.tv_sec ||
          now.st_ctim.tv_nsec != opened_.st_ctim.tv_nsec;
+}
+
+Error with_file_name(Error error, const std::string& path, const std::string& name) {
+  std::string& text = error.message;
+  for (size_t at = text.find(path); at != std::string::npos; at = text.find(path, at)) {
+    // /proc/7/fd/1 is also how /proc/7/fd/12 begins.
+    const bool whole = !is_digit(text[at + path.size()]);
+    if (whole) text.replace(at, path.size(), name);
+    at += whole ? name.size() : path.size();
+  }
+  return error;
 }
 
 Result<UnnamedFile> scratch_file(const std::string& folder, std::string_view what) {

@@ -43,6 +43,9 @@ class LocalImage final : public image::ImageFile {
   std::optional<UnnamedFile> temporary_;
 };
 
+// Puts a file's name into a child process's message, wherever that has the path it was given.
+[[nodiscard]] Error with_file_name(Error error, const std::string& path, const std::string& name);
+
 // An empty temporary file in that folder, which only this user can read.
 [[nodiscard]] Result<UnnamedFile> scratch_file(const std::string& folder, std::string_view what);
 
