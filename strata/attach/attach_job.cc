@@ -167,8 +167,11 @@ Status AttachJob::connect_nbd(host::Attachment& attachment, const NbdAddress& se
     command.insert(command.end(), {device, "-N", name, "-b", std::to_string(sector_bytes)});
     attachment.device = device;
     TRY(store_.save(attachment));
-    TRY(host::run_or_fail(command));
-    return {};
+    const Result<std::string> ran = host::run_or_fail(command);
+    if (ran.ok()) return {};
+    // Another attach may have taken the device first, and must not be disconnected.
+    if (ran.error().code != Code::kTimeout) attachment.device.clear();
+    return ran.error();
   }
   return Error(Code::kBusy, "every /dev/nbdN is in use; load the module with a larger nbds_max");
 }

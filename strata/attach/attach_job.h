@@ -31,7 +31,11 @@ class AttachJob {
   [[nodiscard]] Status begin();
   // The record of an earlier attach.
   [[nodiscard]] const std::optional<host::Attachment>& known() const noexcept { return known_; }
-  void remember(const host::Attachment& attachment) { known_ = attachment; }
+  // Takes what this job has just made as the record.
+  void remember(const host::Attachment& attachment) {
+    known_ = attachment;
+    made_here_ = true;
+  }
   // Whether the device exists and is connected to the server. A successful read proves neither: the
   // page cache serves reads long after the server died. `shown`: the server's JSON for the volume.
   // kBusy while the process that serves its file is stopped.
@@ -54,6 +58,10 @@ class AttachJob {
   [[nodiscard]] Status connect_nbd(host::Attachment& attachment, const NbdAddress& server,
                                    const std::string& name, uint32_t sector_bytes);
   [[nodiscard]] Status unmount(const std::string& folder, bool force);
+  // Undoes the recorded mount if it is still of that device: the folder may have another by now.
+  [[nodiscard]] Status unmount_recorded(const std::string& device, bool force);
+  // Whether the recorded device is still this attachment's. force: as for undo().
+  [[nodiscard]] bool owns_recorded_device(bool force) const;
   [[nodiscard]] Status undo_ublk(bool force);
   // Whether the recorded attachment holds a lease. `shown`: the server's JSON for the volume.
   [[nodiscard]] bool connected(const routes::Volume& shown) const;
@@ -75,6 +83,7 @@ class AttachJob {
   const std::string volume_;
   std::unique_ptr<io::FileLock> lock_;
   std::optional<host::Attachment> known_;
+  bool made_here_ = false;  // known_ is not from an earlier command
 };
 
 }  // namespace strata::app

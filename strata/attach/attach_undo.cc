@@ -13,6 +13,7 @@
 #include "blockdev/export/host/command.h"
 #include "blockdev/export/host/device_use.h"
 #include "blockdev/export/host/partition_node.h"
+#include "common/base/strings.h"
 #include "common/base/unique_fd.h"
 #include "common/base/wait_until.h"
 #include "strata/base/control_client.h"
@@ -67,9 +68,11 @@ Status AttachJob::undo(bool force) {
   for (const std::string& loop : devices) {
     if (force) TRY(wait_for_users_to_leave(loop));
   }
-  if (known_ && !known_->mount.empty()) TRY(unmount(known_->mount, force));
-  if (known_ && known_->method == "nbd" && !known_->device.empty()) {
-    devices.push_back(known_->device);
+  for (const std::string& loop : devices) TRY(unmount_recorded(loop, force));
+  // A loop device that was made in another mount namespace does not show the file's path.
+  if (devices.empty() && owns_recorded_device(force)) {
+    TRY(unmount_recorded(known_->device, force));
+    if (known_->method == "nbd") devices.push_back(known_->device);
   }
   for (const std::string& device : devices) TRY(release_device(device, force));
   if (host::is_mounted(disk)) {
@@ -85,6 +88,18 @@ Status AttachJob::undo(bool force) {
   TRY(store_.forget(volume_));
   known_.reset();
   return {};
+}
+
+// A broken attachment's device cannot be read. If it can, its number has gone to another disk, as
+// after a reboot.
+bool AttachJob::owns_recorded_device(bool force) const {
+  if (!known_ || known_->device.empty()) return false;
+  return made_here_ || !force || !host::is_readable(known_->device);
+}
+
+Status AttachJob::unmount_recorded(const std::string& device, bool force) {
+  if (!known_ || !is_one_of(known_->mount, host::mounts_of(device))) return {};
+  return unmount(known_->mount, force);
 }
 
 Status AttachJob::unmount(const std::string& folder, bool force) {
@@ -105,7 +120,7 @@ Status AttachJob::undo_ublk(bool force) {
   TRY_ASSIGN(const std::string device, find_ublk(files_, data_, volume_));
   if (device.empty()) return {};
   if (!force) {
-    if (!known_->mount.empty()) TRY(unmount(known_->mount, false));
+    TRY(unmount_recorded(device, false));
     TRY(host::check_unused(device, true));
     return release_ublk(files_, data_, volume_, false);
   }

@@ -150,6 +150,46 @@ class Partitions(Disks):
                 self.assertIn("cannot be read", refusal, (fault, options))
 
 
+class StaleRecords(Disks):
+    def mounted_volume(self, name: str) -> str:
+        self.verb("create", name, "16M")
+        device: str = self.attach(name, "--as", "fuse", "--mkfs", "ext4", "--mount", str(self.mount))["device"]
+        (self.mount / "name").write_text(name)
+        return device
+
+    def test_detach_leaves_another_filesystem_on_its_folder(self) -> None:
+        self.mounted_volume("old")
+        self.run_tool("umount", self.mount)
+        self.mounted_volume("new")
+        self.verb("detach", "old")
+        self.assertEqual((self.mount / "name").read_text(), "new")
+
+    def test_a_record_from_before_a_reboot_leaves_the_next_user_of_its_device(self) -> None:
+        self.mounted_volume("old")
+        path = self.server.data / "attached/old.json"
+        record = json.loads(path.read_text())
+        self.verb("detach", "old")
+        record["device"] = self.mounted_volume("new")
+        for method in ("fuse", "nbd"):
+            path.write_text(json.dumps({**record, "method": method}))
+            self.verb("detach", "old")
+            self.assertEqual((self.mount / "name").read_text(), "new", method)
+
+    def test_an_nbd_device_that_another_took_first_is_not_disconnected(self) -> None:
+        self.verb("create", "db", "16M")
+        (self.folder / "dev").mkdir()
+        client = self.folder / "nbd-client"
+        client.write_text('#!/bin/sh\necho "$*" >> "$0.calls"\necho "the device is busy" >&2\nexit 1\n')
+        client.chmod(0o755)
+        script = STATIC_DEV + 'touch /dev/nbd0 /dev/nbd15 && ! "$STRATA" volume attach db --as nbd --data "$DATA"'
+        variables = {"FOLDER": self.folder / "dev", "STRATA": self.server.binary, "DATA": self.server.data,
+                     "PATH": f"{self.folder}:{os.environ['PATH']}"}
+        self.run_tool("unshare", "--mount", "sh", "-c", script, env=variables)
+        calls = (self.folder / "nbd-client.calls").read_text()
+        self.assertIn(" -N db", calls)
+        self.assertNotIn("-d /dev/nbd", calls)
+
+
 class AfterAPowerCut(Disks):
     def test_a_user_who_is_not_root_learns_of_the_mount(self) -> None:
         self.server.stop()

@@ -153,6 +153,16 @@ strata volume detach db
 device=$(strata volume attach db --read-only 2> /dev/null)
 expect "read-only" "$(cat /sys/block/${{device#/dev/}}/ro)" 1
 strata volume detach db
+# A record from before a reboot names a device that another volume has got since.
+strata volume attach other
+cp $data/attached/other.json /tmp/other.json
+strata volume detach other
+expect "reused" "$(strata volume attach db --mount /mnt/d 2> /dev/null)" /dev/nbd0
+cp /tmp/other.json $data/attached/other.json
+expect "after a reboot" "$(strata volume attach other 2> /dev/null)" /dev/nbd1
+cmp /usr/bin/fio /mnt/d/copy
+strata volume detach other
+strata volume detach db
 kill $server
 wait $server
 """
