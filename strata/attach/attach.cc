@@ -86,37 +86,9 @@ Status check_no_writer(const AttachRequest& request) {
                            request.volume, writer));
 }
 
-}  // namespace
-
-Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given) {
-  AttachRequest request = given;
-  if (!request.mount.empty()) request.mount = host::real_path(request.mount);
-  AttachJob job(files, request.data, request.volume);
-  TRY(job.begin());
-  TRY_ASSIGN(const routes::Volume volume,
-             call_route(request.data, routes::kGetVolume, {request.volume}));
-  TRY(check_usable(volume));
-  request.copy =
-      request.copy || (job.known() && job.known()->copy && job.known()->volume_id == volume.id);
-  request.read_only = request.read_only || request.copy || volume.read_only.value_or(false);
-  if (request.read_only && !request.mkfs.empty()) {
-    return Error(Code::kInvalidArgument, "a filesystem cannot be made read-only");
-  }
+Result<Attached> attach_anew(AttachJob& job, const AttachRequest& request,
+                             const routes::Volume& volume) {
   Attached out;
-  TRY_ASSIGN(const bool alive, job.alive(volume));
-  if (alive) {
-    out.attachment = *job.known();
-    out.already = true;
-    out.why = "it was attached already";
-    TRY(check_same(out.attachment, request));
-    TRY(equip(job, out, request, volume.allocated_bytes));
-    return out;
-  }
-  if (job.known()) {
-    // The record may be of a deleted volume of this name. With its image, detach would delete ours.
-    if (job.known()->volume_id == volume.id) take_over(*job.known(), request);
-    TRY(job.undo(true));
-  }
   TRY_ASSIGN(const std::string method, choose_method(request.method, out.why));
   TRY(check_attach_rights(method));
   TRY(check_no_writer(request));
@@ -143,6 +115,43 @@ Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given
   job.remember(out.attachment);
   (void)job.undo(true);
   return done.error();
+}
+
+}  // namespace
+
+Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given) {
+  AttachRequest request = given;
+  if (!request.mount.empty()) request.mount = host::real_path(request.mount);
+  AttachJob job(files, request.data, request.volume);
+  TRY(job.begin());
+  TRY_ASSIGN(const routes::Volume volume,
+             call_route(request.data, routes::kGetVolume, {request.volume}));
+  TRY(check_usable(volume));
+  request.copy =
+      request.copy || (job.known() && job.known()->copy && job.known()->volume_id == volume.id);
+  request.read_only = request.read_only || request.copy || volume.read_only.value_or(false);
+  if (request.read_only && !request.mkfs.empty()) {
+    return Error(Code::kInvalidArgument, "a filesystem cannot be made read-only");
+  }
+  TRY_ASSIGN(const bool alive, job.alive(volume));
+  if (alive) {
+    Attached out;
+    out.attachment = *job.known();
+    out.already = true;
+    out.why = "it was attached already";
+    TRY(check_same(out.attachment, request));
+    TRY(equip(job, out, request, volume.allocated_bytes));
+    return out;
+  }
+  const std::optional<host::Attachment> dead = job.known();
+  if (dead) {
+    // The record may be of a deleted volume of this name. With its image, detach would delete ours.
+    if (dead->volume_id == volume.id) take_over(*dead, request);
+    TRY(job.undo(true));
+  }
+  Result<Attached> made = attach_anew(job, request, volume);
+  if (!made.ok() && dead) job.keep_for_later(*dead);
+  return made;
 }
 
 std::string broken_attachment(io::FileSystem& files, const std::string& data,

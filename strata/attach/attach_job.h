@@ -49,6 +49,9 @@ class AttachJob {
                              const std::string& folder, std::string& why);
   // Undoes every step. `force` does so even if the device is in use: only for a dead device.
   [[nodiscard]] Status undo(bool force);
+  // Records an undone attachment again, without a device, unless there is a newer record. The next
+  // attach needs its mount, and detach the file that its volume was made for.
+  void keep_for_later(host::Attachment undone);
 
  private:
   [[nodiscard]] Status connect_once(host::Attachment& attachment, const UblkOptions& options,

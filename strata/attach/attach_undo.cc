@@ -90,6 +90,13 @@ Status AttachJob::undo(bool force) {
   return {};
 }
 
+void AttachJob::keep_for_later(host::Attachment undone) {
+  if (known_ || (undone.mount.empty() && undone.image.empty())) return;
+  undone.device.clear();
+  // The caller reports the error of its attach.
+  (void)store_.save(undone);
+}
+
 // A broken attachment's device cannot be read. If it can, its number has gone to another disk, as
 // after a reboot.
 bool AttachJob::owns_recorded_device(bool force) const {

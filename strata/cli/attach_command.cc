@@ -118,8 +118,6 @@ Result<Attached> attach_target(VolumeArguments arguments, const AttachTarget& ta
   const bool makes = !target.new_image.empty();
   TRY_ASSIGN(const bool copy, makes ? make_volume_of(arguments, file) : false);
   io::PosixFileSystem files;
-  host::AttachmentStore records(files, arguments.data);
-  const auto earlier = records.load(arguments.name);
   Result<Attached> attached = attach_volume(
       files, {.data = arguments.data,
               .volume = arguments.name,
@@ -133,13 +131,6 @@ Result<Attached> attach_target(VolumeArguments arguments, const AttachTarget& ta
               .partition = arguments.partition});
   if (makes && !attached.ok()) {
     (void)call_route(arguments.data, routes::kDeleteVolume, {arguments.name});
-  } else if (!attached.ok() && earlier.ok() && *earlier && !(*earlier)->image.empty()) {
-    // Only the record tells detach that the volume was made for the file.
-    host::Attachment record = **earlier;
-    record.device.clear();
-    record.mount.clear();
-    const auto left = records.load(arguments.name);
-    if (left.ok() && !*left) (void)records.save(record);
   }
   return attached;
 }

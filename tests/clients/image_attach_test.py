@@ -157,6 +157,15 @@ class StaleRecords(Disks):
         (self.mount / "name").write_text(name)
         return device
 
+    def test_a_second_attach_that_fails_keeps_the_mount_for_the_next(self) -> None:
+        self.verb("create", "disk", "--image", str(self.disk()))
+        self.attach("disk", "--as", "fuse", "--partition", "6", "--mount", str(self.mount))
+        self.server.kill()
+        self.server.start()
+        self.refused("attach", "disk", "--partition", "9")
+        self.assertEqual(self.attach("disk")["mount"], str(self.mount))
+        self.assertEqual(self.mounted_number(), 6)
+
     def test_detach_leaves_another_filesystem_on_its_folder(self) -> None:
         self.mounted_volume("old")
         self.run_tool("umount", self.mount)
