@@ -58,7 +58,9 @@ Status equip(AttachJob& job, Attached& attached, const AttachRequest& request,
                           std::chrono::minutes(10)));
   }
   if (request.mount.empty()) return {};
-  if (attachment.mount != request.mount) {
+  // The user may have unmounted what the record names.
+  if (attachment.mount != request.mount ||
+      !is_one_of(request.mount, host::mounts_of(attachment.device))) {
     attachment.partition = request.partition;
     return job.mount(attachment, device, request.mount, attached.why);
   }

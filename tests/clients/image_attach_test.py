@@ -166,6 +166,12 @@ class StaleRecords(Disks):
         self.assertEqual(self.attach("disk")["mount"], str(self.mount))
         self.assertEqual(self.mounted_number(), 6)
 
+    def test_attach_mounts_again_what_the_user_unmounted(self) -> None:
+        self.mounted_volume("db")
+        self.run_tool("umount", self.mount)
+        self.attach("db", "--mount", str(self.mount))
+        self.assertEqual((self.mount / "name").read_text(), "db")
+
     def test_detach_leaves_another_filesystem_on_its_folder(self) -> None:
         self.mounted_volume("old")
         self.run_tool("umount", self.mount)
