@@ -192,6 +192,18 @@ class Places(OwnServer):
         for region, own in ((ireland, copy), (self.ec2, snapshot)):
             self.assertEqual([one["SnapshotId"] for one in region.describe_snapshots()["Snapshots"]], [own])
 
+    def test_a_copy_of_a_snapshot_may_end_at_any_sector(self):
+        image, content = self.server.folder / "odd.raw", os.urandom(BLOCK + 512)
+        image.write_bytes(content)
+        self.server.run_verb("volume", "import", "odd", str(image))
+        self.server.run_verb("snapshot", "create", "odd")
+        snapshot, = self.ec2.describe_snapshots()["Snapshots"]
+        copy = self.ec2.copy_snapshot(SourceSnapshotId=snapshot["SnapshotId"], SourceRegion="us-east-1")["SnapshotId"]
+        self.server.run_verb("snapshot", "restore", copy, "again")
+        image.unlink()
+        self.server.run_verb("volume", "export", "again", str(image))
+        self.assertTrue(image.read_bytes() == content)
+
     def test_fast_restore_holds_in_its_zones(self):
         snapshot = upload(client(self.server, "ebs"), {0: b"x" * BLOCK})
         self.ec2.enable_fast_snapshot_restores(AvailabilityZones=[ZONE, "us-east-1b"], SourceSnapshotIds=[snapshot])

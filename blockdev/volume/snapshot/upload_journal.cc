@@ -7,6 +7,7 @@
 #include <array>
 #include <cstring>
 
+#include "blockdev/volume/image_file.h"
 #include "blockdev/volume/metadata.h"
 #include "blockdev/volume/record_text.h"
 #include "blockdev/volume/snapshot/chunk_workers.h"
@@ -68,7 +69,7 @@ Result<std::pair<UploadSpec, size_t>> decode_spec(std::string_view text) {
   const std::string again = encode_spec(spec);
   const bool good = text.starts_with(again) && repository::check_snapshot_name(spec.name).ok() &&
                     volume::is_volume_id(spec.id) &&
-                    volume::check_volume_size(spec.size_bytes).ok() &&
+                    volume::check_image_size(spec.size_bytes).ok() &&
                     (spec.parent_id.empty() || volume::is_volume_id(spec.parent_id));
   if (!good) return bad_journal("its head is damaged");
   return std::pair{std::move(spec), again.size()};

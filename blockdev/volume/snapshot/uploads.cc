@@ -7,6 +7,7 @@
 #include <array>
 
 #include "blockdev/device/cipher/sector_cipher.h"
+#include "blockdev/volume/image_file.h"
 #include "blockdev/volume/metadata.h"
 #include "blockdev/volume/snapshot/chunk_workers.h"
 #include "blockdev/volume/snapshot/reencryptor.h"
@@ -114,7 +115,9 @@ Result<std::optional<unsigned>> SnapshotUploads::percent_of(const std::string& n
 
 Status SnapshotUploads::begin(UploadSpec spec, const std::string& parent) {
   TRY(repository::check_snapshot_name(spec.name));
-  TRY(volume::check_volume_size(spec.size_bytes));
+  // A copy has the size of its parent, which may end at any sector.
+  TRY(parent.empty() ? volume::check_volume_size(spec.size_bytes)
+                     : volume::check_image_size(spec.size_bytes));
   TRY_ASSIGN(Repository * own, repository());
   UploadJournal journal(own->store().backend());
   TRY_ASSIGN(const Lock alone, lock(spec.name));
