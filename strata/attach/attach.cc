@@ -58,9 +58,7 @@ Status equip(AttachJob& job, Attached& attached, const AttachRequest& request,
                           std::chrono::minutes(10)));
   }
   if (request.mount.empty()) return {};
-  // The user may have unmounted what the record names.
-  if (attachment.mount != request.mount ||
-      !is_one_of(request.mount, host::mounts_of(attachment.device))) {
+  if (attachment.mount != request.mount) {
     attachment.partition = request.partition;
     return job.mount(attachment, device, request.mount, attached.why);
   }
@@ -141,6 +139,10 @@ Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given
     out.attachment = *job.known();
     out.already = true;
     out.why = "it was attached already";
+    // The user may have unmounted what the record names.
+    if (!is_one_of(out.attachment.mount, host::mounts_of(out.attachment.device))) {
+      out.attachment.mount.clear();
+    }
     TRY(check_same(out.attachment, request));
     TRY(equip(job, out, request, volume.allocated_bytes));
     return out;

@@ -172,6 +172,13 @@ class StaleRecords(Disks):
         self.attach("db", "--mount", str(self.mount))
         self.assertEqual((self.mount / "name").read_text(), "db")
 
+    def test_a_mount_that_the_user_ended_is_not_reported_and_is_in_nobodys_way(self) -> None:
+        self.mounted_volume("db")
+        self.run_tool("umount", self.mount)
+        self.assertFalse(self.attach("db").get("mount"))
+        self.attach("db", "--mount", str(self.folder / "other"))
+        self.assertEqual((self.folder / "other/name").read_text(), "db")
+
     def test_detach_leaves_another_filesystem_on_its_folder(self) -> None:
         self.mounted_volume("old")
         self.run_tool("umount", self.mount)
