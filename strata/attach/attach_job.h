@@ -62,6 +62,7 @@ class AttachJob {
                                    const std::string& name, uint32_t sector_bytes);
   [[nodiscard]] Status unmount(const std::string& folder, bool force);
   // Undoes the recorded mount if it is still of that device: the folder may have another by now.
+  // kConflict if any mount of the device lies under another filesystem.
   [[nodiscard]] Status unmount_recorded(const std::string& device, bool force);
   // Whether the recorded device is still this attachment's. force: as for undo().
   [[nodiscard]] bool owns_recorded_device(bool force) const;

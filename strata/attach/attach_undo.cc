@@ -105,6 +105,7 @@ bool AttachJob::owns_recorded_device(bool force) const {
 }
 
 Status AttachJob::unmount_recorded(const std::string& device, bool force) {
+  TRY(host::check_nothing_mounted_over(device));
   if (!known_ || !is_one_of(known_->mount, host::mounts_of(device))) return {};
   return unmount(known_->mount, force);
 }
@@ -131,6 +132,7 @@ Status AttachJob::undo_ublk(bool force) {
     TRY(host::check_unused(device, true));
     return release_ublk(files_, data_, volume_, false);
   }
+  TRY(host::check_nothing_mounted_over(device));
   // I/O on a device without a server blocks, and continues when the server is back.
   if (const Status unused = host::check_unused(device, false); !unused.ok() && !server_responds()) {
     return Error(Code::kConflict,

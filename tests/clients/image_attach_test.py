@@ -179,6 +179,23 @@ class StaleRecords(Disks):
         self.attach("db", "--mount", str(self.folder / "other"))
         self.assertEqual((self.folder / "other/name").read_text(), "db")
 
+    def test_a_filesystem_that_is_mounted_over_the_volume_stays(self) -> None:
+        self.mounted_volume("db")
+        self.run_tool("mount", "-t", "tmpfs", "none", self.mount)
+        (self.mount / "name").write_text("on top")
+        try:
+            refusals = [self.refused("detach", "db")]
+            self.assertEqual((self.mount / "name").read_text(), "on top")
+            self.server.kill()
+            self.server.start()
+            refusals += [self.refused(verb, "db") for verb in ("attach", "detach")]
+            self.assertEqual((self.mount / "name").read_text(), "on top")
+        finally:
+            self.run_tool("umount", self.mount)
+        for refusal in refusals:
+            self.assertIn("another filesystem is mounted over", refusal)
+        self.verb("detach", "db")
+
     def test_detach_leaves_another_filesystem_on_its_folder(self) -> None:
         self.mounted_volume("old")
         self.run_tool("umount", self.mount)

@@ -130,14 +130,16 @@ bool is_member(const std::vector<Member>& family, std::optional<dev_t> number) {
   return number && std::ranges::count(family, *number, &Member::number) != 0;
 }
 
+bool is_mount_of(const std::vector<Member>& family, const Mount& mount) {
+  // btrfs reports its own device numbers, so check the mount source too.
+  return is_member(family, mount.number) ||
+         (mount.source.starts_with("/dev/") && is_member(family, number_of_node(mount.source)));
+}
+
 std::vector<std::string> mounts_of(const std::vector<Member>& family) {
   std::vector<std::string> out;
   for (const Mount& one : mounts()) {
-    // btrfs reports its own device numbers, so check the mount source too.
-    const bool on_it =
-        is_member(family, one.number) ||
-        (one.source.starts_with("/dev/") && is_member(family, number_of_node(one.source)));
-    if (on_it) out.push_back(one.point);
+    if (is_mount_of(family, one)) out.push_back(one.point);
   }
   return out;
 }
@@ -325,6 +327,22 @@ Status check_unused(const std::string& device, bool claim) {
   wait_until(is_closed, claim ? kProbeTime : std::chrono::seconds(0));
   if (!closed.ok()) TRY(check_no_kernel_use(device, family_of(device)));  // mounted meanwhile
   return closed;
+}
+
+Status check_nothing_mounted_over(const std::string& device) {
+  const std::vector<Member> family = family_of(device);
+  std::vector<std::string> own;
+  for (const Mount& one : mounts()) {
+    if (is_mount_of(family, one)) {
+      own.push_back(one.point);
+    } else if (is_one_of(one.point, own)) {
+      return Error(Code::kConflict,
+                   fmt::format("another filesystem is mounted over {} on {}; unmount that first. "
+                               "The volume stays attached",
+                               device, one.point));
+    }
+  }
+  return {};
 }
 
 std::string joined(const std::vector<std::string>& words) {

@@ -37,6 +37,10 @@ inline constexpr size_t kHoldersMax = 10;
 // a program has two seconds to close the device.
 [[nodiscard]] Status check_unused(const std::string& device, bool claim);
 
+// kConflict if another filesystem is mounted over one of the device's, on the same folder. umount
+// goes by path, and would take that one.
+[[nodiscard]] Status check_nothing_mounted_over(const std::string& device);
+
 // "a, b"
 [[nodiscard]] std::string joined(const std::vector<std::string>& words);
 
