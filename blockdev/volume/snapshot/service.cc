@@ -26,17 +26,8 @@ std::string making_lock(const std::string& volume_id) {
 
 class SnapshotService::Lease final : public device::ExportLease {
  public:
-  // key: of an encrypted snapshot.
-  Lease(SnapshotService& service, repository::Manifest manifest, ChunkFetcher& fetcher,
-        const std::optional<crypto::Secret>& key, SharedLock reading)
-      : service_(service),
-        name_(manifest.name),
-        reading_(std::move(reading)),
-        device_(std::make_unique<SnapshotDevice>(std::move(manifest), fetcher)) {
-    if (key) device_ = std::make_unique<cipher::CipherDevice>(std::move(device_), *key);
-    const MutexLock lock(service_.mutex_);
-    ++service_.exported_[name_];
-  }
+  // Takes over a count in exported_.
+  Lease(SnapshotService& service, std::string name) : service_(service), name_(std::move(name)) {}
   ~Lease() override {
     const MutexLock lock(service_.mutex_);
     const auto found = service_.exported_.find(name_);
@@ -46,12 +37,24 @@ class SnapshotService::Lease final : public device::ExportLease {
   }
   Lease(const Lease&) = delete;
   Lease& operator=(const Lease&) = delete;
+
+  [[nodiscard]] Status open(Repository& own) {
+    TRY_ASSIGN(repository::Manifest manifest, own.store().manifest(name_));
+    std::optional<crypto::Secret> key;
+    if (manifest.data_key) {
+      TRY_ASSIGN(key, open_data_key(service_.data_keys(), *manifest.data_key));
+    }
+    reading_ = service_.lock_to_read(name_);
+    device_ = std::make_unique<SnapshotDevice>(std::move(manifest), own.fetcher());
+    if (key) device_ = std::make_unique<cipher::CipherDevice>(std::move(device_), *key);
+    return {};
+  }
   [[nodiscard]] device::BlockDevice& device() noexcept override { return *device_; }
 
  private:
   SnapshotService& service_;
   const std::string name_;
-  const SharedLock reading_;
+  SharedLock reading_;
   std::unique_ptr<device::BlockDevice> device_;
 };
 
@@ -326,13 +329,17 @@ Result<volume::VolumeInfo> SnapshotService::restore_claimed(const std::string& n
 
 Result<std::unique_ptr<device::ExportLease>> SnapshotService::lease(const std::string& name) {
   TRY_ASSIGN(Repository * own, repository(std::string(kOwnLocation)));
-  TRY_ASSIGN(repository::Manifest manifest, own->store().manifest(name));
-  std::optional<crypto::Secret> key;
-  if (manifest.data_key) {
-    TRY_ASSIGN(key, open_data_key(data_keys(), *manifest.data_key));
+  {
+    // Counted before the manifest is read, so that no delete passes in between.
+    const MutexLock lock(mutex_);
+    if (deleting_.contains(name)) {
+      return Error(Code::kNotFound, fmt::format("the snapshot '{}' is being deleted", name));
+    }
+    ++exported_[name];
   }
-  return std::unique_ptr<device::ExportLease>(
-      std::make_unique<Lease>(*this, std::move(manifest), own->fetcher(), key, lock_to_read(name)));
+  auto made = std::make_unique<Lease>(*this, name);
+  TRY(made->open(*own));
+  return std::unique_ptr<device::ExportLease>(std::move(made));
 }
 
 }  // namespace strata::snapshot

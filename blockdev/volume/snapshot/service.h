@@ -12,6 +12,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -189,7 +190,8 @@ class SnapshotService final : public volume::VolumeHooks {
   // Tells the other servers that this one exports the snapshot; null where that is not needed, or
   // not possible.
   [[nodiscard]] SharedLock lock_to_read(const std::string& name);
-  [[nodiscard]] Result<bool> is_read(const std::string& name);
+  // Enters the own snapshot into deleting_. kConflict while any server exports it.
+  [[nodiscard]] Status begin_deleting(const std::string& name);
 
   [[nodiscard]] Result<std::string> make_snapshot(const Snapshotter::Request& request,
                                                   Repository& repository, JobProgress& progress);
@@ -241,6 +243,7 @@ class SnapshotService final : public volume::VolumeHooks {
   bool stopping_ GUARDED_BY(mutex_) = false;
   std::map<std::string, std::unique_ptr<Repository>> repositories_ GUARDED_BY(mutex_);
   std::map<std::string, uint32_t> exported_ GUARDED_BY(mutex_);  // leases by snapshot
+  std::multiset<std::string> deleting_ GUARDED_BY(mutex_);       // these get no lease
   // The read locks of the exported snapshots.
   std::map<std::string, std::weak_ptr<worker::PeerLock>> read_locks_ GUARDED_BY(mutex_);
   std::map<std::string, SnapshotInfo> known_ GUARDED_BY(mutex_);  // by location and name

@@ -14,6 +14,13 @@ std::string reading_lock(const std::string& name, int number) {
   return fmt::format("snapshot-read/{}/{}", name, number);
 }
 
+Error being_read(const std::string& name) {
+  return {
+      Code::kConflict, "snapshot_in_use",
+      fmt::format("the snapshot '{}' is being read over the network; disconnect its clients first",
+                  name)};
+}
+
 }  // namespace
 
 Result<SnapshotInfo> SnapshotService::show(const std::string& name, const std::string& location) {
@@ -112,13 +119,15 @@ SnapshotService::SharedLock SnapshotService::lock_to_read(const std::string& nam
   return nullptr;
 }
 
-Result<bool> SnapshotService::is_read(const std::string& name) {
+Status SnapshotService::begin_deleting(const std::string& name) {
   for (int number = 0; peers().shared() && number < kReadingServersMax; ++number) {
     TRY_ASSIGN(const bool locked, peers().is_locked(reading_lock(name, number)));
-    if (locked) return true;
+    if (locked) return being_read(name);
   }
   const MutexLock lock(mutex_);
-  return exported_.contains(name);
+  if (exported_.contains(name)) return being_read(name);
+  deleting_.insert(name);
+  return {};
 }
 
 Status SnapshotService::remove(const std::string& name, const std::string& location) {
@@ -128,20 +137,17 @@ Status SnapshotService::remove(const std::string& name, const std::string& locat
     return Error(Code::kNotFound, fmt::format("there is no snapshot '{}' in {}", name,
                                               from->store().backend().name()));
   }
-  if (location == kOwnLocation) {
-    TRY_ASSIGN(const bool read, is_read(name));
-    if (read) {
-      return Error(Code::kConflict, "snapshot_in_use",
-                   fmt::format("the snapshot '{}' is being read over the network; disconnect its "
-                               "clients first",
-                               name));
-    }
-  }
+  const bool is_own = location == kOwnLocation;
+  if (is_own) TRY(begin_deleting(name));
   uint64_t chunks = Repository::kUnknownGarbage;
   if (from->is_large()) {
     if (const auto old = from->store().manifest(name); old.ok()) chunks = old->chunks.size();
   }
   const Status deleted = from->store().remove_manifest(name);
+  if (is_own) {
+    const MutexLock lock(mutex_);
+    deleting_.erase(deleting_.find(name));
+  }
   // Also after an error: perhaps only the response was lost.
   add_garbage(*from, chunks);
   if (!deleted.ok()) return deleted.error();
