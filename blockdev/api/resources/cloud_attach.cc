@@ -265,6 +265,23 @@ Status CloudVolumes::discard(const std::string& account, const std::string& id) 
     refusal.emplace(deps_.instances.handovers(), found.info.id);
     if (found.attachment && !found.attached) TRY(release(found, true));
   }
+  return remove_released(account, id);
+}
+
+Status CloudVolumes::take_from(const std::string& account, const std::string& id,
+                               const std::string& instance) {
+  TRY_ASSIGN(Lock use, lock_use(id));
+  const Result<CloudVolume> found = find(account, id);
+  if (!found.ok()) return found.error().code == Code::kNotFound ? Status() : found.error();
+  if (!check_attached(*found).ok() || found->attachment->instance != instance) return {};
+  if (!found->attachment->ends_with_instance) return detach_now(*found, true);
+  const exports::Handovers::Refusal until_gone(deps_.instances.handovers(), found->info.id);
+  TRY(release(*found, true));
+  use.reset();
+  return remove_released(account, id);
+}
+
+Status CloudVolumes::remove_released(const std::string& account, const std::string& id) {
   if (remove(account, id).ok()) return {};
   TRY_ASSIGN(const Lock use, lock_use(id));
   TRY_ASSIGN(const CloudVolume used, find(account, id));

@@ -147,15 +147,7 @@ Status CloudLaunches::terminate(const std::string& account, const std::string& i
   // This state blocks new attachments. After a failure the next call resumes the termination.
   TRY(set_state(id, InstanceState::kShuttingDown));
   TRY_ASSIGN(const auto all, volumes_.attached_to(account, id));
-  for (const CloudVolume& one : all) {
-    const auto& attachment = one.attachment;
-    if (attachment->state == AttachmentState::kDetaching) continue;
-    if (attachment->ends_with_instance) {
-      TRY(volumes_.discard(account, one.id));
-    } else {
-      TRY(volumes_.detach(account, one.id, true));
-    }
-  }
+  for (const CloudVolume& one : all) TRY(volumes_.take_from(account, one.id, id));
   return set_state(id, InstanceState::kTerminated);
 }
 

@@ -135,6 +135,10 @@ class CloudVolumes {
   [[nodiscard]] Status remove(const std::string& account, const std::string& id);
   // Releases the volume's reservation, and removes it when its last client has left.
   [[nodiscard]] Status discard(const std::string& account, const std::string& id);
+  // Takes the volume from a launched instance by force, and discards it if it ends with that
+  // instance. Does nothing if it is no longer attached there.
+  [[nodiscard]] Status take_from(const std::string& account, const std::string& id,
+                                 const std::string& instance);
   [[nodiscard]] Result<CloudVolume> modify(const std::string& account, const std::string& id,
                                            const VolumeChange& change);
   // grow() can only enlarge a volume; provide() sets its performance limits.
@@ -236,6 +240,8 @@ class CloudVolumes {
   [[nodiscard]] Status hand_over(const CloudMetadata& metadata,
                                  const Result<CloudSnapshot>& snapshot);
   [[nodiscard]] Status mark_deleted(const CloudVolume& volume);
+  // Removes the volume when its last client has left, unless it has been attached again.
+  [[nodiscard]] Status remove_released(const std::string& account, const std::string& id);
   // These five return whether the work is done.
   [[nodiscard]] Result<bool> attempt(const std::string& item);
   [[nodiscard]] Result<bool> scan_for_work();

@@ -6,6 +6,7 @@
 #include "blockdev/api/resources/cloud_access.h"
 #include "blockdev/api/resources/cloud_errors.h"
 #include "blockdev/api/resources/cloud_instances.h"
+#include "blockdev/api/resources/cloud_launches.h"
 #include "common/base/codec/text.h"
 #include "tests/unit/disks/cloud_fixture.h"
 
@@ -217,6 +218,28 @@ TEST(EbsTokens, are_those_of_one_block_and_one_listing) {
   EXPECT_EQ(*read_page_token(page_token("a", 7), "a"), 7U);
   EXPECT_FALSE(read_page_token(page_token("a", 7), "b").ok());
   EXPECT_FALSE(read_page_token("AAAA", "a").ok());
+}
+
+TEST_F(CloudDisks, a_termination_leaves_a_volume_that_was_detached_meanwhile) {
+  CloudLaunches launches(snapshots_.deps(), volumes_);
+  LaunchSpec spec;
+  for (const char* device : {"/dev/sdf", "/dev/sdg"}) {
+    LaunchDisk disk{.device = device};
+    disk.volume.type.gib = 1;
+    spec.disks.push_back(disk);
+  }
+  const std::string instance = launches.launch(kOwner, spec).value().front();
+  const std::vector<CloudVolume> disks = volumes_.attached_to(kOwner, instance).value();
+  ASSERT_EQ(disks.size(), 2U);
+  auto client = catalog().lease(disks.front().info.name).value();
+  on_disconnect_ = [&] {
+    if (client == nullptr) return;
+    client.reset();
+    EXPECT_TRUE(volumes_.detach(kOwner, disks.back().id).ok());
+  };
+  EXPECT_TRUE(launches.change_state(kOwner, instance, exports::InstanceState::kTerminated).ok());
+  EXPECT_FALSE(volumes_.find(kOwner, disks.front().id).ok());
+  EXPECT_TRUE(volumes_.find(kOwner, disks.back().id).ok());
 }
 
 }  // namespace

@@ -22,7 +22,8 @@ class CloudDisks : public ::testing::Test, protected testing::SnapshotFixture {
         uploads_({files_, clock_, folder_ / "uploads", service()}),
         snapshots_({catalog(), service(), uploads_, crew_, files_, clock_, random_,
                     folder_ / "data", "0123456789abcdef", kOwner, exports::VolumeService(catalog()),
-                    ServerCallbacks(), *instances_, [](const std::string&) {}, state_delay}),
+                    ServerCallbacks(), *instances_,
+                    [this](const std::string&) { on_disconnect_(); }, state_delay}),
         volumes_(snapshots_.deps(), snapshots_) {
     EXPECT_TRUE(uploads_.start().ok());
   }
@@ -39,6 +40,7 @@ class CloudDisks : public ::testing::Test, protected testing::SnapshotFixture {
     return result.ok() ? "" : std::string(result.error().reason);
   }
 
+  std::function<void()> on_disconnect_ = [] {};
   testing::TempFolder folder_;
   io::PosixFileSystem files_;
   io::ManualClock clock_;
