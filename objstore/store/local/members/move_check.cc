@@ -31,6 +31,26 @@ Status verify_manifest_and_replay(drive::Drive& drive) {
 }
 }  // namespace
 
+Status check_move_has_targets(const View& view) {
+  if (!view.next) return {};
+  const std::vector<Assignment>& next = view.next->assignments;
+  const auto gives_up_data = [&](const Assignment& member) {
+    const auto takes_slot = [&](const Assignment& p) {
+      return p.member.slot == member.member.slot;
+    };
+    return !member.member.is_lost() && std::ranges::none_of(next, takes_slot);
+  };
+  const auto is_lost = [](const Assignment& assignment) { return assignment.member.is_lost(); };
+  if (std::ranges::none_of(view.current.assignments, gives_up_data) ||
+      std::cmp_less(std::ranges::count_if(next, is_lost), view.next->placement.replicas())) {
+    return {};
+  }
+  return Error(Code::kConflict,
+               fmt::format("some data of the drive that leaves would belong on lost drives only; "
+                           "first `strata drive drain` or `replace` the lost drive {}",
+                           std::ranges::find_if(next, is_lost)->member.drive.to_hex()));
+}
+
 // What one drive has under a key.
 struct MoveCheck::Copy {
   std::string record{};  // empty: nothing

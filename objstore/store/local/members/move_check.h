@@ -26,6 +26,10 @@ namespace strata::store::local {
 // At this many unreadable items, the check pauses until they are resolved.
 inline constexpr size_t kUnreadableMax = 1000;
 
+// kConflict if a drive that is not lost leaves, and so many members of the view's `next` are lost
+// that some of its data would belong on none but those.
+[[nodiscard]] Status check_move_has_targets(const View& view);
+
 class MoveCheck {
  public:
   // gaining: Join::begun_at by instance. These drives still remember what is deleted.

@@ -252,6 +252,7 @@ Status Moves::drain(const std::string& which) {
   ++move->layout;
   move->next.emplace(std::move(assignments), core_.replicas);
   move->strays = true;
+  TRY(check_move_has_targets(*move));
   TRY(begin_move(std::move(move)));
   log::info("drive.drain", {{"path", core_.instance(leaving.instance).path}});
   return {};

@@ -103,7 +103,8 @@ Result<worker::Step> Resync::step() {
   const MutexLock members(members_mutex_);
   Result<worker::Step> done = next_piece();
   const MutexLock lock(mutex_);
-  const bool held = !done.ok() && done.error().code == Code::kCorrupt;
+  const bool held =
+      !done.ok() && (done.error().code == Code::kCorrupt || done.error().code == Code::kConflict);
   blocked_reason_ = held ? done.error().message : std::string();
   if (held && done.error().reason == drive::kReasonIndexDamaged) {
     blocked_reason_ += "; cancel the move, and salvage that drive";
@@ -224,6 +225,11 @@ std::vector<size_t> Resync::gaining() const {
 Result<worker::Step> Resync::join_next(bool& idle) {
   worker::Step step;
   idle = false;
+  // A loss may have been accepted since the move began.
+  if (const Status possible = check_move_has_targets(core_.view()); !possible.ok()) {
+    return possible.error().with_context(
+        "the move cannot end, so cancel it: `strata drive return` the drive that leaves");
+  }
   const std::vector<size_t> instances = gaining();
   for (const size_t instance : instances) {
     if (core_.instance(instance).in_service()) continue;
