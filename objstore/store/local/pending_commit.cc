@@ -20,9 +20,15 @@ void PendingCommit::choose_targets(const View& view) {
     const Assignment& assignment = view.current.assignments[slot];
     add(assignment, assignment.role == Role::kServing, assignment.role == Role::kCounted);
   }
+  next_quorum_ = 0;
   if (!view.next) return;
   for (const size_t slot : view.next->placement.targets(change_.placement)) {
     add(view.next->assignments[slot], false, view.next_counted);
+  }
+  if (!view.next_counted) return;
+  next_quorum_ = view.next->placement.quorum();
+  for (Target& target : targets_) {
+    target.in_next = target.awaited && view.next->holds(target.instance, change_.placement);
   }
 }
 
@@ -54,7 +60,11 @@ Result<bool> PendingCommit::submit(const std::shared_ptr<PendingCommit>& commit,
   std::vector<Target>& targets = commit->targets_;
   commit->choose_targets(view);
   const auto serving = std::ranges::count_if(targets, [](const Target& t) { return t.serving; });
-  if (static_cast<size_t>(serving) < core.quorum()) return core.too_few_drives(change.placement);
+  const auto in_next = std::ranges::count_if(targets, &Target::in_next);
+  if (static_cast<size_t>(serving) < core.quorum() ||
+      static_cast<size_t>(in_next) < commit->next_quorum_) {
+    return core.too_few_drives(change.placement);
+  }
   const size_t weight = change.weight();
   if (weight > drive::kChangeBytesMax) return Error(Code::kTooLarge, "too much in one commit");
   const size_t uncounted = change.uncounted_weight();
@@ -94,6 +104,7 @@ void PendingCommit::ended(size_t drive_tag, const Status& status) noexcept {
   target->space_hold.release();
   if (!target->awaited) return;
   if (status.ok() && target->serving) ++flushed_;
+  if (status.ok() && target->in_next) ++flushed_in_next_;
   if (--left_ == 0) finish();
 }
 
@@ -106,7 +117,7 @@ void PendingCommit::overdue() noexcept {
 
 void PendingCommit::finish() {
   // A drive that failed has gone out of service by now, so every drive in service has flushed.
-  const bool succeeded = flushed_ >= core_.quorum();
+  const bool succeeded = flushed_ >= core_.quorum() && flushed_in_next_ >= next_quorum_;
   core_.order.ended(change_);
   if (succeeded && !change_.drops.empty()) {
     core_.pins.dropped(DroppedBlobs{.placement = change_.placement, .blobs = change_.drops});

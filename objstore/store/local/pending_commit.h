@@ -34,6 +34,7 @@ class PendingCommit final : public drive::PendingChange {
     size_t instance;
     bool serving;                // counts for the quorum
     bool awaited;                // the outcome waits for it
+    bool in_next = false;        // counts for the quorum of the members after a move
     io::SpaceHold space_hold{};  // until the change has ended there
   };
   void choose_targets(const View& view);
@@ -48,7 +49,10 @@ class PendingCommit final : public drive::PendingChange {
   Outcome& outcome_;                      // the waiter's; valid until it is set
   std::atomic<bool> outcome_set_{false};  // or is being set now
   std::vector<Target> targets_;           // fixed before the first drive gets the change
+  // While a move ends, either list of members may be the one that remains: both need a quorum.
+  size_t next_quorum_ = 0;
   std::atomic<size_t> flushed_{0};
+  std::atomic<size_t> flushed_in_next_{0};
   std::atomic<size_t> left_{0};
   std::atomic<size_t> left_to_flush_{0};  // Durability::kRelaxed
 };

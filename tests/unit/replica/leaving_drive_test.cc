@@ -85,5 +85,45 @@ TEST(LeavingDrive, stays_if_a_drive_that_was_to_take_its_data_is_lost_during_the
   EXPECT_EQ(set.served(), before);
 }
 
+TEST(LeavingDrive, acknowledges_nothing_alone_while_the_new_members_are_stored) {
+  SingleCopyStore set(1);
+  ASSERT_TRUE(set.fixture.store().replace_drive("/d0", {set.disks[1], "/d1"}).ok());
+  const fault::FaultRule held{.operation = fault::Operation::kRename,
+                              .path_contains = "identity",
+                              .effect = fault::Effect::kDelay,
+                              .times = 1,
+                              .delay = fault::kMaxDelay};
+  ASSERT_TRUE(set.faulty[0].set_plan({.rules = {held}}).ok());
+  auto moved = std::async(std::launch::async, [&] { return set.fixture.resync(); });
+  while (set.faulty[0].rule_hits().front() == 0) {
+    ASSERT_NE(moved.wait_for(std::chrono::milliseconds(1)), std::future_status::ready);
+  }
+
+  set.fail_log_writes(1, 0);
+  set.put("as the new drive fails");
+  set.put("after it has failed");
+  for (fault::FaultyFileSystem& disk : set.faulty) disk.clear_plan();
+  (void)moved.get();
+
+  set.fixture.stop();
+  set.fixture.disks().push_back(set.disks[1]);
+  ASSERT_TRUE(set.fixture.start().ok());
+  EXPECT_EQ(set.served(), set.keys.size());
+}
+
+TEST(LeavingDrive, takes_writes_alone_if_the_new_drive_fails_before_the_move_ends) {
+  for (uint64_t skip = 0; skip < 100; ++skip) {
+    SCOPED_TRACE(skip);
+    SingleCopyStore set(1);
+    ASSERT_TRUE(set.fixture.store().replace_drive("/d0", {set.disks[1], "/d1"}).ok());
+    set.fail_log_writes(1, skip);
+    (void)set.fixture.resync();
+    if (set.fixture.store().status().drives.front().path == "/d1") return;
+    EXPECT_TRUE(set.put("later"));
+    EXPECT_EQ(set.served(), set.keys.size());
+  }
+  FAIL() << "the move never ended";
+}
+
 }  // namespace
 }  // namespace strata::store::local

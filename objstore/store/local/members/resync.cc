@@ -268,15 +268,26 @@ Result<bool> Resync::check_move(uint64_t& bytes) {
                "a drive lacks something that was to be copied to it; the move compares all again");
 }
 
-Status Resync::switch_members() {
+// Afterwards the drives of `next` have every change that succeeded, and every one that will.
+Status Resync::count_next() {
   const std::vector<size_t> instances = gaining();
   auto counted = std::make_unique<View>(core_.view());
   counted->next_counted = true;
   TRY(pass_barrier(core_, std::move(counted)));
-  const View& before = core_.view();
   for (const size_t instance : instances) {
-    TRY(complete(instance, before.current.assignment_of(instance) == nullptr));
+    TRY(complete(instance, core_.view().current.assignment_of(instance) == nullptr));
   }
+  return {};
+}
+
+Status Resync::switch_members() {
+  const View& uncounted = core_.view();
+  if (Status counted = count_next(); !counted.ok()) {
+    // Commits must not depend on a drive for which the move now waits.
+    core_.order.locked([&] { core_.set_view(std::make_unique<View>(uncounted)); });
+    return counted;
+  }
+  const View& before = core_.view();
   auto after = std::make_unique<View>(View{.layout = before.layout + 1,
                                            .current = *before.next,
                                            .next = std::nullopt,

@@ -87,6 +87,7 @@ class Resync final : public worker::Worker {
   [[nodiscard]] std::vector<size_t> gaining() const;
   // One step of the check; true when it agrees that the joins are complete.
   [[nodiscard]] Result<bool> check_move(uint64_t& bytes) REQUIRES(members_mutex_);
+  [[nodiscard]] Status count_next() REQUIRES(members_mutex_);
   [[nodiscard]] Status switch_members() REQUIRES(members_mutex_);
   void close_left() REQUIRES(members_mutex_);
 
