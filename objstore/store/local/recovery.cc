@@ -68,7 +68,8 @@ class Recovery {
   [[nodiscard]] Status by_comparison(size_t target);
   [[nodiscard]] Status compare_table(size_t target, size_t source, Table table,
                                      Reconciler& reconciler);
-  void write_markers(uint64_t start);
+  void write_marker(size_t member, uint64_t start);
+  [[nodiscard]] Status complete_epoch(uint64_t epoch);
 
   Members& members_;
   const Placement& placement_;
@@ -402,16 +403,26 @@ void Recovery::bring_up_all(uint64_t furthest) {
   }
 }
 
-void Recovery::write_markers(uint64_t start) {
+// A failure takes the drive out, which check_quorum() then counts.
+void Recovery::write_marker(size_t member, uint64_t start) {
   const LogRecord marker{
       .sequence = start, .agreed = start, .placement = 0, .marker = true, .rows = {}, .blobs = {}};
+  drive::Batch batch = drive(member).index().batch();
+  batch.put(Table::kLog, drive::encode_log_key(start),
+            drive::encode_log(drive(member).seed(), marker));
+  (void)drive(member).write_now(batch);
+}
+
+// A start that failed may have left its marker on a single drive. Enough drives must have that
+// epoch before any gets the next, or that drive could outrank a later start that is made without
+// it.
+Status Recovery::complete_epoch(uint64_t epoch) {
+  if (placement_.replicas() == 1) return {};  // positions are not compared
   for (size_t i = 0; i < log_state_.size(); ++i) {
-    if (!usable(i)) continue;
-    drive::Batch batch = drive(i).index().batch();
-    batch.put(Table::kLog, drive::encode_log_key(start),
-              drive::encode_log(drive(i).seed(), marker));
-    (void)drive(i).write_now(batch);  // a failure takes the drive out; counted below
+    if (!usable(i) || log_state_[i].filling) continue;
+    if (epoch_of(last_log_key(drive(i))) < epoch) write_marker(i, epoch_start(epoch));
   }
+  return check_quorum();
 }
 
 Result<Recovered> Recovery::run() {
@@ -436,8 +447,11 @@ Result<Recovered> Recovery::run() {
     TRY_ASSIGN(const drive::DriveRecords::Position position, coming.drive->records().position());
     furthest = std::max(furthest, position.sequence);
   }
+  TRY(complete_epoch(epoch_of(furthest)));
   const uint64_t start = epoch_start(epoch_of(furthest) + 1);
-  write_markers(start);
+  for (size_t i = 0; i < log_state_.size(); ++i) {
+    if (usable(i)) write_marker(i, start);
+  }
   TRY(check_quorum());
   Recovered recovered{.start = start, .joining = {}, .damaged = 0};
   for (const LogState& log_state : log_state_) recovered.joining.push_back(log_state.filling);
