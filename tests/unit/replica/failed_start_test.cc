@@ -44,5 +44,22 @@ TEST(FailedStart, does_not_put_a_stale_drive_ahead_of_those_that_served_without_
   FAIL() << "no start succeeded";
 }
 
+// Such as the file that a file manager leaves in each folder that it shows.
+TEST(FailedStart, is_not_caused_by_a_foreign_file_among_the_blob_folders) {
+  io::MemoryFileSystem disk;
+  tests::ReplicaFixture fixture({&disk}, 1);
+  ASSERT_TRUE(fixture.start().ok());
+  const std::string content = tests::random_text(1, 200'000);
+  const auto blob = fixture.put_blob("key", content);
+  ASSERT_TRUE(blob.ok());
+  fixture.stop();
+  ASSERT_TRUE(io::write_file_atomic(disk, "/d0/blobs/.DS_Store", {}).ok());
+
+  const Status started = fixture.start();
+  ASSERT_TRUE(started.ok()) << started.error().to_string();
+  EXPECT_EQ(fixture.read_blob("key", *blob).value(), content);
+  EXPECT_TRUE(disk.info("/d0/blobs/.DS_Store").ok());
+}
+
 }  // namespace
 }  // namespace strata::store::local

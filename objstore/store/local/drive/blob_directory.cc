@@ -7,6 +7,14 @@
 
 namespace strata::drive {
 
+namespace {
+
+bool is_blob_folder_name(std::string_view name) {
+  return name.size() == 2 && name.find_first_not_of("0123456789abcdef") == std::string_view::npos;
+}
+
+}  // namespace
+
 std::string BlobDirectory::blob_path(const Id128& id) const {
   const std::string hex = id.to_hex();
   return fmt::format("{}/{}/{}/{}", folder_.path(), kBlobsFolder, hex.substr(kBlobFolderDigitAt),
@@ -111,6 +119,7 @@ Status BlobDirectory::sweep(const DriveRecords& records) {
   TRY_ASSIGN(const std::vector<std::string> folders, folder_.files().list(blobs));
   uint64_t removed = 0;
   for (const std::string& folder : folders) {
+    if (!is_blob_folder_name(folder)) continue;  // not ours
     const std::string folder_path = io::join_path(blobs, folder);
     TRY_ASSIGN(const std::vector<std::string> names, folder_.files().list(folder_path));
     for (const std::string& name : names) {
