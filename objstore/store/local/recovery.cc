@@ -68,8 +68,10 @@ class Recovery {
   [[nodiscard]] Status by_comparison(size_t target);
   [[nodiscard]] Status compare_table(size_t target, size_t source, Table table,
                                      Reconciler& reconciler);
-  void write_marker(size_t member, uint64_t start);
+  void write_marker(size_t member, uint64_t sequence, uint64_t agreed);
   [[nodiscard]] Status complete_epoch(uint64_t epoch);
+  [[nodiscard]] bool some_may_return() const;
+  [[nodiscard]] Result<uint64_t> begin_epoch(uint64_t epoch);
 
   Members& members_;
   const Placement& placement_;
@@ -404,11 +406,15 @@ void Recovery::bring_up_all(uint64_t furthest) {
 }
 
 // A failure takes the drive out, which check_quorum() then counts.
-void Recovery::write_marker(size_t member, uint64_t start) {
-  const LogRecord marker{
-      .sequence = start, .agreed = start, .placement = 0, .marker = true, .rows = {}, .blobs = {}};
+void Recovery::write_marker(size_t member, uint64_t sequence, uint64_t agreed) {
+  const LogRecord marker{.sequence = sequence,
+                         .agreed = agreed,
+                         .placement = 0,
+                         .marker = true,
+                         .rows = {},
+                         .blobs = {}};
   drive::Batch batch = drive(member).index().batch();
-  batch.put(Table::kLog, drive::encode_log_key(start),
+  batch.put(Table::kLog, drive::encode_log_key(sequence),
             drive::encode_log(drive(member).seed(), marker));
   (void)drive(member).write_now(batch);
 }
@@ -420,9 +426,36 @@ Status Recovery::complete_epoch(uint64_t epoch) {
   if (placement_.replicas() == 1) return {};  // positions are not compared
   for (size_t i = 0; i < log_state_.size(); ++i) {
     if (!usable(i) || log_state_[i].filling) continue;
-    if (epoch_of(last_log_key(drive(i))) < epoch) write_marker(i, epoch_start(epoch));
+    if (epoch_of(last_log_key(drive(i))) >= epoch) continue;
+    write_marker(i, epoch_start(epoch), log_state_[i].agreed);
   }
   return check_quorum();
+}
+
+bool Recovery::some_may_return() const {
+  for (size_t i = 0; i < log_state_.size(); ++i) {
+    if (!usable(i) && !members_.all[i].record.is_lost()) return true;
+  }
+  return false;
+}
+
+// Returns the sequence of the last marker. If this start fails, the next may begin the same epoch
+// with a change that only an absent drive has. So while one is absent, a first marker keeps each
+// drive's agreed point, and a second moves it once enough drives have the first.
+Result<uint64_t> Recovery::begin_epoch(uint64_t epoch) {
+  uint64_t start = epoch_start(epoch);
+  if (placement_.replicas() > 1 && some_may_return()) {
+    for (size_t i = 0; i < log_state_.size(); ++i) {
+      if (usable(i)) write_marker(i, start, log_state_[i].agreed);
+    }
+    TRY(check_quorum());
+    ++start;
+  }
+  for (size_t i = 0; i < log_state_.size(); ++i) {
+    if (usable(i)) write_marker(i, start, start);
+  }
+  TRY(check_quorum());
+  return start;
 }
 
 Result<Recovered> Recovery::run() {
@@ -448,11 +481,7 @@ Result<Recovered> Recovery::run() {
     furthest = std::max(furthest, position.sequence);
   }
   TRY(complete_epoch(epoch_of(furthest)));
-  const uint64_t start = epoch_start(epoch_of(furthest) + 1);
-  for (size_t i = 0; i < log_state_.size(); ++i) {
-    if (usable(i)) write_marker(i, start);
-  }
-  TRY(check_quorum());
+  TRY_ASSIGN(const uint64_t start, begin_epoch(epoch_of(furthest) + 1));
   Recovered recovered{.start = start, .joining = {}, .damaged = 0};
   for (const LogState& log_state : log_state_) recovered.joining.push_back(log_state.filling);
   for (const std::string& damage : damage_) recovered.damaged += damage.empty() ? 0 : 1;

@@ -1,6 +1,9 @@
 // What must not keep a store from starting, and what starts that failed must not leave behind.
 #include <gtest/gtest.h>
 
+#include <array>
+#include <functional>
+
 #include "tests/disk/faulty_file_system.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
@@ -43,6 +46,81 @@ TEST(FailedStart, does_not_put_a_stale_drive_ahead_of_those_that_served_without_
   }
   FAIL() << "no start succeeded";
 }
+
+// A change has reached the third drive alone. A start without that drive fails, and one without the
+// first drive serves the change. Which drive is the first is up to the test.
+class AfterAFailedStart : public ::testing::TestWithParam<size_t> {
+ protected:
+  struct Drives {
+    Drives() : fixture({faulty.data(), &faulty[1], &faulty[2]}, 3) {}
+    void fail_log_writes(size_t disk, uint64_t skip) {
+      const fault::FaultRule rule{
+          .operation = fault::Operation::kWrite, .path_contains = ".seg", .skip = skip};
+      EXPECT_TRUE(faulty[disk].set_plan({.rules = {rule}}).ok());
+    }
+    void stop() {
+      fixture.stop();
+      for (fault::FaultyFileSystem& disk : faulty) disk.clear_plan();
+    }
+    bool start_without(size_t away) {
+      for (size_t i = 0; i < faulty.size(); ++i) {
+        fixture.disks()[i] = i == away ? nullptr : &faulty[i];
+      }
+      return fixture.start().ok();
+    }
+    bool serves(const std::string& key) { return fixture.get(key).value().has_value(); }
+
+    std::array<io::MemoryFileSystem, 3> memory;
+    std::array<fault::FaultyFileSystem, 3> faulty{fault::FaultyFileSystem(memory[0]),
+                                                  fault::FaultyFileSystem(memory[1]),
+                                                  fault::FaultyFileSystem(memory[2])};
+    tests::ReplicaFixture fixture;
+  };
+
+  // `bring_back` runs while the store serves without the first drive.
+  void check(const std::function<void(Drives&, size_t)>& bring_back) {
+    const size_t first = GetParam();
+    const size_t second = (first + 1) % 3;
+    const size_t third = (first + 2) % 3;
+    for (uint64_t skip = 0; skip < 20; ++skip) {
+      SCOPED_TRACE(skip);
+      Drives set;
+      ASSERT_TRUE(set.fixture.start().ok());
+      set.fail_log_writes(first, 0);
+      set.fail_log_writes(second, 0);
+      ASSERT_FALSE(set.fixture.put("in doubt", "value").ok());
+      set.stop();
+
+      set.fail_log_writes(second, skip);
+      if (set.start_without(third)) return;
+      set.stop();
+
+      ASSERT_TRUE(set.start_without(first));
+      const bool served = set.serves("in doubt");
+      bring_back(set, first);
+      EXPECT_EQ(set.serves("in doubt"), served);
+    }
+    FAIL() << "no start succeeded";
+  }
+};
+
+TEST_P(AfterAFailedStart, a_drive_that_is_back_at_a_start_agrees_with_the_others) {
+  check([](Drives& set, size_t first) {
+    set.stop();
+    set.fixture.disks()[first] = &set.faulty[first];
+    ASSERT_TRUE(set.fixture.start().ok());
+  });
+}
+
+TEST_P(AfterAFailedStart, a_drive_that_returns_agrees_with_the_others) {
+  check([](Drives& set, size_t first) {
+    const std::string path = "/d" + std::to_string(first);
+    ASSERT_TRUE(set.fixture.store().return_drive({&set.faulty[first], path}).ok());
+    ASSERT_TRUE(set.fixture.resync().ok());
+  });
+}
+
+INSTANTIATE_TEST_SUITE_P(EachDrive, AfterAFailedStart, ::testing::Range<size_t>(0, 3));
 
 // Such as the file that a file manager leaves in each folder that it shows.
 TEST(FailedStart, is_not_caused_by_a_foreign_file_among_the_blob_folders) {
