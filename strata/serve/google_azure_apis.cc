@@ -6,6 +6,7 @@
 #include "objstore/api/azure/azure_protocol.h"
 #include "objstore/api/gcs/gcs_protocol.h"
 #include "objstore/api/gcs/request/authenticator.h"
+#include "objstore/api/s3/request/parsed_request.h"
 
 namespace strata::app {
 namespace {
@@ -77,6 +78,11 @@ Result<GoogleAzureApis> GoogleAzureApis::open(const ServeOptions& options,
   }
   config.session_secret = "sessions of uploads " + credentials.password;
   config.secrets = &deps.random;
+  std::vector<std::string> domains = options.domains;
+  for (std::string& name : domains) name = ascii_lower(name);
+  config.s3_bucket_of_host = [domains](std::string_view host) {
+    return s3::bucket_of_host(host, domains);
+  };
   if (options.gcs) self.gcs = std::make_unique<gcs::GcsProtocol>(deps.objects, std::move(config));
   return self;
 }

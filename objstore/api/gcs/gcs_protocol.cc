@@ -91,6 +91,11 @@ std::string method_of(const http::RequestHead& head) {
   return head.method == "POST" && meant != nullptr ? *meant : head.method;
 }
 
+// Whether the caller has its rights from a signed URL. A local program has them anyway.
+bool acts_by_url(const Identity& identity) {
+  return identity.proof == Identity::Proof::kUrl && !identity.local;
+}
+
 // Other operations ignore the parameter, so it must not affect their authorization.
 Result<std::optional<uint64_t>> generation_acted_on(const OperationInfo& row,
                                                     const gateway::Parameters& query) {
@@ -158,6 +163,7 @@ class GcsProtocol::Handler final : public api::ObjectHandler {
   }
 
   async::Task<Status> authorize() override {
+    if (acts_by_url(identity_)) CO_TRY(co_await check_url_is_unambiguous());
     if (names_bucket() && row_->trait != Trait::kCreatesBucket)
       CO_TRY(co_await find_bucket(names_[0]));
     if (row_->trait != Trait::kNone) co_return Status();
@@ -236,7 +242,38 @@ class GcsProtocol::Handler final : public api::ObjectHandler {
     const std::string name = bucket_of_host(request_.head.headers.get("host"));
     if (name.empty()) co_return;
     const Result<object::BucketInfo> bucket = co_await service_.store.bucket(name);
-    if (bucket.ok()) target = parse_xml_target("/" + name + request_.head.path);
+    if (!bucket.ok()) co_return;
+    target = parse_xml_target("/" + name + request_.head.path);
+    bucket_in_host_ = name;
+  }
+
+  // Whoever holds a signed URL may have chosen the key in it, and chooses the port. So the URL is
+  // refused if its signer may have meant a key in another bucket.
+  async::Task<Status> check_url_is_unambiguous() {
+    const std::string_view host = request_.head.headers.get("host");
+    if (identity_.version_2 && !bucket_in_host_.empty()) {
+      co_return Error(Code::kPermissionDenied, code::kForbidden,
+                      "A URL of this scheme does not sign the host: name the bucket in the path.");
+    }
+    std::vector<std::string> meant;
+    if (identity_.as_for_s3 && protocol_.s3_bucket_of_host_)
+      meant.push_back(protocol_.s3_bucket_of_host_(host));
+    if (surface_ != Surface::kXml) {
+      meant.push_back(bucket_of_host(host));
+      const Result<Target> as_key = parse_xml_target(request_.head.path);
+      if (as_key.ok() && !as_key->segments.empty()) meant.push_back(as_key->segments.front());
+    }
+    for (const std::string& name : meant) {
+      if (name.empty() || name == bucket_in_host_) continue;
+      const Result<object::BucketInfo> bucket = co_await service_.store.bucket(name);
+      if (bucket.ok()) {
+        co_return Error(Code::kPermissionDenied, code::kForbidden,
+                        "The URL may have been signed for a key in the bucket " + name + ".");
+      }
+      const Code why = bucket.error().code;
+      if (why != Code::kNotFound && why != Code::kInvalidArgument) co_return bucket.error();
+    }
+    co_return Status();
   }
 
   // Google accepts customer keys only over TLS. A local connection counts as equally safe.
@@ -367,6 +404,7 @@ class GcsProtocol::Handler final : public api::ObjectHandler {
   GcsProtocol& protocol_;
   Service& service_;
   Surface surface_ = Surface::kJson;
+  std::string bucket_in_host_;  // empty: the host names the server
   gateway::Parameters query_;
   const OperationInfo* row_ = nullptr;  // null: a preflight or a batch
   std::array<std::string, 4> names_;    // see Route
@@ -380,7 +418,8 @@ class GcsProtocol::Handler final : public api::ObjectHandler {
 GcsProtocol::GcsProtocol(api::Service service, Config config)
     : authenticator_(service.directory, service.clock, std::move(config.clients)),
       service_{std::move(service), config.secrets,
-               UploadSessions(std::move(config.session_secret))} {}
+               UploadSessions(std::move(config.session_secret))},
+      s3_bucket_of_host_(std::move(config.s3_bucket_of_host)) {}
 
 std::unique_ptr<gateway::Handler> GcsProtocol::begin(gateway::Request& request) {
   return std::make_unique<Handler>(request, *this);

@@ -3,8 +3,10 @@
 // Thread rule: as gateway::Protocol.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include "common/base/random.h"
 #include "common/gateway/protocol.h"
@@ -17,6 +19,8 @@ struct Config {
   AuthenticatorOptions clients{};   // the identity of clients without credentials
   std::string session_secret;       // stable across restarts, so that upload URLs stay valid
   RandomSource* secrets = nullptr;  // for new access keys; outlives the protocol; null: none
+  // The bucket that a Host names on the S3 port; empty if none.
+  std::function<std::string(std::string_view host)> s3_bucket_of_host{};
 };
 
 class GcsProtocol : public gateway::Protocol {
@@ -30,6 +34,7 @@ class GcsProtocol : public gateway::Protocol {
 
   const Authenticator authenticator_;
   Service service_;
+  const decltype(Config::s3_bucket_of_host) s3_bucket_of_host_;
 };
 
 // Returns an authenticator for Google's other APIs. The caller is anonymous if no credentials were

@@ -113,6 +113,7 @@ Result<Identity> Authenticator::identify(const http::RequestHead& head) const {
     TRY(check_signature(head, *claim, owner->secret));
     TRY(expect_body(claim->payload_hash, identity));
     if (claim->in_url) identity.proof = Identity::Proof::kUrl;
+    identity.as_for_s3 = claim->scheme->algorithm == sigv4::kAlgorithm;
     identity.signed_at = codec::parse_iso8601_basic(claim->date);
     identity.caller = owner->caller;
     return identity;

@@ -40,6 +40,7 @@ struct Identity {
   // Where the credentials were sent, for policy conditions.
   enum class Proof { kHeader, kUrl, kForm } proof = Proof::kHeader;
   bool version_2 = false;
+  bool as_for_s3 = false;                 // by AWS4-HMAC-SHA256, which the S3 port takes too
   std::optional<io::WallTime> signed_at;  // of a URL
 };
 
