@@ -7,6 +7,7 @@
 
 #include "common/base/codec/http_date.h"
 #include "common/base/digest/checksum.h"
+#include "common/base/strings.h"
 #include "objstore/api/azure/request/errors.h"
 
 namespace strata::azure {
@@ -130,6 +131,9 @@ Result<SasToken> parse_sas(const gateway::Parameters& query) {
   if (sas.kind == SasToken::Kind::kAccount && (sas.types.empty() || !query.has("ss"))) {
     return malformed("sr");
   }
+  // Older versions do not sign "sr", so a blob's signature would pass for a directory's.
+  if (query.get("sv") < kWithResource && !is_one_of(sas.resource, {"", "b", "c"}))
+    return malformed("sr");
   if (const std::string* start = query.find("st"); start != nullptr && !start->empty()) {
     sas.start = parse_sas_time(*start);
     if (!sas.start) return malformed("st");
