@@ -184,8 +184,13 @@ async::Task<Status> create_again(const Call& call, const object::BucketSettings&
     }
     if (states_ownership && !same(BucketSetting::kOwnership)) return exists;
     TRY_ASSIGN(const BucketRules now, call.service.rules->rules_of(bucket));
-    if (stated.find(BucketSetting::kAcl) != nullptr && !now.access->acls_count()) return exists;
-    return {};
+    const std::string* const list = stated.find(BucketSetting::kAcl);
+    if (list == nullptr) return {};
+    if (!now.access->acls_count()) return exists;
+    // So far the ACL was judged for a new bucket, without this one's policy and block.
+    TRY(api::require_of(requester_of(call), {now, "s3:PutBucketAcl"}, nullptr));
+    TRY_ASSIGN(const access::Acl asked, access::decode_acl(*list));
+    return check_acl_allowed(*now.access, asked, call.service.directory.canonical_id(now.owner));
   };
   std::optional<std::string> acl;
   if (const std::string* list = stated.find(BucketSetting::kAcl)) acl = *list;
