@@ -37,7 +37,16 @@ inline constexpr std::string_view kValidationError = "ValidationError";
 using Parameters = gateway::Form;
 
 // Which parameter names the operation's target.
-enum class Target : uint8_t { kAccount, kUser, kUserOrCaller, kGroup, kRole, kPolicy, kRoleArn };
+enum class Target : uint8_t {
+  kAccount,
+  kUser,
+  kUserOrCaller,
+  kGroup,
+  kRole,
+  kPolicy,
+  kNewPolicy,
+  kRoleArn
+};
 
 struct ApiCall {
   const Parameters& parameters;

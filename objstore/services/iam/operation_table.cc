@@ -81,7 +81,7 @@ constexpr QueryOperation kOperations[] = {
     {{"DetachRolePolicy", kFreeWrite}, Target::kRole, on_identity<detach_policy>, kNoResult},
     {{"ListAttachedRolePolicies", kFreeList}, Target::kRole, on_identity<list_attached_policies>},
     {{"ListEntitiesForPolicy", kFreeList}, Target::kPolicy, list_entities_for_policy},
-    {{"CreatePolicy", kFreeWrite}, Target::kAccount, create_policy},
+    {{"CreatePolicy", kFreeWrite}, Target::kNewPolicy, create_policy},
     {{"GetPolicy", kFreeGet}, Target::kPolicy, get_policy},
     {{"ListPolicies", kFreeList}, Target::kAccount, list_policies},
     {{"DeletePolicy", kDeletes}, Target::kPolicy, delete_policy, kNoResult},
@@ -167,12 +167,32 @@ std::string resource_of(const QueryOperation& operation, const access::Caller& c
     }
     case Target::kPolicy:
       return std::string(parameters.text("PolicyArn"));
+    case Target::kNewPolicy:
+      return arn_of(caller, "policy", nullptr, parameters, parameters.text("PolicyName"));
     case Target::kRoleArn:
       return std::string(parameters.text("RoleArn"));
     case Target::kAccount:
       break;
   }
   return "*";
+}
+
+std::optional<std::string> renamed_resource_of(const QueryOperation& operation,
+                                               const access::Caller& caller,
+                                               const Parameters& parameters, const State& state) {
+  const bool of_user = operation.run == update_user;
+  const Identity* existing = nullptr;
+  if (of_user) existing = state.user(caller.account, parameters.text("UserName"));
+  if (operation.run == update_group)
+    existing = state.group(caller.account, parameters.text("GroupName"));
+  if (existing == nullptr) return std::nullopt;
+  const std::string_view name = parameters.text(of_user ? "NewUserName" : "NewGroupName");
+  Identity renamed;
+  renamed.name = name.empty() ? existing->name : std::string(name);
+  const auto path = parameters.find("NewPath");
+  renamed.path = path == parameters.end() ? existing->path : path->second;
+  if (renamed.path.empty()) renamed.path = "/";
+  return arn_of(caller, of_user ? "user" : "group", &renamed, parameters, {});
 }
 
 const Tags* tags_of_resource(const QueryOperation& operation, const access::Caller& caller,

@@ -1,6 +1,7 @@
 // The table of IAM and STS operations, with each one's function and target resource.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -29,6 +30,13 @@ struct QueryOperation : gateway::Operation {
 // The ARN to authorize against; "*" if there is no specific resource.
 [[nodiscard]] std::string resource_of(const QueryOperation& operation, const access::Caller& caller,
                                       const Parameters& parameters, const State& state);
+
+// The ARN that UpdateUser or UpdateGroup gives its target, which must be authorized too; nullopt
+// for other operations and for a target that does not exist.
+[[nodiscard]] std::optional<std::string> renamed_resource_of(const QueryOperation& operation,
+                                                             const access::Caller& caller,
+                                                             const Parameters& parameters,
+                                                             const State& state);
 
 // The target's tags, for policy conditions; null if it cannot have any.
 [[nodiscard]] const Tags* tags_of_resource(const QueryOperation& operation,

@@ -43,15 +43,18 @@ Status check_allowed(const QueryOperation& operation, const access::Caller& call
   }
   // The operations of STS check policies themselves, if at all.
   if (operation.service == QueryService::kSts) return {};
-  const std::string resource = resource_of(operation, caller, parameters, state);
   const Tags* const tags = tags_of_resource(operation, caller, parameters, state);
   const CallContext context(*caller.principal, request_info, parameters, tags);
   const std::string action = operation.api().action_of(operation);
-  const access::Decision decision = access::authorize_own(caller, action, resource, context);
-  if (decision.allowed) return {};
-  return Error(Code::kPermissionDenied, code::kAccessDenied,
-               "User: " + caller.principal->arn + " is not authorized to perform: " + action +
-                   " on resource: " + resource);
+  const auto check = [&](const std::string& arn) -> Status {
+    if (access::authorize_own(caller, action, arn, context).allowed) return {};
+    return Error(Code::kPermissionDenied, code::kAccessDenied,
+                 "User: " + caller.principal->arn + " is not authorized to perform: " + action +
+                     " on resource: " + arn);
+  };
+  TRY(check(resource_of(operation, caller, parameters, state)));
+  const auto renamed = renamed_resource_of(operation, caller, parameters, state);
+  return renamed ? check(*renamed) : Status();
 }
 
 // Rejects unsupported parameters. Ignoring them would grant more rights than the caller intended.
