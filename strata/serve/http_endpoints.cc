@@ -122,6 +122,7 @@ void HttpEndpoints::add_test_api() {
       .testing = options_.testing,
       .disposable = testing_.is_set(),
       .moto_probes = options_.like == Like::kMoto,
+      .behind_proxy = options_.behind_proxy(),
       .local = {.anywhere = options_.weak_credentials_anywhere, .domains = std::move(own_names)},
       .bucket_domains = options_.domains,
       .authenticate = services_.objects->s3().authenticate_for("s3", false),

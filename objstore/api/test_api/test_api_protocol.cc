@@ -130,6 +130,11 @@ class EndpointHandler final : public gateway::Handler {
     why_signed_ = config_.testing ? api::why_not_local(config_.local, head)
                                   : "Sign this request with the owner's key (curl --aws-sigv4 "
                                     "aws:amz:us-east-1:s3), or start the server with --testing.";
+    if (why_signed_.empty() && config_.behind_proxy && !config_.local.anywhere) {
+      why_signed_ =
+          "With --public-url or --trusted-proxy, no request counts as local. Sign this one with "
+          "the owner's key, or start the server with --weak-credentials anywhere.";
+    }
     const bool reaches_data =
         is_at_or_below(route_, "/v1/volumes") || is_at_or_below(route_, "/v1/snapshots");
     if (why_signed_.empty() && reaches_data && !config_.disposable) {

@@ -21,6 +21,7 @@ struct Config {
   bool testing = false;        // serve other emulators' paths; local programs need no key
   bool disposable = false;     // the data was only ever used for testing
   bool moto_probes = false;    // answer the requests with which suites wait for moto
+  bool behind_proxy = false;   // so a request from this machine may be anybody's
   api::LocalPrograms local{};  // its key is not used
   std::vector<std::string> bucket_domains{};  // BUCKET.DOMAIN addresses a bucket
   gateway::Authenticate authenticate{};
