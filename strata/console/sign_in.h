@@ -21,9 +21,8 @@ namespace strata::app {
 
 using sessions::SignedIn;
 
-// Whether the key may administer the server. Must not block.
-using AdminCheck =
-    std::function<bool(const std::string& access_key, const http::RequestHead& head)>;
+// Whether a session with these keys may administer the server. Must not block.
+using AdminCheck = std::function<bool(const sigv4::Keys& keys, const http::RequestHead& head)>;
 
 class SignIn {
  public:
@@ -40,7 +39,7 @@ class SignIn {
   [[nodiscard]] async::Task<Result<std::shared_ptr<const SignedIn>>> who(
       const http::RequestHead& request);
   [[nodiscard]] bool is_administrator(const SignedIn& who, const http::RequestHead& head) const {
-    return administers_(who.keys.access_key, head);
+    return administers_(who.keys, head);
   }
   // The request outlives the task.
   [[nodiscard]] gateway::ResponseTask handle(const gateway::Request& request);

@@ -3,6 +3,7 @@
 
 #include "common/auth/access/authorize.h"
 #include "common/auth/access/global_context.h"
+#include "common/base/digest/checksum.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "common/gateway/protocol.h"
@@ -122,10 +123,11 @@ void add_explain_access_route(gateway::Router& router, const AccessDeps& deps,
   router.add(routes::kExplainAccess, std::bind_front(explain, deps, std::cref(operations)));
 }
 
-bool may_administer(const AccessDeps& deps, const std::string& access_key,
+bool may_administer(const AccessDeps& deps, const std::string& access_key, std::string_view secret,
                     const http::RequestHead& head) {
   const std::shared_ptr<const access::Credential> credential = deps.directory.find(access_key);
   if (!credential || credential->caller.account != deps.directory.owner_account()) return false;
+  if (!digest::equal_constant_time(credential->secret, secret)) return false;
   access::RequestInfo info = gateway::request_info_of(head);
   info.now_ms = deps.clock.wall_now().time_since_epoch().count();
   if (credential->expires_ms != 0 && credential->expires_ms <= info.now_ms) return false;

@@ -40,9 +40,10 @@ inline constexpr const char* kAdministerAction = "strata:Administer";
 
 // Whether the key may administer the server: it must be a key of the account that the server's own
 // keys belong to, whose policies allow kAdministerAction under the conditions of this request.
-// False for a key that is unknown or switched off. Does not block.
+// False for a key that is unknown or switched off, or that has another secret by now. Does not
+// block.
 [[nodiscard]] bool may_administer(const AccessDeps& deps, const std::string& access_key,
-                                  const http::RequestHead& head);
+                                  std::string_view secret, const http::RequestHead& head);
 
 void add_account_routes(gateway::Router& router, const AccessDeps& deps);
 void add_explain_access_route(gateway::Router& router, const AccessDeps& deps,

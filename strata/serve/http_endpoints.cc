@@ -179,9 +179,12 @@ Status HttpEndpoints::open_admin(const AccessDeps& access) {
     info.insecure = options_.console == ConsoleUse::kInsecure;
     // If unknown keys count as the owner's, they may administer too.
     const bool any_key = any_key_is_owner(options_, runtime_.credentials);
-    auto administers = [this, access, any_key](const std::string& key, const auto& head) {
-      const bool for_owner = any_key && access.directory.find(key) == nullptr;
-      return may_administer(access, for_owner ? runtime_.credentials.user : key, head);
+    auto administers = [this, access, any_key](const auto& keys, const auto& head) {
+      const Credentials& owner = runtime_.credentials;
+      const bool for_owner = any_key && (keys.access_key == owner.user ||
+                                         access.directory.find(keys.access_key) == nullptr);
+      return for_owner ? may_administer(access, owner.user, owner.password, head)
+                       : may_administer(access, keys.access_key, keys.secret, head);
     };
     comparison_ = std::make_unique<Comparison>(runtime_.files, runtime_.clock,
                                                io::join_path(options_.data, "compare"));

@@ -31,8 +31,8 @@ class Console : public s3::S3Fixture {
     console_ = std::make_unique<ConsoleApi>(
         ConsoleDeps{others_, *dialect_, control_, requests_, clock_, random_, pool_, comparison_,
                     images_, files_, folder_.path(),
-                    [this](const std::string& key, const http::RequestHead& /*head*/) {
-                      return administers_ && key == s3::kKey;
+                    [this](const sigv4::Keys& keys, const http::RequestHead& /*head*/) {
+                      return administers_ && keys.access_key == s3::kKey;
                     },
                     [](const std::string& volume) -> Result<std::unique_ptr<io::File>> {
                       return Error(Code::kNotFound, volume);
