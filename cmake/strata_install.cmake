@@ -23,7 +23,8 @@ install(FILES ${CMAKE_BINARY_DIR}/completion.fish RENAME strata.fish
   DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)
 # Laid out as in the source, so that the links between the pages and to the pictures work.
 install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DOCDIR})
-install(FILES README.md CHANGELOG.md ARCHITECTURE.md CONTRIBUTING.md LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(FILES README.md CHANGELOG.md ARCHITECTURE.md CONTRIBUTING.md SECURITY.md LICENSE
+  DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(FILES deploy/README.md DESTINATION ${CMAKE_INSTALL_DOCDIR}/deploy)
 install(FILES deploy/python/README.md DESTINATION ${CMAKE_INSTALL_DOCDIR}/deploy/python)
 install(DIRECTORY bench DESTINATION ${CMAKE_INSTALL_DATADIR}/strata PATTERN "__pycache__" EXCLUDE)
