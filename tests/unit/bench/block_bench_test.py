@@ -13,6 +13,7 @@ import unittest
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT))
 
+from bench.beside.fallen import fallen_rows  # noqa: E402
 from bench.block import fio, rows, rows_guest, rows_snapshot, rows_volume, rows_wires, servers  # noqa: E402
 from bench.common import nbd_wire  # noqa: E402
 from bench.common.processes import BenchError  # noqa: E402
@@ -68,6 +69,14 @@ class Rows(unittest.TestCase):
     def test_names_are_unique(self):
         names = rows.NAMES + rows_wires.NAMES + rows_guest.NAMES + rows_snapshot.NAMES + rows_volume.NAMES
         self.assertEqual(len(set(names)), len(names))
+
+    def test_a_row_has_fallen_only_if_it_misses_its_target_and_loses_every_pair(self):
+        def row(name, ok, *ours):
+            return {"name": name, "ok": ok, "reached": 0.9, "ours": [{"value": value} for value in ours],
+                    "other": [{"value": 100}] * len(ours)}
+
+        self.assertEqual(fallen_rows([row("noisy", False, 80, 90, 101), row("close", True, 97, 98, 99),
+                                      row("slow", False, 80, 90, 99)]), ["slow has fallen to 0.90 (0.80 to 0.99)"])
 
     def test_what_the_load_of_a_guest_says_is_read(self):
         said = {"rate": 5.0, "requests": 9, "latency_us_p50": 1.0, "latency_us_p99": 2.0}

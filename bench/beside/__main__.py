@@ -1,0 +1,44 @@
+"""`./dev bench beside`: runs the rows beside-* of the object and block benchmarks against a released commit's program,
+and fails if one has fallen by more than its noise."""
+
+import argparse
+import pathlib
+import subprocess
+import sys
+
+from bench.beside.fallen import fallen_rows
+from bench.block import rows_beside
+from bench.common.documents import parse_json
+from bench.object import rows_pairs
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+ROWS = {"object": rows_pairs.BESIDE_NAMES, "block": rows_beside.NAMES}
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="./dev bench beside", description=__doc__,
+                                     epilog="About 20 minutes on an idle machine, and a build the first time.")
+    parser.add_argument("commit", help="it is built into build/released")
+    parser.add_argument("--only", choices=list(ROWS), help="one of the two benchmarks")
+    parser.add_argument("--runs", default="5", help="interleaved runs of a row (default %(default)s)")
+    parser.add_argument("--seconds", default="2", help="of a measurement (default %(default)s)")
+    given = parser.parse_args()
+    built = subprocess.run([ROOT / "tools/build_released.sh", given.commit], stdout=subprocess.PIPE, text=True)
+    if built.returncode != 0:
+        return built.returncode
+    rows = []
+    for bench in [given.only] if given.only else ROWS:
+        out = ROOT / "build/bench-beside" / bench
+        run = subprocess.run([sys.executable, "-m", "bench." + bench, "--beside", built.stdout.strip(), "--out", out,
+                              "--rows", ",".join(ROWS[bench]), "--runs", given.runs, "--seconds", given.seconds,
+                              "--patience", "2"], cwd=ROOT)
+        if run.returncode != 0:
+            return run.returncode
+        rows += parse_json((out / "report.json").read_text())["rows"]
+    fallen = fallen_rows(rows)
+    print(*fallen, f"{len(rows) - len(fallen)} passed, {len(fallen)} failed", sep="\n")
+    return 1 if fallen else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
