@@ -21,6 +21,7 @@ released=()
 all=0
 quick=(--leave-out tests/long_tests.toml)
 packages=0
+released_pools=0
 # Long tests run when they are asked for: those with a Ceph cluster, and those in machines of their own.
 long=(-LE 'ceph_long|guest')
 while [ $# -gt 0 ]; do
@@ -75,6 +76,7 @@ while [ $# -gt 0 ]; do
     --new-seeds) export STRATA_TEST_NEW_SEEDS=1 ;;
     --all) all=1; long=(); export STRATA_TEST_NEW_SEEDS=1 ;;
     --ceph) long=(-L ceph); fuzz_seconds=0 ;;
+    --released-pools) released_pools=1 ;;
     --guests) long=(-L guest) ;;
     --packages) packages=1 ;;
     --sanitizers) exec tools/test_sanitizers.sh "${@:2}" ;;
@@ -88,6 +90,7 @@ usage: ./dev test [--asan | --tsan] [--full | --all] [--new-seeds] [--label LABE
        ./dev test [--asan | --tsan] --scarce [SECONDS]
        ./dev test [--asan | --tsan] --power-cuts [STATES]
        ./dev test [--asan | --tsan] --ceph
+       ./dev test [--asan | --tsan] --released-pools
        ./dev test [--asan | --tsan] --guests
        ./dev test [--asan | --tsan] --released [COMMIT [FILE...]]
        ./dev test --sanitizers [asan] [tsan]
@@ -110,6 +113,8 @@ usage: ./dev test [--asan | --tsan] [--full | --all] [--new-seeds] [--label LABE
   crash states (or STATES), unsafe ones must fail within 20; as root, about ten minutes
   --ceph starts Ceph clusters on loopback, several servers on each, and kills both; and runs the client tests
   against two servers behind haproxy; about half an hour
+  --released-pools builds each released commit that ran on Ceph, has it fill a pool, and uses that pool with today's
+  program; about a quarter of an hour the first time
   --guests starts virtual machines that use volumes over ublk, vhost-user and the kernel's NBD client; about
   ten minutes
   --released runs the client tests of each released commit, unedited, against today's program; it needs the
@@ -180,6 +185,10 @@ ensure_venv
 if [ ${#soak[@]} -gt 0 ]; then
   build_preset "$preset" strata
   exec build/venv/bin/python3 -m tests.soak "${soak[@]}"
+fi
+if [ "$released_pools" -gt 0 ]; then
+  build_preset "$preset" strata
+  PYTHONPATH=tests/clients exec build/venv/bin/python3 tests/ceph/released_pools.py
 fi
 if [ ${#released[@]} -gt 0 ]; then
   build_preset "$preset" strata

@@ -127,7 +127,7 @@ def set_up(writer):
     writer.s3.put_bucket_versioning(Bucket="versions", VersioningConfiguration={"Status": "Enabled"})
     writer.server.run_verb("user", "create", "reader", "--policy", "AmazonS3ReadOnlyAccess",
                            "--access-key", READER["access_key"], "--secret-key", READER["secret_key"])
-    writer.server.run_verb("volume", "create", "disk", str(VOLUME_BYTES))
+    writer.server.create_volume("disk", str(VOLUME_BYTES))
     writer.begin_upload("in parts")
     writer.complete_upload()
 

@@ -24,9 +24,8 @@ def image(writes):
     return content
 
 
-@unittest.skipUnless(shutil.which("nbdcopy") and shutil.which("qemu-io"), "nbdcopy or qemu-io is not installed")
-class Folders(unittest.TestCase):
-    """Has a test for each release and way to end it."""
+class WrittenData(unittest.TestCase):
+    """Compares a server with what a released program acknowledged."""
 
     maxDiff = None
 
@@ -82,12 +81,10 @@ class Folders(unittest.TestCase):
         ahead = datetime.datetime.fromisoformat(moment) - datetime.datetime.now(datetime.timezone.utc)
         self.server.run_verb("clock", "advance", f"{int(ahead.total_seconds()) + 3600}s")
 
-    def open_and_use(self, commit, how):
-        folder, webhook = self.enterContext(tempfile.TemporaryDirectory()), self.enterContext(Receiver())
-        subprocess.run(["tar", "-C", folder, "-xJf", ARCHIVES / f"{commit}-{how}.tar.xz"], check=True, timeout=120)
-        self.server = StrataServer(folder=folder, arguments=["--multipart-expiry", "off"])
-        self.written = json.loads((self.server.folder / "written.json").read_text())
-        self.delivered = set()
+    def check_and_use(self, server, written, commit):
+        """The server is not started yet."""
+        self.server, self.written, self.delivered = server, written, set()
+        webhook = self.enterContext(Receiver())
         has_queues = commit not in WITHOUT_QUEUES
         if has_queues:
             self.server.arguments += ["--testing", "--webhook", "hook=" + webhook.url]
@@ -116,6 +113,17 @@ class Folders(unittest.TestCase):
             end()
             self.server.start()
             check_all()
+
+
+@unittest.skipUnless(shutil.which("nbdcopy") and shutil.which("qemu-io"), "nbdcopy or qemu-io is not installed")
+class Folders(WrittenData):
+    """Has a test for each release and way to end it."""
+
+    def open_and_use(self, commit, how):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        subprocess.run(["tar", "-C", folder, "-xJf", ARCHIVES / f"{commit}-{how}.tar.xz"], check=True, timeout=120)
+        server = StrataServer(folder=folder, arguments=["--multipart-expiry", "off"])
+        self.check_and_use(server, json.loads((server.folder / "written.json").read_text()), commit)
 
 
 for release in RELEASES:

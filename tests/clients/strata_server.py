@@ -118,7 +118,7 @@ class StrataServer:
 
     def create_volume(self, name, size):
         """By the command line, where all servers of the store have it."""
-        place = ["--on", "ceph"] if "cluster" in self.status()["store"] else []
+        place = ["--on", "ceph"] if "cluster" in self.status().get("store", {}) else []
         self.run_verb("volume", "create", name, size, *place)
 
     def metric(self, name, **labels):
