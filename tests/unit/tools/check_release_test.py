@@ -1,0 +1,112 @@
+"""./dev check-release, with small parts in a repository of the test's own."""
+
+import os
+import pathlib
+import signal
+import subprocess
+import sys
+import tempfile
+import unittest
+
+ROOT = pathlib.Path(__file__).resolve().parents[3]
+COMMAND = [sys.executable, "-m", "tools.check_release"]
+
+
+class CheckRelease(unittest.TestCase):
+    def setUp(self):
+        self.top = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.environment = {**os.environ, "PYTHONPATH": str(ROOT)}
+        self.git("init", "-q")
+        (self.top / "build").mkdir()
+        self.commit({".gitignore": "build\n", "main.cc": "", "docs/page": "", "tests/one": ""})
+
+    def git(self, *arguments):
+        return subprocess.check_output(["git", "-c", "user.name=test", "-c", "user.email=test@example.com", *arguments],
+                                       cwd=self.top, text=True)
+
+    def commit(self, files):
+        for name, text in files.items():
+            (self.top / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.top / name).write_text(text)
+        self.git("add", ".")
+        self.git("commit", "-qm", "change")
+        return self.git("rev-parse", "HEAD")[:8]
+
+    def parts(self, **parts):
+        """Each is a command and further lines of TOML."""
+        text = 'outside_the_program = ["docs", "tests", "tools"]\n'
+        for name, (command, *more) in parts.items():
+            text += "\n".join(["[[part]]", f'name = "{name}"', f"command = 'echo {name} >>build/ran; {command}'",
+                               "minutes = 5", *more, ""])
+        return self.commit({"tools/check_release/parts.toml": text})
+
+    def check(self, *arguments):
+        """The exit status, the parts that ran, and each part's commit and result."""
+        (self.top / "build/ran").write_text("")
+        run = subprocess.run([*COMMAND, *arguments], cwd=self.top, env=self.environment, capture_output=True, text=True,
+                             timeout=60)
+        rows = [[cell.strip() for cell in line.split("|")] for line in run.stdout.splitlines() if line.startswith("|")]
+        return run.returncode, (self.top / "build/ran").read_text().split(), {row[1]: row[2:4] for row in rows[2:]}
+
+    def test_a_second_run_repeats_only_what_failed(self):
+        commit = self.parts(bad=["test -e build/mended"], good=['echo "3 passed, 0 failed"'])
+        self.assertEqual(self.check(), (1, ["bad", "good"], {"bad": [commit, "failed"],
+                                                             "good": [commit, "passed: 3 passed, 0 failed"]}))
+        self.assertEqual(self.check("good")[:2], (0, []))
+        (self.top / "build/mended").touch()
+        self.assertEqual(self.check("--table")[:2], (1, []))
+        self.assertEqual(self.check()[:2], (0, ["bad"]))
+        self.assertEqual(self.check("--again", "good")[:2], (0, ["good"]))
+
+    def test_a_change_outdates_the_parts_that_cover_it(self):
+        first = self.parts(plain=["true"], tested=["true", 'covers = ["tests"]'])
+        self.check()
+        self.commit({"docs/page": "new"})
+        self.assertEqual(self.check()[:2], (0, []))
+        second = self.commit({"tests/one": "new"})
+        self.assertEqual(self.check("--table")[2]["tested"], [first, "outdated (passed)"])
+        self.assertEqual(self.check(), (0, ["tested"], {"plain": [first, "passed"], "tested": [second, "passed"]}))
+        self.commit({"main.cc": "new"})
+        self.assertEqual(self.check()[:2], (0, ["plain", "tested"]))
+        self.parts(plain=["true; true"], tested=["true", 'covers = ["tests"]'])
+        self.assertEqual(self.check()[:2], (0, ["plain"]))
+
+    def test_files_that_are_in_no_commit_get_no_result(self):
+        self.parts(plain=["true"], editing=["echo x >main.cc"])
+        (self.top / "new.cc").touch()
+        self.assertEqual(self.check()[:2], (1, []))
+        (self.top / "new.cc").unlink()
+        self.assertEqual(self.check("editing")[:2], (1, ["editing"]))
+        self.git("checkout", "main.cc")
+        self.assertEqual(self.check("--table")[2]["editing"][1], "its files changed while it ran")
+
+    def test_what_was_not_tried_is_no_pass(self):
+        skipping = 'echo "1 passed, 0 failed, 2 skipped"'
+        self.parts(lacking=["true", 'needs = ["no-such-program"]'], strict=[skipping, "skips_fail = true"],
+                   lenient=[skipping], miscounted=['echo "1 passed, 1 failed"'])
+        self.assertEqual(self.check("--minutes", "4")[:2], (1, []))
+        results = {name: result.split(":")[0] for name, (_, result) in self.check()[2].items()}
+        self.assertEqual(results, {"lacking": "cannot run", "strict": "failed", "lenient": "passed",
+                                   "miscounted": "failed"})
+        self.assertEqual(self.check("nothing")[:2], (2, []))
+
+    def test_an_interrupted_part_is_ended_and_runs_again(self):
+        self.parts(first=["true"], long=["test -e build/quick || exec tail -f /dev/null 3>build/pipe"])
+        os.mkfifo(self.top / "build/pipe")
+        with subprocess.Popen(COMMAND, cwd=self.top, env=self.environment, stdout=subprocess.DEVNULL) as run:
+            with open(self.top / "build/pipe") as pipe:
+                run.send_signal(signal.SIGTERM)
+                self.assertEqual(pipe.read(), "")
+            self.assertEqual(run.wait(60), 130)
+        (self.top / "build/quick").touch()
+        self.assertEqual(self.check()[:2], (0, ["long"]))
+
+    def test_the_projects_own_parts_cover_files_that_exist(self):
+        sys.path.insert(0, str(ROOT))
+        from tools.check_release.parts import read_parts
+        for part in read_parts(ROOT / "tools/check_release/parts.toml").values():
+            self.assertEqual([path for path in part.covers if not (ROOT / path).exists()], [], part.name)
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)

@@ -1,0 +1,1 @@
+"""./dev check-release: every check that a release needs."""

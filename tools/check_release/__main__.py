@@ -1,0 +1,79 @@
+"""Runs the checks of a release that have not passed since their files last changed, and prints a table of all.
+The exit status is 0 when every chosen part has passed."""
+
+import argparse
+import pathlib
+import signal
+import sys
+import time
+
+from tools.check_release.parts import Part, git, read_parts
+from tools.check_release.results import PASSED, Results
+from tools.check_release.running import run_part
+
+FOLDER = pathlib.Path("build/check-release")
+PARTS = pathlib.Path("tools/check_release/parts.toml")
+INTERRUPTED = 130
+
+
+def options(parts: dict[str, Part]) -> argparse.Namespace:
+    width = max(map(len, parts))
+    listing = "\n".join(f"  {part.name:{width}} {part.minutes:3g}  {part.command}" for part in parts.values())
+    parser = argparse.ArgumentParser(prog="./dev check-release", description=__doc__,
+                                     epilog="parts, with their minutes on two cores:\n" + listing,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("names", nargs="*", metavar="PART", help="only these parts")
+    parser.add_argument("--table", action="store_true", help="run nothing")
+    parser.add_argument("--again", action="store_true", help="also run the parts that have passed")
+    parser.add_argument("--minutes", type=float, default=float("inf"), metavar="N",
+                        help="begin no part that would usually end more than N minutes from now")
+    parser.add_argument("--results", type=pathlib.Path, default=FOLDER / "results.json", metavar="FILE",
+                        help="where the results are kept (default %(default)s)")
+    given = parser.parse_args()
+    if unknown := [name for name in given.names if name not in parts]:
+        parser.error(f"there is no part {', '.join(unknown)}; --help lists them")
+    return given
+
+
+def run_parts(parts: list[Part], results: Results, given: argparse.Namespace) -> None:
+    began = time.monotonic()
+    for part in parts:
+        if part.missing() or (results.state(part) == PASSED and not given.again):
+            continue
+        if (time.monotonic() - began) / 60 + part.minutes > given.minutes:
+            continue
+        commit = git("rev-parse", "HEAD")
+        if commit is None or part.changed_since(commit):
+            print(f"{part.name}: not begun: a result belongs to a commit, so commit your changes first", flush=True)
+            continue
+        log = FOLDER / f"{part.name}.log"
+        print(f"{part.name}: about {part.minutes:g} min; the output goes to {log}", flush=True)
+        result = run_part(part, commit, log)
+        results.record(part, result)
+        print(f"{part.name}: {result.state}", flush=True)
+
+
+def main() -> int:
+    parts = read_parts(PARTS)
+    given = options(parts)
+    chosen = [parts[name] for name in given.names or parts]
+    try:
+        results = Results(given.results)
+    except (OSError, ValueError, TypeError, AttributeError) as error:
+        sys.exit(f"{given.results} holds no results: {error}")
+    # A part has a session of its own, so these signals do not reach it.
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, signal.default_int_handler)
+    status = 0
+    try:
+        if not given.table:
+            run_parts(chosen, results, given)
+    except KeyboardInterrupt:
+        print("Interrupted. The same command goes on with this part.")
+        status = INTERRUPTED
+    print(results.table(parts.values()))
+    return status or int(any(results.state(part) != PASSED for part in chosen))
+
+
+if __name__ == "__main__":
+    sys.exit(main())
