@@ -1,8 +1,10 @@
 """A real Ceph cluster for one test: one monitor, three drives in memory or in sparse files, on loopback."""
 
+import contextlib
 import os
 import pathlib
 import shutil
+import signal
 import socket
 import subprocess
 import tempfile
@@ -56,6 +58,18 @@ class CephCluster:
     def kill(self, daemon):
         """SIGKILL: "osd.1"."""
         self._run("kill", daemon)
+
+    @contextlib.contextmanager
+    def drives_stopped(self):
+        """No drive answers meanwhile."""
+        pids = [int(file.read_text()) for file in pathlib.Path(self.folder).glob("run/osd.*.pid")]
+        try:
+            for pid in pids:
+                os.kill(pid, signal.SIGSTOP)
+            yield
+        finally:
+            for pid in pids:
+                os.kill(pid, signal.SIGCONT)
 
     def ceph(self, *arguments):
         """The output of the command `ceph`."""

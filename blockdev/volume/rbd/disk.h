@@ -15,6 +15,7 @@
 #include <memory>
 
 #include "blockdev/volume/cluster_volumes.h"
+#include "blockdev/volume/rbd/data_objects.h"
 #include "blockdev/volume/rbd/deferred_writes.h"
 #include "blockdev/volume/rbd/extent_scanner.h"
 #include "blockdev/volume/rbd/image.h"
@@ -57,6 +58,8 @@ class RbdDisk final : public volume::ClusterDisk {
   }
   [[nodiscard]] DeferredWrites& deferred_writes() noexcept { return deferred_writes_; }
   [[nodiscard]] ObjectLengths& lengths() noexcept { return lengths_; }
+  // Only for a disk that has a cache.
+  [[nodiscard]] DataObjects& data_objects() noexcept { return *data_objects_; }
   [[nodiscard]] bool has_cache() const noexcept { return has_cache_; }
   // librbd reports a cached write that failed to one flush only. After that every change and flush
   // fails with -EIO until the disk is opened again.
@@ -77,6 +80,7 @@ class RbdDisk final : public volume::ClusterDisk {
   std::atomic<uint64_t> size_;
   std::atomic<bool> flush_failed_{false};
   std::unique_ptr<WriterLock> lock_;  // null: a snapshot
+  std::unique_ptr<DataObjects> data_objects_;
   ObjectLengths lengths_;
   ExtentScanner extents_;
   DeferredWrites deferred_writes_;

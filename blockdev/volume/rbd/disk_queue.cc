@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <optional>
 #include <span>
 #include <thread>
 #include <utility>
@@ -21,7 +22,7 @@ using device::Op;
 constexpr int kPastTheCache = LIBRADOS_OP_FLAG_FADVISE_FUA;
 
 // DeviceState::step
-enum Step : uint8_t { kLast, kFlushFollows, kFlushing, kAwaitsLock };
+enum Step : uint8_t { kLast, kFlushFollows, kFlushing, kSubmitAgain };
 
 }  // namespace
 
@@ -68,11 +69,36 @@ void DiskQueue::submit(IoRequest& request) noexcept {
   listen();
   if (request.op == Op::kBlockStatus) return disk_.extents().submit(request);
   if (deferred && !reads) {
-    request.state.step = kAwaitsLock;
+    request.state.step = kSubmitAgain;
     return disk_.deferred_writes().hold(request);
   }
+  if (request.op == Op::kWrite && !request.fua && query_length(request)) return;
   if (request.fua && disk_.has_cache()) request.state.step = kFlushFollows;
   start(request, request.op == Op::kFlush);
+}
+
+bool DiskQueue::query_length(IoRequest& request) noexcept {
+  if (!disk_.has_cache() || disk_.lengths().cover(request.offset, request.buffer.size()))
+    return false;
+  const std::optional<uint64_t> object = disk_.lengths().begin_query(request.offset);
+  if (!object) return false;
+  request.state.step = kSubmitAgain;
+  request.state.first = *object;
+  if (disk_.data_objects().query_length(*object, request.state.piece, &length_known, &request))
+    return true;
+  request.state.step = kLast;
+  return false;
+}
+
+// After a failure the length stays unknown, and the write gets its own result from the cluster.
+void DiskQueue::length_known(rados_completion_t completion, void* argument) noexcept {
+  auto& request = *static_cast<IoRequest*>(argument);
+  RbdDisk& disk = static_cast<DiskQueue*>(request.state.queue)->disk_;
+  const ceph::RadosFunctions& api = disk.data_objects().api();
+  const bool known = api.aio_get_return_value(completion) >= 0;
+  api.aio_release(completion);
+  disk.lengths().end_query(request.state.first, known ? request.state.piece : 0);
+  served(request, 0);
 }
 
 void DiskQueue::start(IoRequest& request, bool flush) noexcept {
@@ -160,7 +186,7 @@ void DiskQueue::take_served() noexcept {
       continue;
     }
     --in_flight_;
-    if (request.state.step == kAwaitsLock && request.state.error == 0) {
+    if (request.state.step == kSubmitAgain && request.state.error == 0) {
       submit(request);
       continue;
     }

@@ -36,6 +36,9 @@ class DiskQueue final : public device::BlockQueue {
   };
   DiskQueue(RbdDisk& disk, ring::Ring& ring, UniqueFd event_fd);
   static void done(rbd_completion_t completion, void* request) noexcept;
+  static void length_known(rados_completion_t completion, void* request) noexcept;
+  // Whether the write now waits for its object's length, after which it is submitted again.
+  [[nodiscard]] bool query_length(device::IoRequest& request) noexcept;
   void start(device::IoRequest& request, bool flush) noexcept;
   void listen() noexcept;
   void take_served() noexcept;

@@ -30,6 +30,7 @@ struct RadosFunctions {
   CEPH_FUNCTION(rados, buffer_free);
 
   CEPH_FUNCTION(rados, ioctx_create);
+  CEPH_FUNCTION(rados, ioctx_create2);
   CEPH_FUNCTION(rados, ioctx_destroy);
   CEPH_FUNCTION(rados, ioctx_set_namespace);
   CEPH_FUNCTION(rados, set_pool_full_try);
@@ -38,6 +39,7 @@ struct RadosFunctions {
   CEPH_FUNCTION(rados, aio_create_completion2);
   CEPH_FUNCTION(rados, aio_release);
   CEPH_FUNCTION(rados, aio_get_return_value);
+  CEPH_FUNCTION(rados, aio_stat);
 
   CEPH_FUNCTION(rados, create_write_op);
   CEPH_FUNCTION(rados, release_write_op);

@@ -30,6 +30,29 @@ TEST(ObjectLengths, end_where_a_trim_begins) {
   EXPECT_TRUE(lengths.cover(8 * kMiB, 4 * kMiB));
 }
 
+TEST(ObjectLengths, are_asked_for_once_while_one_server_writes) {
+  ObjectLengths lengths(64 * kMiB);
+  EXPECT_EQ(lengths.begin_query(9 * kMiB), 2U);
+  EXPECT_EQ(lengths.begin_query(8 * kMiB), std::nullopt);
+  lengths.end_query(2, 3 * kMiB);
+  EXPECT_TRUE(lengths.cover(8 * kMiB, 3 * kMiB));
+  EXPECT_FALSE(lengths.cover(11 * kMiB, 512));
+  EXPECT_EQ(lengths.begin_query(11 * kMiB), std::nullopt);
+  lengths.forget();
+  EXPECT_EQ(lengths.begin_query(11 * kMiB), 2U);
+  lengths.end_query(2, 8 * kMiB);
+  EXPECT_FALSE(lengths.cover(12 * kMiB, 512));
+}
+
+TEST(ObjectLengths, are_not_learned_from_a_query_that_may_have_passed_a_trim) {
+  ObjectLengths lengths(64 * kMiB);
+  EXPECT_EQ(lengths.begin_query(0), 0U);
+  lengths.cut(kMiB, 7 * kMiB);
+  lengths.end_query(0, 4 * kMiB);
+  EXPECT_FALSE(lengths.cover(kMiB, 512));
+  EXPECT_EQ(lengths.begin_query(4 * kMiB), std::nullopt);
+}
+
 TEST(ObjectLengths, of_one_object_say_nothing_of_another_however_large_the_image) {
   ObjectLengths lengths(64 * kMiB);
   for (uint64_t offset = uint64_t{1} << 44U; offset >= 4 * kMiB; offset /= 2) {
