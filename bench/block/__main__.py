@@ -9,7 +9,7 @@ from bench.common import command, report
 BENCH = command.Bench(
     words=report.Words(
         schema="strata-bench-block-1", command="./dev bench block",
-        title="The block half beside other NBD servers",
+        title="Volumes beside other NBD servers",
         conditions="All servers serve a file of the same size on that disk to fio's nbd engine over a "
                    "Unix socket; `against` is the best of the peers named in the row. CPU is processor "
                    "time per request in microseconds."),

@@ -19,7 +19,7 @@ def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         prog="./dev bench ceph", description="Objects beside radosgw and `rados bench`, volumes beside librbd, all on "
         "one new cluster of three drives on loopback. Ratios of neighbouring runs, processor time an operation.")
-    parser.add_argument("--only", choices=("objects", "volumes"), help="one half")
+    parser.add_argument("--only", choices=("objects", "volumes"), help="only these rows")
     parser.add_argument("--runs", type=int, default=3, help="of each side, by turns")
     parser.add_argument("--seconds", type=int, default=5, help="of a run")
     parser.add_argument("--store", choices=("bluestore", "memstore"), default="bluestore",

@@ -11,10 +11,10 @@ from bench.object.setting import OPTIONS, ObjectSetting
 BENCH = command.Bench(
     words=report.Words(
         schema="strata-bench-object-1", command="./dev bench object",
-        title="The object half beside the machine",
+        title="The object server beside the machine",
         conditions="The three drives are folders of that one disk. CPU is processor time per operation "
                    "(a request, or a key of LIST) in microseconds."),
-    description="Measures the object half beside what the machine itself can do: ratios within one "
+    description="Measures the object server beside what the machine itself can do: ratios within one "
                 "run, medians of interleaved runs, processor time per operation.",
     epilog="All rows together take about half an hour; a row alone some two minutes, those of stored "
            "keys ten.",
