@@ -42,6 +42,11 @@ def aws(server, service):
                         aws_secret_access_key=SECRET_KEY)
 
 
+def on_ceph(server):
+    """Such a server's clock cannot be moved, and it has no `verify`."""
+    return "cluster" in server.status().get("store", {})
+
+
 def write_volume(server, volume, offset, size, byte):
     subprocess.run(["qemu-io", "-f", "raw", "-c", f"write -q -P {byte} {offset} {size}", "-c", "flush",
                     server.nbd_uri(volume)], check=True, timeout=120)
@@ -156,7 +161,7 @@ def fill(server, webhook, end, has_queues):
     if has_queues:
         server.arguments += ["--testing", "--webhook", "hook=" + webhook]
     server.start()
-    if has_queues:
+    if has_queues and not on_ceph(server):
         server.run_verb("clock", "advance", AHEAD)
     set_up(Writer(server, written))
     for turn in ("first", "second"):

@@ -10,7 +10,7 @@ import unittest
 
 from botocore.exceptions import ClientError
 
-from released_data import ARCHIVES, ENDS, READER, VOLUME_BYTES, WITHOUT_QUEUES, Writer, aws, body
+from released_data import ARCHIVES, ENDS, READER, VOLUME_BYTES, WITHOUT_QUEUES, Writer, aws, body, on_ceph
 from strata_server import StrataServer
 from webhook_receiver import Receiver
 
@@ -52,7 +52,8 @@ class WrittenData(unittest.TestCase):
         self.assertEqual([one["Name"] for one in s3.list_buckets()["Buckets"]], sorted(self.written["buckets"]))
         for bucket, keys in self.written["buckets"].items():
             self.check_bucket(s3, bucket, keys)
-            self.server.run_verb("verify", bucket)
+            if not on_ceph(self.server):
+                self.server.run_verb("verify", bucket)
         self.assertEqual([one["UploadId"] for one in s3.list_multipart_uploads(Bucket="plain").get("Uploads", [])],
                          [one["upload"]["UploadId"] for one in self.written["uploads"]])
         reader = self.server.boto3(**READER)
@@ -90,7 +91,7 @@ class WrittenData(unittest.TestCase):
             self.server.arguments += ["--testing", "--webhook", "hook=" + webhook.url]
         self.addCleanup(self.server.stop)
         self.server.start()
-        if has_queues:
+        if has_queues and not on_ceph(self.server):
             self.move_clock_to(self.written["now"])
 
         def check_all():
