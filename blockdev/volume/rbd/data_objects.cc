@@ -7,17 +7,17 @@
 
 namespace strata::rbd {
 
-Result<std::unique_ptr<DataObjects>> DataObjects::open(Image& image) {
+std::unique_ptr<DataObjects> DataObjects::open(Image& image) {
   constexpr size_t kPrefixBytesMax = 256;
   const ceph::Pool& pool = image.connection().pool();
   std::array<char, kPrefixBytesMax> prefix{};
-  int result = image.api().get_block_name_prefix(image.handle(), prefix.data(), prefix.size());
+  const int64_t pool_id = image.api().get_data_pool_id(image.handle());
   rados_ioctx_t data_pool = nullptr;
-  if (result >= 0) {
-    result = pool.api().ioctx_create2(pool.cluster().handle(),
-                                      image.api().get_data_pool_id(image.handle()), &data_pool);
+  if (pool_id < 0 ||
+      image.api().get_block_name_prefix(image.handle(), prefix.data(), prefix.size()) < 0 ||
+      pool.api().ioctx_create2(pool.cluster().handle(), pool_id, &data_pool) < 0) {
+    return nullptr;
   }
-  if (result < 0) return image.connection().error(result, "opening an image's data pool");
   return std::unique_ptr<DataObjects>(new DataObjects(pool.api(), data_pool, prefix.data()));
 }
 

@@ -13,8 +13,8 @@ namespace strata::rbd {
 
 class DataObjects {
  public:
-  // The image must outlive the result.
-  [[nodiscard]] static Result<std::unique_ptr<DataObjects>> open(Image& image);
+  // Null if they cannot be reached. The image must outlive the result.
+  [[nodiscard]] static std::unique_ptr<DataObjects> open(Image& image);
   ~DataObjects();
   DataObjects(const DataObjects&) = delete;
   DataObjects& operator=(const DataObjects&) = delete;

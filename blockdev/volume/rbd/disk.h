@@ -58,8 +58,8 @@ class RbdDisk final : public volume::ClusterDisk {
   }
   [[nodiscard]] DeferredWrites& deferred_writes() noexcept { return deferred_writes_; }
   [[nodiscard]] ObjectLengths& lengths() noexcept { return lengths_; }
-  // Only for a disk that has a cache.
-  [[nodiscard]] DataObjects& data_objects() noexcept { return *data_objects_; }
+  // Null: there is no cache, or lengths cannot be asked for.
+  [[nodiscard]] DataObjects* data_objects() noexcept { return data_objects_.get(); }
   [[nodiscard]] bool has_cache() const noexcept { return has_cache_; }
   // librbd reports a cached write that failed to one flush only. After that every change and flush
   // fails with -EIO until the disk is opened again.

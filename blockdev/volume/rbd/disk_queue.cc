@@ -78,14 +78,14 @@ void DiskQueue::submit(IoRequest& request) noexcept {
 }
 
 bool DiskQueue::query_length(IoRequest& request) noexcept {
-  if (!disk_.has_cache() || disk_.lengths().cover(request.offset, request.buffer.size()))
+  DataObjects* const objects = disk_.data_objects();
+  if (objects == nullptr || disk_.lengths().cover(request.offset, request.buffer.size()))
     return false;
   const std::optional<uint64_t> object = disk_.lengths().begin_query(request.offset);
   if (!object) return false;
   request.state.step = kSubmitAgain;
   request.state.first = *object;
-  if (disk_.data_objects().query_length(*object, request.state.piece, &length_known, &request))
-    return true;
+  if (objects->query_length(*object, request.state.piece, &length_known, &request)) return true;
   request.state.step = kLast;
   return false;
 }
@@ -94,7 +94,7 @@ bool DiskQueue::query_length(IoRequest& request) noexcept {
 void DiskQueue::length_known(rados_completion_t completion, void* argument) noexcept {
   auto& request = *static_cast<IoRequest*>(argument);
   RbdDisk& disk = static_cast<DiskQueue*>(request.state.queue)->disk_;
-  const ceph::RadosFunctions& api = disk.data_objects().api();
+  const ceph::RadosFunctions& api = disk.data_objects()->api();
   const bool known = api.aio_get_return_value(completion) >= 0;
   api.aio_release(completion);
   disk.lengths().end_query(request.state.first, known ? request.state.piece : 0);
