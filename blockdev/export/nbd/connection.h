@@ -35,6 +35,7 @@
 
 #include "blockdev/device/export_table.h"
 #include "blockdev/export/nbd/buffer_pool.h"
+#include "blockdev/export/nbd/busy_poll.h"
 #include "blockdev/export/nbd/foreign_client.h"
 #include "blockdev/export/nbd/instruments.h"
 #include "blockdev/export/nbd/negotiation.h"
@@ -81,6 +82,7 @@ struct ConnectionContext {
   ExportBytes& export_bytes;
   AsyncLeases& async_leases;
   GreetingDelay& greeting_delay;
+  BusyPoll& busy_poll;
 };
 
 class Connection {
@@ -306,6 +308,7 @@ class Connection {
   uint32_t refusals_ = 0;     // logged
   uint64_t buffer_bytes_ = 0;
   uint32_t in_device_ = 0;
+  uint32_t slots_taken_ = 0;
 };
 
 }  // namespace strata::nbd

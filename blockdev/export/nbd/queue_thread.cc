@@ -99,7 +99,8 @@ void QueueThread::run() {
   while (!stopped()) {
     // Memory released elsewhere in the process does not wake this thread, so poll.
     const SteadyTime retry_at = priority_id_ != 0 ? now_ + kBufferPollInterval : SteadyTime::max();
-    const Status turn = ring_->run_once(Deadline::at(std::min(next_due_, retry_at)));
+    const SteadyTime until = busy_poll_.polls(now_) ? now_ : std::min(next_due_, retry_at);
+    const Status turn = ring_->run_once(Deadline::at(until));
     CHECK(turn.ok(), turn.ok() ? std::string() : turn.error().message);
     now_ = std::chrono::steady_clock::now();
     if (inbox_pending_.exchange(false, std::memory_order_acquire)) take_inbox();
@@ -163,7 +164,8 @@ void QueueThread::take_inbox() {
                                     shared_.uses,
                                     export_bytes_,
                                     shared_.async_leases,
-                                    shared_.greeting_delay};
+                                    shared_.greeting_delay,
+                                    busy_poll_};
     auto connection =
         std::make_unique<Connection>(context, std::move(arrival), shared_.next_id.fetch_add(1));
     connection->index_ = connections_.size();
@@ -208,6 +210,7 @@ void QueueThread::close_due(SteadyTime now) {
 }
 
 void QueueThread::destroy(Connection& connection) {
+  busy_poll_.requests_ended(connection.slots_taken_);
   const size_t index = connection.index_;
   std::swap(connections_[index], connections_.back());
   connections_[index]->index_ = index;

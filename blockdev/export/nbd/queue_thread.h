@@ -91,6 +91,7 @@ class QueueThread {
   BufferPool buffers_ GUARDED_BY(own_thread_);
   ExportBytes export_bytes_ GUARDED_BY(own_thread_);
   PumpList pumps_ GUARDED_BY(own_thread_);
+  BusyPoll busy_poll_;
   std::vector<std::unique_ptr<Connection>> connections_ GUARDED_BY(own_thread_);
   SteadyTime next_due_ GUARDED_BY(own_thread_) = SteadyTime::max();
   SteadyTime now_ GUARDED_BY(own_thread_){};

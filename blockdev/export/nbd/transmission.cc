@@ -271,6 +271,8 @@ void Connection::give_memory(Slot& slot, std::byte* memory, uint64_t bytes) noex
 Connection::Slot* Connection::take_slot() noexcept {
   Slot* const slot = free_;
   free_ = std::exchange(slot->next, nullptr);
+  ++slots_taken_;
+  context_.busy_poll.request_begun();
   return slot;
 }
 
@@ -284,6 +286,8 @@ void Connection::free_slot(Slot& slot) noexcept {
     context_.buffers.give_back(std::exchange(slot.chunks, nullptr), kChunkMemoryBytes);
   }
   slot.next = std::exchange(free_, &slot);
+  --slots_taken_;
+  context_.busy_poll.requests_ended(1);
 }
 
 }  // namespace strata::nbd
