@@ -91,11 +91,6 @@ std::string method_of(const http::RequestHead& head) {
   return head.method == "POST" && meant != nullptr ? *meant : head.method;
 }
 
-// Whether the caller has its rights from a signed URL. A local program has them anyway.
-bool acts_by_url(const Identity& identity) {
-  return identity.proof == Identity::Proof::kUrl && !identity.local;
-}
-
 // Other operations ignore the parameter, so it must not affect their authorization.
 Result<std::optional<uint64_t>> generation_acted_on(const OperationInfo& row,
                                                     const gateway::Parameters& query) {
@@ -163,7 +158,8 @@ class GcsProtocol::Handler final : public api::ObjectHandler {
   }
 
   async::Task<Status> authorize() override {
-    if (acts_by_url(identity_)) CO_TRY(co_await check_url_is_unambiguous());
+    if (protocol_.authenticator_.relies_on_url(identity_, request_.head))
+      CO_TRY(co_await check_url_is_unambiguous());
     if (names_bucket() && row_->trait != Trait::kCreatesBucket)
       CO_TRY(co_await find_bucket(names_[0]));
     if (row_->trait != Trait::kNone) co_return Status();

@@ -103,6 +103,11 @@ Result<access::Caller> Authenticator::signer_of(const form_upload::FormFields& f
   return sender;
 }
 
+bool Authenticator::relies_on_url(const Identity& identity, const http::RequestHead& head) const {
+  if (identity.proof != Identity::Proof::kUrl) return false;
+  return options_.local.key.empty() || !api::why_not_local(options_.local, head).empty();
+}
+
 Result<Identity> Authenticator::identify(const http::RequestHead& head) const {
   if (head.headers.count("authorization") > 1) return invalid("Two Authorization headers came.");
   Identity identity;

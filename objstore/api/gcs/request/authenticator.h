@@ -53,6 +53,10 @@ class Authenticator {
 
   [[nodiscard]] Result<Identity> identify(const http::RequestHead& head) const;
 
+  // Whether the request has its rights from a signed URL alone. A local program is the owner
+  // without one.
+  [[nodiscard]] bool relies_on_url(const Identity& identity, const http::RequestHead& head) const;
+
   // Returns the signer of a form's policy. If the request's `sender` needs no signature, an
   // unverifiable one is accepted.
   [[nodiscard]] Result<access::Caller> signer_of(const form_upload::FormFields& form_fields,
