@@ -251,6 +251,7 @@ Result<VerifiedRequest> Authenticator::verify_v4(ParsedRequest&& request, Mechan
   const sigv4::PreparedKey key = keys_.get(credential.access_key, owner->secret, credential.scope);
   // The payload's hash is in the canonical request whether or not a URL names its header.
   sigv4::IsIgnored unsigned_in_url = [](std::string_view name) {
+    if (name == "x-amz-account-id") return false;  // it makes a key's path a call of S3 Control
     return name == "x-amz-content-sha256" || is_unknown_header(name);
   };
   if (options_.strict) {
