@@ -75,7 +75,7 @@ Status tag_entity(ApiCall& call, Tags& tags) {
 }
 
 Status untag_entity(ApiCall& call, Tags& tags) {
-  for (const std::string& key : call.parameters.values("TagKeys.member", "", kListItemsMax)) {
+  for (const std::string& key : removed_tag_keys(call.parameters)) {
     const auto found = position_of(tags, key);
     if (found != tags.end()) tags.erase(found);
   }
@@ -87,13 +87,8 @@ Tags requested_tags(const Parameters& parameters) {
   return parameters.tags("Tags.member", kTagsMax + 1);
 }
 
-std::vector<std::string> requested_tag_keys(const Parameters& parameters) {
-  std::vector<std::string> keys;
-  for (auto& [key, value] : requested_tags(parameters)) keys.push_back(key);
-  for (const std::string& key : parameters.values("TagKeys.member", "", kListItemsMax)) {
-    keys.push_back(key);
-  }
-  return keys;
+std::vector<std::string> removed_tag_keys(const Parameters& parameters) {
+  return parameters.values("TagKeys.member", "", kListItemsMax);
 }
 
 Result<Tags> stated_tags(const ApiCall& call) {

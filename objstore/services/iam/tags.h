@@ -18,9 +18,9 @@ inline constexpr size_t kTagValueCharactersMax = 256;
 // kTagsMax.
 [[nodiscard]] Result<Tags> stated_tags(const ApiCall& call);
 
-// The request's tags and tag keys (including TagKeys.member.N), unvalidated, for policy conditions.
+// The request's Tags.member.N and TagKeys.member.N, unvalidated, for policy conditions.
 [[nodiscard]] Tags requested_tags(const Parameters& parameters);
-[[nodiscard]] std::vector<std::string> requested_tag_keys(const Parameters& parameters);
+[[nodiscard]] std::vector<std::string> removed_tag_keys(const Parameters& parameters);
 
 // Merges `more` in; an existing key (ignoring case) gets the new value. May fail with
 // LimitExceeded.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/codec/http_date.h"
+#include "common/base/strings.h"
 #include "common/gateway/protocol.h"
 #include "common/runtime/io/movable_clock.h"
 #include "objstore/api/s3/call/request_headers.h"
@@ -48,12 +49,26 @@ void add_signature_terms(const Call& call, api::ConditionValues& terms) {
   terms.add_url_age(signed_at, io::signer_now(call.service.clock, signed_at));
 }
 
+// Adds only parameters that the operation applies: an ignored one must not satisfy a policy.
+void add_listing_terms(const Call& call, api::ConditionValues& terms) {
+  const auto add = [&](const char* key) { terms.add(key, call.request.query().find(key)); };
+  const std::string_view name = call.operation.name;
+  const bool of_objects = has_word("ListObjects ListObjectsV2 ListObjectVersions", name);
+  if (of_objects) add("max-keys");
+  if (of_objects || name == "ListMultipartUploads") {
+    add("prefix");
+    add("delimiter");
+  } else if (has_word("ListBuckets ListenBucketNotification", name)) {
+    add("prefix");
+  }
+}
+
 api::ConditionValues terms_of(const Call& call) {
   const http::Headers& headers = call.request.headers();
   const Query& query = call.request.query();
   api::ConditionValues terms;
   for (const std::string_view key : kHeaderKeys) terms.add(key, headers.find(key));
-  for (const char* key : {"prefix", "delimiter", "max-keys"}) terms.add(key, query.find(key));
+  add_listing_terms(call, terms);
   terms.add("versionid", query.find("versionId"));
   terms.add("object-lock-legal-hold", headers.find("x-amz-object-lock-legal-hold"));
   terms.add("object-lock-mode", headers.find("x-amz-object-lock-mode"));
