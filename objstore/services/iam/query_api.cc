@@ -7,6 +7,7 @@
 #include "objstore/services/iam/accounts.h"
 #include "objstore/services/iam/call_context.h"
 #include "objstore/services/iam/operation_table.h"
+#include "objstore/services/iam/tags.h"
 
 namespace strata::iam {
 
@@ -29,6 +30,14 @@ access::RequestInfo request_info_of_call(access::RequestInfo request_info, Query
   return request_info;
 }
 
+// The further action of a call that creates an entity with tags; empty for other calls.
+std::string tagging_action_of(const QueryOperation& operation, const Parameters& parameters) {
+  if (requested_tags(parameters).empty()) return {};
+  if (operation.run == create_user) return "iam:TagUser";
+  if (operation.run == create_role) return "iam:TagRole";
+  return operation.run == create_policy ? "iam:TagPolicy" : "";
+}
+
 Status check_allowed(const QueryOperation& operation, const access::Caller& caller,
                      const Parameters& parameters, const State& state,
                      const access::RequestInfo& request_info) {
@@ -45,16 +54,19 @@ Status check_allowed(const QueryOperation& operation, const access::Caller& call
   if (operation.service == QueryService::kSts) return {};
   const Tags* const tags = tags_of_resource(operation, caller, parameters, state);
   const CallContext context(*caller.principal, request_info, parameters, tags);
-  const std::string action = operation.api().action_of(operation);
-  const auto check = [&](const std::string& arn) -> Status {
+  const auto check = [&](const std::string& action, const std::string& arn) -> Status {
     if (access::authorize_own(caller, action, arn, context).allowed) return {};
     return Error(Code::kPermissionDenied, code::kAccessDenied,
                  "User: " + caller.principal->arn + " is not authorized to perform: " + action +
                      " on resource: " + arn);
   };
-  TRY(check(resource_of(operation, caller, parameters, state)));
+  const std::string own = operation.api().action_of(operation);
+  const std::string resource = resource_of(operation, caller, parameters, state);
+  TRY(check(own, resource));
+  const std::string tagging = tagging_action_of(operation, parameters);
+  if (!tagging.empty()) TRY(check(tagging, resource));
   const auto renamed = renamed_resource_of(operation, caller, parameters, state);
-  return renamed ? check(*renamed) : Status();
+  return renamed ? check(own, *renamed) : Status();
 }
 
 // Rejects unsupported parameters. Ignoring them would grant more rights than the caller intended.

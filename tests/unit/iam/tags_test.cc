@@ -98,7 +98,7 @@ TEST_F(TagsTest, are_what_policies_ask_about) {
       "helper",
       R"({"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"iam:*","Resource":"*",)"
       R"("Condition":{"StringEquals":{"iam:ResourceTag/team":"blue"}}},)"
-      R"({"Effect":"Allow","Action":"iam:CreateUser","Resource":"*",)"
+      R"({"Effect":"Allow","Action":["iam:CreateUser","iam:TagUser"],"Resource":"*",)"
       R"("Condition":{"StringEquals":{"aws:RequestTag/team":"${aws:PrincipalTag/team}"},)"
       R"("ForAllValues:StringEquals":{"aws:TagKeys":["team"]}}}]})");
   user("alice");
