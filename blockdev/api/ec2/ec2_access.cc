@@ -106,6 +106,16 @@ Result<std::vector<Ec2Resource>> launch_resources(const Ec2Call& call) {
   return out;
 }
 
+Result<std::vector<Ec2Resource>> instance_volume_resources(const Ec2Call& call) {
+  TRY_ASSIGN(const auto volumes, specified_volumes(call));
+  std::vector<Ec2Resource> out;
+  for (const CloudVolume& one : volumes) {
+    out.push_back(volume_resource(call, one.id));
+    out.back().values["ec2:volumeid"] = one.id;
+  }
+  return out;
+}
+
 Ec2Resource tagged_resource(const Ec2Call& call, const std::string& id) {
   if (id.starts_with(kSnapshotPrefix)) return snapshot_resource(call, id);
   if (id.starts_with(kImagePrefix)) return image_resource(call, id);
@@ -127,6 +137,16 @@ Result<std::vector<Ec2Resource>> resources_of(const Ec2Call& call, Ec2Target tar
       return std::vector{new_resource(call, "volume")};
     case Ec2Target::kNewSnapshot:
       return std::vector{new_resource(call, "snapshot")};
+    case Ec2Target::kMappedSnapshots:
+      for (const std::string& item : call.items("BlockDeviceMapping", ".DeviceName")) {
+        const std::string id = call.text(item + ".Ebs.SnapshotId");
+        if (id.empty()) continue;
+        out.push_back(snapshot_resource(call, id));
+        out.back().values["ec2:snapshotid"] = id;
+      }
+      break;
+    case Ec2Target::kInstanceVolumes:
+      return instance_volume_resources(call);
     case Ec2Target::kInstance:
       for (const char* const name : {"InstanceId", "InstanceSpecification.InstanceId"}) {
         for (const std::string& id : call.list(name)) out.push_back(instance_resource(call, id));
@@ -201,6 +221,17 @@ Status check_ec2_access(const Ec2Call& call, const Ec2Operation& operation) {
     }
   }
   return {};
+}
+
+bool may_delete_snapshot(const Ec2Call& call, const std::string& id) {
+  if (access::is_owner(*call.caller.principal, call.account())) return true;
+  const Ec2Resource snapshot = snapshot_resource(call, id);
+  const ConditionKeys conditions{
+      .tags = &snapshot.tags,
+      .values = {{"ec2:snapshotid", id}, {"ec2:encrypted", snapshot.encrypted ? "true" : "false"}}};
+  return check_cloud_access(call.caller, call.connection, "ec2:DeleteSnapshot", snapshot.arn,
+                            conditions)
+      .ok();
 }
 
 }  // namespace strata::cloud

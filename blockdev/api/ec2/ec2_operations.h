@@ -21,9 +21,11 @@ enum class Ec2Target : uint8_t {
   kNewVolume,   // with the tags that it is to have
   kSnapshot,    // SnapshotId or SourceSnapshotId, if it is there
   kNewSnapshot,
-  kInstance,  // each InstanceId
-  kLaunch,    // the new instance, its image, its volumes and their snapshots
-  kImage,     // ImageId
+  kMappedSnapshots,  // those of BlockDeviceMapping
+  kInstanceVolumes,  // those that InstanceSpecification selects
+  kInstance,         // each InstanceId
+  kLaunch,           // the new instance, its image, its volumes and their snapshots
+  kImage,            // ImageId
   kNewImage,
   kTagged,  // each ResourceId
 };
@@ -33,13 +35,15 @@ struct Ec2Operation : gateway::Operation {
   // The accepted parameters, up to the first dot of their names, separated by spaces. Any other is
   // refused rather than silently ignored.
   std::string_view parameters = {};
-  std::array<Ec2Target, 2> targets = {Ec2Target::kEverything, Ec2Target::kNone};
+  std::array<Ec2Target, 3> targets = {Ec2Target::kEverything};
 };
 
 [[nodiscard]] std::span<const Ec2Operation> ec2_operations() noexcept;
 
 // ec2_access.cc: authorizes the call on the operation's targets.
 [[nodiscard]] Status check_ec2_access(const Ec2Call& call, const Ec2Operation& operation);
+// Whether DeleteSnapshot would be allowed.
+[[nodiscard]] bool may_delete_snapshot(const Ec2Call& call, const std::string& id);
 
 // volume_calls.cc
 [[nodiscard]] Status create_volume(Ec2Call& call);
@@ -55,6 +59,8 @@ struct Ec2Operation : gateway::Operation {
 [[nodiscard]] Status describe_volume_attribute(Ec2Call& call);
 // snapshot_calls.cc
 [[nodiscard]] Status create_snapshot(Ec2Call& call);
+// The volumes that InstanceSpecification selects.
+[[nodiscard]] Result<std::vector<CloudVolume>> specified_volumes(const Ec2Call& call);
 [[nodiscard]] Status create_snapshots(Ec2Call& call);
 [[nodiscard]] Status copy_snapshot(Ec2Call& call);
 [[nodiscard]] Status delete_snapshot(Ec2Call& call);

@@ -110,6 +110,14 @@ bool wants_image(const Ec2Call& call, const CloudImage& image) {
           std::ranges::any_of(shared, [&](const std::string& one) { return names(users, one); }));
 }
 
+// Deletes a snapshot of a deregistered image, unless another image uses it. Returns EC2's code.
+std::string_view delete_associated(const Ec2Call& call, const std::string& snapshot) {
+  if (!may_delete_snapshot(call, snapshot)) return "missing-permissions";
+  const Status removed = call.images.remove_snapshot(call.account(), snapshot);
+  if (removed.ok()) return "success";
+  return removed.error().reason == cloud::kSnapshotInUse ? "skipped" : "internal-error";
+}
+
 }  // namespace
 
 Status register_image(Ec2Call& call) {
@@ -194,12 +202,8 @@ Status deregister_image(Ec2Call& call) {
   if (!snapshots_too) return {};
   call.xml.open("deleteSnapshotResultSet");
   for (const ImageDevice& one : image.info().devices) {
-    // A snapshot that another image uses is not deleted.
-    const Status removed = call.images.remove_snapshot(call.account(), one.snapshot);
-    const bool gone = removed.ok();
-    const bool needed = !gone && removed.error().reason == cloud::kSnapshotInUse;
     call.xml.open("item").element("snapshotId", one.snapshot);
-    call.xml.element("returnCode", gone ? "success" : needed ? "skipped" : "internal-error");
+    call.xml.element("returnCode", delete_associated(call, one.snapshot));
     call.xml.close();
   }
   call.xml.close();

@@ -110,21 +110,27 @@ Status create_snapshot(Ec2Call& call) {
   return {};
 }
 
-Status create_snapshots(Ec2Call& call) {
+Result<std::vector<CloudVolume>> specified_volumes(const Ec2Call& call) {
   TRY_ASSIGN(const std::string instance, call.need("InstanceSpecification.InstanceId"));
   TRY_ASSIGN(const CloudInstance machine, find_instance(call.deps(), call.account(), instance));
+  TRY_ASSIGN(const bool without_root, call.flag("InstanceSpecification.ExcludeBootVolume"));
+  const std::vector<std::string> left_out = call.list("InstanceSpecification.ExcludeDataVolumeId");
+  TRY_ASSIGN(auto all, call.volumes.attached_to(call.account(), machine.id));
+  std::erase_if(all, [&](const CloudVolume& one) {
+    return is_one_of(one.id, left_out) || (without_root && machine.starts_from(one.device()));
+  });
+  return all;
+}
+
+Status create_snapshots(Ec2Call& call) {
+  TRY_ASSIGN(const auto all, specified_volumes(call));
   TRY_ASSIGN(SnapshotSpec spec, snapshot_spec(call));
   const std::string tags_from = call.text("CopyTagsFromSource");
   if (!tags_from.empty() && tags_from != "volume") {
     return invalid_value("copyTagsFromSource", tags_from);
   }
-  TRY_ASSIGN(const bool without_root, call.flag("InstanceSpecification.ExcludeBootVolume"));
-  const std::vector<std::string> left_out = call.list("InstanceSpecification.ExcludeDataVolumeId");
-  TRY_ASSIGN(const auto all, call.volumes.attached_to(call.account(), machine.id));
   std::vector<volume::VolumeInfo> volumes;
   for (const CloudVolume& one : all) {
-    if (is_one_of(one.id, left_out) || (without_root && machine.starts_from(one.device())))
-      continue;
     volumes.push_back(one.info);
     if (tags_from.empty()) continue;
     CloudTags together = one.metadata.tags;
