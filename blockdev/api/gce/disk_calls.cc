@@ -36,7 +36,8 @@ Status add_image(const GceCall& call, const std::string& source, CloudVolumeSpec
   const std::string& project = named.project.empty() ? call.project : named.project;
   TRY_ASSIGN(const CloudImage from, find_google_image(call, project, named.name));
   const ImageDevice& disk = from.info().devices.front();
-  TRY(call.may("snapshot", disk.snapshot));
+  TRY_ASSIGN(const CloudSnapshot data, call.deps.snapshots.find(call.account(), disk.snapshot));
+  TRY(call.may("snapshot", data.id, &data.metadata.tags));
   spec.snapshot = disk.snapshot;
   spec.source_name = global_scope(project) + "/images/" + from.info().name;
   const GoogleDiskType* const type = find_disk_type(spec.type.type);

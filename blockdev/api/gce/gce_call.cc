@@ -29,6 +29,22 @@ const json* member_of(const json& body, const char* name) {
   return found == body.end() || found->is_null() ? nullptr : &*found;
 }
 
+// setLabels replaces all labels, so it is judged as EC2's calls that make the same change.
+Status may_relabel(const GceCall& call, const std::string& arn, const CloudTags& old) {
+  TRY_ASSIGN(CloudTags added, call.labels());
+  CloudTags removed = old;
+  std::erase_if(removed, [&](const auto& tag) { return added.contains(tag.first); });
+  std::erase_if(added, [&](const auto& tag) {
+    const auto found = old.find(tag.first);
+    return found != old.end() && found->second == tag.second;
+  });
+  const auto check = [&](std::string_view action, const CloudTags& changed) {
+    return check_cloud_access(call.caller, call.connection, action, arn, {&old, &changed, {}});
+  };
+  if (removed.empty() || !added.empty()) TRY(check("ec2:CreateTags", added));
+  return removed.empty() ? Status() : check("ec2:DeleteTags", removed);
+}
+
 }  // namespace
 
 std::string gce_time(int64_t time_ms) {
@@ -107,6 +123,7 @@ Status GceCall::may(std::string_view kind, std::string_view id, const CloudTags*
   info.tags = tags;
   info.new_tags = new_tags;
   const std::string arn = kind == "*" ? "*" : cloud_arn(deps.region, account(), kind, id);
+  if (method.action == "ec2:CreateTags" && tags != nullptr) return may_relabel(*this, arn, *tags);
   TRY(check_cloud_access(caller, connection, method.action, arn, info));
   if (new_tags == nullptr || new_tags->empty() || tags != nullptr) return {};
   return check_cloud_access(caller, connection, "ec2:CreateTags", arn, info);

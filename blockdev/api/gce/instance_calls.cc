@@ -96,7 +96,7 @@ GceResult attach_disk(const GceCall& call) {
                        "The disk must be in the project and zone of the instance.");
   }
   TRY_ASSIGN(const GoogleDisk disk, permitted_disk(call, zone, named.name));
-  TRY(call.may("instance", instance.id));
+  TRY(call.may("instance", instance.id, &instance.tags));
   TRY_ASSIGN(const std::string mode, call.text("mode"));
   if (!mode.empty() && mode != "READ_WRITE" && mode != "READ_ONLY") {
     return gce_invalid("resource.mode", mode, "READ_WRITE or READ_ONLY is expected.");
@@ -134,7 +134,7 @@ GceResult detach_disk(const GceCall& call) {
     return gce_invalid("deviceName", device, "No attached disk found with device name.");
   }
   TRY(call.may("volume", found->volume.id, &found->volume.metadata.tags));
-  TRY(call.may("instance", instance.id));
+  TRY(call.may("instance", instance.id, &instance.tags));
   // Google's call has no option for force, and never waits for the machine.
   TRY(call.deps.volumes.detach(call.account(), found->volume.id, true));
   return changed_instance(call, instance);
