@@ -10,10 +10,21 @@ import unittest
 
 from botocore.credentials import Credentials
 from owner_table_test import WithServer, keys_of, policy, succeeds
-from plain_http import AMAZON, GOOGLE, OWNER, Request
+from plain_http import AMAZON, GOOGLE, OWNER, Keys, Request
 
 IAM = "arn:aws:iam::000000000001:"
 ALL = {"Effect": "Allow", "Action": "*", "Resource": "*"}
+
+
+def allow(action, **condition):
+    return {**ALL, "Action": action, **({"Condition": condition} if condition else {})}
+
+
+def in_version_2_url(path, keys):
+    expires = "4102444800"
+    signature = hmac.digest(keys.raw(), f"GET\n\n\n{expires}\n{path}".encode(), "sha1")
+    return Request("GET", path, {"GoogleAccessId": keys.name, "Expires": expires,
+                                 "Signature": base64.b64encode(signature).decode()})
 
 
 class WithUser(WithServer):
@@ -45,6 +56,55 @@ class Iam(WithUser):
         for more, allowed in (({"PolicyName": "boss"}, False), ({"PolicyName": "a", "Path": "/kept/"}, False),
                               ({"PolicyName": "b"}, True)):
             self.assertEqual(succeeds(iam.create_policy, PolicyDocument=policy(ALL), **more), allowed, more)
+
+    def test_tags_at_creation_need_the_permission_to_tag(self):
+        self.serve()
+        iam = self.user_with("iam", allow("iam:Create*"), allow("iam:Tag*", StringEquals={"aws:RequestTag/team": "a"}))
+        trust = policy({"Effect": "Allow", "Action": "sts:AssumeRole", "Principal": {"AWS": "*"}})
+        for call, name, more in ((iam.create_user, "UserName", {}),
+                                 (iam.create_role, "RoleName", {"AssumeRolePolicyDocument": trust}),
+                                 (iam.create_policy, "PolicyName", {"PolicyDocument": policy(ALL)})):
+            with self.subTest(name):
+                self.assertTrue(succeeds(call, **{name: "plain"}, **more))
+                self.assertTrue(succeeds(call, **{name: "a"}, Tags=[{"Key": "team", "Value": "a"}], **more))
+                self.assertFalse(succeeds(call, **{name: "b"}, Tags=[{"Key": "team", "Value": "b"}], **more))
+
+
+class IgnoredParameters(WithUser):
+    """A parameter that a call ignores satisfies no condition."""
+
+    def test_in_iam(self):
+        self.serve()
+        reader = "arn:aws:iam::aws:policy/AmazonS3ReadOnlyAccess"
+        iam = self.user_with("iam", allow("iam:*", ArnEquals={"iam:PolicyARN": reader}),
+                             allow("iam:*", StringEquals={"aws:RequestTag/team": "a"}),
+                             allow("iam:*", **{"ForAnyValue:StringEquals": {"aws:TagKeys": "free"}}),
+                             allow("iam:*", StringEquals={"sts:ExternalId": "x"}))
+        self.assertTrue(succeeds(iam.attach_user_policy, UserName="alice", PolicyArn=reader))
+        self.assertTrue(succeeds(iam.get_policy, PolicyArn=reader))
+        self.assertTrue(succeeds(iam.tag_user, UserName="alice", Tags=[{"Key": "team", "Value": "a"}]))
+        self.assertTrue(succeeds(iam.untag_user, UserName="alice", TagKeys=["free"]))
+        stray = {}
+        iam.meta.events.register("before-call", lambda params, **_: params["body"].update(stray))
+        for stray in ({"PolicyArn": reader}, {"Tags.member.1.Key": "team", "Tags.member.1.Value": "a"},
+                      {"TagKeys.member.1": "free"}, {"ExternalId": "x"}):
+            with self.subTest(stray):
+                self.assertFalse(succeeds(iam.put_user_policy, UserName="alice", PolicyName="more",
+                                          PolicyDocument=policy(allow("s3:*"))))
+
+    def test_in_s3(self):
+        self.serve()
+        self.client("s3").create_bucket(Bucket="photos")
+        self.client("s3").put_object(Bucket="photos", Key="k", Body=b"")
+        s3 = self.user_with("s3", allow("s3:*", StringEquals={"s3:prefix": "home/"}))
+        for call in (s3.list_objects, s3.list_objects_v2, s3.list_object_versions, s3.list_multipart_uploads):
+            self.assertTrue(succeeds(call, Bucket="photos", Prefix="home/"))
+        alice = Keys(self.callers["alice"].access_key, self.callers["alice"].secret_key)
+        for method, path, query in (("GET", "/photos/k", {}), ("GET", "/photos", {"acl": ""}),
+                                    ("DELETE", "/photos/k", {})):
+            with self.subTest(method=method, path=path):
+                request = AMAZON.in_header(Request(method, path, {**query, "prefix": "home/"}), "localhost", alice)
+                self.assertEqual(self.send("s3", request, "localhost").status, 403)
 
 
 class CreatingABucketAgain(WithUser):
@@ -100,11 +160,17 @@ class SignedLinks(WithServer):
                 with self.subTest(scheme=scheme.word, path=path):
                     self.assertEqual(self.follow("gcs", scheme, host, path).status, 403)
 
+    def test_a_key_is_not_taken_for_a_call_of_s3_control(self):
+        self.client("s3").put_bucket_tagging(Bucket="private", Tagging={"TagSet": [{"Key": "a", "Value": "b"}]})
+        read = Request("GET", "/v20180820/tags/arn%3Aaws%3As3%3A%3A%3Aprivate")
+        account = {"x-amz-account-id": "000000000001"}
+        for host, link, status in (
+                ("localhost", AMAZON.in_url(read.having(headers=account), "localhost", OWNER), 200),
+                ("shared.localhost", AMAZON.in_url(read, "shared.localhost", OWNER).having(headers=account), 403)):
+            self.assertEqual(self.send("s3", link, host).status, status)
+
     def test_version_2_opens_no_bucket_that_the_host_names(self):
-        expires = "4102444800"
-        signature = hmac.digest(OWNER.raw(), f"GET\n\n\n{expires}\n/shared/k".encode(), "sha1")
-        link = Request("GET", "/shared/k", {"GoogleAccessId": OWNER.name, "Expires": expires,
-                                            "Signature": base64.b64encode(signature).decode()})
+        link = in_version_2_url("/shared/k", OWNER)
         self.assertEqual(self.send("gcs", link).body, b"shared")
         self.assertEqual(self.send("gcs", link, "private.localhost").status, 403)
 
@@ -116,6 +182,15 @@ class SignedLinks(WithServer):
         self.assertEqual(self.send("azure", Request("GET", blob, {**terms, "sr": "b"})).status, 200)
         self.assertEqual(self.send("azure", Request("GET", blob + "/below", {**terms, "sr": "d", "sdd": "1"})).status,
                          403)
+
+
+class LinksOfLocalClients(WithServer):
+    def test_version_2_may_name_the_bucket_in_the_host(self):
+        """As Google's Python library signs with virtual_hosted_style."""
+        self.serve("--gcs-clients", "local")
+        self.client("s3").create_bucket(Bucket="photos")
+        self.client("s3").put_object(Bucket="photos", Key="k", Body=b"photo")
+        self.assertEqual(self.send("gcs", in_version_2_url("/k", OWNER), "photos.localhost").body, b"photo")
 
 
 class Console(WithServer):

@@ -57,8 +57,8 @@ def succeeds(call, **arguments):
 
 
 class WithServer(unittest.TestCase):
-    def serve(self, *arguments, owner=OWNER):
-        self.server = StrataServer(arguments=["--gcs", "127.0.0.1:0", "--azure", "127.0.0.1:0", "--gce", "off",
+    def serve(self, *arguments, owner=OWNER, gce="off"):
+        self.server = StrataServer(arguments=["--gcs", "127.0.0.1:0", "--azure", "127.0.0.1:0", "--gce", gce,
                                               "--replicas", "1", "--durability", "relaxed", *arguments])
         if owner != OWNER:
             del self.server.environment["STRATA_ROOT_USER"], self.server.environment["STRATA_ROOT_PASSWORD"]
