@@ -62,8 +62,10 @@ def main() -> int:
     except (OSError, ValueError, TypeError, AttributeError) as error:
         sys.exit(f"{given.results} holds no results: {error}")
     # A part has a session of its own, so these signals do not reach it.
-    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+    for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, signal.default_int_handler)
+    if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:  # as nohup leaves it
+        signal.signal(signal.SIGHUP, signal.default_int_handler)
     status = 0
     try:
         if not given.table:

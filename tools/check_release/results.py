@@ -22,11 +22,14 @@ class Result:
 class Results:
     def __init__(self, file: pathlib.Path) -> None:
         self.file = file
-        stored = json.loads(file.read_text()) if file.exists() else {}
-        self.by_name = {name: Result(**fields) for name, fields in stored.items()}
+        self.by_name = self._read()
+
+    def _read(self) -> dict[str, Result]:
+        stored = json.loads(self.file.read_text()) if self.file.exists() else {}
+        return {name: Result(**fields) for name, fields in stored.items()}
 
     def record(self, part: Part, result: Result) -> None:
-        self.by_name[part.name] = result
+        self.by_name = self._read() | {part.name: result}  # another terminal may have run a part meanwhile
         self.file.parent.mkdir(parents=True, exist_ok=True)
         new = self.file.with_name(self.file.name + ".new")
         new.write_text(json.dumps({name: dataclasses.asdict(one) for name, one in self.by_name.items()}, indent=1))

@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import re
 import signal
 import subprocess
 import sys
@@ -100,6 +101,27 @@ class CheckRelease(unittest.TestCase):
             self.assertEqual(run.wait(60), 130)
         (self.top / "build/quick").touch()
         self.assertEqual(self.check()[:2], (0, ["long"]))
+
+    def test_under_nohup_a_closed_terminal_does_not_interrupt(self):
+        self.parts(long=["kill -HUP $PPID"])
+        run = subprocess.run(["nohup", *COMMAND], cwd=self.top, env=self.environment, capture_output=True, timeout=60)
+        self.assertEqual(run.returncode, 0)
+
+    def test_a_result_that_another_terminal_got_meanwhile_is_kept(self):
+        self.parts(outer=[" ".join([*COMMAND, "inner"])], inner=["true"])
+        self.assertEqual(self.check("outer")[:2], (0, ["outer", "inner"]))
+        self.assertEqual(self.check()[:2], (0, []))
+
+    def test_the_projects_own_parts_are_outdated_by_the_files_that_they_use(self):
+        used = {"bench/compare/prices.toml": "kills", "tests/load/key_load.cc": "scale-keys",
+                "tests/ceph/ceph_cluster.py": "packages", "tests/clients/manual_page.py": "readme"}
+        listed = (ROOT / "tools/check_release/parts.toml").read_text()
+        self.commit({"tools/check_release/parts.toml": re.sub(r"(?m)^needs = .*", "", re.sub(
+            r"(?m)^command = .*", 'command = "true"', listed))})
+        for file, part in used.items():
+            self.assertEqual(self.check(part)[0], 0)
+            self.commit({file: "new"})
+            self.assertEqual(self.check("--table")[2][part][1], "outdated (passed)", file)
 
     def test_the_projects_own_parts_cover_files_that_exist(self):
         sys.path.insert(0, str(ROOT))
