@@ -51,7 +51,7 @@ Result<BackendPtr> bucket_backend(ObjectServer& objects, async::LoopThreads& loo
                                   const std::function<int64_t()>& damage) {
   if (rest.find_first_of("?#%") != std::string_view::npos) {
     return Error(Code::kInvalidArgument,
-                 "a place for snapshots is 's3://BUCKET[/PREFIX]', without other characters");
+                 "a snapshot repository is 's3://BUCKET[/PREFIX]', without other characters");
   }
   std::string bucket(take_until(rest, '/'));
   std::string prefix(rest);

@@ -236,6 +236,7 @@ class Slips(unittest.TestCase):
                       "volume export db -o db.raw": "FILE is an argument", "manual --output man": "did you mean --into",
                       "volume import e -f raw disk.raw": "did you mean --format",
                       "watch http://localhost/demo": "is not a bucket",
+                      "snapshot list --from s3://demo/a%b": "a snapshot repository is",
                       "snapshot list --from demo": "no snapshot repository"})
 
     def test_usage_errors_exit_with_2(self):

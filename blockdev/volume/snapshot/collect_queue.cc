@@ -33,8 +33,9 @@ void CollectQueue::load() {
   std::string_view lines = text.substr(text.find('\n') + 1);
   lines = lines.substr(0, lines.rfind("xxh3 "));
   if (queue_file(lines) != text) {
-    log::warning("snapshot.gc_queue_unreadable",
-                 {{"path", path_}, {"advice", "run `strata snapshot gc --from` for each place"}});
+    log::warning(
+        "snapshot.gc_queue_unreadable",
+        {{"path", path_}, {"advice", "run `strata snapshot gc --from` for each repository"}});
     return;
   }
   const MutexLock lock(mutex_);

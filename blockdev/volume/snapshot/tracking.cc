@@ -63,7 +63,7 @@ Status check_location(std::string_view location) {
       std::all_of(location.begin(), location.end(), [](char c) { return c > ' ' && c < 127; });
   if (good) return {};
   return Error(Code::kInvalidArgument, "snapshot_place",
-               fmt::format("a place for snapshots is 's3://BUCKET[/PREFIX][?endpoint=URL]' of at "
+               fmt::format("a snapshot repository is 's3://BUCKET[/PREFIX][?endpoint=URL]' of at "
                            "most {} characters without spaces",
                            kLocationBytesMax));
 }

@@ -76,7 +76,7 @@ Result<std::set<ChunkId>> ChunkStore::damaged_chunks() {
     }
     if (damaged_.size() > kManifestChunksMax) {
       return Error(Code::kTooLarge,
-                   fmt::format("{} holds more than {} damaged chunks; use another place",
+                   fmt::format("{} holds more than {} damaged chunks; use another repository",
                                backend_->name(), kManifestChunksMax));
     }
     after = page.back().key;
