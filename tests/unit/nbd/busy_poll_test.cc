@@ -6,7 +6,7 @@
 namespace strata::nbd {
 namespace {
 
-class BusyPollTest : public testing::Test {
+class BusyPollTest : public ::testing::Test {
  protected:
   static constexpr Duration kQuick = BusyPoll::kWindow / 2;
   static constexpr Duration kSlow = BusyPoll::kWindow * 2;
