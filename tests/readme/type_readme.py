@@ -79,9 +79,9 @@ def type_all(terminal, steps):
         print("$", step.command, flush=True)
         if step.command.startswith("./dev serve"):
             # The reader waits for the server's first lines in its terminal.
-            terminal.run(f"(\n{step.command}\n) >~/server.log 2>&1 &")
+            terminal.run(f": >~/server.log; (\n{step.command}\n) >>~/server.log 2>&1 & server=$!")
             output = terminal.run(f"timeout {COMMAND_SECONDS} grep -q -m 1 Ctrl-C "
-                                  "<(tail -n +1 -F --pid=$! ~/server.log); cat ~/server.log; kill -0 $!")
+                                  "<(tail -n +1 -F --pid=$server ~/server.log); cat ~/server.log; kill -0 $server")
         else:
             output = terminal.run(step.command, step.status)
         if (line := missing_line(step.shown, output)) is not None:
