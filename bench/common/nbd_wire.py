@@ -87,12 +87,21 @@ class Wire:
         """Sends one and waits for its answer; gives what was read. length: of a request without data."""
         head = struct.pack(">IHHQQI", REQUEST_MAGIC, flags, kind, 1, offset, len(data) or length)
         self.socket.sendall(head + data)
+        return self._reply(length if kind == READ else 0)
+
+    def read_twice(self, offset: int, length: int) -> list[bytes]:
+        """Two reads in one send, so that the server has both at once."""
+        self.socket.sendall(b"".join(struct.pack(">IHHQQI", REQUEST_MAGIC, 0, READ, cookie, offset, length)
+                                     for cookie in (1, 2)))
+        return [self._reply(length), self._reply(length)]
+
+    def _reply(self, length: int) -> bytes:
         magic, error, _ = struct.unpack(">IIQ", self._take(16))
         if magic != ANSWER_MAGIC:
             raise BenchError("this is no answer of an NBD server")
         if error:
             raise RequestFailed(error)
-        return self._take(length) if kind == READ else b""
+        return self._take(length)
 
 
 def durable_writes(path, export, block, seconds, fua):

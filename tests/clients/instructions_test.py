@@ -22,6 +22,7 @@ BODY = bytes(range(256)) * 16
 KEYS = 1000
 LISTED = 1000
 READ_BYTES = 4096
+SINGLE_READS = 25  # after 32 in a row the server polls, and the count would depend on how long it waits
 START_SECONDS = 180  # valgrind runs a program some twenty times slower
 
 # Of the release build, with three copies; without the kernel's.
@@ -88,8 +89,10 @@ class Instructions(unittest.TestCase):
                     volume.request(nbd_wire.WRITE, offset=number * READ_BYTES, data=BODY)
                 server.count()
                 for number in range(KEYS):
+                    if number % SINGLE_READS == 0:
+                        volume.read_twice(0, READ_BYTES)
                     volume.request(nbd_wire.READ, offset=number % 256 * READ_BYTES, length=READ_BYTES)
-                self.check("NBD read 4 KiB", server.count(), KEYS)
+                self.check("NBD read 4 KiB", server.count(), KEYS + 2 * (KEYS // SINGLE_READS))
 
 
 if __name__ == "__main__":
