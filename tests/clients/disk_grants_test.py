@@ -14,6 +14,10 @@ NOT_THE_KEPT = {"Effect": "Deny", "Action": "ec2:*", "Resource": "*",
 ZONE = "/compute/v1/projects/demo/zones/us-central1-a"
 
 
+def deny(**condition):
+    return {**ALL, "Effect": "Deny", "Condition": condition}
+
+
 class WithDisks(WithUser):
     def setUp(self):
         self.serve(gce="127.0.0.1:0")
@@ -55,6 +59,27 @@ class Ec2(WithDisks):
         self.assertFalse(succeeds(alice.create_snapshots, InstanceSpecification={"InstanceId": instance}))
         self.assertTrue(succeeds(alice.create_snapshots,
                                  InstanceSpecification={"InstanceId": instance, "ExcludeDataVolumeIds": [kept]}))
+
+
+class Ebs(WithDisks):
+    def test_a_snapshot_starts_only_from_an_allowed_parent(self):
+        free, kept, named = self.snapshot(False), self.snapshot(True), self.snapshot(False)
+        alice = self.user_with("ebs", ALL, {**NOT_THE_KEPT, "Action": "ebs:*"},
+                               {"Effect": "Deny", "Action": "ebs:*", "Resource": "arn:aws:ec2:*::snapshot/" + named})
+        for parent in (kept, named):
+            self.assertFalse(succeeds(alice.start_snapshot, VolumeSize=1, ParentSnapshotId=parent))
+        wish = {"VolumeSize": 1, "ParentSnapshotId": free, "ClientToken": "once"}
+        child = alice.start_snapshot(**wish)["SnapshotId"]
+        alice.complete_snapshot(SnapshotId=child, ChangedBlocksCount=0)
+        self.ec2.delete_snapshot(SnapshotId=free)
+        self.assertEqual(alice.start_snapshot(**wish)["SnapshotId"], child)
+
+    def test_conditions_see_the_size_and_description_of_a_new_snapshot(self):
+        alice = self.user_with("ebs", ALL, deny(NumericGreaterThan={"ebs:VolumeSize": "2"}),
+                               deny(StringEquals={"ebs:Description": "secret"}))
+        self.assertTrue(succeeds(alice.start_snapshot, VolumeSize=2, Description="plain"))
+        self.assertFalse(succeeds(alice.start_snapshot, VolumeSize=3))
+        self.assertFalse(succeeds(alice.start_snapshot, VolumeSize=2, Description="secret"))
 
 
 class ComputeEngine(WithDisks):

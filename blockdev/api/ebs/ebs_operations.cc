@@ -74,16 +74,12 @@ Result<uint32_t> EbsCall::block_index() const {
   return ebs_error(ebs::kBlock, "The block index is invalid.");
 }
 
-Status EbsCall::allow(const CloudSnapshot* about, const CloudTags* new_tags) const {
+Status EbsCall::allow(const CloudSnapshot* about) const {
   ConditionKeys info;
-  info.tags = about == nullptr ? nullptr : &about->metadata.tags;
-  info.new_tags = new_tags;
-  if (about != nullptr) {
-    info.values.emplace("ebs:volumesize", std::to_string(gib_of(about->size_bytes)));
-    info.values.emplace("ebs:description", about->metadata.description);
-  }
-  const std::string arn = cloud_arn(connection.region, account(), "snapshot",
-                                    about == nullptr ? std::string() : about->id);
+  info.tags = &about->metadata.tags;
+  info.values.emplace("ebs:volumesize", std::to_string(gib_of(about->size_bytes)));
+  info.values.emplace("ebs:description", about->metadata.description);
+  const std::string arn = cloud_arn(connection.region, account(), "snapshot", about->id);
   return check_cloud_access(caller, connection, action, arn, info);
 }
 

@@ -39,9 +39,8 @@ struct EbsCall {
   [[nodiscard]] Result<std::optional<uint64_t>> number(std::string_view name) const;
   // The block index in the path.
   [[nodiscard]] Result<uint32_t> block_index() const;
-  // Whether policies allow the operation on a snapshot; null: a new one.
-  [[nodiscard]] Status allow(const CloudSnapshot* snapshot,
-                             const CloudTags* new_tags = nullptr) const;
+  // Whether policies allow the operation on an existing snapshot.
+  [[nodiscard]] Status allow(const CloudSnapshot* snapshot) const;
 };
 
 struct EbsOperation : gateway::Operation {

@@ -5,6 +5,7 @@
 
 #include "blockdev/api/ebs/ebs_errors.h"
 #include "blockdev/api/ebs/ebs_operations.h"
+#include "blockdev/api/resources/cloud_access.h"
 #include "blockdev/api/resources/cloud_errors.h"
 #include "common/base/codec/json.h"
 #include "common/base/codec/json_reader.h"
@@ -131,6 +132,24 @@ Result<StartSpec> read_start(const std::string& body) {
   return out;
 }
 
+// The new snapshot has its parent's data, so policies must allow the call on both.
+Status allow_start(const EbsCall& call, const StartSpec& spec) {
+  ConditionKeys info{.new_tags = &spec.snapshot.tags,
+                     .values = {{"ebs:volumesize", std::to_string(spec.gib)},
+                                {"ebs:description", spec.snapshot.description}}};
+  const auto check = [&](std::string_view id) {
+    const std::string arn = cloud_arn(call.connection.region, call.account(), "snapshot", id);
+    return check_cloud_access(call.caller, call.connection, call.action, arn, info);
+  };
+  TRY(check(""));
+  if (spec.parent.empty()) return {};
+  const Result<CloudSnapshot> parent = call.snapshots.find(call.account(), spec.parent);
+  // A repeated call succeeds even if its parent is gone by now.
+  if (!parent.ok() && parent.error().code != Code::kNotFound) return parent.error();
+  if (parent.ok()) info.tags = &parent->metadata.tags;
+  return check(spec.parent);
+}
+
 // The raw SHA-256 of the header x-amz-checksum; INVALID_PARAMETER_VALUE for anything else.
 Result<std::string> claimed_sha256(const http::Headers& headers) {
   const auto raw = codec::from_base64(headers.get("x-amz-checksum"));
@@ -145,7 +164,7 @@ Result<std::string> claimed_sha256(const http::Headers& headers) {
 
 Result<gateway::Response> start_snapshot(const EbsCall& call) {
   TRY_ASSIGN(StartSpec spec, read_start(call.body));
-  TRY(call.allow(nullptr, &spec.snapshot.tags));
+  TRY(allow_start(call, spec));
   TRY_ASSIGN(spec.snapshot.data_key, new_data_key(call, spec));
   TRY_ASSIGN(const CloudSnapshot made,
              call.snapshots.begin_upload(call.account(), spec.gib * kGiB, spec.parent,
