@@ -60,6 +60,19 @@ class Ec2(WithDisks):
         self.assertTrue(succeeds(alice.create_snapshots,
                                  InstanceSpecification={"InstanceId": instance, "ExcludeDataVolumeIds": [kept]}))
 
+    def test_conditions_see_the_id_of_each_resource(self):
+        launched = self.ec2.run_instances(ImageId="ami-0abcdef1234567890", MinCount=2, MaxCount=2)["Instances"]
+        instances = [one["InstanceId"] for one in launched]
+        snapshots = [self.snapshot(False), self.snapshot(False)]
+        volumes = [self.ec2.create_volume(AvailabilityZone="us-east-1a", Size=1)["VolumeId"] for _ in range(2)]
+        alice = self.user_with("ec2", ALL, deny(StringEquals={"ec2:InstanceID": instances[0]}),
+                               deny(StringEquals={"ec2:SnapshotID": snapshots[0]}),
+                               deny(StringEquals={"ec2:VolumeID": volumes[0]}))
+        for instance, snapshot, volume, allowed in zip(instances, snapshots, volumes, (False, True)):
+            self.assertEqual([succeeds(alice.terminate_instances, InstanceIds=[instance]),
+                              succeeds(alice.copy_snapshot, SourceRegion="us-east-1", SourceSnapshotId=snapshot),
+                              succeeds(alice.create_tags, Resources=[volume], Tags=KEPT)], [allowed] * 3)
+
 
 class Ebs(WithDisks):
     def test_a_snapshot_starts_only_from_an_allowed_parent(self):

@@ -109,10 +109,8 @@ Result<std::vector<Ec2Resource>> launch_resources(const Ec2Call& call) {
 Result<std::vector<Ec2Resource>> instance_volume_resources(const Ec2Call& call) {
   TRY_ASSIGN(const auto volumes, specified_volumes(call));
   std::vector<Ec2Resource> out;
-  for (const CloudVolume& one : volumes) {
-    out.push_back(volume_resource(call, one.id));
-    out.back().values["ec2:volumeid"] = one.id;
-  }
+  out.reserve(volumes.size());
+  for (const CloudVolume& one : volumes) out.push_back(volume_resource(call, one.id));
   return out;
 }
 
@@ -140,9 +138,7 @@ Result<std::vector<Ec2Resource>> resources_of(const Ec2Call& call, Ec2Target tar
     case Ec2Target::kMappedSnapshots:
       for (const std::string& item : call.items("BlockDeviceMapping", ".DeviceName")) {
         const std::string id = call.text(item + ".Ebs.SnapshotId");
-        if (id.empty()) continue;
-        out.push_back(snapshot_resource(call, id));
-        out.back().values["ec2:snapshotid"] = id;
+        if (!id.empty()) out.push_back(snapshot_resource(call, id));
       }
       break;
     case Ec2Target::kInstanceVolumes:
@@ -227,8 +223,7 @@ bool may_delete_snapshot(const Ec2Call& call, const std::string& id) {
   if (access::is_owner(*call.caller.principal, call.account())) return true;
   const Ec2Resource snapshot = snapshot_resource(call, id);
   const ConditionKeys conditions{
-      .tags = &snapshot.tags,
-      .values = {{"ec2:snapshotid", id}, {"ec2:encrypted", snapshot.encrypted ? "true" : "false"}}};
+      .tags = &snapshot.tags, .values = {{"ec2:encrypted", snapshot.encrypted ? "true" : "false"}}};
   return check_cloud_access(call.caller, call.connection, "ec2:DeleteSnapshot", snapshot.arn,
                             conditions)
       .ok();

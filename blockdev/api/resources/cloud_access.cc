@@ -8,11 +8,21 @@
 namespace strata::cloud {
 namespace {
 
+// The id in `arn` if `key` is the condition key for it, such as "ec2:volumeid"; otherwise empty.
+std::string_view id_for_key(std::string_view arn, std::string_view key) {
+  const std::string_view resource = arn.substr(arn.rfind(':') + 1);
+  for (const std::string kind : {"volume", "snapshot", "instance"}) {
+    if (key != "ec2:" + kind + "id" || !resource.starts_with(kind + "/")) continue;
+    if (resource != kind + "/*") return resource.substr(kind.size() + 1);
+  }
+  return {};
+}
+
 class CloudContext final : public access::GlobalContext {
  public:
   CloudContext(const access::Principal& who, const access::RequestInfo& connection,
-               const ConditionKeys& info)
-      : GlobalContext(who, connection), cloud_(info) {}
+               std::string_view arn, const ConditionKeys& info)
+      : GlobalContext(who, connection), arn_(arn), cloud_(info) {}
 
   [[nodiscard]] Values find(std::string_view key) const override {
     if (key == "aws:tagkeys") return keys_of(cloud_.new_tags);
@@ -25,6 +35,7 @@ class CloudContext final : public access::GlobalContext {
         return tag_of(cloud_.tags, name);
       }
     }
+    if (const std::string_view id = id_for_key(arn_, key); !id.empty()) return if_any(id);
     const auto own = cloud_.values.find(key);
     if (own != cloud_.values.end()) return if_any(own->second);
     if (key == "ec2:region") return if_any(request_info().region);
@@ -48,6 +59,7 @@ class CloudContext final : public access::GlobalContext {
     return out;
   }
 
+  const std::string_view arn_;
   const ConditionKeys& cloud_;
 };
 
@@ -66,7 +78,7 @@ Status check_cloud_access(const access::Caller& caller, const access::RequestInf
                           const ConditionKeys& info) {
   access::RequestInfo with_account = connection;
   with_account.resource_account = caller.account;
-  const CloudContext context(*caller.principal, with_account, info);
+  const CloudContext context(*caller.principal, with_account, arn, info);
   const access::Decision decision = access::authorize_own(caller, action, arn, context);
   if (decision.allowed) return {};
   return Error(Code::kPermissionDenied, cloud::kDenied,
