@@ -106,6 +106,15 @@ class IgnoredParameters(WithUser):
                 request = AMAZON.in_header(Request(method, path, {**query, "prefix": "home/"}), "localhost", alice)
                 self.assertEqual(self.send("s3", request, "localhost").status, 403)
 
+    def test_on_googles_port_an_entity_tag_does_not_pass_for_a_write_once(self):
+        self.serve()
+        self.client("s3").create_bucket(Bucket="photos")
+        self.user_with("s3", allow("s3:PutObject", Null={"s3:if-none-match": "false"}))
+        alice = Keys(self.callers["alice"].access_key, self.callers["alice"].secret_key)
+        for tag, status in (("*", 200), ("*", 412), ('"other"', 403)):
+            request = Request("PUT", "/photos/k", {}, {"If-None-Match": tag}, b"new")
+            self.assertEqual(self.send("gcs", GOOGLE.in_header(request, "localhost", alice), "localhost").status, status)
+
 
 class CreatingABucketAgain(WithUser):
     def setUp(self):

@@ -50,7 +50,10 @@ api::ConditionValues terms_of(const Call& call) {
     terms.values.set(generation == 0 ? "if-none-match" : "if-match",
                      generation == 0 ? "*" : std::to_string(generation));
   }
-  for (const char* key : {"if-match", "if-none-match"}) terms.add(key, headers.find(key));
+  terms.add("if-match", headers.find("if-match"));
+  // On a write, "*" is the only value that S3 accepts and the only one that prevents an overwrite.
+  if (row.method == "GET" || headers.get("if-none-match") == "*")
+    terms.add("if-none-match", headers.find("if-none-match"));
   terms.add("x-amz-server-side-encryption-customer-algorithm",
             headers.find("x-goog-encryption-algorithm"));
   add_kms_terms(kms_key_of(call, {}), terms);
