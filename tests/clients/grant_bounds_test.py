@@ -106,6 +106,20 @@ class IgnoredParameters(WithUser):
                 request = AMAZON.in_header(Request(method, path, {**query, "prefix": "home/"}), "localhost", alice)
                 self.assertEqual(self.send("s3", request, "localhost").status, 403)
 
+    def test_in_the_headers_of_s3(self):
+        self.serve()
+        self.client("s3").create_bucket(Bucket="photos")
+        headers = {"x-amz-storage-class": "STANDARD_IA", "x-amz-metadata-directive": "COPY",
+                   "x-amz-website-redirect-location": "/k", "if-none-match": "*"}
+        self.user_with("s3", *(allow("s3:*", StringEquals={"s3:" + name: value}) for name, value in headers.items()))
+        alice = Keys(self.callers["alice"].access_key, self.callers["alice"].secret_key)
+        for name, value in headers.items():
+            for method, path, query, status in (("PUT", "/photos/" + name, {}, 200),
+                                                ("DELETE", "/photos", {"policy": ""}, 403)):
+                with self.subTest(name=name, method=method):
+                    request = AMAZON.in_header(Request(method, path, query, {name: value}), "localhost", alice)
+                    self.assertEqual(self.send("s3", request, "localhost").status, status)
+
     def test_on_googles_port_an_entity_tag_does_not_pass_for_a_write_once(self):
         self.serve()
         self.client("s3").create_bucket(Bucket="photos")

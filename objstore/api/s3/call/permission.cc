@@ -25,15 +25,10 @@ constexpr std::string_view kHeaderKeys[] = {
     "x-amz-grant-read-acp",
     "x-amz-grant-write",
     "x-amz-grant-write-acp",
-    "x-amz-metadata-directive",
     "x-amz-object-ownership",
     "x-amz-server-side-encryption",
     "x-amz-server-side-encryption-aws-kms-key-id",
     "x-amz-server-side-encryption-customer-algorithm",
-    "x-amz-storage-class",
-    "x-amz-website-redirect-location",
-    "if-match",
-    "if-none-match",
 };
 
 void add_signature_terms(const Call& call, api::ConditionValues& terms) {
@@ -63,12 +58,26 @@ void add_listing_terms(const Call& call, api::ConditionValues& terms) {
   }
 }
 
+// Adds the headers that other operations ignore rather than refuse, where they apply.
+void add_object_terms(const Call& call, api::ConditionValues& terms) {
+  const auto add = [&](const char* key) { terms.add(key, call.request.headers().find(key)); };
+  if (call.operation.level == Level::kObject) {
+    add("if-match");
+    add("if-none-match");
+  }
+  if (call.operation.action != "s3:PutObject") return;
+  add("x-amz-metadata-directive");
+  add("x-amz-storage-class");
+  add("x-amz-website-redirect-location");
+}
+
 api::ConditionValues terms_of(const Call& call) {
   const http::Headers& headers = call.request.headers();
   const Query& query = call.request.query();
   api::ConditionValues terms;
   for (const std::string_view key : kHeaderKeys) terms.add(key, headers.find(key));
   add_listing_terms(call, terms);
+  add_object_terms(call, terms);
   terms.add("versionid", query.find("versionId"));
   terms.add("object-lock-legal-hold", headers.find("x-amz-object-lock-legal-hold"));
   terms.add("object-lock-mode", headers.find("x-amz-object-lock-mode"));
