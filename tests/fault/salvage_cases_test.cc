@@ -191,6 +191,34 @@ TEST_F(SalvageCase, BlocksInAWrongPlaceCostOnlyWhatTheyOverwrote) {
   }
 }
 
+TEST_F(SalvageCase, HundredsOfDamagedRecordsInOneSegmentBringNoOldObjectBack) {
+  constexpr size_t kKeys = 300;
+  io::MemoryFileSystem disk({.capacity_bytes = 256 * kMiB});
+  {
+    Served served({&disk}, seed);
+    ASSERT_TRUE(served.makes_bucket());
+    for (size_t i = 0; i < kKeys; ++i) {
+      const std::string key = fmt::format("key{:03}", i);
+      model[key] = "the new bytes";
+      ASSERT_TRUE(served.put(key, "the old bytes").ok() && served.put(key, *model[key]).ok());
+    }
+  }
+  const std::string path = "/d0/index/000001.seg";
+  const std::string content = content_of(disk, path);
+  size_t damaged = 0;
+  drive::SegmentPoint at;
+  while (const auto header = drive::decode_header(as_bytes(content).subspan(at.offset), at)) {
+    const uint64_t bytes = drive::record_bytes(header->operation_bytes, header->value_bytes);
+    if (content.substr(at.offset, bytes).find("the new bytes") != std::string::npos) {
+      tests::zero_in_file(disk, path, at.offset, drive::kRecordHeaderBytes);
+      ++damaged;
+    }
+    at.offset += static_cast<uint32_t>(bytes);
+  }
+  ASSERT_EQ(damaged, kKeys);
+  expect_no_loss(Outcome(disk), model);
+}
+
 TEST_F(SalvageCase, NoReadErrorInTheLastRecordsIsSilent) {
   Disk disk = small_disk();
   {

@@ -38,7 +38,8 @@ void weigh_sources(Survey& survey) {
   const uint64_t beyond_tables = std::max({held, survey.tables_through, survey.first_new_change});
   for (Gap& gap : survey.gaps) {
     gap.in_tables = gap.in_tables || gap.to <= held;
-    if (gap.from < beyond_tables) survey.unbroken_from = std::max(survey.unbroken_from, gap.from);
+    // From its end: a gap that was merged of many has good records inside.
+    if (gap.from < beyond_tables) survey.unbroken_from = std::max(survey.unbroken_from, gap.to);
   }
   const bool has_everything =
       survey.gaps.empty() && !survey.has_write_ahead_log && survey.first_sequence == first_marker();
