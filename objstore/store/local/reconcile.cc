@@ -12,6 +12,10 @@ namespace strata::store::local {
 
 using drive::Table;
 
+bool LogState::is_tentative() const {
+  return agreed < position && position == epoch_start(epoch_of(position));
+}
+
 std::vector<size_t> Reconciler::authorities(uint64_t placement) const {
   std::vector<size_t> found;
   uint64_t furthest = 0;
@@ -23,6 +27,9 @@ std::vector<size_t> Reconciler::authorities(uint64_t placement) const {
     furthest = log_state.position;
     found.push_back(member);
   }
+  if (found.empty()) return found;
+  const size_t lowest = std::ranges::min(found);
+  std::erase_if(found, [&](size_t one) { return one != lowest && log_state_[one].is_tentative(); });
   return found;
 }
 

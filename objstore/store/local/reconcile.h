@@ -21,6 +21,9 @@ struct LogState {
   uint64_t position = 0;
   uint64_t agreed = 0;
   uint64_t log_start = 0;
+  // The log ends with the first marker of a start that failed. Another such start may have given
+  // the same position to a drive with other content. Of those, the lowest member counts.
+  [[nodiscard]] bool is_tentative() const;
 };
 
 // What to do with a blob that does not fit on the target.

@@ -382,9 +382,11 @@ void Recovery::bring_up_all(uint64_t furthest) {
   const auto lacks_space = [](const Result<bool>& done) {
     return !done.ok() && done.error().code == Code::kNoSpace;
   };
+  size_t leaders = 0;
   for (size_t i = 0; i < log_state_.size(); ++i) {
     if (!usable(i) || log_state_[i].filling) continue;
-    if (log_state_[i].position == furthest) continue;  // it is authoritative
+    const bool leads = log_state_[i].position == furthest;
+    if (leads && (++leaders == 1 || !log_state_[i].is_tentative())) continue;  // authoritative
     if (!logs_reach(i)) {
       to_compare.push_back(i);
       continue;
@@ -440,16 +442,17 @@ bool Recovery::some_may_return() const {
 }
 
 // Returns the sequence of the last marker. If this start fails, the next may begin the same epoch
-// with a change that only an absent drive has. So while one is absent, a first marker keeps each
-// drive's agreed point, and a second moves it once enough drives have the first.
+// with a change that only an absent drive has. So while one is absent, there are three markers,
+// each written once enough drives have the one before. The first takes the epoch. The second
+// outranks the first markers of other starts. Only the third moves the drives' agreed points.
 Result<uint64_t> Recovery::begin_epoch(uint64_t epoch) {
   uint64_t start = epoch_start(epoch);
-  if (placement_.replicas() > 1 && some_may_return()) {
+  const uint64_t last = start + (placement_.replicas() > 1 && some_may_return() ? 2 : 0);
+  for (; start < last; ++start) {
     for (size_t i = 0; i < log_state_.size(); ++i) {
       if (usable(i)) write_marker(i, start, log_state_[i].agreed);
     }
     TRY(check_quorum());
-    ++start;
   }
   for (size_t i = 0; i < log_state_.size(); ++i) {
     if (usable(i)) write_marker(i, start, start);

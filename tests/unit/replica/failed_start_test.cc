@@ -6,6 +6,7 @@
 
 #include "tests/disk/faulty_file_system.h"
 #include "tests/disk/memory_file_system.h"
+#include "tests/support/index_access.h"
 #include "tests/support/replica_fixture.h"
 
 namespace strata::store::local {
@@ -69,6 +70,28 @@ class AfterAFailedStart : public ::testing::TestWithParam<size_t> {
       return fixture.start().ok();
     }
     bool serves(const std::string& key) { return fixture.get(key).value().has_value(); }
+    void leave_in_doubt_on(size_t disk) {
+      ASSERT_TRUE(fixture.start().ok());
+      fail_log_writes((disk + 1) % 3, 0);
+      fail_log_writes((disk + 2) % 3, 0);
+      ASSERT_FALSE(fixture.put("in doubt", "value").ok());
+      stop();
+    }
+    bool fails_to_start(size_t away, size_t failing, uint64_t skip) {
+      fail_log_writes(failing, skip);
+      const bool started = start_without(away);
+      stop();
+      return !started;
+    }
+    size_t drives_with_rows() {
+      size_t count = 0;
+      for (size_t i = 0; i < memory.size(); ++i) {
+        tests::with_index(memory[i], "/d" + std::to_string(i), [&](drive::Index& index) {
+          count += tests::keys_of(index, drive::Table::kRows).empty() ? 0 : 1;
+        });
+      }
+      return count;
+    }
 
     std::array<io::MemoryFileSystem, 3> memory;
     std::array<fault::FaultyFileSystem, 3> faulty{fault::FaultyFileSystem(memory[0]),
@@ -85,15 +108,8 @@ class AfterAFailedStart : public ::testing::TestWithParam<size_t> {
     for (uint64_t skip = 0; skip < 20; ++skip) {
       SCOPED_TRACE(skip);
       Drives set;
-      ASSERT_TRUE(set.fixture.start().ok());
-      set.fail_log_writes(first, 0);
-      set.fail_log_writes(second, 0);
-      ASSERT_FALSE(set.fixture.put("in doubt", "value").ok());
-      set.stop();
-
-      set.fail_log_writes(second, skip);
-      if (set.start_without(third)) return;
-      set.stop();
+      ASSERT_NO_FATAL_FAILURE(set.leave_in_doubt_on(third));
+      if (!set.fails_to_start(third, second, skip)) return;
 
       ASSERT_TRUE(set.start_without(first));
       const bool served = set.serves("in doubt");
@@ -102,7 +118,42 @@ class AfterAFailedStart : public ::testing::TestWithParam<size_t> {
     }
     FAIL() << "no start succeeded";
   }
+
+  // The start without the first drive fails too, and the one after it is made without `away`.
+  void check_two_failures(size_t away) {
+    const size_t first = GetParam();
+    const size_t second = (first + 1) % 3;
+    const size_t third = (first + 2) % 3;
+    for (uint64_t skip = 0; skip < 20; ++skip) {
+      for (uint64_t next_skip = 0;; ++next_skip) {
+        SCOPED_TRACE(::testing::Message() << skip << " writes, then " << next_skip);
+        ASSERT_LT(next_skip, 20U);
+        Drives set;
+        ASSERT_NO_FATAL_FAILURE(set.leave_in_doubt_on(third));
+        if (!set.fails_to_start(third, second, skip)) return;
+        if (!set.fails_to_start(first, third, next_skip)) break;
+
+        ASSERT_TRUE(set.start_without(away));
+        const bool served = set.serves("in doubt");
+        set.stop();
+        ASSERT_TRUE(set.start_without(kNoDrive));
+        set.stop();
+        EXPECT_EQ(set.drives_with_rows(), served ? 3U : 0U);
+      }
+    }
+    FAIL() << "no start succeeded";
+  }
+
+  static constexpr size_t kNoDrive = 3;
 };
+
+TEST_P(AfterAFailedStart, and_another_all_drives_agree) {
+  check_two_failures(kNoDrive);
+}
+
+TEST_P(AfterAFailedStart, and_another_a_drive_that_is_back_later_agrees_with_the_others) {
+  check_two_failures((GetParam() + 1) % 3);
+}
 
 TEST_P(AfterAFailedStart, a_drive_that_is_back_at_a_start_agrees_with_the_others) {
   check([](Drives& set, size_t first) {
