@@ -75,6 +75,22 @@ TEST_F(RocksdbFaults, a_walk_reports_a_bad_first_block_of_a_later_file) {
   }
 }
 
+TEST_F(RocksdbFaults, a_merge_reports_a_bad_first_block_of_a_later_file) {
+  for (const Table table : {Table::kRows, Table::kLog}) {
+    const std::string file = fill_level(table).back();
+    put(table, key(0), "so that the merge spans all files");
+    put(table, "z", "and goes on behind them");
+    stop();
+    tests::flip_in_file(disk_, file, 100);
+    ASSERT_TRUE(open().ok());
+    ASSERT_FALSE(index_->merge(table, {}, {}).ok());
+    stop();
+    tests::flip_in_file(disk_, file, 100);
+    ASSERT_TRUE(open().ok());
+    EXPECT_EQ(count(table).value(), kKeys + 1);
+  }
+}
+
 TEST_F(RocksdbFaults, a_removed_range_stays_removed_in_both_directions) {
   for (size_t i = 0; i < 10; ++i) put(Table::kLog, key(i), "entry");
   ASSERT_TRUE(index_->checkpoint().ok());
