@@ -48,8 +48,12 @@ bool AttachJob::connected(const routes::Volume& shown) const {
 Result<bool> AttachJob::alive(const routes::Volume& shown) const {
   if (!known_ || known_->device.empty() || !connected(shown)) return false;
   if (known_->method == "fuse") {
-    const auto loops = host::loops_over(store_.disk_path(volume_));
-    if (std::find(loops.begin(), loops.end(), known_->device) == loops.end()) return false;
+    const std::string disk = store_.disk_path(volume_);
+    if (std::ranges::count(host::loops_over(disk), known_->device) == 0) {
+      // A container may serve the file under another path. Its device works, and may be in use.
+      if (!host::is_mounted(disk)) TRY(host::check_unused(known_->device, true));
+      return false;
+    }
     // A read would block uninterruptibly on a stopped FUSE process. Killing that process would lose
     // the device's unflushed writes.
     if (const pid_t stopped = stopped_file_server(); stopped != 0) {

@@ -38,7 +38,8 @@ class AttachJob {
   }
   // Whether the device exists and is connected to the server. A successful read proves neither: the
   // page cache serves reads long after the server died. `shown`: the server's JSON for the volume.
-  // kBusy while the process that serves its file is stopped.
+  // kBusy while the process that serves its file is stopped; kConflict while the device is in use
+  // and its file is not seen from here.
   [[nodiscard]] Result<bool> alive(const routes::Volume& shown) const;
   // Creates the device and its partitions. Appends remarks for the user to `why`.
   [[nodiscard]] Status connect(host::Attachment& attachment, const UblkOptions& options,

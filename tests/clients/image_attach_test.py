@@ -196,6 +196,26 @@ class StaleRecords(Disks):
             self.assertIn("another filesystem is mounted over", refusal)
         self.verb("detach", "db")
 
+    def test_a_mount_in_a_container_with_another_path_to_the_data_folder_stays(self) -> None:
+        self.verb("create", "db", "16M")
+        (self.folder / "inner").mkdir()
+        script = """mount --bind "$DATA" "$INNER" || exit 9
+            "$STRATA" volume attach db --as fuse --mkfs ext4 --mount "$MOUNT" --data "$INNER" >&2 || exit 9
+            printf unflushed > "$MOUNT/name"; echo mounted; read -r go_on
+            "$STRATA" volume detach db --data "$INNER" """
+        variables = {"INNER": self.folder / "inner", "STRATA": self.server.binary, "DATA": self.server.data,
+                     "MOUNT": self.mount, "PATH": os.environ["PATH"]}
+        with subprocess.Popen(["unshare", "--mount", "sh", "-c", script], env=variables, text=True,
+                              stdin=subprocess.PIPE, stdout=subprocess.PIPE) as container:
+            try:
+                self.assertEqual(container.stdout and container.stdout.readline(), "mounted\n")
+                for verb in ("detach", "attach"):
+                    self.assertIn("a mount in a container", self.refused(verb, "db"))
+            finally:
+                container.communicate("\n", timeout=60)
+        self.attach("db", "--mount", str(self.mount))
+        self.assertEqual((self.mount / "name").read_text(), "unflushed")
+
     def test_detach_leaves_another_filesystem_on_its_folder(self) -> None:
         self.mounted_volume("old")
         self.run_tool("umount", self.mount)
