@@ -98,7 +98,11 @@ Status ImageTasks::import_disk(ImageTask& task, worker::JobProgress& progress) {
     return {};
   });
   if (done.ok()) done = copy_disk(into, *disk, progress);
-  if (!done.ok()) (void)snapshots_.remove(task.account, into.id);
+  if (done.ok()) return {};
+  // While this server stood still, a peer may have taken the task over and completed the snapshot.
+  const auto left = snapshots_.find_own(task.account, into.id);
+  if (left.ok() && left->complete) return {};
+  (void)snapshots_.remove(task.account, into.id);
   return done;
 }
 
