@@ -151,7 +151,8 @@ Status detach_volume_call(Ec2Call& call) {
                                                   "another device");
   }
   TRY(check_not_root(call, before));
-  TRY_ASSIGN(const CloudVolume detached, call.volumes.detach(call.account(), id, force));
+  const std::string& from = before.attachment ? before.attachment->instance : instance;
+  TRY_ASSIGN(const CloudVolume detached, call.volumes.detach(call.account(), id, force, from));
   const bool over = call.deps().state_delay.count() == 0;
   write_attachment(call, *detached.attachment, detached.id, over ? "detached" : "detaching");
   return {};

@@ -136,7 +136,7 @@ GceResult detach_disk(const GceCall& call) {
   TRY(call.may("volume", found->volume.id, &found->volume.metadata.tags));
   TRY(call.may("instance", instance.id, &instance.tags));
   // Google's call has no option for force, and never waits for the machine.
-  TRY(call.deps.volumes.detach(call.account(), found->volume.id, true));
+  TRY(call.deps.volumes.detach(call.account(), found->volume.id, true, instance.id));
   return changed_instance(call, instance);
 }
 

@@ -290,10 +290,14 @@ Status CloudVolumes::remove_released(const std::string& account, const std::stri
 }
 
 Result<CloudVolume> CloudVolumes::detach(const std::string& account, const std::string& id,
-                                         bool force) {
+                                         bool force, const std::string& instance) {
   TRY_ASSIGN(Lock use, lock_use(id));
   TRY_ASSIGN(CloudVolume found, find(account, id));
   TRY(check_attached(found));
+  if (!instance.empty() && found.attachment->instance != instance) {
+    return cloud::error(cloud::kIncorrectState,
+                        found.id + " was attached to another instance meanwhile.");
+  }
   const std::string server = hosts_.server_of(found.attachment->instance);
   if (server.empty()) {
     TRY(detach_now(found, force));

@@ -155,9 +155,9 @@ class CloudVolumes {
                                            const std::string& device,
                                            const std::string& instance = {});
   // Returns the volume as it was before. IncorrectState while it is in use; `force` closes another
-  // machine's NBD connections.
+  // machine's NBD connections. instance: the only one to detach it from; empty: any.
   [[nodiscard]] Result<CloudVolume> detach(const std::string& account, const std::string& id,
-                                           bool force = false);
+                                           bool force = false, const std::string& instance = {});
   [[nodiscard]] Status edit(const std::string& account, const std::string& id,
                             const std::function<Status(CloudMetadata& metadata)>& change);
   // Detaches every volume attached to this host, by any means. Fails as detach() does.

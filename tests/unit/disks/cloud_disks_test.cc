@@ -130,6 +130,17 @@ TEST_F(CloudDisks, a_volume_is_kept_for_one_machine) {
   EXPECT_TRUE(deregister_instance(snapshots_.deps(), kOwner, node).ok());
 }
 
+TEST_F(CloudDisks, a_late_detach_leaves_the_next_machine_its_volume) {
+  const std::string first = register_instance(snapshots_.deps(), kOwner, "first", {})->id;
+  const std::string next = register_instance(snapshots_.deps(), kOwner, "next", {})->id;
+  const std::string id = create("")->id;
+  ASSERT_TRUE(volumes_.attach(kOwner, id, "/dev/sdf", first).ok());
+  ASSERT_TRUE(volumes_.detach(kOwner, id, true, first).ok());
+  ASSERT_TRUE(volumes_.attach(kOwner, id, "/dev/sdf", next).ok());
+  EXPECT_EQ(reason(volumes_.detach(kOwner, id, true, first)), cloud::kIncorrectState);
+  EXPECT_EQ(volumes_.attached_to(kOwner, next)->size(), 1U);
+}
+
 TEST_F(CloudDisks, a_volume_that_somebody_uses_is_not_given_to_a_machine) {
   const std::string node = register_instance(snapshots_.deps(), kOwner, "node", {})->id;
   const std::string id = create("")->id;
