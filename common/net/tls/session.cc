@@ -144,6 +144,7 @@ Result<size_t> Session::read(Bytes& input, MutableBytes into) {
   if (ended_) return size_t{0};
   ERR_clear_error();
   impl.buffers.input = input;
+  const size_t output_before = output().size();
   size_t total = 0;
   int outcome = 1;
   while (total < into.size() && outcome == 1) {
@@ -158,6 +159,10 @@ Result<size_t> Session::read(Bytes& input, MutableBytes into) {
     ended_ = true;
   } else if (why != SSL_ERROR_NONE && why != SSL_ERROR_WANT_READ) {
     return failed(kReasonBadRecord, "what the peer sent is not TLS data");
+  } else if (output_before >= kOutputBytesMax && output().size() > output_before) {
+    // OpenSSL responds to each attempt to renegotiate with an alert.
+    impl.broken = true;
+    return Error(Code::kTooLarge, kReasonBadRecord, "the peer renegotiates and does not read");
   }
   return total;
 }

@@ -44,7 +44,8 @@ class Session {
 
   // Decrypts into `into`, advancing `input`; the number of bytes, 0 when more input is needed or
   // the peer has ended the session (ended()). Call again while it gives bytes: there may be more
-  // inside. kReasonBadRecord for what does not decrypt. Needs established(). `into` is not empty.
+  // inside. kReasonBadRecord for what does not decrypt; kTooLarge if the input adds to an output
+  // that is full. Needs established(). `into` is not empty.
   [[nodiscard]] Result<size_t> read(Bytes& input, MutableBytes into);
   // Whether the peer sent close_notify. A connection that ends without it was truncated.
   [[nodiscard]] bool ended() const noexcept { return ended_; }
