@@ -4,6 +4,7 @@ Names below example.com are only ever sent in Host.
 """
 
 import base64
+import hashlib
 import hmac
 import json
 import unittest
@@ -191,6 +192,14 @@ class SignedLinks(WithServer):
                 ("localhost", AMAZON.in_url(read.having(headers=account), "localhost", OWNER), 200),
                 ("shared.localhost", AMAZON.in_url(read, "shared.localhost", OWNER).having(headers=account), 403)):
             self.assertEqual(self.send("s3", link, host).status, status)
+
+    def test_a_link_for_another_service_lists_no_buckets_on_googles_port(self):
+        no_body = {"x-amz-content-sha256": hashlib.sha256().hexdigest()}
+        for service, call in (("sts", "get_caller_identity"), ("ec2", "describe_volumes")):
+            link = Request.to("GET", self.client(service).generate_presigned_url(call, HttpMethod="GET"))
+            self.assertEqual(self.send("gcs", link.having(headers=no_body), self.listeners["s3"]).status, 403)
+        for scheme in (AMAZON, GOOGLE):
+            self.assertIn(b"private", self.follow("gcs", scheme, "localhost", "/").body)
 
     def test_version_2_opens_no_bucket_that_the_host_names(self):
         link = in_version_2_url("/shared/k", OWNER)

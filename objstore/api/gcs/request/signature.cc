@@ -12,6 +12,7 @@
 #include "common/base/digest/checksum.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
+#include "common/gateway/api.h"
 #include "common/runtime/io/movable_clock.h"
 #include "objstore/api/gcs/request/errors.h"
 
@@ -29,6 +30,16 @@ Error bad_signature() {
   return {Code::kPermissionDenied, code::kForbidden,
           "The request signature we calculated does not match the signature you provided. Check "
           "your Google secret key and signing method."};
+}
+
+// Clients name this service in several ways, so only the names of the server's other AWS APIs fail.
+Status check_service(std::string_view service) {
+  for (const gateway::Api* const api : gateway::kCloudApis) {
+    if (!api->is_aws || api->has_buckets || api->name != service) continue;
+    return Error(Code::kPermissionDenied, code::kForbidden,
+                 "The request was signed for another service: " + std::string(service) + ".");
+  }
+  return {};
 }
 
 std::string replace_all(std::string text, std::string_view from, std::string_view to) {
@@ -144,6 +155,7 @@ Status check_signature(const http::RequestHead& head, const SignatureClaim& clai
                        std::string_view secret) {
   const SignatureScheme& scheme = *claim.scheme;
   const sigv4::Scope& scope = claim.authorization.credential.scope;
+  TRY(check_service(scope.service));
   if (claim.in_url) TRY(check_signed_headers(head.headers, claim.authorization.signed_headers));
   const std::string query = claim.in_url ? signed_query(head.query, scheme) : head.query;
   const sigv4::RequestView view{head.method, head.path, query, head.headers.all()};
