@@ -65,8 +65,9 @@ Status add_http_conditions(const http::Headers& headers, std::string_view head,
     if (!rest.starts_with("if-")) continue;
     if (value.size() > kTagsBytesMax)
       return invalid("The entity tags of a condition are too long.");
-    if (rest == "if-match") conditions.if_match = value;
-    if (rest == "if-none-match") conditions.if_none_match = value;
+    // Of a repeated header, policies judge the first.
+    if (rest == "if-match" && !conditions.if_match) conditions.if_match = value;
+    if (rest == "if-none-match" && !conditions.if_none_match) conditions.if_none_match = value;
     if (rest == "if-modified-since") conditions.if_modified_since = codec::parse_http_date(value);
     if (rest == "if-unmodified-since")
       conditions.if_unmodified_since = codec::parse_http_date(value);
