@@ -7,6 +7,7 @@ import subprocess
 import unittest
 import urllib.request
 
+from botocore.exceptions import ClientError
 from ec2_test import client
 from strata_server import StrataServer, wait_for
 
@@ -68,6 +69,25 @@ class DamagedVolumes(unittest.TestCase):
         self.assertEqual(ec2.describe_volumes(VolumeIds=[impaired["VolumeId"]])["Volumes"][0]["State"], "error")
         ec2.delete_volume(VolumeId=impaired["VolumeId"])
         self.assertEqual(self.states(), {"bad": "ok", "good": "ok"})
+
+    def test_a_repeated_creation_leaves_a_volume_without_an_id_its_record(self):
+        tags = [{"Key": "team", "Value": "a"}]
+        wish = {"AvailabilityZone": "us-east-1a", "Size": 1, "ClientToken": "once",
+                "TagSpecifications": [{"ResourceType": "volume", "Tags": tags}]}
+        made = client(self.server, "ec2").create_volume(**wish)["VolumeId"]
+        self.server.stop()
+        metadata = self.volumes / made / "metadata"
+        backup = metadata.read_bytes()
+        metadata.write_text("damaged")
+        shutil.rmtree(self.server.data / "volumes.known")
+        self.server.start()
+        self.assertRaises(ClientError, client(self.server, "ec2").create_volume, **wish)
+        self.server.stop()
+        metadata.write_bytes(backup)
+        self.server.start()
+        ec2 = client(self.server, "ec2")
+        self.assertEqual(ec2.describe_volumes(VolumeIds=[made])["Volumes"][0].get("Tags"), tags)
+        self.assertEqual(ec2.create_volume(**wish)["VolumeId"], made)
 
     def test_lost_folders_are_no_fresh_start(self):
         self.server.stop()

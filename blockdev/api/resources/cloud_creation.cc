@@ -14,6 +14,16 @@ constexpr std::chrono::hours kOrphanMetadataAgeMax{1};
 // On Ceph, up to this much snapshot data is copied before the call returns.
 constexpr uint64_t kFilledAtOnce = 64 * kMiB;
 
+// A volume whose id cannot be read has only its name. It must keep its record, and so its owner.
+Status check_not_damaged(const volume::Catalog& catalog, const CloudMetadata& metadata) {
+  for (const volume::VolumeInfo& one : catalog.list()) {
+    if (one.health.usable() || (one.name != metadata.id && one.name != metadata.name)) continue;
+    return cloud::error(cloud::kIncorrectState,
+                        "The volume " + metadata.id + " has that token, and is damaged.");
+  }
+  return {};
+}
+
 }  // namespace
 
 Status CloudVolumes::check_not_elsewhere(const CloudMetadata& metadata) const {
@@ -61,6 +71,7 @@ Result<CloudVolumes::CreationLocks> CloudVolumes::lock_for_creation(const std::s
       break;
     }
     if (there.error().code != Code::kNotFound) return there.error();
+    TRY(check_not_damaged(deps_.catalog, *metadata));
     // The server stopped before the volume was there, or it was deleted.
     locks.left = *metadata;
   }
