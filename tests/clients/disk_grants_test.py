@@ -60,6 +60,13 @@ class Ec2(WithDisks):
         self.assertTrue(succeeds(alice.create_snapshots,
                                  InstanceSpecification={"InstanceId": instance, "ExcludeDataVolumeIds": [kept]}))
 
+    def test_fast_restores_are_switched_only_for_allowed_snapshots(self):
+        alice = self.user_with("ec2", {**ALL, "Resource": "arn:aws:ec2:*:*:snapshot/*"}, NOT_THE_KEPT)
+        free, kept = self.snapshot(False), self.snapshot(True)
+        for call in (alice.enable_fast_snapshot_restores, alice.disable_fast_snapshot_restores):
+            self.assertTrue(succeeds(call, AvailabilityZones=["us-east-1a"], SourceSnapshotIds=[free]))
+            self.assertFalse(succeeds(call, AvailabilityZones=["us-east-1a"], SourceSnapshotIds=[free, kept]))
+
     def test_conditions_see_the_id_of_each_resource(self):
         launched = self.ec2.run_instances(ImageId="ami-0abcdef1234567890", MinCount=2, MaxCount=2)["Instances"]
         instances = [one["InstanceId"] for one in launched]

@@ -156,8 +156,7 @@ Result<std::vector<Ec2Resource>> resources_of(const Ec2Call& call, Ec2Target tar
       return std::vector{new_resource(call, "image")};
     case Ec2Target::kSnapshot:
       for (const char* const name : {"SnapshotId", "SourceSnapshotId"}) {
-        const std::string id = call.text(name);
-        if (!id.empty()) out.push_back(snapshot_resource(call, id));
+        for (const std::string& id : call.list(name)) out.push_back(snapshot_resource(call, id));
       }
       break;
     case Ec2Target::kTagged:

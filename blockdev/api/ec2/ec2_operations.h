@@ -19,7 +19,7 @@ enum class Ec2Target : uint8_t {
   kEverything,  // "*"
   kVolume,      // VolumeId or SourceVolumeId
   kNewVolume,   // with the tags that it is to have
-  kSnapshot,    // SnapshotId or SourceSnapshotId, if it is there
+  kSnapshot,    // each SnapshotId or SourceSnapshotId
   kNewSnapshot,
   kMappedSnapshots,  // those of BlockDeviceMapping
   kInstanceVolumes,  // those that InstanceSpecification selects
