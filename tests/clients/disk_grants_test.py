@@ -60,6 +60,16 @@ class Ec2(WithDisks):
         self.assertTrue(succeeds(alice.create_snapshots,
                                  InstanceSpecification={"InstanceId": instance, "ExcludeDataVolumeIds": [kept]}))
 
+    def test_an_image_of_an_instance_needs_its_new_snapshots_but_not_its_volumes(self):
+        alice = self.user_with("ec2", {"Effect": "Allow", "Action": "ec2:*", "NotResource": "arn:aws:ec2:*:*:volume/*"},
+                               {**deny(StringEquals={"aws:RequestTag/kept": "yes"}),
+                                "Resource": "arn:aws:ec2:*::snapshot/*"})
+        instance = self.ec2.run_instances(ImageId="ami-0abcdef1234567890", MinCount=1,
+                                          MaxCount=1)["Instances"][0]["InstanceId"]
+        for kind, allowed in (("image", True), ("snapshot", False)):
+            self.assertEqual(succeeds(alice.create_image, InstanceId=instance, Name=kind,
+                                      TagSpecifications=[{"ResourceType": kind, "Tags": KEPT}]), allowed)
+
     def test_fast_restores_are_switched_only_for_allowed_snapshots(self):
         alice = self.user_with("ec2", {**ALL, "Resource": "arn:aws:ec2:*:*:snapshot/*"}, NOT_THE_KEPT)
         free, kept = self.snapshot(False), self.snapshot(True)

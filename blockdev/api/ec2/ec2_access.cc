@@ -114,6 +114,20 @@ Result<std::vector<Ec2Resource>> instance_volume_resources(const Ec2Call& call) 
   return out;
 }
 
+// As on AWS, the instance's volumes are not among them.
+Result<std::vector<Ec2Resource>> instance_image_resources(const Ec2Call& call) {
+  std::vector<Ec2Resource> out = {new_resource(call, "image")};
+  TRY_ASSIGN(out.back().new_tags, call.new_tags("image", "snapshot"));
+  TRY_ASSIGN(const CloudTags tags, call.new_tags("snapshot", "image"));
+  TRY_ASSIGN(const std::string instance, call.need("InstanceId"));
+  TRY_ASSIGN(const auto volumes, call.volumes.attached_to(call.account(), instance));
+  for (const CloudVolume& one : volumes) {
+    out.push_back(planned_resource(call, "snapshot", one.info.data_key.has_value(), ""));
+    out.back().new_tags = tags;
+  }
+  return out;
+}
+
 Ec2Resource tagged_resource(const Ec2Call& call, const std::string& id) {
   if (id.starts_with(kSnapshotPrefix)) return snapshot_resource(call, id);
   if (id.starts_with(kImagePrefix)) return image_resource(call, id);
@@ -154,6 +168,8 @@ Result<std::vector<Ec2Resource>> resources_of(const Ec2Call& call, Ec2Target tar
       return std::vector{image_resource(call, call.text("ImageId"))};
     case Ec2Target::kNewImage:
       return std::vector{new_resource(call, "image")};
+    case Ec2Target::kInstanceImage:
+      return instance_image_resources(call);
     case Ec2Target::kSnapshot:
       for (const char* const name : {"SnapshotId", "SourceSnapshotId"}) {
         for (const std::string& id : call.list(name)) out.push_back(snapshot_resource(call, id));

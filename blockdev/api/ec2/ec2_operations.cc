@@ -18,7 +18,7 @@ constexpr Ec2Operation kEc2Operations[] = {
     {{"CopyVolumes", kFreeWrite.not_idempotent()}, copy_volumes,
      "ClientToken Encrypted Iops KmsKeyId MultiAttachEnabled Size SourceVolumeId TagSpecification Throughput VolumeType",
      {kVolume, kNewVolume}},
-    {{"CreateImage", kFreeWrite}, create_image, "Description InstanceId Name NoReboot TagSpecification", {kInstance, kNewImage}},
+    {{"CreateImage", kFreeWrite}, create_image, "Description InstanceId Name NoReboot TagSpecification", {kInstance, kInstanceImage}},
     {{"CreateSnapshot", kFreeWrite.not_idempotent()}, create_snapshot, "Description Location TagSpecification VolumeId", {kVolume, kNewSnapshot}},
     {{"CreateSnapshots", kFreeWrite.not_idempotent()}, create_snapshots,
      "CopyTagsFromSource Description InstanceSpecification Location TagSpecification", {kInstance, kInstanceVolumes, kNewSnapshot}},

@@ -27,7 +27,8 @@ enum class Ec2Target : uint8_t {
   kLaunch,           // the new instance, its image, its volumes and their snapshots
   kImage,            // ImageId
   kNewImage,
-  kTagged,  // each ResourceId
+  kInstanceImage,  // a new image of InstanceId, and its new snapshots
+  kTagged,         // each ResourceId
 };
 
 struct Ec2Operation : gateway::Operation {
