@@ -137,6 +137,24 @@ class ComputeEngine(WithDisks):
             answer = self.call(caller, "/instances/node/attachDisk", source)
             self.assertEqual(answer.status, status, answer.body)
 
+    def test_conditions_see_the_id_of_each_resource(self):
+        for name in ("kept", "free"):
+            self.call("owner", "/disks", {"name": name, "sizeGb": "10", "labels": {"name": name}})
+        volume, = self.ec2.describe_volumes(Filters=[{"Name": "tag:name", "Values": ["kept"]}])["Volumes"]
+        nodes = {name: own_call(self.server, "RegisterInstance", Name=name) for name in ("kept", "free")}
+        snapshots = {name: self.snapshot(False) for name in ("kept", "free")}
+        self.user_with("ec2", ALL, deny(StringEquals={"ec2:VolumeID": volume["VolumeId"]}),
+                       deny(StringEquals={"ec2:InstanceID": nodes["kept"]}),
+                       deny(StringEquals={"ec2:SnapshotID": snapshots["kept"]}))
+        for name, status in (("kept", 403), ("free", 200)):
+            self.ec2.register_image(**self.image_of(name, snapshots[name]))
+            for path, body in ((f"/disks/{name}/resize", {"sizeGb": "11"}),
+                               (f"/instances/{name}/attachDisk", {"source": "zones/us-central1-a/disks/free"}),
+                               ("/disks", {"name": "of-" + name, "sourceImage": "global/images/" + name})):
+                with self.subTest(name=name, path=path):
+                    answer = self.call("alice", path, body)
+                    self.assertEqual(answer.status, status, answer.body)
+
     def test_labels_obey_conditions_on_tags(self):
         self.user_with("ec2", ALL, {"Effect": "Deny", "Action": ["ec2:CreateTags", "ec2:DeleteTags"], "Resource": "*",
                                     "Condition": {"ForAnyValue:StringEquals": {"aws:TagKeys": "team"}}})
