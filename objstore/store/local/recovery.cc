@@ -1,12 +1,12 @@
-// Compares the drives' logs, catches up the drives that lag, and begins a new epoch.
+// Compares the drives' logs, decides how to catch up the drives that lag, and begins a new epoch.
 #include "objstore/store/local/recovery.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 
 #include "common/base/log.h"
+#include "objstore/store/local/catch_up.h"
 #include "objstore/store/local/drive_union.h"
 #include "objstore/store/local/order.h"
 #include "objstore/store/local/reconcile.h"
@@ -17,11 +17,6 @@ namespace {
 
 using drive::LogRecord;
 using drive::Table;
-
-// A record is damaged, not a file of the index: what the drive holds can be compared with others.
-bool is_damaged_record(const Error& error) {
-  return error.code == Code::kCorrupt && error.reason != drive::kReasonIndexDamaged;
-}
 
 // Whether the drive is only temporarily unusable, with no sign that it has failed or is gone.
 bool only_waits(const Member& member) {
@@ -62,12 +57,7 @@ class Recovery {
   [[nodiscard]] bool one_authority_for_all() const;
   [[nodiscard]] bool can_do_without(size_t member);
   [[nodiscard]] Status check_quorum() const;
-  [[nodiscard]] bool logs_reach(size_t target) const;
   void bring_up_all(uint64_t furthest);
-  [[nodiscard]] Result<bool> by_log(size_t target, OnNoSpace on_no_space);
-  [[nodiscard]] Status by_comparison(size_t target);
-  [[nodiscard]] Status compare_table(size_t target, size_t source, Table table,
-                                     Reconciler& reconciler);
   void write_marker(size_t member, uint64_t sequence, uint64_t agreed);
   [[nodiscard]] Status complete_epoch(uint64_t epoch);
   [[nodiscard]] bool some_may_return() const;
@@ -258,117 +248,10 @@ Status Recovery::check_quorum() const {
                   authoritative, members_.all.size(), advice, reasons));
 }
 
-bool Recovery::logs_reach(size_t target) const {
-  for (size_t i = 0; i < log_state_.size(); ++i) {
-    if (usable(i) && !log_state_[i].filling &&
-        log_state_[i].log_start > log_state_[target].agreed) {
-      return false;
-    }
-  }
-  return true;
-}
-
-// Catches the target up from the logs. False if too much has changed, or a log is damaged.
-Result<bool> Recovery::by_log(size_t target, OnNoSpace on_no_space) {
-  const uint64_t after = log_state_[target].agreed;
-  Reconciler reconciler(members_, placement_, log_state_, target, on_no_space);
-  std::map<std::string, uint64_t> rows;
-  std::map<drive::Id128, uint64_t> blobs;
-  std::set<uint64_t> true_entries;
-  bool too_many = false;
-  const auto remember = [&](const LogRecord& entry) {
-    for (const std::string& key : entry.rows) rows.emplace(key, entry.placement);
-    for (const drive::BlobName& blob : entry.blobs) blobs.emplace(blob.id, entry.placement);
-    too_many = rows.size() + blobs.size() > kReconcileKeysMax;
-  };
-  for (size_t source = 0; source < log_state_.size(); ++source) {
-    if (source == target || !usable(source) || log_state_[source].filling) continue;
-    const Status read =
-        drive(source).records().read_log(after, [&](const LogRecord& entry) -> Status {
-          if (too_many || (!entry.marker && !reconciler.belongs(entry.placement))) return {};
-          if (!entry.marker) {
-            const std::vector<size_t> authorities = reconciler.authorities(entry.placement);
-            if (std::ranges::find(authorities, source) != authorities.end()) {
-              if (true_entries.insert(entry.sequence).second) reconciler.put_log(entry);
-            }
-          }
-          remember(entry);
-          return {};
-        });
-    // The target is not to blame for the damage of another drive.
-    if (!read.ok() && read.error().code == Code::kCorrupt) {
-      drive(source).mark_index_damaged(read.error());
-      return false;
-    }
-    TRY(read);
-  }
-  const Status own = drive(target).records().read_log(after, [&](const LogRecord& entry) -> Status {
-    // Data outside the target's placements is left to the move that put it there.
-    if (too_many || entry.marker || !reconciler.belongs(entry.placement)) return {};
-    const std::vector<size_t> authorities = reconciler.authorities(entry.placement);
-    const bool is_authoritative = std::ranges::find(authorities, target) != authorities.end();
-    if (!is_authoritative && !true_entries.contains(entry.sequence))
-      reconciler.remove_log(entry.sequence);
-    remember(entry);
-    return {};
-  });
-  if (!own.ok() && is_damaged_record(own.error())) return false;
-  TRY(own);
-  if (too_many) return false;
-  for (const auto& [id, placement] : blobs) TRY(reconciler.blob(id, placement));
-  for (const auto& [key, placement] : rows) TRY(reconciler.row(key, placement));
-  TRY(reconciler.finish());
-  if (reconciler.changed() > 0) {
-    log::info("drive.caught_up",
-              {{"path", members_.all[target].path}, {"changes", reconciler.changed()}});
-  }
-  return true;
-}
-
-Status Recovery::compare_table(size_t target, size_t source, Table table, Reconciler& reconciler) {
-  drive::Cursor cursor = drive(source).index().cursor(table);
-  for (cursor.seek(""); cursor.valid(); cursor.next()) {
-    const std::string key(cursor.key());
-    if (table == Table::kRows) {
-      const auto row = drive::decode_row(drive(source).seed(), key, cursor.value());
-      if (!row.ok()) continue;  // met again, and healed, by a read
-      if (reconciler.belongs(row->placement)) {
-        TRY(reconciler.row(key, row->placement));
-      } else if (source == target) {
-        reconciler.batch().remove(Table::kRows, key);
-      }
-      continue;
-    }
-    const auto id = drive::Id128::from_key(key);
-    if (!id) continue;
-    const auto blob = drive::decode_blob(drive(source).seed(), *id, cursor.value());
-    if (blob.ok() && reconciler.belongs(blob->placement)) {
-      TRY(reconciler.blob(*id, blob->placement));
-    }
-  }
-  return cursor.status();
-}
-
-Status Recovery::by_comparison(size_t target) {
-  log::warning("drive.compare", {{"path", members_.all[target].path}});
-  Reconciler reconciler(members_, placement_, log_state_, target, OnNoSpace::kSkip);
-  TRY(reconciler.mark_filling());
-  for (const Table table : {Table::kBlobs, Table::kRows}) {
-    for (size_t source = 0; source < log_state_.size(); ++source) {
-      if (!usable(source) || (log_state_[source].filling && source != target)) continue;
-      TRY(compare_table(target, source, table, reconciler));
-    }
-  }
-  reconciler.reset_log();
-  TRY(reconciler.finish());
-  log::info("drive.filled",
-            {{"path", members_.all[target].path}, {"changes", reconciler.changed()}});
-  return {};
-}
-
 // Catch up from logs first, because a full comparison resets the compared drive's log.
 void Recovery::bring_up_all(uint64_t furthest) {
   if (placement_.replicas() == 1) return;  // each drive is authoritative
+  CatchUp catch_up(members_, placement_, log_state_);
   std::vector<size_t> to_compare;
   const auto must = [this](size_t target, const Status& up) {
     if (up.ok()) return;
@@ -387,13 +270,13 @@ void Recovery::bring_up_all(uint64_t furthest) {
     if (!usable(i) || log_state_[i].filling) continue;
     const bool leads = log_state_[i].position == furthest;
     if (leads && (++leaders == 1 || !log_state_[i].is_tentative())) continue;  // authoritative
-    if (!logs_reach(i)) {
+    if (!catch_up.logs_reach(i)) {
       to_compare.push_back(i);
       continue;
     }
     // Without space for it now, it is filled while the store serves, if the others are enough.
-    auto done = by_log(i, OnNoSpace::kFail);
-    if (lacks_space(done) && !can_do_without(i)) done = by_log(i, OnNoSpace::kSkip);
+    auto done = catch_up.by_log(i, OnNoSpace::kFail);
+    if (lacks_space(done) && !can_do_without(i)) done = catch_up.by_log(i, OnNoSpace::kSkip);
     if (!done.ok() && !lacks_space(done)) must(i, done.error());
     if (lacks_space(done) || (done.ok() && !*done)) to_compare.push_back(i);
   }
@@ -402,7 +285,7 @@ void Recovery::bring_up_all(uint64_t furthest) {
       log_state_[target].filling = true;
       must(target, drive(target).set_mark(drive::kFillingName, true));
     } else {
-      must(target, by_comparison(target));
+      must(target, catch_up.by_comparison(target));
     }
   }
 }
