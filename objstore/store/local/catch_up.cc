@@ -110,14 +110,22 @@ Status CatchUp::compare_table(size_t target, size_t source, Table table, Reconci
 Status CatchUp::by_comparison(size_t target) {
   log::warning("drive.compare", {{"path", members_.all[target].path}});
   Reconciler reconciler(members_, placement_, log_state_, target, OnNoSpace::kSkip);
+  std::vector<size_t> sources;
+  uint64_t furthest = 0;
+  for (size_t source = 0; source < log_state_.size(); ++source) {
+    if (!usable(source) || (log_state_[source].filling && source != target)) continue;
+    sources.push_back(source);
+    furthest = std::max(furthest, log_state_[source].position);
+  }
   TRY(reconciler.mark_filling());
   for (const Table table : {Table::kBlobs, Table::kRows}) {
-    for (size_t source = 0; source < log_state_.size(); ++source) {
-      if (!usable(source) || (log_state_[source].filling && source != target)) continue;
-      TRY(compare_table(target, source, table, reconciler));
-    }
+    for (const size_t source : sources) TRY(compare_table(target, source, table, reconciler));
   }
-  reconciler.reset_log();
+  for (const size_t source : sources) TRY(drive(source).health().check());
+  // The start may still fail. So the target gets no further than its sources, and its agreed point
+  // stays: a later start without it may take its state from a drive that is absent now.
+  reconciler.reset_log(
+      {.position = furthest, .agreed = log_state_[target].agreed, .log_start = furthest});
   TRY(reconciler.finish());
   log::info("drive.filled",
             {{"path", members_.all[target].path}, {"changes", reconciler.changed()}});

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "common/base/log.h"
+#include "objstore/store/local/order.h"
 #include "objstore/store/local/recovery.h"
 
 namespace strata::store::local {
@@ -29,8 +30,11 @@ class DriveUnion {
     for (const Table table : {Table::kBlobs, Table::kRows}) {
       for (const auto& [member, target] : targets_) TRY(walk(member, table));
     }
+    // No drive is absent that could return, so all agree at an epoch that none had reached.
+    const uint64_t furthest = std::ranges::max(log_state_, {}, &LogState::position).position;
+    const uint64_t start = epoch_start(epoch_of(furthest) + 1);
     for (auto& [member, target] : targets_) {
-      target.reset_log();
+      target.reset_log({.position = start, .agreed = start, .log_start = start - 1});
       TRY(target.finish());
       log::warning("drive.united",
                    {{"path", members_.all[member].path}, {"changes", target.changed()}});

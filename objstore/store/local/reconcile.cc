@@ -180,15 +180,12 @@ void Reconciler::remove_log(uint64_t sequence) {
   batch_.remove(Table::kLog, drive::encode_log_key(sequence));
 }
 
-void Reconciler::reset_log() {
-  uint64_t furthest = 0;
-  for (const LogState& log_state : log_state_) furthest = std::max(furthest, log_state.position);
-  const uint64_t start = epoch_start(epoch_of(furthest) + 1);
+void Reconciler::reset_log(const LogState& to) {
   batch_.remove_range(Table::kLog, drive::encode_log_key(0), drive::encode_log_key(~uint64_t{0}));
   batch_.put(Table::kMeta, drive::kLogStartName,
-             drive::encode_number(drive(target_).seed(), drive::kLogStartName, start - 1));
-  put_log({.sequence = start,
-           .agreed = start,
+             drive::encode_number(drive(target_).seed(), drive::kLogStartName, to.log_start));
+  put_log({.sequence = to.position,
+           .agreed = to.agreed,
            .placement = 0,
            .marker = true,
            .rows = {},

@@ -56,9 +56,8 @@ class Reconciler {
   // The target's log gets the entry, or loses it.
   void put_log(const drive::LogRecord& entry);
   void remove_log(uint64_t sequence);
-  // Discards the target's log, which has gaps after a full comparison. It keeps only the marker of
-  // an epoch that no drive had reached.
-  void reset_log();
+  // Discards the target's log, which has gaps after a full comparison, and leaves only a marker.
+  void reset_log(const LogState& to);
   [[nodiscard]] drive::Batch& batch() noexcept { return batch_; }
 
   // Writes the batch.
