@@ -248,7 +248,8 @@ Status Recovery::check_quorum() const {
                   authoritative, members_.all.size(), advice, reasons));
 }
 
-// Catch up from logs first, because a full comparison resets the compared drive's log.
+// Catch up from logs first, because a full comparison resets the compared drive's log. Stop once
+// too few drives are left: a drive caught up from them would get ahead of changes that it lacks.
 void Recovery::bring_up_all(uint64_t furthest) {
   if (placement_.replicas() == 1) return;  // each drive is authoritative
   CatchUp catch_up(members_, placement_, log_state_);
@@ -270,6 +271,7 @@ void Recovery::bring_up_all(uint64_t furthest) {
     if (!usable(i) || log_state_[i].filling) continue;
     const bool leads = log_state_[i].position == furthest;
     if (leads && (++leaders == 1 || !log_state_[i].is_tentative())) continue;  // authoritative
+    if (!check_quorum().ok()) return;
     if (!catch_up.logs_reach(i)) {
       to_compare.push_back(i);
       continue;
@@ -281,6 +283,7 @@ void Recovery::bring_up_all(uint64_t furthest) {
     if (lacks_space(done) || (done.ok() && !*done)) to_compare.push_back(i);
   }
   for (const size_t target : to_compare) {
+    if (!check_quorum().ok()) return;
     if (can_do_without(target)) {
       log_state_[target].filling = true;
       must(target, drive(target).set_mark(drive::kFillingName, true));

@@ -125,5 +125,28 @@ TEST(FailedCatchUp, a_drive_compared_in_full_gets_a_change_that_only_an_absent_o
   }
 }
 
+// Some keys are only on the drive that fails and on the absent one. The stale drive must not pass
+// them by with the changes that it gets from the fourth.
+TEST(FailedCatchUp, a_drive_is_not_caught_up_from_too_few_others) {
+  constexpr size_t kKeys = 16;
+  std::array<size_t, 4> roles{0, 1, 2, 3};
+  do {
+    const auto [stale, failing, absent, fourth] = roles;
+    SCOPED_TRACE(::testing::PrintToString(roles));
+    FailingDrives set(4, 3);
+    ASSERT_TRUE(set.starts({0, 1, 2, 3}));
+    ASSERT_TRUE(set.starts({failing, absent, fourth}));
+    for (size_t i = 0; i < kKeys; ++i) ASSERT_TRUE(set.fixture.put(std::to_string(i), "v").ok());
+    ASSERT_FALSE(set.starts({stale, failing, fourth}, {failing}));
+
+    ASSERT_TRUE(set.starts({0, 1, 2, 3}));
+    ASSERT_TRUE(set.fixture.resync().ok());
+    for (size_t i = 0; i < kKeys; ++i) EXPECT_TRUE(set.serves(std::to_string(i))) << i;
+    size_t copies = 0;
+    for (const size_t number : roles) copies += set.rows_of(number).size();
+    EXPECT_EQ(copies, 3 * kKeys);
+  } while (std::ranges::next_permutation(roles).found);
+}
+
 }  // namespace
 }  // namespace strata::store::local
