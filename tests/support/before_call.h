@@ -11,11 +11,16 @@
 namespace strata::tests {
 
 // Runs `work` on another thread, and `act` before the call to `disk` that has this number, counted
-// from 0. False: `work` made fewer calls, and `act` ran after it. Clears the disk's plan.
+// from 0. False: `work` made fewer calls, and `act` ran after it. Clears the disk's plan. Only
+// calls whose path contains `path` count.
 inline bool before_call(fault::FaultyFileSystem& disk, uint64_t number,
-                        const std::function<void()>& work, const std::function<void()>& act) {
-  const fault::FaultRule held{
-      .effect = fault::Effect::kDelay, .skip = number, .times = 1, .delay = fault::kMaxDelay};
+                        const std::function<void()>& work, const std::function<void()>& act,
+                        const std::string& path = {}) {
+  const fault::FaultRule held{.path_contains = path,
+                              .effect = fault::Effect::kDelay,
+                              .skip = number,
+                              .times = 1,
+                              .delay = fault::kMaxDelay};
   EXPECT_TRUE(disk.set_plan({.rules = {held}}).ok());
   const auto done = std::async(std::launch::async, work);
   while (done.wait_for(std::chrono::milliseconds(1)) != std::future_status::ready) {

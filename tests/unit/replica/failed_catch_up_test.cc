@@ -3,76 +3,13 @@
 
 #include <algorithm>
 #include <array>
-#include <deque>
 
-#include "objstore/store/local/drive/committer.h"
-#include "tests/disk/faulty_file_system.h"
-#include "tests/disk/memory_file_system.h"
-#include "tests/support/index_access.h"
-#include "tests/support/replica_fixture.h"
+#include "objstore/store/local/recovery.h"
+#include "tests/support/before_call.h"
+#include "tests/unit/replica/failing_drives.h"
 
 namespace strata::store::local {
 namespace {
-
-class FailingDrives {
- public:
-  using Numbers = std::vector<size_t>;
-
-  FailingDrives(size_t drives, uint32_t replicas)
-      : fixture(std::vector<io::FileSystem*>(drives), replicas), memory_(drives) {
-    for (io::MemoryFileSystem& disk : memory_) faulty_.emplace_back(disk);
-  }
-  ~FailingDrives() { fixture.stop(); }
-
-  void fail_log_writes(size_t number, uint64_t skip) {
-    const fault::FaultRule rule{
-        .operation = fault::Operation::kWrite, .path_contains = ".seg", .skip = skip};
-    EXPECT_TRUE(faulty_[number].set_plan({.rules = {rule}}).ok());
-  }
-  // The first of the failing drives makes `skip` writes before it fails, the others none.
-  bool starts(const Numbers& present, const Numbers& failing = {}, uint64_t skip = 0) {
-    stop();
-    std::ranges::fill(fixture.disks(), nullptr);
-    for (const size_t i : present) fixture.disks()[i] = &faulty_[i];
-    for (const size_t i : failing) fail_log_writes(i, i == failing.front() ? skip : 0);
-    return fixture.start().ok();
-  }
-  bool serves(const std::string& key) { return fixture.get(key).value().has_value(); }
-  // As after a long time: a drive that has missed a change can only be compared in full.
-  void trim_log(size_t number) {
-    stop();
-    const auto seed = drive::RecordSeed::of_cluster(
-        drive::read_identity(memory_[number], folder(number))->cluster);
-    tests::with_index(memory_[number], folder(number), [&](drive::Index& index) {
-      const uint64_t last =
-          *drive::decode_log_key(tests::keys_of(index, drive::Table::kLog).back());
-      drive::Batch batch = index.batch();
-      batch.put(drive::Table::kMeta, drive::kLogStartName,
-                drive::encode_number(seed, drive::kLogStartName, last - 1));
-      index.write(batch, true).value();
-    });
-  }
-  std::vector<std::string> rows_of(size_t number) {
-    stop();
-    std::vector<std::string> keys;
-    tests::with_index(memory_[number], folder(number), [&](drive::Index& index) {
-      keys = tests::keys_of(index, drive::Table::kRows);
-    });
-    return keys;
-  }
-
-  tests::ReplicaFixture fixture;
-
- private:
-  static std::string folder(size_t number) { return "/d" + std::to_string(number); }
-  void stop() {
-    fixture.stop();
-    for (fault::FaultyFileSystem& disk : faulty_) disk.clear_plan();
-  }
-
-  std::deque<io::MemoryFileSystem> memory_;
-  std::deque<fault::FaultyFileSystem> faulty_;
-};
 
 TEST(FailedCatchUp, two_full_comparisons_put_no_drive_ahead_of_three_that_served_later) {
   FailingDrives set(5, 5);
@@ -146,6 +83,46 @@ TEST(FailedCatchUp, a_drive_is_not_caught_up_from_too_few_others) {
     for (const size_t number : roles) copies += set.rows_of(number).size();
     EXPECT_EQ(copies, 3 * kKeys);
   } while (std::ranges::next_permutation(roles).found);
+}
+
+// Recovers these drives. Drive 1 goes out of service, as when a merge of its tables fails, while
+// drive 0 copies a blob's file: that is before any row is copied.
+bool recovers_while_a_source_fails(FailingDrives& set, const FailingDrives::Numbers& present) {
+  set.attach(present);
+  drive::IndexCache cache(kMiB);
+  SeededRandom random(1);
+  Members members = open_members(set.fixture.options(), cache, random).value();
+  std::vector<Slot> slots;
+  slots.reserve(members.all.size());
+  for (const Member& member : members.all) {
+    slots.push_back({member.record.slot, member.record.weight});
+  }
+  const Placement placement(std::move(slots), members.replicas);
+  bool recovered = false;
+  const auto work = [&] { recovered = recover(members, placement).ok(); };
+  const auto fail = [&] { members.all[1].drive->health().take_out("a merge failed"); };
+  EXPECT_TRUE(tests::before_call(set.disk(0), 0, work, fail, "/blobs/"));
+  return recovered;
+}
+
+void write_without_drive_0(FailingDrives& set) {
+  ASSERT_TRUE(set.starts({0, 1, 2}));
+  ASSERT_TRUE(set.starts({1, 2}));
+  ASSERT_TRUE(set.fixture.put_blob("acknowledged", tests::random_text(1, 200'000)).ok());
+}
+
+void expect_drive_0_to_get_the_write(FailingDrives& set) {
+  ASSERT_TRUE(set.starts({0, 1, 2}));
+  ASSERT_TRUE(set.fixture.resync().ok());
+  EXPECT_EQ(set.rows_of(0), std::vector<std::string>{"acknowledged"});
+}
+
+TEST(FailedCatchUp, a_full_comparison_does_not_count_if_its_source_fails) {
+  FailingDrives set(3, 3);
+  ASSERT_NO_FATAL_FAILURE(write_without_drive_0(set));
+  set.trim_log(1);
+  EXPECT_FALSE(recovers_while_a_source_fails(set, {0, 1}));
+  expect_drive_0_to_get_the_write(set);
 }
 
 }  // namespace
