@@ -39,8 +39,12 @@ Result<bool> CatchUp::by_log(size_t target, OnNoSpace on_no_space) {
     for (const drive::BlobName& blob : entry.blobs) blobs.emplace(blob.id, entry.placement);
     too_many = rows.size() + blobs.size() > kReconcileKeysMax;
   };
+  std::vector<size_t> sources;
   for (size_t source = 0; source < log_state_.size(); ++source) {
-    if (source == target || !usable(source) || log_state_[source].filling) continue;
+    if (source != target && usable(source) && !log_state_[source].filling)
+      sources.push_back(source);
+  }
+  for (const size_t source : sources) {
     const Status read =
         drive(source).records().read_log(after, [&](const LogRecord& entry) -> Status {
           if (too_many || (!entry.marker && !reconciler.belongs(entry.placement))) return {};
@@ -75,6 +79,8 @@ Result<bool> CatchUp::by_log(size_t target, OnNoSpace on_no_space) {
   if (too_many) return false;
   for (const auto& [id, placement] : blobs) TRY(reconciler.blob(id, placement));
   for (const auto& [key, placement] : rows) TRY(reconciler.row(key, placement));
+  // The batch has the log entries of a source that has failed since, but perhaps not its rows.
+  if (!std::ranges::all_of(sources, [this](size_t source) { return usable(source); })) return false;
   TRY(reconciler.finish());
   if (reconciler.changed() > 0) {
     log::info("drive.caught_up",

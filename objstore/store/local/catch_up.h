@@ -20,7 +20,8 @@ class CatchUp {
 
   // Whether all logs reach back to the target's agreed point.
   [[nodiscard]] bool logs_reach(size_t target) const;
-  // Only the keys that the logs name. False if too much has changed, or a log is damaged.
+  // Only the keys that the logs name. False if too much has changed, a log is damaged, or another
+  // drive fails meanwhile.
   [[nodiscard]] Result<bool> by_log(size_t target, OnNoSpace on_no_space);
   // Every key. Resets the target's log.
   [[nodiscard]] Status by_comparison(size_t target);

@@ -125,5 +125,19 @@ TEST(FailedCatchUp, a_full_comparison_does_not_count_if_its_source_fails) {
   expect_drive_0_to_get_the_write(set);
 }
 
+TEST(FailedCatchUp, a_comparison_by_log_does_not_count_if_its_source_fails) {
+  FailingDrives set(3, 3);
+  ASSERT_NO_FATAL_FAILURE(write_without_drive_0(set));
+  EXPECT_FALSE(recovers_while_a_source_fails(set, {0, 1}));
+  expect_drive_0_to_get_the_write(set);
+}
+
+TEST(FailedCatchUp, a_start_goes_on_if_one_of_two_sources_fails) {
+  FailingDrives set(3, 3);
+  ASSERT_NO_FATAL_FAILURE(write_without_drive_0(set));
+  EXPECT_TRUE(recovers_while_a_source_fails(set, {0, 1, 2}));
+  EXPECT_EQ(set.rows_of(0), std::vector<std::string>{"acknowledged"});
+}
+
 }  // namespace
 }  // namespace strata::store::local
