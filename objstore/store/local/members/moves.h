@@ -7,6 +7,7 @@
 // Thread rule: any thread that may block.
 #pragma once
 
+#include <set>
 #include <string>
 
 #include "objstore/store/local/core.h"
@@ -63,6 +64,10 @@ class Moves {
   // Validates a returning drive's folder, and finds the member that it belongs to.
   [[nodiscard]] Result<Assignment> assignment_of_returned(const DriveFolderOption& folder,
                                                           const drive::DriveFolder& found) const;
+  // kConflict if the returning drive, whose log ends at `position`, is or may be from a later
+  // start.
+  [[nodiscard]] Status check_not_ahead(const std::string& path, size_t instance, uint64_t position)
+      REQUIRES(resync_.members_mutex());
   // The drive that was just opened stands in for the one at the old instance.
   [[nodiscard]] Status replace_instance(size_t old_instance, size_t new_instance, Role role,
                                         bool strays) REQUIRES(resync_.members_mutex());
@@ -70,6 +75,8 @@ class Moves {
   Core& core_;
   Resync& resync_;
   drive::IndexCache& cache_;
+  // The instances of absent drives whose logs have been found not to be ahead of the store.
+  std::set<size_t> not_ahead_ GUARDED_BY(resync_.members_mutex());
 };
 
 }  // namespace strata::store::local

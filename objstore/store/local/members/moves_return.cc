@@ -90,6 +90,35 @@ Status Moves::close_drives_at(const DriveFolderOption& folder) {
   return close_drive(*moved);
 }
 
+// A start may have fewer drives than a write needs, such as two of four. The others may then have
+// started too, and taken the same epoch. If the returning drive has that epoch, one that is still
+// absent may have the next, and would outrank every write that this return makes possible.
+Status Moves::check_not_ahead(const std::string& path, size_t instance, uint64_t position) {
+  const uint64_t last = core_.order.last();
+  if (position > last) {
+    return Error(Code::kConflict,
+                 fmt::format("{} has changes that the others have not seen; restart strata, which "
+                             "compares them",
+                             path));
+  }
+  if (core_.instance(instance).drive || epoch_of(position) < epoch_of(last)) return {};
+  not_ahead_.insert(instance);
+  size_t opened = 0;
+  bool some_unknown = false;
+  for (const Assignment& other : core_.view().current.assignments) {
+    if (core_.instance(other.instance).drive) {
+      ++opened;
+    } else if (!other.member.is_lost() && !not_ahead_.contains(other.instance)) {
+      some_unknown = true;
+    }
+  }
+  if (opened >= core_.quorum() || !some_unknown) return {};
+  return Error(Code::kConflict,
+               fmt::format("{} was started without the drives that serve now; bring the other "
+                           "missing drives back too, or restart strata, which compares them",
+                           path));
+}
+
 Status Moves::bring_back(const DriveFolderOption& folder, OlderCopy older_copy) {
   const MutexLock lock(resync_.members_mutex());
   const Result<Assignment> named = find(folder.path);
@@ -129,12 +158,7 @@ Status Moves::bring_back(const DriveFolderOption& folder, OlderCopy older_copy) 
   const drive::Identity identity = *found.identity;
   TRY_ASSIGN(auto opened, open_drive(folder, std::move(found), identity));
   TRY_ASSIGN(const drive::DriveRecords::Position position, opened->records().position());
-  if (position.sequence > core_.order.last()) {
-    return Error(Code::kConflict,
-                 fmt::format("{} has changes that the others have not seen; restart strata, which "
-                             "compares them",
-                             folder.path));
-  }
+  TRY(check_not_ahead(folder.path, assignment.instance, position.sequence));
   const auto& earlier = core_.instance(assignment.instance).drive;
   if (only_copy && earlier && position.sequence < earlier->last_sequence()) {
     TRY(older_copy_found(folder.path, older_copy));
