@@ -253,7 +253,7 @@ TEST(Server, nothing_in_a_response_field_ends_its_line) {
   EXPECT_EQ(answer.body, "safe");
   EXPECT_TRUE(answer.has("x-value: one  Set-Cookie: two\r\n"));
   EXPECT_FALSE(answer.has("x-bad"));
-  EXPECT_FALSE(answer.has("9999"));
+  EXPECT_FALSE(answer.has(": 9999\r\n"));  // a request id can have these digits too
 }
 
 TEST(Server, every_exchange_is_told_with_its_bytes) {
