@@ -128,7 +128,8 @@ class IgnoredParameters(WithUser):
         alice = Keys(self.callers["alice"].access_key, self.callers["alice"].secret_key)
         for tag, status in (("*", 200), ("*", 412), ('"other"', 403)):
             request = Request("PUT", "/photos/k", {}, {"If-None-Match": tag}, b"new")
-            self.assertEqual(self.send("gcs", GOOGLE.in_header(request, "localhost", alice), "localhost").status, status)
+            signed = GOOGLE.in_header(request, "localhost", alice)
+            self.assertEqual(self.send("gcs", signed, "localhost").status, status)
         twice = Request("PUT", "/photos/k", {}, {"If-None-Match": "*", "if-none-match": '"other"'}, b"new")
         self.assertEqual(self.send("gcs", GOOGLE.in_header(twice, "localhost", alice), "localhost").status, 412)
 
