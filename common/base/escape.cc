@@ -2,6 +2,7 @@
 #include "common/base/escape.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <locale.h>
 #include <wchar.h>
 

@@ -1,6 +1,8 @@
 // Parses and range-checks each option's value into ServeOptions.
 #include "strata/options/option_values.h"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <utility>
 

@@ -94,6 +94,8 @@ def main():
             problems += [f"{path}: say what {name} guards, by GUARDED_BY" for name in mutexes_without_annotation(text)]
         if parts.suffix == ".h" and "#pragma once" not in text:
             problems.append(f"{path}: has no #pragma once")
+        if parts.suffix in (".h", ".cc") and "fmt::join" in text and "<fmt/ranges.h>" not in text:
+            problems.append(f"{path}: include <fmt/ranges.h>, which has fmt::join since fmt 11")
     for folder in sorted(folders):
         readme = ROOT / folder / "README.md"
         if not readme.is_file():

@@ -1,5 +1,6 @@
 // The server side of `strata watch`: the /v1/watches route and the expiry of idle watches.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
