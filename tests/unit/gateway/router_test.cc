@@ -40,7 +40,7 @@ class ControlRouter : public ::testing::Test {
     router_.add(kOpenFile, [](const Named& file) {
       return file.name == "taken" ? Status(Error(Code::kConflict, "in use")) : Status();
     });
-    // GCC 16.2 crashes if the handler is a function pointer.
+    // In the unity build, GCC 16.2 crashes if the handler is a function pointer.
     router_.add_waiting(kAwaitDisk, [](Disk disk) { return await_disk(std::move(disk)); });
     router_.refuse("/v1/drives", Error(Code::kUnsupported, "no drives"));
     add_openapi_route(router_);
