@@ -51,6 +51,8 @@ class ConfirmingIterator final : public rocksdb::Iterator {
   [[nodiscard]] bool Valid() const override { return looked_up_.ok() && all_->Valid(); }
   [[nodiscard]] rocksdb::Slice key() const override { return all_->key(); }
   [[nodiscard]] rocksdb::Slice value() const override { return all_->value(); }
+  // Newer releases of RocksDB call this when a batch is laid over the iterator.
+  [[nodiscard]] const rocksdb::WideColumns& columns() const override { return all_->columns(); }
   [[nodiscard]] rocksdb::Status status() const override {
     return looked_up_.ok() ? all_->status() : looked_up_;
   }
