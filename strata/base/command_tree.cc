@@ -84,6 +84,11 @@ std::string conditions_text(const CLI::Option& option,
   return parts.empty() ? "" : fmt::format(" ({})", fmt::join(parts, "; "));
 }
 
+// CLI11's releases differ in how they spell the default group.
+std::string group_of(const CLI::Option& option) {
+  return option.get_group() == CLI::OptionDefaults().get_group() ? "Options" : option.get_group();
+}
+
 CommandOption describe_option(const CLI::App& command, const CLI::Option& option,
                               bool as_argument) {
   CommandOption out;
@@ -95,7 +100,7 @@ CommandOption describe_option(const CLI::App& command, const CLI::Option& option
   if (!as_argument && option.get_positional()) {
     out.help = "The same as " + option.get_name(true, false);
   }
-  out.group = as_argument ? "Arguments" : option.get_group();
+  out.group = as_argument ? "Arguments" : group_of(option);
   out.required = option.get_required();
   out.rare = out.group == kMoreOptions;
   if (as_argument || option.get_items_expected_max() > 0) describe_value(option, out);
