@@ -196,6 +196,22 @@ class StaleRecords(Disks):
             self.assertIn("another filesystem is mounted over", refusal)
         self.verb("detach", "db")
 
+    def test_a_filesystem_that_is_mounted_inside_a_broken_volume_stays(self) -> None:
+        self.mounted_volume("db")
+        inner = self.mount / "inner"
+        inner.mkdir()
+        self.run_tool("mount", "-t", "tmpfs", "none", inner)
+        try:
+            (inner / "name").write_text("inside")
+            self.server.kill()
+            self.server.start()
+            for verb in ("attach", "detach"):
+                self.assertIn(f"another filesystem is mounted on {inner}", self.refused(verb, "db"))
+            self.assertEqual((inner / "name").read_text(), "inside")
+        finally:
+            self.run_tool("umount", inner)
+        self.verb("detach", "db")
+
     def test_a_mount_in_a_container_with_another_path_to_the_data_folder_stays(self) -> None:
         self.verb("create", "db", "16M")
         (self.folder / "inner").mkdir()

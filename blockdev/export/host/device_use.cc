@@ -153,6 +153,11 @@ bool is_below(const std::string& path, const std::string& folder) {
   return path == folder || (path.starts_with(folder) && path[folder.size()] == '/');
 }
 
+bool may_be_volume(const Mount& mount) {
+  return mount.source.starts_with("/dev/loop") || mount.source.starts_with("/dev/nbd") ||
+         mount.source.starts_with("/dev/ublkb");
+}
+
 // udev briefly probes every device after it is closed.
 bool is_udev(const std::string& process) {
   return process == "(udev-worker)" || process == "systemd-udevd" || process == "udevd";
@@ -340,6 +345,13 @@ Status check_nothing_mounted_over(const std::string& device) {
                    fmt::format("another filesystem is mounted over {} on {}; unmount that first. "
                                "The volume stays attached",
                                device, one.point));
+    } else if (!may_be_volume(one) && std::ranges::any_of(own, [&](const std::string& point) {
+                 return is_below(one.point, point);
+               })) {
+      return Error(Code::kConflict,
+                   fmt::format("another filesystem is mounted on {}, inside that of {}; unmount "
+                               "that first. The volume stays attached",
+                               one.point, device));
     }
   }
   return {};

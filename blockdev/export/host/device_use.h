@@ -37,8 +37,9 @@ inline constexpr size_t kHoldersMax = 10;
 // a program has two seconds to close the device.
 [[nodiscard]] Status check_unused(const std::string& device, bool claim);
 
-// kConflict if another filesystem is mounted over one of the device's, on the same folder. umount
-// goes by path, and would take that one.
+// kConflict if another filesystem is mounted over one of the device's, or inside it. umount goes by
+// path and would take the former; a lazy one takes the latter too. Volumes inside it do not count:
+// they break together with it, and can be attached again in any order.
 [[nodiscard]] Status check_nothing_mounted_over(const std::string& device);
 
 // "a, b"
