@@ -60,9 +60,9 @@ class CephCluster:
         self._run("kill", daemon)
 
     @contextlib.contextmanager
-    def drives_stopped(self):
-        """No drive answers meanwhile."""
-        pids = [int(file.read_text()) for file in pathlib.Path(self.folder).glob("run/osd.*.pid")]
+    def drives_stopped(self, number="*"):
+        """No drive answers meanwhile, or not the one of this number."""
+        pids = [int(file.read_text()) for file in pathlib.Path(self.folder).glob(f"run/osd.{number}.pid")]
         try:
             for pid in pids:
                 os.kill(pid, signal.SIGSTOP)

@@ -35,6 +35,9 @@ Result<std::shared_ptr<Connection>> Connection::open(const std::string& pool,
   TRY_ASSIGN(const RbdFunctions* const api, rbd_functions());
   if (cluster == nullptr) {
     TRY_ASSIGN(cluster, ceph::Cluster::connect({}, kLinkPreferences));
+    // A cached write that timed out would be lost without a word (unconfirmed_writes.h).
+    if (cluster->setting("rados_osd_op_timeout") > 0)
+      (void)cluster->api().conf_set(cluster->handle(), "rbd_cache", "false");
   }
   TRY_ASSIGN(auto opened, cluster->open_pool(pool));
   const std::string advice = fmt::format(

@@ -20,6 +20,7 @@
 #include "blockdev/volume/rbd/extent_scanner.h"
 #include "blockdev/volume/rbd/image.h"
 #include "blockdev/volume/rbd/object_lengths.h"
+#include "blockdev/volume/rbd/unconfirmed_writes.h"
 #include "blockdev/volume/rbd/writer_lock.h"
 
 namespace strata::rbd {
@@ -61,8 +62,11 @@ class RbdDisk final : public volume::ClusterDisk {
   // Null: there is no cache, or lengths cannot be asked for.
   [[nodiscard]] DataObjects* data_objects() noexcept { return data_objects_.get(); }
   [[nodiscard]] bool has_cache() const noexcept { return has_cache_; }
-  // librbd reports a cached write that failed to one flush only. After that every change and flush
-  // fails with -EIO until the disk is opened again.
+  // Whether a write that lengths() covers may be acknowledged from the cache.
+  [[nodiscard]] bool caches_writes() const noexcept { return caches_writes_; }
+  [[nodiscard]] UnconfirmedWrites& unconfirmed() noexcept { return unconfirmed_; }
+  // librbd reports a cached write that failed to one flush at most. After that every change and
+  // flush fails with -EIO until the disk is opened again.
   void record_failed_flush() noexcept { flush_failed_.store(true); }
   [[nodiscard]] bool flush_failed() const noexcept override { return flush_failed_.load(); }
 
@@ -77,11 +81,13 @@ class RbdDisk final : public volume::ClusterDisk {
 
   const std::unique_ptr<Image> image_;
   const bool has_cache_;
+  bool caches_writes_ = false;
   std::atomic<uint64_t> size_;
   std::atomic<bool> flush_failed_{false};
   std::unique_ptr<WriterLock> lock_;  // null: a snapshot
   std::unique_ptr<DataObjects> data_objects_;
   ObjectLengths lengths_;
+  UnconfirmedWrites unconfirmed_;
   ExtentScanner extents_;
   DeferredWrites deferred_writes_;
 };

@@ -22,7 +22,7 @@ using device::Op;
 constexpr int kPastTheCache = LIBRADOS_OP_FLAG_FADVISE_FUA;
 
 // DeviceState::step
-enum Step : uint8_t { kLast, kFlushFollows, kFlushing, kSubmitAgain };
+enum Step : uint8_t { kLast, kCachedWrite, kFlushFollows, kFlushing, kConfirming, kSubmitAgain };
 
 }  // namespace
 
@@ -79,8 +79,8 @@ void DiskQueue::submit(IoRequest& request) noexcept {
 
 bool DiskQueue::query_length(IoRequest& request) noexcept {
   DataObjects* const objects = disk_.data_objects();
-  if (objects == nullptr || disk_.lengths().cover(request.offset, request.buffer.size()))
-    return false;
+  if (objects == nullptr || !disk_.caches_writes()) return false;
+  if (disk_.lengths().cover(request.offset, request.buffer.size())) return false;
   const std::optional<uint64_t> object = disk_.lengths().begin_query(request.offset);
   if (!object) return false;
   request.state.step = kSubmitAgain;
@@ -101,8 +101,32 @@ void DiskQueue::length_known(rados_completion_t completion, void* argument) noex
   served(request, 0);
 }
 
+bool DiskQueue::confirm_flush(IoRequest& request) noexcept {
+  DataObjects* const objects = disk_.data_objects();
+  if (objects == nullptr || disk_.unconfirmed().is_confirmed(request.state.last)) return false;
+  request.state.step = kConfirming;
+  return objects->query_length(disk_.unconfirmed().last_object(), request.state.piece,
+                               &flush_confirmed, &request);
+}
+
+void DiskQueue::flush_confirmed(rados_completion_t completion, void* argument) noexcept {
+  auto& request = *static_cast<IoRequest*>(argument);
+  RbdDisk& disk = static_cast<DiskQueue*>(request.state.queue)->disk_;
+  const ceph::RadosFunctions& api = disk.data_objects()->api();
+  const int result = api.aio_get_return_value(completion);
+  api.aio_release(completion);
+  // A trim may have removed the object.
+  const bool confirmed = result >= 0 || result == -ENOENT;
+  if (confirmed) disk.unconfirmed().confirm(request.state.last);
+  disk.image().connection().record_result(result);
+  served(request, confirmed ? 0 : result);
+}
+
 void DiskQueue::start(IoRequest& request, bool flush) noexcept {
-  if (flush) request.state.step = kFlushing;
+  if (flush) {
+    request.state.step = kFlushing;
+    request.state.last = disk_.unconfirmed().mark();
+  }
   rbd_completion_t completion = nullptr;
   int result = api_.aio_create_completion(&request, &DiskQueue::done, &completion);
   if (result < 0) return served(request, result);
@@ -113,10 +137,12 @@ void DiskQueue::start(IoRequest& request, bool flush) noexcept {
     result = api_.aio_read(image, request.offset, request.buffer.size(),
                            reinterpret_cast<char*>(request.buffer.data()), completion);
   } else if (request.op == Op::kWrite) {
-    const bool fits = disk_.lengths().cover(request.offset, request.buffer.size());
+    const bool cached = !request.fua && disk_.caches_writes() &&
+                        disk_.lengths().cover(request.offset, request.buffer.size());
+    if (cached) request.state.step = kCachedWrite;
     result = api_.aio_write2(image, request.offset, request.buffer.size(),
                              reinterpret_cast<const char*>(request.buffer.data()), completion,
-                             fits ? 0 : kPastTheCache);
+                             cached ? 0 : kPastTheCache);
   } else {
     const bool keeps_allocation = request.op == Op::kWriteZeroes && !request.may_punch;
     if (!keeps_allocation) disk_.lengths().cut(request.offset, request.length);
@@ -140,13 +166,17 @@ void DiskQueue::done(rbd_completion_t completion, void* argument) noexcept {
   }
   if (request.op == Op::kWrite)
     queue.disk_.lengths().written(request.offset, request.buffer.size());
+  // librbd caches trims whatever their flags.
+  const bool zeroes = request.op == Op::kTrim || request.op == Op::kWriteZeroes;
+  if (request.state.step == kCachedWrite || (zeroes && request.state.step != kFlushing))
+    queue.disk_.unconfirmed().add(request.offset / kObjectBytes);
   const bool cut = request.op == Op::kRead && static_cast<size_t>(result) != request.buffer.size();
   served(request, cut ? -EIO : 0);
 }
 
 void DiskQueue::served(IoRequest& request, int32_t error) noexcept {
   DiskQueue& queue = *static_cast<DiskQueue*>(request.state.queue);
-  if (request.state.step == kFlushing) {
+  if (request.state.step == kFlushing || request.state.step == kConfirming) {
     if (error != 0) queue.disk_.record_failed_flush();
     if (error == 0 && queue.disk_.flush_failed()) error = -EIO;
   }
@@ -185,6 +215,8 @@ void DiskQueue::take_served() noexcept {
       start(request, true);
       continue;
     }
+    if (request.state.step == kFlushing && request.state.error == 0 && confirm_flush(request))
+      continue;
     --in_flight_;
     if (request.state.step == kSubmitAgain && request.state.error == 0) {
       submit(request);

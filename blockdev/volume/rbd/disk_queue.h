@@ -39,6 +39,9 @@ class DiskQueue final : public device::BlockQueue {
   static void length_known(rados_completion_t completion, void* request) noexcept;
   // Whether the write now waits for its object's length, after which it is submitted again.
   [[nodiscard]] bool query_length(device::IoRequest& request) noexcept;
+  static void flush_confirmed(rados_completion_t completion, void* request) noexcept;
+  // Whether the flush, which librbd has ended, now waits for the cluster (unconfirmed_writes.h).
+  [[nodiscard]] bool confirm_flush(device::IoRequest& request) noexcept;
   void start(device::IoRequest& request, bool flush) noexcept;
   void listen() noexcept;
   void take_served() noexcept;

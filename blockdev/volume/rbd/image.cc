@@ -127,6 +127,14 @@ Result<bool> Image::has_cache() {
   return cached;
 }
 
+Result<bool> Image::has_objects_of(uint64_t bytes) {
+  rbd_image_info_t info{};
+  uint64_t stripes = 0;
+  TRY(check(api().stat(handle_, &info, sizeof info), "asking for an image's layout"));
+  TRY(check(api().get_stripe_count(handle_, &stripes), "asking for an image's layout"));
+  return info.obj_size == bytes && stripes == 1;
+}
+
 Result<size_t> Image::users() {
   constexpr size_t kUsersLikely = 8;
   std::vector<rbd_image_watcher_t> watchers;

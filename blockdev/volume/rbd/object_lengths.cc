@@ -3,12 +3,9 @@
 
 #include <algorithm>
 
-#include "common/base/bytes.h"
-
 namespace strata::rbd {
 namespace {
 
-constexpr uint64_t kObjectBytes = 4 * kMiB;
 // Bounds on the table size. The image may grow while open. The maximum takes 2.25 MiB for 1 TiB.
 constexpr uint64_t kEndsMin = 1024;
 constexpr uint64_t kEndsMax = 256 * kKiB;

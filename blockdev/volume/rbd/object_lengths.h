@@ -7,8 +7,8 @@
 //
 // Lengths are learned from completed writes, and by asking the cluster once for each object.
 //
-// Entries may be dropped, which costs a wait. If an entry is wrong, as with an object size other
-// than the default 4 MiB, the next flush fails, so lost data is never reported as flushed.
+// Entries may be dropped, which costs a wait. They hold only for an image in RBD's default layout:
+// objects of kObjectBytes, not striped.
 //
 // Thread rule: any thread.
 #pragma once
@@ -18,9 +18,12 @@
 #include <optional>
 #include <vector>
 
+#include "common/base/bytes.h"
 #include "common/base/mutex.h"
 
 namespace strata::rbd {
+
+inline constexpr uint64_t kObjectBytes = 4 * kMiB;
 
 class ObjectLengths {
  public:

@@ -32,6 +32,8 @@ struct RbdFunctions {
   CEPH_FUNCTION(rbd, get_id);
   CEPH_FUNCTION(rbd, get_name);
   CEPH_FUNCTION(rbd, get_size);
+  CEPH_FUNCTION(rbd, stat);
+  CEPH_FUNCTION(rbd, get_stripe_count);
   CEPH_FUNCTION(rbd, get_block_name_prefix);
   CEPH_FUNCTION(rbd, get_data_pool_id);
   CEPH_FUNCTION(rbd, resize2);

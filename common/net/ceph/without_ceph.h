@@ -25,6 +25,7 @@ struct AbsentFunction {
 typedef void *rados_t, *rados_ioctx_t, *rados_completion_t, *rados_write_op_t, *rados_read_op_t,
     *rados_omap_iter_t, *rados_xattrs_iter_t, *rbd_image_t, *rbd_completion_t, *rbd_image_options_t;
 struct rbd_snap_info_t { uint64_t id, size; const char* name; };
+struct rbd_image_info_t { uint64_t obj_size; };
 struct rbd_image_watcher_t {};
 struct rbd_config_option_t { char *name, *value; };
 struct rbd_image_spec_t { char *id, *name; };

@@ -1,0 +1,72 @@
+"""librbd's flush may succeed after a write from its cache has failed. A client must learn of it all the same."""
+
+import errno
+import json
+import os
+import pathlib
+import unittest
+from unittest import mock
+
+from space import MIB, OnPools, nbd_wire
+
+OBJECTS = 16
+
+
+class LostWrites(OnPools):
+    def volume(self, pool, ceph_arguments):
+        with mock.patch.dict(self.cluster.environment, CEPH_ARGS=ceph_arguments):
+            server = self.serve(pool)
+        server.create_volume("disk", f"{4 * OBJECTS}M")
+        return server, self.disk(server, "disk")
+
+    def first_drive(self, pool, name):
+        return json.loads(self.cluster.ceph("osd", "map", pool, name, "--format", "json"))["acting_primary"]
+
+    def test_a_flush_fails_on_a_fenced_server_that_has_not_heard_of_it(self):
+        self.cluster.ceph("osd", "set", "nodown")
+        self.addCleanup(self.cluster.ceph, "osd", "unset", "nodown")
+        pool = self.new_pool()
+        log = pathlib.Path(self.cluster.folder, "client.log")
+        _, disk = self.volume(pool, f"--log-file={log} --log-to-file=true")
+        (header,) = self.stored(pool, "rbd_header.")
+        names = [f"{header.replace('header', 'data')}.{number:016x}" for number in range(OBJECTS)]
+        # The header's drive is the one that would tell librbd.
+        silent = self.first_drive(pool, header)
+        name = next((name for name in names if self.first_drive(pool, name) != silent), None)
+        if name is None:
+            self.skipTest("one drive has all objects")
+        offset = names.index(name) * 4 * MIB
+        self.assertEqual(disk.write(offset, os.urandom(4096)), 0)
+        disk.flush()
+        (owner,) = json.loads(self.rados(pool, "lock", "info", header, "rbd_lock"))["lockers"]
+        with self.cluster.drives_stopped(silent):
+            self.cluster.ceph("osd", "blocklist", "add", owner["addr"])
+            self.rados(pool, "stat", name)  # the object's drive knows of it now
+            self.assertEqual(disk.write(offset, os.urandom(4096)), 0)
+            self.until(lambda: "IO error encountered" in log.read_text(), "the write to fail")
+            self.assertRaises(nbd_wire.RequestFailed, disk.flush)
+
+    def test_a_write_that_times_out_is_not_acknowledged(self):
+        self.cluster.ceph("osd", "set", "nodown")
+        self.addCleanup(self.cluster.ceph, "osd", "unset", "nodown")
+        _, disk = self.volume(self.new_pool(), "--rados-osd-op-timeout=10")
+        self.assertEqual(disk.write(0, os.urandom(4096)), 0)
+        disk.flush()
+        with self.cluster.drives_stopped():
+            self.assertNotEqual(disk.write(0, os.urandom(4096)), 0)
+
+    def test_a_full_pool_refuses_the_write_itself_in_any_layout(self):
+        for layout in ("--rbd-default-order=20", "--rbd-default-stripe-unit=1M --rbd-default-stripe-count=4"):
+            with self.subTest(layout):
+                pool = self.new_pool()
+                server, disk = self.volume(pool, layout)
+                self.assertEqual(disk.write(2 * MIB, os.urandom(2 * MIB)), 0)
+                disk.flush()
+                self.cluster.ceph("osd", "pool", "set-quota", pool, "max_bytes", "1M")
+                self.until(lambda: "is full" in server.run_verb("health").stdout, "the quota to count")
+                self.assertEqual(disk.write(0, os.urandom(4096)), errno.ENOSPC)
+                disk.flush()
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
