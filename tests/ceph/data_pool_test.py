@@ -7,7 +7,7 @@ import unittest
 import urllib.parse
 
 from gateways import empty_bucket
-from space import MIB, OnPools, put
+from space import MIB, OnPools, nbd_wire, put
 from strata_server import StrataServer
 
 
@@ -96,6 +96,16 @@ class DataPool(OnPools):
         server.run_verb("volume", "delete", "coded")
         self.until(lambda: server.run_verb("health").stdout.strip() == "ready", "room")
         self.assertEqual(put(server, "more", 9000), 200)
+
+    def test_a_volume_that_has_lost_it_is_refused_and_can_be_deleted(self):
+        index = self.new_pool()
+        self.cluster.ceph("osd", "pool", "create", "lost", "4", "4")
+        server = self.serve(index, "--data-pool", "lost")
+        server.create_volume("disk", "64M")
+        self.cluster.ceph("osd", "pool", "delete", "lost", "lost", "--yes-i-really-really-mean-it")
+        self.assertRaises(nbd_wire.Refused, self.disk, server, "disk")
+        server.run_verb("volume", "delete", "disk")
+        self.until(lambda: not self.stored(index, "rbd_header."), "the image to go")
 
     def test_a_wrong_pool_is_refused_with_what_to_do(self):
         index, data = self.pools()

@@ -24,17 +24,22 @@ constexpr auto kLinkPreferences = std::to_array<ceph::Preference>({
     // That thread must never be throttled. The protocols' buffers bound what is in flight.
     {"objecter_inflight_ops", "1024", "0"},
     {"objecter_inflight_op_bytes", "104857600", "0"},
-    // Responses are handled in order anyway: two threads only wake each other.
-    {"librados_thread_count", "2", "1"},
 });
+// Responses are handled in order anyway: two threads only wake each other.
+constexpr ceph::Preference kOneThread{"librados_thread_count", "2", "1"};
+// To open an image whose data pool is gone, librbd blocks one thread until another has answered it.
+constexpr ceph::Preference kSpareThreads{"librados_thread_count", "2", "8"};
 
 }  // namespace
 
 Result<std::shared_ptr<Connection>> Connection::open(const std::string& pool,
-                                                     std::shared_ptr<ceph::Cluster> cluster) {
+                                                     std::shared_ptr<ceph::Cluster> cluster,
+                                                     Use use) {
   TRY_ASSIGN(const RbdFunctions* const api, rbd_functions());
   if (cluster == nullptr) {
-    TRY_ASSIGN(cluster, ceph::Cluster::connect({}, kLinkPreferences));
+    std::vector preferences(kLinkPreferences.begin(), kLinkPreferences.end());
+    preferences.push_back(use == Use::kDisks ? kOneThread : kSpareThreads);
+    TRY_ASSIGN(cluster, ceph::Cluster::connect({}, preferences));
     // A cached write that timed out would be lost without a word (unconfirmed_writes.h).
     if (cluster->setting("rados_osd_op_timeout") > 0)
       (void)cluster->api().conf_set(cluster->handle(), "rbd_cache", "false");
@@ -95,7 +100,8 @@ Result<std::shared_ptr<Connection>> DiskConnections::take() {
     }
     if (best != nullptr && (best->use_count() == 1 || sound >= kConnectionsMax)) return *best;
   }
-  TRY_ASSIGN(std::shared_ptr<Connection> connection, Connection::open(pool_, nullptr));
+  TRY_ASSIGN(std::shared_ptr<Connection> connection,
+             Connection::open(pool_, nullptr, Connection::Use::kDisks));
   const MutexLock lock(mutex_);
   connections_.push_back(connection);
   return connection;

@@ -20,9 +20,11 @@ namespace strata::rbd {
 
 class Connection {
  public:
+  // A connection for disks hangs for ever if it opens an image whose data pool is gone.
+  enum class Use : uint8_t { kAnything, kDisks };
   // cluster: a shared cluster handle, or null to open a private one.
   [[nodiscard]] static Result<std::shared_ptr<Connection>> open(
-      const std::string& pool, std::shared_ptr<ceph::Cluster> cluster);
+      const std::string& pool, std::shared_ptr<ceph::Cluster> cluster, Use use = Use::kAnything);
 
   [[nodiscard]] const RbdFunctions& api() const noexcept { return api_; }
   [[nodiscard]] const ceph::Pool& pool() const noexcept { return *pool_; }

@@ -135,6 +135,15 @@ Result<bool> Image::has_objects_of(uint64_t bytes) {
   return info.obj_size == bytes && stripes == 1;
 }
 
+bool Image::has_lost_data_pool() {
+  const ceph::Pool& pool = connection_->pool();
+  rados_ioctx_t data_pool = nullptr;
+  const int result = pool.api().ioctx_create2(pool.cluster().handle(),
+                                              api().get_data_pool_id(handle_), &data_pool);
+  if (result >= 0) pool.api().ioctx_destroy(data_pool);
+  return result == -ENOENT;
+}
+
 Result<size_t> Image::users() {
   constexpr size_t kUsersLikely = 8;
   std::vector<rbd_image_watcher_t> watchers;

@@ -48,6 +48,7 @@ class Image {
   [[nodiscard]] Result<bool> has_cache();
   // Whether the image is laid out in objects of this size, one after the other.
   [[nodiscard]] Result<bool> has_objects_of(uint64_t bytes);
+  [[nodiscard]] bool has_lost_data_pool();
   // Clients that have it open for writing, this handle included.
   [[nodiscard]] Result<size_t> users();
 

@@ -325,6 +325,11 @@ Status RbdVolumes::set(const ClusterVolume& volume, const volume::Provision& pro
 }
 
 Result<std::unique_ptr<volume::ClusterDisk>> RbdVolumes::open(const ClusterVolume& volume) {
+  if (const auto seen = Image::open_to_read(session().connection, volume.image);
+      seen.ok() && (*seen)->has_lost_data_pool()) {
+    return Error(Code::kIo, fmt::format("the Ceph pool with the data of the volume '{}' is gone",
+                                        volume.metadata.name));
+  }
   TRY_ASSIGN(std::shared_ptr<Connection> connection, disk_connections_.take());
   Result<std::unique_ptr<Image>> opened = Image::open(connection, volume.image);
   // A connection may have been fenced while it was idle.
