@@ -9,7 +9,7 @@ from unittest import mock
 
 from space import MIB, OnPools, nbd_wire
 
-OBJECTS = 16
+OBJECTS = 64
 
 
 class LostWrites(OnPools):
@@ -22,19 +22,25 @@ class LostWrites(OnPools):
     def first_drive(self, pool, name):
         return json.loads(self.cluster.ceph("osd", "map", pool, name, "--format", "json"))["acting_primary"]
 
+    def pool_with_two_first_drives(self):
+        """One new pool in 27 has the same first drive for all its objects."""
+        for _ in range(6):
+            pool = self.new_pool()
+            if any(self.first_drive(pool, str(number)) != self.first_drive(pool, "a") for number in range(16)):
+                return pool
+        self.fail("each pool had only one first drive")
+
     def test_a_flush_fails_on_a_fenced_server_that_has_not_heard_of_it(self):
         self.cluster.ceph("osd", "set", "nodown")
         self.addCleanup(self.cluster.ceph, "osd", "unset", "nodown")
-        pool = self.new_pool()
+        pool = self.pool_with_two_first_drives()
         log = pathlib.Path(self.cluster.folder, "client.log")
         _, disk = self.volume(pool, f"--log-file={log} --log-to-file=true")
         (header,) = self.stored(pool, "rbd_header.")
         names = [f"{header.replace('header', 'data')}.{number:016x}" for number in range(OBJECTS)]
         # The header's drive is the one that would tell librbd.
         silent = self.first_drive(pool, header)
-        name = next((name for name in names if self.first_drive(pool, name) != silent), None)
-        if name is None:
-            self.skipTest("one drive has all objects")
+        name = next(name for name in names if self.first_drive(pool, name) != silent)
         offset = names.index(name) * 4 * MIB
         self.assertEqual(disk.write(offset, os.urandom(4096)), 0)
         disk.flush()
