@@ -11,10 +11,14 @@ import unittest
 
 from botocore.credentials import Credentials
 from owner_table_test import WithServer, keys_of, policy, succeeds
-from plain_http import AMAZON, GOOGLE, OWNER, Keys, Request
+from plain_http import AMAZON, GOOGLE, OWNER, Keys, Request, shared_key
 
 IAM = "arn:aws:iam::000000000001:"
 ALL = {"Effect": "Allow", "Action": "*", "Resource": "*"}
+
+KEY = base64.b64encode(bytes(32)).decode()
+KEY_HASH = base64.b64encode(hashlib.sha256(bytes(32)).digest()).decode()
+CUSTOMER_KEY = {"s3:x-amz-server-side-encryption-customer-algorithm": "AES256"}
 
 
 def allow(action, **condition):
@@ -120,6 +124,47 @@ class IgnoredParameters(WithUser):
                 with self.subTest(name=name, method=method):
                     request = AMAZON.in_header(Request(method, path, query, {name: value}), "localhost", alice)
                     self.assertEqual(self.send("s3", request, "localhost").status, status)
+
+    def with_an_object_and_all_of_s3_under(self, *conditions):
+        self.serve()
+        self.client("s3").create_bucket(Bucket="photos")
+        self.client("s3").put_object(Bucket="photos", Key="k", Body=b"")
+        self.user_with("s3", *(allow("s3:*", StringEquals=one) for one in conditions))
+        return Keys(self.callers["alice"].access_key, self.callers["alice"].secret_key)
+
+    def test_in_googles_headers(self):
+        alice = self.with_an_object_and_all_of_s3_under(
+            CUSTOMER_KEY, {"s3:x-amz-server-side-encryption": "aws:kms"}, {"s3:if-none-match": "*"})
+        key = {"x-goog-encryption-algorithm": "AES256", "x-goog-encryption-key": KEY,
+               "x-goog-encryption-key-sha256": KEY_HASH}
+        kms = {"x-goog-encryption-kms-key-name": "projects/p/locations/us/keyRings/r/cryptoKeys/k"}
+        once = {"x-goog-if-generation-match": "0"}
+        for method, path, headers, status in (
+                ("PUT", "/photos/own", key, 200), ("GET", "/photos/own", key, 200),
+                ("PUT", "/photos/kms", kms, 200), ("PUT", "/photos/once", once, 200),
+                ("PUT", "/storage/v1/b/photos/iam", key, 403), ("PUT", "/storage/v1/b/photos/iam", once, 403),
+                ("GET", "/photos", kms, 403), ("GET", "/photos/k", kms, 403),
+                ("GET", "/storage/v1/b/photos/o/k/acl", key, 403),
+                ("DELETE", "/photos/k", key, 403), ("DELETE", "/photos/kms", kms, 403)):
+            with self.subTest(method=method, path=path, headers=list(headers)):
+                request = Request(method, path, {}, headers, b'{"bindings": []}' if method == "PUT" else b"")
+                answer = self.send("gcs", GOOGLE.in_header(request, "localhost", alice), "localhost")
+                self.assertEqual(answer.status, status, answer.body)
+
+    def test_in_azures_headers(self):
+        alice = self.with_an_object_and_all_of_s3_under(
+            CUSTOMER_KEY, {"s3:RequestObjectTag/team": "a"}, {"s3:object-lock-legal-hold": "ON"})
+        key = {"x-ms-encryption-key": KEY, "x-ms-encryption-key-sha256": KEY_HASH}
+        tags, new = {"x-ms-tags": "team=a"}, {"x-ms-blob-type": "BlockBlob"}
+        for method, blob, query, headers, status in (
+                ("PUT", "own", {}, {**new, **key}, 201), ("GET", "own", {}, key, 200),
+                ("PUT", "tagged", {}, {**new, **tags}, 201),
+                ("GET", "k", {}, tags, 403), ("GET", "k", {}, {"x-ms-legal-hold": "true"}, 403),
+                ("GET", "k", {"comp": "tags"}, key, 403), ("DELETE", "k", {}, key, 403)):
+            with self.subTest(method=method, blob=blob, headers=list(headers)):
+                request = Request(method, f"/{alice.name}/photos/{blob}", query, headers)
+                answer = self.send("azure", shared_key(request, alice))
+                self.assertEqual(answer.status, status, answer.body)
 
     def test_on_googles_port_an_entity_tag_does_not_pass_for_a_write_once(self):
         self.serve()

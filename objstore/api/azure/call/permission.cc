@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "common/gateway/protocol.h"
 #include "common/runtime/io/movable_clock.h"
 #include "objstore/api/azure/call/blob_headers.h"
@@ -77,6 +78,17 @@ void add_listing_terms(const Call& call, api::ConditionValues& terms) {
   terms.add("max-keys", query.find("maxresults"));
 }
 
+// A read ignores these headers. A write applies or refuses them.
+void add_written_terms(const http::Headers& headers, api::ConditionValues& terms) {
+  if (Result<object::Tags> tags = parse_tags_header(headers); tags.ok())
+    terms.tags = std::move(*tags);
+  if (object::Extras extras; apply_protection_headers(headers, extras).ok()) {
+    const std::string* const hold = headers.find("x-ms-legal-hold");
+    if (hold != nullptr) extras.legal_hold = ascii_iequals(*hold, "true");
+    terms.add_protection(extras.retention, extras.legal_hold);
+  }
+}
+
 void add_blob_terms(const Call& call, api::ConditionValues& terms) {
   const http::Headers& headers = call.headers();
   const OperationInfo& row = call.operation;
@@ -86,14 +98,10 @@ void add_blob_terms(const Call& call, api::ConditionValues& terms) {
   if (row.reads() || (none_match == "*" && !row.is(Trait::kIgnoresNoneMatchAny))) {
     terms.add("if-none-match", headers.find("if-none-match"));
   }
-  if (Result<object::Tags> tags = parse_tags_header(headers); tags.ok())
-    terms.tags = std::move(*tags);
-  if (object::Extras extras; apply_protection_headers(headers, extras).ok()) {
-    const std::string* const hold = headers.find("x-ms-legal-hold");
-    if (hold != nullptr) extras.legal_hold = ascii_iequals(*hold, "true");
-    terms.add_protection(extras.retention, extras.legal_hold);
-  }
-  if (headers.find("x-ms-encryption-key") != nullptr) {
+  if (!row.reads()) add_written_terms(headers, terms);
+  const bool takes_key =
+      row.method != "DELETE" && is_one_of(row.comp, {"", "metadata", "properties", "snapshot"});
+  if (takes_key && headers.find("x-ms-encryption-key") != nullptr) {
     terms.values.set("x-amz-server-side-encryption-customer-algorithm", "AES256");
   }
   if (row.selector.starts_with("x-ms-copy-source")) {

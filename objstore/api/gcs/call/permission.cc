@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/codec/text.h"
+#include "common/base/strings.h"
 #include "common/gateway/protocol.h"
 #include "common/runtime/io/movable_clock.h"
 #include "objstore/api/gcs/call/access_lists.h"
@@ -29,9 +30,37 @@ void add_proof_terms(const Call& call, api::ConditionValues& terms) {
                                         : "UNSIGNED-PAYLOAD");
 }
 
+bool is_about_an_object(const OperationInfo& row) {
+  return is_one_of(row.action, {"s3:GetObject", "s3:PutObject", "s3:DeleteObject",
+                                "s3:GetObjectAcl", "s3:PutObjectAcl", "s3:AbortMultipartUpload"});
+}
+
+void add_precondition_terms(const Call& call, api::ConditionValues& terms) {
+  const http::Headers& headers = call.head.headers;
+  const Result<object::Conditions> numbers = generation_conditions(call);
+  if (numbers.ok() && numbers->if_generation) {
+    const uint64_t generation = *numbers->if_generation;
+    terms.values.set(generation == 0 ? "if-none-match" : "if-match",
+                     generation == 0 ? "*" : std::to_string(generation));
+  }
+  terms.add("if-match", headers.find("if-match"));
+  // On a write, "*" is the only value that S3 accepts and the only one that prevents an overwrite.
+  if (call.operation.method == "GET" || headers.get("if-none-match") == "*")
+    terms.add("if-none-match", headers.find("if-none-match"));
+}
+
+// Libraries repeat an upload's settings in each of its requests, so they count for an abort too.
+void add_encryption_terms(const Call& call, api::ConditionValues& terms) {
+  const OperationInfo& row = call.operation;
+  const bool deletes = row.method == "DELETE" && row.action == "s3:DeleteObject";
+  if (deletes || row.action.ends_with("Acl")) return;
+  terms.add("x-amz-server-side-encryption-customer-algorithm",
+            call.head.headers.find("x-goog-encryption-algorithm"));
+  if (row.method != "GET") add_kms_terms(kms_key_of(call, {}), terms);
+}
+
 // Only what the operation applies: a parameter that it ignores must not satisfy a policy.
 api::ConditionValues terms_of(const Call& call) {
-  const http::Headers& headers = call.head.headers;
   const OperationInfo& row = call.operation;
   api::ConditionValues terms;
   // The empty pattern is the XML API's list of buckets.
@@ -44,19 +73,10 @@ api::ConditionValues terms_of(const Call& call) {
     if (most.ok() && *most && (xml || **most > 0))
       terms.values.set("max-keys", std::to_string(**most));
   }
-  const Result<object::Conditions> numbers = generation_conditions(call);
-  if (numbers.ok() && numbers->if_generation) {
-    const uint64_t generation = *numbers->if_generation;
-    terms.values.set(generation == 0 ? "if-none-match" : "if-match",
-                     generation == 0 ? "*" : std::to_string(generation));
+  if (is_about_an_object(row)) {
+    add_precondition_terms(call, terms);
+    add_encryption_terms(call, terms);
   }
-  terms.add("if-match", headers.find("if-match"));
-  // On a write, "*" is the only value that S3 accepts and the only one that prevents an overwrite.
-  if (row.method == "GET" || headers.get("if-none-match") == "*")
-    terms.add("if-none-match", headers.find("if-none-match"));
-  terms.add("x-amz-server-side-encryption-customer-algorithm",
-            headers.find("x-goog-encryption-algorithm"));
-  add_kms_terms(kms_key_of(call, {}), terms);
   const bool piece = row.selector == "uploads" ||
                      (row.selector == "uploadId" && row.kind == gateway::OperationKind::kPart);
   terms.values.set("objectcreationoperation",
