@@ -71,12 +71,20 @@ class DamagedVolumes(unittest.TestCase):
         self.assertEqual(self.states(), {"bad": "ok", "good": "ok"})
 
     def test_a_repeated_creation_leaves_a_volume_without_an_id_its_record(self):
+        self.repeat_the_creation_of_a_damaged_volume()
+
+    def test_a_repeated_creation_does_not_double_a_renamed_volume_without_an_id(self):
+        self.repeat_the_creation_of_a_damaged_volume("renamed")
+
+    def repeat_the_creation_of_a_damaged_volume(self, new_name=None):
         tags = [{"Key": "team", "Value": "a"}]
         wish = {"AvailabilityZone": "us-east-1a", "Size": 1, "ClientToken": "once",
                 "TagSpecifications": [{"ResourceType": "volume", "Tags": tags}]}
         made = client(self.server, "ec2").create_volume(**wish)["VolumeId"]
+        if new_name:
+            self.verb("volume", "rename", made, new_name)
         self.server.stop()
-        metadata = self.volumes / made / "metadata"
+        metadata = self.volumes / (new_name or made) / "metadata"
         backup = metadata.read_bytes()
         metadata.write_text("damaged")
         shutil.rmtree(self.server.data / "volumes.known")

@@ -14,12 +14,14 @@ constexpr std::chrono::hours kOrphanMetadataAgeMax{1};
 // On Ceph, up to this much snapshot data is copied before the call returns.
 constexpr uint64_t kFilledAtOnce = 64 * kMiB;
 
-// A volume whose id cannot be read has only its name. It must keep its record, and so its owner.
+// A volume without readable metadata has size 0 and perhaps a new name, so the record may be its
+// own. It must keep that record, and no second volume may get its id.
 Status check_not_damaged(const volume::Catalog& catalog, const CloudMetadata& metadata) {
   for (const volume::VolumeInfo& one : catalog.list()) {
-    if (one.health.usable() || (one.name != metadata.id && one.name != metadata.name)) continue;
+    if (one.health.usable()) continue;
+    if (one.size_bytes != 0 && one.name != metadata.id && one.name != metadata.name) continue;
     return cloud::error(cloud::kIncorrectState,
-                        "The volume " + metadata.id + " has that token, and is damaged.");
+                        "The volume " + metadata.id + " has that token, and may be damaged.");
   }
   return {};
 }
