@@ -32,6 +32,8 @@ jobs:
             echo "::error::The tag is $GITHUB_REF_NAME, but CMakeLists.txt has the version $version"
             exit 1
           fi
+      - name: Install the security updates that the image lacks
+        run: apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get upgrade -qy
       - run: ./dev release build/dist
       - name: Start the archive's program
         run: |
