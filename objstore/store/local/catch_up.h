@@ -13,10 +13,10 @@ namespace strata::store::local {
 // A record is damaged, not a file of the index: what the drive holds can be compared with others.
 [[nodiscard]] bool is_damaged_record(const Error& error);
 
-class CatchUp {
+class CatchUp : RecoveryPart {
  public:
   CatchUp(Members& members, const Placement& placement, const std::vector<LogState>& log_state)
-      : members_(members), placement_(placement), log_state_(log_state) {}
+      : RecoveryPart(members), placement_(placement), log_state_(log_state) {}
 
   // Whether all logs reach back to the target's agreed point.
   [[nodiscard]] bool logs_reach(size_t target) const;
@@ -27,14 +27,9 @@ class CatchUp {
   [[nodiscard]] Status by_comparison(size_t target);
 
  private:
-  [[nodiscard]] drive::Drive& drive(size_t member) { return *members_.all[member].drive; }
-  [[nodiscard]] bool usable(size_t member) const {
-    return log_state_[member].present && members_.all[member].in_service();
-  }
   [[nodiscard]] Status compare_table(size_t target, size_t source, drive::Table table,
                                      Reconciler& reconciler);
 
-  Members& members_;
   const Placement& placement_;
   const std::vector<LogState>& log_state_;
 };

@@ -14,12 +14,12 @@ namespace {
 
 using drive::Table;
 
-class DriveUnion {
+class DriveUnion : RecoveryPart {
  public:
   DriveUnion(Members& members, const Placement& placement, const std::vector<LogState>& log_state)
-      : members_(members), placement_(placement), log_state_(log_state) {
+      : RecoveryPart(members), placement_(placement), log_state_(log_state) {
     for (size_t i = 0; i < log_state.size(); ++i) {
-      if (!log_state[i].present || !members.all[i].in_service()) continue;
+      if (!usable(i)) continue;
       targets_.try_emplace(i, members, placement, log_state, i, OnNoSpace::kSkip)
           .first->second.keep_mark();
     }
@@ -48,8 +48,6 @@ class DriveUnion {
     uint64_t sequence = 0;
     size_t member = 0;
   };
-
-  [[nodiscard]] drive::Drive& drive(size_t member) const { return *members_.all[member].drive; }
 
   struct Copy {
     uint64_t sequence = 0;
@@ -162,7 +160,6 @@ class DriveUnion {
     return {};
   }
 
-  Members& members_;
   const Placement& placement_;
   const std::vector<LogState>& log_state_;
   std::map<size_t, Reconciler> targets_;  // by member

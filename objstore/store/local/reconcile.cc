@@ -21,7 +21,7 @@ std::vector<size_t> Reconciler::authorities(uint64_t placement) const {
   uint64_t furthest = 0;
   for (const size_t member : placement_.targets(placement)) {
     const LogState& log_state = log_state_[member];
-    if (!log_state.present || log_state.filling || !members_.all[member].in_service()) continue;
+    if (!usable(member) || log_state.filling) continue;
     if (!found.empty() && log_state.position < furthest) continue;
     if (!found.empty() && log_state.position > furthest) found.clear();
     furthest = log_state.position;

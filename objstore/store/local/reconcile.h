@@ -16,7 +16,6 @@ namespace strata::store::local {
 
 // The state of a drive's log when recovery began. Vectors of it are indexed by member.
 struct LogState {
-  bool present = false;
   bool filling = false;  // inconsistent: never authoritative, filled while the store serves
   uint64_t position = 0;
   uint64_t agreed = 0;
@@ -32,11 +31,22 @@ enum class OnNoSpace : uint8_t {
   kSkip,  // the drive is needed now: it lacks the bytes until a read or a scrub brings it
 };
 
-class Reconciler {
+// The base of the parts of recovery, which name drives by their member's number.
+class RecoveryPart {
+ protected:
+  explicit RecoveryPart(Members& members) : members_(members) {}
+  [[nodiscard]] drive::Drive& drive(size_t member) const { return *members_.all[member].drive; }
+  // A drive may go out of service at any time, but none returns during recovery.
+  [[nodiscard]] bool usable(size_t member) const { return members_.all[member].in_service(); }
+
+  Members& members_;
+};
+
+class Reconciler : RecoveryPart {
  public:
   Reconciler(Members& members, const Placement& placement, const std::vector<LogState>& log_state,
              size_t target, OnNoSpace on_no_space)
-      : members_(members),
+      : RecoveryPart(members),
         placement_(placement),
         log_state_(log_state),
         target_(target),
@@ -73,14 +83,12 @@ class Reconciler {
   [[nodiscard]] uint64_t changed() const noexcept { return changed_; }
 
  private:
-  [[nodiscard]] drive::Drive& drive(size_t member) const { return *members_.all[member].drive; }
   [[nodiscard]] Status damaged_row(const std::string& key, size_t source);
   [[nodiscard]] Status copy_blob(const drive::BlobName& blob, const drive::BlobRecord& record,
                                  const std::vector<size_t>& sources);
   [[nodiscard]] Status copy_small(const drive::BlobName& blob, size_t source);
   void forget_blob(const drive::Id128& id, const drive::BlobRecord& record);
 
-  Members& members_;
   const Placement& placement_;
   const std::vector<LogState>& log_state_;
   size_t target_;

@@ -32,10 +32,10 @@ uint64_t last_log_key(const drive::Drive& drive) {
   return sequence.ok() ? *sequence : 0;
 }
 
-class Recovery {
+class Recovery : RecoveryPart {
  public:
   Recovery(Members& members, const Placement& placement)
-      : members_(members),
+      : RecoveryPart(members),
         placement_(placement),
         log_state_(members.all.size()),
         filled_before_(members.all.size()),
@@ -43,10 +43,6 @@ class Recovery {
   Result<Recovered> run();
 
  private:
-  [[nodiscard]] drive::Drive& drive(size_t member) { return *members_.all[member].drive; }
-  [[nodiscard]] bool usable(size_t member) const {
-    return log_state_[member].present && members_.all[member].in_service();
-  }
   void survey();
   void handle_unreadable_log(size_t number, const Error& error);
   [[nodiscard]] bool was_needed(size_t member) const;
@@ -63,7 +59,6 @@ class Recovery {
   [[nodiscard]] bool some_may_return() const;
   [[nodiscard]] Result<uint64_t> begin_epoch(uint64_t epoch);
 
-  Members& members_;
   const Placement& placement_;
   std::vector<LogState> log_state_;
   std::vector<bool> filled_before_;  // by member: marked as being filled since an earlier start
@@ -76,8 +71,7 @@ void Recovery::handle_unreadable_log(size_t number, const Error& error) {
   if (placement_.replicas() > 1 && is_damaged_record(error)) {
     damage_[number] = "its log is damaged: " + error.message;
     log::error("corrupt", {{"drive", member.path}, {"error", damage_[number]}});
-    log_state_[number] =
-        LogState{.present = true, .filling = true, .position = last_log_key(*member.drive)};
+    log_state_[number] = LogState{.filling = true, .position = last_log_key(*member.drive)};
     return;
   }
   member.drive->mark_index_damaged(error);
@@ -99,8 +93,7 @@ void Recovery::survey() {
       handle_unreadable_log(i, error);
       continue;
     }
-    log_state_[i] = LogState{.present = true,
-                             .filling = *filling,
+    log_state_[i] = LogState{.filling = *filling,
                              .position = position->sequence,
                              .agreed = position->agreed,
                              .log_start = *log_start};
