@@ -5,7 +5,6 @@
 #include <map>
 
 #include "common/base/log.h"
-#include "objstore/store/local/order.h"
 #include "objstore/store/local/recovery.h"
 
 namespace strata::store::local {
@@ -30,11 +29,11 @@ class DriveUnion : RecoveryPart {
     for (const Table table : {Table::kBlobs, Table::kRows}) {
       for (const auto& [member, target] : targets_) TRY(walk(member, table));
     }
-    // No drive is absent that could return, so all agree at an epoch that none had reached.
+    // No drive is absent that could return, so all agree at the furthest position. None gets beyond
+    // it, or starts that fail here could put one ahead of a later start that is made without it.
     const uint64_t furthest = std::ranges::max(log_state_, {}, &LogState::position).position;
-    const uint64_t start = epoch_start(epoch_of(furthest) + 1);
     for (auto& [member, target] : targets_) {
-      target.reset_log({.position = start, .agreed = start, .log_start = start - 1});
+      target.reset_log({.position = furthest, .agreed = furthest, .log_start = furthest});
       TRY(target.finish());
       log::warning("drive.united",
                    {{"path", members_.all[member].path}, {"changes", target.changed()}});

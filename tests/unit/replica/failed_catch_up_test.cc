@@ -44,6 +44,28 @@ TEST(FailedCatchUp, two_full_comparisons_lose_nothing_of_three_copies) {
   }
 }
 
+// With a lost drive, a merge is made although enough drives are complete to start without it.
+TEST(FailedCatchUp, two_merges_put_no_drive_ahead_of_three_that_served_later) {
+  size_t failed_twice = 0;
+  for (uint64_t skip = 0; skip < 16; ++skip) {
+    SCOPED_TRACE(skip);
+    FailingDrives set(5, 5);
+    ASSERT_TRUE(set.starts({0, 1, 2, 3, 4}));
+    set.accept_loss(4);
+    ASSERT_TRUE(set.starts({0, 1, 2}));
+    set.salvage(1);
+    if (set.starts({0, 1, 2, 3}, {1}, skip) || set.starts({0, 1, 2, 3}, {1}, skip)) continue;
+    ++failed_twice;
+
+    ASSERT_TRUE(set.starts({1, 2, 3}));
+    ASSERT_TRUE(set.fixture.resync().ok());
+    ASSERT_TRUE(set.fixture.put("acknowledged", "value").ok());
+    ASSERT_TRUE(set.starts({0, 1, 2, 3}));
+    EXPECT_TRUE(set.serves("acknowledged"));
+  }
+  EXPECT_GT(failed_twice, 0U);
+}
+
 TEST(FailedCatchUp, a_drive_compared_in_full_gets_a_change_that_only_an_absent_one_had) {
   for (uint64_t skip = 0; skip < 6; ++skip) {
     SCOPED_TRACE(skip);

@@ -69,6 +69,25 @@ class FailingDrives {
       index.write(batch, true).value();
     });
   }
+  // What a salvage makes of a drive if it cannot rule out a loss.
+  void salvage(size_t number) {
+    stop();
+    const drive::RecordSeed seed = seed_of(number);
+    tests::with_index(memory_[number], folder(number), [&](drive::Index& index) {
+      const uint64_t last =
+          *drive::decode_log_key(tests::keys_of(index, drive::Table::kLog).back());
+      drive::Batch batch = index.batch();
+      batch.put(drive::Table::kMeta, drive::kFillingName, "1");
+      batch.put(drive::Table::kMeta, drive::kLogStartName,
+                drive::encode_number(seed, drive::kLogStartName, last));
+      index.write(batch, true).value();
+    });
+  }
+  // From the next start on.
+  void accept_loss(size_t number) {
+    fixture.accept_loss.push_back(
+        drive::read_identity(memory_[number], folder(number))->drive.to_hex());
+  }
   std::vector<std::string> rows_of(size_t number) {
     stop();
     std::vector<std::string> keys;
