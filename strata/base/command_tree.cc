@@ -101,7 +101,8 @@ CommandOption describe_option(const CLI::App& command, const CLI::Option& option
     out.help = "The same as " + option.get_name(true, false);
   }
   out.group = as_argument ? "Arguments" : group_of(option);
-  out.required = option.get_required();
+  // A command that takes its words unparsed checks by itself that they are there.
+  out.required = option.get_required() || (as_argument && command.get_prefix_command());
   out.rare = out.group == kMoreOptions;
   if (as_argument || option.get_items_expected_max() > 0) describe_value(option, out);
   out.help += conditions_text(option, command.get_options());

@@ -43,16 +43,17 @@ void add_exec_command(CLI::App& program, CommandAction& chosen) {
   add_serve_options(*command, arguments);
   command->remove_option(command->get_option("--ready-fd"));
   // The arguments stay unparsed: in a list, CLI11 would take a word such as [a,b] apart.
-  const CLI::Option* name = command->add_option("COMMAND")
-                                ->description("After --, the program and its arguments")
-                                ->required();
+  const CLI::Option* name =
+      command->add_option("COMMAND")->description("After --, the program and its arguments");
   command->prefix_command();
   command->callback([&chosen, arguments, command, name] {
     std::vector<std::string> words = command->remaining();
-    if (words.empty() || words.front() != "--") {
+    // Older releases of CLI11 give the first word after -- to COMMAND, newer ones leave it here.
+    if (words.size() + name->count() < 2 || words.front() != "--") {
       throw CLI::ValidationError("write the command after --, as in: strata exec -- npm test");
     }
-    words.front() = name->results().front();
+    words.erase(words.begin());
+    words.insert(words.begin(), name->results().begin(), name->results().end());
     chosen = [arguments, words] { return run_with_server(*arguments, words); };
   });
 }

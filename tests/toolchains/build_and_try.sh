@@ -38,5 +38,6 @@ $strata snapshot create disk --name monday
 $strata snapshot restore monday disk2
 nbdcopy "nbd+unix:///disk2?socket=$STRATA_DATA/nbd.sock" "$STRATA_DATA/copy"
 cmp -n "$(stat -c %s README.md)" "$STRATA_DATA/copy" README.md
+[ "$($strata exec -- printf '%s ' a '[b,c]' -- --help)" = 'a [b,c] -- --help ' ]
 echo "${#programs[@]} programs of unit tests and the first steps: $([ $failed -eq 0 ] && echo passed || echo failed)"
 exit $failed

@@ -96,6 +96,15 @@ TEST(Help, every_command_and_every_option_of_the_server_is_in_a_group) {
   EXPECT_NE(help.find("\nBlock volumes:\n  volume "), std::string::npos) << help;
 }
 
+TEST(Help, exec_says_where_its_command_belongs) {
+  for (const char* rest : {"", " --", " npm", " npm test", " --buckets a --"}) {
+    const Parsed parsed = parse_line(std::string("strata exec") + rest);
+    EXPECT_EQ(parsed.code, ExitCode::kUsage) << rest;
+    EXPECT_NE(parsed.err.find("write the command after --"), std::string::npos) << parsed.err;
+  }
+  EXPECT_NE(parse_line("strata exec --help").out.find("[OPTIONS] COMMAND\n"), std::string::npos);
+}
+
 TEST(Help, a_subcommand_shows_only_its_own_examples) {
   const std::string help = parse_line("strata volume resize --help").out;
   EXPECT_NE(help.find("  strata volume resize db "), std::string::npos) << help;
