@@ -49,11 +49,13 @@ void add_exec_command(CLI::App& program, CommandAction& chosen) {
   command->callback([&chosen, arguments, command, name] {
     std::vector<std::string> words = command->remaining();
     // Older releases of CLI11 give the first word after -- to COMMAND, newer ones leave it here.
-    if (words.size() + name->count() < 2 || words.front() != "--") {
+    const bool has_dashes = !words.empty() && words.front() == "--";
+    if (has_dashes) words.erase(words.begin());
+    words.insert(words.begin(), name->results().begin(), name->results().end());
+    if (words.empty()) throw CLI::RequiredError("COMMAND");
+    if (!has_dashes) {
       throw CLI::ValidationError("write the command after --, as in: strata exec -- npm test");
     }
-    words.erase(words.begin());
-    words.insert(words.begin(), name->results().begin(), name->results().end());
     chosen = [arguments, words] { return run_with_server(*arguments, words); };
   });
 }

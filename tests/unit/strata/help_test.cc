@@ -97,10 +97,11 @@ TEST(Help, every_command_and_every_option_of_the_server_is_in_a_group) {
 }
 
 TEST(Help, exec_says_where_its_command_belongs) {
-  for (const char* rest : {"", " --", " npm", " npm test", " --buckets a --"}) {
-    const Parsed parsed = parse_line(std::string("strata exec") + rest);
+  for (const std::string rest : {"", " --", " npm", " npm test", " --buckets a --"}) {
+    const Parsed parsed = parse_line("strata exec" + rest);
     EXPECT_EQ(parsed.code, ExitCode::kUsage) << rest;
-    EXPECT_NE(parsed.err.find("write the command after --"), std::string::npos) << parsed.err;
+    const char* advice = rest.starts_with(" npm") ? "command after --" : "COMMAND is required";
+    EXPECT_NE(parsed.err.find(advice), std::string::npos) << parsed.err;
   }
   EXPECT_NE(parse_line("strata exec --help").out.find("[OPTIONS] COMMAND\n"), std::string::npos);
 }
