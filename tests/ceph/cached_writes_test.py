@@ -4,7 +4,7 @@ import errno
 import os
 import unittest
 
-from space import MIB, OnPools
+from space import MIB, OnPools, nbd_wire
 
 
 class CachedWrites(OnPools):
@@ -34,6 +34,12 @@ class CachedWrites(OnPools):
 
     def test_nor_in_a_data_pool(self):
         self.check_that_an_overwrite_does_not_wait(self.new_pool(), "--data-pool", self.new_pool())
+
+    def test_a_read_with_fua_is_served_and_so_are_later_writes(self):
+        _, disk = self.left_by_a_client(self.new_pool())
+        self.assertEqual(disk.request(nbd_wire.READ, nbd_wire.FUA, 4 * MIB, length=4096), bytes([1]) * 4096)
+        self.assertEqual(disk.write(4 * MIB, os.urandom(4096)), 0)
+        disk.flush()
 
     def test_a_full_pool_refuses_the_write_that_needs_room_and_no_flush(self):
         pool = self.new_pool()

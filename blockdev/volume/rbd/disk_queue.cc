@@ -73,7 +73,7 @@ void DiskQueue::submit(IoRequest& request) noexcept {
     return disk_.deferred_writes().hold(request);
   }
   if (request.op == Op::kWrite && !request.fua && query_length(request)) return;
-  if (request.fua && disk_.has_cache()) request.state.step = kFlushFollows;
+  if (request.fua && !reads && disk_.has_cache()) request.state.step = kFlushFollows;
   start(request, request.op == Op::kFlush);
 }
 
