@@ -4,6 +4,7 @@ import errno
 import json
 import os
 import pathlib
+import subprocess
 import unittest
 from unittest import mock
 
@@ -53,9 +54,18 @@ class LostWrites(OnPools):
             self.assertRaises(nbd_wire.RequestFailed, disk.flush)
 
     def test_a_write_that_times_out_is_not_acknowledged(self):
+        self.check_that_a_timeout_is_reported(self.new_pool())
+
+    def test_nor_in_a_pool_that_turns_the_cache_on(self):
+        pool = self.new_pool()
+        subprocess.run(["rbd", "config", "pool", "set", pool, "rbd_cache", "true"], check=True, timeout=60,
+                       env={**os.environ, **self.cluster.environment})
+        self.check_that_a_timeout_is_reported(pool)
+
+    def check_that_a_timeout_is_reported(self, pool):
         self.cluster.ceph("osd", "set", "nodown")
         self.addCleanup(self.cluster.ceph, "osd", "unset", "nodown")
-        _, disk = self.volume(self.new_pool(), "--rados-osd-op-timeout=10")
+        _, disk = self.volume(pool, "--rados-osd-op-timeout=10")
         self.assertEqual(disk.write(0, os.urandom(4096)), 0)
         disk.flush()
         with self.cluster.drives_stopped():

@@ -29,8 +29,13 @@ constexpr auto kLinkPreferences = std::to_array<ceph::Preference>({
 constexpr ceph::Preference kOneThread{"librados_thread_count", "2", "1"};
 // To open an image whose data pool is gone, librbd blocks one thread until another has answered it.
 constexpr ceph::Preference kSpareThreads{"librados_thread_count", "2", "8"};
+constexpr const char* kTimeoutSetting = "rados_osd_op_timeout";
 
 }  // namespace
+
+bool Connection::can_time_out() const {
+  return pool_->cluster().setting(kTimeoutSetting) > 0;
+}
 
 Result<std::shared_ptr<Connection>> Connection::open(const std::string& pool,
                                                      std::shared_ptr<ceph::Cluster> cluster,
@@ -41,7 +46,7 @@ Result<std::shared_ptr<Connection>> Connection::open(const std::string& pool,
     preferences.push_back(use == Use::kDisks ? kOneThread : kSpareThreads);
     TRY_ASSIGN(cluster, ceph::Cluster::connect({}, preferences));
     // A cached write that timed out would be lost without a word (unconfirmed_writes.h).
-    if (cluster->setting("rados_osd_op_timeout") > 0)
+    if (cluster->setting(kTimeoutSetting) > 0)
       (void)cluster->api().conf_set(cluster->handle(), "rbd_cache", "false");
   }
   TRY_ASSIGN(auto opened, cluster->open_pool(pool));

@@ -26,7 +26,9 @@ Result<std::unique_ptr<volume::ClusterDisk>> RbdDisk::open(std::unique_ptr<Image
   std::unique_ptr<RbdDisk> disk(new RbdDisk(std::move(image), volume.size_bytes, has_cache));
   if (has_cache) {
     disk->data_objects_ = DataObjects::open(*disk->image_);
-    TRY_ASSIGN(disk->caches_writes_, disk->image_->has_objects_of(kObjectBytes));
+    TRY_ASSIGN(const bool has_usual_objects, disk->image_->has_objects_of(kObjectBytes));
+    // A setting of the pool or the image overrides the connection's, which turns the cache off.
+    disk->caches_writes_ = has_usual_objects && !disk->image_->connection().can_time_out();
   }
   disk->lock_ =
       std::make_unique<WriterLock>(*disk->image_, std::move(records), volume, std::move(peers));
