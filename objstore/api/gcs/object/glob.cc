@@ -79,7 +79,8 @@ Result<Glob> Glob::parse(std::string_view pattern) {
 }
 
 bool Glob::matches(std::string_view name) const {
-  return !expression_ || RE2::FullMatch(name, *expression_);
+  // Not every build of RE2 takes a std::string_view.
+  return !expression_ || RE2::FullMatch({name.data(), name.size()}, *expression_);
 }
 
 }  // namespace strata::gcs
