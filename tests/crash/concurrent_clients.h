@@ -2,8 +2,10 @@
 // tests that cut the power under a ReplicaSet have in common. One thread.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
+#include <type_traits>
 #include <vector>
 
 #include "common/base/random.h"
@@ -14,8 +16,10 @@
 namespace strata::store::local {
 
 // One random change. What is not known of the outcome of one that failed, the client remembers.
+// Not a pointer to a function: GCC 14 crashes on a coroutine that holds one with a local type.
 template <typename Client>
-using ChangeOnce = async::Task<Status> (*)(Store& store, Client& client, RandomSource& random);
+using ChangeOnce = std::type_identity_t<
+    std::function<async::Task<Status>(Store& store, Client& client, RandomSource& random)>>;
 
 // Returns how many changes succeeded before the first that did not; `changes` when all did.
 template <typename Client>
