@@ -53,23 +53,49 @@ class LostWrites(OnPools):
             self.until(lambda: "IO error encountered" in log.read_text(), "the write to fail")
             self.assertRaises(nbd_wire.RequestFailed, disk.flush)
 
+    def pool_with_cache(self, spelling):
+        pool = self.new_pool()
+        subprocess.run(["rbd", "config", "pool", "set", pool, "rbd_cache", spelling], check=True, timeout=60,
+                       env={**os.environ, **self.cluster.environment})
+        return pool
+
+    def written_volume(self, pool, ceph_arguments="--rados-osd-op-timeout=10"):
+        self.cluster.ceph("osd", "set", "nodown")
+        self.addCleanup(self.cluster.ceph, "osd", "unset", "nodown")
+        _, disk = self.volume(pool, ceph_arguments)
+        self.assertEqual(disk.write(0, b"x" * 8192), 0)
+        disk.flush()
+        return disk
+
+    def check_that_a_timeout_is_reported(self, pool):
+        disk = self.written_volume(pool)
+        with self.cluster.drives_stopped():
+            self.assertNotEqual(disk.write(0, os.urandom(4096)), 0)
+
     def test_a_write_that_times_out_is_not_acknowledged(self):
         self.check_that_a_timeout_is_reported(self.new_pool())
 
     def test_nor_in_a_pool_that_turns_the_cache_on(self):
-        pool = self.new_pool()
-        subprocess.run(["rbd", "config", "pool", "set", pool, "rbd_cache", "true"], check=True, timeout=60,
-                       env={**os.environ, **self.cluster.environment})
-        self.check_that_a_timeout_is_reported(pool)
+        self.check_that_a_timeout_is_reported(self.pool_with_cache("true"))
 
-    def check_that_a_timeout_is_reported(self, pool):
-        self.cluster.ceph("osd", "set", "nodown")
-        self.addCleanup(self.cluster.ceph, "osd", "unset", "nodown")
-        _, disk = self.volume(pool, "--rados-osd-op-timeout=10")
-        self.assertEqual(disk.write(0, os.urandom(4096)), 0)
-        disk.flush()
+    def test_nor_is_a_trim_however_the_pool_spells_it(self):
+        for spelling in ("true", "1"):
+            with self.subTest(spelling):
+                disk = self.written_volume(self.pool_with_cache(spelling))
+                with self.cluster.drives_stopped():
+                    self.assertRaises(nbd_wire.RequestFailed, disk.trim, 0, 4 * MIB)
+
+    def test_a_timeout_that_is_set_later_loses_nothing(self):
+        pool = self.new_pool()
+        disk = self.written_volume(pool, "")
+        self.cluster.ceph("config", "set", "client", "rados_osd_op_timeout", "1")
+        self.addCleanup(self.cluster.ceph, "config", "rm", "client", "rados_osd_op_timeout")
         with self.cluster.drives_stopped():
-            self.assertNotEqual(disk.write(0, os.urandom(4096)), 0)
+            disk.trim(0, 4 * MIB)
+            with self.assertRaises(subprocess.CalledProcessError):  # by then the trim would have timed out too
+                self.rados(pool, "--rados-osd-op-timeout=5", "stat", "any")
+        disk.flush()
+        self.assertEqual(disk.read(0, 8192), bytes(8192))
 
     def test_a_full_pool_refuses_the_write_itself_in_any_layout(self):
         for layout in ("--rbd-default-order=20", "--rbd-default-stripe-unit=1M --rbd-default-stripe-count=4"):

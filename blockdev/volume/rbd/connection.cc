@@ -46,8 +46,12 @@ Result<std::shared_ptr<Connection>> Connection::open(const std::string& pool,
     preferences.push_back(use == Use::kDisks ? kOneThread : kSpareThreads);
     TRY_ASSIGN(cluster, ceph::Cluster::connect({}, preferences));
     // A cached write that timed out would be lost without a word (unconfirmed_writes.h).
-    if (cluster->setting(kTimeoutSetting) > 0)
+    if (cluster->setting(kTimeoutSetting) > 0) {
       (void)cluster->api().conf_set(cluster->handle(), "rbd_cache", "false");
+    } else if (use == Use::kDisks) {
+      // This outranks a timeout that `ceph config set` brings while a cache is in use.
+      (void)cluster->api().conf_set(cluster->handle(), kTimeoutSetting, "0");
+    }
   }
   TRY_ASSIGN(auto opened, cluster->open_pool(pool));
   const std::string advice = fmt::format(

@@ -62,7 +62,7 @@ class RbdDisk final : public volume::ClusterDisk {
   // Null: there is no cache, or lengths cannot be asked for.
   [[nodiscard]] DataObjects* data_objects() noexcept { return data_objects_.get(); }
   [[nodiscard]] bool has_cache() const noexcept { return has_cache_; }
-  // Whether a write that lengths() covers may be acknowledged from the cache.
+  // Whether a trim, or a write that lengths() covers, may be acknowledged from the cache.
   [[nodiscard]] bool caches_writes() const noexcept { return caches_writes_; }
   [[nodiscard]] UnconfirmedWrites& unconfirmed() noexcept { return unconfirmed_; }
   // librbd reports a cached write that failed to one flush at most. After that every change and

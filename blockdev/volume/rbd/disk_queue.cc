@@ -24,6 +24,11 @@ constexpr int kPastTheCache = LIBRADOS_OP_FLAG_FADVISE_FUA;
 // DeviceState::step
 enum Step : uint8_t { kLast, kCachedWrite, kFlushFollows, kFlushing, kConfirming, kSubmitAgain };
 
+// librbd caches these whatever their flags.
+bool zeroes(const IoRequest& request) noexcept {
+  return request.op == Op::kTrim || request.op == Op::kWriteZeroes;
+}
+
 }  // namespace
 
 Result<std::unique_ptr<device::BlockQueue>> DiskQueue::open(RbdDisk& disk, ring::Ring& ring) {
@@ -73,7 +78,8 @@ void DiskQueue::submit(IoRequest& request) noexcept {
     return disk_.deferred_writes().hold(request);
   }
   if (request.op == Op::kWrite && !request.fua && query_length(request)) return;
-  if (request.fua && !reads && disk_.has_cache()) request.state.step = kFlushFollows;
+  const bool must_wait = request.fua || (zeroes(request) && !disk_.caches_writes());
+  if (must_wait && !reads && disk_.has_cache()) request.state.step = kFlushFollows;
   start(request, request.op == Op::kFlush);
 }
 
@@ -166,9 +172,7 @@ void DiskQueue::done(rbd_completion_t completion, void* argument) noexcept {
   }
   if (request.op == Op::kWrite)
     queue.disk_.lengths().written(request.offset, request.buffer.size());
-  // librbd caches trims whatever their flags.
-  const bool zeroes = request.op == Op::kTrim || request.op == Op::kWriteZeroes;
-  if (request.state.step == kCachedWrite || (zeroes && request.state.step != kFlushing))
+  if (request.state.step == kCachedWrite || (zeroes(request) && request.state.step != kFlushing))
     queue.disk_.unconfirmed().add(request.offset / kObjectBytes);
   const bool cut = request.op == Op::kRead && static_cast<size_t>(result) != request.buffer.size();
   served(request, cut ? -EIO : 0);

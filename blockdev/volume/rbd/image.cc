@@ -120,7 +120,8 @@ Result<bool> Image::has_cache() {
   for (int i = 0; i < count; ++i) {
     const std::string_view name = settings[static_cast<size_t>(i)].name;
     const std::string_view value = settings[static_cast<size_t>(i)].value;
-    cached = cached || (name == "rbd_cache" && value == "true") ||
+    // A pool's or an image's value is listed as it was typed. Assuming a cache only costs flushes.
+    cached = cached || (name == "rbd_cache" && value != "false" && value != "0") ||
              (name == "rbd_persistent_cache_mode" && value != "disabled");
   }
   api().config_image_list_cleanup(settings.data(), count);
