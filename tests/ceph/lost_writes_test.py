@@ -4,7 +4,6 @@ import errno
 import json
 import os
 import pathlib
-import subprocess
 import unittest
 from unittest import mock
 
@@ -53,50 +52,6 @@ class LostWrites(OnPools):
             self.until(lambda: "IO error encountered" in log.read_text(), "the write to fail")
             self.assertRaises(nbd_wire.RequestFailed, disk.flush)
 
-    def pool_with_cache(self, spelling):
-        pool = self.new_pool()
-        subprocess.run(["rbd", "config", "pool", "set", pool, "rbd_cache", spelling], check=True, timeout=60,
-                       env={**os.environ, **self.cluster.environment})
-        return pool
-
-    def written_volume(self, pool, ceph_arguments="--rados-osd-op-timeout=10"):
-        self.cluster.ceph("osd", "set", "nodown")
-        self.addCleanup(self.cluster.ceph, "osd", "unset", "nodown")
-        _, disk = self.volume(pool, ceph_arguments)
-        self.assertEqual(disk.write(0, b"x" * 8192), 0)
-        disk.flush()
-        return disk
-
-    def check_that_a_timeout_is_reported(self, pool):
-        disk = self.written_volume(pool)
-        with self.cluster.drives_stopped():
-            self.assertNotEqual(disk.write(0, os.urandom(4096)), 0)
-
-    def test_a_write_that_times_out_is_not_acknowledged(self):
-        self.check_that_a_timeout_is_reported(self.new_pool())
-
-    def test_nor_in_a_pool_that_turns_the_cache_on(self):
-        self.check_that_a_timeout_is_reported(self.pool_with_cache("true"))
-
-    def test_nor_is_a_trim_however_the_pool_spells_it(self):
-        for spelling in ("true", "1"):
-            with self.subTest(spelling):
-                disk = self.written_volume(self.pool_with_cache(spelling))
-                with self.cluster.drives_stopped():
-                    self.assertRaises(nbd_wire.RequestFailed, disk.trim, 0, 4 * MIB)
-
-    def test_a_timeout_that_is_set_later_loses_nothing(self):
-        pool = self.new_pool()
-        disk = self.written_volume(pool, "")
-        self.cluster.ceph("config", "set", "client", "rados_osd_op_timeout", "1")
-        self.addCleanup(self.cluster.ceph, "config", "rm", "client", "rados_osd_op_timeout")
-        with self.cluster.drives_stopped():
-            disk.trim(0, 4 * MIB)
-            with self.assertRaises(subprocess.CalledProcessError):  # by then the trim would have timed out too
-                self.rados(pool, "--rados-osd-op-timeout=5", "stat", "any")
-        disk.flush()
-        self.assertEqual(disk.read(0, 8192), bytes(8192))
-
     def test_a_full_pool_refuses_the_write_itself_in_any_layout(self):
         for layout in ("--rbd-default-order=20", "--rbd-default-stripe-unit=1M --rbd-default-stripe-count=4"):
             with self.subTest(layout):
@@ -108,6 +63,28 @@ class LostWrites(OnPools):
                 self.until(lambda: "is full" in server.run_verb("health").stdout, "the quota to count")
                 self.assertEqual(disk.write(0, os.urandom(4096)), errno.ENOSPC)
                 disk.flush()
+
+    def test_a_full_pool_takes_a_trim_that_begins_behind_the_data_of_its_first_object(self):
+        for settings in ("", "--rbd-default-order=20", "--rbd-cache=false"):
+            with self.subTest(settings):
+                pool = self.new_pool()
+                server, disk = self.volume(pool, settings)
+                expected = bytearray(20 * MIB)
+                for offset, length in ((0, 2 * MIB), *((number * 4 * MIB, 8192) for number in range(1, 5))):
+                    expected[offset:offset + length] = os.urandom(length)
+                    self.assertEqual(disk.write(offset, bytes(expected[offset:offset + length])), 0)
+                disk.close()
+                self.cluster.ceph("osd", "pool", "set-quota", pool, "max_bytes", "1M")
+                self.until(lambda: "is full" in server.run_verb("health").stdout, "the quota to count")
+                disk = self.disk(server, "disk")
+                # Behind the data, to its object's end; the same into the next object; and one byte before its end.
+                for begin, end in ((4 * MIB + 12288, 8 * MIB), (8 * MIB + 12288, 12 * MIB + 4096),
+                                   (16 * MIB + 8191, 20 * MIB)):
+                    disk.request(nbd_wire.TRIM, nbd_wire.FUA, begin, length=end - begin)
+                    expected[begin:end] = bytes(end - begin)
+                self.assertEqual(disk.write(0, bytes(expected[:4096])), 0)
+                disk.flush()
+                self.assertTrue(disk.read(0, len(expected)) == expected)
 
 
 if __name__ == "__main__":

@@ -29,13 +29,20 @@ constexpr auto kLinkPreferences = std::to_array<ceph::Preference>({
 constexpr ceph::Preference kOneThread{"librados_thread_count", "2", "1"};
 // To open an image whose data pool is gone, librbd blocks one thread until another has answered it.
 constexpr ceph::Preference kSpareThreads{"librados_thread_count", "2", "8"};
-constexpr const char* kTimeoutSetting = "rados_osd_op_timeout";
+
+// Other values of these lose or hide acknowledged writes.
+constexpr auto kRequiredSettings = std::to_array<ceph::Preference>({
+    // librbd goes on after an update of the object map has timed out, and the object is then lost.
+    {"rados_osd_op_timeout", ceph::Preference::kAnyValue, "0"},
+    // The other policies keep data for reads, which another server's writes do not replace.
+    {"rbd_cache_policy", ceph::Preference::kAnyValue, "writearound"},
+    // Filling a new image must not use the cache, which can hide a write that a full pool refused.
+    {"rbd_cache_writethrough_until_flush", ceph::Preference::kAnyValue, "true"},
+    // This fences the last writer.
+    {"rbd_blocklist_on_break_lock", ceph::Preference::kAnyValue, "true"},
+});
 
 }  // namespace
-
-bool Connection::can_time_out() const {
-  return pool_->cluster().setting(kTimeoutSetting) > 0;
-}
 
 Result<std::shared_ptr<Connection>> Connection::open(const std::string& pool,
                                                      std::shared_ptr<ceph::Cluster> cluster,
@@ -44,14 +51,8 @@ Result<std::shared_ptr<Connection>> Connection::open(const std::string& pool,
   if (cluster == nullptr) {
     std::vector preferences(kLinkPreferences.begin(), kLinkPreferences.end());
     preferences.push_back(use == Use::kDisks ? kOneThread : kSpareThreads);
+    preferences.insert(preferences.end(), kRequiredSettings.begin(), kRequiredSettings.end());
     TRY_ASSIGN(cluster, ceph::Cluster::connect({}, preferences));
-    // A cached write that timed out would be lost without a word (unconfirmed_writes.h).
-    if (cluster->setting(kTimeoutSetting) > 0) {
-      (void)cluster->api().conf_set(cluster->handle(), "rbd_cache", "false");
-    } else if (use == Use::kDisks) {
-      // This outranks a timeout that `ceph config set` brings while a cache is in use.
-      (void)cluster->api().conf_set(cluster->handle(), kTimeoutSetting, "0");
-    }
   }
   TRY_ASSIGN(auto opened, cluster->open_pool(pool));
   const std::string advice = fmt::format(

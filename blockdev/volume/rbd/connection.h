@@ -28,8 +28,6 @@ class Connection {
 
   [[nodiscard]] const RbdFunctions& api() const noexcept { return api_; }
   [[nodiscard]] const ceph::Pool& pool() const noexcept { return *pool_; }
-  // Whether Ceph's settings let a request to a drive time out.
-  [[nodiscard]] bool can_time_out() const;
   [[nodiscard]] rados_ioctx_t handle() const noexcept { return pool_->handle(); }
   [[nodiscard]] bool lost() const noexcept { return lost_.load(std::memory_order_relaxed); }
 

@@ -24,12 +24,8 @@ Result<std::unique_ptr<volume::ClusterDisk>> RbdDisk::open(std::unique_ptr<Image
   }
   TRY_ASSIGN(const bool has_cache, image->has_cache());
   std::unique_ptr<RbdDisk> disk(new RbdDisk(std::move(image), volume.size_bytes, has_cache));
-  if (has_cache) {
-    disk->data_objects_ = DataObjects::open(*disk->image_);
-    TRY_ASSIGN(const bool has_usual_objects, disk->image_->has_objects_of(kObjectBytes));
-    // A setting of the pool or the image overrides the connection's, which turns the cache off.
-    disk->caches_writes_ = has_usual_objects && !disk->image_->connection().can_time_out();
-  }
+  disk->data_objects_ = DataObjects::open(*disk->image_);
+  TRY_ASSIGN(disk->object_bytes_, disk->image_->object_bytes());
   disk->lock_ =
       std::make_unique<WriterLock>(*disk->image_, std::move(records), volume, std::move(peers));
   return std::unique_ptr<volume::ClusterDisk>(std::move(disk));

@@ -59,11 +59,15 @@ class RbdDisk final : public volume::ClusterDisk {
   }
   [[nodiscard]] DeferredWrites& deferred_writes() noexcept { return deferred_writes_; }
   [[nodiscard]] ObjectLengths& lengths() noexcept { return lengths_; }
-  // Null: there is no cache, or lengths cannot be asked for.
+  // Null: a snapshot, or lengths cannot be asked for.
   [[nodiscard]] DataObjects* data_objects() noexcept { return data_objects_.get(); }
   [[nodiscard]] bool has_cache() const noexcept { return has_cache_; }
-  // Whether a trim, or a write that lengths() covers, may be acknowledged from the cache.
-  [[nodiscard]] bool caches_writes() const noexcept { return caches_writes_; }
+  // 0: striped, or a snapshot.
+  [[nodiscard]] uint64_t object_bytes() const noexcept { return object_bytes_; }
+  // Whether a write that lengths() covers may be acknowledged from the cache.
+  [[nodiscard]] bool caches_writes() const noexcept {
+    return has_cache_ && object_bytes_ == kObjectBytes;
+  }
   [[nodiscard]] UnconfirmedWrites& unconfirmed() noexcept { return unconfirmed_; }
   // librbd reports a cached write that failed to one flush at most. After that every change and
   // flush fails with -EIO until the disk is opened again.
@@ -81,7 +85,7 @@ class RbdDisk final : public volume::ClusterDisk {
 
   const std::unique_ptr<Image> image_;
   const bool has_cache_;
-  bool caches_writes_ = false;
+  uint64_t object_bytes_ = 0;
   std::atomic<uint64_t> size_;
   std::atomic<bool> flush_failed_{false};
   std::unique_ptr<WriterLock> lock_;  // null: a snapshot

@@ -22,11 +22,18 @@ using device::Op;
 constexpr int kPastTheCache = LIBRADOS_OP_FLAG_FADVISE_FUA;
 
 // DeviceState::step
-enum Step : uint8_t { kLast, kCachedWrite, kFlushFollows, kFlushing, kConfirming, kSubmitAgain };
+enum Step : uint8_t {
+  kLast,
+  kCachedWrite,
+  kFlushFollows,
+  kFlushing,
+  kConfirming,
+  kSubmitAgain,
+  kQueryingTail,
+};
 
-// librbd caches these whatever their flags.
-bool zeroes(const IoRequest& request) noexcept {
-  return request.op == Op::kTrim || request.op == Op::kWriteZeroes;
+bool deallocates(const IoRequest& request) noexcept {
+  return request.op == Op::kTrim || (request.op == Op::kWriteZeroes && request.may_punch);
 }
 
 }  // namespace
@@ -78,9 +85,40 @@ void DiskQueue::submit(IoRequest& request) noexcept {
     return disk_.deferred_writes().hold(request);
   }
   if (request.op == Op::kWrite && !request.fua && query_length(request)) return;
-  const bool must_wait = request.fua || (zeroes(request) && !disk_.caches_writes());
-  if (must_wait && !reads && disk_.has_cache()) request.state.step = kFlushFollows;
+  if (deallocates(request) && query_tail(request)) return;
+  send(request);
+}
+
+void DiskQueue::send(IoRequest& request) noexcept {
+  const bool flush_follows = request.fua && request.op != Op::kRead && disk_.has_cache();
+  request.state.step = flush_follows ? kFlushFollows : kLast;
   start(request, request.op == Op::kFlush);
+}
+
+// librbd trims the end of an object by truncating it. That makes a shorter object longer, which a
+// full pool refuses.
+bool DiskQueue::query_tail(IoRequest& request) noexcept {
+  DataObjects* const objects = disk_.data_objects();
+  const uint64_t object_bytes = disk_.object_bytes();
+  if (objects == nullptr || object_bytes == 0) return false;
+  const uint64_t within = request.offset % object_bytes;
+  if (within == 0 || within + request.length < object_bytes) return false;
+  if (disk_.caches_writes() && disk_.lengths().cover(request.offset - 1, 1)) return false;
+  request.state.step = kQueryingTail;
+  return objects->query_length(request.offset / object_bytes, request.state.piece, &tail_known,
+                               &request);
+}
+
+// The trim leaves out an object that ends before it: that part reads as zeroes already.
+void DiskQueue::tail_known(rados_completion_t completion, void* argument) noexcept {
+  auto& request = *static_cast<IoRequest*>(argument);
+  RbdDisk& disk = static_cast<DiskQueue*>(request.state.queue)->disk_;
+  const ceph::RadosFunctions& api = disk.data_objects()->api();
+  const bool known = api.aio_get_return_value(completion) >= 0;
+  api.aio_release(completion);
+  const uint64_t within = request.offset % disk.object_bytes();
+  if (known && request.state.piece <= within) request.state.progress = disk.object_bytes() - within;
+  served(request, 0);
 }
 
 bool DiskQueue::query_length(IoRequest& request) noexcept {
@@ -132,6 +170,8 @@ void DiskQueue::start(IoRequest& request, bool flush) noexcept {
   if (flush) {
     request.state.step = kFlushing;
     request.state.last = disk_.unconfirmed().mark();
+  } else if (deallocates(request) && request.state.progress == request.length) {
+    return served(request, 0);
   }
   rbd_completion_t completion = nullptr;
   int result = api_.aio_create_completion(&request, &DiskQueue::done, &completion);
@@ -150,9 +190,11 @@ void DiskQueue::start(IoRequest& request, bool flush) noexcept {
                              reinterpret_cast<const char*>(request.buffer.data()), completion,
                              cached ? 0 : kPastTheCache);
   } else {
-    const bool keeps_allocation = request.op == Op::kWriteZeroes && !request.may_punch;
-    if (!keeps_allocation) disk_.lengths().cut(request.offset, request.length);
-    result = api_.aio_write_zeroes(image, request.offset, request.length, completion,
+    const bool keeps_allocation = !deallocates(request);
+    const uint64_t offset = request.offset + request.state.progress;
+    const uint64_t length = request.length - request.state.progress;
+    if (!keeps_allocation) disk_.lengths().cut(offset, length);
+    result = api_.aio_write_zeroes(image, offset, length, completion,
                                    keeps_allocation ? RBD_WRITE_ZEROES_FLAG_THICK_PROVISION : 0,
                                    keeps_allocation ? kPastTheCache : 0);
   }
@@ -172,7 +214,9 @@ void DiskQueue::done(rbd_completion_t completion, void* argument) noexcept {
   }
   if (request.op == Op::kWrite)
     queue.disk_.lengths().written(request.offset, request.buffer.size());
-  if (request.state.step == kCachedWrite || (zeroes(request) && request.state.step != kFlushing))
+  // librbd caches trims whatever their flags.
+  const bool zeroes = request.op == Op::kTrim || request.op == Op::kWriteZeroes;
+  if (request.state.step == kCachedWrite || (zeroes && request.state.step != kFlushing))
     queue.disk_.unconfirmed().add(request.offset / kObjectBytes);
   const bool cut = request.op == Op::kRead && static_cast<size_t>(result) != request.buffer.size();
   served(request, cut ? -EIO : 0);
@@ -215,6 +259,10 @@ void DiskQueue::take_served() noexcept {
   while (first != nullptr) {
     IoRequest& request = *first;
     first = std::exchange(request.state.next_queued, nullptr);
+    if (request.state.step == kQueryingTail) {
+      send(request);
+      continue;
+    }
     if (request.state.step == kFlushFollows && request.state.error == 0) {
       start(request, true);
       continue;

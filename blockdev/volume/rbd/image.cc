@@ -128,12 +128,12 @@ Result<bool> Image::has_cache() {
   return cached;
 }
 
-Result<bool> Image::has_objects_of(uint64_t bytes) {
+Result<uint64_t> Image::object_bytes() {
   rbd_image_info_t info{};
   uint64_t stripes = 0;
   TRY(check(api().stat(handle_, &info, sizeof info), "asking for an image's layout"));
   TRY(check(api().get_stripe_count(handle_, &stripes), "asking for an image's layout"));
-  return info.obj_size == bytes && stripes == 1;
+  return stripes == 1 ? info.obj_size : uint64_t{0};
 }
 
 bool Image::has_lost_data_pool() {

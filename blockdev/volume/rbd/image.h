@@ -46,8 +46,8 @@ class Image {
   [[nodiscard]] Status set_metadata(const char* key, const std::string& text);
   // Whether a write may be acknowledged before it is on the drives.
   [[nodiscard]] Result<bool> has_cache();
-  // Whether the image is laid out in objects of this size, one after the other.
-  [[nodiscard]] Result<bool> has_objects_of(uint64_t bytes);
+  // The size of its objects, which follow one after the other; 0 if the image is striped.
+  [[nodiscard]] Result<uint64_t> object_bytes();
   [[nodiscard]] bool has_lost_data_pool();
   // Clients that have it open for writing, this handle included.
   [[nodiscard]] Result<size_t> users();

@@ -2,7 +2,7 @@
 //
 // librbd tells a flush of a cached write that failed only if some cached write is in flight when
 // the flush arrives (WriteAroundObjectDispatch::flush). Otherwise the flush succeeds. So no write
-// is cached that a full pool may refuse or that may time out, and a flush that follows cached
+// is cached that a full pool may refuse, no request times out, and a flush that follows cached
 // changes ends with a request to the cluster, which fails if this server has been fenced.
 //
 // Thread rule: any thread.

@@ -41,7 +41,8 @@ void set_if_none(const RadosFunctions& api, rados_t handle, const char* option,
 
 void set_if_usual(const RadosFunctions& api, rados_t handle, const Preference& wanted) {
   char now[32] = {};
-  if (api.conf_get(handle, wanted.option, now, sizeof(now)) >= 0 && now == wanted.usual) {
+  if (wanted.usual == Preference::kAnyValue ||
+      (api.conf_get(handle, wanted.option, now, sizeof(now)) >= 0 && now == wanted.usual)) {
     api.conf_set(handle, wanted.option, wanted.value);
   }
 }

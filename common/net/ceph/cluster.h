@@ -77,8 +77,10 @@ class Pool {
 
 // Overrides the default of a Ceph option. A non-default value in ceph.conf takes precedence.
 struct Preference {
+  static constexpr std::string_view kAnyValue{};
+
   const char* option;
-  std::string_view usual;
+  std::string_view usual;  // with kAnyValue, nothing takes precedence
   const char* value;
 };
 
