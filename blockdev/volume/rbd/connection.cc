@@ -38,6 +38,8 @@ constexpr auto kRequiredSettings = std::to_array<ceph::Preference>({
     {"rbd_cache_policy", ceph::Preference::kAnyValue, "writearound"},
     // Filling a new image must not use the cache, which can hide a write that a full pool refused.
     {"rbd_cache_writethrough_until_flush", ceph::Preference::kAnyValue, "true"},
+    // With it a flush reaches only this machine's disk.
+    {"rbd_persistent_cache_mode", ceph::Preference::kAnyValue, "disabled"},
     // This fences the last writer.
     {"rbd_blocklist_on_break_lock", ceph::Preference::kAnyValue, "true"},
 });
