@@ -5,10 +5,11 @@ import json
 import random
 
 from kill_load import Lost
+from strata_server import wait_for
 
 from .nbd_client import Disk
 from .object_apis import S3
-from .system import PLACE_BUCKET
+from .system import PATIENCE_SECONDS, PLACE_BUCKET
 from .volumes import VOLUME, delete_volume
 
 SNAPSHOTS_MAX = 3
@@ -45,9 +46,19 @@ class Snapshots:
     def create(self, server):
         name = f"snapshot-{next(self.numbers)}"
         with self.volumes.ledger.snapshot(name) as self.images[name]:
-            server.run_verb("snapshot", "create", VOLUME, "--name", name, *self.to)
+            wait_for(lambda: self.try_to_create(server, name), PATIENCE_SECONDS, "the lock of a killed server")
         self.certain.add(name)
         self.system.counts["snapshots"] += 1
+
+    def try_to_create(self, server, name):
+        may_be_locked = self.system.may_have_stale_locks()
+        try:
+            server.run_verb("snapshot", "create", VOLUME, "--name", name, *self.to)
+        except RuntimeError as refusal:
+            if may_be_locked and "is being made already" in str(refusal):
+                return False
+            raise
+        return True
 
     def delete(self, server, name=None):
         name = name or self.chance.choice(sorted(self.certain))

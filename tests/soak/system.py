@@ -21,6 +21,7 @@ from .plan import Phase
 
 KEYS_BUCKET, BULK_BUCKET, PLACE_BUCKET, EVENTS_BUCKET = "keys", "bulk", "place", "events"
 PATIENCE_SECONDS = 120  # for anything; sanitizers on a busy machine included
+STALE_LOCK_SECONDS = 45  # on Ceph a killed server's locks last 30 seconds, which a drive notices with some delay
 
 
 class Server(StrataServer):
@@ -29,6 +30,11 @@ class Server(StrataServer):
         self.chance, self.counts = random.Random(f"starts {seed} {self.folder.name}"), counts
         self.ready_seconds = PATIENCE_SECONDS
         self.listeners = {}
+        self.killed_at = float("-inf")
+
+    def kill(self):
+        self.killed_at = time.monotonic()
+        super().kill()
 
     def start(self):
         """Half of the starts after a kill are slowed, so that whatever begins too early meets the start's own work."""
@@ -120,6 +126,9 @@ class System(contextlib.ExitStack):
             store = server.status()["store"]
             if store["corrupt_found"] or not all(drive["in_service"] for drive in store["drives"]):
                 raise Lost(f"a copy is corrupt, or a drive is out of service: {store}")
+
+    def may_have_stale_locks(self):
+        return bool(self.cluster) and any(time.monotonic() < one.killed_at + STALE_LOCK_SECONDS for one in self.servers)
 
     def disturbs(self, server):
         """Whether a fault under way explains that a change through this server fails."""
