@@ -4,6 +4,10 @@ if(NOT client_python)
   set(client_python ${CMAKE_SOURCE_DIR}/build/venv/bin/python3)
 endif()
 file(GLOB scripts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.py)
+set(seconds 600)
+if(STRATA_SANITIZE) # the program is then several times slower
+  set(seconds 1800)
+endif()
 foreach(script ${scripts})
   cmake_path(GET script STEM name)
   string(REGEX REPLACE "_test$" "" name ${name})
@@ -12,7 +16,7 @@ foreach(script ${scripts})
     set(python /usr/bin/python3)
   endif()
   add_test(NAME client.${name} COMMAND ${python} ${run_unittest} ${script})
-  set_tests_properties(client.${name} PROPERTIES LABELS client TIMEOUT 600
+  set_tests_properties(client.${name} PROPERTIES LABELS client TIMEOUT ${seconds}
     WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}
     ENVIRONMENT "STRATA_BINARY=${CMAKE_BINARY_DIR}/strata")
 endforeach()
@@ -23,7 +27,8 @@ set_tests_properties(client.console client.postgres PROPERTIES PROCESSORS 2 COST
 # A machine of two processors, in software. Two cores run four jobs (tools/report.py).
 set_tests_properties(client.vhost_guest client.nbd_guest client.ublk_guest client.csi_guest PROPERTIES PROCESSORS 4
   LABELS "client;guest")
+math(EXPR longer "${seconds} + 700")
 # 6 GiB and 100,000 objects.
-set_tests_properties(client.console PROPERTIES TIMEOUT 1300)
+set_tests_properties(client.console PROPERTIES TIMEOUT ${longer})
 # Four of them, one after the other.
-set_tests_properties(client.ublk_guest PROPERTIES TIMEOUT 1300)
+set_tests_properties(client.ublk_guest PROPERTIES TIMEOUT ${longer})

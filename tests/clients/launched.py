@@ -10,6 +10,7 @@ import tempfile
 import unittest
 import urllib.parse
 
+from sanitizers import SANITIZER_OPTIONS
 from strata_server import BINARY, wait_for
 
 
@@ -33,7 +34,7 @@ def free_port():
 class Launched(unittest.TestCase):
     def setUp(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.variables = {"STRATA_NBD": "off", "TMPDIR": str(self.folder)}
+        self.variables = {"STRATA_NBD": "off", "TMPDIR": str(self.folder), **SANITIZER_OPTIONS}
         self.process = None
         self.by_link = False  # whether the first word names a link to the program
         self.addCleanup(self.stop)

@@ -9,6 +9,7 @@ import tempfile
 import unittest
 from typing import Any
 
+from sanitizers import SANITIZER_OPTIONS
 from strata_server import BINARY, READY_SECONDS
 
 
@@ -20,8 +21,7 @@ class LauncherCase(unittest.TestCase):
         (self.home / "strata").symlink_to(os.path.abspath(BINARY))
         self.environment = {
             "PATH": f"{self.home}:{os.path.dirname(sys.executable)}:{os.environ['PATH']}", "HOME": str(self.home),
-            "TMPDIR": str(self.temporary),
-            **{name: value for name, value in os.environ.items() if name.endswith("SAN_OPTIONS")}}
+            "TMPDIR": str(self.temporary), **SANITIZER_OPTIONS}
 
     def start(self, *command: str, **options: Any) -> subprocess.Popen[str]:
         pipes: dict[str, Any] = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE)

@@ -8,6 +8,7 @@ import tempfile
 
 import boto3
 from botocore.config import Config
+from sanitizers import SANITIZER_OPTIONS
 from strata_server import BINARY, READY_SECONDS, wait_for
 
 ROOT_KEYS = ("minioadmin", "minioadmin")
@@ -35,7 +36,7 @@ class Linked:
     def begin(self, *words, **variables):
         with open(self.folder / "out", "wb") as out, open(self.folder / "err", "wb") as err:
             self.process = subprocess.Popen([self.link, *words], cwd=self.folder, stdout=out, stderr=err,
-                                            env={"HOME": str(self.folder), **variables})
+                                            env={"HOME": str(self.folder), **SANITIZER_OPTIONS, **variables})
         return self
 
     def output(self, stream="err"):

@@ -10,6 +10,7 @@ import unittest
 import boto3
 from botocore.exceptions import ClientError
 from launched import Launched, ask, free_port
+from sanitizers import SANITIZER_OPTIONS
 from strata_server import wait_for
 
 LIKE = ("serve", "--like", "localstack", "--admin", "off", "--gcs", "off", "--azure", "off", "--gce", "off")
@@ -207,7 +208,8 @@ class EntryPoint(Launched):
                 ("localstack", {"PERSISTENCE": "1"}, "serve --like localstack --data /var/lib/localstack/strata")):
             said = subprocess.check_output([scripts / "docker-entrypoint.sh", *word.split()], text=True, timeout=60,
                                            cwd=self.folder,
-                                           env={"PATH": str(self.folder), "STRATA_DATA": "new", **variables})
+                                           env={"PATH": str(self.folder), "STRATA_DATA": "new", **SANITIZER_OPTIONS,
+                                                **variables})
             self.assertEqual(said.strip(), expected, variables)
 
 

@@ -31,6 +31,7 @@ import subprocess
 import tempfile
 
 from python_package import ROOT
+from sanitizers import SANITIZER_OPTIONS
 from strata_server import BINARY, READY_SECONDS, wait_for
 
 COMMAND_SECONDS = 60
@@ -151,7 +152,7 @@ class Reader:
             "PATH": SYSTEM_PATH, "HOME": str(self.folder), "LANG": "C.UTF-8", "PYTHONDONTWRITEBYTECODE": "1",
             "AWS_EC2_METADATA_DISABLED": "true",  # so that a page without keys fails on this machine
             **({} if in_checkout else dev_env()),
-            **{name: value for name, value in os.environ.items() if name.endswith("SAN_OPTIONS")}}
+            **SANITIZER_OPTIONS}
         self.shell = subprocess.Popen(["bash", "-o", "pipefail"], cwd=self.folder, env=environment, text=True,
                                       stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True)
         self.server: subprocess.Popen | None = None

@@ -17,6 +17,7 @@ import boto3
 from azure.core.exceptions import HttpResponseError
 from azure.storage.blob import BlobServiceClient
 from botocore.exceptions import ClientError
+from sanitizers import SANITIZER_OPTIONS
 from strata_server import BINARY, StrataServer, wait_for
 
 MINIO = ("minio", "server", "data", "--address", "127.0.0.1:0", "--console-address", "127.0.0.1:0")
@@ -39,13 +40,14 @@ class Started(unittest.TestCase):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
 
     def run_strata(self, *words):
-        return subprocess.run([os.path.abspath(BINARY), *words], cwd=self.folder, env={}, text=True,
+        return subprocess.run([os.path.abspath(BINARY), *words], cwd=self.folder, env=SANITIZER_OPTIONS, text=True,
                               capture_output=True, timeout=60, check=False)
 
     def start(self, *words, **variables):
         with open(self.folder / "log", "wb") as log:
             self.process = subprocess.Popen([os.path.abspath(BINARY), *words], cwd=self.folder, stdout=log, stderr=log,
-                                            env={"STRATA_NBD": "off", "TMPDIR": str(self.folder), **variables})
+                                            env={"STRATA_NBD": "off", "TMPDIR": str(self.folder), **SANITIZER_OPTIONS,
+                                                 **variables})
         self.addCleanup(self.stop)
         wait_for(lambda: "Ctrl-C" in self.log() or self.process.poll() is not None, 30, "the server")
         self.assertIsNone(self.process.poll(), self.log())

@@ -13,6 +13,7 @@ import unittest
 
 import boto3
 
+from sanitizers import SANITIZER_OPTIONS
 from strata_server import BINARY, StrataServer, wait_for
 from without_io_uring import REFUSED_CALLS, refuse_calls
 
@@ -36,7 +37,7 @@ class Started(unittest.TestCase):
     def setUp(self):
         self.here = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.tmp = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.variables = {name: value for name, value in os.environ.items() if name.endswith("SAN_OPTIONS")}
+        self.variables = dict(SANITIZER_OPTIONS)
         self.variables["TMPDIR"] = str(self.tmp)
 
     def start(self, *arguments, **how):
