@@ -123,11 +123,26 @@ class CheckRelease(unittest.TestCase):
             self.commit({file: "new"})
             self.assertEqual(self.check("--table")[2][part][1], "outdated (passed)", file)
 
-    def test_the_projects_own_parts_cover_files_that_exist(self):
+    def own_parts(self):
         sys.path.insert(0, str(ROOT))
         from tools.check_release.parts import read_parts
-        for part in read_parts(ROOT / "tools/check_release/parts.toml").values():
-            self.assertEqual([path for path in part.covers if not (ROOT / path).exists()], [], part.name)
+        return read_parts(ROOT / "tools/check_release/parts.toml")
+
+    def test_the_projects_own_parts_cover_files_that_exist(self):
+        for part in self.own_parts().values():
+            missing = [path for path in part.covers
+                       if not (path.startswith(":!") or (ROOT / path).exists() or any(ROOT.glob(path)))]
+            self.assertEqual(missing, [], part.name)
+
+    def test_a_part_that_names_single_modules_covers_those_that_they_import(self):
+        shared = {file.stem: file for folder in ("clients", "ceph") for file in ROOT.glob(f"tests/{folder}/*.py")}
+        for name in ("soak", "kills", "full-disks", "power-cuts"):
+            covered = {file for path in self.own_parts()[name].covers
+                       for file in (ROOT / path, *ROOT.glob(path + "/*.py")) if file.is_file()}
+            imported = {shared[module] for file in covered
+                        for module in re.findall(r"^ *(?:from|import) (\w+)", file.read_text(), re.MULTILINE)
+                        if module in shared}
+            self.assertEqual(imported - covered, set(), name)
 
 
 if __name__ == "__main__":
