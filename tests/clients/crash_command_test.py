@@ -14,6 +14,7 @@ import crash_databases
 from attached_volume import why_not
 from postgres_volume import why_not_postgres
 from python_package import blocks_of, run_pytest
+from sanitizers import forward_signal_under_tsan
 from strata_server import BINARY, wait_for
 
 SAVE = "cd $CRASH_DIR; for n in 1 2 3; do echo $n > new; {} mv new file$n; {} echo $n > $CRASH_MARKS; done"
@@ -106,6 +107,7 @@ class Mounted(Runs):
         self.assertEqual(subprocess.check_output(listing, shell=True, env={"CRASH_DIR": point}, text=True),
                          failure["output"])
         process.send_signal(signal.SIGINT)
+        forward_signal_under_tsan(process, signal.SIGINT)
         self.assertEqual(process.wait(60), 0)
 
     def test_sqlite(self):
@@ -133,6 +135,7 @@ class Mounted(Runs):
             process = self.start("--run", run, "--check", check, start_new_session=True)
             wait_for(pid.exists, 60, "the command")
             os.killpg(process.pid, number)
+            forward_signal_under_tsan(process, number)
             self.assertIn("interrupted", process.communicate(timeout=60)[1])
             self.assertFalse(os.path.exists(f"/proc/{int(pid.read_text())}"))
             self.assertEqual((self.left_behind(), list(self.temporary.iterdir())), ([], []))

@@ -8,6 +8,7 @@ import unittest
 from xml.etree import ElementTree
 
 from fault_test_rig import SECONDS_MAX, FaultTestCase
+from sanitizers import forward_signal_under_tsan
 from strata_server import wait_for
 
 # Counts a payment twice if a write that was done seems to have failed.
@@ -164,6 +165,7 @@ class End(FaultTestCase):
                         wait_for(lambda: len(pids.read_text().split()) == 6, 60, "two workloads that hang")
                     finally:
                         os.killpg(process.pid, number)
+                        forward_signal_under_tsan(process, number)
                     errors = process.communicate(timeout=60)[1]
                 self.assertEqual(process.returncode, -number if number == signal.SIGKILL else 1)
                 self.assertIn("interrupted", errors)
