@@ -7,6 +7,7 @@ import pathlib
 import random
 import re
 import shutil
+import socket
 import subprocess
 import sys
 import tempfile
@@ -16,7 +17,7 @@ import urllib.request
 import kill_load
 from kill_ledger import Ledger
 from seeds import seed_from
-from strata_server import StrataServer, wait_for
+from strata_server import StrataServer, nobody_listens, wait_for
 
 SEED = seed_from("STRATA_KILL_SEED")
 KILLS = 9  # and six more at the end, when each drive in turn is taken away
@@ -90,6 +91,20 @@ class KillObjects(unittest.TestCase):
             (server.folder / "old").rename(server.data)
             server.start()
             self.assertRaises(kill_load.Lost, state.check_all)
+
+
+class KillListeners(unittest.TestCase):
+    def test_ports_and_sockets_are_free_when_the_process_has_ended(self):
+        with StrataServer() as server:
+            for _ in range(5):
+                ports = [int(address.rpartition(":")[2])
+                         for address in (server.s3_address, server.admin, server.nbd_address)]
+                server.kill()
+                for port in ports:
+                    socket.create_server(("127.0.0.1", port)).close()
+                self.assertTrue(nobody_listens(server.nbd_socket))
+                self.assertTrue(nobody_listens(server.data / "control.sock"))
+                server.start()
 
 
 def writes_served(server):

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 #include <liburing.h>
+#include <poll.h>
 #include <sys/eventfd.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -15,6 +16,7 @@
 
 #include "common/base/unique_fd.h"
 #include "common/runtime/ring/command.h"
+#include "common/runtime/ring/idle_listeners.h"
 
 namespace strata::ring {
 namespace {
@@ -105,6 +107,10 @@ class UringRing final : public Ring {
   // Submits queued entries and waits for a completion; returns the kernel's result.
   [[nodiscard]] int enter(Deadline until) noexcept REQUIRES(thread_);
   void arm_wake() noexcept REQUIRES(thread_);
+  void arm_listeners() noexcept REQUIRES(thread_);
+  // Gives an accept that has left `idle_listeners_` to the kernel.
+  void resume_accept(IdleListeners::Accept accept) noexcept;
+  void queue_accept(Operation& op, int listener) noexcept;
   void run_completions() noexcept REQUIRES(thread_);
   [[nodiscard]] int buffer_slot(const std::byte* data, size_t bytes) const noexcept;
   [[nodiscard]] int file_slot(int fd) const noexcept;
@@ -119,6 +125,9 @@ class UringRing final : public Ring {
   std::atomic<bool> wake_pending_{false};
   Operation wake_op_ GUARDED_BY(thread_);
   bool wake_armed_ GUARDED_BY(thread_) = false;
+  IdleListeners idle_listeners_;
+  Operation listeners_op_ GUARDED_BY(thread_){[](Operation&, int32_t) noexcept {}};
+  bool listeners_armed_ GUARDED_BY(thread_) = false;
   // The kernel's tables, by slot; an empty buffer and a use of 0 are free slots.
   std::array<MutableBytes, kBuffersMax> buffers_{};
   std::array<File, kFilesMax> files_{};
@@ -187,6 +196,16 @@ io_uring_sqe* UringRing::next_entry(Operation& op) noexcept {
 }
 
 void UringRing::accept(Operation& op, int listener) noexcept {
+  if (!idle_listeners_.add({&op, listener})) return queue_accept(op, listener);
+  ++in_flight_;
+}
+
+void UringRing::resume_accept(IdleListeners::Accept accept) noexcept {
+  --in_flight_;
+  queue_accept(*accept.op, accept.listener);
+}
+
+void UringRing::queue_accept(Operation& op, int listener) noexcept {
   io_uring_sqe* entry = next_entry(op);
   io_uring_prep_accept(entry, listener, nullptr, nullptr, SOCK_CLOEXEC);
   io_uring_sqe_set_data(entry, &op);
@@ -306,6 +325,7 @@ void UringRing::command(Operation& op, int fd, uint32_t number, Bytes bytes,
 }
 
 void UringRing::cancel(Operation& target) noexcept {
+  if (const auto accept = idle_listeners_.take(&target)) resume_accept(*accept);
   Operation nobody{[](Operation&, int32_t) noexcept {}};
   io_uring_sqe* entry = next_entry(nobody);
   --in_flight_;
@@ -405,6 +425,12 @@ void UringRing::arm_wake() noexcept {
   wake_armed_ = true;
 }
 
+void UringRing::arm_listeners() noexcept {
+  poll(listeners_op_, idle_listeners_.fd(), POLLIN);
+  --in_flight_;
+  listeners_armed_ = true;
+}
+
 int UringRing::enter(Deadline until) noexcept {
   io_uring_cqe* first = nullptr;
   if (until.is_never()) {
@@ -425,6 +451,7 @@ Status UringRing::run_once(Deadline until) noexcept {
   if (!timers_.empty()) until = until.earlier(Deadline::at(timers_.next_due()));
   if (!enabled_) TRY(begin());
   if (!wake_armed_) arm_wake();
+  if (!listeners_armed_ && !idle_listeners_.empty()) arm_listeners();
   const int result = enter(until);
   if (result < 0 && result != -ETIME && result != -EINTR && result != -EBUSY && result != -EAGAIN) {
     return errno_error(-result, "io_uring_enter");
@@ -447,6 +474,9 @@ void UringRing::run_completions() noexcept {
         // Acquires the writes of this turn's wake() callers: one that finds a wake pending does not
         // signal again, and relies on its work being seen after this.
         (void)wake_pending_.exchange(false, std::memory_order_acq_rel);
+      } else if (op == &listeners_op_) {
+        listeners_armed_ = false;
+        while (const auto accept = idle_listeners_.take_ready()) resume_accept(*accept);
       } else if (op != nullptr) {
         --in_flight_;
         op->complete(*op, outcome);

@@ -235,6 +235,22 @@ TEST_F(StreamsTest, a_listener_is_accepted_from_whatever_its_flags) {
   }
 }
 
+TEST_F(StreamsTest, accepts_wait_side_by_side_and_count_as_in_flight) {
+  const std::array listeners{listen_on_loopback(0), listen_on_loopback(0)};
+  std::array<Recorded, 2> at_first;
+  Recorded at_second;
+  for (Recorded& accept : at_first) ring_->accept(accept, listeners[0].get());
+  ring_->accept(at_second, listeners[1].get());
+  look();
+  EXPECT_EQ(ring_->in_flight(), 3U);
+  const std::array clients{connect_to(listeners[0]), connect_to(listeners[0])};
+  for (Recorded& accept : at_first) EXPECT_TRUE(UniqueFd(wait(accept)).valid());
+  EXPECT_EQ(ring_->in_flight(), 1U);
+  const UniqueFd last = connect_to(listeners[1]);
+  EXPECT_TRUE(UniqueFd(wait(at_second)).valid());
+  EXPECT_EQ(ring_->in_flight(), 0U);
+}
+
 // Both want the one client that is there.
 TEST_F(StreamsTest, two_rings_accept_from_one_listener) {
   constexpr int kClients = 200;
