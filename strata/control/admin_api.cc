@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <functional>
+
 #include "common/base/escape.h"
 #include "common/base/strings.h"
 
@@ -26,7 +28,7 @@ class AdminApi::Handler final : public gateway::Handler {
     if (route_ == nullptr) {
       co_return plain(404, "not found: /health/live, /health/ready and /metrics are served here\n");
     }
-    if (reads()) co_return (this->*route_->respond)();
+    if (reads()) co_return std::invoke(route_->respond, this);
     gateway::Response response = plain(405, "use GET\n");
     response.head.headers.add("allow", "GET, HEAD");
     co_return std::move(response);
