@@ -1,4 +1,4 @@
-// UringRing: submission, completion, and registered buffers and files, on liburing.
+// UringRing: submission and completion, on liburing.
 #include "common/runtime/ring/uring_ring.h"
 
 #include <fmt/format.h>
@@ -17,6 +17,7 @@
 #include "common/base/unique_fd.h"
 #include "common/runtime/ring/command.h"
 #include "common/runtime/ring/idle_listeners.h"
+#include "common/runtime/ring/uring_tables.h"
 
 namespace strata::ring {
 namespace {
@@ -85,21 +86,22 @@ class UringRing final : public Ring {
                 uint64_t length) noexcept override;
   void poll(Operation& op, int fd, uint32_t events) noexcept override;
   void cancel(Operation& target) noexcept override;
-  [[nodiscard]] Status register_buffer(MutableBytes memory) noexcept override;
-  void unregister_buffer(const std::byte* memory) noexcept override;
-  [[nodiscard]] Status register_file(int fd) noexcept override;
-  void unregister_file(int fd) noexcept override;
-  [[nodiscard]] Result<uint32_t> reserve_driver_buffers(uint32_t count) noexcept override;
+  [[nodiscard]] Status register_buffer(MutableBytes memory) noexcept override {
+    return tables_.register_buffer(memory);
+  }
+  void unregister_buffer(const std::byte* memory) noexcept override {
+    tables_.unregister_buffer(memory);
+  }
+  [[nodiscard]] Status register_file(int fd) noexcept override { return tables_.register_file(fd); }
+  void unregister_file(int fd) noexcept override { tables_.unregister_file(fd); }
+  [[nodiscard]] Result<uint32_t> reserve_driver_buffers(uint32_t count) noexcept override {
+    return tables_.reserve_driver_buffers(count);
+  }
   void submit() noexcept override;
   [[nodiscard]] Status run_once(Deadline until) noexcept override;
   void wake() noexcept override;
 
  private:
-  struct File {
-    int fd = -1;
-    uint32_t uses = 0;
-  };
-
   void command(Operation& op, int fd, uint32_t number, Bytes bytes,
                uint64_t address) noexcept override;
   [[nodiscard]] io_uring_sqe* next_entry(Operation& op) noexcept;
@@ -112,8 +114,6 @@ class UringRing final : public Ring {
   void resume_accept(IdleListeners::Accept accept) noexcept;
   void queue_accept(Operation& op, int listener) noexcept;
   void run_completions() noexcept REQUIRES(thread_);
-  [[nodiscard]] int buffer_slot(const std::byte* data, size_t bytes) const noexcept;
-  [[nodiscard]] int file_slot(int fd) const noexcept;
   // Makes the entry name the file by its slot, if it has one.
   void use_file(io_uring_sqe* entry, int fd) const noexcept;
 
@@ -128,33 +128,11 @@ class UringRing final : public Ring {
   IdleListeners idle_listeners_;
   Operation listeners_op_ GUARDED_BY(thread_){[](Operation&, int32_t) noexcept {}};
   bool listeners_armed_ GUARDED_BY(thread_) = false;
-  // The kernel's tables, by slot; an empty buffer and a use of 0 are free slots.
-  std::array<MutableBytes, kBuffersMax> buffers_{};
-  std::array<File, kFilesMax> files_{};
-  uint32_t buffers_end_ = 0;  // no slot from here on is used
-  uint32_t files_end_ = 0;
-  bool buffers_ready_ = false;
-  bool files_ready_ = false;
+  UringTables tables_{uring_};
 };
 
-int UringRing::buffer_slot(const std::byte* data, size_t bytes) const noexcept {
-  const auto begin = reinterpret_cast<uintptr_t>(data);
-  for (uint32_t i = 0; i < buffers_end_; ++i) {
-    const auto base = reinterpret_cast<uintptr_t>(buffers_[i].data());
-    if (begin >= base && begin + bytes <= base + buffers_[i].size()) return static_cast<int>(i);
-  }
-  return -1;
-}
-
-int UringRing::file_slot(int fd) const noexcept {
-  for (uint32_t i = 0; i < files_end_; ++i) {
-    if (files_[i].uses > 0 && files_[i].fd == fd) return static_cast<int>(i);
-  }
-  return -1;
-}
-
 void UringRing::use_file(io_uring_sqe* entry, int fd) const noexcept {
-  const int slot = file_slot(fd);
+  const int slot = tables_.file_slot(fd);
   if (slot < 0) return;
   entry->fd = slot;
   entry->flags |= IOSQE_FIXED_FILE;
@@ -232,7 +210,7 @@ void UringRing::send_message(Operation& op, int fd, const msghdr* message, int f
 void UringRing::read(Operation& op, int fd, MutableBytes into, uint64_t offset) noexcept {
   io_uring_sqe* entry = next_entry(op);
   const unsigned length = transfer_length(into.size());
-  const int slot = buffer_slot(into.data(), into.size());
+  const int slot = tables_.buffer_slot(into.data(), into.size());
   if (slot >= 0) {
     io_uring_prep_read_fixed(entry, fd, into.data(), length, offset, slot);
   } else {
@@ -245,7 +223,7 @@ void UringRing::read(Operation& op, int fd, MutableBytes into, uint64_t offset) 
 void UringRing::write(Operation& op, int fd, Bytes from, uint64_t offset, int rw_flags) noexcept {
   io_uring_sqe* entry = next_entry(op);
   const unsigned length = transfer_length(from.size());
-  const int slot = buffer_slot(from.data(), from.size());
+  const int slot = tables_.buffer_slot(from.data(), from.size());
   if (slot >= 0) {
     io_uring_prep_write_fixed(entry, fd, from.data(), length, offset, slot);
   } else {
@@ -331,74 +309,6 @@ void UringRing::cancel(Operation& target) noexcept {
   --in_flight_;
   io_uring_prep_cancel(entry, &target, 0);
   io_uring_sqe_set_data64(entry, kNobody);
-}
-
-Result<uint32_t> UringRing::reserve_driver_buffers(uint32_t count) noexcept {
-  CHECK(!buffers_ready_ && count <= UINT16_MAX - kBuffersMax);
-  const int made = io_uring_register_buffers_sparse(&uring_, kBuffersMax + count);
-  if (made < 0) return errno_error(-made, "registering a table of buffers");
-  buffers_ready_ = true;
-  return kBuffersMax;
-}
-
-Status UringRing::register_buffer(MutableBytes memory) noexcept {
-  if (!buffers_ready_) {
-    TRY(reserve_driver_buffers(0));
-  }
-  const auto slot = std::find_if(buffers_.begin(), buffers_.end(),
-                                 [](const MutableBytes& one) { return one.empty(); });
-  if (slot == buffers_.end()) {
-    return Error(Code::kBusy, "the ring has as many registered buffers as it may");
-  }
-  const auto index = static_cast<unsigned>(slot - buffers_.begin());
-  const iovec part{memory.data(), memory.size()};
-  constexpr __u64 kNoTag = 0;
-  const int done = io_uring_register_buffers_update_tag(&uring_, index, &part, &kNoTag, 1);
-  if (done < 0) return errno_error(-done, "registering a buffer");
-  *slot = memory;
-  buffers_end_ = std::max(buffers_end_, index + 1);
-  return {};
-}
-
-void UringRing::unregister_buffer(const std::byte* memory) noexcept {
-  for (uint32_t i = 0; i < buffers_end_; ++i) {
-    if (buffers_[i].data() != memory) continue;
-    buffers_[i] = {};
-    constexpr iovec kNothing{};
-    constexpr __u64 kNoTag = 0;
-    // Should it fail, the pages stay pinned until the ring is gone, and nobody names the slot.
-    (void)io_uring_register_buffers_update_tag(&uring_, i, &kNothing, &kNoTag, 1);
-  }
-}
-
-Status UringRing::register_file(int fd) noexcept {
-  if (const int known = file_slot(fd); known >= 0) {
-    ++files_[static_cast<size_t>(known)].uses;
-    return {};
-  }
-  if (!files_ready_) {
-    const int made = io_uring_register_files_sparse(&uring_, kFilesMax);
-    if (made < 0) return errno_error(-made, "registering a table of files");
-    files_ready_ = true;
-  }
-  const auto slot =
-      std::find_if(files_.begin(), files_.end(), [](const File& one) { return one.uses == 0; });
-  if (slot == files_.end()) {
-    return Error(Code::kBusy, "the ring has as many registered files as it may");
-  }
-  const auto index = static_cast<unsigned>(slot - files_.begin());
-  const int done = io_uring_register_files_update(&uring_, index, &fd, 1);
-  if (done < 0) return errno_error(-done, "registering a file");
-  *slot = {fd, 1};
-  files_end_ = std::max(files_end_, index + 1);
-  return {};
-}
-
-void UringRing::unregister_file(int fd) noexcept {
-  const int slot = file_slot(fd);
-  if (slot < 0 || --files_[static_cast<size_t>(slot)].uses > 0) return;
-  constexpr int kNone = -1;
-  (void)io_uring_register_files_update(&uring_, static_cast<unsigned>(slot), &kNone, 1);
 }
 
 void UringRing::submit() noexcept {
