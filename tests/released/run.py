@@ -18,7 +18,6 @@ sys.path.insert(0, str(ROOT / "tools"))
 from report import Result, tests_in  # noqa: E402
 
 LIST = HERE / "releases.toml"
-UNRELIABLE = {entry["test"]: entry["why"] for entry in tomllib.loads(LIST.read_text())["unreliable"]}
 # What the old tests look for below build/, and today's scripts have built or fetched.
 SHARED = ("fio", "sdk", "coldsnap", "nginx")
 DEBIANS_PYTHON = re.compile(r".*_old_boto3|csi|csi_.*")  # as in tests/clients/CMakeLists.txt
@@ -76,11 +75,12 @@ def results_of(file: str, status: int, output: str) -> list[Result]:
     return results or [Result(file, "passed")]
 
 
-def judged(file: str, results: list[Result], corrected: set[str]) -> list[Result]:
-    """A corrected result passes by failing, so that the list holds nothing that is not needed."""
+def judged(file: str, results: list[Result], corrected: set[str], excused: dict[str, str]) -> list[Result]:
+    """A corrected result passes by failing, so that the list holds nothing that is not needed. The failure of an
+    excused test is a skip, with the reason given."""
     def one(result: Result) -> Result:
-        if result.state == "failed" and result.name in UNRELIABLE:
-            return Result(result.name, "skipped", UNRELIABLE[result.name])
+        if result.state == "failed" and result.name in excused:
+            return Result(result.name, "skipped", excused[result.name])
         if result.name not in corrected or result.state == "skipped":
             return result
         if result.state == "failed":
@@ -99,7 +99,7 @@ def show(result: Result) -> None:
           sep="\n", flush=True)
 
 
-def run_release(commit: str, names: list[str], corrected: set[str]) -> list[Result]:
+def run_release(commit: str, names: list[str], corrected: set[str], excused: dict[str, str]) -> list[Result]:
     """names: of the files to run; none: all but those that start virtual machines."""
     (ROOT / "build").mkdir(exist_ok=True)
     results = []
@@ -115,7 +115,7 @@ def run_release(commit: str, names: list[str], corrected: set[str]) -> list[Resu
         for name in names or [file for file in files if not file.endswith("_guest")]:
             status, output = run_file(folder, name)
             file = f"{commit}/{name}"
-            of_file = judged(file, results_of(file, status, output), corrected)
+            of_file = judged(file, results_of(file, status, output), corrected, excused)
             if any(one.state == "failed" for one in of_file):
                 print(output.partition("[ RUN      ]")[0])
             for one in of_file:
@@ -129,18 +129,21 @@ def main() -> int:
     quick = {release["commit"]: release.get("quick", []) for release in listed["release"]}
     parser = argparse.ArgumentParser(prog="./dev test --released", description=__doc__)
     parser.add_argument("--quick", action="store_true", help="only the files that a plain ./dev test runs")
+    parser.add_argument("--sanitized", action="store_true", help="the program is built with a sanitizer")
     parser.add_argument("commit", nargs="?", choices=list(quick), help="only this release")
     parser.add_argument("files", nargs="*", help="only these files of it: serve for serve_test.py")
     given = parser.parse_args()
     if not all(entry.get("why") and entry.get("tests") for entry in listed.get("corrected", [])):
         sys.exit(f"{LIST}: a corrected result needs `tests` and `why`")
     corrected = {test for entry in listed.get("corrected", []) for test in entry["tests"]}
+    excused = {entry["test"]: entry["why"]
+               for entry in listed["unreliable"] + (listed["sanitized"] if given.sanitized else [])}
     os.environ["STRATA_BINARY"] = os.path.abspath(os.environ.get("STRATA_BINARY", ROOT / "build/release/strata"))
 
     results = []
     for commit in [given.commit] if given.commit else quick:
         if quick[commit] or not given.quick:
-            results += run_release(commit, given.files or (quick[commit] if given.quick else []), corrected)
+            results += run_release(commit, given.files or (quick[commit] if given.quick else []), corrected, excused)
     states = [one.state for one in results]
     for one in sorted(results, key=lambda result: result.state == "failed"):
         if one.state != "passed":
