@@ -1,5 +1,5 @@
 // fuzz-deps: blockdev_export_nbd blockdev_device common_base_metrics common_runtime_ring
-// fuzz-deps: common_runtime_io common_base
+// fuzz-deps: common_runtime_io common_base blockdev_device_memory
 // A client that sends anything, in pieces of any size: the handshake ends, answers at most one
 // option at a time, consumes no more than it was given, and enters transmission only with an
 // export.
