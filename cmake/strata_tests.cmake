@@ -17,10 +17,16 @@ function(strata_add_test_program name labels both_engines)
   target_link_libraries(${name} PRIVATE strata_flags test_support test_disk GTest::gtest GTest::gtest_main)
   strata_compile(${name} TESTS OPTIMISE -Og)
   add_dependencies(test_programs ${name})
-  gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60 PROPERTIES LABELS "${labels}" TIMEOUT 300)
+  set(seconds 300)
+  if(STRATA_SANITIZE) # it makes the longest tests take about five minutes
+    set(seconds 1200)
+  endif()
+  gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60
+    PROPERTIES LABELS "${labels}" TIMEOUT ${seconds})
   if(both_engines)
     add_test(NAME ${name}.threads COMMAND ${name})
-    set_tests_properties(${name}.threads PROPERTIES LABELS "${labels}" TIMEOUT 600 ENVIRONMENT STRATA_IO=threads)
+    math(EXPR seconds "${seconds} * 2")
+    set_tests_properties(${name}.threads PROPERTIES LABELS "${labels}" TIMEOUT ${seconds} ENVIRONMENT STRATA_IO=threads)
   endif()
 endfunction()
 
