@@ -18,7 +18,8 @@ function(strata_add_test_program name labels both_engines)
   strata_compile(${name} TESTS OPTIMISE -Og)
   add_dependencies(test_programs ${name})
   set(seconds 300)
-  if(STRATA_SANITIZE) # it makes the longest tests take about five minutes
+  # The longest tests then take about five minutes. The builds with clang leave those out.
+  if(STRATA_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     set(seconds 1200)
   endif()
   gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60
