@@ -79,7 +79,8 @@ void TrackedQueue::submit(IoRequest& request) noexcept {
 void TrackedQueue::start_status(IoRequest& request) noexcept {
   const ChunkRange range = chunks_touched(request.offset, request.length);
   const bool is_there = device_.present_->test(range.first);
-  if (const auto end = device_.present_->find(range, !is_there)) {
+  // The first chunk may arrive meanwhile. A second look at it would end the result before it began.
+  if (const auto end = device_.present_->find({range.first + 1, range.end}, !is_there)) {
     request.length = *end * repository::kChunkBytes - request.offset;
   }
   if (is_there) return image_->submit(request);
