@@ -1,6 +1,7 @@
 """Runs one part, and says what came of it."""
 
 import contextlib
+import functools
 import os
 import pathlib
 import re
@@ -14,6 +15,7 @@ from tools.check_release.results import PASSED, Result
 TIME_FACTOR_MAX = 6  # of a part's usual time
 BUILD_MINUTES = 60  # more for each part, since the first one installs and builds
 STOP_SECONDS = 60  # for a part to unmount and remove what it made
+INTERRUPTS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 COUNTS = re.compile(r"^(?:\w+: )?(\d+ passed, (\d+) failed(?:, (\d+) skipped)?)", re.MULTILINE)
 
 
@@ -31,9 +33,13 @@ def run_part(part: Part, commit: str, log: pathlib.Path) -> Result:
     log.parent.mkdir(parents=True, exist_ok=True)
     began = time.monotonic()
     with open(log, "wb") as output:
+        # An interrupt inside Popen would leave the part running, with nobody who knows its id.
+        mask = signal.pthread_sigmask(signal.SIG_BLOCK, INTERRUPTS)
+        unblock = functools.partial(signal.pthread_sigmask, signal.SIG_SETMASK, mask)
         process = subprocess.Popen(["bash", "-o", "pipefail", "-c", part.command], stdin=subprocess.DEVNULL,
-                                   stdout=output, stderr=output, start_new_session=True)
+                                   stdout=output, stderr=output, start_new_session=True, preexec_fn=unblock)
     try:
+        unblock()
         state = PASSED if process.wait((part.minutes * TIME_FACTOR_MAX + BUILD_MINUTES) * 60) == 0 else "failed"
     except subprocess.TimeoutExpired:
         state = "did not end"

@@ -11,6 +11,17 @@ import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 COMMAND = [sys.executable, "-m", "tools.check_release"]
+INTERRUPTED_IN_POPEN = """
+import os, runpy, signal, subprocess
+class Popen(subprocess.Popen):
+    def __init__(self, *arguments, **options):
+        super().__init__(*arguments, **options)
+        if options.get("start_new_session"):
+            print("part", self.pid)
+            os.kill(os.getpid(), signal.SIGTERM)
+subprocess.Popen = Popen
+runpy.run_module("tools.check_release", run_name="__main__")
+"""
 
 
 class CheckRelease(unittest.TestCase):
@@ -101,6 +112,18 @@ class CheckRelease(unittest.TestCase):
             self.assertEqual(run.wait(60), 130)
         (self.top / "build/quick").touch()
         self.assertEqual(self.check()[:2], (0, ["long"]))
+
+    def test_a_part_that_is_interrupted_as_it_starts_is_ended(self):
+        self.parts(long=["exec tail -f /dev/null"])
+        run = subprocess.run([sys.executable, "-c", INTERRUPTED_IN_POPEN], cwd=self.top, env=self.environment,
+                             capture_output=True, text=True, timeout=90)
+        with self.assertRaises(ProcessLookupError):
+            os.killpg(int(re.search(r"(?m)^part (\d+)", run.stdout)[1]), signal.SIGKILL)
+        self.assertEqual(run.returncode, 130)
+
+    def test_a_part_starts_with_no_signal_blocked(self):
+        self.parts(masked=['exec grep -E "^SigBlk:.0+$" /proc/self/status'])
+        self.assertEqual(self.check()[:2], (0, ["masked"]))
 
     def test_under_nohup_a_closed_terminal_does_not_interrupt(self):
         self.parts(long=["kill -HUP $PPID"])
