@@ -29,18 +29,24 @@ class Job:
     def __init__(self, rw, block, depth, jobs=1, direct=True, flush=False):
         self.rw, self.block, self.depth, self.jobs, self.direct = rw, block, depth, jobs, direct
         self.flush = flush
+        self.reads_cache = not direct and "read" in rw
 
     def options(self, target, size_bytes, seconds):
         common = ["--name=job", f"--rw={self.rw}", f"--bs={self.block}", f"--iodepth={self.depth}",
                   f"--numjobs={self.jobs}", "--group_reporting", f"--size={size_bytes}",
                   "--time_based", f"--runtime={seconds}", "--ramp_time=1", "--norandommap",
                   "--randrepeat=0", "--refill_buffers", "--output-format=json"]
+        if self.reads_cache:
+            common.append("--invalidate=0")
         if self.flush:
             common += ["--thread", target.fio_flush]
         return [*common, *target.fio_options(self.direct)]
 
     def run(self, target, size_bytes, folder, seconds):
         """A Sample of this load on a target; the processor time is that of the target's server."""
+        if self.reads_cache:  # a machine that evicts idle files would favour the target that was filled last
+            run_tool(["fio", "--name=cache", "--rw=read", "--bs=1m", "--iodepth=8", f"--size={size_bytes}",
+                      "--invalidate=0", *target.fio_options(False)], folder / "fio.log", FILL_SECONDS)
         meter = Meter(target.pids()).start()
         output, _ = run_tool(["fio", *self.options(target, size_bytes, seconds)], folder / "fio.log",
                              seconds + GRACE_SECONDS)
