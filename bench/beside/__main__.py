@@ -2,17 +2,26 @@
 and fails if one has fallen by more than its noise."""
 
 import argparse
+import functools
 import pathlib
 import subprocess
 import sys
+from collections.abc import Sequence
 
-from bench.beside.fallen import fallen_rows
+from bench.beside.fallen import Rows, fallen_rows
 from bench.block import rows_beside
 from bench.common.documents import parse_json
 from bench.object import rows_pairs
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 ROWS = {"object": rows_pairs.BESIDE_NAMES, "block": rows_beside.NAMES}
+
+
+def _measure(given: argparse.Namespace, other: str, bench: str, folder: str, names: Sequence[str]) -> Rows:
+    out = ROOT / "build/bench-beside" / folder
+    subprocess.run([sys.executable, "-m", "bench." + bench, "--beside", other, "--out", out, "--rows", ",".join(names),
+                    "--runs", given.runs, "--seconds", given.seconds, "--patience", "2"], cwd=ROOT, check=True)
+    return parse_json((out / "report.json").read_text())["rows"]
 
 
 def main() -> int:
@@ -26,17 +35,16 @@ def main() -> int:
     built = subprocess.run([ROOT / "tools/build_released.sh", given.commit], stdout=subprocess.PIPE, text=True)
     if built.returncode != 0:
         return built.returncode
-    rows = []
+    count, fallen = 0, []
     for bench in [given.only] if given.only else ROWS:
-        out = ROOT / "build/bench-beside" / bench
-        run = subprocess.run([sys.executable, "-m", "bench." + bench, "--beside", built.stdout.strip(), "--out", out,
-                              "--rows", ",".join(ROWS[bench]), "--runs", given.runs, "--seconds", given.seconds,
-                              "--patience", "2"], cwd=ROOT)
-        if run.returncode != 0:
-            return run.returncode
-        rows += parse_json((out / "report.json").read_text())["rows"]
-    fallen = fallen_rows(rows)
-    print(*fallen, f"{len(rows) - len(fallen)} passed, {len(fallen)} failed", sep="\n")
+        measure = functools.partial(_measure, given, built.stdout.strip(), bench)
+        try:
+            first = measure(bench, ROWS[bench])
+            fallen += fallen_rows(first, functools.partial(measure, bench + "-again"))
+        except subprocess.CalledProcessError as error:
+            return error.returncode
+        count += len(first)
+    print(*fallen, f"{count - len(fallen)} passed, {len(fallen)} failed", sep="\n")
     return 1 if fallen else 0
 
 

@@ -70,13 +70,17 @@ class Rows(unittest.TestCase):
         names = rows.NAMES + rows_wires.NAMES + rows_guest.NAMES + rows_snapshot.NAMES + rows_volume.NAMES
         self.assertEqual(len(set(names)), len(names))
 
-    def test_a_row_has_fallen_only_if_it_misses_its_target_and_loses_every_pair(self):
+    def test_a_row_has_fallen_only_if_it_misses_its_target_and_loses_every_pair_twice(self):
         def row(name, ok, *ours):
             return {"name": name, "ok": ok, "reached": 0.9, "ours": [{"value": value} for value in ours],
                     "other": [{"value": 100}] * len(ours)}
 
-        self.assertEqual(fallen_rows([row("noisy", False, 80, 90, 101), row("close", True, 97, 98, 99),
-                                      row("slow", False, 80, 90, 99)]), ["slow has fallen to 0.90 (0.80 to 0.99)"])
+        first = [row("noisy", False, 80, 90, 101), row("close", True, 97, 98, 99), row("slow", False, 70, 90, 95),
+                 row("unlucky", False, 80, 90, 99)]
+        second = {"slow": row("slow", False, 80, 90, 99), "unlucky": row("unlucky", True, 90, 100, 110)}
+        self.assertEqual(fallen_rows(first, lambda names: [second[name] for name in names]),
+                         ["slow has fallen to 0.90 (0.80 to 0.99)"])
+        self.assertEqual(fallen_rows(first[:2], self.fail), [])
 
     def test_what_the_load_of_a_guest_says_is_read(self):
         said = {"rate": 5.0, "requests": 9, "latency_us_p50": 1.0, "latency_us_p99": 2.0}
