@@ -3,6 +3,7 @@
 import os
 import pathlib
 import re
+import select
 import signal
 import subprocess
 import sys
@@ -120,6 +121,15 @@ class CheckRelease(unittest.TestCase):
         with self.assertRaises(ProcessLookupError):
             os.killpg(int(re.search(r"(?m)^part (\d+)", run.stdout)[1]), signal.SIGKILL)
         self.assertEqual(run.returncode, 130)
+
+    def test_a_second_interrupt_leaves_no_child_of_a_part(self):
+        self.parts(long=['exec 3>build/pipe; trap "" INT; tail -f /dev/null & '
+                         'trap "kill $PPID; exit" INT; kill $PPID; wait'])
+        os.mkfifo(self.top / "build/pipe")
+        pipe = os.open(self.top / "build/pipe", os.O_RDONLY | os.O_NONBLOCK)
+        self.addCleanup(os.close, pipe)
+        self.assertEqual(self.check()[0], 130)
+        self.assertEqual(select.select([pipe], [], [], 30)[0], [pipe], "a child still holds the pipe")
 
     def test_a_part_starts_with_no_signal_blocked(self):
         self.parts(masked=['exec grep -E "^SigBlk:.0+$" /proc/self/status'])
