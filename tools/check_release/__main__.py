@@ -53,6 +53,20 @@ def run_parts(parts: list[Part], results: Results, given: argparse.Namespace) ->
         print(f"{part.name}: {result.state}", flush=True)
 
 
+def interrupt_once() -> None:
+    """A part has a session of its own, so these signals do not reach it. Only the first one raises."""
+    first = iter([True])
+
+    def interrupt(*_: object) -> None:
+        if next(first, False):
+            raise KeyboardInterrupt
+
+    for number in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(number, interrupt)
+    if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:  # as nohup leaves it
+        signal.signal(signal.SIGHUP, interrupt)
+
+
 def main() -> int:
     parts = read_parts(PARTS)
     given = options(parts)
@@ -61,11 +75,7 @@ def main() -> int:
         results = Results(given.results)
     except (OSError, ValueError, TypeError, AttributeError) as error:
         sys.exit(f"{given.results} holds no results: {error}")
-    # A part has a session of its own, so these signals do not reach it.
-    for number in (signal.SIGINT, signal.SIGTERM):
-        signal.signal(number, signal.default_int_handler)
-    if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:  # as nohup leaves it
-        signal.signal(signal.SIGHUP, signal.default_int_handler)
+    interrupt_once()
     status = 0
     try:
         if not given.table:

@@ -124,7 +124,7 @@ class CheckRelease(unittest.TestCase):
 
     def test_a_second_interrupt_leaves_no_child_of_a_part(self):
         self.parts(long=['exec 3>build/pipe; trap "" INT; tail -f /dev/null & '
-                         'trap "kill $PPID; exit" INT; kill $PPID; wait'])
+                         'trap "kill -INT $PPID; exit" INT; kill $PPID; wait'])
         os.mkfifo(self.top / "build/pipe")
         pipe = os.open(self.top / "build/pipe", os.O_RDONLY | os.O_NONBLOCK)
         self.addCleanup(os.close, pipe)
