@@ -9,7 +9,7 @@ import time
 
 from tools.check_release.parts import Part, git, read_parts
 from tools.check_release.results import PASSED, Results
-from tools.check_release.running import run_part
+from tools.check_release.running import INTERRUPTS, run_part
 
 FOLDER = pathlib.Path("build/check-release")
 PARTS = pathlib.Path("tools/check_release/parts.toml")
@@ -78,8 +78,12 @@ def main() -> int:
     interrupt_once()
     status = 0
     try:
-        if not given.table:
-            run_parts(chosen, results, given)
+        try:
+            if not given.table:
+                run_parts(chosen, results, given)
+        finally:
+            # Git inherits the mask. If an interrupt ended it, the table would show a passed part as outdated.
+            signal.pthread_sigmask(signal.SIG_BLOCK, INTERRUPTS)
     except KeyboardInterrupt:
         print("Interrupted. The same command goes on with this part.")
         status = INTERRUPTED
