@@ -7,7 +7,8 @@
 # Reads and writes pass through these.
 strata_unit(runtime HOT common_base common_runtime_io common_runtime_ring common_runtime_async common_runtime_worker
   common_base_metrics common_base_crypto common_base_digest common_net_tls common_net_http)
-strata_unit(drive common_runtime_records objstore_store objstore_store_local_drive objstore_store_local)
+strata_unit(drive common_runtime_records objstore_store objstore_store_local_drive
+  objstore_store_local_protocol objstore_store_local)
 strata_unit(object common_base_codec objstore_object objstore_object_records objstore_object_encryption
   objstore_object_bucket_config_cache)
 strata_unit(s3 common_gateway common_auth_sigv4 common_auth_access objstore_api_shared objstore_api_s3

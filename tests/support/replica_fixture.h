@@ -31,7 +31,6 @@ class ReplicaFixture {
       options.drives.push_back({disks_[i], folder + "/d" + std::to_string(i)});
     }
     options.replicas = replicas_;
-    options.fill_empty_drives = fill_empty_drives;
     options.drive_timeout = drive_timeout;
     options.read_wait_max = read_wait_max;
     options.workers = workers;
@@ -103,7 +102,6 @@ class ReplicaFixture {
   }
 
   std::string folder;  // where the drives are
-  bool fill_empty_drives = false;
   Duration drive_timeout = drive::kDriveTimeout;
   Duration read_wait_max = store::local::kReadWaitMax;
   store::local::WorkerOptions workers;

@@ -1,2 +1,2 @@
-strata_library(objstore_store_local DEPS objstore_store objstore_store_local_drive common_base_digest
-  common_base_codec common_runtime_async common_runtime_io common_base)
+strata_library(objstore_store_local DEPS objstore_store objstore_store_local_protocol objstore_store_local_drive
+  common_base_digest common_base_codec common_runtime_async common_runtime_io common_base)

@@ -24,13 +24,13 @@ bool may_have_strays(const Member& member) {
 }  // namespace
 
 Core::Core(Members opened, const Recovered& recovered, Deps deps)
-    : cluster(opened.cluster),
+    : cluster(opened.proposal.record.cluster),
       replicas(opened.replicas),
       durability(deps.durability),
       ledger(std::move(deps.ledger)),
       reserve_file_bytes_max(deps.reserve_file_bytes_max),
       small_blob_bytes_max(deps.small_blob_bytes_max),
-      record_seed(drive::RecordSeed::of_cluster(opened.cluster)),
+      record_seed(drive::RecordSeed::of_cluster(cluster)),
       left_out(std::move(opened.left_out)),
       pool(deps.pool),
       memory(deps.memory),
@@ -38,12 +38,13 @@ Core::Core(Members opened, const Recovered& recovered, Deps deps)
       drive_thread(std::move(deps.drive_thread)),
       drive_timeout(deps.drive_timeout),
       drive_left(std::move(deps.drive_left)),
-      order(recovered.start, deps.durability),
+      order(recovered.start, recovered.read_only_agreed, deps.durability),
       suspects(deps.clock, deps.read_wait_max),
       random(deps.random),
       background(deps.pool),
       pins([this](std::vector<DroppedBlobs> free) { free_dropped(std::move(free)); }) {
-  bool strays = !opened.next.empty();
+  const drive::Identity& record = opened.proposal.record;
+  bool strays = !record.next.empty();
   std::vector<Assignment> current;
   std::vector<Assignment> all;  // the incoming ones too
   for (size_t i = 0; i < opened.all.size(); ++i) {
@@ -62,18 +63,18 @@ Core::Core(Members opened, const Recovered& recovered, Deps deps)
                     member.away != Away::kFailed});
     }
   }
-  auto first = std::make_unique<View>(View{.layout = opened.layout,
+  auto first = std::make_unique<View>(View{.layout = record.layout,
                                            .current = Plan(current, replicas),
                                            .next = std::nullopt,
                                            .next_counted = false,
                                            .strays = strays});
-  if (!opened.next.empty()) {
+  if (!record.next.empty()) {
     std::vector<Assignment> next;
-    for (const drive::MemberRecord& record : opened.next) {
+    for (const drive::MemberRecord& member : record.next) {
       const auto assignment = std::ranges::find_if(
-          all, [&](const Assignment& p) { return p.member.drive == record.drive; });
+          all, [&](const Assignment& p) { return p.member.drive == member.drive; });
       next.push_back(
-          {.member = record, .instance = assignment->instance, .role = assignment->role});
+          {.member = member, .instance = assignment->instance, .role = assignment->role});
     }
     first->next.emplace(std::move(next), replicas);
   }

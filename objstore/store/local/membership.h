@@ -11,6 +11,7 @@
 #include "common/base/random.h"
 #include "common/runtime/io/file_system.h"
 #include "objstore/store/local/drive/drive.h"
+#include "objstore/store/local/protocol/proposal.h"
 #include "objstore/store/local/suspects.h"
 #include "objstore/store/local/worker_options.h"
 
@@ -28,12 +29,9 @@ struct ReplicaSetOptions {
   // If true, drives with a different replica count are refused. Otherwise `replicas` applies only
   // to a new cluster.
   bool replicas_asked = true;
-  // An empty folder given together with drives of a cluster takes the place of a missing drive and
-  // is filled from the others. Off by default: a folder may be empty because nothing is mounted.
-  bool fill_empty_drives = false;
   // Ids or id prefixes of drives that are permanently gone; data that only they held is lost. The
   // decision is stored, so these drives are refused if they reappear. Ids of former members are
-  // ignored.
+  // ignored. A drive that is an older copy of itself is taken as it is.
   std::vector<std::string> accept_loss{};
   // A drive that takes longer for a write or a flush goes out of service.
   Duration drive_timeout = drive::kDriveTimeout;
@@ -71,6 +69,7 @@ struct Member {
   std::string state;                    // why it is away, in words
   Away away = Away::kMissing;           // of one without a drive
   std::unique_ptr<drive::Drive> drive;  // null when it is away
+  bool older_copy = false;              // of the drive, whose loss of changes nobody has accepted
   [[nodiscard]] bool in_service() const noexcept { return drive && drive->in_service(); }
 };
 
@@ -82,23 +81,23 @@ struct LeftOut {
 };
 
 struct Members {
-  drive::Id128 cluster;
+  Proposal proposal;           // the lists of the generation that the start begins
+  uint64_t generation_id = 0;  // for that generation
+  bool is_new = false;         // this start has made the cluster
   uint32_t replicas = 0;
-  uint64_t layout = 1;
-  std::vector<Member> all;                // in the order in which the identities list them
-  std::vector<drive::MemberRecord> next;  // the members after the move in progress, or empty
-  std::vector<Member> incoming;           // drives of `next` that are not members yet
+  std::vector<Member> all;       // in the order in which the identities list them
+  std::vector<Member> incoming;  // drives of the move in progress that are not members yet
   std::vector<LeftOut> left_out;
   uint64_t rebuilt = 0;           // drives whose damaged index was rebuilt just now
   uint64_t repaired_at_open = 0;  // as Drive::repaired_at_open has it
 
-  // The expected content of the drive's identity file.
-  [[nodiscard]] drive::Identity identity_of(const drive::Id128& drive) const;
+  // Drops the drives that the proposal has given up.
+  void apply_losses();
 };
 
 // Opens the drives; makes a new cluster when every folder is empty. Refuses drives of different
-// clusters, two folders with the same drive, and numbers that do not fit the cluster. A drive that
-// has left the cluster is left out, with advice.
+// clusters or histories, two folders with the same drive, and numbers that do not fit the cluster.
+// A drive that has left the cluster is left out, with advice. No list of members is changed yet.
 [[nodiscard]] Result<Members> open_members(const ReplicaSetOptions& options,
                                            drive::IndexCache& cache, RandomSource& random);
 
@@ -106,6 +105,8 @@ struct Members {
 void record_open_error(Member& member, io::FileSystem& files, const Error& error);
 // The status text of a member that was declared lost.
 [[nodiscard]] std::string lost_state(const drive::MemberRecord& record);
+// The same for one whose folder is an older copy.
+[[nodiscard]] std::string older_copy_state(const drive::MemberRecord& record);
 // The shortest id prefix that may name a drive.
 inline constexpr size_t kIdPrefixMin = 4;
 

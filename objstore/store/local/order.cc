@@ -13,11 +13,19 @@ uint64_t Order::trim_point(uint64_t sequence, bool all_drives_in) const {
   return from - keep;
 }
 
+void Order::begin_epoch(uint64_t epoch) {
+  const MutexLock lock(mutex_);
+  start_ = epoch_start(epoch);
+  begun_ = start_;
+  next_.store(start_ + 1);
+}
+
 void Order::ended(const drive::Change& change) {
   std::vector<async::Completion<bool>*> wake;
   {
     const MutexLock lock(mutex_);
     in_flight_.erase(change.sequence);
+    read_only_agreed_.reset();
     for (const std::string& key : change.deletes) {
       auto [from, to] = deleting_.equal_range(std::hash<std::string>{}(key));
       const auto found = std::find_if(

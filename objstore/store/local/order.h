@@ -1,16 +1,13 @@
 // Order: the total order of commits. It assigns sequence numbers, tracks the changes in flight, and
 // lets readers wait until the data they saw can no longer be lost.
 //
-// A sequence is an epoch (one per start of the store) in its high bits and a counter. So a number
-// is never given out twice, even when a drive that was away comes back with changes nobody else
-// saw.
-//
 // Thread rule: every method from any thread; the awaitable ones from an event loop.
 #pragma once
 
 #include <atomic>
 #include <condition_variable>
 #include <map>
+#include <optional>
 #include <set>
 #include <unordered_map>
 #include <vector>
@@ -21,16 +18,9 @@
 #include "common/runtime/async/task.h"
 #include "objstore/store/local/drive/change.h"
 #include "objstore/store/local/drive/durability.h"
+#include "objstore/store/local/protocol/sequence.h"
 
 namespace strata::store::local {
-
-inline constexpr uint32_t kCounterBits = 40;
-[[nodiscard]] constexpr uint64_t epoch_of(uint64_t sequence) noexcept {
-  return sequence >> kCounterBits;
-}
-[[nodiscard]] constexpr uint64_t epoch_start(uint64_t epoch) noexcept {
-  return epoch << kCounterBits;
-}
 
 // Log entries kept behind the agreed point even when every drive is there, so that drives that
 // stopped at slightly different points find each other's entries.
@@ -40,14 +30,19 @@ inline constexpr uint64_t kLogSpanMax = 1'000'000;
 
 class Order {
  public:
-  // start: the sequence of the epoch's marker, which every drive in service has.
-  Order(uint64_t start, drive::Durability durability)
-      : start_(start),
-        durability_(durability),
+  // start: the sequence of the epoch's marker, which every drive in service has. After a start
+  // without an epoch, `read_only_agreed` is what the first change names as agreed.
+  Order(uint64_t start, std::optional<uint64_t> read_only_agreed, drive::Durability durability)
+      : durability_(durability),
         next_(start + 1),
         agreed_(start),
         durable_(start),
-        begun_(start) {}
+        start_(start),
+        begun_(start),
+        read_only_agreed_(read_only_agreed) {}
+
+  // After a start without an epoch, and before the first change. It is above that of last().
+  void begin_epoch(uint64_t epoch);
 
   [[nodiscard]] uint64_t stamp() noexcept { return next_.fetch_add(1); }
 
@@ -85,9 +80,8 @@ class Order {
   [[nodiscard]] uint64_t deleting_any() const;
 
  private:
-  [[nodiscard]] uint64_t trim_point(uint64_t sequence, bool all_drives_in) const;
+  [[nodiscard]] uint64_t trim_point(uint64_t sequence, bool all_drives_in) const REQUIRES(mutex_);
 
-  const uint64_t start_;
   const drive::Durability durability_;
   std::atomic<uint64_t> next_;
   std::atomic<uint64_t> agreed_;
@@ -95,7 +89,9 @@ class Order {
   std::atomic<size_t> deletes_in_flight_{0};
   mutable Mutex mutex_;
   std::condition_variable moved_;
-  uint64_t begun_ GUARDED_BY(mutex_);                                      // the last one numbered
+  uint64_t start_ GUARDED_BY(mutex_);
+  uint64_t begun_ GUARDED_BY(mutex_);  // the last one numbered
+  std::optional<uint64_t> read_only_agreed_ GUARDED_BY(mutex_);
   std::map<uint64_t, bool> in_flight_ GUARDED_BY(mutex_);                  // whether it deletes
   std::set<uint64_t> unflushed_ GUARDED_BY(mutex_);                        // relaxed only
   std::unordered_multimap<size_t, uint64_t> deleting_ GUARDED_BY(mutex_);  // by hash of the key
@@ -113,7 +109,7 @@ bool Order::begin(drive::Change& change, bool all_drives_in, Ready ready, Enqueu
   const MutexLock lock(mutex_);
   if (!ready()) return false;
   change.sequence = next_.fetch_add(1);
-  change.agreed = durable_.load();
+  change.agreed = read_only_agreed_.value_or(durable_.load());
   change.trim_to = trim_point(change.sequence, all_drives_in);
   begun_ = change.sequence;
   in_flight_.emplace(change.sequence, !change.deletes.empty());

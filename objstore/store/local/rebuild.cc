@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "common/base/log.h"
+#include "objstore/store/local/protocol/quorum.h"
 #include "objstore/store/local/table_check.h"
 
 namespace strata::store::local {
@@ -21,7 +22,7 @@ io::FileSystem* files_of(const ReplicaSetOptions& options, const Member& member)
 
 // Whether the drive's content is consistent and readable.
 bool is_good(const Member& member) {
-  if (!member.in_service()) return false;
+  if (!member.in_service() || member.older_copy) return false;
   const auto filling = member.drive->records().filling();
   return filling.ok() && !*filling && member.drive->records().position().ok();
 }
@@ -63,6 +64,7 @@ std::vector<size_t> marked_members(const ReplicaSetOptions& options, Members& me
   for (size_t i = 0; i < members.all.size(); ++i) {
     Member& member = members.all[i];
     if (member.record.is_lost()) continue;  // its folder, if there is one, is not a member's
+    if (member.older_copy && members.replicas == 1) continue;
     io::FileSystem* const files = files_of(options, member);
     if (member.in_service()) {
       const Status read = read_first_records(*member.drive);
@@ -75,14 +77,13 @@ std::vector<size_t> marked_members(const ReplicaSetOptions& options, Members& me
 
 // Whether the other drives have every change that succeeded, and can supply it.
 bool others_have_everything(Members& members, const std::vector<size_t>& marked) {
-  const size_t majority = members.replicas / 2 + 1;
   size_t sound = 0;
   for (size_t i = 0; i < members.all.size(); ++i) {
     Member& member = members.all[i];
     if (member.record.is_lost() || std::ranges::count(marked, i) > 0) continue;
     if (is_good(member) && is_sound(*member.drive)) ++sound;
   }
-  return sound + (members.replicas - majority) >= members.all.size();
+  return is_read_quorum(sound, members.all.size() - sound, members.replicas);
 }
 
 void repair_in_place(const ReplicaSetOptions& options, Members& members, size_t number,

@@ -5,32 +5,16 @@
 
 #include "common/base/digest/checksum.h"
 #include "common/base/log.h"
-#include "objstore/store/local/order.h"
 #include "objstore/store/local/recovery.h"
 
 namespace strata::store::local {
 
 using drive::Table;
 
-bool LogState::is_tentative() const {
-  return agreed < position && position == epoch_start(epoch_of(position));
-}
-
 std::vector<size_t> Reconciler::authorities(uint64_t placement) const {
-  std::vector<size_t> found;
-  uint64_t furthest = 0;
-  for (const size_t member : placement_.targets(placement)) {
-    const LogState& log_state = log_state_[member];
-    if (!usable(member) || log_state.filling) continue;
-    if (!found.empty() && log_state.position < furthest) continue;
-    if (!found.empty() && log_state.position > furthest) found.clear();
-    furthest = log_state.position;
-    found.push_back(member);
-  }
-  if (found.empty()) return found;
-  const size_t lowest = std::ranges::min(found);
-  std::erase_if(found, [&](size_t one) { return one != lowest && log_state_[one].is_tentative(); });
-  return found;
+  std::vector<size_t> members = placement_.targets(placement);
+  std::erase_if(members, [this](size_t member) { return !usable(member); });
+  return authorities_among(log_state_, std::move(members));
 }
 
 bool Reconciler::belongs(uint64_t placement) const {

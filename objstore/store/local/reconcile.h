@@ -11,19 +11,9 @@
 
 #include "objstore/store/local/membership.h"
 #include "objstore/store/local/placement.h"
+#include "objstore/store/local/protocol/authority.h"
 
 namespace strata::store::local {
-
-// The state of a drive's log when recovery began. Vectors of it are indexed by member.
-struct LogState {
-  bool filling = false;  // inconsistent: never authoritative, filled while the store serves
-  uint64_t position = 0;
-  uint64_t agreed = 0;
-  uint64_t log_start = 0;
-  // The log ends with the first marker of a start that failed. Another such start may have given
-  // the same position to a drive with other content. Of those, the lowest member counts.
-  [[nodiscard]] bool is_tentative() const;
-};
 
 // What to do with a blob that does not fit on the target.
 enum class OnNoSpace : uint8_t {

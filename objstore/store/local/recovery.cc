@@ -1,4 +1,5 @@
-// Compares the drives' logs, decides how to catch up the drives that lag, and begins a new epoch.
+// Compares the drives' logs, begins a generation, catches up the drives that lag, and marks the
+// epoch.
 #include "objstore/store/local/recovery.h"
 
 #include <fmt/format.h>
@@ -7,8 +8,9 @@
 
 #include "common/base/log.h"
 #include "objstore/store/local/catch_up.h"
+#include "objstore/store/local/drive_generation.h"
 #include "objstore/store/local/drive_union.h"
-#include "objstore/store/local/order.h"
+#include "objstore/store/local/protocol/sequence.h"
 #include "objstore/store/local/reconcile.h"
 
 namespace strata::store::local {
@@ -38,7 +40,6 @@ class Recovery : RecoveryPart {
       : RecoveryPart(members),
         placement_(placement),
         log_state_(members.all.size()),
-        filled_before_(members.all.size()),
         damage_(members.all.size()) {}
   Result<Recovered> run();
 
@@ -46,23 +47,23 @@ class Recovery : RecoveryPart {
   void survey();
   void handle_unreadable_log(size_t number, const Error& error);
   [[nodiscard]] bool was_needed(size_t member) const;
-  [[nodiscard]] bool no_authority_left() const;
-  [[nodiscard]] bool only_a_union_knows() const;
-  [[nodiscard]] Status unite_if_needed();
-  [[nodiscard]] bool has_enough_authorities() const;
-  [[nodiscard]] bool one_authority_for_all() const;
-  [[nodiscard]] bool can_do_without(size_t member);
-  [[nodiscard]] Status check_quorum() const;
-  void bring_up_all(uint64_t furthest);
-  void write_marker(size_t member, uint64_t sequence, uint64_t agreed);
-  [[nodiscard]] Status complete_epoch(uint64_t epoch);
-  [[nodiscard]] bool some_may_return() const;
-  [[nodiscard]] Result<uint64_t> begin_epoch(uint64_t epoch);
+  // The states of the logs, without the drives that have gone out of service since.
+  [[nodiscard]] LogStates logs();
+  [[nodiscard]] OpenDrives in_service() const;
+  [[nodiscard]] uint64_t last_sequence() const;
+  [[nodiscard]] std::string reason_of(size_t member) const;
+  [[nodiscard]] Status check_quorum();
+  [[nodiscard]] Error cannot_undo_switch() const;
+  [[nodiscard]] Result<StartMode> settle_members();
+  [[nodiscard]] Status unite();
+  void bring_up_all();
+  void mark_filling();
+  [[nodiscard]] Result<uint64_t> write_markers();
 
   const Placement& placement_;
   std::vector<LogState> log_state_;
-  std::vector<bool> filled_before_;  // by member: marked as being filled since an earlier start
   std::vector<std::string> damage_;  // by member: why it cannot say where it stands; else empty
+  uint64_t epoch_ = 1;
 };
 
 // If only a log record is damaged, the drive can be refilled from the other replicas.
@@ -71,7 +72,8 @@ void Recovery::handle_unreadable_log(size_t number, const Error& error) {
   if (placement_.replicas() > 1 && is_damaged_record(error)) {
     damage_[number] = "its log is damaged: " + error.message;
     log::error("corrupt", {{"drive", member.path}, {"error", damage_[number]}});
-    log_state_[number] = LogState{.filling = true, .position = last_log_key(*member.drive)};
+    log_state_[number] =
+        LogState{.filling = true, .doubtful = true, .position = last_log_key(*member.drive)};
     return;
   }
   member.drive->mark_index_damaged(error);
@@ -79,7 +81,6 @@ void Recovery::handle_unreadable_log(size_t number, const Error& error) {
 }
 
 void Recovery::survey() {
-  uint64_t furthest = 0;
   for (size_t i = 0; i < members_.all.size(); ++i) {
     Member& member = members_.all[i];
     if (!member.in_service()) continue;
@@ -93,19 +94,14 @@ void Recovery::survey() {
       handle_unreadable_log(i, error);
       continue;
     }
-    log_state_[i] = LogState{.filling = *filling,
+    log_state_[i] = LogState{.filling = *filling || member.older_copy,
+                             .excused = *filling && position->sequence > 0 && !was_needed(i),
+                             .doubtful = member.older_copy,
                              .position = position->sequence,
                              .agreed = position->agreed,
                              .log_start = *log_start};
-    filled_before_[i] = *filling && position->sequence > 0 && !was_needed(i);
-    furthest = std::max(furthest, position->sequence);
   }
-  // A drive without an epoch marker took part in no completed start. If the others have only the
-  // very first marker, no start has completed, so the drive lacks nothing.
-  for (LogState& log_state : log_state_) {
-    const bool others = placement_.replicas() > 1 && furthest > epoch_start(1);
-    if (others && log_state.position == 0) log_state.filling = true;
-  }
+  distrust_empty_logs(log_state_, placement_.replicas());
 }
 
 // Whether the filling mark is from an interrupted recovery that needed this drive. It may then hold
@@ -116,45 +112,129 @@ bool Recovery::was_needed(size_t member) const {
   return !by_start.ok() || *by_start;
 }
 
-// Drives are lost, and every drive that is left was being filled from them.
-bool Recovery::no_authority_left() const {
-  bool some_lost = false;
-  bool some_fill = false;
-  for (size_t i = 0; i < members_.all.size(); ++i) {
-    const bool lost = members_.all[i].record.is_lost();
-    const bool fills = usable(i) && log_state_[i].filling;
-    if (!lost && !fills) return false;
-    some_lost = some_lost || lost;
-    some_fill = some_fill || fills;
+LogStates Recovery::logs() {
+  for (size_t i = 0; i < log_state_.size(); ++i) {
+    log_state_[i].lost = members_.all[i].record.is_lost();
+    log_state_[i].usable = usable(i);
   }
-  return some_lost && some_fill;
+  return log_state_;
 }
 
-// No drive is to be waited for, and too many are incomplete or lost: salvages have left them so.
-// Drives that are empty, or whose log is damaged, need the operator's decision.
-bool Recovery::only_a_union_knows() const {
-  const bool enough = has_enough_authorities();
-  const auto is_lost = [](const Member& member) { return member.record.is_lost(); };
-  if (enough && std::ranges::none_of(members_.all, is_lost)) return false;
-  uint64_t complete = UINT64_MAX;  // of the one furthest behind: a placement may have no other
-  uint64_t salvaged = 0;           // of the one furthest ahead
-  for (size_t i = 0; i < members_.all.size(); ++i) {
-    if (members_.all[i].record.is_lost()) continue;
-    const LogState& log_state = log_state_[i];
-    if (!usable(i) || !damage_[i].empty() || log_state.position == 0) return false;
-    if (!log_state.filling) complete = std::min(complete, log_state.position);
-    // A salvage with an uncertain result marks the whole log as unreliable.
-    if (log_state.filling && log_state.log_start >= log_state.position) {
-      salvaged = std::max(salvaged, log_state.position);
+OpenDrives Recovery::in_service() const {
+  OpenDrives drives;
+  for (const std::vector<Member>* list : {&members_.all, &members_.incoming}) {
+    for (const Member& member : *list) {
+      if (member.in_service()) drives.push_back(member.drive.get());
     }
   }
-  // The complete drives may have been absent while the salvaged ones were still serving.
-  return (!enough && !one_authority_for_all()) || salvaged > complete;
+  return drives;
 }
 
-// Without enough authoritative drives, the union of the drives' contents is all that remains.
-Status Recovery::unite_if_needed() {
-  if (!no_authority_left() && (placement_.replicas() == 1 || !only_a_union_knows())) return {};
+uint64_t Recovery::last_sequence() const {
+  uint64_t last = 0;
+  for (const drive::Drive* drive : in_service()) last = std::max(last, last_log_key(*drive));
+  return last;
+}
+
+// Why the member is not complete.
+std::string Recovery::reason_of(size_t number) const {
+  const Member& member = members_.all[number];
+  if (!member.drive) return member.state;
+  if (const Status health = member.drive->health().check(); !health.ok()) {
+    return health.error().message;
+  }
+  if (member.older_copy) return older_copy_state(member.record);
+  if (!damage_[number].empty()) return damage_[number];
+  return "was salvaged, or was being filled when strata stopped";
+}
+
+Status Recovery::check_quorum() {
+  if (knows_everything(logs(), placement_.replicas())) return {};
+  std::string reasons;
+  size_t authoritative = 0;
+  size_t waiting = 0;
+  size_t gone = 0;
+  size_t older = 0;
+  for (size_t i = 0; i < members_.all.size(); ++i) {
+    const Member& member = members_.all[i];
+    if (log_state_[i].is_complete()) ++authoritative;
+    if (log_state_[i].is_complete() || member.record.is_lost()) continue;
+    if (member.older_copy) {
+      ++older;
+    } else if (!usable(i)) {
+      ++(only_waits(member) ? waiting : gone);
+    }
+    reasons += fmt::format("; drive {} ({}): {}", member.record.drive.to_hex(),
+                           member.path.empty() ? "no folder" : member.path, reason_of(i));
+  }
+  constexpr std::string_view kWhenGone =
+      "bring the others back, or, if drives are gone for good, start with `--accept-loss ID` for "
+      "each of those: what only they had is lost";
+  constexpr std::string_view kWhenWaiting =
+      "nothing is lost: end what hinders the others, then start again";
+  constexpr std::string_view kWhenAllAreThere =
+      "`strata drive salvage` a drive that is damaged; if one has nothing of use, take its folder "
+      "away and start with `--accept-loss ID`";
+  constexpr std::string_view kWhenOlder = "to go back to a backup, restore all drives from it";
+  const std::string_view advice = gone > 0      ? kWhenGone
+                                  : waiting > 0 ? kWhenWaiting
+                                  : older > 0   ? kWhenOlder
+                                                : kWhenAllAreThere;
+  return Error(
+      Code::kIo,
+      fmt::format("only {} of {} drives can be used, too few to know the current state; {}{}",
+                  authoritative, members_.all.size(), advice, reasons));
+}
+
+Error Recovery::cannot_undo_switch() const {
+  std::string absent;
+  for (const std::vector<Member>* list : {&members_.all, &members_.incoming}) {
+    for (const Member& member : *list) {
+      if (member.in_service() || member.record.is_lost()) continue;
+      absent += fmt::format("; drive {} ({})", member.record.drive.to_hex(),
+                            member.path.empty() ? "no folder" : member.path);
+    }
+  }
+  return Error(Code::kIo,
+               "a move of drives was ending when strata stopped, and drives that are missing may "
+               "have ended it and taken writes; bring them back, or, if they are gone for good, "
+               "start with `--accept-loss ID` for each: what only they had is lost" +
+                   absent);
+}
+
+// Makes the lists of members valid, before any data moves by them, and chooses the epoch.
+Result<StartMode> Recovery::settle_members() {
+  if (members_.is_new) return StartMode::kWrites;  // no drive can know of another generation
+  Proposal& proposal = members_.proposal;
+  std::vector<drive::Id128> complete;
+  for (size_t i = 0; i < log_state_.size(); ++i) {
+    if (logs()[i].is_complete()) complete.push_back(members_.all[i].record.drive);
+  }
+  give_up_replaced_twin(proposal, complete, ids_of(in_service()));
+  members_.apply_losses();
+  // A failure takes the drive out. The promise will hide that a drive is an older copy.
+  for (size_t i = 0; i < log_state_.size(); ++i) {
+    if (!usable(i) || !members_.all[i].older_copy) continue;
+    (void)drive(i).set_mark(drive::kFillingName, true);
+  }
+  for (drive::Drive* drive : in_service()) (void)mark_strays_if_moved(*drive, proposal.record);
+  const uint64_t last = last_sequence();
+  const Decision decision =
+      begin_generation_on(in_service(), proposal, last, members_.generation_id);
+  epoch_ = decision == Decision::kValid ? proposal.record.history.generation.number
+                                        : next_generation(identities_of(in_service()), last);
+  const StartMode mode = start_mode(proposal, decision);
+  if (mode == StartMode::kRefused) return cannot_undo_switch();
+  if (decision != Decision::kValid && proposal.commanded) {
+    log::warning("drive.loss_not_stored",
+                 {{"note", "the drives are no majority: keep --accept-loss until they are"}});
+  }
+  return mode;
+}
+
+// Without enough complete drives, the union of the drives' contents is all that remains.
+Status Recovery::unite() {
+  for (Member& member : members_.all) member.older_copy = false;
   if (placement_.replicas() == 1 || std::ranges::count_if(members_.all, &Member::in_service) < 2) {
     for (LogState& log_state : log_state_) log_state.filling = false;
     return {};
@@ -165,86 +245,15 @@ Status Recovery::unite_if_needed() {
   return {};
 }
 
-// A successful change is on a quorum, and in the worst case all missing drives belong to that
-// quorum. With one replica each drive is authoritative for its own data, and other data is
-// unavailable until its drive returns.
-bool Recovery::has_enough_authorities() const {
-  size_t authoritative = 0;
-  size_t away = 0;
-  for (size_t i = 0; i < members_.all.size(); ++i) {
-    const bool is_authoritative = usable(i) && !log_state_[i].filling;
-    authoritative += is_authoritative ? 1 : 0;
-    away += is_authoritative || members_.all[i].record.is_lost() ? 0 : 1;
-  }
-  return authoritative > 0 && (away < placement_.quorum() || placement_.replicas() == 1);
-}
-
-// A drive is filled only from drives that cover all data, and no commit relies on it until then. So
-// if all drives are present, those not being filled cover all data, however few they are. A drive
-// without an epoch marker took no part in an earlier start, and proves nothing.
-bool Recovery::one_authority_for_all() const {
-  size_t authoritative = 0;
-  for (size_t i = 0; i < members_.all.size(); ++i) {
-    if (!usable(i) || members_.all[i].record.is_lost()) return false;
-    if (log_state_[i].filling && !filled_before_[i]) return false;
-    authoritative += log_state_[i].filling ? 0 : 1;
-  }
-  return authoritative > 0 && authoritative + placement_.replicas() > members_.all.size();
-}
-
-// Whether the others are enough while it is filled.
-bool Recovery::can_do_without(size_t member) {
-  log_state_[member].filling = true;
-  const bool enough = has_enough_authorities();
-  log_state_[member].filling = false;
-  return enough;
-}
-
-Status Recovery::check_quorum() const {
-  if (has_enough_authorities() || one_authority_for_all()) return {};
-  std::string reasons;
-  size_t authoritative = 0;
-  size_t waiting = 0;
-  size_t gone = 0;
-  for (size_t i = 0; i < members_.all.size(); ++i) {
-    const Member& member = members_.all[i];
-    if (usable(i) && !log_state_[i].filling) {
-      ++authoritative;
-      continue;
-    }
-    if (member.record.is_lost()) continue;
-    if (!usable(i)) ++(only_waits(member) ? waiting : gone);
-    std::string state = member.state;
-    if (member.drive) {
-      const Status health = member.drive->health().check();
-      state = !health.ok()         ? health.error().message
-              : damage_[i].empty() ? "was salvaged, or was being filled when strata stopped"
-                                   : damage_[i];
-    }
-    reasons += fmt::format("; drive {} ({}): {}", member.record.drive.to_hex(),
-                           member.path.empty() ? "no folder" : member.path, state);
-  }
-  constexpr std::string_view kWhenGone =
-      "bring the others back, or, if drives are gone for good, start with `--accept-loss ID` for "
-      "each of those: what only they had is lost";
-  constexpr std::string_view kWhenWaiting =
-      "nothing is lost: end what hinders the others, then start again";
-  constexpr std::string_view kWhenAllAreThere =
-      "`strata drive salvage` a drive that is damaged; if one has nothing of use, take its folder "
-      "away and start with `--accept-loss ID`";
-  const std::string_view advice = gone > 0      ? kWhenGone
-                                  : waiting > 0 ? kWhenWaiting
-                                                : kWhenAllAreThere;
-  return Error(
-      Code::kIo,
-      fmt::format("only {} of {} drives can be used, too few to know the current state; {}{}",
-                  authoritative, members_.all.size(), advice, reasons));
-}
-
 // Catch up from logs first, because a full comparison resets the compared drive's log. Stop once
 // too few drives are left: a drive caught up from them would get ahead of changes that it lacks.
-void Recovery::bring_up_all(uint64_t furthest) {
-  if (placement_.replicas() == 1) return;  // each drive is authoritative
+void Recovery::bring_up_all() {
+  const size_t replicas = placement_.replicas();
+  uint64_t furthest = 0;
+  for (const LogState& log : logs()) {
+    if (log.is_complete()) furthest = std::max(furthest, log.position);
+  }
+  if (replicas == 1 || furthest == 0) return;  // each drive is authoritative
   CatchUp catch_up(members_, placement_, log_state_);
   std::vector<size_t> to_compare;
   const auto must = [this](size_t target, const Status& up) {
@@ -259,11 +268,9 @@ void Recovery::bring_up_all(uint64_t furthest) {
   const auto lacks_space = [](const Result<bool>& done) {
     return !done.ok() && done.error().code == Code::kNoSpace;
   };
-  size_t leaders = 0;
   for (size_t i = 0; i < log_state_.size(); ++i) {
     if (!usable(i) || log_state_[i].filling) continue;
-    const bool leads = log_state_[i].position == furthest;
-    if (leads && (++leaders == 1 || !log_state_[i].is_tentative())) continue;  // authoritative
+    if (log_state_[i].position == furthest) continue;  // authoritative
     if (!check_quorum().ok()) return;
     if (!catch_up.logs_reach(i)) {
       to_compare.push_back(i);
@@ -271,13 +278,14 @@ void Recovery::bring_up_all(uint64_t furthest) {
     }
     // Without space for it now, it is filled while the store serves, if the others are enough.
     auto done = catch_up.by_log(i, OnNoSpace::kFail);
-    if (lacks_space(done) && !can_do_without(i)) done = catch_up.by_log(i, OnNoSpace::kSkip);
+    if (lacks_space(done) && !can_do_without(logs(), replicas, i))
+      done = catch_up.by_log(i, OnNoSpace::kSkip);
     if (!done.ok() && !lacks_space(done)) must(i, done.error());
     if (lacks_space(done) || (done.ok() && !*done)) to_compare.push_back(i);
   }
   for (const size_t target : to_compare) {
     if (!check_quorum().ok()) return;
-    if (can_do_without(target)) {
+    if (can_do_without(logs(), replicas, target)) {
       log_state_[target].filling = true;
       must(target, drive(target).set_mark(drive::kFillingName, true));
     } else {
@@ -286,85 +294,61 @@ void Recovery::bring_up_all(uint64_t furthest) {
   }
 }
 
-// A failure takes the drive out, which check_quorum() then counts.
-void Recovery::write_marker(size_t member, uint64_t sequence, uint64_t agreed) {
-  const LogRecord marker{.sequence = sequence,
-                         .agreed = agreed,
-                         .placement = 0,
-                         .marker = true,
-                         .rows = {},
-                         .blobs = {}};
-  drive::Batch batch = drive(member).index().batch();
-  batch.put(Table::kLog, drive::encode_log_key(sequence),
-            drive::encode_log(drive(member).seed(), marker));
-  (void)drive(member).write_now(batch);
-}
-
-// A start that failed may have left its marker on a single drive. Enough drives must have that
-// epoch before any gets the next, or that drive could outrank a later start that is made without
-// it.
-Status Recovery::complete_epoch(uint64_t epoch) {
-  if (placement_.replicas() == 1) return {};  // positions are not compared
+// A drive that is to be filled keeps its mark until that is done, whatever its log says meanwhile.
+// A failure takes it out.
+void Recovery::mark_filling() {
   for (size_t i = 0; i < log_state_.size(); ++i) {
-    if (!usable(i) || log_state_[i].filling) continue;
-    if (epoch_of(last_log_key(drive(i))) >= epoch) continue;
-    write_marker(i, epoch_start(epoch), log_state_[i].agreed);
+    if (usable(i) && log_state_[i].filling) (void)drive(i).set_mark(drive::kFillingName, true);
   }
-  return check_quorum();
+  for (const Member& coming : members_.incoming) {
+    if (coming.in_service()) (void)coming.drive->set_mark(drive::kFillingName, true);
+  }
 }
 
-bool Recovery::some_may_return() const {
-  for (size_t i = 0; i < log_state_.size(); ++i) {
-    if (!usable(i) && !members_.all[i].record.is_lost()) return true;
-  }
-  return false;
-}
-
-// Returns the sequence of the last marker. If this start fails, the next may begin the same epoch
-// with a change that only an absent drive has. So while one is absent, there are three markers,
-// each written once enough drives have the one before. The first takes the epoch. The second
-// outranks the first markers of other starts. Only the third moves the drives' agreed points.
-Result<uint64_t> Recovery::begin_epoch(uint64_t epoch) {
-  uint64_t start = epoch_start(epoch);
-  const uint64_t last = start + (placement_.replicas() > 1 && some_may_return() ? 2 : 0);
-  for (; start < last; ++start) {
+// Returns the sequence of the last marker. Until enough drives have the first, a later start may
+// prefer a change that only an absent drive has. So only the second moves the agreed points.
+Result<uint64_t> Recovery::write_markers() {
+  const uint64_t last = epoch_start(epoch_) + (placement_.replicas() > 1 ? 1 : 0);
+  for (uint64_t sequence = epoch_start(epoch_); sequence <= last; ++sequence) {
     for (size_t i = 0; i < log_state_.size(); ++i) {
-      if (usable(i)) write_marker(i, start, log_state_[i].agreed);
+      if (!usable(i)) continue;
+      const LogRecord marker{.sequence = sequence,
+                             .agreed = sequence == last ? last : log_state_[i].agreed,
+                             .placement = 0,
+                             .marker = true,
+                             .rows = {},
+                             .blobs = {}};
+      drive::Batch batch = drive(i).index().batch();
+      batch.put(Table::kLog, drive::encode_log_key(sequence),
+                drive::encode_log(drive(i).seed(), marker));
+      (void)drive(i).write_now(batch);  // a failure takes it out
     }
     TRY(check_quorum());
   }
-  for (size_t i = 0; i < log_state_.size(); ++i) {
-    if (usable(i)) write_marker(i, start, start);
-  }
-  TRY(check_quorum());
-  return start;
+  return last;
 }
 
 Result<Recovered> Recovery::run() {
   survey();
-  TRY(unite_if_needed());
+  const bool unites = needs_union(logs(), placement_.replicas());
+  if (!unites) TRY(check_quorum());
+  TRY_ASSIGN(const StartMode mode, settle_members());
+  // The union needs every drive, and one may just have failed.
+  if (unites && needs_union(logs(), placement_.replicas())) TRY(unite());
   TRY(check_quorum());
-  uint64_t furthest = 0;
-  for (size_t i = 0; i < log_state_.size(); ++i) {
-    if (usable(i) && !log_state_[i].filling) furthest = std::max(furthest, log_state_[i].position);
-  }
-  if (furthest > 0) bring_up_all(furthest);
+  bring_up_all();
   TRY(check_quorum());
-  // A drive that is to be filled keeps its mark until that is done, whatever its log says
-  // meanwhile.
-  for (size_t i = 0; i < log_state_.size(); ++i) {
-    if (!usable(i) || !log_state_[i].filling) continue;
-    furthest = std::max(furthest, log_state_[i].position);
-    (void)drive(i).set_mark(drive::kFillingName, true);  // a failure takes it out
+  mark_filling();
+  Recovered recovered{.start = epoch_start(epoch_)};
+  if (mode == StartMode::kWrites) {
+    TRY_ASSIGN(recovered.start, write_markers());
+  } else {
+    recovered.read_only_agreed = recovered.start;
+    for (const LogState& log : logs()) {
+      if (log.usable)
+        recovered.read_only_agreed = std::min(*recovered.read_only_agreed, log.agreed);
+    }
   }
-  for (const Member& coming : members_.incoming) {
-    if (!coming.in_service()) continue;
-    TRY_ASSIGN(const drive::DriveRecords::Position position, coming.drive->records().position());
-    furthest = std::max(furthest, position.sequence);
-  }
-  TRY(complete_epoch(epoch_of(furthest)));
-  TRY_ASSIGN(const uint64_t start, begin_epoch(epoch_of(furthest) + 1));
-  Recovered recovered{.start = start, .joining = {}, .damaged = 0};
   for (const LogState& log_state : log_state_) recovered.joining.push_back(log_state.filling);
   for (const std::string& damage : damage_) recovered.damaged += damage.empty() ? 0 : 1;
   return recovered;

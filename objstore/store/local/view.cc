@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "objstore/store/local/protocol/quorum.h"
+
 namespace strata::store::local {
 
 namespace {
@@ -26,11 +28,9 @@ const Assignment* Plan::assignment_of(size_t instance) const {
 }
 
 bool Plan::knows_all(size_t serving) const {
-  if (serving == 0) return false;
   const auto lost = static_cast<size_t>(std::ranges::count_if(
       assignments, [](const Assignment& assignment) { return assignment.member.is_lost(); }));
-  return serving + placement.replicas() > assignments.size() ||
-         serving + lost == assignments.size();
+  return cover_everything(serving, assignments.size(), lost, placement.replicas());
 }
 
 bool Plan::is_lost(uint64_t hash) const {

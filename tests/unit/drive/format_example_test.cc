@@ -93,6 +93,7 @@ TEST(FormatExample, a_record_of_a_segment_is_as_documented) {
 
 TEST(FormatExample, an_identity_file_is_as_documented) {
   Identity identity;
+  identity.format = 2;
   identity.cluster = kCluster;
   identity.drive = kBlob;
   identity.replicas = 1;

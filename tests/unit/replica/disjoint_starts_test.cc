@@ -1,5 +1,5 @@
-// With an even number of copies, half of the drives may start. So two starts can share no drive,
-// and take the same epoch.
+// With an even number of copies, half of the drives may start. So two starts can share no drive;
+// neither begins a generation or an epoch.
 #include <gtest/gtest.h>
 
 #include "tests/unit/replica/failing_drives.h"
@@ -8,34 +8,27 @@ namespace strata::store::local {
 namespace {
 
 TEST(DisjointStarts, an_absent_drive_does_not_outrank_three_of_four_that_acknowledged_a_write) {
-  for (uint64_t skip = 0; skip < 6; ++skip) {
-    SCOPED_TRACE(skip);
-    FailingDrives set(4, 4);
-    ASSERT_TRUE(set.starts({0, 1, 2, 3}));
-    ASSERT_TRUE(set.starts({0, 1}));
-    ASSERT_FALSE(set.starts({0, 1}, {0, 1}, skip));
+  FailingDrives set(4, 4);
+  ASSERT_TRUE(set.starts({0, 1, 2, 3}));
+  ASSERT_TRUE(set.starts({0, 1}));
+  ASSERT_TRUE(set.starts({0, 1}));
 
-    ASSERT_TRUE(set.starts({2, 3}));
-    if (!set.bring_back(1).ok()) {
-      ASSERT_TRUE(set.starts({1, 2, 3}));
-    }
-    ASSERT_TRUE(set.fixture.resync().ok());
-    ASSERT_TRUE(set.fixture.put("acknowledged", "value").ok());
-    ASSERT_TRUE(set.starts({0, 1, 2, 3}));
-    EXPECT_TRUE(set.serves("acknowledged"));
-  }
+  ASSERT_TRUE(set.starts({2, 3}));
+  ASSERT_TRUE(drive::discard_index(set.disk(1), "/d1").ok());
+  ASSERT_TRUE(set.bring_back(1).ok());
+  ASSERT_TRUE(set.fixture.resync().ok());
+  ASSERT_TRUE(set.fixture.put("acknowledged", "value").ok());
+  ASSERT_TRUE(set.starts({0, 1, 2, 3}));
+  EXPECT_TRUE(set.serves("acknowledged"));
 }
 
-TEST(DisjointStarts, the_other_half_returns_without_a_start_once_all_of_it_is_there) {
+TEST(DisjointStarts, the_other_half_returns_without_a_start) {
   FailingDrives set(4, 4);
   ASSERT_TRUE(set.starts({0, 1, 2, 3}));
   ASSERT_TRUE(set.starts({0, 1}));
   ASSERT_TRUE(set.starts({2, 3}));
-  const Status alone = set.bring_back(0);
-  ASSERT_FALSE(alone.ok());
-  EXPECT_NE(alone.error().message.find("restart strata"), std::string::npos);
-  EXPECT_TRUE(set.bring_back(1).ok());
   EXPECT_TRUE(set.bring_back(0).ok());
+  EXPECT_TRUE(set.bring_back(1).ok());
   ASSERT_TRUE(set.fixture.resync().ok());
   ASSERT_TRUE(set.fixture.put("acknowledged", "value").ok());
   ASSERT_TRUE(set.starts({0, 1}));

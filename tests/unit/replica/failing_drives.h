@@ -51,6 +51,9 @@ class FailingDrives {
     return fixture.store().return_drive({&faulty_[number], folder(number)});
   }
   fault::FaultyFileSystem& disk(size_t number) { return faulty_[number]; }
+  std::unique_ptr<io::MemoryFileSystem> copy_of(size_t number, RandomSource& random) {
+    return memory_[number].crash_copy(random, {.survival = io::Survival::kEverything});
+  }
   bool serves(const std::string& key) { return fixture.get(key).value().has_value(); }
   // As after a long time: a drive that has missed a change can only be compared in full.
   void trim_log(size_t number) {

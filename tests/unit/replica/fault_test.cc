@@ -260,10 +260,8 @@ TEST(ReplicaSet, an_empty_folder_is_not_filled_unless_that_is_allowed) {
   ASSERT_TRUE(fixture.start().ok());
   EXPECT_EQ(fixture.store().status().drives_in_service(), 2u);
   EXPECT_NE(fixture.store().status().drives[1].state.find("empty"), std::string::npos);
-  fixture.stop();
-  fixture.fill_empty_drives = true;
-  ASSERT_TRUE(fixture.start().ok());
-  EXPECT_EQ(fixture.store().status().drives[1].state, "joining 0 %");
+  ASSERT_TRUE(fixture.store().replace_drive("/d1", {&fresh, "/d1"}).ok());
+  EXPECT_EQ(fixture.store().status().drives[3].state, "joining 0 %");
   ASSERT_TRUE(fixture.resync().ok());
   EXPECT_EQ(fixture.store().status().drives_in_service(), 3u);
   fixture.stop();

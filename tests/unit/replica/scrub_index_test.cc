@@ -94,14 +94,15 @@ TEST_F(ScrubIndex, a_damaged_identity_is_written_anew) {
 
 TEST_F(ScrubIndex, a_start_repairs_a_damaged_identity_and_says_so) {
   const std::string path = folder(0) + "/" + std::string(drive::kIdentityName);
-  const ByteVector before = content(0, path);
+  const auto before = drive::parse_identity(as_text(content(0, path))).value().members;
   fixture_.stop();
   flip(0, path, 20);
   ASSERT_TRUE(fixture_.start().ok());
   EXPECT_TRUE(fixture_.store().status().drives[0].in_service);
   EXPECT_EQ(fixture_.store().status().corrupt_found, 1u);
   EXPECT_EQ(fixture_.store().status().corrupt_healed, 1u);
-  EXPECT_EQ(content(0, path), before);
+  EXPECT_EQ(drive::parse_identity(as_text(content(0, path))).value().members, before);
+  EXPECT_EQ(content(0, path), content(0, path + ".copy"));
 }
 
 }  // namespace

@@ -64,7 +64,7 @@ Status Drive::finish_open(const Setup& setup) {
   TRY(check_index_is_there(folder_.files(), path()));
   TRY(open_space(setup));
   // Upgrade before writing the first segment, which an older release would ignore.
-  identity_.format = kDriveFormat;
+  identity_.format = std::max(identity_.format, kSegmentsFormat);
   TRY_ASSIGN(repaired_at_open_, check_identity());
   const std::string blobs = io::join_path(path(), kBlobsFolder);
   TRY(io::create_directories(folder_.files(), blobs));

@@ -48,6 +48,11 @@ size_t DriveSpace::scaled(size_t full_bytes) const {
   return Scale{usage().capacity_bytes}(full_bytes);
 }
 
+uint64_t DriveSpace::bytes_for_data() const {
+  const uint64_t available = usage().available_bytes;
+  return available - std::min(available, share_->reserve_bytes());
+}
+
 uint64_t DriveSpace::maintenance_bytes() {
   const uint64_t available = usage().available_bytes;
   // Merging is what the reserve is for; half of it stays for deletes.

@@ -44,6 +44,8 @@ class DriveSpace {
   [[nodiscard]] bool is_full() const;
   // Whether it is full or nearly so.
   [[nodiscard]] bool is_low() const;
+  // The free bytes beyond those that are kept for deletes.
+  [[nodiscard]] uint64_t bytes_for_data() const;
   // The bytes that merges and repairs may write.
   [[nodiscard]] uint64_t maintenance_bytes();
   [[nodiscard]] io::Space usage() const { return share_->space(); }

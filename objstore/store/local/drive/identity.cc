@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <optional>
 
 #include "common/base/digest/checksum.h"
@@ -79,10 +80,57 @@ bool take_members(std::string_view& text, std::string_view word, std::vector<Mem
   return true;
 }
 
+std::string render_generation(const Generation& generation) {
+  return fmt::format("{} {:016x}", generation.number, generation.id);
+}
+
+std::string render_history(const History& history) {
+  std::string out;
+  const auto add = [&out](std::string_view word, const Generation& generation) {
+    if (generation.number > 0) out += fmt::format("{} {}\n", word, render_generation(generation));
+  };
+  if (history.promised > 0) out += fmt::format("promised {}\n", history.promised);
+  add("confirmed", history.confirmed);
+  add("generation", history.generation);
+  for (const Generation& ancestor : history.ancestors) add("ancestor", ancestor);
+  for (const Attendance& one : history.attended) {
+    add("attended " + one.drive.to_hex(), one.generation);
+  }
+  return out;
+}
+
+// "NUMBER ID". Anything else gives a generation that is not rendered so, which the caller checks.
+Generation parse_generation(std::optional<std::string_view> line) {
+  const size_t space = line ? line->find(' ') : std::string_view::npos;
+  if (space == std::string_view::npos) return {};
+  Generation generation{.number = parse_u64(line->substr(0, space)).value_or(0), .id = 0};
+  (void)std::from_chars(line->data() + space + 1, line->data() + line->size(), generation.id, 16);
+  return generation.number <= kGenerationMax ? generation : Generation();
+}
+
+// False for too many lines, or a generation beyond the promise.
+bool take_history(std::string_view& text, History& history) {
+  constexpr size_t kIdDigits = 32;
+  if (const auto line = take_line(text, "promised"))
+    history.promised = parse_u64(*line).value_or(0);
+  history.confirmed = parse_generation(take_line(text, "confirmed"));
+  history.generation = parse_generation(take_line(text, "generation"));
+  while (const auto line = take_line(text, "ancestor")) {
+    if (history.ancestors.size() == kAncestorsMax) return false;
+    history.ancestors.push_back(parse_generation(line));
+  }
+  while (const auto line = take_line(text, "attended")) {
+    const auto drive = Id128::from_hex(line->substr(0, kIdDigits));
+    if (!drive || line->size() == kIdDigits || history.attended.size() > kDrivesMax) return false;
+    history.attended.push_back({*drive, parse_generation(line->substr(kIdDigits + 1))});
+  }
+  return history.promised <= kGenerationMax && history.generation.number <= history.promised;
+}
+
 }  // namespace
 
-bool Identity::is_member() const {
-  return has_drive(members, drive) || has_drive(next, drive);
+bool Identity::has_member(const Id128& id) const {
+  return has_drive(members, id) || has_drive(next, id);
 }
 
 std::string render_identity(const Identity& identity) {
@@ -91,6 +139,8 @@ std::string render_identity(const Identity& identity) {
                                  identity.drive.to_hex(), identity.replicas, identity.layout);
   body += render_members("member", identity.members);
   body += render_members("next", identity.next);
+  if (identity.switching) body += "switching yes\n";
+  body += render_history(identity.history);
   return fmt::format("{}{}{:016x}\n", body, kChecksumWord, checksum_of_identity(body));
 }
 
@@ -121,7 +171,6 @@ Result<Identity> parse_identity(std::string_view text) {
   }
   identity.format = static_cast<uint32_t>(*format_number);
   if (!identity_checksum_holds(whole)) return damaged_identity("its checksum does not match");
-  const size_t sum_at = whole.rfind(kChecksumWord);
   const auto cluster = take_line(text, "cluster");
   const auto drive = take_line(text, "drive");
   const auto replicas = take_line(text, "replicas");
@@ -138,12 +187,13 @@ Result<Identity> parse_identity(std::string_view text) {
   identity.drive = *drive_id;
   identity.layout = *layout_number;
   if (!take_members(text, "member", identity.members) ||
-      !take_members(text, "next", identity.next) || text.size() != whole.size() - sum_at ||
-      *replica_number > identity.members.size() ||
+      !take_members(text, "next", identity.next) || *replica_number > identity.members.size() ||
       (!identity.next.empty() && *replica_number > identity.next.size())) {
     return damaged_identity("its lists of members");
   }
   identity.replicas = static_cast<uint32_t>(*replica_number);
+  identity.switching = !identity.next.empty() && take_line(text, "switching").has_value();
+  if (!take_history(text, identity.history)) return damaged_identity("its history");
   if (render_identity(identity) != whole)
     return damaged_identity("a line is not as strata writes it");
   return identity;

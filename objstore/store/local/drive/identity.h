@@ -3,7 +3,7 @@
 //
 // A member is a slot, which placements are hashed to, and the drive that fills it. A replacement
 // takes over the slot under a new drive id, so the old drive is recognised if it reappears. The
-// member list has a version number; the highest one on any of the drives is authoritative.
+// history says which of the drives' lists is the valid one (objstore/store/local/protocol).
 //
 // There are two copies of the file, and a damaged one is repaired from the other. If both are valid
 // but differ, `identity` wins: a power cut came before the other was written.
@@ -24,7 +24,8 @@
 
 namespace strata::drive {
 
-inline constexpr uint32_t kDriveFormat = 2;
+inline constexpr uint32_t kSegmentsFormat = 2;  // the first with segments
+inline constexpr uint32_t kDriveFormat = 3;     // the first with a history
 inline constexpr size_t kDrivesMax = 32;
 inline constexpr size_t kIdentityBytesMax = 16 * kKiB;
 inline constexpr std::string_view kIdentityName = "identity";
@@ -46,6 +47,32 @@ struct MemberRecord {
   friend bool operator==(const MemberRecord&, const MemberRecord&) = default;
 };
 
+// A generation's number becomes the epoch of sequences, which has 24 bits.
+inline constexpr uint64_t kGenerationMax = (uint64_t{1} << 24) - 1;
+inline constexpr size_t kAncestorsMax = 64;
+
+// A stretch of the store's life with the same drives. Number 0 stands for none.
+struct Generation {
+  uint64_t number = 0;
+  uint64_t id = 0;  // random: it tells apart two histories that have reached the same number
+  friend bool operator==(const Generation&, const Generation&) = default;
+};
+
+struct Attendance {
+  Id128 drive;
+  Generation generation;  // the last one that the drive has promised
+  friend bool operator==(const Attendance&, const Attendance&) = default;
+};
+
+struct History {
+  uint64_t promised = 0;              // the highest number that this drive has been given
+  Generation confirmed;               // the last one in which this drive may have taken writes
+  Generation generation;              // the one that wrote the lists
+  std::vector<Generation> ancestors;  // the last kAncestorsMax before it, the oldest first
+  std::vector<Attendance> attended;   // of the members
+  friend bool operator==(const History&, const History&) = default;
+};
+
 struct Identity {
   Id128 cluster;
   Id128 drive;
@@ -54,8 +81,11 @@ struct Identity {
   uint64_t layout = 1;                // the version of the lists below
   std::vector<MemberRecord> members;  // in an order that only additions and removals change
   std::vector<MemberRecord> next;     // the members when the move in progress ends; else empty
-  // Whether this drive is a member now, or will be. One that is not has left the cluster.
-  [[nodiscard]] bool is_member() const;
+  bool switching = false;             // the move is ending: `next` may be valid already
+  History history;
+  // Whether the drive is a member now, or will be. One that is not has left the cluster.
+  [[nodiscard]] bool has_member(const Id128& id) const;
+  [[nodiscard]] bool is_member() const { return has_member(drive); }
   friend bool operator==(const Identity&, const Identity&) = default;
 };
 

@@ -1,3 +1,3 @@
 strata_library(objstore_store_local_members DEPS objstore_store objstore_store_local_scrub objstore_store_local
-  objstore_store_local_drive common_runtime_worker common_base_digest common_base_codec common_runtime_async
-  common_base)
+  objstore_store_local_protocol objstore_store_local_drive common_runtime_worker common_base_digest common_base_codec
+  common_runtime_async common_base)

@@ -6,7 +6,6 @@
 #include <algorithm>
 
 #include "common/base/log.h"
-#include "objstore/store/local/members/identities.h"
 
 namespace strata::store::local {
 
@@ -124,50 +123,60 @@ Result<std::unique_ptr<drive::Drive>> Moves::open_drive(const DriveFolderOption&
                              .reserve_file_bytes_max = core_.reserve_file_bytes_max});
 }
 
-Status Moves::begin_move_to(const DriveFolderOption& folder, drive::DriveFolder found,
-                            std::unique_ptr<View> move, const drive::MemberRecord& record) {
-  const drive::Identity identity = identity_of(core_, *move, record.drive);
+Status Moves::check_may_move(const std::vector<Assignment>& next) {
+  Generations& generations = resync_.generations();
+  return generations.check(begin_move(generations.record(), records_of(next)));
+}
+
+std::unique_ptr<View> Moves::plan_move(std::vector<Assignment> next) const {
+  auto move = std::make_unique<View>(core_.view());
+  move->next.emplace(std::move(next), core_.replicas);
+  move->strays = true;
+  return move;
+}
+
+Status Moves::begin_move_to(const DriveFolderOption& folder, std::vector<Assignment> next,
+                            size_t number) {
+  TRY(check_may_move(next));
+  TRY_ASSIGN(drive::DriveFolder found, lock_new_folder(folder));
+  if (next[number].member.weight == 0) {
+    TRY_ASSIGN(next[number].member.weight, weight_of_folder(folder));
+  }
+  const Assignment coming = next[number];
+  // Until the generation reaches it, the new drive knows no more than the others.
+  drive::Identity identity = resync_.generations().record();
+  identity.format = drive::kDriveFormat;
+  identity.drive = coming.member.drive;
+  identity.history = {};
   TRY(drive::write_identity(found.lock.files(), folder.path, identity));
   TRY_ASSIGN(auto opened, open_drive(folder, std::move(found), identity));
   TRY(opened->set_mark(drive::kFillingName, true));
-  const Assignment assignment{
-      .member = record, .instance = core_.next_instance(), .role = Role::kJoining};
   core_.add_instance({folder.path, {}, std::move(opened)});
-  Status begun = begin_move(std::move(move));
-  if (!begun.ok())
-    (void)close_drive(assignment);  // so that its disk can be unmounted, or emptied and added
+  Status begun = store_move(plan_move(std::move(next)));
+  if (!begun.ok()) (void)close_drive(coming);  // so that it can be unmounted, or emptied and added
   return begun;
 }
 
-Status Moves::begin_move(std::unique_ptr<View> move) {
-  const View& before = core_.view();
+Status Moves::store_move(std::unique_ptr<View> move) {
   resync_.forget_sweep();
   TRY(mark_strays(core_, *move));
-  TRY(write_identities(core_, *move, before));
-  core_.order.locked([&] { core_.set_view(std::move(move)); });
-  return {};
+  Generations& generations = resync_.generations();
+  Proposal proposal = begin_move(generations.record(), records_of(move->next->assignments));
+  return generations.change(std::move(proposal), std::move(move));
 }
 
 Status Moves::add(DriveFolderOption folder) {
   const MutexLock lock(resync_.members_mutex());
   TRY(check_no_move());
-  const View& now = core_.view();
-  if (now.current.assignments.size() >= drive::kDrivesMax) {
+  std::vector<Assignment> next = core_.view().current.assignments;
+  const size_t number = next.size();
+  if (number >= drive::kDrivesMax) {
     return Error(Code::kOutOfRange,
                  fmt::format("a cluster has at most {} drives", drive::kDrivesMax));
   }
-  TRY_ASSIGN(drive::DriveFolder found, lock_new_folder(folder));
-  TRY_ASSIGN(const uint64_t weight, weight_of_folder(folder));
-  const drive::MemberRecord record{
-      .slot = core_.new_id(), .drive = core_.new_id(), .weight = weight};
-  auto move = std::make_unique<View>(now);
-  std::vector<Assignment> assignments = now.current.assignments;
-  assignments.push_back(
-      {.member = record, .instance = core_.next_instance(), .role = Role::kJoining});
-  ++move->layout;
-  move->next.emplace(std::move(assignments), core_.replicas);
-  move->strays = true;
-  TRY(begin_move_to(folder, std::move(found), std::move(move), record));
+  const drive::MemberRecord record{.slot = core_.new_id(), .drive = core_.new_id(), .weight = 0};
+  next.push_back({.member = record, .instance = core_.next_instance(), .role = Role::kJoining});
+  TRY(begin_move_to(folder, std::move(next), number));
   log::info("drive.add", {{"path", folder.path}, {"id", record.drive.to_hex()}});
   return {};
 }
@@ -176,22 +185,14 @@ Status Moves::replace(const std::string& which, DriveFolderOption folder) {
   const MutexLock lock(resync_.members_mutex());
   TRY(check_no_move());
   TRY_ASSIGN(const Assignment old, find(which));
-  const View& now = core_.view();
   TRY(check_known_without(old));
-  TRY_ASSIGN(drive::DriveFolder found, lock_new_folder(folder));
-  const drive::MemberRecord record{
-      .slot = old.member.slot, .drive = core_.new_id(), .weight = old.member.weight};
-  auto move = std::make_unique<View>(now);
-  std::vector<Assignment> assignments = now.current.assignments;
-  for (Assignment& assignment : assignments) {
-    if (assignment.instance != old.instance) continue;
-    assignment =
-        Assignment{.member = record, .instance = core_.next_instance(), .role = Role::kJoining};
-  }
-  ++move->layout;
-  move->next.emplace(std::move(assignments), core_.replicas);
-  move->strays = true;
-  TRY(begin_move_to(folder, std::move(found), std::move(move), record));
+  std::vector<Assignment> next = core_.view().current.assignments;
+  const auto replaced = std::ranges::find(next, old.instance, &Assignment::instance);
+  const auto number = static_cast<size_t>(replaced - next.begin());
+  replaced->member.drive = core_.new_id();
+  replaced->instance = core_.next_instance();
+  replaced->role = Role::kJoining;
+  TRY(begin_move_to(folder, std::move(next), number));
   log::info("drive.replace", {{"old", core_.instance(old.instance).path}, {"path", folder.path}});
   return {};
 }
@@ -220,8 +221,7 @@ Status Moves::check_space_without(const Assignment& leaving) const {
     };
     if (std::ranges::any_of(counted, shares)) continue;
     counted.push_back(&drive);
-    const uint64_t available = drive.space().usage().available_bytes;
-    free += available - std::min(available, io::kReserveBytes);
+    free += drive.space().bytes_for_data();
   }
   if (stored <= free - free / kSpareDivisor) return {};
   return Error(Code::kNoSpace,
@@ -244,16 +244,12 @@ Status Moves::drain(const std::string& which) {
   }
   TRY(check_known_without(leaving));
   TRY(check_space_without(leaving));
-  auto move = std::make_unique<View>(now);
-  std::vector<Assignment> assignments;
-  for (const Assignment& assignment : now.current.assignments) {
-    if (assignment.instance != leaving.instance) assignments.push_back(assignment);
-  }
-  ++move->layout;
-  move->next.emplace(std::move(assignments), core_.replicas);
-  move->strays = true;
+  std::vector<Assignment> next = now.current.assignments;
+  std::erase_if(next, [&](const Assignment& one) { return one.instance == leaving.instance; });
+  std::unique_ptr<View> move = plan_move(next);
   TRY(check_move_has_targets(*move));
-  TRY(begin_move(std::move(move)));
+  TRY(check_may_move(next));
+  TRY(store_move(std::move(move)));
   log::info("drive.drain", {{"path", core_.instance(leaving.instance).path}});
   return {};
 }
@@ -262,11 +258,11 @@ Status Moves::drain(const std::string& which) {
 Status Moves::give_up_move() {
   const View& before = core_.view();
   auto after = std::make_unique<View>(before);
-  ++after->layout;
   after->next.reset();
   after->next_counted = false;
-  TRY(write_identities(core_, *after, before));
-  core_.order.locked([&] { core_.set_view(std::move(after)); });
+  Generations& generations = resync_.generations();
+  TRY(generations.check(cancel_move(generations.record())));
+  TRY(generations.change(cancel_move(generations.record()), std::move(after)));
   resync_.forget_move();
   for (const Assignment& assignment : before.next->assignments) {
     if (before.current.assignment_of(assignment.instance) == nullptr)

@@ -1,13 +1,12 @@
 // Moves: the operations that add, drain, replace and return drives. Each either readmits a drive or
 // begins a move: a redistribution of data that the resync worker carries out.
 //
-// One move at a time. It begins with its list of members written on the drives, so that a restart
-// goes on with it.
+// One move at a time. It begins with a generation that has its list of members, so that a restart
+// goes on with it. A command that is refused has changed no list.
 //
 // Thread rule: any thread that may block.
 #pragma once
 
-#include <set>
 #include <string>
 
 #include "objstore/store/local/core.h"
@@ -16,6 +15,7 @@
 namespace strata::store::local {
 
 inline constexpr std::string_view kReasonOlderCopy = "older_copy";
+inline constexpr std::string_view kReasonOtherHistory = "other_history";
 
 class Moves {
  public:
@@ -30,6 +30,8 @@ class Moves {
   // A refusal has kReasonOlderCopy.
   enum class OlderCopy : uint8_t { kRefuse, kAccept };
   [[nodiscard]] Status bring_back(const DriveFolderOption& folder, OlderCopy older_copy);
+  // kConflict with kReasonOtherHistory if this drive must not return. Its folder is not touched.
+  [[nodiscard]] Status check_history(const std::string& path, const drive::Identity& identity);
   [[nodiscard]] Status accept_loss(const std::string& which);
 
  private:
@@ -47,12 +49,17 @@ class Moves {
                                                                  drive::DriveFolder found,
                                                                  const drive::Identity& identity)
       REQUIRES(resync_.members_mutex());
-  // Makes a new drive in the folder, which is a member of the move's `next`, and begins the move.
-  [[nodiscard]] Status begin_move_to(const DriveFolderOption& folder, drive::DriveFolder found,
-                                     std::unique_ptr<View> move, const drive::MemberRecord& record)
+  // kIo if too few drives are in service to begin a move to these members.
+  [[nodiscard]] Status check_may_move(const std::vector<Assignment>& next)
       REQUIRES(resync_.members_mutex());
+  // The present view with a move to these members.
+  [[nodiscard]] std::unique_ptr<View> plan_move(std::vector<Assignment> next) const;
+  // Makes the folder the drive of next[number], whose weight is the folder's if it has none, and
+  // begins the move to `next`.
+  [[nodiscard]] Status begin_move_to(const DriveFolderOption& folder, std::vector<Assignment> next,
+                                     size_t number) REQUIRES(resync_.members_mutex());
   // Puts the move into force: marks, identities, view.
-  [[nodiscard]] Status begin_move(std::unique_ptr<View> move) REQUIRES(resync_.members_mutex());
+  [[nodiscard]] Status store_move(std::unique_ptr<View> move) REQUIRES(resync_.members_mutex());
   [[nodiscard]] Status give_up_move() REQUIRES(resync_.members_mutex());
   [[nodiscard]] Status check_space_without(const Assignment& leaving) const;
   // A drive that is out of service closes its files and unlocks its folder, so that what is there
@@ -64,9 +71,13 @@ class Moves {
   // Validates a returning drive's folder, and finds the member that it belongs to.
   [[nodiscard]] Result<Assignment> assignment_of_returned(const DriveFolderOption& folder,
                                                           const drive::DriveFolder& found) const;
-  // kConflict if the returning drive, whose log ends at `position`, is or may be from a later
-  // start.
-  [[nodiscard]] Status check_not_ahead(const std::string& path, size_t instance, uint64_t position)
+  // kConflict if the returning drive, whose log ends at `position`, may have acknowledged writes
+  // that the others lack.
+  [[nodiscard]] Status check_not_ahead(const std::string& path, uint64_t position)
+      REQUIRES(resync_.members_mutex());
+  // Opens the folder of a returning drive, and has it join, or serve if it has the only copy.
+  [[nodiscard]] Status readmit(const DriveFolderOption& folder, drive::DriveFolder found,
+                               const Assignment& assignment, OlderCopy older_copy)
       REQUIRES(resync_.members_mutex());
   // The drive that was just opened stands in for the one at the old instance.
   [[nodiscard]] Status replace_instance(size_t old_instance, size_t new_instance, Role role,
@@ -75,8 +86,6 @@ class Moves {
   Core& core_;
   Resync& resync_;
   drive::IndexCache& cache_;
-  // The instances of absent drives whose logs have been found not to be ahead of the store.
-  std::set<size_t> not_ahead_ GUARDED_BY(resync_.members_mutex());
 };
 
 }  // namespace strata::store::local

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "common/base/log.h"
-#include "objstore/store/local/members/identities.h"
 #include "objstore/store/local/members/moves.h"
 #include "objstore/store/local/table_check.h"
 
@@ -45,6 +44,14 @@ Status older_copy_found(const std::string& path, Moves::OlderCopy older_copy) {
       fmt::format("{0} is an older copy of its drive; put the newest folder there, or give "
                   "up the later changes with `strata drive return {0}`",
                   path));
+}
+
+Error other_history_error(const std::string& path) {
+  return Error(Code::kConflict, kReasonOtherHistory,
+               fmt::format("{} has changes that the others have not seen, and is left as it is; "
+                           "restart strata, which compares them, or give those changes up with "
+                           "`strata drive replace`",
+                           path));
 }
 
 }  // namespace
@@ -90,33 +97,65 @@ Status Moves::close_drives_at(const DriveFolderOption& folder) {
   return close_drive(*moved);
 }
 
-// A start may have fewer drives than a write needs, such as two of four. The others may then have
-// started too, and taken the same epoch. If the returning drive has that epoch, one that is still
-// absent may have the next, and would outrank every write that this return makes possible.
-Status Moves::check_not_ahead(const std::string& path, size_t instance, uint64_t position) {
-  const uint64_t last = core_.order.last();
-  if (position > last) {
-    return Error(Code::kConflict,
-                 fmt::format("{} has changes that the others have not seen; restart strata, which "
-                             "compares them",
-                             path));
-  }
-  if (core_.instance(instance).drive || epoch_of(position) < epoch_of(last)) return {};
-  not_ahead_.insert(instance);
-  size_t opened = 0;
-  bool some_unknown = false;
-  for (const Assignment& other : core_.view().current.assignments) {
-    if (core_.instance(other.instance).drive) {
-      ++opened;
-    } else if (!other.member.is_lost() && !not_ahead_.contains(other.instance)) {
-      some_unknown = true;
+Status Moves::check_history(const std::string& path, const drive::Identity& identity) {
+  const MutexLock lock(resync_.members_mutex());
+  if (resync_.generations().kinship_of(identity) != Kinship::kOtherHistory) return {};
+  return other_history_error(path);
+}
+
+Status Moves::check_not_ahead(const std::string& path, uint64_t position) {
+  uint64_t known = core_.order.last();
+  const auto is_lost = [](const Assignment& assignment) { return assignment.member.is_lost(); };
+  // Together with a lost drive it may have acknowledged what those of a read-only start lack.
+  if (!resync_.generations().has_epoch() &&
+      std::ranges::any_of(core_.view().current.assignments, is_lost)) {
+    for (const size_t instance : core_.serving()) {
+      known = std::min(known, core_.drive(instance).last_sequence());
     }
   }
-  if (opened >= core_.quorum() || !some_unknown) return {};
-  return Error(Code::kConflict,
-               fmt::format("{} was started without the drives that serve now; bring the other "
-                           "missing drives back too, or restart strata, which compares them",
-                           path));
+  return position > known ? other_history_error(path) : Status();
+}
+
+Status Moves::readmit(const DriveFolderOption& folder, drive::DriveFolder found,
+                      const Assignment& assignment, OlderCopy older_copy) {
+  Generations& generations = resync_.generations();
+  const View& now = core_.view();
+  const bool only_copy =
+      core_.replicas == 1 && now.current.assignment_of(assignment.instance) != nullptr;
+  const drive::Identity identity = *found.identity;
+  const Kinship kinship = generations.kinship_of(identity);
+  if (kinship == Kinship::kOtherHistory) return other_history_error(folder.path);
+  TRY(generations.check_admits(identity.drive));
+  const bool is_older = kinship == Kinship::kOlderCopy;
+  if (only_copy && is_older) TRY(older_copy_found(folder.path, older_copy));
+  io::FileSystem& files = found.lock.files();
+  if (drive::is_index_damaged(files, folder.path)) {
+    TRY(drive::repair_index(files, folder.path));
+  }
+  // What its index held is not needed: it is filled from the others.
+  if (!only_copy && drive::is_index_damaged(files, folder.path) && sound_drives_know_all(core_)) {
+    TRY(drive::discard_index(files, folder.path));
+  }
+  const size_t number = core_.next_instance();
+  TRY_ASSIGN(auto opened, open_drive(folder, std::move(found), identity));
+  TRY_ASSIGN(const drive::DriveRecords::Position position, opened->records().position());
+  TRY(check_not_ahead(folder.path, position.sequence));
+  const auto& earlier = core_.instance(assignment.instance).drive;
+  if (only_copy && !is_older && earlier && position.sequence < earlier->last_sequence()) {
+    TRY(older_copy_found(folder.path, older_copy));
+  }
+  TRY_ASSIGN(const bool was_filling, opened->records().filling());
+  if (!only_copy) TRY(opened->set_mark(drive::kFillingName, true));
+  TRY(mark_strays_if_moved(*opened, generations.record()));
+  TRY_ASSIGN(const bool strays, opened->records().has_mark(drive::kStraysName));
+  TRY(generations.admit(*opened));
+  core_.add_instance({folder.path, {}, std::move(opened)});
+  // Its content is consistent and matches the current members, so only later changes are compared.
+  const bool is_whole =
+      !was_filling && !strays && !now.strays && !now.next && position.sequence > 0;
+  if (is_whole) resync_.came_back(number, position.agreed);
+  return replace_instance(assignment.instance, number, only_copy ? Role::kServing : Role::kJoining,
+                          strays);
 }
 
 Status Moves::bring_back(const DriveFolderOption& folder, OlderCopy older_copy) {
@@ -142,39 +181,11 @@ Status Moves::bring_back(const DriveFolderOption& folder, OlderCopy older_copy) 
   TRY(check_not_empty(folder));
   TRY_ASSIGN(drive::DriveFolder found, drive::lock_folder(*folder.files, folder.path));
   TRY_ASSIGN(const Assignment assignment, assignment_of_returned(folder, found));
-  const View& now = core_.view();
-  const bool only_copy =
-      core_.replicas == 1 && now.current.assignment_of(assignment.instance) != nullptr;
-  if (!can_be_filled && !only_copy) return cannot;
-  io::FileSystem& files = found.lock.files();
-  if (drive::is_index_damaged(files, folder.path)) {
-    TRY(drive::repair_index(files, folder.path));
+  // With one copy a member needs no sources, but a drive that is on its way in does.
+  if (!can_be_filled && core_.view().current.assignment_of(assignment.instance) == nullptr) {
+    return cannot;
   }
-  // What its index held is not needed: it is filled from the others.
-  if (!only_copy && drive::is_index_damaged(files, folder.path) && sound_drives_know_all(core_)) {
-    TRY(drive::discard_index(files, folder.path));
-  }
-  const size_t number = core_.next_instance();
-  const drive::Identity identity = *found.identity;
-  TRY_ASSIGN(auto opened, open_drive(folder, std::move(found), identity));
-  TRY_ASSIGN(const drive::DriveRecords::Position position, opened->records().position());
-  TRY(check_not_ahead(folder.path, assignment.instance, position.sequence));
-  const auto& earlier = core_.instance(assignment.instance).drive;
-  if (only_copy && earlier && position.sequence < earlier->last_sequence()) {
-    TRY(older_copy_found(folder.path, older_copy));
-  }
-  TRY_ASSIGN(const bool was_filling, opened->records().filling());
-  if (!only_copy) TRY(opened->set_mark(drive::kFillingName, true));
-  if (identity.layout != now.layout) TRY(opened->set_mark(drive::kStraysName, true));
-  TRY_ASSIGN(const bool strays, opened->records().has_mark(drive::kStraysName));
-  TRY(opened->change_identity(identity_of(core_, now, identity.drive)));
-  core_.add_instance({folder.path, {}, std::move(opened)});
-  // Its content is consistent and matches the current members, so only later changes are compared.
-  const bool is_whole =
-      !was_filling && !strays && !now.strays && !now.next && position.sequence > 0;
-  if (is_whole) resync_.came_back(number, position.agreed);
-  return replace_instance(assignment.instance, number, only_copy ? Role::kServing : Role::kJoining,
-                          strays);
+  return readmit(folder, std::move(found), assignment, older_copy);
 }
 
 Status Moves::accept_loss(const std::string& which) {
@@ -197,20 +208,11 @@ Status Moves::accept_loss(const std::string& which) {
                              "drive drain` it",
                              called(lost)));
   }
-  auto after = std::make_unique<View>(before);
-  const auto lose = [&](Plan& plan) {
-    for (Assignment& assignment : plan.assignments) {
-      if (assignment.instance == lost.instance) assignment.member.lose();
-    }
-  };
-  ++after->layout;
-  lose(after->current);
-  if (after->next) lose(*after->next);
-  TRY(write_identities(core_, *after, *after));
-  core_.order.locked([&] { core_.set_view(std::move(after)); });
-  log::warning("drive.lost",
-               {{"id", lost.member.drive.to_hex()}, {"path", core_.instance(lost.instance).path}});
-  return {};
+  Generations& generations = resync_.generations();
+  Proposal proposal = keep_members(generations.record());
+  give_up(proposal, lost.member.drive);
+  TRY(generations.check(proposal));
+  return generations.change(std::move(proposal), std::make_unique<View>(before));
 }
 
 Status Moves::replace_instance(size_t old_instance, size_t new_instance, Role role, bool strays) {

@@ -125,11 +125,12 @@ Task<Status> submit(Core& core, Mutation& mutation, std::shared_ptr<PendingCommi
 }  // namespace
 
 ReplicaSet::ReplicaSet(std::unique_ptr<drive::IndexCache> cache, std::unique_ptr<Core> core,
-                       const WorkerOptions& workers, std::vector<DriveFolderOption> folders)
+                       Generations generations, const WorkerOptions& workers,
+                       std::vector<DriveFolderOption> folders)
     : cache_(std::move(cache)),
       core_(std::move(core)),
       own_clock_(std::make_unique<io::SystemClock>()),
-      resync_(std::make_unique<Resync>(*core_)),
+      resync_(std::make_unique<Resync>(*core_, std::move(generations))),
       moves_(std::make_unique<Moves>(*core_, *resync_, *cache_)),
       returns_(std::make_unique<ReturnMonitor>(*core_, *moves_, std::move(folders))) {
   const io::Clock& clock = workers.clock != nullptr ? *workers.clock : *own_clock_;
@@ -175,11 +176,13 @@ Result<std::unique_ptr<ReplicaSet>> ReplicaSet::open(ReplicaSetOptions options,
                   .reserve_file_bytes_max = options.reserve_file_bytes_max,
                   .small_blob_bytes_max = options.small_blob_bytes_max,
                   .memory = options.memory};
+  drive::Identity record = members.proposal.record;
   auto core = std::make_unique<Core>(std::move(members), recovered, std::move(deps));
   core->corrupt_found = rebuilt;
   core->corrupt_healed = rebuilt;
-  return std::unique_ptr<ReplicaSet>(
-      new ReplicaSet(std::move(cache), std::move(core), options.workers, options.drives));
+  Generations generations(*core, std::move(record), !recovered.read_only_agreed);
+  return std::unique_ptr<ReplicaSet>(new ReplicaSet(
+      std::move(cache), std::move(core), std::move(generations), options.workers, options.drives));
 }
 
 std::string ReplicaSet::group_of(const std::string& placement) const {
@@ -190,6 +193,11 @@ std::string ReplicaSet::group_of(const std::string& placement) const {
   std::string group;
   for (const size_t slot : slots) group += std::to_string(slot) + " ";
   return group;
+}
+
+void ReplicaSet::note_stop() {
+  const MutexLock lock(resync_->members_mutex());
+  resync_->generations().close();
 }
 
 void ReplicaSet::settle() {
@@ -363,7 +371,14 @@ std::unique_ptr<ReadPin> ReplicaSet::pin() {
 }
 
 StoreStatus ReplicaSet::status() const {
-  return status_of(*core_, *resync_);
+  StoreStatus status = status_of(*core_, *resync_);
+  for (DriveStatus& drive : status.drives) {
+    if (drive.in_service || drive.joining) continue;
+    if (const std::string why = returns_->refusal(drive.path); !why.empty()) {
+      drive.state = "refused: " + why;
+    }
+  }
+  return status;
 }
 
 }  // namespace strata::store::local

@@ -21,6 +21,7 @@
 namespace strata::store::local {
 
 struct Core;
+class Generations;
 class Scrub;
 class OrphanSweep;
 class Moves;
@@ -83,6 +84,10 @@ class ReplicaSet final : public Store {
   // Takes drives back whose folders were gone (return_monitor.h); the same rule.
   [[nodiscard]] worker::Worker& return_monitor();
 
+  // Call it when a server stops, after its last commit: a copy of a drive that was made while it
+  // served is then known to be older. May block. Nothing is lost without it.
+  void note_stop();
+
   // Waits until repairs and removals that were started have ended. For tests and shutdown; not on a
   // loop or the pool.
   void settle();
@@ -98,7 +103,8 @@ class ReplicaSet final : public Store {
 
  private:
   ReplicaSet(std::unique_ptr<drive::IndexCache> cache, std::unique_ptr<Core> core,
-             const WorkerOptions& workers, std::vector<DriveFolderOption> folders);
+             Generations generations, const WorkerOptions& workers,
+             std::vector<DriveFolderOption> folders);
   std::unique_ptr<drive::IndexCache> cache_;  // outlives the drives in core_
   std::unique_ptr<Core> core_;
   std::unique_ptr<io::Clock> own_clock_;  // when the options give none

@@ -7,7 +7,6 @@
 
 #include "common/base/log.h"
 #include "objstore/store/local/members/barrier.h"
-#include "objstore/store/local/members/identities.h"
 
 namespace strata::store::local {
 
@@ -31,7 +30,8 @@ std::unique_ptr<View> with_role(const View& view, size_t instance, Role role) {
 
 }  // namespace
 
-Resync::Resync(Core& core) : core_(core) {}
+Resync::Resync(Core& core, Generations generations)
+    : core_(core), generations_(std::move(generations)) {}
 
 std::optional<uint32_t> Resync::percent(size_t instance) const {
   const MutexLock lock(mutex_);
@@ -126,6 +126,11 @@ Result<worker::Step> Resync::next_piece() {
     const MutexLock lock(mutex_);
     std::erase_if(joins_,
                   [&](const auto& entry) { return !core_.instance(entry.first).in_service(); });
+  }
+  TRY(generations_.check_not_switching());
+  if (!generations_.has_epoch()) {
+    if (!core_.view().next) return worker::Step{.bytes = 0, .more = false, .wait = kIdleWait};
+    return core_.too_few_drives_for_all("the move waits until most drives are in service");
   }
   bool idle = false;
   TRY_ASSIGN(worker::Step step, join_members(idle));
@@ -281,30 +286,32 @@ Status Resync::count_next() {
 }
 
 Status Resync::switch_members() {
+  TRY(generations_.check(begin_switch(generations_.record())));
   const View& uncounted = core_.view();
-  if (Status counted = count_next(); !counted.ok()) {
+  Status begun = count_next();
+  if (begun.ok()) {
+    begun = generations_.change(begin_switch(generations_.record()),
+                                std::make_unique<View>(core_.view()));
+  }
+  if (!begun.ok()) {
     // Commits must not depend on a drive for which the move now waits.
     core_.order.locked([&] { core_.set_view(std::make_unique<View>(uncounted)); });
-    return counted;
+    return begun;
   }
   const View& before = core_.view();
-  auto after = std::make_unique<View>(View{.layout = before.layout + 1,
-                                           .current = *before.next,
-                                           .next = std::nullopt,
-                                           .next_counted = false,
-                                           .strays = true});
+  auto after = std::make_unique<View>(
+      View{.current = *before.next, .next = std::nullopt, .next_counted = false, .strays = true});
   for (Assignment& assignment : after->current.assignments) {
     const Assignment* was = before.current.assignment_of(assignment.instance);
     assignment.role = was != nullptr ? was->role : Role::kServing;
   }
-  // Persist first, on departing drives too: a start with any majority must find the new list.
-  TRY(write_identities(core_, *after, before));
   std::vector<size_t> leaving;
   for (const Assignment& assignment : before.current.assignments) {
     if (after->current.assignment_of(assignment.instance) == nullptr)
       leaving.push_back(assignment.instance);
   }
-  core_.order.locked([&] { core_.set_view(std::move(after)); });
+  // If this fails, either list may be the valid one, so commits go on needing both.
+  TRY(generations_.change(end_switch(generations_.record()), std::move(after)));
   switched_at_ = core_.pins.mark();
   for (const size_t instance : leaving) {
     const std::string& path = core_.instance(instance).path;

@@ -3,7 +3,7 @@
 // A returned or new drive is backfilled (join.h) and then *promoted*: after a barrier every commit
 // waits for it, and it serves once it has reached the barrier. In a membership change, each drive
 // that gains data is backfilled with its future share. When all are done and verified
-// (move_check.h), the identities and then the view *switch* to the new members at once. Stray
+// (move_check.h), two generations and then the view *switch* to the new members. Stray
 // copies are swept afterwards. All state that a restart needs is in the identities and the drives'
 // marks.
 #pragma once
@@ -15,6 +15,7 @@
 #include "common/base/mutex.h"
 #include "common/runtime/worker/worker.h"
 #include "objstore/store/local/core.h"
+#include "objstore/store/local/members/generations.h"
 #include "objstore/store/local/members/join.h"
 #include "objstore/store/local/members/move_check.h"
 #include "objstore/store/local/members/stray_sweep.h"
@@ -26,7 +27,7 @@ inline constexpr uint64_t kResyncRate = 0;
 
 class Resync final : public worker::Worker {
  public:
-  explicit Resync(Core& core);
+  Resync(Core& core, Generations generations);
 
   [[nodiscard]] std::string_view name() const noexcept override { return "resync"; }
   [[nodiscard]] std::string_view purpose() const noexcept override {
@@ -46,6 +47,9 @@ class Resync final : public worker::Worker {
   // Held while the members change: by a step, and by whoever changes them.
   [[nodiscard]] Mutex& members_mutex() noexcept RETURN_CAPABILITY(members_mutex_) {
     return members_mutex_;
+  }
+  [[nodiscard]] Generations& generations() noexcept REQUIRES(members_mutex_) {
+    return generations_;
   }
   // Resets the sweep when a move begins, since swept drives may get new strays.
   void forget_sweep() REQUIRES(members_mutex_);
@@ -93,6 +97,7 @@ class Resync final : public worker::Worker {
 
   Core& core_;
   Mutex members_mutex_ ACQUIRED_BEFORE(mutex_);
+  Generations generations_ GUARDED_BY(members_mutex_);
   struct Left {
     size_t instance;
     uint64_t mark;  // pins that came before it may still read there

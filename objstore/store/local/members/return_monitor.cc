@@ -27,6 +27,11 @@ std::string index_fingerprint(io::FileSystem& files, const std::string& path) {
   return fingerprint;
 }
 
+// Whether the drive was refused for what it holds, which does not pass.
+bool is_about_content(const Error& error) {
+  return error.reason == kReasonOlderCopy || error.reason == kReasonOtherHistory;
+}
+
 }  // namespace
 
 ReturnMonitor::Missing ReturnMonitor::poll_drives() const {
@@ -60,19 +65,22 @@ ReturnMonitor::Missing ReturnMonitor::poll_drives() const {
   return missing;
 }
 
-bool ReturnMonitor::is_back(const DriveFolderOption& folder,
-                            const std::vector<drive::Id128>& missing) {
-  const Result<io::PinnedFolder> pinned = folder.files->pin(folder.path);
-  const Result<drive::Identity> identity =
-      pinned.ok() ? drive::read_identity(*pinned->files, folder.path) : pinned.error();
-  if (!identity.ok() || identity->cluster != core_.cluster ||
-      std::ranges::find(missing, identity->drive) == missing.end()) {
-    seen_.erase(folder.path);
-    return false;
+std::optional<drive::Identity> ReturnMonitor::find_in(const DriveFolderOption& folder,
+                                                      const std::vector<drive::Id128>& missing) {
+  Result<drive::Identity> identity = drive::read_identity(*folder.files, folder.path);
+  if (identity.ok() && identity->cluster == core_.cluster &&
+      std::ranges::find(missing, identity->drive) != missing.end()) {
+    return std::move(identity).value();
   }
-  // The folder is a drive's: a small file may be written there.
-  const Status usable = drive::check_usable(*pinned->files, folder.path);
-  if (!usable.ok()) {
+  seen_.erase(folder.path);
+  return std::nullopt;
+}
+
+bool ReturnMonitor::is_ready(const DriveFolderOption& folder) {
+  // A small file may be written only into a drive's folder, and the disk can go at any moment.
+  const Result<io::PinnedFolder> pinned = folder.files->pin(folder.path);
+  if (!pinned.ok() || !drive::read_identity(*pinned->files, folder.path).ok() ||
+      !drive::check_usable(*pinned->files, folder.path).ok()) {
     seen_.erase(folder.path);
     return false;
   }
@@ -82,31 +90,45 @@ bool ReturnMonitor::is_back(const DriveFolderOption& folder,
   return still;
 }
 
+Result<bool> ReturnMonitor::try_return(const DriveFolderOption& folder,
+                                       const drive::Identity& identity) {
+  TRY(moves_.check_history(folder.path, identity));
+  const auto earlier = refused_.find(folder.path);
+  if (earlier != refused_.end() &&
+      earlier->second.fingerprint == index_fingerprint(*folder.files, folder.path)) {
+    return earlier->second.error;
+  }
+  if (!is_ready(folder)) return false;
+  seen_.erase(folder.path);
+  refused_.erase(folder.path);
+  const Status back = moves_.bring_back(folder, Moves::OlderCopy::kRefuse);
+  if (back.ok()) return true;
+  if (is_about_content(back.error())) {
+    refused_.emplace(folder.path,
+                     Refused{index_fingerprint(*folder.files, folder.path), back.error()});
+  }
+  return back.error();
+}
+
 Result<worker::Step> ReturnMonitor::step() {
   const Missing missing = poll_drives();
   uint64_t returned = 0;
-  Status refused;
-  std::string note = "waits until drives can be used";
+  Status failed;
+  std::map<std::string, std::string> refusals;
   for (const DriveFolderOption& folder : missing.folders) {
     if (missing.drives.empty()) break;
-    if (!is_back(folder, missing.drives)) continue;
-    const auto older = older_copies_.find(folder.path);
-    if (older != older_copies_.end() && older->second.fingerprint == seen_[folder.path]) {
-      note = older->second.message;
-      continue;
-    }
-    seen_.erase(folder.path);
-    const Status back = moves_.bring_back(folder, Moves::OlderCopy::kRefuse);
-    if (back.ok()) {
+    const std::optional<drive::Identity> identity = find_in(folder, missing.drives);
+    const Result<bool> back = identity ? try_return(folder, *identity) : Result<bool>(false);
+    if (back.ok() && *back) {
       ++returned;
       log::info("drive.found_again", {{"path", folder.path}});
-    } else if (back.error().reason == kReasonOlderCopy) {
-      note = back.error().message;
-      log::error("drive.not_returned", {{"path", folder.path}, {"reason", note}});
-      seen_[folder.path] = index_fingerprint(*folder.files, folder.path);
-      older_copies_[folder.path] = {.fingerprint = seen_[folder.path], .message = note};
-    } else if (refused.ok()) {
-      refused = back.error();
+    } else if (!back.ok() && is_about_content(back.error())) {
+      const std::string& why = refusals[folder.path] = back.error().message;
+      if (why != refusal(folder.path)) {
+        log::error("drive.not_returned", {{"path", folder.path}, {"reason", why}});
+      }
+    } else if (!back.ok() && failed.ok()) {
+      failed = back.error();
     }
   }
   {
@@ -114,10 +136,19 @@ Result<worker::Step> ReturnMonitor::step() {
     shown_.done = missing.drives.size() - std::min<size_t>(returned, missing.drives.size());
     shown_.total = shown_.done;
     shown_.findings += returned;
-    shown_.note = shown_.done == 0 ? "no drive is missing" : note;
+    shown_.note = shown_.done == 0   ? "no drive is missing"
+                  : refusals.empty() ? "waits until drives can be used"
+                                     : refusals.begin()->second;
+    refusals_ = std::move(refusals);
   }
-  TRY(refused);
+  TRY(failed);
   return worker::Step{.bytes = 0, .more = false, .wait = kReturnPollInterval};
+}
+
+std::string ReturnMonitor::refusal(const std::string& path) const {
+  const MutexLock lock(mutex_);
+  const auto found = refusals_.find(path);
+  return found == refusals_.end() ? std::string() : found->second;
 }
 
 worker::Progress ReturnMonitor::progress() const {

@@ -11,10 +11,12 @@
 // index looked the same twice in a row, so that one that is being copied there is not opened
 // half-way.
 //
-// Thread rule: step() by one thread at a time, one that may block; progress() from any thread.
+// Thread rule: step() by one thread at a time, one that may block; progress() and refusal() from
+// any thread.
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -43,6 +45,8 @@ class ReturnMonitor final : public worker::Worker {
   [[nodiscard]] Result<worker::Step> step() override;
   void begin() override {}  // every step polls
   [[nodiscard]] worker::Progress progress() const override;
+  // Why the drive in this folder was not taken back; empty if it was not refused.
+  [[nodiscard]] std::string refusal(const std::string& path) const;
 
  private:
   // The members that wait, and the folders in which they may turn up.
@@ -51,23 +55,29 @@ class ReturnMonitor final : public worker::Worker {
     std::vector<DriveFolderOption> folders;
   };
   [[nodiscard]] Missing poll_drives() const;
-  // Whether one of them is in the folder, can be used and is no longer changing.
-  [[nodiscard]] bool is_back(const DriveFolderOption& folder,
-                             const std::vector<drive::Id128>& missing);
+  // The identity of one of them, if it is in the folder.
+  [[nodiscard]] std::optional<drive::Identity> find_in(const DriveFolderOption& folder,
+                                                       const std::vector<drive::Id128>& missing);
+  // Whether the drive's folder can be used and is no longer changing.
+  [[nodiscard]] bool is_ready(const DriveFolderOption& folder);
+  // True if the drive has returned.
+  [[nodiscard]] Result<bool> try_return(const DriveFolderOption& folder,
+                                        const drive::Identity& identity);
 
   Core& core_;
   Moves& moves_;
   const std::vector<DriveFolderOption> folders_;
   std::map<std::string, std::string> seen_;  // the last index fingerprint, by folder
-  // A folder that was refused as an older copy is not opened again until its index looks different.
-  struct Refusal {
+  // A folder that was refused for its content is not opened again until its index looks different.
+  struct Refused {
     std::string fingerprint;
-    std::string message;
+    Error error;
   };
-  std::map<std::string, Refusal> older_copies_;
+  std::map<std::string, Refused> refused_;
 
   mutable Mutex mutex_;
   worker::Progress shown_ GUARDED_BY(mutex_);
+  std::map<std::string, std::string> refusals_ GUARDED_BY(mutex_);  // of the last step, by folder
 };
 
 }  // namespace strata::store::local

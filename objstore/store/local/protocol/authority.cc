@@ -1,0 +1,88 @@
+// Counts the complete drives of a start, and compares their positions.
+#include "objstore/store/local/protocol/authority.h"
+
+#include <algorithm>
+
+#include "objstore/store/local/protocol/quorum.h"
+#include "objstore/store/local/protocol/sequence.h"
+
+namespace strata::store::local {
+
+namespace {
+
+size_t count_complete(LogStates logs) {
+  return static_cast<size_t>(std::ranges::count_if(logs, &LogState::is_complete));
+}
+
+size_t count_lost(LogStates logs) {
+  return static_cast<size_t>(std::ranges::count_if(logs, &LogState::lost));
+}
+
+bool are_enough(LogStates logs, size_t replicas, size_t complete) {
+  if (replicas == 1) return complete > 0;
+  return is_read_quorum(complete, logs.size() - count_lost(logs) - complete, replicas);
+}
+
+// No commit relies on a drive that is being filled. So if all drives are present, the complete ones
+// have everything, however few they are.
+bool are_the_rest_excused(LogStates logs, size_t replicas) {
+  const auto is_accounted_for = [](const LogState& log) {
+    return log.usable && (!log.filling || (log.excused && !log.doubtful));
+  };
+  return std::ranges::all_of(logs, is_accounted_for) &&
+         cover_everything(count_complete(logs), logs.size(), 0, replicas);
+}
+
+// Drives are lost, and every drive that is left was being filled from them.
+bool is_no_authority_left(LogStates logs) {
+  const auto fills = [](const LogState& log) { return log.usable && log.filling; };
+  const auto filling = static_cast<size_t>(std::ranges::count_if(logs, fills));
+  return filling > 0 && filling < logs.size() && filling + count_lost(logs) == logs.size();
+}
+
+}  // namespace
+
+void distrust_empty_logs(std::span<LogState> logs, size_t replicas) {
+  // A start serves only after its second marker, which is the first with an agreed point.
+  const auto may_have_served = [](const LogState& log) {
+    return log.position > epoch_start(1) && (log.agreed > 0 || log.doubtful);
+  };
+  if (replicas == 1 || std::ranges::none_of(logs, may_have_served)) return;
+  for (LogState& log : logs) log.filling = log.filling || log.position == 0;
+}
+
+bool knows_everything(LogStates logs, size_t replicas) {
+  return are_enough(logs, replicas, count_complete(logs)) || are_the_rest_excused(logs, replicas);
+}
+
+bool can_do_without(LogStates logs, size_t replicas, size_t member) {
+  return are_enough(logs, replicas, count_complete(logs) - (logs[member].is_complete() ? 1 : 0));
+}
+
+std::vector<size_t> authorities_among(LogStates logs, std::vector<size_t> members) {
+  std::erase_if(members, [&](size_t member) { return !logs[member].is_complete(); });
+  uint64_t furthest = 0;
+  for (const size_t member : members) furthest = std::max(furthest, logs[member].position);
+  std::erase_if(members, [&](size_t member) { return logs[member].position < furthest; });
+  return members;
+}
+
+bool needs_union(LogStates logs, size_t replicas) {
+  if (is_no_authority_left(logs)) return true;
+  const bool enough = are_enough(logs, replicas, count_complete(logs));
+  if (replicas == 1 || (enough && count_lost(logs) == 0)) return false;
+  uint64_t complete = UINT64_MAX;  // of the one furthest behind: a placement may have no other
+  uint64_t salvaged = 0;           // of the one furthest ahead
+  for (const LogState& log : logs) {
+    if (log.lost) continue;
+    // Drives that are absent, empty or doubtful need the operator's decision.
+    if (!log.usable || log.doubtful || log.position == 0) return false;
+    if (!log.filling) complete = std::min(complete, log.position);
+    // A salvage with an uncertain result marks the whole log as unreliable.
+    if (log.filling && log.log_start >= log.position) salvaged = std::max(salvaged, log.position);
+  }
+  // The complete drives may have been absent while the salvaged ones were still serving.
+  return !knows_everything(logs, replicas) || salvaged > complete;
+}
+
+}  // namespace strata::store::local

@@ -1,0 +1,47 @@
+// Authority: decides from the drives' logs whether a start knows every acknowledged write, and
+// which drive has it.
+//
+// For each placement, the complete drive with the highest position is authoritative. It has every
+// acknowledged write, because that needs a write quorum and every drive in service, and because
+// each drive applies a prefix of the changes meant for it.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <vector>
+
+namespace strata::store::local {
+
+// What a member reports at a start. Lists of these are indexed by member.
+struct LogState {
+  bool lost = false;
+  bool usable = false;   // its drive is in service
+  bool filling = false;  // incomplete: never authoritative, filled while the store serves
+  // An earlier start or return found that the others make up for it.
+  bool excused = false;
+  bool doubtful = false;  // its log is damaged, or it is an older copy; implies `filling`
+  uint64_t position = 0;
+  uint64_t agreed = 0;
+  uint64_t log_start = 0;
+
+  [[nodiscard]] bool is_complete() const noexcept { return usable && !filling; }
+};
+using LogStates = std::span<const LogState>;
+
+// Sets `filling` on the drives whose log is empty although the store has served.
+void distrust_empty_logs(std::span<LogState> logs, size_t replicas);
+
+// Whether the complete drives have every acknowledged write. With one copy any will do: the data of
+// the others is unavailable until they return.
+[[nodiscard]] bool knows_everything(LogStates logs, size_t replicas);
+// Whether that still holds while this member is filled.
+[[nodiscard]] bool can_do_without(LogStates logs, size_t replicas, size_t member);
+
+// Of these members of a placement, the complete ones with the highest position, in the same order.
+[[nodiscard]] std::vector<size_t> authorities_among(LogStates logs, std::vector<size_t> members);
+
+// Whether the union of what the drives hold is all that remains: no drive is to be waited for, and
+// salvages or losses have left too few complete ones.
+[[nodiscard]] bool needs_union(LogStates logs, size_t replicas);
+
+}  // namespace strata::store::local
