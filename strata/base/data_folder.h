@@ -17,6 +17,7 @@
 //   clock              how far the clock was advanced (common/runtime/io/movable_clock.h)
 //   started-in         the working directory of a temporary server (find_server.h)
 //   compare/           reports of comparisons that were started in the web console
+//   drives.used        the drives of the last start (strata/serve/used_drives.h)
 //   drive1/ ...        the drives, unless --drive names others
 #pragma once
 

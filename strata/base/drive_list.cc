@@ -85,6 +85,11 @@ std::vector<std::string> DriveList::paths() const {
   return all;
 }
 
+std::vector<std::string> DriveList::added() const {
+  const MutexLock lock(mutex_);
+  return remembered_;
+}
+
 Status DriveList::write() const {
   std::string text(left_.empty() ? kFirstLine : kFirstLineWithLeft);
   for (const std::string& path : remembered_) text += path + "\n";

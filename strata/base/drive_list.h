@@ -28,6 +28,8 @@ class DriveList {
 
   // All drive folders, without duplicates.
   [[nodiscard]] std::vector<std::string> paths() const;
+  // Those of them that were added at run time.
+  [[nodiscard]] std::vector<std::string> added() const;
   // Adds a folder, and writes the list before returning. True if it is new.
   [[nodiscard]] Result<bool> remember(const std::string& path);
   // Removes a folder unless --drive names it, and writes the list before returning.

@@ -24,11 +24,11 @@ constexpr std::string_view kIgnoreHeading =
 // clang-format off
 constexpr auto kServersNames = std::to_array<std::string_view>({
     ".gitignore", "attached", "azure-token-key.pem", "clock", "compare", "control.sock", "drive",
-    "drive[1-3]", "drives", "google-accounts", "image-job-*.log", "image-tasks.json", "init.done",
-    "init.sock", "instances.json*", "keys", "keys.lock", "nbd.sock", "reset.begun",
-    "self-signed.crt", "self-signed.key", "server.id", "server.lock", "server.pid", "snapshot-gc",
-    "snapshot-uploads", "testing", "ublk.json", "vhost-user.json", "volumes", "volumes.known",
-    "workers"});
+    "drive[1-3]", "drives", "drives.used", "google-accounts", "image-job-*.log",
+    "image-tasks.json", "init.done", "init.sock", "instances.json*", "keys", "keys.lock",
+    "nbd.sock", "reset.begun", "self-signed.crt", "self-signed.key", "server.id", "server.lock",
+    "server.pid", "snapshot-gc", "snapshot-uploads", "testing", "ublk.json", "vhost-user.json",
+    "volumes", "volumes.known", "workers"});
 // clang-format on
 
 // The pattern that matches a path inside the folder and no other; empty for one outside.

@@ -18,6 +18,7 @@
 #include "strata/serve/ready_lines.h"
 #include "strata/serve/start_steps.h"
 #include "strata/serve/stored_conflicts.h"
+#include "strata/serve/used_drives.h"
 
 namespace strata::app {
 namespace {
@@ -47,10 +48,12 @@ Status Server::open_storage() {
     return blame_option(chosen.error());
   }
   TRY(runtime_.open_data_folder());
+  TRY(check_drives_are_mounted(runtime_));
   health_.check_for_lost_folders();
   TRY(runtime_.start_threads());
   const bool all_new = testing_.is_all_new();
   TRY(services_.open_objects());
+  note_used_drives(runtime_);
   TRY(testing_.settle(services_.objects->objects(), all_new));
   TRY(services_.open_volumes());
   health_.check_filesystems();
@@ -101,11 +104,9 @@ void Server::stop(Deadline deadline) {
   runtime_.draining.store(true, std::memory_order_release);
   reset_->wait();
   services_.blocks->snapshots().stop_retries();
-  if (const Status stopped =
-          services_.scheduler->stop(deadline.earlier(Deadline::after(kSchedulerStop)));
-      !stopped.ok()) {
-    log::warning("workers.stop", {{"error", stopped.error().to_string()}});
-  }
+  const Status workers =
+      services_.scheduler->stop(deadline.earlier(Deadline::after(kSchedulerStop)));
+  if (!workers.ok()) log::warning("workers.stop", {{"error", workers.error().to_string()}});
   services_.disk_apis->stop();
   services_.objects->events().feed.close();
   endpoints_->stop_apis(deadline);
@@ -113,6 +114,9 @@ void Server::stop(Deadline deadline) {
   dispatcher_->stop();
   services_.queues->stop();
   services_.blocks->stop(deadline);
+  store::local::ReplicaSet* const drives = services_.objects->drives();
+  // A worker that hangs may be changing the members.
+  if (drives != nullptr && !options_.temporary && workers.ok()) drives->note_stop();
   // Last, so that health and status respond while the others drain.
   endpoints_->stop_admin(deadline);
 }
