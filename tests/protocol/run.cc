@@ -1,0 +1,231 @@
+// The steps of an event, the events that no server takes part in, and the promises that are
+// checked.
+#include "tests/protocol/run.h"
+
+#include <bit>
+#include <utility>
+
+#include "objstore/store/local/protocol/sequence.h"
+
+namespace strata::protocol_model {
+
+using namespace store::local;
+
+uint64_t sequence_of(Position position) {
+  return epoch_start(position >> 8) + (position & 0xff);
+}
+
+World Run::create(const Shape& shape, IdentityPool& pool, Budget budget) {
+  drive::Identity identity;
+  identity.replicas = shape.replicas;
+  for (int disk = 0; disk < shape.drives; ++disk) {
+    identity.members.push_back({slot_id(disk), drive_id(disk), 1});
+  }
+  World world;
+  world.budget = budget;
+  world.server = {.record = pool.add(identity),
+                  .in_service = disks_of(identity.members),
+                  .last = epoch_position(1) + 1,
+                  .has_epoch = 1};
+  for (int disk = 0; disk < shape.drives; ++disk) {
+    identity.drive = drive_id(disk);
+    world.disks[disk] = {.identity = pool.add(identity), .position = world.server.last};
+  }
+  return world;
+}
+
+void Run::violate(const std::string& promise) {
+  if (violation_.empty()) violation_ = promise;
+}
+
+// Comes before each write to a disk, and says whether that has an effect.
+bool Run::step(int disk, bool at_identity) {
+  if (!has(world_.server.in_service, disk)) return false;
+  if (keeps_cuts_) cuts_.push_back({world_, steps_, identities_written_, at_identity});
+  const bool fails = event_.fault == Fault::kFails || event_.fault == Fault::kFailsAfter;
+  if (steps_++ != event_.fault_step || !fails) return true;
+  world_.server.in_service &= ~bit(disk);
+  return event_.fault == Fault::kFailsAfter;
+}
+
+bool Run::is_left_out(const drive::Identity& now, const drive::Identity& next) const {
+  const drive::History& history = next.history;
+  const bool same_generation = now.history.generation == history.generation;
+  switch (shape_.without) {
+    case Without::kPromise:
+      return same_generation && history.promised > history.generation.number;
+    case Without::kConfirmation:
+      return same_generation && history.confirmed != now.history.confirmed;
+    case Without::kWithdrawal:
+      return history.generation.number < now.history.generation.number;
+    default:
+      return false;
+  }
+}
+
+bool Run::store_identity(int disk, const drive::Identity& identity) {
+  if (is_left_out(pool_[world_.disks[disk].identity], identity)) return true;
+  if (step(disk, true)) {
+    world_.disks[disk].identity = pool_.add(identity);
+    if (shape_.without == Without::kSeparateRounds) {
+      drive::Identity confirmed = identity;
+      confirmed.history.confirmed = identity.history.generation;
+      world_.disks[disk].identity = pool_.add(confirmed);
+    }
+    ++identities_written_;
+  }
+  return has(world_.server.in_service, disk);
+}
+
+drive::Identity Run::read_identity(int disk) const {
+  drive::Identity identity = pool_[world_.disks[disk].identity];
+  if (shape_.without == Without::kAttendance) identity.history.attended.clear();
+  return identity;
+}
+
+std::vector<drive::Identity> Run::identities(Mask disks) const {
+  std::vector<drive::Identity> all;
+  all.reserve(kDisksMax);
+  for_disks(disks, [&](int disk) { all.push_back(read_identity(disk)); });
+  return all;
+}
+
+Decision Run::begin_generation(Proposal& proposal, Position last) {
+  const Mask in_service = world_.server.in_service;
+  // In the order of the lists, as the program writes them.
+  std::vector<int> disks;
+  std::vector<drive::Identity> drives;
+  const drive::Identity& before = world_.server.record != 0 ? record() : proposal.record;
+  Mask left = in_service;
+  for (const auto* list : {&before.members, &before.next, &std::as_const(proposal.record.next)}) {
+    for (const drive::MemberRecord& member : *list) {
+      const int disk = disk_of(member.drive);
+      if (member.is_lost() || !has(left, disk)) continue;
+      left &= ~bit(disk);
+      disks.push_back(disk);
+      drives.push_back(read_identity(disk));
+    }
+  }
+  ++world_.generations;
+  const drive::Generation generation{
+      next_generation(drives, sequence_of(last)),
+      shape_.without == Without::kRandomIds ? uint64_t{1} : world_.generations};
+  const Mask absent = disks_of(proposal.record.members) & ~in_service;
+  if (shape_.without == Without::kTrueMajority &&
+      2 * std::popcount(absent) == static_cast<int>(proposal.record.members.size())) {
+    drives.push_back(proposal.record);  // one more that agrees to everything
+    drives.back().drive = drive_id(std::countr_zero(absent));
+  }
+  const Decision decision = store::local::begin_generation(
+      proposal, generation, std::move(drives), [&](size_t number, const drive::Identity& identity) {
+        return number >= disks.size() || store_identity(disks[number], identity);
+      });
+  if (decision == Decision::kValid) return decision;
+  // Only a drive that failed may be left with the lists of a proposal that is not valid.
+  for_disks(decision == Decision::kRefused ? in_service : world_.server.in_service, [&](int disk) {
+    if (pool_[world_.disks[disk].identity].history.generation != generation) return;
+    violate("a refused change is stored on " + letters(bit(disk)));
+  });
+  return decision;
+}
+
+void Run::set_mark(int disk, Mark mark) {
+  if (world_.disks[disk].mark != mark && step(disk)) world_.disks[disk].mark = mark;
+}
+
+void Run::write_marker(Mask disks, Position position) {
+  for_disks(disks, [&](int disk) {
+    if (step(disk)) world_.disks[disk].position = position;
+  });
+}
+
+Mask Run::holders_in(const std::vector<drive::MemberRecord>& list, int write) const {
+  return holders(list, shape_.replicas, write, shape_.drives);
+}
+
+// The writes that belong on the disk.
+Mask Run::writes_of(int disk, const std::vector<drive::MemberRecord>& list) const {
+  Mask writes = 0;
+  for (int write = 0; write < kWritesMax; ++write) {
+    if (has(holders_in(list, write), disk)) writes |= bit(write);
+  }
+  return writes;
+}
+
+// The program may remove an acknowledged write only from a drive on which it no longer belongs,
+// and only if another has it.
+void Run::set_writes(int disk, Mask writes, const std::vector<drive::MemberRecord>& list) {
+  const Mask removed = world_.disks[disk].writes & ~writes & world_.acknowledged;
+  world_.disks[disk].writes = writes;
+  Mask kept = 0;
+  for (const Disk& other : world_.disks) kept |= other.writes;
+  if ((removed & (writes_of(disk, list) | ~kept)) != 0) {
+    violate("an acknowledged write is erased from " + letters(bit(disk)));
+  }
+}
+
+Mask Run::serving() const {
+  return world_.server.in_service & ~world_.server.joining & disks_of(record().members);
+}
+
+// Every drive that serves has the acknowledged writes that belong on it. Where it may be stale,
+// that holds for those which it could know of: the ones on the members that the server was given.
+void Run::check_reads(Mask given) {
+  Mask known = world_.may_be_stale != 0 ? 0 : world_.acknowledged;
+  for_disks(given & disks_of(record().members), [&](int disk) {
+    known |= world_.disks[disk].writes & writes_of(disk, record().members) & world_.acknowledged;
+  });
+  for_disks(serving(), [&](int disk) {
+    if ((known & writes_of(disk, record().members) & ~world_.disks[disk].writes) == 0) return;
+    violate(letters(bit(disk)) + " serves without an acknowledged write");
+  });
+}
+
+bool Run::dispatch() {
+  const int disk = std::countr_zero(event_.disks);
+  switch (event_.action) {
+    case Action::kStart:
+      return start();
+    case Action::kStop:
+      stop();
+      return true;
+    case Action::kKill:
+      world_.server = {};
+      return true;
+    case Action::kWrite:
+      return write(disk);
+    case Action::kOutage:
+      world_.server.in_service &= ~event_.disks;
+      return true;
+    case Action::kReturn:
+      return bring_back(disk);
+    case Action::kResync:
+      return resync();
+    case Action::kLoseIndex:
+      world_.disks[disk] = {.identity = world_.disks[disk].identity, .mark = Mark::kIndexLost};
+      return true;
+    case Action::kBackup:
+      world_.backup = world_.disks;
+      world_.has_backup = 1;
+      world_.stops_next = world_.server.record != 0 ? 1 : 0;
+      return true;
+    case Action::kRestore:  // the folders that were there are kept, and can be put back in turn
+      for_disks(event_.disks, [&](int one) { std::swap(world_.disks[one], world_.backup[one]); });
+      world_.may_refuse |= world_.may_be_stale;
+      world_.may_be_stale = 1;
+      world_.restored |= event_.disks;
+      return true;
+    default:
+      return command(disk);
+  }
+}
+
+bool Run::carry_out() {
+  const bool done = dispatch();
+  if (world_.server.record != 0) {
+    check_reads(event_.action == Action::kStart ? event_.disks : world_.server.in_service);
+  }
+  return done;
+}
+
+}  // namespace strata::protocol_model

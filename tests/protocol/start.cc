@@ -1,0 +1,227 @@
+// A start, in the order of membership.cc, rebuild.cc and recovery.cc.
+#include <algorithm>
+#include <bit>
+
+#include "tests/protocol/run.h"
+
+namespace strata::protocol_model {
+
+using namespace store::local;
+
+struct Run::Start {
+  Proposal proposal;
+  Mask older = 0;
+  Mask closed = 0;         // given, but not opened
+  std::vector<int> disks;  // by member; a lost one has that of its slot
+  std::vector<LogState> logs;
+  uint64_t epoch = 0;
+
+  [[nodiscard]] const std::vector<drive::MemberRecord>& members() const {
+    return proposal.record.members;
+  }
+};
+
+// Finds the valid lists, and opens the drives that they name.
+bool Run::examine(Start& start) {
+  const std::vector<drive::Identity> given = identities(event_.disks);
+  const Lineage lineage = trace_history(given);
+  if (std::ranges::count(lineage.kinship, Kinship::kOtherHistory) > 0) return false;
+  start.proposal = keep_members(given[lineage.newest]);
+  if (shape_.without == Without::kNewMajority) start.proposal.undone.clear();
+  Server& server = world_.server;
+  size_t number = 0;
+  for_disks(event_.disks, [&](int disk) {
+    const Kinship kinship = lineage.kinship[number++];
+    if (!start.proposal.record.has_member(drive_id(disk)) || kinship == Kinship::kGivenUp) return;
+    if (kinship == Kinship::kOlderCopy) start.older |= bit(disk);
+    const bool closed = world_.disks[disk].mark == Mark::kIndexLost ||
+                        (kinship == Kinship::kOlderCopy && shape_.replicas == 1);
+    (closed ? start.closed : server.in_service) |= bit(disk);
+  });
+  for (const drive::MemberRecord& member : start.members()) {
+    start.disks.push_back(disk_of(member.drive));
+  }
+  return true;
+}
+
+void Run::rebuild_indexes(Start& start) {
+  Server& server = world_.server;
+  const Mask members = disks_of(start.members());
+  size_t sound = 0;
+  for_disks(server.in_service & members & ~start.older, [&](int disk) {
+    if (world_.disks[disk].mark == Mark::kNone) ++sound;
+  });
+  if (!is_read_quorum(sound, start.members().size() - sound, shape_.replicas)) return;
+  for_disks(start.closed & members, [&](int disk) {
+    start.closed &= ~bit(disk);
+    server.in_service |= bit(disk);
+    set_mark(disk, Mark::kNone);
+    set_mark(disk, Mark::kFilling);
+  });
+}
+
+void Run::survey(Start& start) {
+  start.logs.assign(start.disks.size(), {});
+  for (size_t i = 0; i < start.disks.size(); ++i) {
+    if (start.members()[i].is_lost() || !has(world_.server.in_service, start.disks[i])) continue;
+    const Disk& disk = world_.disks[start.disks[i]];
+    const bool marked = disk.mark != Mark::kNone;
+    const bool older = has(start.older, start.disks[i]);
+    const bool needed = disk.mark == Mark::kFillingAtStart && shape_.replicas < start.disks.size();
+    start.logs[i] = {.filling = marked || older,
+                     .excused = marked && disk.position > 0 && !needed,
+                     .doubtful = older,
+                     .position = sequence_of(disk.position),
+                     .agreed = sequence_of(disk.position)};
+  }
+  if (shape_.without != Without::kEmptyLogCheck) distrust_empty_logs(start.logs, shape_.replicas);
+}
+
+// Also brings the reports up to date.
+bool Run::knows_everything(Start& start) const {
+  for (size_t i = 0; i < start.logs.size(); ++i) {
+    start.logs[i].lost = start.members()[i].is_lost();
+    start.logs[i].usable = !start.logs[i].lost && has(world_.server.in_service, start.disks[i]);
+  }
+  if (shape_.without == Without::kReadQuorum) return true;
+  return store::local::knows_everything(start.logs, shape_.replicas);
+}
+
+StartMode Run::settle_members(Start& start) {
+  Server& server = world_.server;
+  Mask complete = 0;
+  for (size_t i = 0; i < start.logs.size(); ++i) {
+    if (start.logs[i].is_complete()) complete |= bit(start.disks[i]);
+  }
+  give_up_replaced_twin(start.proposal, ids_of(complete), ids_of(server.in_service));
+  if (start.proposal.commanded) {
+    world_.may_be_stale = 1;
+    if (world_.given_up++ > 0) world_.may_refuse = 1;
+  }
+  if (shape_.without != Without::kOlderCopyMark) {
+    for_disks(start.older & disks_of(start.members()),
+              [&](int disk) { set_mark(disk, Mark::kFilling); });
+  }
+  // An older copy that none of the others exposes begins a second history.
+  const bool some_absent = (disks_of(start.members()) & ~server.in_service) != 0;
+  if ((world_.restored & server.in_service & ~start.older) != 0 && some_absent) {
+    world_.may_refuse = 1;
+  }
+  Position last = 0;
+  for_disks(server.in_service,
+            [&](int disk) { last = std::max(last, world_.disks[disk].position); });
+  const Decision decision = begin_generation(start.proposal, last);
+  start.epoch = decision == Decision::kValid
+                    ? start.proposal.record.history.generation.number
+                    : next_generation(identities(server.in_service), sequence_of(last));
+  if (decision == Decision::kValid) world_.restored &= ~server.in_service;
+  return start_mode(start.proposal, decision);
+}
+
+void Run::unite(Start& start) {
+  const Mask disks = world_.server.in_service & disks_of(start.members());
+  Mask writes = 0;
+  Position furthest = 0;
+  for_disks(disks, [&](int disk) {
+    writes |= world_.disks[disk].writes;
+    furthest = std::max(furthest, world_.disks[disk].position);
+  });
+  for_disks(disks, [&](int disk) {
+    if (step(disk)) world_.disks[disk].writes |= writes & writes_of(disk, start.members());
+  });
+  for_disks(disks, [&](int disk) {
+    if (!step(disk)) return;
+    world_.disks[disk].position = furthest;
+    world_.disks[disk].mark = Mark::kNone;
+  });
+  start.older = 0;
+  survey(start);
+}
+
+// Makes the disk agree with the authorities in one batch, which also takes its mark off.
+void Run::catch_up(const Start& start, int disk, Position at_least) {
+  Mask writes = world_.disks[disk].writes;
+  Position position = std::max(world_.disks[disk].position, at_least);
+  for (int write = 0; write < kWritesMax; ++write) {
+    const Mask holding = holders_in(start.members(), write);
+    if (!has(holding, disk)) continue;
+    std::vector<size_t> members;
+    for (size_t i = 0; i < start.disks.size(); ++i) {
+      if (!start.logs[i].lost && has(holding, start.disks[i])) members.push_back(i);
+    }
+    Mask sources = 0;
+    for (const size_t i : authorities_among(start.logs, members)) sources |= bit(start.disks[i]);
+    if (sources == 0 || has(sources, disk)) continue;
+    writes &= ~bit(write);
+    for_disks(sources, [&](int source) { writes |= world_.disks[source].writes & bit(write); });
+    if (has(writes, write)) position = std::max(position, world_.sequences[write]);
+  }
+  if (writes == world_.disks[disk].writes && at_least == 0) return;
+  if (!step(disk)) return;
+  set_writes(disk, writes, start.members());
+  world_.disks[disk].position = position;
+  world_.disks[disk].mark = Mark::kNone;
+}
+
+void Run::bring_up(Start& start) {
+  Position furthest = 0;
+  for (size_t i = 0; i < start.logs.size(); ++i) {
+    if (!start.logs[i].is_complete()) continue;
+    furthest = std::max(furthest, world_.disks[start.disks[i]].position);
+  }
+  for (size_t i = 0; i < start.logs.size() && shape_.replicas > 1; ++i) {
+    if (!knows_everything(start)) return;
+    if (!start.logs[i].is_complete() || start.logs[i].position == sequence_of(furthest)) continue;
+    const int disk = start.disks[i];
+    if (event_.fault != Fault::kLogsAreShort) {
+      catch_up(start, disk, 0);
+    } else if (can_do_without(start.logs, shape_.replicas, i)) {
+      start.logs[i].filling = true;
+      set_mark(disk, Mark::kFilling);
+    } else {
+      set_mark(disk, Mark::kFillingAtStart);
+      catch_up(start, disk, furthest);
+    }
+  }
+}
+
+bool Run::start() {
+  Server& server = world_.server;
+  const auto refuse = [&server] {
+    server = {};
+    return false;
+  };
+  Start start;
+  if (!examine(start)) return refuse();
+  rebuild_indexes(start);
+  survey(start);
+  const bool knows = knows_everything(start);
+  const bool unites = needs_union(start.logs, shape_.replicas);
+  if (!knows && !unites) return refuse();
+  const StartMode mode = settle_members(start);
+  if (mode == StartMode::kRefused) return refuse();
+  (void)knows_everything(start);
+  if (unites && needs_union(start.logs, shape_.replicas)) unite(start);
+  if (!knows_everything(start)) return refuse();
+  bring_up(start);
+  if (!knows_everything(start)) return refuse();
+  const Mask members = disks_of(start.members());
+  server.joining = server.in_service & ~members;
+  for (size_t i = 0; i < start.logs.size(); ++i) {
+    if (start.logs[i].usable && start.logs[i].filling) server.joining |= bit(start.disks[i]);
+  }
+  for_disks(server.joining, [&](int disk) { set_mark(disk, Mark::kFilling); });
+  server.last = epoch_position(start.epoch);
+  for (int marker = 0; mode == StartMode::kWrites && marker < (shape_.replicas > 1 ? 2 : 1);
+       ++marker) {
+    server.last = static_cast<Position>(epoch_position(start.epoch) + marker);
+    write_marker(members, server.last);
+    if (!knows_everything(start)) return refuse();
+  }
+  start.proposal.record.drive = {};
+  server.record = pool_.add(start.proposal.record);
+  server.has_epoch = mode == StartMode::kWrites ? 1 : 0;
+  return true;
+}
+
+}  // namespace strata::protocol_model
