@@ -114,7 +114,7 @@ usage: ./dev test [--asan | --tsan] [--full | --all] [--new-seeds] [--label LABE
   --ceph starts Ceph clusters on loopback, several servers on each, and kills both; and runs the client tests
   against two servers behind haproxy; about half an hour
   --released-pools builds each released commit that ran on Ceph, has it fill a pool, and uses that pool with today's
-  program; about a quarter of an hour the first time
+  program; about 25 minutes the first time
   --guests starts virtual machines that use volumes over ublk, vhost-user and the kernel's NBD client; about
   ten minutes
   --released runs the client tests of each released commit, unedited, against today's program; it needs the
@@ -191,7 +191,7 @@ if [ "$released_pools" -gt 0 ]; then
   PYTHONPATH=tests/clients exec build/venv/bin/python3 tests/ceph/released_pools.py
 fi
 if [ ${#released[@]} -gt 0 ]; then
-  build_preset "$preset" strata
+  build_preset "$preset" strata key_load
   tools/build_fio.sh
   PATH=$PWD/build/sdk/bin:$PATH:/usr/sbin:/sbin exec build/venv/bin/python3 "${released[@]}"
 fi

@@ -183,6 +183,16 @@ def fill(server, webhook, end, has_queues):
     return written
 
 
+def pack(server, written, name):
+    (server.folder / "written.json").write_text(json.dumps(written))
+    # Holes in the place of zeros keep the unpacking quick.
+    subprocess.run(["find", server.data, "-type", "f", "-size", "+1M", "-exec", "fallocate", "--dig-holes", "{}", ";"],
+                   check=True)
+    subprocess.run(["tar", "-C", server.folder, "--sparse", "--sort=name", "--owner=0", "--group=0", "--numeric-owner",
+                    "--exclude=reserve", "--exclude=*.sock", "--use-compress-program=xz -9", "-cf",
+                    ARCHIVES / f"{name}.tar.xz", "data", "written.json"], check=True)
+
+
 def make(commit, end):
     with tempfile.TemporaryDirectory(prefix="strata-") as folder, Receiver(status=503) as webhook:
         server = StrataServer(folder=folder)
@@ -190,13 +200,7 @@ def make(commit, end):
             written = fill(server, webhook.url, end, commit not in WITHOUT_QUEUES)
         finally:
             server.stop()
-        (server.folder / "written.json").write_text(json.dumps(written))
-        # Holes in the place of zeros keep the unpacking quick.
-        subprocess.run(["find", server.data, "-type", "f", "-size", "+1M", "-exec", "fallocate", "--dig-holes", "{}",
-                        ";"], check=True)
-        subprocess.run(["tar", "-C", folder, "--sparse", "--sort=name", "--owner=0", "--group=0", "--numeric-owner",
-                        "--exclude=reserve", "--exclude=*.sock", "--use-compress-program=xz -9", "-cf",
-                        ARCHIVES / f"{commit}-{end}.tar.xz", "data", "written.json"], check=True)
+        pack(server, written, f"{commit}-{end}")
 
 
 if __name__ == "__main__":

@@ -19,7 +19,7 @@ from report import Result, tests_in  # noqa: E402
 
 LIST = HERE / "releases.toml"
 # What the old tests look for below build/, and today's scripts have built or fetched.
-SHARED = ("fio", "sdk", "coldsnap", "nginx")
+SHARED = ("fio", "sdk", "coldsnap", "nginx", "aiobotocore", "moto")
 DEBIANS_PYTHON = re.compile(r".*_old_boto3|csi|csi_.*")  # as in tests/clients/CMakeLists.txt
 FILE_SECONDS = 1300
 SKIPPED = 77
