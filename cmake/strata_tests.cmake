@@ -34,6 +34,7 @@ endfunction()
 # The tests of every *_test.cc of the current folder; each test is one ctest case.
 #   strata_tests(NAME [BOTH_ENGINES] LABELS label ... DEPS library ...)
 # BOTH_ENGINES: all of them run once more, as one case, without io_uring.
+# The target program_of_tests_unit_io builds the program that holds tests/unit/io, and so for each folder.
 function(strata_tests name)
   cmake_parse_arguments(ARG "BOTH_ENGINES" "" "DEPS;LABELS" ${ARGN})
   get_property(shared GLOBAL PROPERTY program_of_${name})
@@ -53,6 +54,10 @@ function(strata_tests name)
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cc)
   target_sources(${name} PRIVATE ${sources})
   target_link_libraries(${name} PRIVATE ${ARG_DEPS})
+  file(RELATIVE_PATH folder ${CMAKE_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
+  string(REPLACE / _ folder ${folder})
+  add_custom_target(program_of_${folder})
+  add_dependencies(program_of_${folder} ${name})
 endfunction()
 
 strata_shared_program(test_runtime async http ring)

@@ -22,6 +22,7 @@ all=0
 quick=(--leave-out tests/long_tests.toml)
 packages=0
 released_pools=0
+sweeps=0
 # Long tests run when they are asked for: those with a Ceph cluster, and those in machines of their own.
 long=(-LE 'ceph_long|guest')
 while [ $# -gt 0 ]; do
@@ -77,6 +78,7 @@ while [ $# -gt 0 ]; do
     --all) all=1; long=(); export STRATA_TEST_NEW_SEEDS=1 ;;
     --ceph) long=(-L ceph); fuzz_seconds=0 ;;
     --released-pools) released_pools=1 ;;
+    --sweeps) sweeps=1 ;;
     --guests) long=(-L guest) ;;
     --packages) packages=1 ;;
     --sanitizers) exec tools/test_sanitizers.sh "${@:2}" ;;
@@ -89,6 +91,7 @@ usage: ./dev test [--asan | --tsan] [--full | --all] [--new-seeds] [--label LABE
        ./dev test [--asan | --tsan] --kill [N]
        ./dev test [--asan | --tsan] --scarce [SECONDS]
        ./dev test [--asan | --tsan] --power-cuts [STATES]
+       ./dev test [--asan | --tsan] --sweeps [--new-seeds] [--label LABEL] [--only REGEX]
        ./dev test [--asan | --tsan] --ceph
        ./dev test [--asan | --tsan] --released-pools
        ./dev test [--asan | --tsan] --guests
@@ -111,6 +114,8 @@ usage: ./dev test [--asan | --tsan] [--full | --all] [--new-seeds] [--label LABE
   long (ten minutes without a number), and checks that nothing is lost; as root, for it mounts a small disk
   --power-cuts runs PostgreSQL and SQLite under strata crash-test, on ext4, XFS and btrfs: safe settings must pass 200
   crash states (or STATES), unsafe ones must fail within 20; as root, about ten minutes
+  --sweeps runs the tests of faults, damage and power cuts at all places, where other runs take a sample; about an hour
+  and a half on two cores
   --ceph starts Ceph clusters on loopback, several servers on each, and kills both; and runs the client tests
   against two servers behind haproxy; about half an hour
   --released-pools builds each released commit that ran on Ceph, has it fill a pool, and uses that pool with today's
@@ -180,6 +185,12 @@ fi
 if [ "$power_cuts" -gt 0 ]; then
   build_preset "$preset" strata
   exec python3 tests/clients/crash_databases.py "$power_cuts"
+fi
+if [ "$sweeps" -gt 0 ]; then
+  targets=$(/usr/bin/python3 tools/sweeps.py --targets)
+  # shellcheck disable=SC2086  # one word for each target
+  build_preset "$preset" $targets
+  exec /usr/bin/python3 tools/sweeps.py "$folder" "${filter[@]}"
 fi
 ensure_venv
 if [ ${#soak[@]} -gt 0 ]; then

@@ -12,6 +12,7 @@
 #include "tests/support/minimise.h"
 #include "tests/support/object_history.h"
 #include "tests/support/seeds.h"
+#include "tests/support/sweep.h"
 
 namespace strata::tests {
 namespace {
@@ -46,7 +47,8 @@ class EveryCut : public ::testing::Test {
   }
 
   // What is wrong after a cut there, if anything is.
-  std::optional<std::string> cut(const std::vector<Step>& steps, uint64_t after, uint64_t seed) {
+  std::optional<std::string> cut(const std::vector<Step>& steps, uint64_t after, uint64_t seed,
+                                 Sweep& sweep) {
     SeededRandom random(seed + after);
     auto disk = base_.crash_copy(random, {.survival = io::Survival::kEverything});
     ObjectWorld world(three_times(*disk), kDrives);
@@ -56,6 +58,7 @@ class EveryCut : public ::testing::Test {
       if (!world.apply(step).ok()) break;
     }
     world.stop();
+    sweep.count(!disk->powered());
     const io::CrashPlan plans[] = {{.survival = io::Survival::kNothing},
                                    {.survival = io::Survival::kEverything},
                                    {.survival = io::Survival::kRandom, .sector_bytes = 512},
@@ -72,14 +75,14 @@ class EveryCut : public ::testing::Test {
   }
 
   // Cuts in strides; on failure the life is made as short as it can be.
-  void try_cuts(const std::vector<Step>& steps, uint64_t seed, uint64_t stride) {
+  void try_cuts(const std::vector<Step>& steps, uint64_t seed, Sweep& sweep, uint64_t stride) {
     const uint64_t whole = length(steps);
-    for (uint64_t after = seed % stride; after <= whole; after += stride, ++cuts_) {
-      const auto wrong = cut(steps, after, seed);
+    for (uint64_t after = seed % stride; after <= whole; after += stride) {
+      const auto wrong = cut(steps, after, seed, sweep);
       if (!wrong) continue;
       const auto fails = [&](const std::vector<Step>& fewer) {
         for (uint64_t at = 0; at <= length(fewer); at += 2) {
-          if (cut(fewer, at, seed)) return true;
+          if (cut(fewer, at, seed, sweep)) return true;
         }
         return false;
       };
@@ -89,7 +92,6 @@ class EveryCut : public ::testing::Test {
     }
   }
   io::MemoryFileSystem& base() { return base_; }
-  uint64_t cuts_ = 0;
 
  private:
   static std::optional<std::string> look_at(io::MemoryFileSystem& disk, const ObjectBook& book,
@@ -116,20 +118,19 @@ class EveryCut : public ::testing::Test {
 };
 
 TEST_F(EveryCut, of_a_short_life_leaves_what_was_acknowledged_whole) {
-  try_cuts(short_history(), test_seed(), number_from("STRATA_TEST_STRIDE", 9));
-  std::printf("%llu cuts, 4 outcomes each\n", static_cast<unsigned long long>(cuts_));
+  Sweep sweep;
+  try_cuts(short_history(), test_seed(), sweep, sweep.stride(9));
 }
 
 TEST_F(EveryCut, of_long_random_lives_leaves_what_was_acknowledged_whole) {
+  Sweep sweep;
   const uint64_t first = test_seed();
   const uint64_t lives = number_from("STRATA_TEST_LIVES", 2);
   for (uint64_t seed = first; seed < first + lives && !HasFailure(); ++seed) {
     SeededRandom random(seed);
-    try_cuts(random_steps(random, 25, ObjectWorld::kKeys), seed,
-             number_from("STRATA_TEST_STRIDE", 97));
+    try_cuts(random_steps(random, 25, ObjectWorld::kKeys), seed, sweep, sweep.stride(97));
   }
-  std::printf("%llu cuts, 4 outcomes each, from STRATA_TEST_SEED=%llu\n",
-              static_cast<unsigned long long>(cuts_), static_cast<unsigned long long>(first));
+  std::printf("from STRATA_TEST_SEED=%llu\n", static_cast<unsigned long long>(first));
 }
 
 // The index of one drive is made anew from the others, and the power goes meanwhile.
@@ -144,7 +145,8 @@ TEST_F(EveryCut, of_a_rebuild_loses_nothing_and_the_next_start_ends_it) {
   const uint64_t seed = test_seed();
   SCOPED_TRACE("STRATA_TEST_SEED=" + std::to_string(seed));
   SeededRandom random(seed);
-  const uint64_t stride = number_from("STRATA_TEST_STRIDE", 13);
+  Sweep sweep;
+  const uint64_t stride = sweep.stride(13);
   bool whole = false;
   for (uint64_t after = random.below(stride); !whole; after += stride) {
     SCOPED_TRACE("cut after " + std::to_string(after));
@@ -154,6 +156,7 @@ TEST_F(EveryCut, of_a_rebuild_loses_nothing_and_the_next_start_ends_it) {
     static_cast<void>(cut_short.start().ok());
     cut_short.stop();
     whole = disk->powered();
+    sweep.count(!whole);
     disk->crash(random, {.survival = static_cast<io::Survival>(random.below(3))});
     ObjectWorld world(three_times(*disk), kDrives, first.book());
     const Status started = world.start();

@@ -16,6 +16,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 #include "tests/support/seeds.h"
+#include "tests/support/sweep.h"
 
 namespace strata::store::local {
 namespace {
@@ -200,13 +201,15 @@ TEST(StoreCrash, a_first_start_that_is_cut_anywhere_can_be_started_again) {
     whole = disk.mutations();
   }
   // The end, where the drives differ, cut by cut; the rest in strides.
-  for (uint64_t cut = 0; cut <= whole; cut += cut + 20 < whole ? 7 : 1) {
+  tests::Sweep sweep;
+  for (uint64_t cut = 0; cut <= whole; cut += cut + 20 < whole ? sweep.stride(7) : 1) {
     for (const io::Survival survival : {io::Survival::kNothing, io::Survival::kEverything}) {
       io::MemoryFileSystem disk;
       ReplicaFixture fixture(std::vector<io::FileSystem*>(kStoreDrives, &disk), kStoreDrives);
       disk.cut_after(cut);
       static_cast<void>(fixture.start().ok());
       fixture.stop();
+      sweep.count(!disk.powered());
       SeededRandom random(cut);
       disk.crash(random, {.survival = survival});
       const Status again = fixture.start();

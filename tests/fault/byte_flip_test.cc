@@ -13,12 +13,17 @@
 
 #include "common/base/log.h"
 #include "tests/fault/known_store.h"
+#include "tests/support/damage.h"
 #include "tests/support/seeds.h"
+#include "tests/support/sweep.h"
 
 namespace strata::store::local {
 namespace {
 
 using tests::ReplicaFixture;
+
+// The file `reserve` has no content. With its usual size, it would take much of the whole sweep.
+constexpr uint64_t kShortReserveBytes = 64 * kKiB;
 
 void flip(io::FileSystem& disk, const std::string& path, uint64_t at, std::byte mask) {
   auto file = disk.open(path, {.write = true}).value();
@@ -70,7 +75,7 @@ class ByteFlip : public ::testing::Test {
 
   // Calls trial(path, offset, mask) for bytes of every file of drive 0.
   template <typename Trial>
-  void for_bytes(const Disks& base, size_t bytes_a_file, Trial trial) {
+  void for_bytes(const tests::Sweep& sweep, const Disks& base, size_t bytes_a_file, Trial trial) {
     const char* const only = std::getenv("STRATA_TEST_FILE");
     for (const std::string& path : files_below(*base[0], "/d0")) {
       if (only != nullptr && path.find(only) == std::string::npos) continue;
@@ -78,10 +83,10 @@ class ByteFlip : public ::testing::Test {
       const uint64_t size =
           segment ? written_bytes(*base[0], path) : base[0]->info(path).value().size_bytes;
       std::set<uint64_t> offsets;
-      if (exhaustive()) {
+      if (sweep.whole()) {
         // The blocks of a blob are alike, and some files nobody reads: taken in strides.
         const bool dull = path.find("/blobs/") != std::string::npos || is_read_by_nobody(path);
-        const uint64_t stride = dull ? 61 : tests::number_from("STRATA_TEST_STRIDE", 1);
+        const uint64_t stride = dull ? 61 : sweep.stride(1);
         for (uint64_t at = random_.below(stride); at < size; at += stride) offsets.insert(at);
       } else if (size > 0 && !is_read_by_nobody(path)) {
         while (offsets.size() < std::min<uint64_t>(size, bytes_a_file * (segment ? 8 : 1))) {
@@ -107,6 +112,7 @@ class ByteFlip : public ::testing::Test {
 // The damage on drive 0 lies where no start and no reader met it.
 void expect_scrub_mends(const KnownStore& known, const Disks& disks) {
   ReplicaFixture fixture(pointers_to(disks), 3);
+  fixture.reserve_file_bytes = kShortReserveBytes;
   ASSERT_TRUE(fixture.start().ok());
   fixture.stop();
   // At any moment a merge may replace the file, without reading its damaged padding.
@@ -131,11 +137,14 @@ void expect_scrub_mends(const KnownStore& known, const Disks& disks) {
 TEST_F(ByteFlip, on_one_of_three_drives_is_never_served_and_is_repaired_or_reported) {
   KnownStore known(3);
   Disks base;
-  known.fill(base);
-  for_bytes(base, 4, [&](const std::string& path, uint64_t at, std::byte mask) {
+  known.fill(base, kShortReserveBytes);
+  tests::Sweep sweep;
+  for_bytes(sweep, base, 4, [&](const std::string& path, uint64_t at, std::byte mask) {
     Disks disks = copy_of(base);
     flip(*disks[0], path, at, mask);
+    sweep.count(tests::file_differs(*disks[0], *base[0], path));
     ReplicaFixture fixture(pointers_to(disks), 3);
+    fixture.reserve_file_bytes = kShortReserveBytes;
     bool reported = false;
     bool was_out = false;
     for (int round = 0; round < 2; ++round) {
@@ -182,11 +191,14 @@ TEST_F(ByteFlip, on_one_of_three_drives_is_never_served_and_is_repaired_or_repor
 TEST_F(ByteFlip, with_a_single_copy_gives_an_error_and_never_wrong_data) {
   KnownStore known(1);
   Disks base;
-  known.fill(base);
-  for_bytes(base, 12, [&](const std::string& path, uint64_t at, std::byte mask) {
+  known.fill(base, kShortReserveBytes);
+  tests::Sweep sweep;
+  for_bytes(sweep, base, 12, [&](const std::string& path, uint64_t at, std::byte mask) {
     Disks disks = copy_of(base);
     flip(*disks[0], path, at, mask);
+    sweep.count(tests::file_differs(*disks[0], *base[0], path));
     ReplicaFixture fixture(pointers_to(disks), 1);
+    fixture.reserve_file_bytes = kShortReserveBytes;
     const Status started = fixture.start();
     if (!started.ok()) {
       EXPECT_NE(started.error().message.find("d0"), std::string::npos)

@@ -4,7 +4,6 @@
 // ever read, not in that life and not after the next start, with the drive and with another away.
 #include <gtest/gtest.h>
 
-#include <cstdlib>
 #include <deque>
 #include <ostream>
 #include <set>
@@ -14,6 +13,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/object_history.h"
 #include "tests/support/seeds.h"
+#include "tests/support/sweep.h"
 
 namespace strata::tests {
 namespace {
@@ -121,17 +121,25 @@ class EveryFault : public ::testing::TestWithParam<Case> {
 };
 
 TEST_P(EveryFault, at_any_call_is_survived_and_nothing_wrong_is_read) {
-  const char* const exhaustive = std::getenv("STRATA_TEST_EXHAUSTIVE");
+  Sweep sweep;
   const uint64_t seed = tests::test_seed();
-  const uint64_t stride = exhaustive != nullptr ? 1 : 23;
-  uint64_t calls = 0;
-  for (uint64_t call = exhaustive != nullptr ? 0 : seed % stride; !HasFailure(); call += stride) {
+  const auto fires = [&](uint64_t call) {
     SCOPED_TRACE(std::string(GetParam().name) + " at call " + std::to_string(call) +
                  ", STRATA_TEST_SEED=" + std::to_string(seed));
-    if (!run_once(GetParam(), call)) break;
-    ++calls;
+    const bool fired = run_once(GetParam(), call);
+    sweep.count(fired);
+    return fired;
+  };
+  const uint64_t stride = sweep.stride(23);
+  uint64_t call = seed % stride;
+  // A life has fewer calls of some kinds than one stride.
+  while (!fires(call)) {
+    if (call == 0) return;
+    call /= 2;
   }
-  std::printf("%s: %llu calls tried\n", GetParam().name, static_cast<unsigned long long>(calls));
+  do {
+    call += stride;
+  } while (!HasFailure() && fires(call));
 }
 
 FaultRule rule(Operation operation, Effect effect, Code code = Code::kIo) {

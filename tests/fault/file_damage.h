@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "tests/fault/known_store.h"
-#include "tests/support/seeds.h"
+#include "tests/support/sweep.h"
 
 namespace strata::store::local {
 
@@ -41,6 +41,9 @@ class FileDamage {
     }
     write(disk, bad_);
   }
+
+  // After apply(): false if the bytes were like that before.
+  [[nodiscard]] bool changed_the_file() const { return harm_ == Harm::kRemove || bad_ != good_; }
 
   // Only damage that is still there: what the store has removed or written since stays so.
   void undo(io::FileSystem& disk) const {
@@ -82,8 +85,9 @@ class FileDamage {
 
 // The places of one file, by seed. The ends of files are where most of their structure is.
 // several: both ends, the middle and all of it, and not one of these.
-inline std::vector<FileDamage> damages_of(io::FileSystem& disk, const std::string& path, Harm harm,
-                                          bool several, RandomSource& random) {
+inline std::vector<FileDamage> damages_of(const tests::Sweep& sweep, io::FileSystem& disk,
+                                          const std::string& path, Harm harm, bool several,
+                                          RandomSource& random) {
   constexpr uint64_t kPageBytes = 4096;
   constexpr uint64_t kEndBytes = 64;
   if (harm == Harm::kRemove) return {FileDamage(path, harm, 0)};
@@ -94,8 +98,8 @@ inline std::vector<FileDamage> damages_of(io::FileSystem& disk, const std::strin
   while (size > 1 && all[size - 1] == std::byte{0}) --size;
   const uint64_t near = random.below(std::min(size, kEndBytes));
   std::vector<uint64_t> places = {near, size - 1 - near, random.below(size), 0};
-  if (exhaustive()) {
-    const uint64_t stride = tests::number_from("STRATA_TEST_STRIDE", kPageBytes);
+  if (sweep.whole()) {
+    const uint64_t stride = sweep.stride(kPageBytes, kPageBytes);
     for (uint64_t at = random.below(stride); at < size; at += stride) places.push_back(at);
   } else if (!several) {
     places = {places[random.below(places.size())]};

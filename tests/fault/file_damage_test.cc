@@ -48,8 +48,9 @@ class DamageTrial {
     fixture_.workers.orphan_age = Duration::zero();
   }
 
-  void run() {
+  void run(tests::Sweep& sweep) {
     damage_.apply(*disks_[0]);
+    sweep.count(damage_.changed_the_file());
     clean_drive(*disks_[0], "/d0");
     disks_.size() == 1 ? with_one_copy() : with_three_copies();
   }
@@ -136,18 +137,18 @@ class EveryFile : public ::testing::TestWithParam<uint32_t> {
     const char* const only = std::getenv("STRATA_TEST_FILE");
     return only == nullptr || path.find(only) != std::string::npos;
   }
-  void try_all(const UsedStore& used, const std::vector<FileDamage>& damages) {
+  void try_all(tests::Sweep& sweep, const UsedStore& used, const std::vector<FileDamage>& damages) {
     for (const FileDamage& damage : damages) {
       const bool scrubs = random_.below(2) == 0;
       SCOPED_TRACE(fmt::format("{}{}; STRATA_TEST_SEED={}", damage.text(),
                                scrubs ? ", with a scrub" : "", seed_));
-      DamageTrial(used, damage, scrubs).run();
+      DamageTrial(used, damage, scrubs).run(sweep);
       if (failures_so_far() > kFailuresShown) break;
     }
     std::printf("%zu trials; STRATA_TEST_SEED=%llu\n", damages.size(),
                 static_cast<unsigned long long>(seed_));
   }
-  void harm_every_file(Harm harm) {
+  void harm_every_file(tests::Sweep& sweep, Harm harm) {
     const UsedStore used(GetParam(), kLargeRows, seed_);
     io::FileSystem& disk = *used.disks()[0];
     const std::string newest = files_of_drive(disk, ".seg").back();
@@ -156,17 +157,19 @@ class EveryFile : public ::testing::TestWithParam<uint32_t> {
       if (!is_wanted(path)) continue;
       // These two have an end that a crash may tear, which damage must not pass for.
       const bool grows = path == newest || path.find("/MANIFEST-") != std::string::npos;
-      std::ranges::copy(damages_of(disk, path, harm, grows, random_), std::back_inserter(damages));
+      std::ranges::copy(damages_of(sweep, disk, path, harm, grows, random_),
+                        std::back_inserter(damages));
     }
-    try_all(used, damages);
+    try_all(sweep, used, damages);
   }
   // A walk comes to that block from the file before, and must not take it for the end.
-  void flip_first_blocks(const UsedStore& used, const std::vector<std::string>& paths) {
+  void flip_first_blocks(tests::Sweep& sweep, const UsedStore& used,
+                         const std::vector<std::string>& paths) {
     std::vector<FileDamage> damages;
     for (const std::string& path : paths) {
       if (is_wanted(path)) damages.emplace_back(path, Harm::kFlip, random_.below(32));
     }
-    try_all(used, damages);
+    try_all(sweep, used, damages);
   }
 
   const uint64_t seed_ = tests::test_seed();
@@ -190,33 +193,39 @@ TEST_P(EveryFile, is_of_a_drive_with_several_tables_that_was_cleaned_and_has_mor
 }
 
 TEST_P(EveryFile, may_have_a_bit_flipped) {
-  harm_every_file(Harm::kFlip);
+  tests::Sweep sweep;
+  harm_every_file(sweep, Harm::kFlip);
 }
 
 TEST_P(EveryFile, may_be_cut) {
-  harm_every_file(Harm::kCut);
+  tests::Sweep sweep;
+  harm_every_file(sweep, Harm::kCut);
 }
 
 TEST_P(EveryFile, may_be_zeroed) {
-  harm_every_file(Harm::kZero);
+  tests::Sweep sweep;
+  harm_every_file(sweep, Harm::kZero);
 }
 
 TEST_P(EveryFile, may_be_removed) {
-  harm_every_file(Harm::kRemove);
+  tests::Sweep sweep;
+  harm_every_file(sweep, Harm::kRemove);
 }
 
 TEST_P(EveryFile, of_a_table_may_have_a_bad_first_block) {
   const UsedStore used(GetParam(), kLargeRows, seed_);
-  flip_first_blocks(used, files_of_drive(*used.disks()[0], ".sst"));
+  tests::Sweep sweep;
+  flip_first_blocks(sweep, used, files_of_drive(*used.disks()[0], ".sst"));
 }
 
 // The cleaner goes by them. A table file has the name of its table in it.
 TEST_P(EveryFile, of_the_places_of_many_bodies_may_have_a_bad_first_block) {
   const UsedStore used(GetParam(), kManyBodies, seed_);
+  tests::Sweep sweep;
   const std::vector<std::string> paths =
-      tables_with(*used.disks()[0], exhaustive() ? "" : "places");
+      tables_with(*used.disks()[0], sweep.whole() ? "" : "places");
   EXPECT_GE(paths.size(), 2U);
-  flip_first_blocks(used, paths);
+  flip_first_blocks(sweep, used, paths);
 }
 
 INSTANTIATE_TEST_SUITE_P(Copies, EveryFile, ::testing::Values(1U, 3U),

@@ -56,11 +56,6 @@ inline std::vector<std::string> files_below(io::FileSystem& disk, const std::str
   return found;
 }
 
-// Whether every place is tried: STRATA_TEST_EXHAUSTIVE=1.
-inline bool exhaustive() {
-  return std::getenv("STRATA_TEST_EXHAUSTIVE") != nullptr;
-}
-
 // Of the test that runs. More than so many say nothing new.
 inline constexpr int kFailuresShown = 20;
 inline int failures_so_far() {
@@ -99,9 +94,10 @@ class KnownStore {
   // starts, and a scrub that has begun: so that tables, segment and manifest of the index all hold
   // something. Every drive has everything, and the first one is
   // asked first for every key.
-  void fill(Disks& disks) {
+  void fill(Disks& disks, uint64_t reserve_file_bytes = kMiB) {
     for (size_t i = 0; i < drives_; ++i) disks.push_back(std::make_unique<io::MemoryFileSystem>());
     tests::ReplicaFixture fixture(pointers_to(disks), static_cast<uint32_t>(drives_));
+    fixture.reserve_file_bytes = reserve_file_bytes;
     ASSERT_TRUE(fixture.start().ok());
     choose_keys(fixture.store().status());
     for (size_t i = 0; i < 6; ++i) put(fixture, i, "first");

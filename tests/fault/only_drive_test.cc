@@ -6,6 +6,7 @@
 #include "tests/fault/known_store.h"
 #include "tests/support/damage.h"
 #include "tests/support/seeds.h"
+#include "tests/support/sweep.h"
 
 namespace strata::store::local {
 namespace {
@@ -49,16 +50,18 @@ class OnlyDrive : public ::testing::Test {
 };
 
 TEST_F(OnlyDrive, starts_with_one_flipped_bit_and_has_everything_after_the_next_start) {
+  tests::Sweep sweep;
   const auto base = after_a_kill();
   for (auto [path, bytes] : tests::folder_content(*base, kIndex)) {
     while (!bytes.empty() && bytes.back() == std::byte{0}) bytes.pop_back();
     if (bytes.empty()) continue;
-    for (size_t trial = 0; trial < (exhaustive() ? 500 : 6); ++trial) {
+    for (size_t trial = 0; trial < (sweep.whole() ? 500 : 6); ++trial) {
       const uint64_t at = random_.below(bytes.size());
       SCOPED_TRACE(path + " byte " + std::to_string(at) +
                    " STRATA_TEST_SEED=" + std::to_string(seed_));
       const auto disk = copy(*base);
       tests::flip_in_file(*disk, path, at, static_cast<unsigned>(random_.below(8)));
+      sweep.count(tests::file_differs(*disk, *base, path));
       tests::ReplicaFixture fixture({disk.get()}, 1);
       const Status started = fixture.start();
       ASSERT_TRUE(started.ok()) << started.error().to_string();

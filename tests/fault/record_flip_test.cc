@@ -14,6 +14,7 @@
 #include "tests/fault/known_store.h"
 #include "tests/support/index_access.h"
 #include "tests/support/seeds.h"
+#include "tests/support/sweep.h"
 
 namespace strata::store::local {
 namespace {
@@ -66,13 +67,14 @@ class Flipped : public ::testing::Test {
   void SetUp() override { log::start(log::Level::kOff, log::Format::kHuman); }
   void TearDown() override { log::start(log::Level::kWarning, log::Format::kHuman); }
 
-  // Calls trial(record, offset, mask) for bytes of every record of the table on drive 0.
+  // Calls trial(record, offset, mask) for bytes of every record of the table on drive 0. It sets
+  // `found_` if the store met the damage.
   template <typename Trial>
-  void for_bytes(const Disks& base, Table table, Trial trial) {
+  void for_bytes(tests::Sweep& sweep, const Disks& base, Table table, Trial trial) {
     for (const RecordName& record : records_of(*copy_of(base)[0])) {
       if (record.table != table) continue;
       std::set<size_t> places;
-      for (size_t at = 0; exhaustive() && at < record.bytes; ++at) places.insert(at);
+      for (size_t at = 0; sweep.whole() && at < record.bytes; ++at) places.insert(at);
       if (places.empty() && record.bytes > 0) places.insert(random_.below(record.bytes));
       for (const size_t at : places) {
         const auto mask = static_cast<uint8_t>(1u << random_.below(8));
@@ -80,12 +82,13 @@ class Flipped : public ::testing::Test {
                      ::testing::PrintToString(record.key) + " byte " + std::to_string(at) + " of " +
                      std::to_string(record.bytes) + " mask " + std::to_string(mask) +
                      " STRATA_TEST_SEED=" + std::to_string(seed_));
+        found_ = false;
         trial(record, at, mask);
+        sweep.count(found_);
         ++trials_;
         if (failures_so_far() > kFailuresShown) return;
       }
     }
-    EXPECT_GT(trials_, 0u) << "there is no such record";
   }
   static void expect_all_right(const KnownStore& known, ReplicaFixture& fixture) {
     const Findings findings = known.read_everything(fixture);
@@ -102,6 +105,7 @@ class Flipped : public ::testing::Test {
   const uint64_t seed_ = tests::test_seed();
   SeededRandom random_{seed_};
   size_t trials_ = 0;
+  bool found_ = false;
 };
 
 class RecordFlip : public Flipped, public ::testing::WithParamInterface<Table> {
@@ -118,7 +122,8 @@ class RecordFlip : public Flipped, public ::testing::WithParamInterface<Table> {
     expect_all_right(known, fixture);
     const bool by_read = fixture.store().status().corrupt_found > 0;
     const bool by_scrub = scrub_finds_something(fixture);
-    EXPECT_TRUE(by_start || by_read || by_scrub) << "nobody was told";
+    found_ = by_start || by_read || by_scrub;
+    EXPECT_TRUE(found_) << "nobody was told";
     ++(by_start ? tally_.by_start : by_read ? tally_.by_read : tally_.by_scrub);
     fixture.stop();
     // And it is gone: also where the damage kept the drive out of service.
@@ -139,7 +144,8 @@ TEST_P(RecordFlip, is_never_served_is_reported_and_repaired_from_another_drive) 
   KnownStore known(3);
   Disks base;
   known.fill(base);
-  for_bytes(base, GetParam(), [&](const RecordName& record, size_t at, uint8_t mask) {
+  tests::Sweep sweep;
+  for_bytes(sweep, base, GetParam(), [&](const RecordName& record, size_t at, uint8_t mask) {
     try_one(known, base, record, at, mask);
   });
   std::printf(
@@ -175,7 +181,8 @@ TEST_P(FlippedLog, keeps_no_other_drive_from_catching_up) {
   const bool while_serving = GetParam();
   KnownStore known(3);
   const Disks base = one_behind(known);
-  for_bytes(base, Table::kLog, [&](const RecordName& record, size_t at, uint8_t mask) {
+  tests::Sweep sweep;
+  for_bytes(sweep, base, Table::kLog, [&](const RecordName& record, size_t at, uint8_t mask) {
     Disks disks = copy_of(base);
     flip_record(*disks[0], record, at, mask);
     ReplicaFixture fixture(pointers_to(disks), 3);
@@ -196,7 +203,8 @@ TEST_P(FlippedLog, keeps_no_other_drive_from_catching_up) {
     for (const DriveStatus& drive : fixture.store().status().drives) {
       EXPECT_TRUE(drive.in_service) << drive.path << ": " << drive.state;
     }
-    EXPECT_TRUE(scrub_finds_something(fixture)) << "nobody was told";
+    found_ = scrub_finds_something(fixture);
+    EXPECT_TRUE(found_) << "nobody was told";
     fixture.stop();
     expect_alike(disks, 2, 1);
     expect_alike(disks, 0, 1);

@@ -6,6 +6,7 @@
 
 #include "tests/disk/faulty_file_system.h"
 #include "tests/fault/salvage_outcome.h"
+#include "tests/support/sweep.h"
 
 namespace strata::salvage {
 namespace {
@@ -143,14 +144,18 @@ TEST_F(Salvage, ACutOrAFullDiskLeavesAWholeDriveOrNone) {
   const Disk disk = used_drive(model, seed, Ending::kStopped);
   const uint64_t mutations = Outcome(*disk).disk->mutations();
   SeededRandom random(seed);
-  for (uint64_t i = 0; i < 30; ++i) {
+  tests::Sweep sweep;
+  for (uint64_t i = 0; i < (sweep.whole() ? 7 + mutations : 30); ++i) {
     Outcome outcome;
     if (i < 6) {
       outcome.disk->set_capacity((i + 1) * 300 * kKiB);
+    } else if (sweep.whole()) {
+      outcome.disk->cut_after(i - 6);
     } else {
       outcome.disk->cut_after(i < 18 ? random.next_u64() % mutations : mutations + 18 - i);
     }
     outcome.run(*disk);
+    if (i >= 6) sweep.count(!outcome.disk->powered());
     outcome.disk->crash(random);
     outcome.disk->set_capacity(64 * kMiB);
     if (drive::read_identity(*outcome.disk, "/d0").ok()) {

@@ -29,6 +29,13 @@ inline void cut_file(io::FileSystem& disk, const std::string& path, uint64_t byt
   CHECK(disk.open(path, {.write = true}).value()->truncate(bytes).ok());
 }
 
+// Also true if only one of the disks has the file.
+inline bool file_differs(io::FileSystem& one, io::FileSystem& other, const std::string& path) {
+  const Result<ByteVector> a = io::read_file(one, path, kGiB);
+  const Result<ByteVector> b = io::read_file(other, path, kGiB);
+  return a.ok() && b.ok() ? *a != *b : a.ok() != b.ok();
+}
+
 // The paths in the folder whose name contains this, in order.
 inline std::vector<std::string> paths_with(io::FileSystem& disk, const std::string& folder,
                                            std::string_view part) {

@@ -11,6 +11,7 @@
 #include "objstore/store/local/drive/manifest_check.h"
 #include "objstore/store/local/drive/rocksdb_env.h"
 #include "tests/support/format1_index.h"
+#include "tests/support/sweep.h"
 #include "tests/unit/drive/index_fixture.h"
 
 namespace strata::drive {
@@ -20,11 +21,11 @@ class RocksdbFaults : public IndexFixture {
  protected:
   static constexpr size_t kKeys = 2'000;
 
-  void expect_three_rows_or_a_refusal_wherever_the_manifest_ends() {
+  void expect_three_rows_or_a_refusal_wherever_the_manifest_ends(tests::Sweep& sweep) {
     const tests::FolderContent whole = tests::folder_content(disk_, kFolder);
     const std::string manifest = tests::paths_with(disk_, kFolder, kManifestPrefix).at(0);
     size_t refused = 0;
-    for (uint64_t bytes = 0; bytes < whole.at(manifest).size(); bytes += 37) {
+    for (uint64_t bytes = 0; bytes < whole.at(manifest).size(); bytes += sweep.stride(37)) {
       for (const bool zeroed : {false, true}) {
         tests::restore_folder(disk_, kFolder, whole);
         tests::cut_file(disk_, manifest, bytes);
@@ -33,6 +34,7 @@ class RocksdbFaults : public IndexFixture {
           ASSERT_TRUE(disk_.open(manifest, {.write = true}).value()->write_at(bytes, zeros).ok());
         }
         const tests::FolderContent before = tests::folder_content(disk_, kFolder);
+        sweep.count(before != whole);
         if (open().ok()) {
           EXPECT_EQ(count(Table::kRows).value(), 3u) << bytes;
           index_.reset();
@@ -125,7 +127,8 @@ TEST_F(RocksdbFaults, a_manifest_whose_end_is_cut_or_zeroed_costs_no_table) {
     ASSERT_TRUE(index_->remove_segment(index_->segments().value().front(), here).ok());
   }
   stop();
-  expect_three_rows_or_a_refusal_wherever_the_manifest_ends();
+  tests::Sweep sweep;
+  expect_three_rows_or_a_refusal_wherever_the_manifest_ends(sweep);
 }
 
 TEST_F(RocksdbFaults, a_cut_manifest_does_not_lose_what_the_log_of_format_1_held) {
@@ -138,11 +141,12 @@ TEST_F(RocksdbFaults, a_cut_manifest_does_not_lose_what_the_log_of_format_1_held
   ASSERT_TRUE(open().ok());
   index_.reset();
   tests::FolderContent upgraded = tests::folder_content(disk_, kFolder);
-  expect_three_rows_or_a_refusal_wherever_the_manifest_ends();
+  tests::Sweep sweep;
+  expect_three_rows_or_a_refusal_wherever_the_manifest_ends(sweep);
   // As a kill leaves it just before the head is written.
   ASSERT_EQ(upgraded.erase(io::join_path(kFolder, kLogHeadName)), 1u);
   tests::restore_folder(disk_, kFolder, upgraded);
-  expect_three_rows_or_a_refusal_wherever_the_manifest_ends();
+  expect_three_rows_or_a_refusal_wherever_the_manifest_ends(sweep);
 }
 
 TEST_F(RocksdbFaults, the_manifest_that_is_in_use_is_never_removed) {

@@ -8,6 +8,7 @@
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/index_access.h"
 #include "tests/support/replica_fixture.h"
+#include "tests/support/sweep.h"
 
 namespace strata::store::local {
 namespace {
@@ -164,20 +165,26 @@ TEST_F(SalvagedDrives, a_power_cut_during_that_start_loses_nothing) {
   salvage(2, {"k3"});
   SeededRandom random(1);
   const auto salvaged = std::move(disks_);
-  bool lasted = false;
-  for (uint64_t after = 0; !lasted; after += 7) {
-    SCOPED_TRACE(after);
-    ASSERT_LT(after, 1000U);
-    fixture_->stop();
-    disks_.clear();
-    for (const auto& disk : salvaged) {
-      disks_.push_back(disk->crash_copy(random, {.survival = io::Survival::kEverything}));
+  tests::Sweep sweep;
+  const uint64_t stride = sweep.stride(21);
+  for (size_t cut = 0; cut < salvaged.size(); ++cut) {
+    bool lasted = false;
+    for (uint64_t after = 7 * cut % stride; !lasted; after += stride) {
+      SCOPED_TRACE(folder(cut) + " after " + std::to_string(after));
+      ASSERT_LT(after, 1000U);
+      fixture_->stop();
+      disks_.clear();
+      for (const auto& disk : salvaged) {
+        disks_.push_back(disk->crash_copy(random, {.survival = io::Survival::kEverything}));
+      }
+      disks_[cut]->cut_after(after);
+      lasted = start_without({}).ok() && fixture_->store().status().drives_in_service() == 3;
+      fixture_->stop();
+      sweep.count(!disks_[cut]->powered());
+      for (auto& disk : disks_)
+        disk = disk->crash_copy(random, {.survival = io::Survival::kNothing});
+      ASSERT_NO_FATAL_FAILURE(expect_everything({}));
     }
-    disks_[after % 3]->cut_after(after);
-    lasted = start_without({}).ok() && fixture_->store().status().drives_in_service() == 3;
-    fixture_->stop();
-    for (auto& disk : disks_) disk = disk->crash_copy(random, {.survival = io::Survival::kNothing});
-    ASSERT_NO_FATAL_FAILURE(expect_everything({}));
   }
 }
 

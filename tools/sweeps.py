@@ -1,0 +1,82 @@
+"""./dev test --sweeps: finds the sweeps in the sources of the tests, and runs each at all of its places. A sweep is a
+GoogleTest whose body declares a Sweep (tests/support/sweep.h)."""
+
+import argparse
+import os
+import pathlib
+import re
+import sys
+
+from batches import Case, declaration, tests_of
+from report import listed
+
+TOOLS = pathlib.Path(__file__).resolve().parent
+HEADER = "tests/support/sweep.h"
+TEST = re.compile(r"^TEST(?:_F|_P)?\(\s*(\w+),\s*(\w+)\) \{$.*?^\}$", re.MULTILINE | re.DOTALL)
+COMMENT = re.compile(r"//.*")
+# An object of that type, and no reference to one.
+SWEEP = re.compile(r"\bSweep\b(?!&)")
+OWN_STRIDE = re.compile(r'"STRATA_TEST_(EXHAUSTIVE|STRIDE)"')
+# The time limit of a whole sweep, as a multiple of its sample's limit.
+TIMEOUT_FACTOR = 36
+# For the time that a first run says is left.
+USUAL_SECONDS = 200
+# With these, a sweep would leave places out.
+NARROWING = ("STRATA_TEST_STRIDE", "STRATA_TEST_FILE")
+
+
+def find_sweeps(root: pathlib.Path) -> dict[str, pathlib.Path]:
+    """Each one's folder, by Suite.name. Exits if a source samples in a way that would not be found."""
+    sweeps: dict[str, pathlib.Path] = {}
+    for file in sorted([*root.glob("tests/**/*.cc"), *root.glob("tests/**/*.h")]):
+        path = file.relative_to(root)
+        if str(path) == HEADER:
+            continue
+        code = COMMENT.sub("", file.read_text())
+        if SWEEP.search(TEST.sub("", code)) or OWN_STRIDE.search(code):
+            sys.exit(f"{path}: declare a Sweep ({HEADER}) in the body of each test that samples, and ask it for the "
+                     "stride. Otherwise ./dev test --sweeps cannot find the test.")
+        sweeps |= {f"{test[1]}.{test[2]}": path.parent for test in TEST.finditer(code) if SWEEP.search(test[0])}
+    return sweeps
+
+
+def name_in_source(case: Case) -> str:
+    """Suite.name, without the prefix and the parameter of a TEST_P. Empty for a case that is no GoogleTest."""
+    return next((part for test in tests_of(case) for part in test.split("/") if "." in part), "")
+
+
+def with_longer_limit(case: Case) -> Case:
+    return {**case, "properties": [{**one, "value": one["value"] * TIMEOUT_FACTOR} if one["name"] == "TIMEOUT" else one
+                                   for one in case["properties"]]}
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--targets", action="store_true", help="only print the targets that build the sweeps")
+    parser.add_argument("--root", type=pathlib.Path, default=TOOLS.parent, help="the checkout")
+    parser.add_argument("build", type=pathlib.Path, nargs="?", default="build/release", help="build/PRESET")
+    parser.add_argument("selection", nargs=argparse.REMAINDER, help="ctest's options that select among the sweeps")
+    given = parser.parse_args()
+    sweeps = find_sweeps(given.root)
+    if given.targets:
+        print(*sorted({"program_of_" + "_".join(folder.parts) for folder in sweeps.values()}))
+        return
+    cases = [case for case in listed(given.build, []).values() if name_in_source(case) in sweeps]
+    if missing := set(sweeps) - set(map(name_in_source, cases)):
+        sys.exit(f"no program in {given.build} has these sweeps: {', '.join(sorted(missing))}")
+    # A folder of their own, so that ctest does not expect these times of a plain run.
+    folder = given.build / "sweeps"
+    times = folder / "Testing/Temporary/CTestCostData.txt"
+    if not times.exists():
+        times.parent.mkdir(parents=True, exist_ok=True)
+        times.write_text("".join(f"{case['name']} 1 {USUAL_SECONDS}\n" for case in cases))
+    (folder / "CTestTestfile.cmake").write_text("".join(declaration(with_longer_limit(case)) for case in cases))
+    environment = {name: value for name, value in os.environ.items() if name not in NARROWING}
+    # One for each core: more would slow down the longest, which ends last.
+    environment.setdefault("CTEST_PARALLEL_LEVEL", str(len(os.sched_getaffinity(0))))
+    os.execve(sys.executable, [sys.executable, TOOLS / "report.py", folder, *given.selection],
+              environment | {"STRATA_TEST_EXHAUSTIVE": "1"})
+
+
+if __name__ == "__main__":
+    main()
