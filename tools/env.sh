@@ -43,8 +43,15 @@ else
 fi
 # After a first build, the other terminal's server is just starting.
 "$program" health --wait 3s >/dev/null 2>&1 || true
-if ! "$program" env --format "$format" 2>/dev/null; then
-  echo "export AWS_ENDPOINT_URL=http://127.0.0.1:9000"  # else aws would go to AWS; fish knows export too
+if lines=$("$program" env --format "$format" 2>/dev/null); then
+  echo "$lines"
+else
+  # The user's keys stay, since a server that this shell starts takes them for its owner's.
+  for name in "${!AWS_ENDPOINT_URL_@}"; do
+    if [ "$format" = fish ]; then echo "set -e $name;"; else echo "unset $name;"; fi
+  done
+  # Else aws would go to AWS. fish knows export too.
+  echo "export AWS_ENDPOINT_URL=http://127.0.0.1:9000 AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=false"
   echo "No server runs, so the clients have no keys yet. After its start, type: eval \"\$(strata env)\"" >&2
 fi
 [ ! -t 1 ] || echo "# This shell is unchanged. To apply these lines, type: eval \"\$(./dev env)\""

@@ -69,11 +69,23 @@ may_install() {
   [ "$(id -u)" = 0 ] || sudo -n true 2>/dev/null || { command -v sudo >/dev/null && [ -t 0 ]; }
 }
 
+# A new machine often runs apt by itself. apt can wait for dpkg's lock, but not for that of its lists.
+update_package_lists() {
+  local output attempt
+  for attempt in {1..60}; do
+    output=$(as_root env LC_ALL=C apt-get update -q 2>&1) && return 0
+    [[ $output == *"Could not get lock /"* && $attempt -lt 60 ]] || break
+    sleep 2
+  done
+  echo "$output"
+  return 1
+}
+
 # install_packages FILE PACKAGE...: on other systems than Debian 12, those that apt does not know go into the file.
 install_packages() {
   local absent=$1 known=() package
   shift
-  as_root apt-get update -q || return 1
+  update_package_lists || return 1
   for package in "$@"; do
     if grep -qx 'VERSION_CODENAME=bookworm' /etc/os-release || apt-get install -qs "$package" >/dev/null 2>&1; then
       known+=("$package")
@@ -82,7 +94,8 @@ install_packages() {
       mkdir -p "$(dirname "$absent")" && echo "$package" >>"$absent"
     fi
   done
-  as_root env DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends "${known[@]}"
+  as_root env DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends \
+    -o DPkg::Lock::Timeout=600 "${known[@]}"
 }
 
 # ensure_packages GROUP...: installs what is missing of the groups; silent when nothing is.
