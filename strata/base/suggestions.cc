@@ -84,6 +84,7 @@ struct CommandAdvice {
   std::string_view advice;
 };
 
+// Some versions of the aws CLI ignore the variable, and would go to AWS without the option.
 constexpr auto kCommandAdvice = std::to_array<CommandAdvice>({
     {"strata drive", "del delete remove rm",
      "to take a drive out, move its data to the others with `strata drive drain DRIVE`"},
@@ -94,9 +95,11 @@ constexpr auto kCommandAdvice = std::to_array<CommandAdvice>({
     {"strata volume", "clone copy cp",
      "a volume is copied by `strata snapshot create`, then `strata snapshot restore`"},
     {"strata", "cat cp download get object objects put s3 sync upload",
-     "objects are read and written by a client, as in: eval \"$(strata env)\"; aws s3 ls"},
+     "objects are read and written by a client, as in: eval \"$(strata env)\"; "
+     "aws s3 ls --endpoint-url \"${AWS_ENDPOINT_URL:?}\""},
     {"strata", "queue queues sns sqs topic topics",
-     "queues and topics are made by a client, as in: eval \"$(strata env)\"; aws sqs list-queues"},
+     "queues and topics are made by a client, as in: eval \"$(strata env)\"; "
+     "aws sqs list-queues --endpoint-url \"${AWS_ENDPOINT_URL:?}\""},
 });
 
 // Other programs' options for what is an argument here. Case counts: qemu-img's -O is a format.
