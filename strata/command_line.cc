@@ -140,6 +140,19 @@ ExitCode report_parse_end(const CLI::App& program, const CLI::ParseError& end,
   return asked ? ExitCode::kOk : ExitCode::kUsage;
 }
 
+// Parsing sets `chosen`.
+ExitCode parse_and_run(CLI::App& program, const CommandAction& chosen,
+                       const std::vector<std::string>& arguments, CommandLineMode mode) {
+  std::vector<std::string> reversed(arguments.rbegin(), arguments.rend());  // as CLI11 wants them
+  try {
+    program.parse(reversed);
+  } catch (const CLI::ParseError& end) {
+    return report_parse_end(program, end, arguments);
+  }
+  if (!chosen) return ExitCode::kUsage;
+  return mode == CommandLineMode::kRun ? chosen() : ExitCode::kOk;
+}
+
 }  // namespace
 
 ExitCode run_command_line(std::vector<std::string> arguments, CommandLineMode mode) {
@@ -161,14 +174,13 @@ ExitCode run_command_line(std::vector<std::string> arguments, CommandLineMode mo
   program.footer(kProgramFooter);  // only now, or the commands would inherit it
   add_aliases(program);
   insert_common_options(program, std::move(common_options), arguments);
-  std::vector<std::string> reversed(arguments.rbegin(), arguments.rend());  // as CLI11 wants them
-  try {
-    program.parse(reversed);
-  } catch (const CLI::ParseError& end) {
-    return report_parse_end(program, end, arguments);
+  const ExitCode status = parse_and_run(program, chosen, arguments, mode);
+  if (status != ExitCode::kOk && mode == CommandLineMode::kRun) {
+    for (const CLI::App* command : program.get_subcommands()) {
+      if (command->get_name() == "env") hide_logins_after_failed_env(*command);
+    }
   }
-  if (!chosen) return ExitCode::kUsage;
-  return mode == CommandLineMode::kRun ? chosen() : ExitCode::kOk;
+  return status;
 }
 
 }  // namespace strata::app

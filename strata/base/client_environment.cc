@@ -1,18 +1,26 @@
 // Which variables each cloud's clients need, and which would lead them elsewhere.
 #include "strata/base/client_environment.h"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <fnmatch.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <array>
+#include <cerrno>
+#include <cstdio>
+#include <cstdlib>
 #include <filesystem>
 
 #include "common/base/codec/text.h"
 #include "common/base/strings.h"
+#include "common/base/unique_fd.h"
 #include "common/base/user_input.h"
+#include "strata/base/cloud_logins.h"
 #include "strata/base/control_client.h"
+#include "strata/base/terminal.h"
 #include "strata/options/options.h"
 #include "strata/routes/launchers.h"
 
@@ -22,28 +30,19 @@ namespace {
 constexpr const char* kGoogleProject = "test";
 constexpr const char* kAwsCredentialsFile = "aws-credentials";
 
-// With these a client would use another identity or another endpoint.
+constexpr const char* kClosedPortUrl = "http://127.0.0.1:1";
+constexpr const char* kMissingFolder = "/dev/null/no-strata-server";  // nobody can make it
+
+// With these a client would use another endpoint or project.
 // clang-format off
-constexpr auto kConflictingVariables = std::to_array<const char*>({
+constexpr auto kEndpointVariables = std::to_array<const char*>({
     "AWS_ENDPOINT", "AWS_ENDPOINT_URL_*", "AWS_S3_ENDPOINT", "AWS_S3_ENDPOINT_URL",
     "S3_ENDPOINT_URL", "AWS_USE_*_ENDPOINT", "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS",
-    "AWS_PROFILE", "AWS_DEFAULT_PROFILE", "AWS_ACCOUNT_ID", "AWS_ACCESS_KEY*", "AWS_SECRET_KEY",
-    "AWS_SECRET_ACCESS_KEY_FILE", "AWS_SESSION_TOKEN*", "AWS_SECURITY_TOKEN", "AWS_CREDENTIAL_*",
-    "AWS_ROLE_ARN", "AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_CONTAINER_*",
-    "GOOGLE_APPLICATION_CREDENTIALS", "GOOGLE_CREDENTIALS", "GOOGLE_OAUTH_ACCESS_TOKEN",
-    "GCLOUD_PROJECT", "CLOUDSDK_AUTH_*", "STORAGE_EMULATOR_HOST_GRPC",
-    "AZURE_STORAGE_ACCOUNT*", "AZURE_STORAGE_*KEY", "AZURE_STORAGE_SAS_TOKEN",
-    "AZURE_STORAGE_*ENDPOINT", "AZURE_STORAGE_AUTH_MODE", "AZURE_STORAGE_CONNECTION_STRING",
-    "STRATA_SERVER_FILE", "STRATA_CONTROL_URL", "STRATA_NBD_URL",
+    "GCLOUD_PROJECT", "STORAGE_EMULATOR_HOST_GRPC", "AZURE_STORAGE_*ENDPOINT",
 });
 // clang-format on
-
-bool is_conflicting_variable(const std::string& name) {
-  return is_alphanumeric_or(name, "_") &&
-         std::ranges::any_of(kConflictingVariables, [&name](const char* pattern) {
-           return fnmatch(pattern, name.c_str(), 0) == 0;
-         });
-}
+constexpr auto kServerVariables =
+    std::to_array<const char*>({"STRATA_SERVER_FILE", "STRATA_CONTROL_URL", "STRATA_NBD_URL"});
 
 // Programs differ in which spelling they read, so both get the hosts of both.
 void bypass_proxies(const routes::ClientSettings& server, EnvironmentChanges& out) {
@@ -58,15 +57,41 @@ void bypass_proxies(const routes::ClientSettings& server, EnvironmentChanges& ou
   out["no_proxy"] = out["NO_PROXY"] = fmt::format("{}", fmt::join(hosts, ","));
 }
 
+void hide_aws_files_and_role(const std::string& data, EnvironmentChanges& out) {
+  // These hide ~/.aws, and exist only after `aws configure`. Some clients refuse /dev/null.
+  out["AWS_CONFIG_FILE"] = io::join_path(data, "aws-config");
+  out["AWS_SHARED_CREDENTIALS_FILE"] = io::join_path(data, kAwsCredentialsFile);
+  out["AWS_EC2_METADATA_DISABLED"] = "true";
+}
+
+// s3cmd takes its keys from AWS's variables, but its endpoint only from this file.
+Status write_s3cmd_config(const routes::ClientSettings& server, const std::string& path) {
+  const std::string url = server.urls.contains("s3") ? server.urls.at("s3") : kClosedPortUrl;
+  const std::string text = fmt::format(
+      "[default]\nhost_base = {0}\nhost_bucket = {0}\nuse_https = {1}\n"
+      "bucket_location = {2}\n",
+      url.substr(url.find("//") + 2), url.starts_with("https:"), server.region);
+  // Several of us may write it at once, root among them.
+  std::string temporary = path + ".XXXXXX";
+  const UniqueFd file(mkostemp(temporary.data(), O_CLOEXEC));
+  if (!file.valid()) return errno_error(errno, "writing " + path);
+  errno = ENOSPC;  // for a short write
+  if (write(file.get(), text.data(), text.size()) == std::ssize(text) &&
+      fchmod(file.get(), S_IRUSR | S_IWUSR | S_IRGRP | S_IROTH) == 0 &&
+      std::rename(temporary.c_str(), path.c_str()) == 0) {
+    return {};
+  }
+  const int failure = errno;
+  unlink(temporary.c_str());
+  return errno_error(failure, "writing " + path);
+}
+
 void add_aws_variables(const routes::ClientSettings& server, const std::string& data,
                        EnvironmentChanges& out) {
   out["AWS_ACCESS_KEY_ID"] = server.access_key;
   out["AWS_SECRET_ACCESS_KEY"] = server.secret_key;
   out["AWS_REGION"] = out["AWS_DEFAULT_REGION"] = server.region;
-  // These hide ~/.aws, and exist only after `aws configure`. Some clients refuse /dev/null.
-  out["AWS_CONFIG_FILE"] = io::join_path(data, "aws-config");
-  out["AWS_SHARED_CREDENTIALS_FILE"] = io::join_path(data, kAwsCredentialsFile);
-  out["AWS_EC2_METADATA_DISABLED"] = "true";
+  hide_aws_files_and_role(data, out);
   if (!server.urls.contains("s3")) return;
   const std::string& url = server.urls.at("s3");
   out["AWS_ENDPOINT_URL"] = url;
@@ -106,6 +131,39 @@ std::vector<std::string> variable_names() {
   return names;
 }
 
+EnvironmentChanges removal_of(std::span<const char* const> patterns) {
+  EnvironmentChanges out;
+  for (const std::string& name : variable_names()) {
+    const auto matches = [&name](const char* one) { return fnmatch(one, name.c_str(), 0) == 0; };
+    if (is_alphanumeric_or(name, "_") && std::ranges::any_of(patterns, matches)) {
+      out[name] = std::nullopt;
+    }
+  }
+  return out;
+}
+
+void change_environment(const EnvironmentChanges& changes) {
+  for (const auto& [name, value] : changes) {
+    if (value) {
+      setenv(name.c_str(), value->c_str(), 1);
+    } else {
+      unsetenv(name.c_str());
+    }
+  }
+}
+
+EnvironmentChanges environment_without_server() {
+  EnvironmentChanges out = hidden_logins(kMissingFolder);
+  if (out.empty() && environment_variable("AWS_CONFIG_FILE").empty() &&
+      environment_variable("AWS_SHARED_CREDENTIALS_FILE").empty()) {
+    return out;
+  }
+  out.merge(removal_of(kEndpointVariables));
+  hide_aws_files_and_role(kMissingFolder, out);
+  out["AWS_ENDPOINT_URL"] = out["STORAGE_EMULATOR_HOST"] = kClosedPortUrl;
+  return out;
+}
+
 bool has_client_environment() {
   const std::filesystem::path file = environment_variable("AWS_SHARED_CREDENTIALS_FILE");
   return file.filename() == kAwsCredentialsFile && !environment_variable("STRATA_DATA").empty();
@@ -116,9 +174,13 @@ Result<EnvironmentChanges> client_environment(const std::string& data) {
   std::error_code failed;
   const std::string folder = std::filesystem::canonical(data, failed);
   if (failed) return errno_error(failed.value(), data);
-  EnvironmentChanges out;
-  for (const std::string& name : variable_names()) {
-    if (is_conflicting_variable(name)) out[name] = std::nullopt;
+  EnvironmentChanges out = hidden_logins(folder);
+  out.merge(removal_of(kEndpointVariables));
+  out.merge(removal_of(kServerVariables));
+  if (const auto s3cmd = out.find("S3CMD_CONFIG"); s3cmd != out.end()) {
+    // A full disk must not keep the other clients from the server. The login is hidden anyway.
+    const Status written = write_s3cmd_config(server, s3cmd->second.value_or(""));
+    if (!written.ok()) print_error("s3cmd is not led to the server: " + written.error().message);
   }
   bypass_proxies(server, out);
   add_aws_variables(server, folder, out);

@@ -62,4 +62,8 @@ void add_completion_command(CLI::App& program, CommandAction& chosen);
 void add_manual_command(CLI::App& program, CommandAction& chosen);
 void add_version_command(CLI::App& program, CommandAction& chosen);
 
+// `eval "$(strata env)"` does not see our exit status, and the next line would run on the user's
+// own account. This prints lines that hide the user's logins, if there are any, and fail the eval.
+void hide_logins_after_failed_env(const CLI::App& env);
+
 }  // namespace strata::app

@@ -1,10 +1,12 @@
 // strata env: prints the variables that lead clients to the running server.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <unistd.h>
 
 #include <CLI/CLI.hpp>
 #include <memory>
 
+#include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "strata/base/client_environment.h"
 #include "strata/cli/client_command.h"
@@ -27,6 +29,16 @@ std::string fish_assignment(const std::string& name, const std::optional<std::st
   if (!value) return fmt::format("set -e {};\n", name);
   const std::string text = fmt::format("{}", fmt::join(split(*value, '\\'), R"(\\)"));
   return fmt::format("set -gx {} '{}';\n", name, fmt::join(split(text, '\''), R"(\')"));
+}
+
+std::string shell_lines(const EnvironmentChanges& changes, bool for_fish) {
+  const auto assignment = for_fish ? fish_assignment : sh_assignment;
+  std::string text;
+  for (const auto& [name, value] : changes) {
+    // Removals go first, so that they also work where `eval $(strata env)` joins the lines.
+    text.insert(value ? text.size() : 0, assignment(name, value));
+  }
+  return text;
 }
 
 // Without quotes, which GitHub Actions and Docker would take for a part of the value.
@@ -59,17 +71,23 @@ ExitCode show_environment(const EnvArguments& arguments) {
   if (!changes.ok()) return report(changes.error());
   if (arguments.json) return print_variables_as_json(*changes);
   if (arguments.format == "dotenv") return print_dotenv(*changes);
-  const auto assignment = arguments.format == "fish" ? fish_assignment : sh_assignment;
-  std::string text;
-  for (const auto& [name, value] : *changes) {
-    // Removals go first, so that they also work where `eval $(strata env)` joins the lines.
-    text.insert(value ? text.size() : 0, assignment(name, value));
-  }
-  print_exact(text);
+  print_exact(shell_lines(*changes, arguments.format == "fish"));
   return ExitCode::kOk;
 }
 
 }  // namespace
+
+void hide_logins_after_failed_env(const CLI::App& env) {
+  const std::vector<std::string>& formats = env.get_option("--format")->results();
+  const std::string format = formats.empty() ? "sh" : ascii_lower(formats.back());
+  if (env.count("--json") > 0 || format == "dotenv" || isatty(STDOUT_FILENO) == 1) return;
+  const EnvironmentChanges changes = environment_without_server();
+  if (changes.empty()) return;
+  std::string text = shell_lines(changes, format == "fish");
+  text.erase(text.find_last_not_of(";\n") + 1);
+  print_exact(text + "; false\n");
+  print_note("The output hides your cloud logins, so that the next command cannot use them.");
+}
 
 void add_env_command(CLI::App& program, CommandAction& chosen) {
   CLI::App* command =

@@ -57,13 +57,7 @@ class BlockedSignals {
 };
 
 [[noreturn]] void become_command(ForegroundCommand command) {
-  for (const auto& [name, value] : command.environment) {
-    if (value) {
-      setenv(name.c_str(), value->c_str(), 1);
-    } else {
-      unsetenv(name.c_str());
-    }
-  }
+  change_environment(command.environment);
   std::vector<char*> argv;
   argv.reserve(command.words.size() + 1);
   for (std::string& word : command.words) argv.push_back(word.data());

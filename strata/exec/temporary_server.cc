@@ -17,6 +17,7 @@
 #include "common/base/strings.h"
 #include "common/runtime/io/posix_file_system.h"
 #include "strata/base/client_environment.h"
+#include "strata/base/cloud_logins.h"
 #include "strata/base/control_client.h"
 #include "strata/base/terminal.h"
 #include "strata/exec/dependent_process.h"
@@ -49,6 +50,7 @@ void isolate_server_environment(const std::string& keys_file) {
   for (const OptionSpec& option : option_table()) {
     if (option.value_name == "HOST:PORT") unsetenv(option.variable().c_str());
   }
+  change_environment(hidden_logins(io::parent_path(keys_file)));  // for init scripts
   setenv("AWS_SHARED_CREDENTIALS_FILE", keys_file.c_str(), 1);
   setenv("AWS_CONFIG_FILE", keys_file.c_str(), 1);  // for init scripts
 }

@@ -202,13 +202,7 @@ class JobRun {
 
 Status lead_clients_to(const std::string& data) {
   TRY_ASSIGN(const EnvironmentChanges changes, client_environment(data));
-  for (const auto& [name, value] : changes) {
-    if (value) {
-      setenv(name.c_str(), value->c_str(), 1);
-    } else {
-      unsetenv(name.c_str());
-    }
-  }
+  change_environment(changes);
   return {};
 }
 

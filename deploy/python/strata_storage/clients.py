@@ -4,20 +4,20 @@ import base64
 import contextlib
 import importlib
 import os
+import pathlib
 import sys
 import threading
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from strata_storage.logins import without_logins
 from strata_storage.refusals import GOOGLE_NO_BACKGROUND_REQUESTS
 from strata_storage.server import Server
 
 PROJECT = "test"
-# With these a client would use another identity, or another endpoint.
-DISTRACTING = ("AWS_ENDPOINT_URL_", "AWS_PROFILE", "AWS_DEFAULT_PROFILE", "AWS_SESSION_TOKEN", "AWS_SECURITY_TOKEN",
-               "AWS_CREDENTIAL_EXPIRATION", "AWS_ROLE_ARN", "AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_USE_FIPS_ENDPOINT",
-               "AWS_USE_DUALSTACK_ENDPOINT", "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", "GOOGLE_APPLICATION_CREDENTIALS",
-               "AZURE_STORAGE_ACCOUNT", "AZURE_STORAGE_KEY", "AZURE_STORAGE_SAS_TOKEN", "AWS_CONTAINER_")
+# With these a client would use another endpoint.
+DISTRACTING = ("AWS_ENDPOINT_URL_", "AWS_USE_FIPS_ENDPOINT", "AWS_USE_DUALSTACK_ENDPOINT",
+               "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS")
 
 
 def library(module: str, package: str) -> Any:
@@ -78,8 +78,20 @@ def no_proxy_for_loopback(base: Mapping[str, str]) -> dict[str, str]:
     return dict.fromkeys(("no_proxy", "NO_PROXY"), direct if direct == "*" else direct + ",127.0.0.1")
 
 
+def _write_s3cmd_config(server: Server, path: pathlib.Path) -> None:
+    """s3cmd takes its keys from AWS's variables, but its endpoint only from this file."""
+    address = server.endpoint.partition("//")[2]
+    # An earlier call has written it, or the server has ended and its folder is gone.
+    with contextlib.suppress(FileExistsError, FileNotFoundError), open(path, "x") as file:
+        file.write(f"[default]\nhost_base = {address}\nhost_bucket = {address}\nuse_https = false\n"
+                   f"bucket_location = {server.region}\n")
+
+
 def environment_for(server: Server, base: Mapping[str, str], aws_config: str) -> dict[str, str]:
-    variables = {name: value for name, value in base.items() if not name.startswith(DISTRACTING)}
+    variables = without_logins({name: value for name, value in base.items() if not name.startswith(DISTRACTING)},
+                               pathlib.Path(aws_config).parent)
+    if "S3CMD_CONFIG" in variables:
+        _write_s3cmd_config(server, pathlib.Path(variables["S3CMD_CONFIG"]))
     variables.update(no_proxy_for_loopback(base))
     variables.update(
         AWS_ENDPOINT_URL=server.endpoint, AWS_ACCESS_KEY_ID=server.access_key, AWS_SECRET_ACCESS_KEY=server.secret_key,
