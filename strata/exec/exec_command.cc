@@ -5,6 +5,7 @@
 #include "strata/base/commands.h"
 #include "strata/base/control_client.h"
 #include "strata/exec/foreground_command.h"
+#include "strata/exec/own_network.h"
 #include "strata/exec/temporary_server.h"
 
 namespace strata::app {
@@ -17,10 +18,14 @@ constexpr const char* kExecFooter =
     "it succeeded but the server died.\n"
     "Examples:\n"
     "  strata exec -- npm test\n"
+    "  strata exec --isolate -- pytest\n"
     "  strata exec --buckets photos -- go test ./...\n"
     "  strata exec --init fixtures.toml --log-level info -- mvn test";
 
 ExitCode run_with_server(const ServeArguments& arguments, const std::vector<std::string>& words) {
+  if (const Status entered = arguments.isolated ? enter_own_network() : Status(); !entered.ok()) {
+    return report_failure(entered.error());
+  }
   auto server = std::make_unique<TemporaryServer>();
   if (const ExitCode started = server->start(arguments); started != ExitCode::kOk) return started;
   const Result<EnvironmentChanges> environment = client_environment(server->data());
@@ -40,6 +45,7 @@ void add_exec_command(CLI::App& program, CommandAction& chosen) {
       program.add_subcommand("exec", "Run a command with a temporary server of its own");
   command->footer(kExecFooter);
   const auto arguments = std::make_shared<ServeArguments>();
+  command->add_flag("--isolate", arguments->isolated, kIsolateHelp);
   add_serve_options(*command, arguments);
   command->remove_option(command->get_option("--ready-fd"));
   // The arguments stay unparsed: in a list, CLI11 would take a word such as [a,b] apart.

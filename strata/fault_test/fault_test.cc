@@ -13,6 +13,7 @@
 
 #include "common/runtime/harness/worker.h"
 #include "strata/base/terminal.h"
+#include "strata/exec/own_network.h"
 #include "strata/exec/temporary_server.h"
 #include "strata/fault_test/coordinator.h"
 #include "strata/fault_test/job.h"
@@ -39,6 +40,9 @@ class FaultTest {
 
  private:
   ExitCode run_with_servers(const ServeArguments& server) {
+    if (const Status entered = server.isolated ? enter_own_network() : Status(); !entered.ok()) {
+      return finish(entered);
+    }
     const Result<std::unique_ptr<TemporaryFolder>> folder = TemporaryFolder::create("");
     if (!folder.ok()) return finish(folder.error());
     // Not below the jobs, which kill their descendants.
@@ -130,6 +134,11 @@ class FaultTest {
 ExitCode run_fault_test(const FaultTestArguments& arguments, const ServeArguments& server) {
   const Result<FaultTestSettings> settings = parse_fault_test_settings(arguments);
   if (!settings.ok()) return report_usage(settings.error());
+  if (server.isolated && arguments.runner_fd) {
+    return report_usage({Code::kInvalidArgument,
+                         "--isolate cannot move a running pytest (--runner-fd) into its network: "
+                         "use `strata exec --isolate -- pytest`"});
+  }
   // Now, so that a wrong path costs no test, and an old report does not outlive a crash.
   if (!arguments.junit.empty() && !std::ofstream(arguments.junit)) {
     return report_usage(errno_error(errno, "--junit " + arguments.junit));

@@ -8,6 +8,7 @@
 #include "strata/base/commands.h"
 #include "strata/base/short_help.h"
 #include "strata/base/value_checks.h"
+#include "strata/exec/own_network.h"
 #include "strata/fault_test/fault_test.h"
 
 namespace strata::app {
@@ -107,8 +108,9 @@ void add_fault_test_command(CLI::App& program, CommandAction& chosen) {
   command->footer(kFaultTestFooter);
   const auto arguments = std::make_shared<FaultTestArguments>();
   add_fault_test_options(*command, *arguments);
-  const std::vector<CLI::Option*> own = command->get_options();
   const auto server = std::make_shared<ServeArguments>();
+  command->add_flag("--isolate", server->isolated, kIsolateHelp)->group("Commands");
+  const std::vector<CLI::Option*> own = command->get_options();
   add_job_server_options(*command, server);
   // The server's options have their own rules.
   std::string may_be_empty = "--setup --again";

@@ -23,6 +23,7 @@ struct ServeArguments {
   bool of_minio = false;                                      // `strata server`
   bool quiet = false;                                         // no start-up lines
   bool silent = false;          // nor the ready lines of other servers
+  bool isolated = false;        // --isolate: refuse options that need more than loopback
   std::optional<int> ready_fd;  // gets the status once the server is ready
   // An address without a host, such as ":9000", means all interfaces if the user has set
   // credentials, and otherwise loopback.

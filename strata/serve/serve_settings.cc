@@ -12,6 +12,7 @@
 #include "strata/base/client_environment.h"
 #include "strata/base/data_folder.h"
 #include "strata/base/find_server.h"
+#include "strata/serve/isolated_options.h"
 #include "strata/serve/localstack_variables.h"
 #include "strata/serve/program_names.h"
 
@@ -117,6 +118,7 @@ Result<ServeOptions> gather_options(const ServeArguments& arguments, const Minio
   options.webhooks.merge(minio.webhooks().webhooks);
   options.gcs_plain = arguments.gcs_plain;
   if (options.init.empty()) options.init = arguments.init;
+  if (arguments.isolated) TRY(check_isolated_options(options));
   return options;
 }
 
