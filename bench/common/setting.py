@@ -7,6 +7,7 @@ import shutil
 import time
 from collections.abc import Callable
 
+from bench.common.mount_table import remove_folder
 from bench.common.processes import BenchError, others_share
 from bench.common.stats import BUSY_SHARE_MAX, busy_share
 
@@ -81,7 +82,7 @@ def make_scratch(out):
     for old in out.glob(PREFIX + "*"):
         pid = old.name[len(PREFIX):]
         if pid.isdigit() and not pathlib.Path(f"/proc/{pid}").exists():
-            shutil.rmtree(old, ignore_errors=True)
+            remove_folder(old)
     folder = out / f"{PREFIX}{os.getpid()}"
     folder.mkdir()
     return folder

@@ -8,6 +8,7 @@ import time
 from bench.common import machine
 from bench.common.command import catch_interrupts
 from bench.common.documents import read_json
+from bench.common.mount_table import remove_folder
 from bench.common.processes import BenchError
 from bench.common.setting import FREE_RESERVE_BYTES, GIB, make_scratch
 from bench.compare import against, fio, markdown, mounts, page, results, schedule, terminal
@@ -70,7 +71,7 @@ def _run(options, store, progress):
             schedule.Schedule(stage, store, rows, progress.show, started).run()
     finally:
         progress.clear()
-        shutil.rmtree(folder, ignore_errors=True)
+        remove_folder(folder)
     store.note("elapsed", {"seconds": time.monotonic() - started})
     store.finish()
 

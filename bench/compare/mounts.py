@@ -2,11 +2,11 @@
 stage is left."""
 
 import os
-import pathlib
 import shutil
 import subprocess
 import time
 
+from bench.common.mount_table import mounts_in, unmount_lazily
 from bench.common.processes import BenchError, Child
 from bench.compare.model import UNTRIED
 
@@ -66,10 +66,13 @@ def _on_device(stage, folder, size_bytes, filesystem):
     first = stage.device.part(size_bytes)
     loop = run(stage, "losetup", "-f", "--show", "--direct-io=on", "-o", first, "--sizelimit", size_bytes,
                stage.device.path).strip()
-    stage.on_exit(lambda: subprocess.run(["losetup", "-d", loop], timeout=60, check=False))
-    run(stage, f"mkfs.{filesystem}", *(("-q", "-F") if filesystem == "ext4" else ("-q", "-f")), loop)
-    run(stage, "mount", loop, folder)
-    stage.on_exit(_unmount, folder)
+    try:
+        run(stage, f"mkfs.{filesystem}", *(("-q", "-F") if filesystem == "ext4" else ("-q", "-f")), loop)
+        run(stage, "mount", loop, folder)
+        stage.on_exit(unmount_lazily, folder)
+    finally:
+        # A mounted loop device goes with its mount, so a killed comparison does not keep the device in use.
+        subprocess.run(["losetup", "-d", loop], timeout=60, check=False)
     return folder
 
 
@@ -116,7 +119,7 @@ def bucket(stage, name="bucket", owner=None):
             command += ["--allow-other", "--umask", "0077", "--uid", owner[0], "--gid", owner[1]]
     child = Child(command, stage.folder / f"{tool}-{name}.log", environment)
     stage.on_exit(child.stop)
-    stage.on_exit(_unmount, folder)
+    stage.on_exit(unmount_lazily, folder)
     deadline = time.monotonic() + MOUNT_SECONDS
     while not os.path.ismount(folder):
         if not child.running() or time.monotonic() > deadline:
@@ -133,18 +136,14 @@ def _empty(folder):
         shutil.rmtree(made, ignore_errors=True)
 
 
-def _unmount(folder):
-    # Without asking first: once its program has died, a FUSE mount no longer looks like a mount.
-    subprocess.run(["umount", "-l", str(folder)], capture_output=True, timeout=60, check=False)
-
-
 def remove_left_over(out, binary):
     """Undoes what a comparison that was killed left mounted below `out`."""
-    scratch = str(out.absolute()) + "/scratch-"
-    for line in reversed(pathlib.Path("/proc/self/mounts").read_text().splitlines()):
-        folder = line.split()[1]
-        if folder.startswith(scratch) and not os.path.exists(f"/proc/{_owner(folder, scratch)}"):
-            subprocess.run(["umount", "-l", folder], capture_output=True, timeout=60, check=False)
+    out = out.resolve()
+    scratch = str(out) + "/scratch-"
+    for point, _ in mounts_in(out):
+        ours = point.parent.parent == out and point.match("scratch-*/mnt-*")
+        if ours and not os.path.exists(f"/proc/{_owner(str(point), scratch)}"):
+            unmount_lazily(point)
     for state in out.glob("scratch-*/data/attached/*.json"):
         if not os.path.exists(f"/proc/{_owner(str(state.absolute()), scratch)}"):
             subprocess.run([binary, "volume", "detach", state.stem, "--data", state.parents[1]],

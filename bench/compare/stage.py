@@ -78,7 +78,7 @@ class Stage:
         """Both sides: ours, unless others are named."""
         endpoint, device = self.options.s3_endpoint, self.options.block_device
         self._sizes = set()
-        self.device = Device(device, self.span_bytes) if device else None
+        self.device = Device(self, device) if device else None
         if endpoint:
             self.bucket = Bucket.from_environment(endpoint, self.options.bucket)
             self.on_exit(self._remove_objects)

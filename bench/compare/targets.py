@@ -1,9 +1,11 @@
 """What fio is aimed at: a bucket, a volume over NBD, a file or a device, a folder."""
 
 import dataclasses
+import errno
 import http.client
 import os
 import stat
+import subprocess
 import urllib.parse
 
 from bench.common.nbd_wire import REQUEST_BYTES_MAX
@@ -13,6 +15,8 @@ from bench.compare.model import OBJECT, VOLUME, Point
 
 REMOVE_TIMEOUT_SECONDS = 30
 SECTOR_BYTES = 512
+GUARD_SECONDS = 60
+USAGE_STATUS = 2
 
 
 @dataclasses.dataclass
@@ -126,17 +130,32 @@ class Device:
     """A block device that is not ours and whose content is overwritten: the first part is used as it is, the
     rest for filesystems."""
 
-    def __init__(self, path, span_bytes):
+    def __init__(self, stage, path):
         if not stat.S_ISBLK(os.stat(path).st_mode):
             raise BenchError(f"{path} is no block device")
-        with open("/proc/self/mounts", encoding="utf-8") as mounts:
-            if any(line.split()[0].startswith(path) for line in mounts):
-                raise BenchError(f"{path} is mounted: nothing is done to it")
-        with open(path, "rb") as device:
-            self.bytes = device.seek(0, os.SEEK_END)
-        if self.bytes < 2 * span_bytes:
-            raise BenchError(f"{path} is too small: {2 * span_bytes} bytes are used of it")
-        self.path, self.used = path, span_bytes
+        self._ask_guard(stage, path)
+        try:
+            # This claims it as mount does, so that nobody mounts it until the stage is left.
+            claim = os.open(path, os.O_RDONLY | os.O_EXCL)
+        except OSError as error:
+            if error.errno != errno.EBUSY:
+                raise
+            raise BenchError(f"{path} is mounted or otherwise in use: nothing is done to it") from error
+        stage.on_exit(os.close, claim)
+        self.bytes = os.lseek(claim, 0, os.SEEK_END)
+        if self.bytes < 2 * stage.span_bytes:
+            raise BenchError(f"{path} is too small: {2 * stage.span_bytes} bytes are used of it")
+        self.path, self.used = path, stage.span_bytes
+
+    @staticmethod
+    def _ask_guard(stage, path):
+        asked = subprocess.run([stage.binary, "volume", "check-unused", os.path.abspath(path), "--data", stage.folder],
+                               capture_output=True, text=True, errors="replace", env=stage.environment,
+                               timeout=GUARD_SECONDS, check=False)
+        if asked.returncode == USAGE_STATUS:  # --strata names an older version
+            stage.say(f"{stage.binary} cannot check {path} for loop devices and programs that use it")
+        elif asked.returncode != 0:
+            raise BenchError(asked.stderr.strip().removeprefix("strata: ") + ": nothing is done to it")
 
     def raw(self):
         return Disk(self.path)

@@ -93,6 +93,9 @@ Status WorkFolder::make_plain_folder() const {
 
 void WorkFolder::release_mounts() const {
   if (host::is_mounted(mount_point())) {
+    // What is mounted in this private folder is the work of the run's own commands. But after their
+    // `mount --rbind /dev`, an unmount would spread to the host's /dev/pts.
+    (void)::mount(nullptr, mount_point().c_str(), nullptr, MS_REC | MS_SLAVE, nullptr);
     if (!host::run_or_fail({"umount", "-n", mount_point()}, kFilesystemTime).ok()) {
       (void)host::run_command({"umount", "-n", "--lazy", mount_point()});
     }
@@ -103,7 +106,9 @@ void WorkFolder::release_mounts() const {
     (void)host::run_command({"losetup", "--detach", loop});
   }
   // By force, which ends the FUSE connection whoever still holds the file.
-  (void)umount2(disk_file().c_str(), MNT_FORCE | MNT_DETACH);
+  if (host::leads_to(disk_file(), host::is_served_file)) {
+    (void)umount2(disk_file().c_str(), MNT_FORCE | MNT_DETACH);
+  }
   (void)unlink(disk_file().c_str());
 }
 

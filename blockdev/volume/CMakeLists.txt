@@ -1,3 +1,3 @@
 strata_library(blockdev_volume DEPS blockdev_device_file blockdev_device_cipher blockdev_device_layers blockdev_device
   common_base_crypto common_base_metrics common_runtime_io common_base_digest common_base_codec common_base
-  common_runtime_worker)
+  common_runtime_worker blockdev_device_guard)

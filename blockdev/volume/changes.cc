@@ -3,6 +3,7 @@
 
 #include <filesystem>
 
+#include "blockdev/device/file/writer_lock.h"
 #include "blockdev/volume/catalog_state.h"
 #include "common/base/codec/text.h"
 #include "common/base/log.h"
@@ -137,6 +138,11 @@ Result<VolumeInfo> Catalog::Impl::add_on_image(Metadata metadata, const CreateOp
     return fits.error().with_context(image.path);
   }
   TRY_ASSIGN(std::unique_ptr<ImageLock> lock, ImageLock::take(image));
+  // Another server's own image has no ImageLock. A volume that exists waits for this lock instead.
+  if (device::has_writer_lock(image.path)) {
+    return Error(Code::kConflict, "volume_image",
+                 image.path + " is in use by a volume of another server");
+  }
   metadata.device = image;
   metadata.size_bytes = found.size_bytes;
   return add(std::move(metadata), wanted, std::move(lock));

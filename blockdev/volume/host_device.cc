@@ -15,6 +15,7 @@
 #include <fstream>
 #include <utility>
 
+#include "blockdev/device/guard/in_use.h"
 #include "blockdev/volume/record_text.h"
 #include "common/base/aligned_memory.h"
 #include "common/base/unique_fd.h"
@@ -199,6 +200,10 @@ Result<FoundDevice> SystemDevices::probe(const std::string& path) {
 
 Result<ClaimedDevice> SystemDevices::claim(const std::string& path, bool direct) {
   TRY_ASSIGN(const struct stat seen, block_device(path));
+  if (const Status unused = guard::check_not_in_use(path, path, guard::Use::kWrite); !unused.ok()) {
+    return Error(unused.error().code, "volume_device",
+                 unused.error().message + "; release it first");
+  }
   // Without O_CREAT, O_EXCL claims a block device as mount does (open(2)).
   auto file = files_.open(path, {.write = true, .exclusive = true, .direct = direct});
   if (!file.ok() && file.error().code == Code::kConflict) {
@@ -212,6 +217,7 @@ Result<ClaimedDevice> SystemDevices::claim(const std::string& path, bool direct)
   if (!S_ISBLK(opened.st_mode) || opened.st_rdev != seen.st_rdev) {
     return unusable(Code::kConflict, path, "was replaced while it was opened; try again");
   }
+  TRY(guard::lock_disk((*file)->descriptor(), path, guard::Use::kWrite));
   TRY_ASSIGN(FoundDevice found, examine((*file)->descriptor(), path));
   return ClaimedDevice{.found = std::move(found), .file = std::move(file).value()};
 }

@@ -1,70 +1,17 @@
-// Validates image files, and locks them with flock and QEMU's byte-range locks.
+// Validates image files, and holds their locks.
 #include "blockdev/volume/image_file.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 
 #include <cerrno>
-#include <filesystem>
-#include <fstream>
 
-#include "blockdev/device/file/byte_lock.h"
+#include "blockdev/device/guard/in_use.h"
 #include "blockdev/volume/catalog.h"
 
 namespace strata::volume {
 namespace {
-
-// QEMU holds a shared lock on byte 100 + N for each permission N that it uses, and on byte 200 + N
-// for each that it grants nobody else.
-constexpr off_t kUses = 100;
-constexpr off_t kForbids = 200;
-constexpr off_t kReading = 0;
-constexpr off_t kWriting = 1;
-constexpr off_t kResizing = 3;
-
-// Both treat a filesystem without lock support as unlocked.
-bool share_byte(int fd, off_t offset) {
-  struct flock lock = device::byte_lock(F_RDLCK, offset);
-  return fcntl(fd, F_OFD_SETLK, &lock) == 0 || (errno != EAGAIN && errno != EACCES);
-}
-
-bool others_hold_byte(int fd, off_t offset) {
-  struct flock lock = device::byte_lock(F_WRLCK, offset);
-  return fcntl(fd, F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
-}
-
-bool lock_image(int fd, bool writes) {
-  if (flock(fd, (writes ? LOCK_EX : LOCK_SH) | LOCK_NB) != 0 && errno == EWOULDBLOCK) return false;
-  // Lock first and check second, so that two concurrent callers cannot both succeed.
-  for (const off_t offset : {kUses + kReading, kForbids + kWriting, kForbids + kResizing}) {
-    if (!share_byte(fd, offset)) return false;
-  }
-  if (writes && (!share_byte(fd, kUses + kWriting) || others_hold_byte(fd, kForbids + kWriting))) {
-    return false;
-  }
-  return !others_hold_byte(fd, kUses + kWriting);
-}
-
-std::string first_line_of(const std::filesystem::path& path) {
-  std::ifstream file(path);
-  std::string line;
-  std::getline(file, line);
-  return line;
-}
-
-// A conflicting loop device over the image, or empty. Loop devices take no file lock.
-std::string loop_device_over(const ImageLock& image, bool writes) {
-  std::error_code ignored;
-  for (const auto& disk : std::filesystem::directory_iterator("/sys/block", ignored)) {
-    if (!image.holds(first_line_of(disk.path() / "loop/backing_file"))) continue;
-    if (writes || first_line_of(disk.path() / "ro") != "1") {
-      return "/dev/" + disk.path().filename().string();
-    }
-  }
-  return {};
-}
 
 Result<FoundDevice> probe_image_file(const std::string& path) {
   struct stat info{};
@@ -113,13 +60,12 @@ Result<std::unique_ptr<ImageLock>> ImageLock::take(const DeviceReference& image)
     if (writes && (cause == EACCES || cause == EROFS)) error.message += "; try --read-only";
     return error;
   }
-  std::unique_ptr<ImageLock> lock(new ImageLock(std::move(file)));
-  std::string user = loop_device_over(*lock, writes);
-  if (user.empty() && !lock_image(lock->file_.get(), writes)) user = "another volume or program";
-  if (user.empty()) return lock;
-  return Error(
-      Code::kConflict, "volume_image",
-      fmt::format("{} is in use by {}; an image has one writer or many readers", image.path, user));
+  const guard::Use use = writes ? guard::Use::kWrite : guard::Use::kRead;
+  Status unused = guard::check_not_in_use(image.path, image.path, use);
+  if (unused.ok()) unused = guard::lock_disk(file.get(), image.path, use);
+  if (unused.ok()) return std::unique_ptr<ImageLock>(new ImageLock(std::move(file)));
+  return Error(unused.error().code, "volume_image",
+               unused.error().message + "; an image has one writer or many readers");
 }
 
 bool ImageLock::holds(const std::string& path) const {

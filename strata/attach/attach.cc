@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "blockdev/device/guard/in_use.h"
 #include "blockdev/export/host/blank.h"
 #include "blockdev/export/host/command.h"
 #include "blockdev/export/host/device_use.h"
@@ -49,6 +50,7 @@ Status equip(AttachJob& job, Attached& attached, const AttachRequest& request,
   const std::string device = attached.partition_device.value_or(attachment.device);
   if (!request.mkfs.empty()) {
     TRY(host::check_blank(device, allocated_bytes));
+    if (attached.already) TRY(guard::check_not_in_use(device, device, guard::Use::kWrite));
     // Force the block size that suits volumes, which mkfs would not choose for a small filesystem.
     // It works with smaller sectors too.
     const std::vector<std::string> blocks = request.mkfs == "xfs"

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "blockdev/export/host/attachment.h"
+#include "blockdev/export/host/unmount.h"
 #include "common/base/result.h"
 #include "common/runtime/io/file_system.h"
 #include "strata/attach/attach_ublk.h"
@@ -61,7 +62,15 @@ class AttachJob {
                                     uint32_t sector_bytes);
   [[nodiscard]] Status connect_nbd(host::Attachment& attachment, const NbdAddress& server,
                                    const std::string& name, uint32_t sector_bytes);
-  [[nodiscard]] Status unmount(const std::string& folder, bool force);
+  [[nodiscard]] Status unmount(const std::string& device, const std::string& folder, bool force);
+  // Unmounts all filesystems of a dead device.
+  [[nodiscard]] Status unmount_dead(const std::string& device);
+  [[nodiscard]] Status unmount_served_file();
+  // kConflict if an unmount of the device's filesystems would take another filesystem.
+  [[nodiscard]] Status check_nothing_mounted_over(const std::string& device);
+  // Whether a mount is that of a broken attachment of this server. It has nothing to lose, and
+  // `attach` mounts it again.
+  [[nodiscard]] host::MountTest is_broken_volume();
   // Undoes the recorded mount if it is still of that device: the folder may have another by now.
   // kConflict if any mount of the device lies under another filesystem.
   [[nodiscard]] Status unmount_recorded(const std::string& device, bool force);

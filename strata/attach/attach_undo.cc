@@ -6,6 +6,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <filesystem>
 #include <fstream>
@@ -75,14 +76,7 @@ Status AttachJob::undo(bool force) {
     if (known_->method == "nbd") devices.push_back(known_->device);
   }
   for (const std::string& device : devices) TRY(release_device(device, force));
-  if (host::is_mounted(disk)) {
-    const auto gone = host::run_command({"umount", disk});
-    if (host::is_mounted(disk)) (void)host::run_command({"umount", "-l", disk});
-    if (host::is_mounted(disk)) {
-      return Error(Code::kConflict, fmt::format("{} cannot be unmounted: {}", disk,
-                                                gone.ok() ? gone->errors : gone.error().message));
-    }
-  }
+  TRY(unmount_served_file());
   TRY(wait_for_file_server());
   if (known_) end_connections();
   TRY(store_.forget(volume_));
@@ -105,17 +99,53 @@ bool AttachJob::owns_recorded_device(bool force) const {
 }
 
 Status AttachJob::unmount_recorded(const std::string& device, bool force) {
-  TRY(host::check_nothing_mounted_over(device));
+  TRY(check_nothing_mounted_over(device));
   if (!known_ || !is_one_of(known_->mount, host::mounts_of(device))) return {};
-  return unmount(known_->mount, force);
+  return unmount(device, known_->mount, force);
 }
 
-Status AttachJob::unmount(const std::string& folder, bool force) {
-  if (!host::is_mounted(folder)) return {};
+host::MountTest AttachJob::is_broken_volume() {
+  return [this](const auto& mount) {
+    return std::ranges::any_of(store_.all(), [&](const host::Attachment& other) {
+      if (other.device.empty() || !host::is_mount_on(other.device)(mount)) return false;
+      // A read would block on these two, and both can continue.
+      if (other.method == "ublk" && !server_responds()) return false;
+      const pid_t process = process_with_argument(store_.disk_path(other.volume));
+      return (process == 0 || !is_stopped(process)) && !host::is_readable(other.device);
+    });
+  };
+}
+
+Status AttachJob::check_nothing_mounted_over(const std::string& device) {
+  const Status clear = host::check_no_foreign_mount(host::is_mount_on(device), is_broken_volume());
+  if (clear.ok()) return {};
+  return Error(Code::kConflict, clear.error().message + ". The volume stays attached");
+}
+
+Status AttachJob::unmount_dead(const std::string& device) {
+  const host::MountTest is_own = host::is_mount_on(device);
+  TRY(check_nothing_mounted_over(device));
+  // A mount that stays keeps its device, which the caller reports.
+  for (const std::string& point : host::mounts_of(device)) {
+    (void)host::unmount_lazily(point, is_own, is_broken_volume());
+  }
+  return {};
+}
+
+Status AttachJob::unmount_served_file() {
+  const std::string disk = store_.disk_path(volume_);
+  if (host::leads_to(disk, host::is_served_file)) (void)host::run_command({"umount", disk});
+  TRY(host::unmount_lazily(disk, host::is_served_file));
+  if (!host::is_mounted(disk)) return {};
+  return Error(Code::kConflict, fmt::format("{} is still a mount point; unmount it first", disk));
+}
+
+Status AttachJob::unmount(const std::string& device, const std::string& folder, bool force) {
+  const host::MountTest is_own = host::is_mount_on(device);
+  if (!host::leads_to(folder, is_own)) return {};
   const auto tried = host::run_command({"umount", folder});
-  if (!host::is_mounted(folder)) return {};
-  if (force) (void)host::run_command({"umount", "-l", folder});
-  if (!host::is_mounted(folder)) return {};
+  if (force) (void)host::unmount_lazily(folder, is_own, is_broken_volume());
+  if (!host::leads_to(folder, is_own)) return {};
   const auto holders = host::holders_of(folder);
   return Error(
       Code::kConflict,
@@ -132,7 +162,7 @@ Status AttachJob::undo_ublk(bool force) {
     TRY(host::check_unused(device, true));
     return release_ublk(files_, data_, volume_, false);
   }
-  TRY(host::check_nothing_mounted_over(device));
+  TRY(check_nothing_mounted_over(device));
   // I/O on a device without a server blocks, and continues when the server is back.
   if (const Status unused = host::check_unused(device, false); !unused.ok() && !server_responds()) {
     return Error(Code::kConflict,
@@ -143,7 +173,7 @@ Status AttachJob::undo_ublk(bool force) {
   // it while it is mounted.
   const auto shown = call_route(data_, routes::kGetVolume, {volume_});
   if (shown.ok() && connected(*shown)) {
-    for (const std::string& point : host::mounts_of(device)) TRY(unmount(point, false));
+    for (const std::string& point : host::mounts_of(device)) TRY(unmount(device, point, false));
     TRY(host::check_unused(device, true));
     return release_ublk(files_, data_, volume_, true);
   }
@@ -153,9 +183,7 @@ Status AttachJob::undo_ublk(bool force) {
   }
   TRY(std::move(gone));
   // Unmount last: while the dead device existed, umount would have blocked on it.
-  for (const std::string& point : host::mounts_of(device))
-    (void)host::run_command({"umount", "-l", point});
-  return {};
+  return unmount_dead(device);
 }
 
 bool AttachJob::server_responds() const {
@@ -164,8 +192,7 @@ bool AttachJob::server_responds() const {
 
 Status AttachJob::release_device(const std::string& device, bool force) {
   if (!force) TRY(host::check_unused(device, true));
-  for (const std::string& point : host::mounts_of(device))
-    (void)host::run_command({"umount", "-l", point});
+  TRY(unmount_dead(device));
   host::forget_partitions(device);
   if (device.starts_with("/dev/nbd")) {
     TRY(host::run_command({"nbd-client", "-d", device}));

@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <span>
 
+#include "blockdev/device/guard/in_use.h"
 #include "blockdev/export/host/command.h"
 #include "blockdev/export/host/image_source.h"
 #include "blockdev/export/host/unnamed_file.h"
@@ -61,8 +62,8 @@ Result<host::ImageSource> open_image_source(const VolumeArguments& arguments,
                ? "reading " + source
                : fmt::format("reading {}: {} fetched or unpacked", source, format_size(bytes));
   });
-  const host::ImageOptions options{arguments.format, arguments.partition,
-                                   !arguments.self_contained};
+  const host::ImageOptions options{arguments.format, arguments.partition, !arguments.self_contained,
+                                   arguments.in_use};
   return host::ImageSource::open(source, options, arguments.data);
 }
 
@@ -161,6 +162,12 @@ ExitCode export_volume(const VolumeArguments& arguments) {
                        lines("volume {} is exported to {}\n", arguments.name, arguments.other));
 }
 
+ExitCode check_disk_unused(const VolumeArguments& arguments) {
+  const Status unused =
+      guard::check_not_in_use(arguments.other, arguments.other, guard::Use::kWrite);
+  return unused.ok() ? ExitCode::kOk : report_failure(unused.error());
+}
+
 }  // namespace
 
 Result<routes::Volume> import_image(const VolumeArguments& arguments, const std::string& source) {
@@ -227,6 +234,8 @@ void add_image_actions(const CommandGroup<VolumeArguments>& group) {
   add_image_format(*import, group.arguments);
   add_partition(*import, group.arguments, "Copy only this partition");
   add_self_contained(*import, group.arguments);
+  import->add_flag("--while-in-use", group.arguments->in_use,
+                   "Copy it even while it is mounted or a program writes to it");
   import->add_option("--size", group.arguments->size,
                      "Size of the volume, if larger than the image's");
   add_volume_encryption(*import, group.arguments);
@@ -248,6 +257,11 @@ void add_image_actions(const CommandGroup<VolumeArguments>& group) {
                   "With --vhost-user: most queues, 1 to 16 (default: 16)");
   out->add_flag("--read-only", group.arguments->read_only,
                 "With --vhost-user: read-only, so that several machines can share it");
+  // How `strata compare` asks the guard. It needs no server, and is hidden from the help.
+  CLI::App* check =
+      group.add("check-unused", "Fail if a device or image is in use", check_disk_unused);
+  check->group("");
+  check->add_option("PATH", group.arguments->other)->required();
 }
 
 }  // namespace strata::app

@@ -1,2 +1,2 @@
 strata_library(blockdev_export_host DEPS common_runtime_io common_base_codec common_base blockdev_export_nbd
-  blockdev_device_image nlohmann_json::nlohmann_json fmt::fmt)
+  blockdev_device_guard blockdev_device_image nlohmann_json::nlohmann_json fmt::fmt)

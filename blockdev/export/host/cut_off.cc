@@ -10,6 +10,7 @@
 #include "blockdev/export/host/attachment.h"
 #include "blockdev/export/host/command.h"
 #include "blockdev/export/host/device_use.h"
+#include "common/base/strings.h"
 #include "common/base/unique_fd.h"
 
 namespace strata::host {
@@ -20,13 +21,14 @@ constexpr unsigned long kShutDownFilesystem = _IOR('X', 125, uint32_t);
 constexpr uint32_t kWithoutFlush = 2;
 
 // Shuts the filesystem down, or else unmounts it. True if it is no longer accessible.
-bool shut_down_mount(const std::string& point) {
-  const UniqueFd root(open(point.c_str(), O_RDONLY | O_CLOEXEC));
+bool shut_down_mount(const std::string& point, const MountTest& is_own) {
+  if (!leads_to(point, is_own)) return false;
+  UniqueFd root(open(point.c_str(), O_RDONLY | O_CLOEXEC));
   if (!root.valid() && errno == EIO) return true;
   uint32_t how = kWithoutFlush;
   if (root.valid() && ioctl(root.get(), kShutDownFilesystem, &how) == 0) return true;
-  const auto unmounted = run_command({"umount", "-l", point});
-  return unmounted.ok() && !is_mounted(point);
+  root.reset();
+  return unmount_lazily(point, is_own).ok() && !leads_to(point, is_own);
 }
 
 }  // namespace
@@ -52,9 +54,11 @@ std::vector<std::string> cut_off_attachment(io::FileSystem& files, const std::st
   const auto lock = store.lock(volume);
   std::vector<std::string> points = mounts_of(one.device);
   if (!lock.ok()) return points;
-  std::erase_if(points, [](const std::string& point) {
-    return !is_covered(point) && shut_down_mount(point);
-  });
+  const MountTest is_own = is_mount_on(one.device);
+  std::erase_if(points, [&](const std::string& point) { return shut_down_mount(point, is_own); });
+  // An unmount also takes the device's own mounts below it.
+  const std::vector<std::string> left = mounts_of(one.device);
+  std::erase_if(points, [&](const std::string& point) { return !is_one_of(point, left); });
   std::vector<std::string> devices = partitions_of(one.device);
   devices.push_back(one.device);
   for (const std::string& device : devices) (void)run_command({"blockdev", "--flushbufs", device});

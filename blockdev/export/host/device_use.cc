@@ -15,8 +15,8 @@
 #include <fstream>
 #include <functional>
 #include <optional>
-#include <sstream>
 
+#include "blockdev/device/guard/mount_table.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "common/base/unique_fd.h"
@@ -26,6 +26,10 @@ namespace strata::host {
 namespace {
 
 namespace fs = std::filesystem;
+using guard::is_below;
+using guard::Mount;
+using guard::mounts;
+using guard::number_of_node;
 
 constexpr const char* kBlockDevices = "/sys/class/block";
 // Limit on the partitions and stacked devices examined for one device.
@@ -38,62 +42,6 @@ std::string first_line(const fs::path& file) {
   std::string line;
   std::getline(in, line);
   return line;
-}
-
-// The kernel writes spaces, tabs, newlines and backslashes in paths as \040 and so on.
-std::string unescaped(const std::string& text) {
-  std::string out;
-  for (size_t i = 0; i < text.size(); ++i) {
-    const bool octal = text[i] == '\\' && i + 3 < text.size() && text[i + 1] >= '0' &&
-                       text[i + 1] <= '3' && text[i + 2] >= '0' && text[i + 2] <= '7' &&
-                       text[i + 3] >= '0' && text[i + 3] <= '7';
-    if (!octal) {
-      out += text[i];
-      continue;
-    }
-    out +=
-        static_cast<char>((text[i + 1] - '0') * 64 + (text[i + 2] - '0') * 8 + (text[i + 3] - '0'));
-    i += 3;
-  }
-  return out;
-}
-
-std::optional<dev_t> number_of(std::string_view text) {
-  const auto major_part = parse_u64(take_until(text, ':'));
-  const auto minor_part = parse_u64(text);
-  if (!major_part || !minor_part) return std::nullopt;
-  return makedev(static_cast<unsigned>(*major_part), static_cast<unsigned>(*minor_part));
-}
-
-// The device number of the node at `path`, following links; nullopt if it is not a block device.
-std::optional<dev_t> number_of_node(const std::string& path) {
-  struct stat info{};
-  if (stat(path.c_str(), &info) != 0 || !S_ISBLK(info.st_mode)) return std::nullopt;
-  return info.st_rdev;
-}
-
-struct Mount {
-  std::optional<dev_t> number;
-  std::string source;
-  std::string point;
-};
-
-// ID PARENT MAJOR:MINOR ROOT POINT OPTIONS [TAG...] - TYPE SOURCE OPTIONS
-std::vector<Mount> mounts() {
-  std::ifstream in("/proc/self/mountinfo");
-  std::vector<Mount> all;
-  for (std::string line; std::getline(in, line);) {
-    std::istringstream words(line);
-    std::string skipped;
-    std::string number;
-    Mount one;
-    words >> skipped >> skipped >> number >> skipped >> one.point;
-    while (words >> skipped && skipped != "-") {
-    }
-    words >> skipped >> one.source;
-    all.push_back({number_of(number), unescaped(one.source), unescaped(one.point)});
-  }
-  return all;
 }
 
 // A device, one of its partitions, or an LVM, device mapper or RAID device stacked on them.
@@ -110,7 +58,7 @@ std::vector<Member> family_of(const std::string& device) {
   const std::function<void(const std::string&, bool)> add = [&](const std::string& name,
                                                                 bool made) {
     const fs::path folder = fs::path(kBlockDevices) / name;
-    const auto number = number_of(first_line(folder / "dev"));
+    const auto number = guard::device_number(first_line(folder / "dev"));
     const bool known = std::ranges::count(all, name, &Member::name) != 0;
     if (!number || known || all.size() == kFamilyMax) return;
     all.push_back({name, *number, made});
@@ -131,9 +79,7 @@ bool is_member(const std::vector<Member>& family, std::optional<dev_t> number) {
 }
 
 bool is_mount_of(const std::vector<Member>& family, const Mount& mount) {
-  // btrfs reports its own device numbers, so check the mount source too.
-  return is_member(family, mount.number) ||
-         (mount.source.starts_with("/dev/") && is_member(family, number_of_node(mount.source)));
+  return std::ranges::any_of(family, [&](const Member& one) { return mount.is_on(one.number); });
 }
 
 std::vector<std::string> mounts_of(const std::vector<Member>& family) {
@@ -147,15 +93,6 @@ std::vector<std::string> mounts_of(const std::vector<Member>& family) {
 std::string link_target(const fs::path& link) {
   std::error_code gone;
   return fs::read_symlink(link, gone);
-}
-
-bool is_below(const std::string& path, const std::string& folder) {
-  return path == folder || (path.starts_with(folder) && path[folder.size()] == '/');
-}
-
-bool may_be_volume(const Mount& mount) {
-  return mount.source.starts_with("/dev/loop") || mount.source.starts_with("/dev/nbd") ||
-         mount.source.starts_with("/dev/ublkb");
 }
 
 // udev briefly probes every device after it is closed.
@@ -190,7 +127,7 @@ std::vector<std::string> processes_with(const std::function<bool(const fs::path&
 Status check_not_swap(const std::vector<Member>& family) {
   std::ifstream in("/proc/swaps");
   for (std::string line; std::getline(in, line);) {
-    const std::string path = unescaped(line.substr(0, line.find_first_of(" \t")));
+    const std::string path = guard::unescaped(line.substr(0, line.find_first_of(" \t")));
     if (!is_member(family, number_of_node(path))) continue;
     return Error(
         Code::kConflict,
@@ -271,15 +208,6 @@ bool is_readable(const std::string& device) {
   return pread(fd.get(), block.data(), block.size(), 0) == static_cast<ssize_t>(block.size());
 }
 
-bool is_covered(const std::string& point) {
-  const std::vector<Mount> all = mounts();
-  const auto first = std::ranges::find(all, point, &Mount::point);
-  // The list is in the order of mounting, but for the root, which may have been moved into place.
-  return first == all.end() || std::any_of(first + 1, all.end(), [&](const Mount& later) {
-           return later.point != "/" && is_below(point, later.point);
-         });
-}
-
 std::vector<std::string> partitions_of(const std::string& device) {
   std::vector<std::string> out;
   std::error_code ignored;
@@ -295,6 +223,10 @@ std::vector<std::string> partitions_of(const std::string& device) {
   return out;
 }
 
+MountTest is_mount_on(const std::string& device) {
+  return [family = family_of(device)](const Mount& mount) { return is_mount_of(family, mount); };
+}
+
 std::vector<std::string> mounts_of(const std::string& device) {
   return mounts_of(family_of(device));
 }
@@ -306,7 +238,8 @@ std::vector<std::string> holders_of(const std::string& folder) {
 std::vector<std::string> filesystem_users_of(const std::string& device) {
   const std::vector<Member> family = family_of(device);
   std::vector<std::string> points = mounts_of(family);
-  std::erase_if(points, is_covered);
+  const MountTest is_own = is_mount_on(device);
+  std::erase_if(points, [&](const std::string& point) { return !leads_to(point, is_own); });
   return processes_with([&](const fs::path& link) {
     // By path, since an XFS that is shut down fails every stat; and by number, since an unmounted
     // filesystem has no path.
@@ -332,29 +265,6 @@ Status check_unused(const std::string& device, bool claim) {
   wait_until(is_closed, claim ? kProbeTime : std::chrono::seconds(0));
   if (!closed.ok()) TRY(check_no_kernel_use(device, family_of(device)));  // mounted meanwhile
   return closed;
-}
-
-Status check_nothing_mounted_over(const std::string& device) {
-  const std::vector<Member> family = family_of(device);
-  std::vector<std::string> own;
-  for (const Mount& one : mounts()) {
-    if (is_mount_of(family, one)) {
-      own.push_back(one.point);
-    } else if (is_one_of(one.point, own)) {
-      return Error(Code::kConflict,
-                   fmt::format("another filesystem is mounted over {} on {}; unmount that first. "
-                               "The volume stays attached",
-                               device, one.point));
-    } else if (!may_be_volume(one) && std::ranges::any_of(own, [&](const std::string& point) {
-                 return is_below(one.point, point);
-               })) {
-      return Error(Code::kConflict,
-                   fmt::format("another filesystem is mounted on {}, inside that of {}; unmount "
-                               "that first. The volume stays attached",
-                               one.point, device));
-    }
-  }
-  return {};
 }
 
 std::string joined(const std::vector<std::string>& words) {

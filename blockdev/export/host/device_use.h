@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "blockdev/export/host/unmount.h"
 #include "common/base/result.h"
 
 namespace strata::host {
@@ -19,10 +20,10 @@ namespace strata::host {
 [[nodiscard]] std::vector<std::string> loops_over(const std::string& file);
 // Whether something is mounted exactly there. The path has no symbolic links.
 [[nodiscard]] bool is_mounted(const std::string& point);
-// Whether the mount may be hidden by a later mount on the same path or on a parent folder.
-[[nodiscard]] bool is_covered(const std::string& point);
 // The partitions that the kernel has of the device: "/dev/loop0p1".
 [[nodiscard]] std::vector<std::string> partitions_of(const std::string& device);
+// Whether a mount is of the device, of one of its partitions or of a device stacked on it.
+[[nodiscard]] MountTest is_mount_on(const std::string& device);
 // The mount points of the device, its partitions and the devices stacked on it.
 [[nodiscard]] std::vector<std::string> mounts_of(const std::string& device);
 // Processes that have a file below the folder open: "1234 (postgres)". At most kHoldersMax.
@@ -36,11 +37,6 @@ inline constexpr size_t kHoldersMax = 10;
 // other containers; do not set it for an unserved device, where the open would block. With `claim`,
 // a program has two seconds to close the device.
 [[nodiscard]] Status check_unused(const std::string& device, bool claim);
-
-// kConflict if another filesystem is mounted over one of the device's, or inside it. umount goes by
-// path and would take the former; a lazy one takes the latter too. Volumes inside it do not count:
-// they break together with it, and can be attached again in any order.
-[[nodiscard]] Status check_nothing_mounted_over(const std::string& device);
 
 // "a, b"
 [[nodiscard]] std::string joined(const std::vector<std::string>& words);

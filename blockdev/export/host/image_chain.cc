@@ -25,8 +25,9 @@ namespace {
 
 // The path has only digits and slashes beside "proc" and "fd", so it needs no escaping.
 std::string file_options(const LocalImage& file) {
-  return fmt::format(R"({{"driver":"{}","filename":"{}"}})",
-                     file.is_block_device() ? "host_device" : "file", file.path());
+  return fmt::format(R"({{"driver":"{}","filename":"{}"{}}})",
+                     file.is_block_device() ? "host_device" : "file", file.path(),
+                     file.accepts_writers() ? R"(,"locking":"off")" : "");
 }
 
 bool takes_backing(Type type) {

@@ -86,10 +86,20 @@ Result<ImageSource> ImageSource::open(const std::string& source, const ImageOpti
   ImageSource out;
   out.source_ = source;
   TRY_ASSIGN(NamedImage image, fetch_image(source, data));
+  if (!is_url(source)) TRY(out.admit(image.file, options));
   Status good = out.unpack(std::move(image), options, data);
   if (good.ok()) good = out.choose_range(options.partition);
   if (!good.ok()) return good.error().with_context(source);
   return out;
+}
+
+Status ImageSource::admit(const std::shared_ptr<LocalImage>& file, const ImageOptions& options) {
+  if (options.while_in_use) {
+    file->accept_writers();
+    return {};
+  }
+  locked_.push_back(file);
+  return file->lock_for_copy();
 }
 
 Status ImageSource::unpack(NamedImage image, const ImageOptions& options, const std::string& data) {
@@ -98,7 +108,13 @@ Status ImageSource::unpack(NamedImage image, const ImageOptions& options, const 
   TRY_ASSIGN(const std::string_view packing, packing_of(image, by_magic_alone));
   if (packing != "tar") {
     const bool follows = options.follow_references && !is_url(source_);
-    return open_disk(image, options.format, follows ? open_users_file : refuse_reference, data);
+    const auto open_named = [&](const std::string& path) -> Result<std::shared_ptr<LocalImage>> {
+      if (!follows) return refuse_reference(path);
+      TRY_ASSIGN(auto file, open_users_file(path));
+      TRY(admit(file, options));
+      return file;
+    };
+    return open_disk(image, options.format, open_named, data);
   }
   TRY_ASSIGN(ImageArchive archive, ImageArchive::open(image.file, data));
   TRY_ASSIGN(const std::string name, archive.find_disk());
@@ -116,7 +132,7 @@ Status ImageSource::open_disk(const NamedImage& image, const std::string& format
   using image::Type;
   TRY_ASSIGN(const Type type, type_of_image(image, format));
   file_ = image.file;
-  // qemu-img skips the holes of a raw image, and heeds the lock of a running virtual machine.
+  // qemu-img skips the holes of a raw image.
   const bool plain_copy = type == Type::kRaw && !has_program("qemu-img");
   if (plain_copy || type == Type::kVhd || type == Type::kVmdk) {
     auto disk = image::open_image(*image::format_of(image::type_title(type)), *file_);
@@ -144,6 +160,12 @@ Status ImageSource::choose_range(uint32_t partition) {
 }
 
 Status ImageSource::copy_to(const UnnamedFile& target, const std::string& folder) const {
+  TRY(copy_disk(target, folder));
+  for (const std::shared_ptr<LocalImage>& file : locked_) TRY(file->check_no_writer());
+  return {};
+}
+
+Status ImageSource::copy_disk(const UnnamedFile& target, const std::string& folder) const {
   if (qemu_) {
     const Status copied = qemu_->copy_to(target, folder, offset_, length_);
     return copied.ok() ? copied : copied.error().with_context(source_);

@@ -17,6 +17,7 @@ struct ImageOptions {
   // gave the command. Only for a file that this user named; it has no effect on a URL or an
   // archive.
   bool follow_references = false;
+  bool while_in_use = false;  // copies files and devices even while they are being written
 };
 
 class ImageSource {
@@ -24,7 +25,7 @@ class ImageSource {
   // source: a file, or a URL (http, https), which is downloaded. Compressed files and tar archives
   // are unpacked. All use temporary files in the data folder. kUnsupported for other archives, for
   // references that are not followed, and where qemu-img is needed and missing; kCorrupt for an
-  // image that is damaged or cut short.
+  // image that is damaged or cut short; kConflict if one of its files is being written.
   [[nodiscard]] static Result<ImageSource> open(const std::string& source,
                                                 const ImageOptions& options,
                                                 const std::string& data);
@@ -41,6 +42,9 @@ class ImageSource {
 
  private:
   ImageSource() = default;
+  // Puts a file of the user behind the guard.
+  [[nodiscard]] Status admit(const std::shared_ptr<LocalImage>& file, const ImageOptions& options);
+  [[nodiscard]] Status copy_disk(const UnnamedFile& target, const std::string& folder) const;
   [[nodiscard]] Status unpack(NamedImage image, const ImageOptions& options,
                               const std::string& data);
   [[nodiscard]] Status open_disk(const NamedImage& image, const std::string& format,
@@ -52,6 +56,7 @@ class ImageSource {
   std::unique_ptr<image::DiskImage> built_in_;  // reads file_; null: qemu_ does
   std::unique_ptr<QemuDisk> qemu_;
   std::vector<std::string> other_files_;
+  std::vector<std::shared_ptr<LocalImage>> locked_;
   uint64_t offset_ = 0;  // of the range of the disk that is copied
   uint64_t length_ = 0;
 };

@@ -8,11 +8,22 @@
 #include <algorithm>
 #include <cerrno>
 
+#include "blockdev/device/guard/in_use.h"
 #include "blockdev/export/host/command.h"
 #include "common/base/strings.h"
 #include "common/base/zeros.h"
 
 namespace strata::host {
+namespace {
+
+Status with_copy_advice(Status status) {
+  if (status.ok() || status.error().code != Code::kConflict) return status;
+  return Error(Code::kConflict, status.error().message +
+                                    ": the copy would be of no one moment. End that, or use "
+                                    "`strata volume import --while-in-use`");
+}
+
+}  // namespace
 
 Result<std::shared_ptr<LocalImage>> LocalImage::open(const std::string& path) {
   // Without O_NONBLOCK, opening a FIFO would wait for a writer.
@@ -59,7 +70,19 @@ std::string LocalImage::path() const {
   return fmt::format("/proc/{}/fd/{}", getpid(), fd_.get());
 }
 
+Status LocalImage::lock_for_copy() {
+  TRY(check_no_writer());
+  return with_copy_advice(guard::lock_disk(fd_.get(), name_, guard::Use::kCopy));
+}
+
+Status LocalImage::check_no_writer() const {
+  // Not path(): /proc may be that of another PID namespace.
+  const std::string own = fmt::format("/proc/self/fd/{}", fd_.get());
+  return with_copy_advice(guard::check_not_in_use(own, name_, guard::Use::kCopy));
+}
+
 bool LocalImage::changed() const {
+  if (accepts_writers_) return false;
   struct stat now{};
   return fstat(fd_.get(), &now) != 0 || now.st_ctim.tv_sec != opened_.st_ctim.tv_sec ||
          now.st_ctim.tv_nsec != opened_.st_ctim.tv_nsec;

@@ -32,6 +32,13 @@ class LocalImage final : public image::ImageFile {
   [[nodiscard]] bool is_block_device() const noexcept { return S_ISBLK(opened_.st_mode); }
   // Whether the file was written to since it was opened.
   [[nodiscard]] bool changed() const;
+  // For a copy: keeps writers out while this object lives. kConflict if it is being written.
+  [[nodiscard]] Status lock_for_copy();
+  // Looks again for the writers that no lock keeps out, such as a mount.
+  [[nodiscard]] Status check_no_writer() const;
+  // The user accepts a copy that is of no one moment: changed() is false from now on.
+  void accept_writers() noexcept { accepts_writers_ = true; }
+  [[nodiscard]] bool accepts_writers() const noexcept { return accepts_writers_; }
 
  private:
   LocalImage() = default;
@@ -40,6 +47,7 @@ class LocalImage final : public image::ImageFile {
   std::string name_;
   struct stat opened_{};
   uint64_t size_ = 0;
+  bool accepts_writers_ = false;
   std::optional<UnnamedFile> temporary_;
 };
 

@@ -1,0 +1,1 @@
+strata_library(blockdev_device_guard DEPS blockdev_device_file common_base fmt::fmt)
