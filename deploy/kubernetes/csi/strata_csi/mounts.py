@@ -8,7 +8,7 @@ import stat
 from collections.abc import Iterable
 
 from .command import run
-from .errors import CallError
+from .errors import CallError, precondition
 
 MOUNTS = pathlib.Path("/proc/self/mountinfo")
 
@@ -48,9 +48,18 @@ def mount_at(point: str) -> Mount | None:
     return next((one for one in reversed(mounts()) if one.point == real), None)
 
 
+def foreign_mount(table: Iterable[Mount], point: str) -> Mount | None:
+    """One that is over or inside the filesystem at the point, and of another device."""
+    there = [one for one in table if (one.point + "/").startswith(point + "/")]
+    own = next((one.number for one in there if one.point == point), None)
+    return next((one for one in there if one.number != own), None)
+
+
 def unmount(point: str, lazily: bool = False) -> None:
-    """Everything that is mounted there."""
-    while mount_at(point) is not None:
+    """Everything that is mounted there. Lazily only if no other filesystem would go with it."""
+    while (top := mount_at(point)) is not None:
+        if lazily and (other := foreign_mount(mounts(), top.point)):
+            raise precondition(f"another filesystem is mounted on {other.point}: unmount that first")
         run("umount", *(["-l"] if lazily else []), point)
 
 
