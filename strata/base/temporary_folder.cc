@@ -17,6 +17,7 @@
 
 #include "common/base/parse.h"
 #include "common/base/user_input.h"
+#include "common/base/wait_until.h"
 #include "common/runtime/io/posix_file_system.h"
 
 namespace strata::app {
@@ -26,7 +27,9 @@ namespace {
 // itself.
 constexpr std::string_view kTemporaryPrefix = "strata-";
 constexpr std::string_view kRandomPart = "XXXXXX";
-constexpr std::string_view kOwnerLockName = "remove-when-unlocked";
+// After a kill, the owner's files close one by one, and a server that it started takes time to end.
+constexpr std::chrono::seconds kLastUserTime{10};
+constexpr std::chrono::seconds kOtherRemovalTime{20};
 
 // kLeftByOther: it has an unlocked lock file, but is a copy or the Python package's.
 enum class FolderState : uint8_t { kNotOurs, kInUse, kAbandoned, kLeftByOther };
@@ -64,6 +67,38 @@ std::vector<std::string> folders_in_state(const std::string& parent, FolderState
   return found;
 }
 
+// A lock on the folder itself keeps its removal and keep_if_abandoned() apart.
+UniqueFd wait_for_turn(const std::string& folder) {
+  UniqueFd turn(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  wait_until([&] { return flock(turn.get(), LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK; },
+             kOtherRemovalTime);
+  return turn;
+}
+
+// False if it is still a temporary folder afterwards.
+bool remove_if_abandoned(const std::string& folder) {
+  const UniqueFd turn = wait_for_turn(folder);
+  const FolderState state = folder_state(folder);
+  return state == FolderState::kAbandoned ? remove_unused_in(folder) : state != FolderState::kInUse;
+}
+
+bool is_left_over(const std::string& folder) {
+  const FolderState state = folder_state(folder);
+  return state == FolderState::kAbandoned || state == FolderState::kLeftByOther;
+}
+
+Status keep_parents_of(std::filesystem::path folder) {
+  for (; folder.has_relative_path(); folder = folder.parent_path()) {
+    if (!is_left_over(folder)) continue;
+    const UniqueFd turn = wait_for_turn(folder);
+    if (!is_left_over(folder)) continue;
+    io::PosixFileSystem files;
+    TRY(files.remove_file(folder / kOwnerLockName));
+    TRY(files.sync_directory(folder));
+  }
+  return {};
+}
+
 [[noreturn]] void run_cleaner(const std::string& folder, int from_owner) {
   sigset_t all;
   sigfillset(&all);
@@ -77,28 +112,16 @@ std::vector<std::string> folders_in_state(const std::string& parent, FolderState
   }
   const std::string parent = io::parent_path(folder);
   for (const std::string& abandoned : folders_in_state(parent, FolderState::kAbandoned)) {
-    if (abandoned != folder) remove_folder_tree(abandoned);
+    if (abandoned != folder) remove_if_abandoned(abandoned);
   }
   char nothing = 0;
-  if (read(from_owner, &nothing, 1) == 0) remove_folder_tree(folder);
+  if (read(from_owner, &nothing, 1) == 0 && !remove_unused_in(folder)) {
+    wait_until([&] { return remove_if_abandoned(folder); }, kLastUserTime);
+  }
   _exit(0);
 }
 
 }  // namespace
-
-// rmdir refuses links and mounts with other errors. The lock file goes last, so that a removal that
-// is interrupted is taken up again.
-bool remove_folder_tree(const std::string& path) {
-  if (unlink(path.c_str()) == 0 || rmdir(path.c_str()) == 0 || errno == ENOENT) return true;
-  if (errno != ENOTEMPTY && errno != EEXIST) return false;
-  (void)chmod(path.c_str(), S_IRWXU);  // a user's command may have left it read-only
-  bool emptied = true;
-  for (const std::string& name : entries_of(path)) {
-    if (name != kOwnerLockName && !remove_folder_tree(io::join_path(path, name))) emptied = false;
-  }
-  if (emptied) unlink(io::join_path(path, kOwnerLockName).c_str());
-  return rmdir(path.c_str()) == 0 || errno == ENOENT;
-}
 
 std::string temporary_directory() {
   const std::string named = environment_variable("TMPDIR");
@@ -122,8 +145,9 @@ Result<std::unique_ptr<TemporaryFolder>> TemporaryFolder::create(const std::stri
 }
 
 TemporaryFolder::~TemporaryFolder() {
-  remove_folder_tree(path_);
+  remove_unused_in(path_);
   if (cleaner_ < 0) return;
+  (void)send(to_cleaner_.get(), "", 1, MSG_NOSIGNAL);  // it has nothing left to do
   shutdown(to_cleaner_.get(), SHUT_RDWR);
   waitpid(cleaner_, nullptr, 0);
 }
@@ -144,17 +168,11 @@ bool TemporaryFolder::is_or_was(const std::string& path) {
 }
 
 Status TemporaryFolder::keep_if_abandoned(const std::string& path) {
-  std::error_code unreadable;  // opening the data folder reports it
-  auto folder =
-      std::filesystem::weakly_canonical(std::filesystem::absolute(path, unreadable), unreadable);
-  for (; folder.has_relative_path(); folder = folder.parent_path()) {
-    const FolderState state = folder_state(folder);
-    if (state != FolderState::kAbandoned && state != FolderState::kLeftByOther) continue;
-    io::PosixFileSystem files;
-    TRY(files.remove_file(folder / kOwnerLockName));
-    TRY(files.sync_directory(folder));
-  }
-  return {};
+  std::error_code unreadable;  // whoever opens the path reports it
+  const std::filesystem::path named = std::filesystem::absolute(path, unreadable);
+  TRY(keep_parents_of(std::filesystem::weakly_canonical(named, unreadable)));
+  // The path may also lead through a link that lies in such a folder.
+  return keep_parents_of(named.lexically_normal());
 }
 
 // The file gets its name only when it is locked. On a filesystem without locks it never does.

@@ -3,7 +3,8 @@
 // The destructor removes it. After a kill, a small child process does. If that was killed too, the
 // next TemporaryFolder in the same parent does: the owner holds a lock on a file in the folder, and
 // only a folder that has this file, unlocked, counts as abandoned. The file holds the folder's
-// path, so that a copy of the folder does not count.
+// path, so that a copy of the folder does not count. What others use of a folder stays until
+// they have done (folder_removal.h).
 #pragma once
 
 #include <sys/types.h>
@@ -14,14 +15,12 @@
 
 #include "common/base/result.h"
 #include "common/base/unique_fd.h"
+#include "strata/base/folder_removal.h"
 
 namespace strata::app {
 
 // TMPDIR, or /tmp.
 [[nodiscard]] std::string temporary_directory();
-
-// Follows no symbolic link, and enters no mount. False if something is left.
-bool remove_folder_tree(const std::string& path);
 
 class TemporaryFolder {
  public:
@@ -37,7 +36,7 @@ class TemporaryFolder {
   // Whether `path` is a temporary folder, or is missing and has the name of one.
   [[nodiscard]] static bool is_or_was(const std::string& path);
   // If `path` is or lies in an abandoned folder, also one of the Python package, that folder is no
-  // longer temporary.
+  // longer temporary. Call it before anything lasting is put at a path of the user's choice.
   [[nodiscard]] static Status keep_if_abandoned(const std::string& path);
 
   // Absolute, without symbolic links.

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <map>
 
+#include "strata/base/temporary_folder.h"
 #include "strata/control/object_routes.h"
 #include "strata/options/drive_paths.h"
 #include "strata/routes/drives.h"
@@ -70,6 +71,7 @@ Result<routes::Drives> change_drive(const DriveRouteDeps& deps, const routes::Dr
     return Error(Code::kInvalidArgument, "the path of a drive begins with /");
   }
   TRY(check_one_drive(path));
+  TRY(TemporaryFolder::keep_if_abandoned(path));
   // The folder is recorded before it becomes a drive. A crash in between leaves an extra entry,
   // which the next start skips.
   TRY_ASSIGN(const bool remembered, deps.list.remember(path));

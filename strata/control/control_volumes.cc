@@ -5,6 +5,7 @@
 
 #include "blockdev/device/layers/layer_spec.h"
 #include "blockdev/volume/catalog.h"
+#include "strata/base/temporary_folder.h"
 
 namespace strata::app {
 namespace {
@@ -33,6 +34,7 @@ Result<routes::Volume> handle_image_file(volume::Catalog& catalog, const routes:
   TRY_ASSIGN(volume::CreateOptions options, create_options(catalog, request.settings, channel));
   const auto kind = request.read_only ? volume::DiskKind::kReadOnlyImage : volume::DiskKind::kImage;
   options.device = volume::DeviceSpec{.path = request.path, .kind = kind};
+  TRY(TemporaryFolder::keep_if_abandoned(request.path));
   return volume_response(catalog.create(request.name, 0, options));
 }
 

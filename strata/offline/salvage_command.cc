@@ -16,6 +16,7 @@
 #include "objstore/services/salvage/salvage.h"
 #include "strata/base/drive_list.h"
 #include "strata/base/progress_line.h"
+#include "strata/base/temporary_folder.h"
 #include "strata/base/terminal.h"
 #include "strata/base/value_checks.h"
 
@@ -155,6 +156,10 @@ class SalvageReport {
 ExitCode run_salvage(const SalvageArguments& arguments) {
   io::PosixFileSystem files;
   SalvageReport report(arguments);
+  for (const std::string& path : {arguments.old_path, arguments.new_path}) {
+    // A folder that cannot be changed cannot be removed either, and may still be read.
+    (void)TemporaryFolder::keep_if_abandoned(resolved_path(path));
+  }
   const ProgressLine progress(
       [] { return "salvaging: " + format_size(process_bytes_written()) + " written"; });
   const Result<salvage::Salvaged> salvaged =

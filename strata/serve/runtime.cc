@@ -12,6 +12,7 @@
 #include "common/runtime/io/text_file.h"
 #include "objstore/object/records/names.h"
 #include "strata/base/git_ignore.h"
+#include "strata/base/temporary_folder.h"
 #include "strata/options/json_syntax.h"
 #include "strata/serve/operations.h"
 #include "strata/serve/ports.h"
@@ -71,6 +72,7 @@ Status Runtime::open_data_folder() {
   const bool by_default = has_drives && !options.drives_given;
   TRY_ASSIGN(drive_list, DriveList::open(files, options.data, drives, by_default));
   std::vector<std::string> named = drive_list->paths();
+  for (const std::string& drive : named) TRY(TemporaryFolder::keep_if_abandoned(drive));
   named.push_back(options.kms_key_file);
   write_gitignore(files, options.data, named);
   return check_descriptors(descriptors_max(), options.threads, drive_list->paths().size());

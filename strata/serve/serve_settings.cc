@@ -4,14 +4,17 @@
 #include <fmt/format.h>
 
 #include <cstdlib>
+#include <filesystem>
 
 #include "common/base/log.h"
+#include "common/base/strings.h"
 #include "common/base/user_input.h"
 #include "common/runtime/io/posix_file_system.h"
 #include "objstore/services/notifications/webhook_list.h"
 #include "strata/base/client_environment.h"
 #include "strata/base/data_folder.h"
 #include "strata/base/find_server.h"
+#include "strata/options/normalize.h"
 #include "strata/serve/isolated_options.h"
 #include "strata/serve/localstack_variables.h"
 #include "strata/serve/program_names.h"
@@ -67,6 +70,30 @@ Result<std::unique_ptr<TemporaryFolder>> make_temporary_data(const std::string& 
   return folder;
 }
 
+// The files and folders that options name must outlast the next clean-up of temporary folders.
+Status keep_named_paths(const OptionValues& values) {
+  for (const OptionSpec& option : option_table()) {
+    if (option.name == "data" || !is_one_of(option.value_name, {"DIR", "FILE", "PATH"})) continue;
+    for (const std::string& path : values.given(option.key())) {
+      TRY(TemporaryFolder::keep_if_abandoned(normalize_path(path)));
+    }
+  }
+  return {};
+}
+
+// So must a data folder, with the drives and volumes that are linked into it.
+Status keep_data_folder(const std::string& data) {
+  TRY(TemporaryFolder::keep_if_abandoned(data));
+  for (const std::string& folder : {data, volumes_path(data)}) {
+    std::error_code missing;
+    for (std::filesystem::directory_iterator entry(folder, missing), end; !missing && entry != end;
+         entry.increment(missing)) {
+      if (entry->is_symlink(missing)) TRY(TemporaryFolder::keep_if_abandoned(entry->path()));
+    }
+  }
+  return {};
+}
+
 // For credentials too weak for remote use: restricts addresses without a host to loopback. Returns
 // whether anything changed.
 bool stay_on_loopback(const ServeArguments& arguments, ServeOptions& options) {
@@ -90,6 +117,7 @@ Result<ServeOptions> gather_options(const ServeArguments& arguments, const Minio
                                     std::unique_ptr<TemporaryFolder>& temporary) {
   TRY_ASSIGN(OptionValues values, gather_values(arguments, minio));
   TRY_ASSIGN(ServeOptions options, values.resolve());
+  TRY(keep_named_paths(values));
   if (options.temporary) {
     const size_t data = find_option_by_key("data").value();
     const bool inherited =
@@ -99,7 +127,7 @@ Result<ServeOptions> gather_options(const ServeArguments& arguments, const Minio
     values.set(data, Layer::kCommandLine, {temporary->path()});
     TRY_ASSIGN(options, values.resolve());  // other paths derive from it
   } else {
-    TRY(TemporaryFolder::keep_if_abandoned(options.data));
+    TRY(keep_data_folder(options.data));
   }
   options.emulator = arguments.emulator;
   options.emulator.testing_given =

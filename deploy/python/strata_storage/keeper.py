@@ -6,7 +6,6 @@ launch.py runs this file as a script, and writes its orders to stdin."""
 import ctypes
 import json
 import os
-import shutil
 import signal
 import subprocess
 import sys
@@ -50,7 +49,11 @@ def main() -> None:
         server.wait()
     # A living parent removes the folder itself, after it has read the log.
     if orders["temporary"] and os.getppid() != orders["parent"]:
-        shutil.rmtree(orders["temporary"], ignore_errors=True)
+        # Imported late, since every start waits for this script. As a script, it has no package to import from.
+        import pathlib
+        import runpy
+        scratch = runpy.run_path(str(pathlib.Path(__file__).with_name("scratch.py")))
+        scratch["remove"](pathlib.Path(orders["temporary"]))
 
 
 if __name__ == "__main__":
