@@ -1,5 +1,6 @@
 // Managed policies, which many users can share.
 import { useEffect, useState } from "react";
+import { Failure, reasonOf } from "../api/http";
 import { iam, iamList, listPolicies, Policy, readPolicy } from "../api/iam";
 import { textAt } from "../api/xml";
 import { useAction, useLoad } from "../app/load";
@@ -13,17 +14,37 @@ import { jsonDocument } from "../ui/json";
 import { confirm } from "../ui/confirm";
 import { SortTitle, useSorted } from "../ui/sorting";
 
-const versionsMost = 5;
+const oldVersions = async (policy: Policy) => (await iamList("ListPolicyVersions", "Versions", { PolicyArn: policy.arn }))
+  .filter((one) => textAt(one, "IsDefaultVersion") !== "true");
+const hasCode = (error: unknown, code: string) => error instanceof Failure && error.code === code;
 
-// A policy keeps its last five versions; the oldest makes room for a new one.
+// A policy keeps its last five versions; the oldest makes room for a new one. It goes only once the server has
+// found nothing else wrong, so that a refused document costs no version.
 async function saveVersion(policy: Policy, text: string): Promise<void> {
-  const versions = await iamList("ListPolicyVersions", "Versions", { PolicyArn: policy.arn });
-  if (versions.length >= versionsMost) {
-    const old = versions.filter((one) => textAt(one, "IsDefaultVersion") !== "true");
-    old.sort((a, b) => (textAt(a, "CreateDate") < textAt(b, "CreateDate") ? -1 : 1));
-    await iam("DeletePolicyVersion", { PolicyArn: policy.arn, VersionId: textAt(old[0], "VersionId") });
-  }
-  await iam("CreatePolicyVersion", { PolicyArn: policy.arn, PolicyDocument: text, SetAsDefault: "true" });
+  const create = () => iam("CreatePolicyVersion", { PolicyArn: policy.arn, PolicyDocument: text, SetAsDefault: "true" });
+  await create().catch(async (error: unknown) => {
+    if (!hasCode(error, "LimitExceeded") || !/versions/.test(reasonOf(error))) throw error;
+    // By number: versions of the same second have the same date.
+    const oldest = Math.min(...(await oldVersions(policy)).map((one) => Number(textAt(one, "VersionId").slice(1))));
+    await iam("DeletePolicyVersion", { PolicyArn: policy.arn, VersionId: `v${oldest}` });
+    await create();
+  });
+}
+
+// IAM wants the old versions deleted first. They go only when nothing else is in the way.
+async function deletePolicy(policy: Policy): Promise<void> {
+  const PolicyArn = policy.arn;
+  await iam("DeletePolicy", { PolicyArn }).catch(async (error: unknown) => {
+    if (!hasCode(error, "DeleteConflict")) throw error;
+    const now = await iam("GetPolicy", { PolicyArn });
+    if (Number(textAt(now, "Policy", "AttachmentCount")) > 0) {
+      throw new Error("The policy is in use. Take it away from every user, group and role first.");
+    }
+    for (const one of await oldVersions(policy)) {
+      await iam("DeletePolicyVersion", { PolicyArn, VersionId: textAt(one, "VersionId") });
+    }
+    await iam("DeletePolicy", { PolicyArn });
+  });
 }
 
 function PolicyPage({ policy, changed }: { policy: Policy | null; changed: () => void }) {
@@ -47,11 +68,7 @@ function PolicyPage({ policy, changed }: { policy: Policy | null; changed: () =>
       title: `Delete ${policy.name}?`, action: "Delete it", text: <p>Take it away from every user first.</p>,
     })) return;
     await run(async () => {
-      for (const one of await iamList("ListPolicyVersions", "Versions", { PolicyArn: policy.arn })) {
-        if (textAt(one, "IsDefaultVersion") === "true") continue;
-        await iam("DeletePolicyVersion", { PolicyArn: policy.arn, VersionId: textAt(one, "VersionId") });
-      }
-      await iam("DeletePolicy", { PolicyArn: policy.arn });
+      await deletePolicy(policy);
       changed();
       go("#/server/policies");
     });

@@ -153,13 +153,14 @@ Status delete_policy(ApiCall& call) {
 
 Status create_policy_version(ApiCall& call) {
   TRY_ASSIGN(ManagedPolicy policy, need_own_policy(call));
+  // The document comes first, so that nobody deletes a version for one that is then refused.
+  TRY_ASSIGN(Document document, need_document(call, "PolicyDocument", access::PolicyKind::kIdentity,
+                                              kManagedPolicyBytesMax));
   if (policy.versions.size() >= kPolicyVersionsMax) {
     return error(code::kLimitExceeded,
                  "A managed policy can have up to 5 versions. Before you create a new version, you "
                  "must delete an existing version.");
   }
-  TRY_ASSIGN(Document document, need_document(call, "PolicyDocument", access::PolicyKind::kIdentity,
-                                              kManagedPolicyBytesMax));
   PolicyVersion version{++policy.last_version, std::move(document), call.now_ms()};
   if (call.parameters.text("SetAsDefault") == "true") policy.default_version = version.number;
   policy.updated_ms = call.now_ms();
