@@ -31,10 +31,7 @@ struct KeyPage {
 };
 
 Result<KeyPage> read_key_page(const gateway::Response& response) {
-  if (response.head.status != 200) {
-    return Error(response.head.status == 403 ? Code::kPermissionDenied : Code::kNotFound,
-                 "the bucket cannot be listed");
-  }
+  if (response.head.status != 200) return Error(Code::kNotFound, "the bucket cannot be listed");
   TRY_ASSIGN(const codec::XmlElement xml,
              codec::parse_xml(response.body, {.bytes_max = kListingBytesMax}));
   KeyPage page;
@@ -90,6 +87,7 @@ class ZipSource final : public async::ByteSource {
 
   [[nodiscard]] async::Task<Status> turn_page() {
     if (next_prefix_ == spec_.prefixes.size()) {
+      if (unnamed_ > 0) unread_ += fmt::format("and {} more\r\n", unnamed_);
       if (!unread_.empty()) {
         piece_ += zip_.begin_file(kUnreadName, kNoTime);
         add(as_bytes(unread_));
@@ -101,7 +99,12 @@ class ZipSource final : public async::ByteSource {
     }
     const InternalCall call = list_call(spec_.bucket, spec_.prefixes[next_prefix_], page_.next);
     CO_TRY_ASSIGN(const gateway::Response response, co_await calls_.send(request_, keys_, call));
-    CO_TRY_ASSIGN(page_, read_key_page(response));
+    if (response.head.status == 403) {
+      note_unread(spec_.prefixes[next_prefix_], "may not be listed");
+      page_ = {};
+    } else {
+      CO_TRY_ASSIGN(page_, read_key_page(response));
+    }
     next_key_ = 0;
     if (page_.next.empty()) ++next_prefix_;
     co_return Status();
@@ -115,7 +118,7 @@ class ZipSource final : public async::ByteSource {
       const char* const why = status == 403   ? "may not be read"
                               : status == 404 ? "was not there any more"
                                               : "failed";
-      if (unread_.size() <= kUnreadBytesMax) unread_ += fmt::format("{}: {}\r\n", key, why);
+      note_unread(key, why);
       co_return Status();
     }
     if (key.starts_with(spec_.folder)) key.remove_prefix(spec_.folder.size());
@@ -141,6 +144,14 @@ class ZipSource final : public async::ByteSource {
     co_return Error(Code::kTooLarge, "the archive has more files than the server keeps track of");
   }
 
+  void note_unread(std::string_view key, std::string_view why) {
+    if (unread_.size() <= kUnreadBytesMax) {
+      unread_ += fmt::format("{}: {}\r\n", key, why);
+    } else {
+      ++unnamed_;
+    }
+  }
+
   void add(Bytes content) {
     zip_.add(content);
     piece_ += as_text(content);
@@ -157,6 +168,7 @@ class ZipSource final : public async::ByteSource {
   zip::ZipWriter zip_;
   std::string piece_;
   std::string unread_;
+  size_t unnamed_ = 0;  // unread, and beyond the limit of the list
   bool finished_ = false;
 };
 
