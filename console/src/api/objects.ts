@@ -132,6 +132,7 @@ export async function replaceMetadata(bucket: string, key: string, head: ObjectH
                                       metadata: Pair[]): Promise<void> {
   const headers: Record<string, string> = {
     ...head.kept, "x-amz-metadata-directive": "REPLACE", "Content-Type": type,
+    "x-amz-copy-source-if-match": `"${head.etag}"`,
   };
   for (const one of metadata) {
     if (one.name) headers["x-amz-meta-" + one.name] = encodeWord(one.value);

@@ -1,5 +1,5 @@
 // S3 calls through the console's own address. The server signs them with the session's key.
-import { call, Call } from "./http";
+import { call, Call, Failure, sentence } from "./http";
 import { all, branch, find, leaf, readTree, textAt, Tree, writeTree } from "./xml";
 import { crc32Header } from "./crc32";
 
@@ -77,9 +77,13 @@ export function decodeName(text: string): string {
   return decodeURIComponent(text.replace(/\+/g, "%20"));
 }
 
-export interface Entry {
+// An object, or a folder with all below it. An object's key can end in a slash too.
+export interface Item {
   key: string;
   folder: boolean;
+}
+
+export interface Entry extends Item {
   size: number;
   modified: string;
   storage: string;
@@ -119,6 +123,7 @@ export interface Version {
   id: string;
   latest: boolean;
   marker: boolean;
+  etag: string;
   size: number;
   modified: string;
 }
@@ -136,7 +141,7 @@ export async function listVersions(bucket: string, prefix: string, next?: Query,
     .filter((one) => one.name === "Version" || one.name === "DeleteMarker")
     .map((one) => ({
       key: decodeName(textAt(one, "Key")), id: textAt(one, "VersionId"),
-      latest: textAt(one, "IsLatest") === "true", marker: one.name === "DeleteMarker",
+      latest: textAt(one, "IsLatest") === "true", marker: one.name === "DeleteMarker", etag: textAt(one, "ETag"),
       size: Number(textAt(one, "Size")), modified: textAt(one, "LastModified"),
     }));
   const more = textAt(tree, "IsTruncated") === "true";
@@ -149,6 +154,31 @@ export async function listVersions(bucket: string, prefix: string, next?: Query,
   };
 }
 
+// Newest first. Versions of this very name come first in a listing: other names that begin so follow it.
+export async function versionsOf(bucket: string, name: string, signal?: AbortSignal): Promise<Version[]> {
+  const out: Version[] = [];
+  let next: Query | undefined;
+  do {
+    const page: VersionPage = await listVersions(bucket, name, next, signal);
+    const own = page.versions.filter((one) => one.key === name);
+    out.push(...own);
+    next = own.length === page.versions.length ? page.next : undefined;
+  } while (next);
+  return out;
+}
+
+// "unknown": the key may not ask.
+export type Versioning = "Enabled" | "Suspended" | "never" | "unknown";
+
+export async function readVersioning(bucket: string): Promise<Versioning> {
+  try {
+    return (textAt(await s3Tree(bucket, "", { versioning: "" }), "Status") || "never") as Versioning;
+  } catch (error) {
+    if (error instanceof Failure && error.status === 403) return "unknown";
+    throw error;
+  }
+}
+
 export interface Doomed {
   key: string;
   id?: string;
@@ -157,11 +187,18 @@ export interface Doomed {
 // XML cannot hold these characters, so such keys are deleted one by one.
 const beyondXml = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]/;
 
-// At most 1000. Returns a line for each that stayed.
-export async function deleteSome(bucket: string, doomed: Doomed[]): Promise<string[]> {
-  const failed: string[] = [];
+export const deletesMost = 1000; // of one request
+
+export interface Refusal { key: string; reason: string }
+
+// At most `deletesMost`. Returns those that stayed.
+export async function deleteSome(bucket: string, doomed: Doomed[]): Promise<Refusal[]> {
+  const failed: Refusal[] = [];
   for (const one of doomed.filter((each) => beyondXml.test(each.key))) {
-    await s3(bucket, one.key, { method: "DELETE", query: { versionId: one.id } });
+    await s3(bucket, one.key, { method: "DELETE", query: { versionId: one.id } }).catch((error: unknown) => {
+      if (!(error instanceof Failure) || error.status !== 403) throw error;
+      failed.push({ key: one.key, reason: error.message });
+    });
   }
   const plain = doomed.filter((each) => !beyondXml.test(each.key));
   if (plain.length === 0) return failed;
@@ -172,7 +209,7 @@ export async function deleteSome(bucket: string, doomed: Doomed[]): Promise<stri
     headers: { "Content-Type": "application/xml", "x-amz-checksum-crc32": crc32Header(text) },
   });
   for (const one of all(tree, "Error")) {
-    failed.push(`${textAt(one, "Key")}: ${textAt(one, "Message") || textAt(one, "Code")}`);
+    failed.push({ key: textAt(one, "Key"), reason: sentence(textAt(one, "Message") || textAt(one, "Code")) });
   }
   return failed;
 }

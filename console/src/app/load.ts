@@ -55,6 +55,8 @@ export function useLoad<T>(load: (signal: AbortSignal) => Promise<T>, on: readon
   }, [what, turn, everyMs]);
 
   const reload = useCallback(() => setTurn((before) => before + 1), []);
+  // Until the effect has run, the state is that of what was shown before.
+  if (shown.current !== what) return { data: undefined, error: "", loading: true, reload };
   return { data, error, loading, reload };
 }
 

@@ -2,6 +2,7 @@
 import { useEffect, useMemo, useState } from "react";
 import { Bucket, createBucket, listBuckets } from "../api/s3";
 import { listBucketAccess } from "../api/control";
+import { isAborted, reasonOf } from "../api/http";
 import { useLoad } from "../app/load";
 import { bucketAddress, go } from "../app/route";
 import { session } from "../app/session";
@@ -31,6 +32,7 @@ function Size({ bucket, identity }: { bucket: string; identity: string }) {
   const [usage, setUsage] = useState<Usage | null>(
     fresh && Date.now() - fresh.at < knownForMs ? fresh.usage : null);
   const [most, setMost] = useState(usage ? 0 : countedMost);
+  const [problem, setProblem] = useState("");
   useEffect(() => {
     if (most === 0) return undefined;
     const end = new AbortController();
@@ -44,9 +46,11 @@ function Size({ bucket, identity }: { bucket: string; identity: string }) {
       } finally {
         leave();
       }
-    })().catch(() => undefined); // a key may see a bucket and not its objects
+    })().catch((error: unknown) => { if (!isAborted(error)) setProblem(reasonOf(error)); });
     return () => end.abort();
   }, [bucket, most]);
+  // A key may see a bucket and not its objects.
+  if (problem) return <span className="muted" title={problem}>cannot be listed</span>;
   if (!usage) return <span className="muted">…</span>;
   const more = usage.whole ? "" : "over ";
   return (

@@ -1,6 +1,5 @@
 // One bucket: its objects, what was deleted in it, and its settings.
-import { s3Tree } from "../api/s3";
-import { textAt } from "../api/xml";
+import { readVersioning } from "../api/s3";
 import { useLoad } from "../app/load";
 import { bucketAddress, useRoute } from "../app/route";
 import { Browser } from "../objects/browser";
@@ -13,15 +12,13 @@ export function BucketPage({ bucket }: { bucket: string }) {
   const path = parts.slice(2).join("/");
   const folder = path && !path.endsWith("/") ? path + "/" : path;
   const view = query.get("view") ?? "objects";
-  const { data: versions, error, reload } = useLoad(async () =>
-    textAt(await s3Tree(bucket, "", { versioning: "" }), "Status") || "never", [bucket]);
-  const versioned = versions === "Enabled";
+  const { data: versioning, error, reload } = useLoad(() => readVersioning(bucket), [bucket]);
   return (
     <>
       <Head title={<Name>{bucket}</Name>} back={{ to: "#/buckets", text: "Buckets" }} />
       <Tabs label="Bucket" tabs={[
         { to: bucketAddress(bucket, folder), text: "Objects", on: view === "objects" },
-        ...(versions && versions !== "never"
+        ...(versioning && versioning !== "never"
           ? [{ to: bucketAddress(bucket, folder, { view: "deleted" }), text: "Deleted",
             on: view === "deleted" }] : []),
         { to: bucketAddress(bucket, "", { view: "settings", tab: "versioning" }), text: "Settings",
@@ -30,8 +27,8 @@ export function BucketPage({ bucket }: { bucket: string }) {
       {view !== "objects" && <Problem text={error} />}
       {view === "settings" ? <Settings bucket={bucket} tab={query.get("tab") ?? "versioning"}
         changed={reload} />
-        : view === "deleted" ? <Deleted bucket={bucket} folder={folder} />
-        : <Browser bucket={bucket} folder={folder} versioned={versioned} />}
+        : view === "deleted" ? <Deleted key={folder} bucket={bucket} folder={folder} />
+        : <Browser bucket={bucket} folder={folder} versioning={versioning} />}
     </>
   );
 }

@@ -6,7 +6,8 @@ import { useStore } from "../app/store";
 import { session } from "../app/session";
 import { control, listBucketAccess } from "../api/control";
 import { s3 } from "../api/s3";
-import { emptyBucket, work, workText } from "../objects/actions";
+import { Batches, batches } from "../objects/batch";
+import { emptyBucket } from "../objects/remove";
 import { DocumentForm } from "./document_form";
 import * as kinds from "./kinds";
 import { Notifications } from "./notifications";
@@ -57,7 +58,7 @@ function OpenToAll({ bucket, changed }: { bucket: string; changed: () => void })
 }
 
 function Delete({ bucket }: { bucket: string }) {
-  const now = useStore(work);
+  const working = useStore(batches).some((one) => one.bucket === bucket);
   const { busy, error, run } = useAction();
   const empty = async () => {
     if (!await confirm({
@@ -81,11 +82,10 @@ function Delete({ bucket }: { bucket: string }) {
     <section className="setting">
       <h2>Delete this bucket</h2>
       <p className="lead">Only an empty bucket can be deleted. Versions under retention or legal hold stay.</p>
-      {now && <Notice>{workText(now)} <Button kind="quiet" onClick={() => now.stop.abort()}>Stop</Button>
-        </Notice>}
+      <Batches />
       <div className="actions">
-        <Button icon="trash" disabled={now !== null} onClick={() => void empty()}>Empty it</Button>
-        <Button icon="trash" kind="danger" busy={busy} disabled={now !== null}
+        <Button icon="trash" disabled={working} onClick={() => void empty()}>Empty it</Button>
+        <Button icon="trash" kind="danger" busy={busy} disabled={working}
           onClick={() => void remove()}>Delete it</Button>
       </div>
       <Problem text={error} />

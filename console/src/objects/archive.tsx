@@ -1,14 +1,13 @@
 // An object in an archive class: whether it can be read, and its restore.
 import { ReactNode, useState } from "react";
 import { Failure } from "../api/http";
-import { headObject, ObjectHead, restoreObject } from "../api/objects";
+import { headObject, restoreObject } from "../api/objects";
 import { s3 } from "../api/s3";
 import { useAction, useLoad } from "../app/load";
+import { Shown } from "./shown";
 import { FormFoot, SelectField, TextField } from "../ui/fields";
 import { fullTime } from "../ui/format";
 import { Button, Loading, Notice, Problem } from "../ui/parts";
-
-interface Given { bucket: string; name: string; version: string | undefined; head: ObjectHead }
 
 // The tiers of each archive class, with the time that they take where restores are not instant.
 const tiers = new Map([
@@ -19,7 +18,7 @@ const tiers = new Map([
 export const isArchived = (storage: string) => tiers.has(storage);
 
 // Whether archives need a restore depends on the server and the bucket's profile, so only a read tells.
-async function readState({ bucket, name, version }: Given, signal: AbortSignal) {
+async function readState({ bucket, name, version }: Shown, signal: AbortSignal) {
   const { restore, size } = await headObject(bucket, name, version, signal);
   try {
     await s3(bucket, name, { query: { versionId: version }, headers: size ? { Range: "bytes=0-0" } : {}, signal });
@@ -31,7 +30,7 @@ async function readState({ bucket, name, version }: Given, signal: AbortSignal) 
 }
 
 function RestoreForm({ given, action, withTier, done }:
-    { given: Given; action: string; withTier: boolean; done: () => void }) {
+    { given: Shown; action: string; withTier: boolean; done: () => void }) {
   const [days, setDays] = useState("7");
   const [tier, setTier] = useState("Standard");
   const { busy, error, run } = useAction(done);
@@ -53,7 +52,7 @@ function RestoreForm({ given, action, withTier, done }:
 }
 
 // Shows its children once the object can be read.
-export function Archive({ children, ...given }: Given & { children: ReactNode }) {
+export function Archive({ children, ...given }: Shown & { children: ReactNode }) {
   const { data, error, reload } =
     useLoad((signal) => readState(given, signal), [given.bucket, given.name, given.version], 3000);
   if (!data) return error ? <Problem text={error} /> : <Loading />;

@@ -1,55 +1,61 @@
 // The objects of one folder of a bucket.
 import { useCallback, useEffect, useMemo, useRef, useState } from "react";
-import { Entry, s3 } from "../api/s3";
+import { Entry, Item, s3, Versioning } from "../api/s3";
 import { Store, useStore } from "../app/store";
 import { bucketAddress, go, useRoute } from "../app/route";
 import { useShortcuts } from "../app/keys";
 import { Listing } from "./listing";
 import { entryColumns, isServersOrder, orderEntries } from "./folder_order";
 import { useSelection } from "./selection";
-import { download, remove, work, workText } from "./actions";
+import { Batches } from "./batch";
+import { download, downloadOne } from "./download";
+import { remove, removeShown } from "./remove";
+import { useOpened } from "./shown";
 import { addUploads, whenUploaded } from "./uploads";
 import { filesOf, filesOfInput } from "./dropped";
 import { ObjectList } from "./object_list";
 import { ObjectPanel } from "./panel";
 import { NewFolder } from "./new_folder";
 import { Crumbs } from "./crumbs";
-import { Button, Empty, Notice, Problem } from "../ui/parts";
+import { Button, Empty, Problem } from "../ui/parts";
 import { useOrder } from "../ui/sorting";
 import { Icon } from "../ui/icons";
 import { bytes, count, lastPart, plural } from "../ui/format";
 
-interface Given { bucket: string; folder: string; versioned: boolean }
+interface Given { bucket: string; folder: string; versioning: Versioning | undefined }
 
 const nothing = new Store(0);
 
 function useListing(bucket: string, folder: string, search: string, deep: boolean) {
   const [turn, setTurn] = useState(0);
-  const [listing, setListing] = useState<Listing | null>(null);
+  const [loaded, setLoaded] = useState<{ scope: string; listing: Listing } | null>(null);
+  const scope = JSON.stringify([bucket, folder, search, deep]);
   useEffect(() => {
     const next = new Listing(bucket, folder, search, deep ? "" : "/");
-    // The old rows stay until the new ones are there, so that nothing flickers.
-    const end = next.changed.subscribe(() => { setListing(next); end(); });
+    const end = next.changed.subscribe(() => { setLoaded({ scope, listing: next }); end(); });
     return () => { end(); next.close(); };
-  }, [bucket, folder, search, deep, turn]);
+  }, [scope, turn]);
   const reload = useCallback(() => setTurn((before) => before + 1), []);
-  return { listing, reload };
+  // The old rows stay until the new ones are there, so that nothing flickers. What is chosen among
+  // them ends with them.
+  return { listing: loaded?.listing, scope: `${scope} ${loaded?.scope}`, turn, reload };
 }
 
-export function Browser({ bucket, folder, versioned }: Given) {
+export function Browser({ bucket, folder, versioning }: Given) {
   const { query } = useRoute();
   const search = query.get("search") ?? "";
   const deep = query.get("deep") === "1";
-  const shown = query.get("object");
+  const opened = useOpened(bucket);
+  const shown = opened?.target.name;
   const sort = query.get("sort") ?? undefined;
   const order = useOrder(entryColumns);
-  const { listing, reload } = useListing(bucket, folder, search, deep);
+  const { listing, scope, turn, reload } = useListing(bucket, folder, search, deep);
+  useEffect(() => { if (turn > 0) opened?.reload(); }, [turn]);
   const [over, setOver] = useState(false);
   const [naming, setNaming] = useState(false);
   const searchField = useRef<HTMLInputElement>(null);
   const filePicker = useRef<HTMLInputElement>(null);
   const folderPicker = useRef<HTMLInputElement | null>(null);
-  const now = useStore(work);
   useStore(listing?.changed ?? nothing);
 
   const place = useCallback((more: Record<string, string | undefined>, below = folder) =>
@@ -58,10 +64,14 @@ export function Browser({ bucket, folder, versioned }: Given) {
     }), [bucket, folder, search, deep, sort]);
 
   const rows = useMemo(() => orderEntries(listing?.rows ?? [], order), [listing, listing?.rows.length, sort]);
-  const keyAt = useCallback((at: number) => rows[at]?.key, [rows]);
-  const selection = useSelection(keyAt, rows.length);
-  const { chosen, choose } = selection;
-  useEffect(() => choose([]), [bucket, folder, search, deep]);
+  const selection = useSelection(rows, scope);
+  const { chosen, choose, drop } = selection;
+  // What is no longer listed is no longer chosen.
+  useEffect(() => {
+    if (!listing?.ended || chosen.size === 0) return;
+    const listed = new Set(listing.rows.map((one) => one.key));
+    drop((key) => !listed.has(key));
+  }, [listing, listing?.ended]);
 
   // What was uploaded into this folder appears; a burst of files costs one listing a second.
   useEffect(() => {
@@ -82,14 +92,34 @@ export function Browser({ bucket, folder, versioned }: Given) {
     else if (folder) go(bucketAddress(bucket, folder.slice(0, folder.slice(0, -1).lastIndexOf("/") + 1), { sort }));
     else go("#/buckets");
   };
-  const at = rows[selection.cursor];
-  const keys = chosen.size > 0 ? [...chosen] : at ? [at.key] : [];
-  const removeChosen = async (some: string[]) => {
-    if (some.length === 0 || !await remove(bucket, some, versioned)) return;
-    choose([]);
-    if (shown && some.includes(shown)) go(place({}), true);
+  // A deletion can take long, and the user may have gone elsewhere by its end.
+  const address = location.hash;
+  const leave = (to: string) => { if (location.hash === address) go(to, true); };
+  const removeItems = async (items: Item[]) => {
+    const versionShown = opened?.target.version && items.some((one) => one.key === shown);
+    const gone = await remove(bucket, items,
+      versionShown ? { warning: "This deletes the object, not the version that is shown." } : {});
+    if (!gone) return;
+    drop((key) => gone.has(key));
+    if (shown && gone.has(shown)) leave(place({}));
     reload();
   };
+  const versionRemoved = (version: string) => {
+    if (version === opened?.target.version) leave(place({ object: shown, tab: "versions" }));
+    reload();
+  };
+  const removeOpened = async () => {
+    if (!opened || !await removeShown(opened)) return;
+    if (opened.target.version) return versionRemoved(opened.target.version);
+    drop((key) => key === shown);
+    leave(place({}));
+    reload();
+  };
+  // A key acts on the chosen rows, else on what the panel shows, else on the cursor's row. The panel does not follow
+  // the cursor to a folder.
+  const at = rows[selection.cursor];
+  const items = () => (chosen.size > 0 ? [...chosen.values()] : at ? [at] : []);
+  const inPanel = chosen.size === 0 && !at?.folder ? opened : undefined;
   const receive = (files: { path: string; file: File }[]) => addUploads(bucket, folder, files);
 
   useShortcuts([
@@ -99,9 +129,10 @@ export function Browser({ bucket, folder, versioned }: Given) {
     { keys: "u", text: "Upload files", run: () => filePicker.current?.click() },
     { keys: "n", text: "New folder", run: () => setNaming(true) },
     { keys: "r", text: "Load the list again", run: reload },
-    { keys: "d", text: "Download what is chosen",
-      run: () => { if (keys.length) download(bucket, folder, keys); } },
-    { keys: "Delete", text: "Delete what is chosen", run: () => void removeChosen(keys) },
+    { keys: "d", text: "Download what is chosen or shown",
+      run: () => void (inPanel ? downloadOne(inPanel.target) : download(bucket, folder, items())) },
+    { keys: "Delete", text: "Delete what is chosen or shown",
+      run: () => void (inPanel ? removeOpened() : removeItems(items())) },
     { keys: "Backspace", text: "Up one folder, or close the object", run: up },
   ]);
 
@@ -135,9 +166,9 @@ export function Browser({ bucket, folder, versioned }: Given) {
         <div className="bar chosen" role="status">
           <span><strong>{plural(chosen.size, "item")}</strong> chosen</span>
           <div className="actions">
-            <Button icon="download" onClick={() => download(bucket, folder, [...chosen])}>
-              {chosen.size > 1 || [...chosen][0]?.endsWith("/") ? "Download as zip" : "Download"}</Button>
-            <Button icon="trash" kind="danger" onClick={() => void removeChosen([...chosen])}>Delete</Button>
+            <Button icon="download" onClick={() => void download(bucket, folder, items())}>
+              {chosen.size > 1 || items()[0]?.folder ? "Download as zip" : "Download"}</Button>
+            <Button icon="trash" kind="danger" onClick={() => void removeItems(items())}>Delete</Button>
             <Button kind="quiet" onClick={() => choose([])}>Clear</Button>
           </div>
         </div>
@@ -163,8 +194,7 @@ export function Browser({ bucket, folder, versioned }: Given) {
           <Button icon="refresh" kind="quiet" label="Load again" onClick={reload} />
         </div>
       )}
-      {now && <Notice>{workText(now)} <Button kind="quiet" onClick={() => now.stop.abort()}>Stop</Button>
-        </Notice>}
+      <Batches />
       <Problem text={listing?.error ?? ""} />
       {listing && !listing.ended && rows.length > 0 && <p className="muted partly">
         Only the first {count(rows.length)} items by name are loaded, so{" "}
@@ -184,10 +214,10 @@ export function Browser({ bucket, folder, versioned }: Given) {
                       address={(entry) => entry.folder ? bucketAddress(bucket, entry.key, { sort })
                         : place({ object: entry.key })} />
         )}
-        {shown && <ObjectPanel key={shown} bucket={bucket} name={shown} versioned={versioned}
-                               close={() => go(place({}))} changed={reload}
-                               place={(tab, version) => place({ object: shown, tab, version })}
-                               remove={() => void removeChosen([shown])} />}
+        {opened && <ObjectPanel key={shown} opened={opened} versioning={versioning} turn={turn}
+                                close={() => go(place({}))} changed={reload}
+                                place={(tab, version) => place({ object: shown, tab, version })}
+                                remove={() => void removeOpened()} removed={versionRemoved} />}
       </div>
       {over && <div className="drop_hint"><Icon name="upload" size={32} /><strong>
         Drop to upload into {lastPart(folder) || bucket}</strong></div>}

@@ -18,7 +18,7 @@ interface Given {
   rows: Entry[]; // those of the listing, in this order
   order: Order;
   selection: Selection;
-  shown: string | null;
+  shown: string | undefined;
   open: (entry: Entry) => void;
   follow: (entry: Entry) => void;
   up: () => void;
@@ -52,7 +52,7 @@ export function ObjectList({ listing, rows, order, selection, shown, open, follo
     else if (event.key === " " && entry) toggle(cursor, false);
     else if ((event.key === "Enter" || event.key === "ArrowRight") && entry) open(entry);
     else if (event.key === "ArrowLeft") up();
-    else if (event.key === "a" && (event.ctrlKey || event.metaKey)) choose(rows.map((one) => one.key));
+    else if (event.key === "a" && (event.ctrlKey || event.metaKey)) choose(rows);
     else if (event.key === "Escape" && chosen.size > 0) choose([]);
     else if (event.key === "Escape" && shown) up();
     else return;
@@ -105,7 +105,8 @@ export function ObjectList({ listing, rows, order, selection, shown, open, follo
            const first = cursor < 0 && rows.length > 0;
            if (first && event.currentTarget.matches(":focus-visible")) move(0, false);
          }}>
-      <VirtualList count={rows.length} rowHeight={rowHeight} cursor={cursor} onRange={onRange} render={render}
+      <VirtualList count={rows.length} rowHeight={rowHeight} cursor={cursor} cursorKey={rows[cursor]?.key}
+                   onRange={onRange} render={render}
                    foot={listing.error
                      ? <p className="loading">{listing.error} <Button kind="quiet"
                        onClick={() => listing.retry()}>Try again</Button></p>
@@ -114,7 +115,7 @@ export function ObjectList({ listing, rows, order, selection, shown, open, follo
           <span role="columnheader" className="pick">
             <input type="checkbox" tabIndex={-1} aria-label="Choose all that are loaded"
                    checked={chosen.size > 0 && chosen.size === rows.length}
-                   onChange={() => choose(chosen.size === rows.length ? [] : rows.map((one) => one.key))} />
+                   onChange={() => choose(chosen.size === rows.length ? [] : rows)} />
           </span>
           {titles.map(([by, look, text]) => <span key={by} role="columnheader" className={look} aria-sort={ariaSort(order, by)}>
             <SortButton order={order} by={by}>{text}</SortButton></span>)}

@@ -1,9 +1,10 @@
 // One object, beside the list it is in.
-import { ReactNode } from "react";
+import { Fragment, ReactNode } from "react";
 import { useRoute } from "../app/route";
-import { useLoad } from "../app/load";
-import { headObject, ObjectHead } from "../api/objects";
-import { downloadAddress } from "./actions";
+import { Versioning } from "../api/s3";
+import { downloadAddress, downloadOne } from "./download";
+import { canRemove } from "./remove";
+import { Found, identityOf, Opened, Shown } from "./shown";
 import { Archive, isArchived } from "./archive";
 import { Preview } from "./preview";
 import { Versions } from "./versions";
@@ -16,12 +17,13 @@ import { Icon } from "../ui/icons";
 import { bytes, fullTime, lastPart } from "../ui/format";
 
 interface Given {
-  bucket: string;
-  name: string;
-  versioned: boolean;
+  opened: Opened;
+  versioning: Versioning | undefined;
+  turn: number; // changes with each `changed`
   close: () => void;
   changed: () => void;
   remove: () => void;
+  removed: (version: string) => void;
   place: (tab: string | undefined, version?: string) => string;
 }
 
@@ -30,7 +32,12 @@ const tabs = [
   ["protection", "Protection"], ["details", "Details"],
 ] as const;
 
-function Details({ head, bucket, name }: { head: ObjectHead; bucket: string; name: string }) {
+const notes: Record<Found["kind"], string> = {
+  latest: "This version is the latest one.", old: "This is an old version.", version: "This is one version of the object.",
+  marker: "This version is a delete marker, which has no data.", missing: "There is no such version. It may have been deleted.",
+};
+
+function Details({ head, bucket, name, latest }: Shown & { latest: boolean }) {
   const rows: [string, ReactNode][] = [
     ["Size", `${bytes(head.size)} (${head.size.toLocaleString("en")} bytes)`],
     ["Type", head.type || "–"], ["Changed", fullTime(head.modified)],
@@ -39,17 +46,24 @@ function Details({ head, bucket, name }: { head: ObjectHead; bucket: string; nam
     ["Encryption", head.encryption || "none"], ["Storage class", head.storage],
   ];
   if (head.expires) rows.push(["Expires", head.expires]);
-  return <><Facts rows={rows} /><Copies bucket={bucket} name={name} /></>;
+  return <><Facts rows={rows} /><Copies bucket={bucket} name={name} etag={head.etag} latest={latest} /></>;
+}
+
+function Content({ tab, shown, latest, changed }: { tab: string; shown: Shown; latest: boolean; changed: () => void }) {
+  return tab === "share" ? <Share {...shown} />
+    : tab === "labels" ? <Labels {...shown} changed={changed} />
+    : tab === "protection" ? <ProtectionForm {...shown} />
+    : tab === "details" ? <Details {...shown} latest={latest} />
+    : isArchived(shown.head.storage) ? <Archive {...shown}><Preview {...shown} /></Archive>
+    : <Preview {...shown} />;
 }
 
 export function ObjectPanel(given: Given) {
-  const { bucket, name, place } = given;
-  const { query } = useRoute();
-  const tab = query.get("tab") ?? "preview";
-  const version = query.get("version") ?? undefined;
-  const { data: head, error, reload } =
-    useLoad((signal) => headObject(bucket, name, version, signal), [bucket, name, version]);
-  const changed = () => { reload(); given.changed(); };
+  const { opened, place, changed } = given;
+  const { target, data: found, error } = opened;
+  const { bucket, name, version } = target;
+  const head = found?.head;
+  const tab = useRoute().query.get("tab") ?? "preview";
   return (
     <aside className="panel" aria-label="Object">
       <header>
@@ -57,29 +71,28 @@ export function ObjectPanel(given: Given) {
           <h2><Name>{lastPart(name)}</Name></h2>
           {head && <p className="muted">{bytes(head.size)}, {fullTime(head.modified)}</p>}
         </div>
-        <a className="button bare" aria-label="Download" title="Download" download={lastPart(name)}
-           href={downloadAddress(bucket, name, version)}><Icon name="download" size={18} /></a>
-        <Button icon="trash" kind="quiet" label="Delete" onClick={given.remove} />
+        {(head || error) && <a className="button bare" aria-label="Download" title="Download" download={lastPart(name)}
+           href={downloadAddress(target)} onClick={(event) => { event.preventDefault(); void downloadOne(target); }}>
+          <Icon name="download" size={18} /></a>}
+        <Button icon="trash" kind="quiet" label="Delete" disabled={!canRemove(opened)} onClick={given.remove} />
         <Button icon="close" kind="quiet" label="Close (Backspace)" onClick={given.close} />
       </header>
       <Tabs label="Object" tabs={tabs.map(([id, text]) => ({
         to: place(id === "preview" ? undefined : id, version), text, on: tab === id,
       }))} />
       <div className="panel_body">
-        {version && <Notice>This is an old version. <a href={place(tab === "preview" ? undefined : tab)}>
-          Show the latest</a></Notice>}
+        {version && (found || error) && <Notice>{notes[found?.kind ?? "version"]}{" "}
+          <a href={place(tab === "preview" ? undefined : tab)}>
+            {found?.kind === "latest" ? "Show the object" : "Show the latest"}</a></Notice>}
         {tab === "versions"
-          ? <Versions bucket={bucket} name={name} versioned={given.versioned} changed={changed}
-                      shown={version ?? head?.version} place={(id) => place(undefined, id)} />
-          : !head ? (error ? <Problem text={error} /> : <Loading />)
-          : tab === "share" ? <Share bucket={bucket} name={name} version={version} />
-          : tab === "labels" ? <Labels bucket={bucket} name={name} version={version} head={head}
-            changed={changed} />
-          : tab === "protection" ? <ProtectionForm bucket={bucket} name={name} version={version} />
-          : tab === "details" ? <Details head={head} bucket={bucket} name={name} />
-          : isArchived(head.storage) ? <Archive key={version} bucket={bucket} name={name} version={version} head={head}>
-            <Preview bucket={bucket} name={name} version={version} head={head} /></Archive>
-          : <Preview bucket={bucket} name={name} version={version} head={head} />}
+          ? <Versions bucket={bucket} name={name} versioning={given.versioning} turn={given.turn} changed={changed}
+                      removed={given.removed} shown={version ?? head?.version} place={(id) => place(undefined, id)} />
+          : !found ? (error ? <Problem text={error} /> : <Loading />)
+          : !head ? !version && <Problem text="There is no such object. It may have been deleted." />
+          // No form or link made for one version stays for another.
+          : <Fragment key={`${version} ${identityOf(head)}`}>
+            <Content tab={tab} shown={{ ...target, head }} latest={found.kind === "latest"} changed={changed} />
+          </Fragment>}
       </div>
     </aside>
   );

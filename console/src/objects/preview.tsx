@@ -2,23 +2,21 @@
 // first part.
 import { useEffect, useState } from "react";
 import { s3, s3Address } from "../api/s3";
-import { ObjectHead } from "../api/objects";
 import { useLoad } from "../app/load";
 import { kindOf } from "./kind";
 import { readCsv, Table } from "./csv";
 import { readJsonLines } from "./json_lines";
 import { decodeText } from "./text";
 import { footerLength, readFooter, tailBytes } from "./parquet";
+import { Shown } from "./shown";
 import { Empty, Facts, Loading, Problem } from "../ui/parts";
 import { TextView } from "../ui/text_view";
 import { bytes, count, lastPart } from "../ui/format";
 
-interface Given { bucket: string; name: string; version: string | undefined; head: ObjectHead }
-
 const textMost = 256 * 1024;
 const pdfMost = 100 * 1024 * 1024;
 
-async function range({ bucket, name, version }: Given, from: number, to: number,
+async function range({ bucket, name, version }: Shown, from: number, to: number,
                      signal?: AbortSignal): Promise<Uint8Array> {
   const answer = await s3(bucket, name, {
     query: { versionId: version }, headers: { Range: `bytes=${from}-${to - 1}` }, signal,
@@ -26,11 +24,11 @@ async function range({ bucket, name, version }: Given, from: number, to: number,
   return new Uint8Array(await answer.arrayBuffer());
 }
 
-function Cut({ given, shown }: { given: Given; shown: string }) {
+function Cut({ given, shown }: { given: Shown; shown: string }) {
   return <p className="help">{shown} of {bytes(given.head.size)}. Download the object for all of it.</p>;
 }
 
-function useText(given: Given) {
+function useText(given: Shown) {
   const { head } = given;
   return useLoad(async (signal) => {
     const some = head.size === 0 ? new Uint8Array()
@@ -41,7 +39,7 @@ function useText(given: Given) {
   }, [given.bucket, given.name, given.version, head.etag]);
 }
 
-function TextPreview({ given }: { given: Given }) {
+function TextPreview({ given }: { given: Shown }) {
   const { data, error } = useText(given);
   if (data === undefined) return error ? <Problem text={error} /> : <Loading />;
   return (
@@ -53,7 +51,7 @@ function TextPreview({ given }: { given: Given }) {
 }
 
 // What `read` makes no table of is shown as text.
-function TablePreview({ given, read }: { given: Given; read: (text: string, whole: boolean) => Table | undefined }) {
+function TablePreview({ given, read }: { given: Shown; read: (text: string, whole: boolean) => Table | undefined }) {
   const { data, error } = useText(given);
   if (data === undefined) return error ? <Problem text={error} /> : <Loading />;
   const table = read(data, given.head.size <= textMost);
@@ -77,7 +75,7 @@ function TablePreview({ given, read }: { given: Given; read: (text: string, whol
   );
 }
 
-function ParquetPreview({ given }: { given: Given }) {
+function ParquetPreview({ given }: { given: Shown }) {
   const { size, etag } = given.head;
   const { data, error } = useLoad(async (signal) => {
     if (size < 12) throw new Error("This is no Parquet file.");
@@ -108,7 +106,7 @@ function ParquetPreview({ given }: { given: Given }) {
 
 // The browser's viewer needs a document of this page: the type is fixed here, so that whatever the
 // bytes are, they are never run as a page.
-function PdfPreview({ given }: { given: Given }) {
+function PdfPreview({ given }: { given: Shown }) {
   const { data, error } = useLoad(async (signal) => {
     if (given.head.size > pdfMost) throw new Error("This PDF is over 100 MiB long. Download it to read it.");
     const answer = await s3(given.bucket, given.name, { query: { versionId: given.version }, signal });
@@ -125,7 +123,7 @@ function PdfPreview({ given }: { given: Given }) {
   return <iframe className="pdf_preview" src={address} title={lastPart(given.name)} />;
 }
 
-export function Preview(given: Given) {
+export function Preview(given: Shown) {
   const [failed, setFailed] = useState(false);
   const kind = kindOf(given.head.type, given.name);
   const source = s3Address(given.bucket, given.name, { versionId: given.version });

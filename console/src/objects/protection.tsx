@@ -3,11 +3,10 @@ import { useEffect, useState } from "react";
 import { readProtection, writeHold, writeRetention } from "../api/objects";
 import { useAction, useLoad } from "../app/load";
 import { bucketAddress } from "../app/route";
+import { checkUnchanged, Shown } from "./shown";
 import { Button, Empty, Loading, Notice, Problem, tell } from "../ui/parts";
 import { FormFoot, SelectField, SwitchField, TextField } from "../ui/fields";
 import { fullTime } from "../ui/format";
-
-interface Given { bucket: string; name: string; version: string | undefined }
 
 // As a field of the browser has it, in local time.
 function localTime(iso: string): string {
@@ -16,7 +15,10 @@ function localTime(iso: string): string {
   return new Date(at.getTime() - at.getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
 }
 
-export function ProtectionForm({ bucket, name, version }: Given) {
+export function ProtectionForm(shown: Shown) {
+  const { bucket, name } = shown;
+  // Object lock asks for the same permissions with a version as without.
+  const version = shown.version ?? shown.head.version;
   const { data, error, reload } =
     useLoad(() => readProtection(bucket, name, version), [bucket, name, version]);
   const [mode, setMode] = useState("");
@@ -35,11 +37,16 @@ export function ProtectionForm({ bucket, name, version }: Given) {
     </Empty>;
   }
   const save = () => run(async () => {
-    await writeRetention(bucket, name, mode, new Date(until).toISOString(),
-                         data.mode === "GOVERNANCE", version);
+    // The field has no seconds, so an untouched time would shorten the retention.
+    const end = data.until && until === localTime(data.until) ? data.until : new Date(until).toISOString();
+    // Making it longer needs no bypass, which a key may lack.
+    const bypass = data.mode === "GOVERNANCE" && (mode !== data.mode || Date.parse(end) < Date.parse(data.until));
+    await checkUnchanged(shown);
+    await writeRetention(bucket, name, mode, end, bypass, version);
     tell("Retention saved");
   });
   const hold = (on: boolean) => run(async () => {
+    await checkUnchanged(shown);
     await writeHold(bucket, name, on, version);
     tell(on ? "The legal hold is on" : "The legal hold is off");
   });
@@ -56,7 +63,7 @@ export function ProtectionForm({ bucket, name, version }: Given) {
         {mode && <TextField label="Until" type="datetime-local" value={until} onChange={setUntil} required />}
         {mode === "COMPLIANCE" && data.mode !== "COMPLIANCE" && until && <Notice kind="warning">
           Until {fullTime(new Date(until).toISOString())} this version cannot be deleted by anybody.</Notice>}
-        <FormFoot error={problem}><Button submit kind="primary" busy={busy}>Save retention</Button></FormFoot>
+        <FormFoot error={problem || error}><Button submit kind="primary" busy={busy}>Save retention</Button></FormFoot>
       </form>
     </>
   );

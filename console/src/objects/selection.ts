@@ -1,58 +1,58 @@
 // Which rows of a list are chosen, and where its keyboard cursor is.
-import { useCallback, useMemo, useState } from "react";
+import { useEffect, useState } from "react";
+import { Item } from "../api/s3";
 
 export interface Selection {
   cursor: number;
-  chosen: Set<string>;
+  chosen: Map<string, Item>; // by key
   move: (to: number, range: boolean) => void;
   toggle: (at: number, range: boolean) => void;
-  choose: (keys: string[]) => void;
+  choose: (items: Item[]) => void;
+  drop: (gone: (key: string) => boolean) => void;
 }
 
-export function useSelection(keyAt: (index: number) => string | undefined, length: number): Selection {
-  const [cursor, setCursor] = useState(-1);
-  const [anchor, setAnchor] = useState(-1);
-  const [chosen, setChosen] = useState<Set<string>>(new Set());
+// The cursor and the anchor are keys, because sorting and loading move the rows. If the cursor's row goes, the
+// cursor stays where it was.
+interface State { scope: string; cursor?: { key: string | undefined; at: number }; anchor?: string; chosen: Map<string, Item> }
 
-  const between = useCallback((from: number, to: number) => {
-    const out = new Set<string>();
-    for (let at = Math.max(0, Math.min(from, to)); at <= Math.max(from, to); ++at) {
-      const key = keyAt(at);
-      if (key !== undefined) out.add(key);
-    }
-    return out;
-  }, [keyAt]);
+const byKey = (items: Item[]) => new Map(items.map((one) => [one.key, one]));
 
-  const move = useCallback((to: number, range: boolean) => {
-    const at = Math.max(0, Math.min(length - 1, to));
-    setCursor(at);
-    if (range) {
-      const from = anchor < 0 ? Math.max(0, cursor) : anchor;
-      setAnchor(from);
-      setChosen(between(from, at));
-    } else {
-      setAnchor(at);
-    }
-  }, [length, cursor, anchor, between]);
+// scope: what the rows are a list of. Nothing of a selection outlives it.
+export function useSelection(rows: Item[], scope: string): Selection {
+  const fresh = (): State => ({ scope, chosen: new Map() });
+  const [kept, setKept] = useState(fresh);
+  const state = kept.scope === scope ? kept : fresh();
+  useEffect(() => setKept(fresh), [scope]);
+  const change = (by: (before: State) => Partial<State>) =>
+    setKept((before) => (before.scope === scope ? { ...before, ...by(before) } : before));
+  const indexOf = (key: string | undefined) => (key === undefined ? -1 : rows.findIndex((one) => one.key === key));
+  const between = (from: number, to: number) => rows.slice(Math.min(from, to), Math.max(from, to) + 1);
+  const found = indexOf(state.cursor?.key);
+  const cursor = found >= 0 ? found : Math.min(state.cursor?.at ?? -1, rows.length - 1);
 
-  const toggle = useCallback((at: number, range: boolean) => {
-    const key = keyAt(at);
-    if (key === undefined) return;
-    setCursor(at);
-    if (range && anchor >= 0) {
-      const more = between(anchor, at);
-      setChosen((before) => new Set([...before, ...more]));
-      return;
-    }
-    setAnchor(at);
-    setChosen((before) => {
-      const next = new Set(before);
-      if (!next.delete(key)) next.add(key);
-      return next;
+  const move = (to: number, range: boolean) => {
+    const at = Math.max(0, Math.min(rows.length - 1, to));
+    const key = rows[at]?.key;
+    if (!range) return change(() => ({ cursor: { key, at }, anchor: key }));
+    const anchor = indexOf(state.anchor);
+    const from = anchor < 0 ? Math.max(0, cursor) : anchor;
+    change(() => ({ cursor: { key, at }, anchor: rows[from]?.key, chosen: byKey(between(from, at)) }));
+  };
+  const toggle = (at: number, range: boolean) => {
+    const row = rows[at];
+    if (!row) return;
+    const moved = { key: row.key, at };
+    change((before) => {
+      const anchor = range ? indexOf(before.anchor) : -1;
+      if (anchor >= 0) return { cursor: moved, chosen: new Map([...before.chosen, ...byKey(between(anchor, at))]) };
+      const chosen = new Map(before.chosen);
+      if (!chosen.delete(row.key)) chosen.set(row.key, row);
+      return { cursor: moved, anchor: row.key, chosen };
     });
-  }, [keyAt, anchor, between]);
-
-  const choose = useCallback((keys: string[]) => setChosen(new Set(keys)), []);
-  return useMemo(() => ({ cursor, chosen, move, toggle, choose }),
-                 [cursor, chosen, move, toggle, choose]);
+  };
+  return {
+    cursor, chosen: state.chosen, move, toggle,
+    choose: (items) => change(() => ({ chosen: byKey(items) })),
+    drop: (gone) => change((before) => ({ chosen: new Map([...before.chosen].filter(([key]) => !gone(key))) })),
+  };
 }

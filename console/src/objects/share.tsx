@@ -2,6 +2,7 @@
 import { useState } from "react";
 import { presign } from "../api/objects";
 import { useAction } from "../app/load";
+import { checkUnchanged, Shown } from "./shown";
 import { Button, CopyLine } from "../ui/parts";
 import { FormFoot, SelectField } from "../ui/fields";
 import { fullTime } from "../ui/format";
@@ -12,18 +13,21 @@ const times = [
     { value: "604800", text: "7 days, the longest" },
 ];
 
-export function Share({ bucket, name,
-  version }: { bucket: string; name: string; version: string | undefined }) {
+export function Share(shown: Shown) {
+  const { bucket, name, version } = shown;
   const [seconds, setSeconds] = useState("3600");
   const [made, setMade] = useState<{ url: string; until: number } | null>(null);
   const { busy, error, run } = useAction();
   const make = () => run(async () => {
+    setMade(null);
+    await checkUnchanged(shown); // signing alone would succeed for a key that is refused
     const url = await presign(bucket, name, version, Number(seconds));
     setMade({ url, until: Date.now() + Number(seconds) * 1000 });
   });
   return (
     <form onSubmit={(event) => { event.preventDefault(); void make(); }}>
-      <p>Whoever has the link can read this object until it expires, as far as your key may.</p>
+      <p>Whoever has the link can read {version ? "this version" : "this object"} until it expires, as far as your
+        key may.</p>
       <SelectField label="It works for" value={seconds} choices={times}
                    onChange={(value) => { setSeconds(value); setMade(null); }} />
       <FormFoot error={error}><Button submit kind="primary" icon="link" busy={busy}>Make a link</Button>

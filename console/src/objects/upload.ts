@@ -80,7 +80,9 @@ export class Upload {
     this.uploadId = "";
     if (!uploadId) return;
     remember(this.bucket, this.key, null);
-    await s3(this.bucket, this.key, { method: "DELETE", query: { uploadId } }).catch(() => undefined);
+    await s3(this.bucket, this.key, { method: "DELETE", query: { uploadId } }).catch((error: unknown) => {
+      if (!(error instanceof Failure) || error.code !== "NoSuchUpload") throw error;
+    });
   }
 
   again(): void {
@@ -123,7 +125,8 @@ export class Upload {
     try {
       await s3(this.bucket, this.key, { method: "HEAD", signal: this.stop.signal });
     } catch (error) {
-      if (error instanceof Failure && error.status === 404) return;
+      // A key may write and not read. The last request has the condition too.
+      if (error instanceof Failure && [403, 404].includes(error.status)) return;
       throw error;
     }
     throw new Failure("An object of this name exists already.", "PreconditionFailed", 412);

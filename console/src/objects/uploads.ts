@@ -1,7 +1,10 @@
 // All uploads of this page. They go on while somebody moves about.
+import { reasonOf } from "../api/http";
 import { Store } from "../app/store";
 import { Slots } from "./slots";
 import { Upload } from "./upload";
+import { visibleName } from "../ui/format";
+import { tell } from "../ui/parts";
 
 const filesAtOnce = 4;
 const slots = new Slots(4);
@@ -33,7 +36,7 @@ function begin(): void {
     if (one.state !== "waiting") continue;
     ++running;
     void one.run().then(() => {
-      if (one.state === "done") for (const tell of listeners) tell(one);
+      if (one.state === "done") for (const run of listeners) run(one);
       begin();
     });
   }
@@ -66,7 +69,10 @@ export function resume(some: Upload[], replace = false): void {
 }
 
 export function cancel(some: Upload[]): void {
-  for (const one of some) if (one.state !== "done") void one.cancel();
+  for (const one of some.filter((each) => each.state !== "done")) {
+    one.cancel().catch((error: unknown) =>
+      tell(`The parts of ${visibleName(one.key)} could not be removed. ${reasonOf(error)}`, "error"));
+  }
   begin();
 }
 

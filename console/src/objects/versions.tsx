@@ -1,57 +1,57 @@
 // Every version of an object: look at it, bring it back, delete it for good.
-import { listVersions, Query, s3, Version, VersionPage } from "../api/s3";
+import { useEffect } from "react";
+import { Version, Versioning, versionsOf } from "../api/s3";
 import { copyObject } from "../api/objects";
 import { useAction, useLoad } from "../app/load";
-import { confirm } from "../ui/confirm";
+import { removeVersion } from "./remove";
+import { mayRewrite } from "./rewrite";
+import { changedSince } from "./shown";
 import { Badge, Button, Loading, Notice, Problem, tell } from "../ui/parts";
 import { bytes, fullTime } from "../ui/format";
 
 interface Given {
   bucket: string;
   name: string;
-  versioned: boolean;
+  versioning: Versioning | undefined;
   shown: string | undefined;
+  turn: number; // changes when the versions may have
   changed: () => void;
+  removed: (version: string) => void;
   place: (version: string) => string;
 }
 
-// Versions of this very name come first: other names that begin so follow it.
-export async function versionsOf(bucket: string, name: string, signal?: AbortSignal): Promise<Version[]> {
-  const out: Version[] = [];
-  let next: Query | undefined;
-  do {
-    const page: VersionPage = await listVersions(bucket, name, next, signal);
-    const own = page.versions.filter((one) => one.key === name);
-    out.push(...own);
-    next = own.length === page.versions.length ? page.next : undefined;
-  } while (next);
-  return out;
-}
-
-export function Versions({ bucket, name, versioned, shown, changed, place }: Given) {
+export function Versions({ bucket, name, versioning, shown, turn, changed, removed, place }: Given) {
   const { data, error, reload } = useLoad((signal) => versionsOf(bucket, name, signal), [bucket, name]);
-  const { busy, error: problem, run } = useAction(() => { reload(); changed(); });
+  useEffect(() => { if (data || error) reload(); }, [turn]);
+  const { busy, error: problem, run } = useAction();
   if (!data) return error ? <Problem text={error} /> : <Loading />;
 
+  // "null" is the only id that another version can take over.
+  const check = async (one: Version) => {
+    if (one.id !== "null") return;
+    const now = (await versionsOf(bucket, name)).find((each) => each.id === one.id);
+    if (now?.etag !== one.etag || now.modified !== one.modified) throw changedSince();
+  };
   const restore = (one: Version) => run(async () => {
+    if (!await mayRewrite(bucket, name, one.id)) return;
+    await check(one);
     await copyObject(bucket, name, name, one.id);
     tell("The version is the latest one again");
+    changed();
   });
-  const remove = async (one: Version) => {
-    const yes = await confirm({
-      title: one.marker ? "Undo the deletion?" : "Delete this version for good?",
-      text: <p>{one.marker ? "The marker goes, and the version before it is the latest again."
-        : `The version of ${fullTime(one.modified)} cannot be brought back.`}</p>,
-      action: one.marker ? "Undo the deletion" : "Delete for good",
-    });
-    if (!yes) return;
-    await run(() => s3(bucket, name, { method: "DELETE", query: { versionId: one.id } }));
-  };
+  const undoes = (one: Version) => one.marker && one.latest && data[1]?.marker === false;
+  const remove = (one: Version) => run(async () => {
+    const kind = undoes(one) ? "deletion" : one.marker ? "marker" : one.latest ? "latest" : "old";
+    const target = { bucket, name, version: one.id };
+    if (await removeVersion(target, { kind, modified: one.modified, check: () => check(one) })) removed(one.id);
+  });
   return (
     <>
-      {!versioned && <Notice>This bucket keeps no versions: a new object replaces the old one. Turn
+      {versioning === "never" && <Notice>This bucket keeps no versions: a new object replaces the old one. Turn
         versioning on in the bucket's settings.</Notice>}
-      <Problem text={problem} />
+      {versioning === "Suspended" && <Notice>Versioning is suspended: a new object replaces the version “null”.</Notice>}
+      <Problem text={problem || error} />
+      {data.length === 0 && <p className="muted">There are no versions of this name.</p>}
       <ul className="versions">
         {data.map((one) => (
           <li key={one.id} className={one.id === shown ? "shown" : ""}>
@@ -65,7 +65,7 @@ export function Versions({ bucket, name, versioned, shown, changed, place }: Giv
             {!one.latest && !one.marker &&
               <Button disabled={busy} onClick={() => void restore(one)}>Restore</Button>}
             <Button icon="trash" kind="quiet" disabled={busy} onClick={() => void remove(one)}
-                    label={one.marker ? "Undo the deletion" : "Delete this version"} />
+                    label={undoes(one) ? "Undo the deletion" : one.marker ? "Delete this marker" : "Delete this version"} />
           </li>
         ))}
       </ul>

@@ -1,5 +1,5 @@
 // Asks before something that cannot be taken back. What is dear is typed out.
-import { ReactNode, useState } from "react";
+import { ReactNode, useEffect, useState } from "react";
 import { Store, useStore } from "../app/store";
 import { Button, Dialog } from "./parts";
 import { FormFoot, TextField } from "./fields";
@@ -23,6 +23,12 @@ export function confirm(question: Question): Promise<boolean> {
 
 export function Confirm() {
   const question = useStore(asked);
+  // A question is about the page behind it, and ends with that page or the session.
+  useEffect(() => {
+    const cancel = () => asked.now()?.answer(false);
+    window.addEventListener("hashchange", cancel);
+    return () => { window.removeEventListener("hashchange", cancel); cancel(); };
+  }, []);
   return question && <Ask question={question} />;
 }
 

@@ -9,12 +9,13 @@ interface Given {
   rowHeight: number;
   render: (index: number) => ReactNode;
   cursor: number; // kept in view when it moves
+  cursorKey: string | undefined; // of its row: rows that are added above it are no move
   onRange: (first: number, last: number) => void;
   children?: ReactNode; // above the rows, and stays there
   foot?: ReactNode;
 }
 
-export function VirtualList({ count, rowHeight, render, cursor, onRange, children, foot }: Given) {
+export function VirtualList({ count, rowHeight, render, cursor, cursorKey, onRange, children, foot }: Given) {
   const box = useRef<HTMLDivElement>(null);
   const [top, setTop] = useState(0);
   const [view, setView] = useState(600);
@@ -45,7 +46,7 @@ export function VirtualList({ count, rowHeight, render, cursor, onRange, childre
     else if (from + rowHeight / ratio > shown.scrollTop + view - head) {
       shown.scrollTop = from + rowHeight - view + head;
     }
-  }, [cursor]);
+  }, [cursorKey]);
 
   const rows: ReactNode[] = [];
   for (let index = first; index < last; ++index) rows.push(render(index));

@@ -2,7 +2,7 @@
 import { useEffect, useState } from "react";
 import type { Snapshot, Volume } from "control-api";
 import { control, listSnapshots } from "../api/control";
-import { sentence } from "../api/http";
+import { reasonOf, sentence } from "../api/http";
 import { useAction, useLoad } from "../app/load";
 import { useStore } from "../app/store";
 import { findJobs, forgetJob, jobs, watchJob } from "./jobs";
@@ -54,7 +54,7 @@ export function Jobs({ volume, ended }: { volume: string; ended: () => void }) {
               && `: ${bytes(now.done_bytes)} of ${bytes(now.total_bytes)}`}</span>
             <Meter share={share} text={title} />
             <Button kind="quiet" onClick={() => void control("POST /v1/snapshots/cancel",
-              { job: id }).catch(() => undefined)}>Stop</Button>
+              { job: id }).catch((error: unknown) => tell(reasonOf(error), "error"))}>Stop</Button>
           </div>
         );
       })}
