@@ -46,11 +46,11 @@ class Settings(OnPools):
         self.assertFalse(self.answered_in_an_outage(lambda: disk.request(nbd_wire.WRITE, nbd_wire.FUA, 8 * MIB, NEW)))
         self.assertEqual(self.disk(self.server(), "disk").read(8 * MIB, len(NEW)), NEW)
 
-    def test_a_timeout_that_is_set_later_loses_no_cached_trim(self):
+    def test_a_timeout_that_is_set_later_loses_no_trim(self):
         disk = self.written_volume(self.server())
         self.cluster.ceph("config", "set", "client", "rados_osd_op_timeout", "1")
         self.addCleanup(self.cluster.ceph, "config", "rm", "client", "rados_osd_op_timeout")
-        self.assertTrue(self.answered_in_an_outage(lambda: disk.trim(0, 4 * MIB)))
+        self.assertFalse(self.answered_in_an_outage(lambda: disk.trim(0, 4 * MIB)))
         disk.flush()
         self.assertEqual(disk.read(0, len(OLD)), bytes(len(OLD)))
 

@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <utility>
 
+#include "blockdev/volume/rbd/settings.h"
 #include "common/net/ceph/data_pool.h"
 #include "common/net/ceph/health.h"
 
@@ -29,20 +30,6 @@ constexpr auto kLinkPreferences = std::to_array<ceph::Preference>({
 constexpr ceph::Preference kOneThread{"librados_thread_count", "2", "1"};
 // To open an image whose data pool is gone, librbd blocks one thread until another has answered it.
 constexpr ceph::Preference kSpareThreads{"librados_thread_count", "2", "8"};
-
-// Other values of these lose or hide acknowledged writes.
-constexpr auto kRequiredSettings = std::to_array<ceph::Preference>({
-    // librbd goes on after an update of the object map has timed out, and the object is then lost.
-    {"rados_osd_op_timeout", ceph::Preference::kAnyValue, "0"},
-    // The other policies keep data for reads, which another server's writes do not replace.
-    {"rbd_cache_policy", ceph::Preference::kAnyValue, "writearound"},
-    // Filling a new image must not use the cache, which can hide a write that a full pool refused.
-    {"rbd_cache_writethrough_until_flush", ceph::Preference::kAnyValue, "true"},
-    // With it a flush reaches only this machine's disk.
-    {"rbd_persistent_cache_mode", ceph::Preference::kAnyValue, "disabled"},
-    // This fences the last writer.
-    {"rbd_blocklist_on_break_lock", ceph::Preference::kAnyValue, "true"},
-});
 
 }  // namespace
 

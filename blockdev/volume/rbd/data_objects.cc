@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <cerrno>
 
 namespace strata::rbd {
 
@@ -23,6 +24,12 @@ std::unique_ptr<DataObjects> DataObjects::open(Image& image) {
 
 DataObjects::~DataObjects() {
   api_.ioctx_destroy(pool_);
+}
+
+bool DataObjects::pool_is_gone() const noexcept {
+  // For a pool that exists, the empty buffer gives -ERANGE.
+  char name = 0;
+  return api_.ioctx_get_pool_name(pool_, &name, 0) == -ENOENT;
 }
 
 bool DataObjects::query_length(uint64_t object, uint64_t& bytes,

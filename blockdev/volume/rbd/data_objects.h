@@ -20,6 +20,9 @@ class DataObjects {
   DataObjects& operator=(const DataObjects&) = delete;
 
   [[nodiscard]] const ceph::RadosFunctions& api() const noexcept { return api_; }
+  // Whether the pool has been deleted, by the map with which librados answers requests. Never
+  // waits.
+  [[nodiscard]] bool pool_is_gone() const noexcept;
   // Asks for an object's length without waiting. If the result is true, librados sets `bytes` and
   // then calls done(completion, argument), which must release the completion.
   [[nodiscard]] bool query_length(uint64_t object, uint64_t& bytes,

@@ -22,9 +22,7 @@ Result<std::unique_ptr<volume::ClusterDisk>> RbdDisk::open(std::unique_ptr<Image
             "if a rollback was interrupted repeat it, else make the image larger with `rbd resize`",
             volume.name, size, volume.size_bytes));
   }
-  TRY_ASSIGN(const bool has_cache, image->has_cache());
-  std::unique_ptr<RbdDisk> disk(new RbdDisk(std::move(image), volume.size_bytes, has_cache));
-  disk->data_objects_ = DataObjects::open(*disk->image_);
+  std::unique_ptr<RbdDisk> disk(new RbdDisk(std::move(image), volume.size_bytes));
   TRY_ASSIGN(disk->object_bytes_, disk->image_->object_bytes());
   disk->lock_ =
       std::make_unique<WriterLock>(*disk->image_, std::move(records), volume, std::move(peers));
@@ -33,7 +31,7 @@ Result<std::unique_ptr<volume::ClusterDisk>> RbdDisk::open(std::unique_ptr<Image
 
 Result<std::unique_ptr<device::BlockDevice>> RbdDisk::open_snapshot(std::unique_ptr<Image> image) {
   TRY_ASSIGN(const uint64_t size, image->size());
-  return std::unique_ptr<device::BlockDevice>(new RbdDisk(std::move(image), size, false));
+  return std::unique_ptr<device::BlockDevice>(new RbdDisk(std::move(image), size));
 }
 
 device::Capabilities RbdDisk::capabilities() const noexcept {

@@ -5,7 +5,6 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <optional>
 #include <span>
 #include <thread>
 #include <utility>
@@ -19,18 +18,8 @@ namespace {
 using device::IoRequest;
 using device::Op;
 
-constexpr int kPastTheCache = LIBRADOS_OP_FLAG_FADVISE_FUA;
-
 // DeviceState::step
-enum Step : uint8_t {
-  kLast,
-  kCachedWrite,
-  kFlushFollows,
-  kFlushing,
-  kConfirming,
-  kSubmitAgain,
-  kQueryingTail,
-};
+enum Step : uint8_t { kLast, kSubmitAgain, kQueryingTail };
 
 bool deallocates(const IoRequest& request) noexcept {
   return request.op == Op::kTrim || (request.op == Op::kWriteZeroes && request.may_punch);
@@ -64,35 +53,30 @@ DiskQueue::~DiskQueue() {
 void DiskQueue::submit(IoRequest& request) noexcept {
   request.state = {};
   request.state.queue = this;
-  const bool deferred = disk_.lock_deferred();
-  if (request.op == Op::kFlush && (deferred || !disk_.has_cache()))
-    return request.complete(request, 0);
+  if (request.op == Op::kFlush) {
+    // Every acknowledged write is on its drives already, so FUA needs nothing either.
+    if (!disk_.data_is_gone()) return request.complete(request, 0);
+    disk_.record_failed_flush();
+    return request.complete(request, -EIO);
+  }
   const bool keeps_allocation = request.op == Op::kWriteZeroes && !request.may_punch;
   if (request.op == Op::kCache || request.registered.exists() ||
       (keeps_allocation && request.fast_only)) {
     return request.complete(request, -EOPNOTSUPP);
   }
   const bool reads = request.op == Op::kRead || request.op == Op::kBlockStatus;
-  if (!reads && disk_.flush_failed()) return request.complete(request, -EIO);
   if ((request.op == Op::kWrite || keeps_allocation) && disk_.image().connection().drives_full()) {
     return request.complete(request, -ENOSPC);
   }
   ++in_flight_;
   listen();
   if (request.op == Op::kBlockStatus) return disk_.extents().submit(request);
-  if (deferred && !reads) {
+  if (disk_.lock_deferred() && !reads) {
     request.state.step = kSubmitAgain;
     return disk_.deferred_writes().hold(request);
   }
-  if (request.op == Op::kWrite && !request.fua && query_length(request)) return;
   if (deallocates(request) && query_tail(request)) return;
   send(request);
-}
-
-void DiskQueue::send(IoRequest& request) noexcept {
-  const bool flush_follows = request.fua && request.op != Op::kRead && disk_.has_cache();
-  request.state.step = flush_follows ? kFlushFollows : kLast;
-  start(request, request.op == Op::kFlush);
 }
 
 // librbd trims the end of an object by truncating it. That makes a shorter object longer, which a
@@ -103,7 +87,6 @@ bool DiskQueue::query_tail(IoRequest& request) noexcept {
   if (objects == nullptr || object_bytes == 0) return false;
   const uint64_t within = request.offset % object_bytes;
   if (within == 0 || within + request.length < object_bytes) return false;
-  if (disk_.caches_writes() && disk_.lengths().cover(request.offset - 1, 1)) return false;
   request.state.step = kQueryingTail;
   return objects->query_length(request.offset / object_bytes, request.state.piece, &tail_known,
                                &request);
@@ -121,82 +104,25 @@ void DiskQueue::tail_known(rados_completion_t completion, void* argument) noexce
   served(request, 0);
 }
 
-bool DiskQueue::query_length(IoRequest& request) noexcept {
-  DataObjects* const objects = disk_.data_objects();
-  if (objects == nullptr || !disk_.caches_writes()) return false;
-  if (disk_.lengths().cover(request.offset, request.buffer.size())) return false;
-  const std::optional<uint64_t> object = disk_.lengths().begin_query(request.offset);
-  if (!object) return false;
-  request.state.step = kSubmitAgain;
-  request.state.first = *object;
-  if (objects->query_length(*object, request.state.piece, &length_known, &request)) return true;
+void DiskQueue::send(IoRequest& request) noexcept {
   request.state.step = kLast;
-  return false;
-}
-
-// After a failure the length stays unknown, and the write gets its own result from the cluster.
-void DiskQueue::length_known(rados_completion_t completion, void* argument) noexcept {
-  auto& request = *static_cast<IoRequest*>(argument);
-  RbdDisk& disk = static_cast<DiskQueue*>(request.state.queue)->disk_;
-  const ceph::RadosFunctions& api = disk.data_objects()->api();
-  const bool known = api.aio_get_return_value(completion) >= 0;
-  api.aio_release(completion);
-  disk.lengths().end_query(request.state.first, known ? request.state.piece : 0);
-  served(request, 0);
-}
-
-bool DiskQueue::confirm_flush(IoRequest& request) noexcept {
-  DataObjects* const objects = disk_.data_objects();
-  if (objects == nullptr || disk_.unconfirmed().is_confirmed(request.state.last)) return false;
-  request.state.step = kConfirming;
-  return objects->query_length(disk_.unconfirmed().last_object(), request.state.piece,
-                               &flush_confirmed, &request);
-}
-
-void DiskQueue::flush_confirmed(rados_completion_t completion, void* argument) noexcept {
-  auto& request = *static_cast<IoRequest*>(argument);
-  RbdDisk& disk = static_cast<DiskQueue*>(request.state.queue)->disk_;
-  const ceph::RadosFunctions& api = disk.data_objects()->api();
-  const int result = api.aio_get_return_value(completion);
-  api.aio_release(completion);
-  // A trim may have removed the object.
-  const bool confirmed = result >= 0 || result == -ENOENT;
-  if (confirmed) disk.unconfirmed().confirm(request.state.last);
-  disk.image().connection().record_result(result);
-  served(request, confirmed ? 0 : result);
-}
-
-void DiskQueue::start(IoRequest& request, bool flush) noexcept {
-  if (flush) {
-    request.state.step = kFlushing;
-    request.state.last = disk_.unconfirmed().mark();
-  } else if (deallocates(request) && request.state.progress == request.length) {
-    return served(request, 0);
-  }
+  if (deallocates(request) && request.state.progress == request.length) return served(request, 0);
   rbd_completion_t completion = nullptr;
   int result = api_.aio_create_completion(&request, &DiskQueue::done, &completion);
   if (result < 0) return served(request, result);
   const rbd_image_t image = disk_.image().handle();
-  if (flush) {
-    result = api_.aio_flush(image, completion);
-  } else if (request.op == Op::kRead) {
+  if (request.op == Op::kRead) {
     result = api_.aio_read(image, request.offset, request.buffer.size(),
                            reinterpret_cast<char*>(request.buffer.data()), completion);
   } else if (request.op == Op::kWrite) {
-    const bool cached = !request.fua && disk_.caches_writes() &&
-                        disk_.lengths().cover(request.offset, request.buffer.size());
-    if (cached) request.state.step = kCachedWrite;
-    result = api_.aio_write2(image, request.offset, request.buffer.size(),
-                             reinterpret_cast<const char*>(request.buffer.data()), completion,
-                             cached ? 0 : kPastTheCache);
+    result = api_.aio_write(image, request.offset, request.buffer.size(),
+                            reinterpret_cast<const char*>(request.buffer.data()), completion);
   } else {
     const bool keeps_allocation = !deallocates(request);
     const uint64_t offset = request.offset + request.state.progress;
     const uint64_t length = request.length - request.state.progress;
-    if (!keeps_allocation) disk_.lengths().cut(offset, length);
     result = api_.aio_write_zeroes(image, offset, length, completion,
-                                   keeps_allocation ? RBD_WRITE_ZEROES_FLAG_THICK_PROVISION : 0,
-                                   keeps_allocation ? kPastTheCache : 0);
+                                   keeps_allocation ? RBD_WRITE_ZEROES_FLAG_THICK_PROVISION : 0, 0);
   }
   if (result >= 0) return;
   api_.aio_release(completion);
@@ -212,22 +138,12 @@ void DiskQueue::done(rbd_completion_t completion, void* argument) noexcept {
     queue.disk_.image().connection().record_result(result);
     return served(request, result == -EDQUOT ? -ENOSPC : static_cast<int32_t>(result));
   }
-  if (request.op == Op::kWrite)
-    queue.disk_.lengths().written(request.offset, request.buffer.size());
-  // librbd caches trims whatever their flags.
-  const bool zeroes = request.op == Op::kTrim || request.op == Op::kWriteZeroes;
-  if (request.state.step == kCachedWrite || (zeroes && request.state.step != kFlushing))
-    queue.disk_.unconfirmed().add(request.offset / kObjectBytes);
   const bool cut = request.op == Op::kRead && static_cast<size_t>(result) != request.buffer.size();
   served(request, cut ? -EIO : 0);
 }
 
 void DiskQueue::served(IoRequest& request, int32_t error) noexcept {
   DiskQueue& queue = *static_cast<DiskQueue*>(request.state.queue);
-  if (request.state.step == kFlushing || request.state.step == kConfirming) {
-    if (error != 0) queue.disk_.record_failed_flush();
-    if (error == 0 && queue.disk_.flush_failed()) error = -EIO;
-  }
   request.state.error = error;
   queue.notifying_.fetch_add(1, std::memory_order_relaxed);
   IoRequest* before = queue.served_.load(std::memory_order_relaxed);
@@ -256,6 +172,7 @@ void DiskQueue::take_served() noexcept {
     IoRequest* const before = std::exchange(last->state.next_queued, first);
     first = std::exchange(last, before);
   }
+  const bool data_gone = disk_.data_is_gone();
   while (first != nullptr) {
     IoRequest& request = *first;
     first = std::exchange(request.state.next_queued, nullptr);
@@ -263,18 +180,12 @@ void DiskQueue::take_served() noexcept {
       send(request);
       continue;
     }
-    if (request.state.step == kFlushFollows && request.state.error == 0) {
-      start(request, true);
-      continue;
-    }
-    if (request.state.step == kFlushing && request.state.error == 0 && confirm_flush(request))
-      continue;
     --in_flight_;
     if (request.state.step == kSubmitAgain && request.state.error == 0) {
       submit(request);
       continue;
     }
-    request.complete(request, request.state.error);
+    request.complete(request, data_gone ? -EIO : request.state.error);
   }
 }
 

@@ -36,17 +36,10 @@ class DiskQueue final : public device::BlockQueue {
   };
   DiskQueue(RbdDisk& disk, ring::Ring& ring, UniqueFd event_fd);
   static void done(rbd_completion_t completion, void* request) noexcept;
-  static void length_known(rados_completion_t completion, void* request) noexcept;
-  // Whether the write now waits for its object's length, after which it is submitted again.
-  [[nodiscard]] bool query_length(device::IoRequest& request) noexcept;
   static void tail_known(rados_completion_t completion, void* request) noexcept;
   // Whether the trim now waits for the length of its first object, after which it is sent.
   [[nodiscard]] bool query_tail(device::IoRequest& request) noexcept;
-  static void flush_confirmed(rados_completion_t completion, void* request) noexcept;
-  // Whether the flush, which librbd has ended, now waits for the cluster (unconfirmed_writes.h).
-  [[nodiscard]] bool confirm_flush(device::IoRequest& request) noexcept;
   void send(device::IoRequest& request) noexcept;
-  void start(device::IoRequest& request, bool flush) noexcept;
   void listen() noexcept;
   void take_served() noexcept;
 

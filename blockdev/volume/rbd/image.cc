@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "blockdev/volume/catalog.h"
+#include "blockdev/volume/rbd/settings.h"
 
 namespace strata::rbd {
 namespace {
@@ -36,11 +37,17 @@ Status Image::check(int64_t result, std::string_view what) const {
 
 Result<std::unique_ptr<Image>> Image::open(std::shared_ptr<Connection> connection,
                                            const std::string& id) {
+  {
+    TRY_ASSIGN(const auto seen, open_to_read(connection, id));
+    TRY(restore_required_settings(*seen));
+  }
   rbd_image_t handle = nullptr;
   const int result =
       connection->api().open_by_id(connection->handle(), id.c_str(), &handle, nullptr);
   if (result < 0) return connection->error(result, "opening the RBD image of id " + id);
-  return std::unique_ptr<Image>(new Image(std::move(connection), handle));
+  std::unique_ptr<Image> image(new Image(std::move(connection), handle));
+  TRY(check_required_settings(*image));
+  return image;
 }
 
 Result<std::unique_ptr<Image>> Image::open_by_name(std::shared_ptr<Connection> connection,
@@ -108,24 +115,18 @@ Status Image::set_metadata(const char* key, const std::string& text) {
   return check(api().metadata_set(handle_, key, text.c_str()), "keeping a text with an image");
 }
 
-Result<bool> Image::has_cache() {
+Result<std::map<std::string, std::string>> Image::settings() {
   constexpr int kSettingsLikely = 128;
-  std::vector<rbd_config_option_t> settings;
+  std::vector<rbd_config_option_t> listed;
   int count = kSettingsLikely;
-  const int result = ask_list(settings, count, [this](rbd_config_option_t* items, int* items_max) {
+  const int result = ask_list(listed, count, [this](rbd_config_option_t* items, int* items_max) {
     return api().config_image_list(handle_, items, items_max);
   });
   TRY(check(result, "reading an image's settings"));
-  bool cached = false;
-  for (int i = 0; i < count; ++i) {
-    const std::string_view name = settings[static_cast<size_t>(i)].name;
-    const std::string_view value = settings[static_cast<size_t>(i)].value;
-    // A pool's or an image's value is listed as it was typed. Assuming a cache only costs flushes.
-    cached = cached || (name == "rbd_cache" && value != "false" && value != "0") ||
-             (name == "rbd_persistent_cache_mode" && value != "disabled");
-  }
-  api().config_image_list_cleanup(settings.data(), count);
-  return cached;
+  std::map<std::string, std::string> by_name;
+  for (size_t i = 0; i < static_cast<size_t>(count); ++i) by_name[listed[i].name] = listed[i].value;
+  api().config_image_list_cleanup(listed.data(), count);
+  return by_name;
 }
 
 Result<uint64_t> Image::object_bytes() {

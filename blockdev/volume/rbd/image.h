@@ -4,6 +4,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -16,9 +17,10 @@ namespace strata::rbd {
 class Image {
  public:
   // Opens an image by its id, which survives a rename. While it is open for writing, all servers
-  // see it as in use and do not remove it.
+  // see it as in use and do not remove it. The handle has the required settings (settings.h).
   [[nodiscard]] static Result<std::unique_ptr<Image>> open(std::shared_ptr<Connection> connection,
                                                            const std::string& id);
+  // Not for writing data: the image may be another program's, so its settings are left alone.
   [[nodiscard]] static Result<std::unique_ptr<Image>> open_by_name(
       std::shared_ptr<Connection> connection, const std::string& name);
   // snapshot: empty for the image as it is now.
@@ -44,8 +46,8 @@ class Image {
   // A value of the image's RBD metadata; empty if there is none.
   [[nodiscard]] Result<std::string> get_metadata(const char* key);
   [[nodiscard]] Status set_metadata(const char* key, const std::string& text);
-  // Whether a write may be acknowledged before it is on the drives.
-  [[nodiscard]] Result<bool> has_cache();
+  // librbd's settings for the image as the cluster has them now, by name.
+  [[nodiscard]] Result<std::map<std::string, std::string>> settings();
   // The size of its objects, which follow one after the other; 0 if the image is striped.
   [[nodiscard]] Result<uint64_t> object_bytes();
   [[nodiscard]] bool has_lost_data_pool();

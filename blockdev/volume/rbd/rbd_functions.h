@@ -59,12 +59,10 @@ struct RbdFunctions {
   CEPH_FUNCTION(rbd, snap_get_timestamp);
   CEPH_FUNCTION(rbd, diff_iterate2);
 
-  CEPH_FUNCTION(rbd, flush);
   CEPH_FUNCTION(rbd, write);
-  CEPH_FUNCTION(rbd, aio_write2);
+  CEPH_FUNCTION(rbd, aio_write);
   CEPH_FUNCTION(rbd, aio_read);
   CEPH_FUNCTION(rbd, aio_write_zeroes);
-  CEPH_FUNCTION(rbd, aio_flush);
   CEPH_FUNCTION(rbd, aio_create_completion);
   CEPH_FUNCTION(rbd, aio_get_return_value);
   CEPH_FUNCTION(rbd, aio_release);

@@ -42,6 +42,11 @@ class ImageWriter final : public volume::ClusterWriter {
   const std::atomic<bool>& stopping_;
 };
 
+Error lost_data_pool(const Metadata& volume) {
+  return {Code::kIo,
+          fmt::format("the Ceph pool with the data of the volume '{}' is gone", volume.name)};
+}
+
 Error used_elsewhere(const ClusterVolume& volume) {
   return Error(Code::kConflict, volume::kInUseReason,
                fmt::format("the volume '{}' is open on another gateway, or was until half a minute "
@@ -207,14 +212,14 @@ Status RbdVolumes::make_image(const Session& at, const Metadata& metadata) {
 Status RbdVolumes::fill_image(const Session& at, ClusterVolume& made, const Fill& fill) {
   const Metadata& metadata = made.metadata;
   // Stays open until the record exists, so that no peer mistakes it for a crash leftover.
-  TRY_ASSIGN(const auto image, Image::open_by_name(at.connection, metadata.name));
+  TRY_ASSIGN(auto image, Image::open_by_name(at.connection, metadata.name));
   TRY(image->set_metadata(kVolumeIdKey, metadata.id));
   TRY_ASSIGN(made.image, image->id());
   if (fill) {
+    TRY_ASSIGN(image, Image::open(at.connection, made.image));
     ImageWriter writer(*image, stopping_);
     TRY(fill(writer));
-    const int flushed = at.connection->api().flush(image->handle());
-    if (flushed < 0) return at.connection->error(flushed, "flushing the image of a new volume");
+    if (image->has_lost_data_pool()) return lost_data_pool(metadata);
   }
   // If this server stalled for long, a peer may have removed the image.
   TRY(Image::open_to_read(at.connection, made.image));
@@ -327,8 +332,7 @@ Status RbdVolumes::set(const ClusterVolume& volume, const volume::Provision& pro
 Result<std::unique_ptr<volume::ClusterDisk>> RbdVolumes::open(const ClusterVolume& volume) {
   if (const auto seen = Image::open_to_read(session().connection, volume.image);
       seen.ok() && (*seen)->has_lost_data_pool()) {
-    return Error(Code::kIo, fmt::format("the Ceph pool with the data of the volume '{}' is gone",
-                                        volume.metadata.name));
+    return lost_data_pool(volume.metadata);
   }
   TRY_ASSIGN(std::shared_ptr<Connection> connection, disk_connections_.take());
   Result<std::unique_ptr<Image>> opened = Image::open(connection, volume.image);

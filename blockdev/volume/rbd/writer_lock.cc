@@ -100,10 +100,6 @@ Status WriterLock::begin_as_owner() {
        .client = peers_.own,
        .host = host_name(),
        .liveness_token = image_.connection().pool().cluster().liveness_token().text()}));
-  // librbd's cache is write-through until the first flush, to protect guests that never flush. Our
-  // clients are told to flush, so enable write-back now.
-  const int flushed = image_.api().flush(image_.handle());
-  if (flushed < 0) return image_.connection().error(flushed, "flushing the image of a volume");
   held_ = true;
   deferred_ = false;
   return {};

@@ -1,4 +1,4 @@
-"""Which writes to a volume are acknowledged from librbd's cache: those within what an earlier client wrote, too."""
+"""Writes to a volume within what an earlier client wrote."""
 
 import errno
 import os
@@ -7,7 +7,7 @@ import unittest
 from space import MIB, OnPools, nbd_wire
 
 
-class CachedWrites(OnPools):
+class Overwrites(OnPools):
     def left_by_a_client(self, pool, *arguments):
         """A server, and a new connection to a volume whose second object is 3 MiB long."""
         first = self.serve(pool, *arguments)
@@ -18,22 +18,6 @@ class CachedWrites(OnPools):
         self.assertEqual(first.stop(), 0)
         server = self.serve(pool, *arguments)
         return server, self.disk(server, "disk")
-
-    def check_that_an_overwrite_does_not_wait(self, *pools):
-        _, disk = self.left_by_a_client(*pools)
-        self.assertEqual(disk.write(4 * MIB, os.urandom(4096)), 0)
-        disk.flush()
-        block = os.urandom(4096)
-        with self.cluster.drives_stopped():
-            self.assertEqual(disk.write(7 * MIB - 4096, block), 0)
-        disk.flush()
-        self.assertEqual(disk.read(7 * MIB - 4096, 4096), block)
-
-    def test_an_overwrite_does_not_wait_for_the_drives(self):
-        self.check_that_an_overwrite_does_not_wait(self.new_pool())
-
-    def test_nor_in_a_data_pool(self):
-        self.check_that_an_overwrite_does_not_wait(self.new_pool(), "--data-pool", self.new_pool())
 
     def test_a_read_with_fua_is_served_and_so_are_later_writes(self):
         _, disk = self.left_by_a_client(self.new_pool())
