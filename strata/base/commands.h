@@ -48,6 +48,7 @@ void add_clock_command(CLI::App& program, CommandAction& chosen);
 void add_scrub_command(CLI::App& program, CommandAction& chosen);
 void add_account_command(CLI::App& program, CommandAction& chosen);
 void add_user_command(CLI::App& program, CommandAction& chosen);
+void add_session_command(CLI::App& program, CommandAction& chosen);
 void add_explain_access_command(CLI::App& program, CommandAction& chosen);
 void add_verify_command(CLI::App& program, CommandAction& chosen);
 void add_watch_command(CLI::App& program, CommandAction& chosen);

@@ -19,7 +19,7 @@ struct HelpGroup {
 
 constexpr auto kCommandGroups = std::to_array<HelpGroup>({
     {"Run a server", "serve exec env status health stop"},
-    {"Buckets and access", "bucket watch events account user explain-access key"},
+    {"Buckets and access", "bucket watch events account user session explain-access key"},
     {"Block volumes", "volume snapshot instance"},
     {"Test a program", "fault-test crash-test fault profile trace clock reset"},
     {"Choose storage", "compare cost durability"},

@@ -98,6 +98,10 @@ class ConsoleApi::Handler final : public ControlApiHandler {
   }
 
   async::Task<Status> authorize() override {
+    if (console_.sign_in_.has_ended(*who_)) {
+      co_return Error(Code::kPermissionDenied,
+                      "this session was revoked, or its key has ended: reload the page to sign in");
+    }
     if (call_.access != Access::kUser && !console_.sign_in_.is_administrator(*who_, head_)) {
       co_return Error(Code::kPermissionDenied,
                       "this is for administrators: the owner's key, or one whose policies "
@@ -260,7 +264,8 @@ ConsoleApi::ConsoleApi(ConsoleDeps deps, ConsoleInfo info)
               jobs_,         deps_.data,  deps_.open_volume},
       calls_(deps_.s3, deps_.clock, info_.region),
       queue_calls_(deps_.queues, deps_.clock, info_.region),
-      sign_in_(calls_, *deps_.kv_store, deps_.random, deps_.secret, deps_.administers) {}
+      sign_in_(calls_, *deps_.kv_store, deps_.random, deps_.secret, deps_.administers,
+               deps_.stamp_of) {}
 
 async::Task<gateway::Protocol*> ConsoleApi::choose(const http::RequestHead& head) {
   co_return head.path == "/" || is_below(head.path, "/console") ? this : &deps_.others;

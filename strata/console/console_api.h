@@ -52,6 +52,7 @@ struct ConsoleDeps {
   std::shared_ptr<sessions::KeyValueStore> kv_store;  // of sessions and jobs
   std::string secret;                                 // sessions end when it changes
   gateway::Protocol& queues;  // SQS and SNS, by the service in the signature
+  KeyStamp stamp_of;
 };
 
 struct ConsoleInfo {

@@ -48,6 +48,10 @@ async::Task<Result<std::shared_ptr<const SignedIn>>> SignIn::who(const http::Req
                         request.headers.get(kConsoleHeader) != kOnlyNews);
 }
 
+bool SignIn::has_ended(const SignedIn& who) const {
+  return who.key_stamp.empty() || who.key_stamp != stamp_of_(who.keys.access_key);
+}
+
 gateway::Response SignIn::session_response(const SignedIn& who,
                                            const http::RequestHead& head) const {
   return json_response(200, {{"user", who.user},
@@ -70,12 +74,16 @@ gateway::ResponseTask SignIn::handle(const gateway::Request& request) {
     co_return std::move(response);
   }
   CO_TRY_ASSIGN(const std::shared_ptr<const SignedIn> known, co_await who(head));
-  if (!known) co_return Error(Code::kUnauthenticated, kSignedOutReason, "nobody is signed in");
+  if (!known || has_ended(*known)) {
+    co_return Error(Code::kUnauthenticated, kSignedOutReason, "nobody is signed in");
+  }
   co_return session_response(*known, head);
 }
 
 async::Task<Result<SignedIn>> SignIn::identify(const gateway::Request& request,
                                                sigv4::Keys keys) const {
+  // Taken first, so that a change of the key during the call ends the session.
+  std::string stamp = stamp_of_(keys.access_key);
   const InternalCall call{.method = "POST", .body = kWhoAmI, .service = "sts"};
   CO_TRY_ASSIGN(const gateway::Response response, co_await calls_.send(request, keys, call));
   if (response.head.status != 200) {
@@ -89,6 +97,7 @@ async::Task<Result<SignedIn>> SignIn::identify(const gateway::Request& request,
   who.account = result->child_text("Account");
   who.user = who.is_root() ? "root" : who.arn.substr(who.arn.rfind('/') + 1);
   who.keys = std::move(keys);
+  who.key_stamp = std::move(stamp);
   co_return std::move(who);
 }
 

@@ -23,21 +23,27 @@ using sessions::SignedIn;
 
 // Whether a session with these keys may administer the server. Must not block.
 using AdminCheck = std::function<bool(const sigv4::Keys& keys, const http::RequestHead& head)>;
+// The present stamp of an access key (access::Principal::key_stamp); empty if the key is not valid.
+// Must not block.
+using KeyStamp = std::function<std::string(const std::string& access_key)>;
 
 class SignIn {
  public:
   // calls outlives this; the next three as for Sessions.
   SignIn(const SignedCalls& calls, sessions::KeyValueStore& kv_store, RandomSource& random,
-         std::string secret, AdminCheck administers)
+         std::string secret, AdminCheck administers, KeyStamp stamp_of)
       : calls_(calls),
         shared_(kv_store.is_shared()),
         sessions_(kv_store, random, std::move(secret)),
         tries_(kv_store),
-        administers_(std::move(administers)) {}
+        administers_(std::move(administers)),
+        stamp_of_(std::move(stamp_of)) {}
 
-  // The user of the request's session cookie, or null.
+  // The user of the request's session cookie, or null. See has_ended() before serving it.
   [[nodiscard]] async::Task<Result<std::shared_ptr<const SignedIn>>> who(
       const http::RequestHead& request);
+  // Whether the session was revoked, or its key has ended since the sign-in.
+  [[nodiscard]] bool has_ended(const SignedIn& who) const;
   [[nodiscard]] bool is_administrator(const SignedIn& who, const http::RequestHead& head) const {
     return administers_(who.keys, head);
   }
@@ -57,6 +63,7 @@ class SignIn {
   sessions::Sessions sessions_;
   sessions::SignInThrottle tries_;
   const AdminCheck administers_;
+  const KeyStamp stamp_of_;
 };
 
 // The keys of the JSON above; kInvalidArgument says what is wrong.

@@ -1,4 +1,4 @@
-// Handles /v1/accounts and /v1/users.
+// Handles /v1/accounts, /v1/users and /v1/sessions.
 #include <fmt/format.h>
 
 #include "objstore/services/iam/accounts.h"
@@ -76,6 +76,17 @@ Result<routes::UserList> describe_users(const AccessDeps& deps, const routes::Ac
   return list;
 }
 
+Result<routes::Revoked> revoke_as_asked(const AccessDeps& deps, iam::Revocation wanted) {
+  if (wanted.account != "-" && wanted.user.empty() && wanted.role.empty()) {
+    return Error(Code::kInvalidArgument, "an account needs a user or a role");
+  }
+  TRY_ASSIGN(wanted.account, account_id(deps.directory, wanted.account));
+  const int64_t now_ms = deps.clock.wall_now().time_since_epoch().count();
+  TRY_ASSIGN(const size_t ended,
+             deps.loops.run(iam::revoke_sessions(deps.directory, std::move(wanted), now_ms)));
+  return routes::Revoked{ended};
+}
+
 }  // namespace
 
 Result<std::string> account_id(const iam::Directory& directory, const std::string& name) {
@@ -92,6 +103,7 @@ void add_account_routes(gateway::Router& router, const AccessDeps& deps) {
   router.add(routes::kListUsers, std::bind_front(describe_users, deps));
   router.add(routes::kCreateUser, std::bind_front(make_account_user, deps));
   router.add(routes::kAttachPolicies, std::bind_front(attach_to, deps));
+  router.add(routes::kRevokeSessions, std::bind_front(revoke_as_asked, deps));
   router.add(routes::kDeleteUser, [deps](const routes::UserName& user) -> Status {
     TRY_ASSIGN(const std::string account, account_id(deps.directory, user.account));
     return deps.loops.run(iam::remove_user(deps.directory, account, user.name));

@@ -1,4 +1,4 @@
-// The control API's routes for accounts, users and explanations of access decisions.
+// The control API's routes for accounts, users, sessions and explanations of access decisions.
 //
 // An `account` is a name, a number, or "-": the account of the server's own keys.
 #pragma once
@@ -8,6 +8,7 @@
 
 #include "common/gateway/route.h"
 #include "objstore/services/iam/accounts.h"
+#include "objstore/services/iam/revocation.h"
 #include "objstore/services/iam/user_admin.h"
 
 namespace strata::app::routes {
@@ -82,6 +83,16 @@ struct UserPolicies : UserName {
   JSON_FIELDS(UserPolicies, account, name, via<OneOrMore>(policies))
 };
 
+struct Revocation : iam::Revocation {
+  Revocation() { account = "-"; }
+  JSON_FIELDS(Revocation, all, account, user, role, access_key)
+};
+
+struct Revoked {
+  uint64_t temporary_keys = 0;  // sign-ins to the console are not counted
+  JSON_FIELDS(Revoked, temporary_keys)
+};
+
 struct AccessQuery {
   std::string user;  // a user's name, "role/NAME", "root" or "anonymous"
   std::string action;
@@ -115,6 +126,8 @@ inline constexpr gateway::Route<UserPolicies, User> kAttachPolicies{
     {"attachPolicies", "POST", "/v1/users/{account}/{name}", "Give a user more policies"}};
 inline constexpr gateway::Route<UserName, gateway::Empty> kDeleteUser{
     {"deleteUser", "DELETE", "/v1/users/{account}/{name}", "Delete a user with its keys"}};
+inline constexpr gateway::Route<Revocation, Revoked> kRevokeSessions{
+    {"revokeSessions", "POST", "/v1/sessions/revoke", "End sessions before they expire"}};
 inline constexpr gateway::Route<AccessQuery, AccessExplanation> kExplainAccess{
     {"explainAccess", "POST", "/v1/explain-access", "Explain why a request is allowed or denied"}};
 

@@ -26,6 +26,16 @@ std::string owner_secrets(const Credentials& credentials, bool any_key) {
   return all;
 }
 
+// As KeyStamp. any_key: unknown keys count as the owner's.
+std::string present_stamp(const AccessDeps& deps, bool any_key, const std::string& access_key) {
+  auto credential = deps.directory.find(access_key);
+  if (!credential && any_key) credential = deps.directory.find(deps.directory.owner().access_key);
+  if (!credential) return {};
+  const int64_t now_ms = deps.clock.wall_now().time_since_epoch().count();
+  if (credential->expires_ms != 0 && credential->expires_ms <= now_ms) return {};
+  return credential->caller.principal->key_stamp;
+}
+
 std::unique_ptr<gateway::Protocol> make_minio_admin(Runtime& runtime, ObjectServer& objects) {
   const auto server_state = [&objects] {
     return minio_admin::ServerState{"strata " + std::string(kVersion),
@@ -199,7 +209,8 @@ Status HttpEndpoints::open_admin(const AccessDeps& access) {
             },
             *runtime_.loops,
             std::make_shared<sessions::KeyValueStore>(runtime_.clock, &services_.objects->store()),
-            owner_secrets(runtime_.credentials, any_key), *aws_router_},
+            owner_secrets(runtime_.credentials, any_key), *aws_router_,
+            std::bind_front(present_stamp, access, any_key)},
         std::move(info));
     row.protocol = console_.get();
     row.more.admit = services_.objects->admission();

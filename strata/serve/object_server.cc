@@ -9,6 +9,7 @@
 #include "objstore/object/encryption/key_ring.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/wipe.h"
+#include "objstore/services/iam/revocation.h"
 #include "objstore/services/migration/move_markers.h"
 #include "objstore/store/ceph/cluster_peers.h"
 #include "objstore/store/local/members/replica_set.h"
@@ -176,6 +177,10 @@ Status ObjectServer::open_layers(const ServeOptions& options, const Credentials&
   directory_ = std::make_unique<iam::Directory>(store(), std::move(owner));
   const Status loaded = deps.loops.run(directory_->load());
   if (!loaded.ok()) return without_accounts(loaded.error());
+  // A failure must not keep a full store from starting. Sessions of former keys are refused anyway.
+  if (const Status followed = deps.loops.run(iam::follow_owner_keys(*directory_)); !followed.ok()) {
+    log::warning("directory.sessions_not_updated", {{"error", followed.error().to_string()}});
+  }
   TRY(store_keys_->make_first_keys(*objects_));
   TRY(deps.loops.run(hide_snapshots(*objects_, options.region, options.account)));
   const LikeTraits traits = traits_of(options.like);

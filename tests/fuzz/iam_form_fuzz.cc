@@ -14,13 +14,14 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const auto form = strata::gateway::parse_form(text, kFormParametersMax);
   if (form.ok()) CHECK(form->size() <= kFormParametersMax);
   State state;
+  const OwnerKey owner{"1", "owner", "secret"};
   for (const char kind : {'a', 'u', 'g', 'r', 'p', 's', 'x'}) {
     (void)state.load(std::string(1, kind) + "/x", text).ok();
   }
-  for (const auto& row : state.accounts) (void)credential_of(state, row.second->root_key.id);
-  for (const auto& row : state.sessions) (void)credential_of(state, row.second->key.id);
+  for (const auto& row : state.accounts) (void)credential_of(state, owner, row.second->root_key.id);
+  for (const auto& row : state.sessions) (void)credential_of(state, owner, row.second->key.id);
   for (const auto& row : state.users) {
-    for (const AccessKey& key : row.second->keys) (void)credential_of(state, key.id);
+    for (const AccessKey& key : row.second->keys) (void)credential_of(state, owner, key.id);
   }
   return 0;
 }

@@ -37,6 +37,8 @@ struct Principal {
   bool narrowed = false;
   int64_t token_issued_ms = 0;  // of a session: aws:TokenIssueTime
   std::string access_key;       // the permanent key that it was resolved for; empty for a session
+  std::string session_key;      // of a session: its temporary access key
+  std::string key_stamp;        // changes when the sessions that the key opened end; never sent
 };
 
 // The value of a tag, whatever the case of its key; null if there is none.

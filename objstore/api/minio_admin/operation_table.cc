@@ -35,6 +35,7 @@ constexpr Route kRoutes[] = {
     {{"MinioGetAccessKey", kFreeGet, "admin:ListServiceAccounts"}, "GET", "info-access-key", get_service_account, kEncrypts | kForSelf},
     {{"MinioListServiceAccounts", kFreeList, "admin:ListServiceAccounts"}, "GET", "list-service-accounts", list_service_accounts, kEncrypts | kForSelf},
     {{"MinioListAccessKeys", kFreeList, "admin:ListServiceAccounts"}, "GET", "list-access-keys-bulk", list_access_keys, kEncrypts | kForSelf},
+    {{"MinioRevokeTokens", kDeletes, "admin:RemoveServiceAccount"}, "POST", "revoke-tokens/builtin", revoke_tokens, kForSelf | kNoContent},
 };
 // clang-format on
 

@@ -39,5 +39,6 @@ namespace strata::minio_admin {
 [[nodiscard]] Result<Json> get_service_account(const Call& call);
 [[nodiscard]] Result<Json> list_service_accounts(const Call& call);
 [[nodiscard]] Result<Json> list_access_keys(const Call& call);
+[[nodiscard]] Result<Json> revoke_tokens(const Call& call);
 
 }  // namespace strata::minio_admin

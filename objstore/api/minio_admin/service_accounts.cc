@@ -7,6 +7,7 @@
 #include "objstore/api/minio_admin/operations.h"
 #include "objstore/api/minio_admin/policy_documents.h"
 #include "objstore/api/s3/request/errors.h"
+#include "objstore/services/iam/revocation.h"
 #include "objstore/services/iam/user_admin.h"
 
 namespace strata::minio_admin {
@@ -179,6 +180,27 @@ Json describe_accounts(const Call& call, const std::string& parent) {
   return out;
 }
 
+// Whether a key of the parent, or of one of its service accounts, opened the session.
+bool is_opened_for(const Call& call, const iam::Session& session, const std::string& parent) {
+  const auto opener = call.directory.find(session.opener);
+  if (opener == nullptr || opener->caller.account != call.account()) return false;
+  const std::string& name = opener->caller.principal->username;
+  const iam::User* const user = call.state.user(call.account(), name);
+  return (user != nullptr && user->path == kServiceAccountPath ? std::string() : name) == parent;
+}
+
+void revoke_all_of(const Call& call, const std::string& parent) {
+  if (parent.empty()) {
+    iam::revoke_of_root(*call.draft, call.directory.owner(), call.account(), call.now_ms);
+    for (const auto& [row, user] :
+         call.state.users.with_prefix(iam::rows::user(call.account(), ""))) {
+      if (user->path == kServiceAccountPath) iam::revoke_of_user(*call.draft, *user);
+    }
+  } else {
+    iam::revoke_of_user(*call.draft, iam::User(*call.state.user(call.account(), parent)));
+  }
+}
+
 }  // namespace
 
 Result<Json> add_service_account(const Call& call) {
@@ -246,6 +268,23 @@ Result<Json> list_access_keys(const Call& call) {
     out[parent_name(call, parent)] = {{"serviceAccounts", accounts}, {"stsKeys", nullptr}};
   }
   return out;
+}
+
+Result<Json> revoke_tokens(const Call& call) {
+  TRY_ASSIGN(const std::string parent, need_parent(call, call.query.get("user")));
+  const std::string_view type = call.query.get("tokenRevokeType");
+  if ((call.query.get("fullRevoke") == "true") != type.empty()) {
+    return bad_request(code::kInvalidArgument, "Give either fullRevoke or a tokenRevokeType.");
+  }
+  if (type.empty()) {
+    revoke_all_of(call, parent);
+    return Json();
+  }
+  for (const auto& [row, session] : call.state.sessions) {
+    if (session->revoke_type == type && is_opened_for(call, *session, parent))
+      call.draft->erase(row);
+  }
+  return Json();
 }
 
 }  // namespace strata::minio_admin

@@ -2,11 +2,12 @@
 #include <algorithm>
 
 #include "objstore/api/minio_admin/operations.h"
+#include "objstore/services/iam/revocation.h"
 
 namespace strata::minio_admin {
 namespace {
 
-// IAM cannot disable a user. This inline policy stops the user's sessions and other keys, and
+// IAM cannot disable a user. This inline policy stops the user's other keys, and
 // leaves the status of each key as it is.
 constexpr const char* kDisabledPolicy = "minio-disabled";
 constexpr std::string_view kDenyAll =
@@ -28,6 +29,12 @@ Status set_status(iam::User& user, std::string_view status) {
   TRY_ASSIGN(user.inline_policies[kDisabledPolicy],
              iam::read_document(kDenyAll, access::PolicyKind::kIdentity));
   return {};
+}
+
+// No policy of the user restricts the roles that its other keys have assumed, so those end too.
+void store_user(const Call& call, const iam::User& user) {
+  call.draft->put(user);
+  if (user.inline_policies.contains(kDisabledPolicy)) iam::revoke_of_user(*call.draft, user);
 }
 
 Result<iam::User> need_other_user(const Call& call) {
@@ -62,14 +69,14 @@ Result<Json> add_user(const Call& call) {
   TRY_ASSIGN(iam::User user, existing.ok() ? existing : call.new_user(name));
   const auto old_key = std::ranges::find(user.keys, name, &iam::AccessKey::id);
   if (old_key != user.keys.end()) {
-    *old_key = key;
+    old_key->secret = key.secret;  // with the same secret, its sessions go on
   } else if (call.key_is_taken(name)) {
     return Error(Code::kPermissionDenied, code::kInvalidCredentials, "The access key is taken.");
   } else {
     user.keys.push_back(key);
   }
   TRY(set_status(user, request.status));
-  call.draft->put(std::move(user));
+  store_user(call, user);
   return Json();
 }
 
@@ -83,7 +90,7 @@ Result<Json> remove_user(const Call& call) {
 Result<Json> set_user_status(const Call& call) {
   TRY_ASSIGN(iam::User user, need_other_user(call));
   TRY(set_status(user, call.query.get("status")));
-  call.draft->put(std::move(user));
+  store_user(call, user);
   return Json();
 }
 

@@ -18,21 +18,6 @@ constexpr Duration kReadAgainAfter = std::chrono::milliseconds(200);
 // After a larger change, peers read all rows.
 constexpr size_t kNoticeRowsMax = 128;
 
-std::shared_ptr<const access::Credential> owner_credential(const State& state,
-                                                           const OwnerKey& owner,
-                                                           std::string_view access_key) {
-  const std::string* secret = nullptr;
-  for (const auto& other : owner.others) {
-    if (other.first == access_key) secret = &other.second;
-  }
-  if (owner.access_key == access_key) secret = &owner.secret;
-  if (secret == nullptr) return nullptr;
-  std::shared_ptr<access::Principal> root = root_principal(state, owner.account);
-  root->access_key = access_key;
-  return std::make_shared<const access::Credential>(
-      access::Credential{*secret, access::Caller::of(std::move(root))});
-}
-
 }  // namespace
 
 Directory::Directory(store::Store& store, OwnerKey owner)
@@ -154,10 +139,12 @@ async::Task<Status> Directory::change(Edit edit) {
     if (!revision || revision->value != revision_) uncertain_ = true;
   }
   if (uncertain_) CO_TRY(co_await reload());
-  State draft = *state();
+  const std::shared_ptr<const State> before = state();
+  State draft = *before;
   Status edited = edit(draft);
   std::string notice = revision_;
   if (edited.ok()) {
+    end_dependent_sessions(*before, draft, owner_);
     CO_TRY_ASSIGN(notice, co_await commit(std::move(draft), std::move(revision)));
   }
   // The change must be in effect on all peers on return. Notify them even if nothing changed: this
@@ -228,9 +215,7 @@ std::shared_ptr<const access::Credential> Directory::find(std::string_view acces
   if (const auto known = credentials_.find(key); known != credentials_.end()) return known->second;
   const std::shared_ptr<const State> now = state_;
   lock.unlock();
-  // The options win over a key of the same name in the store.
-  std::shared_ptr<const access::Credential> found = owner_credential(*now, owner_, key);
-  if (found == nullptr) found = credential_of(*now, key);
+  std::shared_ptr<const access::Credential> found = credential_of(*now, owner_, key);
   lock.lock();
   if (found != nullptr && state_ == now) credentials_.emplace(std::move(key), found);
   return found;

@@ -25,6 +25,7 @@
 #include "common/base/result.h"
 #include "common/runtime/async/key_mutex.h"
 #include "common/runtime/async/task.h"
+#include "objstore/services/iam/key_stamps.h"
 #include "objstore/services/iam/principals.h"
 #include "objstore/services/iam/state.h"
 #include "objstore/store/store.h"
@@ -37,15 +38,6 @@ inline constexpr char kRowKind = 'i';
 inline constexpr std::string_view kPlacement = "strata:directory";
 // In a store shared by several servers, this row gets a new value with every change.
 inline constexpr std::string_view kRevisionRow = "i=";
-
-// The owner account from the server's options. Neither it nor these keys are stored.
-struct OwnerKey {
-  std::string account;
-  std::string access_key;
-  std::string secret;
-  // Further access keys of the owner, with their secrets.
-  std::vector<std::pair<std::string, std::string>> others{};
-};
 
 class Directory final : public access::CredentialSource {
  public:
@@ -60,9 +52,11 @@ class Directory final : public access::CredentialSource {
 
   [[nodiscard]] std::shared_ptr<const State> state() const;
   [[nodiscard]] const std::string& owner_account() const noexcept { return owner_.account; }
+  [[nodiscard]] const OwnerKey& owner() const noexcept { return owner_; }
 
   // Applies the edit to a draft under an exclusive lock, persists it, then publishes it. A failed
-  // edit changes nothing. The edit may run on any thread and must not block.
+  // edit changes nothing. The edit may run on any thread and must not block. The sessions of keys
+  // that it ends are removed in the same commit.
   using Edit = std::function<Status(State& draft)>;
   [[nodiscard]] async::Task<Status> change(Edit edit);
   // Removes everything. The owner's keys, which are in no row, stay.

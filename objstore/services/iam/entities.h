@@ -1,6 +1,6 @@
 // IAM entity types: accounts, users, groups, roles, managed policies and sessions. Each is plain
-// data, stored as JSON in one row. Every member is required but the tags, which older rows lack.
-// Limits are IAM's where it has them.
+// data, stored as JSON in one row. Every member is required but the tags, which older rows lack,
+// and those that are left out when empty. Limits are IAM's where it has them.
 // Source: IAM user guide, "IAM and STS quotas".
 #pragma once
 
@@ -79,7 +79,9 @@ struct AccessKey {
   std::string secret;  // never logged, sent once when it is made
   bool active = true;
   int64_t created_ms = 0;
-  JSON_FIELDS(AccessKey, required(id), required(secret), required(active), required(created_ms))
+  uint64_t generation = 0;  // grows whenever the sessions that it opened end
+  JSON_FIELDS(AccessKey, required(id), required(secret), required(active), required(created_ms),
+              omit_empty(generation))
 };
 
 struct Account {
@@ -109,7 +111,10 @@ struct User : Identity {
   Tags tags;
   std::vector<AccessKey> keys;
   std::set<std::string> groups;  // names, in lower case
-  JSON_FIELDS(User, flat<Identity>(*this), via<TagsCodec>(tags), required(keys), required(groups))
+  // Only in the owner's kRootKeysUser: AccessKey::generation for the keys of the server's options.
+  std::map<std::string, uint64_t> generations;
+  JSON_FIELDS(User, flat<Identity>(*this), via<TagsCodec>(tags), required(keys), required(groups),
+              omit_empty(generations))
 };
 
 // Keys that a root creates for itself belong to a hidden user under this pseudo-account, so that
@@ -169,9 +174,16 @@ struct Session {
   bool narrowed = false;
   Tags tags;  // the role's and those that were passed
   int64_t expires_ms = 0;
+  // The permanent key that opened it, or the first session of its chain. Empty where that is not
+  // known, as in rows of 0.2.0.
+  std::string opener;
+  std::string opener_stamp;  // key_stamps.h; without an opener, of the owner's key or empty
+  std::string parent;        // the temporary key that opened it, if any
+  std::string revoke_type;   // MinIO's TokenRevokeType
   JSON_FIELDS(Session, required(key), required(token), required(account), required(role),
               required(user), required(holder_id), required(name), required(policies),
-              required(narrowed), via<TagsCodec>(tags), required(expires_ms))
+              required(narrowed), via<TagsCodec>(tags), required(expires_ms), omit_empty(opener),
+              omit_empty(opener_stamp), omit_empty(parent), omit_empty(revoke_type))
 };
 
 [[nodiscard]] std::string user_arn(const User& user);

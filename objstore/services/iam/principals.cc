@@ -35,14 +35,6 @@ std::shared_ptr<access::Principal> make(const State& state, access::CallerKind k
   return principal;
 }
 
-std::shared_ptr<access::Credential> credential(const AccessKey& key,
-                                               std::shared_ptr<access::Principal> who) {
-  if (!key.active || who == nullptr) return nullptr;
-  if (who->token_issued_ms == 0) who->access_key = key.id;
-  return std::make_shared<access::Credential>(
-      access::Credential{key.secret, access::Caller::of(std::move(who))});
-}
-
 }  // namespace
 
 std::string canonical_id_of(const State& state, std::string_view account) {
@@ -138,15 +130,28 @@ bool is_known_principal(const State& state, std::string_view arn) {
   return true;
 }
 
-std::shared_ptr<const access::Credential> credential_of(const State& state,
+std::shared_ptr<const access::Credential> credential_of(const State& state, const OwnerKey& owner,
                                                         std::string_view access_key) {
+  const std::string stamp = stamp_of(state, owner, access_key);
+  if (stamp.empty()) return nullptr;
+  const auto credential = [&](const std::string& secret, std::shared_ptr<access::Principal> who) {
+    (who->token_issued_ms == 0 ? who->access_key : who->session_key) = access_key;
+    who->key_stamp = stamp;
+    return std::make_shared<access::Credential>(
+        access::Credential{secret, access::Caller::of(std::move(who))});
+  };
+  // The options win over a key of the same name in the store.
+  if (const std::string* const secret = owner.secret_of(access_key)) {
+    return credential(*secret, root_principal(state, owner.account));
+  }
   for (const auto& [entry, row] : state.holders_of_key(access_key)) {
     if (const Account* const account = find_in(state.accounts, row)) {
-      return credential(account->root_key, root_principal(state, account->id));
+      return credential(account->root_key.secret, root_principal(state, account->id));
     }
     if (const Session* const session = find_in(state.sessions, row)) {
-      auto temporary = credential(session->key, session_principal(state, *session));
-      if (temporary == nullptr) return nullptr;
+      std::shared_ptr<access::Principal> who = session_principal(state, *session);
+      if (who == nullptr) return nullptr;
+      auto temporary = credential(session->key.secret, std::move(who));
       temporary->session_token = session->token;
       temporary->expires_ms = session->expires_ms;
       return temporary;
@@ -155,8 +160,8 @@ std::shared_ptr<const access::Credential> credential_of(const State& state,
     const std::string root_of(account_of_root(user));
     for (const AccessKey& key : user.keys) {
       if (key.id != access_key) continue;
-      return credential(
-          key, root_of.empty() ? user_principal(state, user) : root_principal(state, root_of));
+      return credential(key.secret, root_of.empty() ? user_principal(state, user)
+                                                    : root_principal(state, root_of));
     }
   }
   return nullptr;

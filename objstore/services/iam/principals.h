@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "common/auth/access/credentials.h"
+#include "objstore/services/iam/key_stamps.h"
 #include "objstore/services/iam/state.h"
 
 namespace strata::iam {
@@ -28,8 +29,9 @@ namespace strata::iam {
 // Other forms, such as a root or a federated user, are accepted without a lookup.
 [[nodiscard]] bool is_known_principal(const State& state, std::string_view arn);
 
-// Null if the key is unknown or inactive, or its session's user or role no longer exists.
+// Null if the key is unknown or inactive, or its session has lost its user, role or opener.
 [[nodiscard]] std::shared_ptr<const access::Credential> credential_of(const State& state,
+                                                                      const OwnerKey& owner,
                                                                       std::string_view access_key);
 
 }  // namespace strata::iam

@@ -45,7 +45,8 @@ std::vector<std::string> terms_of([[maybe_unused]] const Entity& one) {
   if constexpr (std::same_as<Entity, Account>) terms = {term("key", one.root_key.id)};
   if constexpr (std::same_as<Entity, Session>) {
     terms = {term("key", one.key.id), term("holder", one.holder_id),
-             term("expiry", fmt::format("{:020}", one.expires_ms))};
+             term("expiry", fmt::format("{:020}", one.expires_ms)), term("opener", one.opener)};
+    if (!one.parent.empty()) terms.push_back(term("parent", one.parent));
   }
   if constexpr (std::derived_from<Entity, Identity>) {
     for (const std::string& arn : one.attached) terms.push_back(term("policy", one.account + arn));
@@ -124,6 +125,12 @@ State::Found State::members_of(std::string_view account, std::string_view group)
 State::Found State::sessions_of(const Identity& holder) const {
   return index_.with_prefix(term("holder", holder.id));
 }
+State::Found State::sessions_opened_by(std::string_view opener) const {
+  return index_.with_prefix(term("opener", opener));
+}
+State::Found State::sessions_chained_to(std::string_view parent) const {
+  return index_.with_prefix(term("parent", parent));
+}
 State::Found State::sessions_by_expiry() const {
   return index_.with_prefix("expiry ");
 }
@@ -152,6 +159,13 @@ template void State::put(UserGroup);
 template void State::put(Role);
 template void State::put(ManagedPolicy);
 template void State::put(Session);
+
+std::vector<std::string> State::changed_rows() const {
+  std::vector<std::string> keys;
+  keys.reserve(changes_.size());
+  for (const auto& change : changes_) keys.push_back(change.first);
+  return keys;
+}
 
 void State::erase(const std::string& row_key) {
   changes_[row_key] = std::nullopt;

@@ -65,6 +65,8 @@ class State {
   [[nodiscard]] Found attachments_of(const std::string& account, const std::string& arn) const;
   [[nodiscard]] Found members_of(std::string_view account, std::string_view group) const;
   [[nodiscard]] Found sessions_of(const Identity& holder) const;
+  [[nodiscard]] Found sessions_opened_by(std::string_view opener) const;
+  [[nodiscard]] Found sessions_chained_to(std::string_view parent) const;
   [[nodiscard]] Found sessions_by_expiry() const;
 
   // Edits of a draft. put() replaces the entity of the same row key.
@@ -79,6 +81,7 @@ class State {
   // The rows edited since the copy was made: the value to write, or nullopt to delete.
   using Changes = std::map<std::string, std::optional<std::string>>;
   [[nodiscard]] Changes take_changes() { return std::exchange(changes_, {}); }
+  [[nodiscard]] std::vector<std::string> changed_rows() const;
 
  private:
   template <typename Entity>

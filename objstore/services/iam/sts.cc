@@ -11,6 +11,7 @@
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
 #include "objstore/services/iam/call_context.h"
+#include "objstore/services/iam/key_stamps.h"
 #include "objstore/services/iam/operations.h"
 #include "objstore/services/iam/tags.h"
 
@@ -67,11 +68,37 @@ Status sweep_expired(ApiCall& call) {
   return {};
 }
 
-Session new_session(ApiCall& call, uint64_t seconds) {
+// Ties the session to the caller's key as it was when the request was authenticated. A chained
+// session has its parent's opener, and expires with its parent at the latest.
+Status set_opener(const ApiCall& call, Session& session) {
+  const access::Principal& who = *call.caller.principal;
+  if (who.session_key.empty()) {
+    // Where an account's number is accepted as its key, that key has no stamp and never ends.
+    session.opener = who.access_key.empty() ? who.account : who.access_key;
+    if (!who.key_stamp.empty()) bind_to_stamp(session, who.key_stamp);
+    return {};
+  }
+  const Session* const parent = find_in(call.state.sessions, rows::session(who.session_key));
+  if (parent == nullptr || parent->expires_ms <= call.now_ms()) {
+    return Error(Code::kPermissionDenied, "InvalidToken",
+                 "The security token included in the request is invalid.");
+  }
+  session.parent = parent->key.id;
+  session.opener = parent->opener;
+  session.opener_stamp = parent->opener_stamp;
+  session.expires_ms = std::min(session.expires_ms, parent->expires_ms);
+  return {};
+}
+
+Result<Session> new_session(ApiCall& call, uint64_t seconds) {
   Session session;
   session.key = make_key(call.state, call.random, "ASIA", call.now_ms());
   session.token = codec::to_base64(call.random.bytes(kTokenBytes));
   session.expires_ms = call.now_ms() + static_cast<int64_t>(seconds) * 1000;
+  if (!call.parameters.text("TokenRevokeType").empty()) {
+    TRY_ASSIGN(session.revoke_type, call.need("TokenRevokeType", kArnBytesMax));
+  }
+  TRY(set_opener(call, session));
   return session;
 }
 
@@ -179,9 +206,9 @@ Result<uint64_t> user_duration(const ApiCall& call) {
                                                        : seconds;
 }
 
-Session callers_session(ApiCall& call, uint64_t seconds) {
+Result<Session> callers_session(ApiCall& call, uint64_t seconds) {
   const access::Principal& who = *call.caller.principal;
-  Session session = new_session(call, seconds);
+  TRY_ASSIGN(Session session, new_session(call, seconds));
   session.account = who.account;
   session.user = who.username;
   session.holder_id = who.user_id;
@@ -219,7 +246,7 @@ Status assume_own_rights(ApiCall& call) {
   const access::Decision decision = evaluate_own_policies(call, kAssumeRole, arn);
   if (!decision.allowed && !decision.policy.empty()) return may_not_assume(call, arn);
   TRY_ASSIGN(const uint64_t seconds, duration(call, kRoleSecondsUsual, kOwnRightsSecondsMax));
-  Session session = callers_session(call, seconds);
+  TRY_ASSIGN(Session session, callers_session(call, seconds));
   TRY(tag_own(call, arn, session));
   TRY(narrow(call, session));
   write_credentials(call, session);
@@ -264,7 +291,7 @@ Status assume_role(ApiCall& call) {
   TRY_ASSIGN(const Tags tags, stated_tags(call));
   if (!trusted && !tags.empty()) TRY(check_trust(call, *role, arn, kTagSession));
   TRY_ASSIGN(const uint64_t seconds, duration(call, kRoleSecondsUsual, role->session_seconds_max));
-  Session session = new_session(call, seconds);
+  TRY_ASSIGN(Session session, new_session(call, seconds));
   session.account = role->account;
   session.role = role->name;
   session.holder_id = role->id;
@@ -283,7 +310,7 @@ Status assume_role(ApiCall& call) {
 Status get_session_token(ApiCall& call) {
   TRY(check_lasting_key(call, "GetSessionToken"));
   TRY_ASSIGN(const uint64_t seconds, user_duration(call));
-  Session session = callers_session(call, seconds);
+  TRY_ASSIGN(Session session, callers_session(call, seconds));
   write_credentials(call, session);
   return keep(call, std::move(session));
 }
@@ -298,7 +325,7 @@ Status get_federation_token(ApiCall& call) {
   constexpr std::string_view kAction = "sts:GetFederationToken";
   if (!evaluate_own_policies(call, kAction, arn).allowed) return may_not_assume(call, arn, kAction);
   TRY_ASSIGN(const uint64_t seconds, user_duration(call));
-  Session session = callers_session(call, seconds);
+  TRY_ASSIGN(Session session, callers_session(call, seconds));
   session.name = name;
   TRY(tag_own(call, arn, session));
   TRY(narrow(call, session));

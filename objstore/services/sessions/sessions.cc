@@ -17,9 +17,10 @@ constexpr const char* kSessionNames = "session/";
 constexpr crypto::Nonce kOnlyNonce{};
 
 // The session's fields in their stored order.
-std::array<std::string*, 6> texts_of(SignedIn& who) {
+std::array<std::string*, 7> texts_of(SignedIn& who) {
   sigv4::Keys& keys = who.keys;
-  return {&keys.access_key, &keys.secret, &keys.session_token, &who.arn, &who.account, &who.user};
+  return {&keys.access_key, &keys.secret, &keys.session_token, &who.arn,
+          &who.account,     &who.user,    &who.key_stamp};
 }
 
 std::string seal_session(SignedIn who, const std::string& key) {

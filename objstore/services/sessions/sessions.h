@@ -18,7 +18,8 @@ struct SignedIn {
   sigv4::Keys keys;  // secret: never leaves the server
   std::string arn;
   std::string account;
-  std::string user;  // a user's name, or "root" for an account itself
+  std::string user;       // a user's name, or "root" for an account itself
+  std::string key_stamp;  // the key's at the sign-in; the session ends when that changes
   [[nodiscard]] bool is_root() const noexcept { return arn.ends_with(":root"); }
 };
 

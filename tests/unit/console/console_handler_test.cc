@@ -37,7 +37,8 @@ class Console : public s3::S3Fixture {
                     [](const std::string& volume) -> Result<std::unique_ptr<io::File>> {
                       return Error(Code::kNotFound, volume);
                     },
-                    *loops_, std::make_shared<sessions::KeyValueStore>(clock_), "owner", *dialect_},
+                    *loops_, std::make_shared<sessions::KeyValueStore>(clock_), "owner", *dialect_,
+                    [](const std::string& key) { return key; }},
         facts_);
   }
   // As the page asks.
