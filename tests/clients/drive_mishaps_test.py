@@ -117,7 +117,8 @@ class HalfOfTheDrives(unittest.TestCase):
         keys = rig.put("old")
         self.assertTrue(rig.start("ab"))
         self.assertEqual(rig.reads(keys), {200})
-        for words in (("replace", rig.id_of("c"), rig.path("e")), ("add", rig.path("e")), ("accept-loss", rig.id_of("c"))):
+        missing = rig.id_of("c")
+        for words in (("replace", missing, rig.path("e")), ("add", rig.path("e")), ("accept-loss", missing)):
             self.assertFalse(rig.command(*words))
             self.assertIn("--accept-loss", rig.refusal)
         self.assertFalse(rig.path("e").exists())

@@ -13,24 +13,24 @@ struct Kind {
   Budget budget;
 };
 
-constexpr Budget kKills{.starts = 2, .writes = 1, .faults = 1};
-constexpr Budget kMoves{.starts = 1, .writes = 1, .faults = 1, .commands = 1};
+constexpr Budget kKilledStarts{.starts = 2, .writes = 1, .faults = 1};
+constexpr Budget kKilledCommands{.starts = 1, .writes = 1, .faults = 1, .commands = 1};
 constexpr Budget kOutages{.starts = 1, .writes = 1, .outages = 2, .returns = 1, .commands = 1};
-constexpr Budget kLostIndex{.starts = 2, .writes = 1, .returns = 1, .lost_indexes = 1};
+constexpr Budget kRefills{.starts = 2, .writes = 1, .returns = 1, .lost_indexes = 1};
 constexpr Budget kRestores{.starts = 2, .writes = 2, .restores = 1};
 
-constexpr auto kKinds = std::to_array<Kind>({{{1, 1, 1}, kMoves},
-                                             {{2, 2, 1}, kMoves},
-                                             {{3, 3, 1}, kMoves},
+constexpr auto kKinds = std::to_array<Kind>({{{1, 1, 1}, kKilledCommands},
+                                             {{2, 2, 1}, kKilledCommands},
+                                             {{3, 3, 1}, kKilledCommands},
                                              {{2, 2, 1}, kOutages},
                                              {{3, 3, 1}, kOutages},
                                              {{3, 2, 1}, kOutages},
-                                             {{2, 2, 0}, kLostIndex},
-                                             {{4, 4, 0}, kLostIndex},
+                                             {{2, 2, 0}, kRefills},
+                                             {{4, 4, 0}, kRefills},
                                              {{2, 2, 0}, kRestores},
                                              {{3, 3, 0}, kRestores},
-                                             {{4, 3, 0}, kKills},
-                                             {{5, 5, 0}, kKills}});
+                                             {{4, 3, 0}, kKilledStarts},
+                                             {{5, 5, 0}, kKilledStarts}});
 
 }  // namespace
 }  // namespace strata::protocol_model
