@@ -142,7 +142,7 @@ class Search {
     const Event event{.action = Action::kStart, .disks = drives_of(world.disks)};
     Run start(shape_, pool_, world, event);
     const bool done = start.carry_out();
-    const std::string lines = "kill - done\n" + describe({.event = event, .done = done}) + "\n";
+    std::string lines = "kill - done\n" + describe({.event = event, .done = done}) + "\n";
     if (!done) return lines;
     Mask served = 0;
     const Server& server = start.world().server;

@@ -103,7 +103,7 @@ Result<std::optional<drive::Identity>> find_record(std::vector<GivenFolder>& fol
   if (drives.empty()) return std::optional<drive::Identity>();
   std::optional<drive::Identity> record = trace_folders(drives);
   if (!record) {
-    const Error refusal = two_histories(folders);
+    Error refusal = two_histories(folders);
     for (GivenFolder* folder : drives) folder->kinship = Kinship::kGivenUp;
     std::erase_if(drives, [&](const GivenFolder* folder) {
       return is_loss_accepted(options, folder->found.identity->drive);

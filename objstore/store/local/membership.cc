@@ -40,10 +40,26 @@ Result<drive::Identity> new_cluster(const std::vector<GivenFolder>& folders,
   return identity;
 }
 
-// The members of the record, none of which has a drive yet.
-Members absent_members(const drive::Identity& record) {
+Proposal start_proposal(const drive::Identity& record, const std::vector<GivenFolder>& folders,
+                        const ReplicaSetOptions& options) {
+  const auto leaves_and_is_gone = [&](const drive::MemberRecord& member) {
+    const auto has_it = [&](const GivenFolder& folder) {
+      return !folder.trouble && folder.found.identity &&
+             folder.found.identity->drive == member.drive;
+    };
+    return std::ranges::count(record.next, member) == 0 &&
+           is_loss_accepted(options, member.drive) && std::ranges::none_of(folders, has_it);
+  };
+  const bool finishes = record.switching && record.replicas == 1 &&
+                        std::ranges::any_of(record.members, leaves_and_is_gone);
+  return finishes ? finish_switch(record) : keep_members(record);
+}
+
+// The members of the proposal, none of which has a drive yet.
+Members absent_members(Proposal proposal) {
   Members members;
-  members.proposal = keep_members(record);
+  members.proposal = std::move(proposal);
+  const drive::Identity& record = members.proposal.record;
   members.replicas = record.replicas;
   const auto absent = [](const drive::MemberRecord& member) {
     return Member{.record = member,
@@ -312,7 +328,8 @@ std::string lost_state(const drive::MemberRecord& record) {
 
 std::string older_copy_state(const drive::MemberRecord& record) {
   return fmt::format(
-      "an older copy of its drive: put the newest folder there, or give up the later changes by "
+      "an older copy of its drive: put the newest folder there, or give up what only that one has "
+      "by "
       "starting once with `--accept-loss {}`",
       record.drive.to_hex().substr(0, 12));
 }
@@ -334,7 +351,7 @@ Result<Members> open_members(const ReplicaSetOptions& options, drive::IndexCache
   if (is_new) {
     TRY_ASSIGN(record, new_cluster(folders, options, random));
   }
-  Members members = absent_members(*record);
+  Members members = absent_members(start_proposal(*record, folders, options));
   members.is_new = is_new;
   members.generation_id = is_new ? 0 : random.next_u64();
   MemberOpener opener(options, folders, members, cache);

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "common/base/log.h"
 #include "objstore/store/local/catch_up.h"
@@ -218,6 +219,8 @@ Result<StartMode> Recovery::settle_members() {
     (void)drive(i).set_mark(drive::kFillingName, true);
   }
   for (drive::Drive* drive : in_service()) (void)mark_strays_if_moved(*drive, proposal.record);
+  // With one copy, the server may yet refuse to start without the drives that are absent.
+  const bool has_losses = std::exchange(proposal.commanded, false);
   const uint64_t last = last_sequence();
   const Decision decision =
       begin_generation_on(in_service(), proposal, last, members_.generation_id);
@@ -225,9 +228,9 @@ Result<StartMode> Recovery::settle_members() {
                                         : next_generation(identities_of(in_service()), last);
   const StartMode mode = start_mode(proposal, decision);
   if (mode == StartMode::kRefused) return cannot_undo_switch();
-  if (decision != Decision::kValid && proposal.commanded) {
+  if (decision != Decision::kValid && has_losses) {
     log::warning("drive.loss_not_stored",
-                 {{"note", "the drives are no majority: keep --accept-loss until they are"}});
+                 {{"note", "too many drives are missing: keep --accept-loss until they are back"}});
   }
   return mode;
 }

@@ -30,6 +30,11 @@ TEST(History, a_drive_returns_after_more_starts_than_are_remembered) {
   ++of_another_history.history.confirmed.id;
   EXPECT_EQ(kinship_of_returning(of_another_history, newest, {}), Kinship::kOtherHistory);
 
+  // Older than all that is remembered of it, so it may be of another history too.
+  drive::Identity too_old = identity_on(set, 2);
+  too_old.drive = newest.drive;
+  EXPECT_EQ(kinship_of_returning(too_old, newest, {}), Kinship::kOtherHistory);
+
   ASSERT_TRUE(set.starts({1, 2}));
   EXPECT_TRUE(set.serves("acknowledged"));
   EXPECT_EQ(set.fixture.store().status().drives_in_service(), 2U);
@@ -72,7 +77,11 @@ TEST(History, a_drive_of_an_older_format_that_is_ahead_does_not_win) {
   set.fixture.disks() = {first.get(), second.get(), nullptr};
   ASSERT_TRUE(set.fixture.start().ok());
   ASSERT_TRUE(set.fixture.put("acknowledged", "value").ok());
-  EXPECT_FALSE(set.bring_back(2).ok());
+  for (int i = 0; i < 4; ++i) {  // until the server's epoch is beyond the drive's
+    EXPECT_FALSE(set.bring_back(2).ok());
+    set.fixture.stop();
+    ASSERT_TRUE(set.fixture.start().ok());
+  }
   set.fixture.stop();
   set.fixture.disks()[2] = &set.disk(2);
   EXPECT_NE(set.fixture.start().error().message.find("two histories"), std::string::npos);
@@ -124,6 +133,50 @@ TEST(History, the_only_drive_serves_again_whenever_its_replacement_dies) {
     EXPECT_TRUE(set.fixture.put("later", "value").ok());
   }
   EXPECT_GT(refused, 0U);
+}
+
+TEST(History, the_replacement_of_the_only_drive_serves_if_that_dies_in_the_switch) {
+  FailingDrives set(2, 1);
+  ASSERT_TRUE(set.starts({0}));
+  ASSERT_TRUE(set.fixture.put("acknowledged", "value").ok());
+  ASSERT_TRUE(set.fixture.store().replace_drive("/d0", {&set.disk(1), "/d1"}).ok());
+  constexpr uint64_t kRenamesOfAGeneration = 6;
+  for (const size_t number : {size_t{0}, size_t{1}}) {
+    fail_identity_writes(set, number, kRenamesOfAGeneration);
+  }
+  ASSERT_FALSE(set.fixture.resync().ok());
+  ASSERT_FALSE(set.starts({1}));
+  set.accept_loss(0);
+  ASSERT_TRUE(set.starts({1}));
+  EXPECT_TRUE(set.serves("acknowledged"));
+}
+
+// No generation tells that copy from a drive that missed the writes.
+TEST(History, half_of_the_drives_do_not_overwrite_what_a_copy_of_a_running_one_lacks) {
+  FailingDrives set(2, 2);
+  ASSERT_TRUE(set.starts({0, 1}));
+  SeededRandom random(1);
+  const auto copy = set.copy_of(0, random);
+  for (const char* key : {"first", "second"}) ASSERT_TRUE(set.fixture.put(key, "value").ok());
+  set.attach({});
+  set.fixture.disks()[0] = copy.get();
+  ASSERT_TRUE(set.fixture.start().ok());
+  EXPECT_FALSE(set.bring_back(1).ok());
+  set.fixture.stop();
+  set.fixture.disks()[1] = &set.disk(1);
+  ASSERT_TRUE(set.fixture.start().ok());
+  EXPECT_TRUE(set.serves("first") && set.serves("second"));
+  set.fixture.stop();
+}
+
+TEST(History, with_one_copy_a_loss_is_stored_only_when_the_other_drives_are_there) {
+  FailingDrives set(3, 1);
+  ASSERT_TRUE(set.starts({0, 1, 2}));
+  set.accept_loss(1);
+  ASSERT_TRUE(set.starts({0}));
+  set.fixture.accept_loss.clear();
+  ASSERT_TRUE(set.starts({0, 1, 2}));
+  EXPECT_EQ(set.fixture.store().status().drives_in_service(), 3U);
 }
 
 TEST(History, four_of_five_drives_return_one_by_one) {

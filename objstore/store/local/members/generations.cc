@@ -122,7 +122,7 @@ Status Generations::check_admits(const drive::Id128& returning) const {
 Status Generations::admit(drive::Drive& returning) {
   OpenDrives drives = drives_in_service(core_);
   drives.push_back(&returning);
-  const Status begun = begin(keep_members(record_), drives);
+  Status begun = begin(keep_members(record_), drives);
   TRY(returning.health().check());
   if (begun.ok() || !has_epoch_) return begun;
   // Drives that return one by one must not each wait for a majority.

@@ -71,9 +71,8 @@ class Moves {
   // Validates a returning drive's folder, and finds the member that it belongs to.
   [[nodiscard]] Result<Assignment> assignment_of_returned(const DriveFolderOption& folder,
                                                           const drive::DriveFolder& found) const;
-  // kConflict if the returning drive, whose log ends at `position`, may have acknowledged writes
-  // that the others lack.
-  [[nodiscard]] Status check_not_ahead(const std::string& path, uint64_t position)
+  // kConflict if the returning drive may have acknowledged writes that the others lack.
+  [[nodiscard]] Status check_not_ahead(const drive::Drive& returning)
       REQUIRES(resync_.members_mutex());
   // Opens the folder of a returning drive, and has it join, or serve if it has the only copy.
   [[nodiscard]] Status readmit(const DriveFolderOption& folder, drive::DriveFolder found,

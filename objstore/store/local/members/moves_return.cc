@@ -103,17 +103,28 @@ Status Moves::check_history(const std::string& path, const drive::Identity& iden
   return other_history_error(path);
 }
 
-Status Moves::check_not_ahead(const std::string& path, uint64_t position) {
-  uint64_t known = core_.order.last();
-  const auto is_lost = [](const Assignment& assignment) { return assignment.member.is_lost(); };
-  // Together with a lost drive it may have acknowledged what those of a read-only start lack.
-  if (!resync_.generations().has_epoch() &&
-      std::ranges::any_of(core_.view().current.assignments, is_lost)) {
-    for (const size_t instance : core_.serving()) {
-      known = std::min(known, core_.drive(instance).last_sequence());
-    }
+Status Moves::check_not_ahead(const drive::Drive& returning) {
+  const Generations& generations = resync_.generations();
+  TRY_ASSIGN(const drive::DriveRecords::Position position, returning.records().position());
+  if (position.sequence > core_.order.last() ||
+      has_outrun(returning.identity(), position.sequence, generations.record())) {
+    return other_history_error(returning.path());
   }
-  return position > known ? other_history_error(path) : Status();
+  if (generations.has_epoch()) return {};
+  // A read-only start has written nothing, so the next start can still take this drive's changes.
+  uint64_t known = position.sequence;
+  for (const size_t instance : core_.serving()) {
+    known = std::min(known, core_.drive(instance).last_sequence());
+  }
+  // Those that had not ended were not acknowledged, unless a lost drive had them too.
+  const auto is_lost = [](const Assignment& assignment) { return assignment.member.is_lost(); };
+  const bool has_lost = std::ranges::any_of(core_.view().current.assignments, is_lost);
+  bool is_ahead = false;
+  const Status read = returning.records().read_log(known, [&](const drive::LogRecord& entry) {
+    is_ahead = is_ahead || (!entry.marker && (has_lost || entry.sequence <= position.agreed));
+    return Status();
+  });
+  return is_ahead || !read.ok() ? other_history_error(returning.path()) : Status();
 }
 
 Status Moves::readmit(const DriveFolderOption& folder, drive::DriveFolder found,
@@ -139,7 +150,7 @@ Status Moves::readmit(const DriveFolderOption& folder, drive::DriveFolder found,
   const size_t number = core_.next_instance();
   TRY_ASSIGN(auto opened, open_drive(folder, std::move(found), identity));
   TRY_ASSIGN(const drive::DriveRecords::Position position, opened->records().position());
-  TRY(check_not_ahead(folder.path, position.sequence));
+  TRY(check_not_ahead(*opened));
   const auto& earlier = core_.instance(assignment.instance).drive;
   if (only_copy && !is_older && earlier && position.sequence < earlier->last_sequence()) {
     TRY(older_copy_found(folder.path, older_copy));

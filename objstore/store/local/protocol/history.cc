@@ -26,9 +26,11 @@ bool continues(const drive::Identity& later, const drive::Identity& earlier) {
   if (ancestors.size() < drive::kAncestorsMax || served.number >= ancestors.front().number) {
     return std::ranges::find(ancestors, served) != ancestors.end();
   }
-  // Of the time before the ancestors, only each member's last generation is remembered.
+  // Of the time before the ancestors, only each member's last generation is remembered. A copy from
+  // before that one cannot be told from another history.
   const drive::Generation last = last_attended(later, earlier.drive);
-  return !later.has_member(earlier.drive) || served == last || served.number < last.number;
+  return !later.has_member(earlier.drive) || served == last ||
+         (served.number < last.number && earlier.history.promised >= last.number);
 }
 
 bool has_forgotten(const drive::Identity& drive, const drive::Identity& observer) {

@@ -51,6 +51,12 @@ Proposal end_switch(const drive::Identity& record) {
   return proposal;
 }
 
+Proposal finish_switch(const drive::Identity& record) {
+  Proposal proposal = end_switch(record);
+  proposal.undone = record.next;  // no start without them
+  return proposal;
+}
+
 void give_up(Proposal& proposal, const drive::Id128& drive) {
   drive::Identity& record = proposal.record;
   const bool was_member = lose_in(record.members, drive);

@@ -25,6 +25,10 @@ struct Proposal {
 [[nodiscard]] Proposal begin_switch(const drive::Identity& record);
 [[nodiscard]] Proposal end_switch(const drive::Identity& record);
 
+// For a start that finds a switch which has not ended, and has the word that the drive which was
+// leaving is gone. With one copy, only the new list has that drive's data.
+[[nodiscard]] Proposal finish_switch(const drive::Identity& record);
+
 // Declares the drive lost. If it was only on its way in, that cancels the move.
 void give_up(Proposal& proposal, const drive::Id128& drive);
 // One of two drives is no majority, but with two copies it has every write. So if it is complete,
