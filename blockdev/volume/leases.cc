@@ -1,6 +1,7 @@
 // Catalog: grants leases, enforces the single writer, and builds each volume's device stack.
 #include <fmt/format.h>
 
+#include "blockdev/device/guard/in_use.h"
 #include "blockdev/volume/catalog_state.h"
 #include "blockdev/volume/export_name.h"
 #include "common/base/log.h"
@@ -120,6 +121,8 @@ class Catalog::Impl::Lease final : public device::ExportLease {
 Result<std::unique_ptr<device::FileDevice>> Catalog::Impl::open_image(const Metadata& metadata) {
   if (metadata.device && metadata.device->is_image()) {
     const DeviceReference& image = *metadata.device;
+    const guard::Use use = image.read_only() ? guard::Use::kCopy : guard::Use::kWrite;
+    TRY(guard::check_not_mounted(image.path, use));
     TRY_ASSIGN(auto file,
                files.open(image.path, {.write = !image.read_only(), .direct = options.direct}));
     return device::FileDevice::open(std::move(file), image.path, metadata.size_bytes);

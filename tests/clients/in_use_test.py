@@ -144,6 +144,14 @@ class Images(Disks):
             with Holder("qemu-io", "-r", "-f", form, image, first="length\n"):
                 self.accepted("import", image)
 
+    def test_a_volume_does_not_open_its_image_while_that_is_mounted(self):
+        self.server.run_verb("volume", "create", "later", "--image", str(self.image))
+        self.addCleanup(self.server.run_verb, "volume", "delete", "later")
+        export = ["volume", "export", "later", str(self.folder / "copy.raw")]
+        with Loop(self.image) as device, Mounted(self.mount, device):
+            self.assertNotEqual(self.server.run_verb(*export, check=False).returncode, 0)
+        self.server.run_verb(*export)
+
     def test_a_backing_file_counts(self):
         top = self.folder / "top.qcow2"
         tool("qemu-img", "create", "-f", "qcow2", "-F", "raw", "-b", self.image, top)

@@ -179,7 +179,12 @@ std::string writing_process(const DiskStack& stack) {
 bool may_be_written(const DiskStack& loop) {
   const Disk& top = loop.layers.front();
   const KernelClaim claim = kernel_claim(top);
-  return claim == KernelClaim::kUnknown ||
+  // A user who may not open the device goes by its mounts and holders.
+  const auto is_claimed = [](const Disk& disk) {
+    return !visible_claimant(disk, Use::kCopy).value_or("").empty();
+  };
+  return (claim == KernelClaim::kUnknown &&
+          (is_claimed(top) || std::ranges::any_of(top.partitions(), is_claimed))) ||
          (claim == KernelClaim::kHeld && !claimant(top, Use::kCopy).empty()) ||
          !writing_process(loop).empty();
 }
@@ -214,6 +219,15 @@ Status check_not_in_use(const std::string& path, const std::string& name, Use us
   if (user.empty()) user = lock_user(stack, use);
   if (user.empty() && disk->is_device()) user = writing_process(stack);
   return user.empty() ? Status() : in_use_by(name, user);
+}
+
+Status check_not_mounted(const std::string& path, Use use) {
+  const std::optional<Disk> disk = Disk::at(path);
+  if (!disk) return {};  // whoever opens it says why
+  const DiskStack stack = DiskStack::of(*disk);
+  std::string user = swap_user(stack);
+  if (user.empty()) user = loop_user(stack, use);
+  return user.empty() ? Status() : in_use_by(path, user);
 }
 
 Status lock_disk(int fd, const std::string& name, Use use) {

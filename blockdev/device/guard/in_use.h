@@ -30,6 +30,9 @@ enum class Use : uint8_t {
 // itself: a volume waits for that (blockdev/device/file/writer_lock.h).
 [[nodiscard]] Status check_not_in_use(const std::string& path, const std::string& name, Use use);
 
+// The part of that which lock_disk() cannot keep out of an image file: loop devices and swap.
+[[nodiscard]] Status check_not_mounted(const std::string& path, Use use);
+
 // Takes the locks that keep out QEMU's programs, other volumes and, of a file, flock. They last
 // until the file is closed. kConflict if another holds them. A filesystem without locks passes.
 [[nodiscard]] Status lock_disk(int fd, const std::string& name, Use use);
