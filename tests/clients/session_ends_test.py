@@ -215,7 +215,7 @@ class Running(unittest.TestCase):
         with self.ends(user, self.further_key(UserName=user[0])):
             self.assertEqual(self.sessions.revoke("--user", user[0]), 12)
         self.sessions.of_every_kind(user)
-        with self.ends(OWNER, self.service_account(), sparing=user):
+        with self.ends(OWNER, self.service_account(), self.service_account(policy=EVERYTHING), sparing=user):
             self.sessions.revoke("--user", "root")
         self.server.run_verb("account", "create", "other", "--access-key", "other", "--secret-key", SECRET)
         with self.ends(("other", SECRET)):
@@ -270,6 +270,14 @@ class Running(unittest.TestCase):
 
 
 class Restarted(unittest.TestCase):
+    def test_a_reset_revives_no_revoked_sign_in(self):
+        sessions = started(self.enterContext)
+        revoked = sessions.sign_in(OWNER)
+        sessions.revoke("--all")
+        later = sessions.sign_in(OWNER)
+        sessions.server.run_verb("reset")
+        self.assertEqual(sessions.working({"revoked": revoked, "later": later}), {"later"})
+
     def test_what_ended_stays_ended_and_a_new_secret_ends_the_owners(self):
         sessions = started(self.enterContext)
         kept, revoked = sessions.make_user(), sessions.make_user()

@@ -11,6 +11,7 @@
 #include "objstore/api/s3/request/parsed_request.h"
 #include "objstore/services/iam/api_call.h"
 #include "objstore/services/iam/directory.h"
+#include "objstore/services/iam/revocation.h"
 
 namespace strata::minio_admin {
 
@@ -37,8 +38,7 @@ inline constexpr std::string_view kServiceAccountNotAllowed = "XMinioIAMServiceA
 inline constexpr codec::JsonLimits kBodyLimits{
     .bytes_max = 64 * kKiB, .depth_max = 16, .values_max = 10'000};
 
-// The IAM path of the users that stand for the root's service accounts with a policy.
-inline constexpr std::string_view kServiceAccountPath = "/minio-service-account/";
+using iam::kServiceAccountPath;
 
 [[nodiscard]] Error bad_request(std::string_view code, std::string message);
 // Fails if `count` of `what` are more than `most`.

@@ -192,10 +192,6 @@ bool is_opened_for(const Call& call, const iam::Session& session, const std::str
 void revoke_all_of(const Call& call, const std::string& parent) {
   if (parent.empty()) {
     iam::revoke_of_root(*call.draft, call.directory.owner(), call.account(), call.now_ms);
-    for (const auto& [row, user] :
-         call.state.users.with_prefix(iam::rows::user(call.account(), ""))) {
-      if (user->path == kServiceAccountPath) iam::revoke_of_user(*call.draft, *user);
-    }
   } else {
     iam::revoke_of_user(*call.draft, iam::User(*call.state.user(call.account(), parent)));
   }

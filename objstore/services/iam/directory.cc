@@ -8,6 +8,7 @@
 #include "common/base/log.h"
 #include "common/base/parse.h"
 #include "common/runtime/async/event_loop.h"
+#include "objstore/services/iam/user_admin.h"
 #include "objstore/store/lease_wait.h"
 
 namespace strata::iam {
@@ -187,6 +188,8 @@ async::Task<Result<std::string>> Directory::commit(State draft, std::optional<st
 }
 
 async::Task<Status> Directory::wipe() {
+  User revocations = root_key_holder(*state(), owner_.account, 0);
+  revocations.keys.clear();
   for (bool more = true; more;) {
     Edit erase_some = [&more](State& draft) {
       std::vector<std::string> keys;
@@ -206,6 +209,13 @@ async::Task<Status> Directory::wipe() {
     };
     CO_TRY(co_await change(std::move(erase_some)));
   }
+  if (revocations.generations.empty()) co_return Status();
+  // The console's sign-ins outlast a reset, and those that were revoked must stay so.
+  Edit keep_revocations = [&revocations](State& draft) {
+    draft.put(revocations);
+    return Status();
+  };
+  CO_TRY(co_await change(std::move(keep_revocations)));
   co_return Status();
 }
 

@@ -88,6 +88,10 @@ void revoke_of_user(State& draft, const User& user) {
 void revoke_of_root(State& draft, const OwnerKey& owner, const std::string& account,
                     int64_t now_ms) {
   revoke_of_user(draft, root_key_holder(draft, account, now_ms));
+  const State before = draft;
+  for (const auto& [row, user] : before.users.with_prefix(rows::user(account, ""))) {
+    if (user->path == kServiceAccountPath) revoke_of_user(draft, *user);
+  }
   if (const Account* const stored = draft.account(account)) {
     next_generation(draft, std::string(stored->root_key.id));
   }

@@ -26,7 +26,10 @@ struct Revocation {
 [[nodiscard]] async::Task<Result<size_t>> revoke_sessions(Directory& directory, Revocation wanted,
                                                           int64_t now_ms);
 
-// Edits of a draft that end the sessions of a user, and of an account's root.
+// The path of the users that stand for the root's MinIO service accounts with a policy.
+inline constexpr std::string_view kServiceAccountPath = "/minio-service-account/";
+
+// Edits of a draft that end the sessions of a user, and of an account's root with those users.
 void revoke_of_user(State& draft, const User& user);
 void revoke_of_root(State& draft, const OwnerKey& owner, const std::string& account,
                     int64_t now_ms);
