@@ -52,6 +52,9 @@ else
   done
   # Else aws would go to AWS. fish knows export too.
   echo "export AWS_ENDPOINT_URL=http://127.0.0.1:9000 AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=false"
+  # Some calls, such as those of `aws sqs`, ignore the endpoint.
+  echo "export AWS_CONFIG_FILE=/dev/null AWS_SHARED_CREDENTIALS_FILE=/dev/null AWS_EC2_METADATA_DISABLED=true"
   echo "No server runs, so the clients have no keys yet. After its start, type: eval \"\$(strata env)\"" >&2
+  echo "Until then, keys in this shell's variables and the logins of Google and Azure stay in reach." >&2
 fi
 [ ! -t 1 ] || echo "# This shell is unchanged. To apply these lines, type: eval \"\$(./dev env)\""
