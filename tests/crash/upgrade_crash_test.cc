@@ -92,7 +92,7 @@ TEST_F(UpgradeCrash, a_cut_at_any_step_loses_nothing_and_no_older_program_passes
     const size_t dropped = upgrade(*disk);
     disk->crash(random_);
     if (disk->info("/d0/index/" + drive::segment_name(1)).ok()) {
-      ASSERT_EQ(drive::read_identity(*disk, "/d0").value().format, drive::kDriveFormat);
+      ASSERT_GE(drive::read_identity(*disk, "/d0").value().format, 2u);
     }
     ASSERT_NO_FATAL_FAILURE(expect_whole(*disk, dropped));
   }

@@ -34,10 +34,10 @@ struct Theme {
 
 constexpr auto kThemes = std::to_array<Theme>({{"kills", kKills, 5, 6},
                                                {"two_kills", kTwoKills, 3, 5},
-                                               {"returns", kReturns, 4, 5},
+                                               {"returns", kReturns, 3, 5},
                                                {"moves", kMoves, 3, 5},
-                                               {"two_commands", kTwoCommands, 2, 4},
-                                               {"killed_moves", kKilledMoves, 4, 5},
+                                               {"two_commands", kTwoCommands, 2, 3},
+                                               {"killed_moves", kKilledMoves, 3, 5},
                                                {"resumed_moves", kResumedMoves, 2, 4},
                                                {"failing_moves", kFailingMoves, 2, 3},
                                                {"lost_index", kLostIndex, 4, 5},

@@ -68,7 +68,8 @@ void Run::survey(Start& start) {
     const bool marked = disk.mark != Mark::kNone;
     const bool older = has(start.older, start.disks[i]);
     const bool needed = disk.mark == Mark::kFillingAtStart && shape_.replicas < start.disks.size();
-    start.logs[i] = {.filling = marked || older,
+    start.logs[i] = {.usable = true,
+                     .filling = marked || older,
                      .excused = marked && disk.position > 0 && !needed,
                      .doubtful = older,
                      .position = sequence_of(disk.position),

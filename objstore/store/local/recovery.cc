@@ -49,7 +49,7 @@ class Recovery : RecoveryPart {
   void handle_unreadable_log(size_t number, const Error& error);
   [[nodiscard]] bool was_needed(size_t member) const;
   // The states of the logs, without the drives that have gone out of service since.
-  [[nodiscard]] LogStates logs();
+  [[nodiscard]] std::span<LogState> logs();
   [[nodiscard]] OpenDrives in_service() const;
   [[nodiscard]] uint64_t last_sequence() const;
   [[nodiscard]] std::string reason_of(size_t member) const;
@@ -102,7 +102,7 @@ void Recovery::survey() {
                              .agreed = position->agreed,
                              .log_start = *log_start};
   }
-  distrust_empty_logs(log_state_, placement_.replicas());
+  distrust_empty_logs(logs(), placement_.replicas());
 }
 
 // Whether the filling mark is from an interrupted recovery that needed this drive. It may then hold
@@ -113,7 +113,7 @@ bool Recovery::was_needed(size_t member) const {
   return !by_start.ok() || *by_start;
 }
 
-LogStates Recovery::logs() {
+std::span<LogState> Recovery::logs() {
   for (size_t i = 0; i < log_state_.size(); ++i) {
     log_state_[i].lost = members_.all[i].record.is_lost();
     log_state_[i].usable = usable(i);

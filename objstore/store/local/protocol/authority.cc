@@ -47,7 +47,11 @@ void distrust_empty_logs(std::span<LogState> logs, size_t replicas) {
   const auto may_have_served = [](const LogState& log) {
     return log.position > epoch_start(1) && (log.agreed > 0 || log.doubtful);
   };
-  if (replicas == 1 || std::ranges::none_of(logs, may_have_served)) return;
+  // Fewer drives than a write quorum may all have lost their indexes.
+  const auto usable = static_cast<size_t>(std::ranges::count_if(logs, &LogState::usable));
+  const bool is_new =
+      usable >= write_quorum(replicas) && std::ranges::none_of(logs, may_have_served);
+  if (replicas == 1 || is_new) return;
   for (LogState& log : logs) log.filling = log.filling || log.position == 0;
 }
 

@@ -28,7 +28,7 @@ struct LogState {
 };
 using LogStates = std::span<const LogState>;
 
-// Sets `filling` on the drives whose log is empty although the store has served.
+// Sets `filling` on the drives whose log is empty although the store may have served.
 void distrust_empty_logs(std::span<LogState> logs, size_t replicas);
 
 // Whether the complete drives have every acknowledged write. With one copy any will do: the data of
