@@ -90,6 +90,7 @@ store::local::ReplicaSetOptions replica_options(const ServeOptions& options,
   set_options.accept_loss = options.accept_loss;
   set_options.ledger = deps.ledger;
   if (options.temporary) set_options.reserve_file_bytes_max = 0;
+  if (!options.temporary) set_options.receipt_period = store::local::kReceiptPeriod;
   set_options.durability =
       options.relaxed ? drive::Durability::kRelaxed : drive::Durability::kStrict;
   for (const std::string& path : options.drives) {

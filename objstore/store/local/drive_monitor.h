@@ -1,5 +1,4 @@
-// DriveMonitor: runs a periodic health check of the drives, on an event loop that no drive can
-// block.
+// DriveMonitor: runs a periodic check of the drives, on an event loop that no drive can block.
 //
 // Thread rule: made and destroyed outside the loop, while the loop runs.
 #pragma once

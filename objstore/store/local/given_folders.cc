@@ -84,7 +84,7 @@ Error two_histories(const std::vector<GivenFolder>& folders) {
     return names.empty() ? "the others" : names;
   };
   return Error(
-      Code::kConflict,
+      Code::kConflict, kReasonOtherHistory,
       fmt::format("these drives have two histories, as after the restore of a backup: {} "
                   "went on without {}, and the other way round. To look at one side, start "
                   "without the other. To keep one, start with `--accept-loss ID` for each "
@@ -93,7 +93,8 @@ Error two_histories(const std::vector<GivenFolder>& folders) {
 }
 
 Result<std::optional<drive::Identity>> find_record(std::vector<GivenFolder>& folders,
-                                                   const ReplicaSetOptions& options) {
+                                                   const ReplicaSetOptions& options,
+                                                   bool gives_up) {
   std::vector<GivenFolder*> drives;
   for (GivenFolder& folder : folders) {
     if (!folder.found.identity) continue;
@@ -101,16 +102,14 @@ Result<std::optional<drive::Identity>> find_record(std::vector<GivenFolder>& fol
     drives.push_back(&folder);
   }
   if (drives.empty()) return std::optional<drive::Identity>();
-  std::optional<drive::Identity> record = trace_folders(drives);
-  if (!record) {
-    Error refusal = two_histories(folders);
+  if (gives_up) {
     for (GivenFolder* folder : drives) folder->kinship = Kinship::kGivenUp;
     std::erase_if(drives, [&](const GivenFolder* folder) {
       return is_loss_accepted(options, folder->found.identity->drive);
     });
-    if (!drives.empty()) record = trace_folders(drives);
-    if (!record) return refusal;
   }
+  std::optional<drive::Identity> record = drives.empty() ? std::nullopt : trace_folders(drives);
+  if (!record) return two_histories(folders);
   if (options.replicas_asked && record->replicas != options.replicas) {
     return Error(Code::kInvalidArgument,
                  fmt::format("these drives keep {} copies of everything, {} were asked for; start "

@@ -8,6 +8,7 @@
 
 #include "common/base/log.h"
 #include "objstore/store/local/drive/usable.h"
+#include "objstore/store/local/drive_log.h"
 #include "objstore/store/local/given_folders.h"
 #include "objstore/store/local/placement.h"
 #include "objstore/store/local/rebuild.h"
@@ -75,6 +76,17 @@ Members absent_members(Proposal proposal) {
   return members;
 }
 
+// Why the folder of a drive that is no member is not used.
+std::string left_state(const drive::Identity& identity) {
+  // With one copy, a folder that does not know of its leaving can serve alone.
+  const bool may_have_served = identity.replicas == 1 && identity.is_member();
+  return fmt::format(
+      "it has left the cluster: it was drained or replaced, or its loss was accepted. {}Take it "
+      "off "
+      "the list of drives; to use the folder again, empty it and `strata drive add` it",
+      may_have_served ? "It may hold objects that the others lack. " : "");
+}
+
 // The given folders and the members, while they are matched.
 class MemberOpener {
  public:
@@ -84,7 +96,7 @@ class MemberOpener {
 
   void assign_known_folders();
   void reopen_with_space();
-  [[nodiscard]] Status check_unnamed_histories();
+  [[nodiscard]] Status check_logs();
   [[nodiscard]] Status accept_losses();
   [[nodiscard]] Status assign_empty_folders();
 
@@ -149,10 +161,7 @@ void MemberOpener::assign_known_folders() {
     const drive::Identity& identity = *folder.found.identity;
     Member* const member = member_of(identity.drive);
     if (member == nullptr) {
-      leave_out(folder,
-                "it has left the cluster: it was drained or replaced, or its loss was accepted. "
-                "Take it off the list of drives; to use the folder again, empty it and `strata "
-                "drive add` it");
+      leave_out(folder, left_state(identity));
       continue;
     }
     member->path = folder.option->path;
@@ -195,20 +204,17 @@ void MemberOpener::reopen_with_space() {
   }
 }
 
-// The history of a drive of an older format shows only in its log.
-Status MemberOpener::check_unnamed_histories() {
+// Some histories show only in a drive's log.
+Status MemberOpener::check_logs() {
   bool refused = false;
   for (GivenFolder& folder : folders_) {
     const auto& identity = folder.found.identity;
     Member* const member = identity ? member_of(identity->drive) : nullptr;
-    if (member == nullptr || !member->in_service()) continue;
-    const auto position = member->drive->records().position();
-    if (!position.ok() || !has_outrun(*identity, position->sequence, members_.proposal.record)) {
-      continue;
-    }
-    member->drive.reset();
+    if (member == nullptr || !member->in_service() || folder.log_checked) continue;
+    folder.log_checked = true;
+    if (!has_diverged(*member->drive, members_.proposal.record)) continue;
     folder.kinship = Kinship::kOtherHistory;
-    refused = refused || !is_loss_accepted(options_, identity->drive);
+    refused = true;
   }
   return refused ? two_histories(folders_) : Status();
 }
@@ -291,6 +297,37 @@ Status MemberOpener::assign_empty_folders() {
   return {};
 }
 
+Result<Members> open_given(const ReplicaSetOptions& options, drive::IndexCache& cache,
+                           RandomSource& random, bool gives_up) {
+  TRY_ASSIGN(std::vector<GivenFolder> folders, lock_folders(options));
+  TRY_ASSIGN(std::optional<drive::Identity> record, find_record(folders, options, gives_up));
+  const bool is_new = !record;
+  if (is_new) {
+    TRY_ASSIGN(record, new_cluster(folders, options, random));
+  }
+  Members members = absent_members(start_proposal(*record, folders, options));
+  members.is_new = is_new;
+  members.generation_id = is_new ? 0 : random.next_u64();
+  MemberOpener opener(options, folders, members, cache);
+  opener.assign_known_folders();
+  opener.reopen_with_space();
+  for (const GivenFolder& folder : folders) {
+    if (folder.trouble && folder.trouble->reason == drive::kReasonIndexNewer)
+      return *folder.trouble;
+  }
+  TRY(opener.check_logs());
+  TRY(opener.accept_losses());
+  TRY(opener.assign_empty_folders());
+  for (const std::vector<Member>* list : {&members.all, &members.incoming}) {
+    for (const Member& member : *list) {
+      if (member.drive) members.repaired_at_open += member.drive->repaired_at_open();
+    }
+  }
+  rebuild_damaged(options, members, cache);
+  TRY(opener.check_logs());  // of the drives that opened only after a repair
+  return members;
+}
+
 }  // namespace
 
 void Members::apply_losses() {
@@ -345,32 +382,13 @@ Result<Members> open_members(const ReplicaSetOptions& options, drive::IndexCache
     return Error(Code::kInvalidArgument,
                  fmt::format("between 1 and {} drives are needed", drive::kDrivesMax));
   }
-  TRY_ASSIGN(std::vector<GivenFolder> folders, lock_folders(options));
-  TRY_ASSIGN(std::optional<drive::Identity> record, find_record(folders, options));
-  const bool is_new = !record;
-  if (is_new) {
-    TRY_ASSIGN(record, new_cluster(folders, options, random));
+  Result<Members> all = open_given(options, cache, random, /*gives_up=*/false);
+  if (all.ok() || all.error().reason != kReasonOtherHistory || options.accept_loss.empty()) {
+    return all;
   }
-  Members members = absent_members(start_proposal(*record, folders, options));
-  members.is_new = is_new;
-  members.generation_id = is_new ? 0 : random.next_u64();
-  MemberOpener opener(options, folders, members, cache);
-  opener.assign_known_folders();
-  opener.reopen_with_space();
-  for (const GivenFolder& folder : folders) {
-    if (folder.trouble && folder.trouble->reason == drive::kReasonIndexNewer)
-      return *folder.trouble;
-  }
-  TRY(opener.check_unnamed_histories());
-  TRY(opener.accept_losses());
-  TRY(opener.assign_empty_folders());
-  for (const std::vector<Member>* list : {&members.all, &members.incoming}) {
-    for (const Member& member : *list) {
-      if (member.drive) members.repaired_at_open += member.drive->repaired_at_open();
-    }
-  }
-  rebuild_damaged(options, members, cache);
-  return members;
+  Result<Members> one_side = open_given(options, cache, random, /*gives_up=*/true);
+  if (!one_side.ok() && one_side.error().reason == kReasonOtherHistory) return all;
+  return one_side;
 }
 
 }  // namespace strata::store::local

@@ -22,6 +22,9 @@ struct DriveFolderOption {
   std::string path;
 };
 
+// For a server. It costs each drive at most one flush in this time.
+inline constexpr Duration kReceiptPeriod = std::chrono::milliseconds(100);
+
 struct ReplicaSetOptions {
   std::vector<DriveFolderOption> drives;  // 1 to drive::kDrivesMax
   // Copies of everything: 1 to the number of drives. Fixed when the cluster is made.
@@ -37,6 +40,8 @@ struct ReplicaSetOptions {
   Duration drive_timeout = drive::kDriveTimeout;
   // A read that takes longer is also sent to another drive.
   Duration read_wait_max = kReadWaitMax;
+  // How often ReplicaSet::write_receipt is called; 0: only by the owner.
+  Duration receipt_period{};
   size_t index_cache_bytes = 64 * kMiB;  // shared by all drives
   // Write buffer size of each drive's index; 0: sized for speed.
   size_t index_write_bytes = 0;
@@ -107,6 +112,8 @@ void record_open_error(Member& member, io::FileSystem& files, const Error& error
 [[nodiscard]] std::string lost_state(const drive::MemberRecord& record);
 // The same for one whose folder is an older copy.
 [[nodiscard]] std::string older_copy_state(const drive::MemberRecord& record);
+// The reason of an error that refuses a drive of another history.
+inline constexpr std::string_view kReasonOtherHistory = "other_history";
 // The shortest id prefix that may name a drive.
 inline constexpr size_t kIdPrefixMin = 4;
 

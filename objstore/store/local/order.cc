@@ -20,11 +20,13 @@ void Order::begin_epoch(uint64_t epoch) {
   next_.store(start_ + 1);
 }
 
-void Order::ended(const drive::Change& change) {
+void Order::ended(const drive::Change& change, bool has_quorum) {
   std::vector<async::Completion<bool>*> wake;
   {
     const MutexLock lock(mutex_);
     in_flight_.erase(change.sequence);
+    uint64_t& last = has_quorum ? succeeded_ : failed_;
+    if (!change.marker) last = std::max(last, change.sequence);
     read_only_agreed_.reset();
     for (const std::string& key : change.deletes) {
       auto [from, to] = deleting_.equal_range(std::hash<std::string>{}(key));
@@ -43,10 +45,11 @@ void Order::ended(const drive::Change& change) {
   for (async::Completion<bool>* done : wake) done->set(true);
 }
 
-void Order::flushed(const drive::Change& change) {
+void Order::flushed(const drive::Change& change, bool has_quorum) {
   {
     const MutexLock lock(mutex_);
     unflushed_.erase(change.sequence);
+    if (!has_quorum) failed_ = std::max(failed_, change.sequence);
     durable_.store(unflushed_.empty() ? begun_ : *unflushed_.begin() - 1);
   }
   moved_.notify_all();
@@ -81,6 +84,11 @@ bool Order::wait_until_durable(uint64_t sequence, Deadline deadline) {
 uint64_t Order::last_change() const {
   const MutexLock lock(mutex_);
   return begun_;
+}
+
+bool Order::is_receipt_due() const {
+  const MutexLock lock(mutex_);
+  return std::min(succeeded_, durable_.load()) > std::max({receipted_, failed_, start_});
 }
 
 uint64_t Order::deleting(std::string_view key) const {

@@ -54,10 +54,10 @@ class Order {
   template <typename Function>
   void locked(Function function);
   // The change has been flushed or has failed on every drive it was given to. Relaxed: it has been
-  // written there, and flushed() follows.
-  void ended(const drive::Change& change);
+  // written there, and flushed() follows. has_quorum: enough of its drives have it.
+  void ended(const drive::Change& change, bool has_quorum);
   // Relaxed: what was written has been flushed on every drive, or has failed.
-  void flushed(const drive::Change& change);
+  void flushed(const drive::Change& change, bool has_quorum);
 
   // Every change up to this one has ended.
   [[nodiscard]] uint64_t agreed() const noexcept { return agreed_.load(); }
@@ -74,6 +74,8 @@ class Order {
   [[nodiscard]] uint64_t last() const noexcept { return next_.load() - 1; }
   // The sequence of the last change that was numbered.
   [[nodiscard]] uint64_t last_change() const;
+  // Whether a marker would now tell the drives of a success that no marker has told them of.
+  [[nodiscard]] bool is_receipt_due() const;
   // The last change in flight that deletes this row, or 0.
   [[nodiscard]] uint64_t deleting(std::string_view key) const;
   // The last change in flight that deletes anything, or 0.
@@ -90,7 +92,10 @@ class Order {
   mutable Mutex mutex_;
   std::condition_variable moved_;
   uint64_t start_ GUARDED_BY(mutex_);
-  uint64_t begun_ GUARDED_BY(mutex_);  // the last one numbered
+  uint64_t begun_ GUARDED_BY(mutex_);          // the last one numbered
+  uint64_t succeeded_ GUARDED_BY(mutex_) = 0;  // the last one with a quorum, but for markers
+  uint64_t failed_ GUARDED_BY(mutex_) = 0;     // the last one without
+  uint64_t receipted_ GUARDED_BY(mutex_) = 0;  // what the last marker named as agreed
   std::optional<uint64_t> read_only_agreed_ GUARDED_BY(mutex_);
   std::map<uint64_t, bool> in_flight_ GUARDED_BY(mutex_);                  // whether it deletes
   std::set<uint64_t> unflushed_ GUARDED_BY(mutex_);                        // relaxed only
@@ -110,6 +115,8 @@ bool Order::begin(drive::Change& change, bool all_drives_in, Ready ready, Enqueu
   if (!ready()) return false;
   change.sequence = next_.fetch_add(1);
   change.agreed = read_only_agreed_.value_or(durable_.load());
+  change.failed = failed_;
+  if (change.marker) receipted_ = change.agreed;
   change.trim_to = trim_point(change.sequence, all_drives_in);
   begun_ = change.sequence;
   in_flight_.emplace(change.sequence, !change.deletes.empty());

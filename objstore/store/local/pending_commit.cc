@@ -95,7 +95,11 @@ PendingCommit::Target* PendingCommit::target_of(size_t instance) {
 
 void PendingCommit::flushed(size_t drive_tag) noexcept {
   const Target* target = target_of(drive_tag);
-  if (target != nullptr && target->awaited && --left_to_flush_ == 0) core_.order.flushed(change_);
+  if (target == nullptr || !target->awaited || --left_to_flush_ > 0) return;
+  const auto kept = std::ranges::count_if(targets_, [this](const Target& one) {
+    return one.serving && core_.instance(one.instance).in_service();
+  });
+  core_.order.flushed(change_, static_cast<size_t>(kept) >= core_.quorum());
 }
 
 void PendingCommit::ended(size_t drive_tag, const Status& status) noexcept {
@@ -118,7 +122,7 @@ void PendingCommit::overdue() noexcept {
 void PendingCommit::finish() {
   // A drive that failed has gone out of service by now, so every drive in service has flushed.
   const bool succeeded = flushed_ >= core_.quorum() && flushed_in_next_ >= next_quorum_;
-  core_.order.ended(change_);
+  core_.order.ended(change_, succeeded);
   if (succeeded && !change_.drops.empty()) {
     core_.pins.dropped(DroppedBlobs{.placement = change_.placement, .blobs = change_.drops});
   }

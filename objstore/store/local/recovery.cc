@@ -10,6 +10,7 @@
 #include "common/base/log.h"
 #include "objstore/store/local/catch_up.h"
 #include "objstore/store/local/drive_generation.h"
+#include "objstore/store/local/drive_log.h"
 #include "objstore/store/local/drive_union.h"
 #include "objstore/store/local/protocol/sequence.h"
 #include "objstore/store/local/reconcile.h"
@@ -54,8 +55,12 @@ class Recovery : RecoveryPart {
   [[nodiscard]] uint64_t last_sequence() const;
   [[nodiscard]] std::string reason_of(size_t member) const;
   [[nodiscard]] Status check_quorum();
+  [[nodiscard]] std::string absent_drives() const;
   [[nodiscard]] Error cannot_undo_switch() const;
-  [[nodiscard]] Result<StartMode> settle_members();
+  [[nodiscard]] Status check_no_log_contradicts();
+  [[nodiscard]] Status settle_members();
+  [[nodiscard]] Decision begin_epoch();
+  [[nodiscard]] Status recount();
   [[nodiscard]] Status unite();
   void bring_up_all();
   void mark_filling();
@@ -65,6 +70,8 @@ class Recovery : RecoveryPart {
   std::vector<LogState> log_state_;
   std::vector<std::string> damage_;  // by member: why it cannot say where it stands; else empty
   uint64_t epoch_ = 1;
+  StartMode mode_ = StartMode::kWrites;
+  bool unites_ = false;
 };
 
 // If only a log record is damaged, the drive can be refilled from the other replicas.
@@ -187,7 +194,7 @@ Status Recovery::check_quorum() {
                   authoritative, members_.all.size(), advice, reasons));
 }
 
-Error Recovery::cannot_undo_switch() const {
+std::string Recovery::absent_drives() const {
   std::string absent;
   for (const std::vector<Member>* list : {&members_.all, &members_.incoming}) {
     for (const Member& member : *list) {
@@ -196,16 +203,66 @@ Error Recovery::cannot_undo_switch() const {
                             member.path.empty() ? "no folder" : member.path);
     }
   }
+  return absent;
+}
+
+Error Recovery::cannot_undo_switch() const {
   return Error(Code::kIo,
                "a move of drives was ending when strata stopped, and drives that are missing may "
                "have ended it and taken writes; bring them back, or, if they are gone for good, "
                "start with `--accept-loss ID` for each: what only they had is lost" +
-                   absent);
+                   absent_drives());
+}
+
+Status Recovery::check_no_log_contradicts() {
+  if (members_.proposal.commanded) return {};  // the operator has given changes up
+  for (size_t witness = 0; witness < log_state_.size(); ++witness) {
+    if (!usable(witness)) continue;
+    std::string suspects;
+    for (const size_t member :
+         contradicted_by(change_log_of(drive(witness)), members_.proposal.record, logs())) {
+      suspects += (suspects.empty() ? "" : " or ") + members_.all[member].path;
+    }
+    if (suspects.empty()) continue;
+    return Error(
+        Code::kIo,
+        fmt::format("{} is an older copy of its drive, and only drives that are missing can "
+                    "make up for it; bring them back, or, if they are gone for good, start "
+                    "with `--accept-loss ID` for each: what only they have is lost{}",
+                    suspects, absent_drives()));
+  }
+  return check_quorum();  // a drive whose log could not be read is out
+}
+
+// Begins a generation that continues the logs of the drives in service.
+Decision Recovery::begin_epoch() {
+  Proposal& proposal = members_.proposal;
+  const uint64_t last = last_sequence();
+  epoch_ = next_generation(identities_of(in_service()), last);
+  if (!unites_) add_branch(proposal.record, epoch_, logs());  // a union leaves nothing behind
+  const Decision decision =
+      begin_generation_on(in_service(), proposal, last, members_.generation_id);
+  epoch_ = decision == Decision::kValid ? proposal.record.history.generation.number
+                                        : next_generation(identities_of(in_service()), last);
+  mode_ = start_mode(proposal, decision);
+  return decision;
+}
+
+// Call it before a drive is moved on: others may have failed since the generation began.
+Status Recovery::recount() {
+  TRY(check_quorum());
+  // Each round leaves out at least one more drive.
+  while (!unites_ && is_branch_outdated(members_.proposal.record, logs())) {
+    members_.proposal = keep_members(members_.proposal.record);
+    (void)begin_epoch();
+    TRY(check_quorum());
+  }
+  return {};
 }
 
 // Makes the lists of members valid, before any data moves by them, and chooses the epoch.
-Result<StartMode> Recovery::settle_members() {
-  if (members_.is_new) return StartMode::kWrites;  // no drive can know of another generation
+Status Recovery::settle_members() {
+  if (members_.is_new) return {};  // no drive can know of another generation
   Proposal& proposal = members_.proposal;
   std::vector<drive::Id128> complete;
   for (size_t i = 0; i < log_state_.size(); ++i) {
@@ -221,18 +278,13 @@ Result<StartMode> Recovery::settle_members() {
   for (drive::Drive* drive : in_service()) (void)mark_strays_if_moved(*drive, proposal.record);
   // With one copy, the server may yet refuse to start without the drives that are absent.
   const bool has_losses = std::exchange(proposal.commanded, false);
-  const uint64_t last = last_sequence();
-  const Decision decision =
-      begin_generation_on(in_service(), proposal, last, members_.generation_id);
-  epoch_ = decision == Decision::kValid ? proposal.record.history.generation.number
-                                        : next_generation(identities_of(in_service()), last);
-  const StartMode mode = start_mode(proposal, decision);
-  if (mode == StartMode::kRefused) return cannot_undo_switch();
+  const Decision decision = begin_epoch();
+  if (mode_ == StartMode::kRefused) return cannot_undo_switch();
   if (decision != Decision::kValid && has_losses) {
     log::warning("drive.loss_not_stored",
                  {{"note", "too many drives are missing: keep --accept-loss until they are back"}});
   }
-  return mode;
+  return {};
 }
 
 // Without enough complete drives, the union of the drives' contents is all that remains.
@@ -252,11 +304,7 @@ Status Recovery::unite() {
 // too few drives are left: a drive caught up from them would get ahead of changes that it lacks.
 void Recovery::bring_up_all() {
   const size_t replicas = placement_.replicas();
-  uint64_t furthest = 0;
-  for (const LogState& log : logs()) {
-    if (log.is_complete()) furthest = std::max(furthest, log.position);
-  }
-  if (replicas == 1 || furthest == 0) return;  // each drive is authoritative
+  if (replicas == 1) return;  // each drive is authoritative
   CatchUp catch_up(members_, placement_, log_state_);
   std::vector<size_t> to_compare;
   const auto must = [this](size_t target, const Status& up) {
@@ -271,10 +319,9 @@ void Recovery::bring_up_all() {
   const auto lacks_space = [](const Result<bool>& done) {
     return !done.ok() && done.error().code == Code::kNoSpace;
   };
-  for (size_t i = 0; i < log_state_.size(); ++i) {
-    if (!usable(i) || log_state_[i].filling) continue;
-    if (log_state_[i].position == furthest) continue;  // authoritative
-    if (!check_quorum().ok()) return;
+  for (const size_t i : lagging_members(logs())) {
+    if (!recount().ok()) return;
+    if (!usable(i)) continue;
     if (!catch_up.logs_reach(i)) {
       to_compare.push_back(i);
       continue;
@@ -287,7 +334,8 @@ void Recovery::bring_up_all() {
     if (lacks_space(done) || (done.ok() && !*done)) to_compare.push_back(i);
   }
   for (const size_t target : to_compare) {
-    if (!check_quorum().ok()) return;
+    if (!recount().ok()) return;
+    if (!usable(target)) continue;
     if (can_do_without(logs(), replicas, target)) {
       log_state_[target].filling = true;
       must(target, drive(target).set_mark(drive::kFillingName, true));
@@ -333,17 +381,20 @@ Result<uint64_t> Recovery::write_markers() {
 
 Result<Recovered> Recovery::run() {
   survey();
-  const bool unites = needs_union(logs(), placement_.replicas());
-  if (!unites) TRY(check_quorum());
-  TRY_ASSIGN(const StartMode mode, settle_members());
+  unites_ = needs_union(logs(), placement_.replicas());
+  if (!unites_) {
+    TRY(check_quorum());
+    TRY(check_no_log_contradicts());
+  }
+  TRY(settle_members());
   // The union needs every drive, and one may just have failed.
-  if (unites && needs_union(logs(), placement_.replicas())) TRY(unite());
+  if (unites_ && needs_union(logs(), placement_.replicas())) TRY(unite());
   TRY(check_quorum());
   bring_up_all();
-  TRY(check_quorum());
+  TRY(recount());
   mark_filling();
   Recovered recovered{.start = epoch_start(epoch_)};
-  if (mode == StartMode::kWrites) {
+  if (mode_ == StartMode::kWrites) {
     TRY_ASSIGN(recovered.start, write_markers());
   } else {
     recovered.read_only_agreed = recovered.start;

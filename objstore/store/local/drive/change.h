@@ -25,6 +25,7 @@ struct BlobName {
 struct Change {
   uint64_t sequence = 0;   // its position in the order of all changes
   uint64_t agreed = 0;     // every change up to this one had been flushed on all drives in service
+  uint64_t failed = 0;     // the last change of this epoch that reached too few drives, or 0
   uint64_t trim_to = 0;    // log entries up to this one are needed by nobody
   uint64_t placement = 0;  // hash of the placement's name
   bool marker = false;     // changes nothing: a point in the order that every drive has

@@ -96,7 +96,29 @@ std::string render_history(const History& history) {
   for (const Attendance& one : history.attended) {
     add("attended " + one.drive.to_hex(), one.generation);
   }
+  for (const Branch& branch : history.branches) {
+    out += fmt::format("branch {} {:016x}", branch.epoch, branch.slots);
+    for (const uint64_t position : branch.positions) out += fmt::format(" {:x}", position);
+    out += '\n';
+  }
   return out;
+}
+
+// "EPOCH SLOTS POSITION...". Anything else gives a branch that is not rendered so, which the caller
+// checks.
+Branch parse_branch(std::string_view line) {
+  const auto take_number = [&line](int base) {
+    const std::string_view word = line.substr(0, line.find(' '));
+    line.remove_prefix(std::min(line.size(), word.size() + 1));
+    uint64_t number = 0;
+    (void)std::from_chars(word.data(), word.data() + word.size(), number, base);
+    return number;
+  };
+  Branch branch{.epoch = take_number(10), .slots = take_number(16), .positions = {}};
+  while (!line.empty() && branch.positions.size() < kDrivesMax) {
+    branch.positions.push_back(take_number(16));
+  }
+  return branch;
 }
 
 // "NUMBER ID". Anything else gives a generation that is not rendered so, which the caller checks.
@@ -123,6 +145,10 @@ bool take_history(std::string_view& text, History& history) {
     const auto drive = Id128::from_hex(line->substr(0, kIdDigits));
     if (!drive || line->size() == kIdDigits || history.attended.size() > kDrivesMax) return false;
     history.attended.push_back({*drive, parse_generation(line->substr(kIdDigits + 1))});
+  }
+  while (const auto line = take_line(text, "branch")) {
+    if (history.branches.size() == kBranchesMax) return false;
+    history.branches.push_back(parse_branch(*line));
   }
   return history.promised <= kGenerationMax && history.generation.number <= history.promised;
 }

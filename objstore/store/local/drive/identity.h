@@ -64,12 +64,24 @@ struct Attendance {
   friend bool operator==(const Attendance&, const Attendance&) = default;
 };
 
+inline constexpr size_t kBranchesMax = 8;
+inline constexpr uint64_t kLostPosition = UINT64_MAX;
+
+// Where a start found the members' logs. Its epoch continues them from there.
+struct Branch {
+  uint64_t epoch = 0;
+  uint64_t slots = 0;               // a hash of the members' slots, which decide the placement
+  std::vector<uint64_t> positions;  // by member; 0 if it was absent or incomplete, or kLostPosition
+  friend bool operator==(const Branch&, const Branch&) = default;
+};
+
 struct History {
   uint64_t promised = 0;              // the highest number that this drive has been given
   Generation confirmed;               // the last one in which this drive may have taken writes
   Generation generation;              // the one that wrote the lists
   std::vector<Generation> ancestors;  // the last kAncestorsMax before it, the oldest first
   std::vector<Attendance> attended;   // of the members
+  std::vector<Branch> branches{};     // at most kBranchesMax, the oldest first
   friend bool operator==(const History&, const History&) = default;
 };
 

@@ -194,6 +194,7 @@ std::string encode_log(RecordSeed seed, const LogRecord& entry) {
     append_u64(content, blob.size_bytes);
     append_u32(content, blob.in_index ? 1 : 0);
   }
+  if (entry.failed != 0) append_u64(content, entry.failed);
   return seal(seed, Kind::kLog, encode_log_key(entry.sequence), content);
 }
 
@@ -218,6 +219,10 @@ Result<LogRecord> decode_log(RecordSeed seed, uint64_t sequence, std::string_vie
     blob.in_index = take.u32() == 1;
     entry.blobs.push_back(blob);
   }
+  if (!take.at_end()) {
+    entry.failed = take.u64();
+    if (entry.failed == 0) return corrupt("log", "wrong length");
+  }
   if (!take.at_end()) return corrupt("log", "wrong length");
   return entry;
 }
@@ -226,6 +231,7 @@ LogRecord log_record_of(const Change& change) {
   LogRecord entry;
   entry.sequence = change.sequence;
   entry.agreed = change.agreed;
+  entry.failed = change.failed;
   entry.placement = change.placement;
   entry.marker = change.marker;
   entry.rows.reserve(change.puts.size() + change.deletes.size());

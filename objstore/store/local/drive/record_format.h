@@ -57,8 +57,9 @@ struct BlobRecord {
 struct LogRecord {
   uint64_t sequence = 0;
   uint64_t agreed = 0;
+  uint64_t failed = 0;  // the epoch's changes after this one and up to `agreed` have succeeded
   uint64_t placement = 0;
-  bool marker = false;            // the start of a new epoch; belongs on every drive
+  bool marker = false;            // changes nothing, and belongs on every drive
   std::vector<std::string> rows;  // keys put or deleted
   std::vector<BlobName> blobs;    // adopted or dropped
 };

@@ -25,12 +25,12 @@ class Barrier final : public drive::PendingChange {
   void ended(size_t, const Status&) noexcept override {
     const MutexLock lock(mutex_);
     if (--left_ > 0) return;
-    core_.order.ended(change_);
+    core_.order.ended(change_, true);
     done_.notify_all();
   }
   void flushed(size_t) noexcept override {
     const MutexLock lock(mutex_);
-    if (--left_to_flush_ == 0) core_.order.flushed(change_);
+    if (--left_to_flush_ == 0) core_.order.flushed(change_, true);
   }
   [[nodiscard]] bool wait(Deadline deadline) {
     UniqueLock lock(mutex_);
@@ -47,24 +47,27 @@ class Barrier final : public drive::PendingChange {
   size_t left_to_flush_ GUARDED_BY(mutex_) = 0;
 };
 
-std::vector<size_t> drives_of(const Core& core, const View& view) {
+}  // namespace
+
+std::vector<size_t> instances_in(const Core& core, std::initializer_list<const View*> views) {
   std::vector<size_t> instances;
   const auto add = [&](const Plan& plan) {
     for (const Assignment& assignment : plan.assignments) {
       if (!core.instance(assignment.instance).in_service()) continue;
-      if (std::ranges::find(instances, assignment.instance) == instances.end())
+      if (std::ranges::count(instances, assignment.instance) == 0) {
         instances.push_back(assignment.instance);
+      }
     }
   };
-  add(view.current);
-  if (view.next) add(*view.next);
+  for (const View* view : views) {
+    add(view->current);
+    if (view->next) add(*view->next);
+  }
   return instances;
 }
 
-}  // namespace
-
 Status pass_barrier(Core& core, std::unique_ptr<View> view) {
-  const std::vector<size_t> instances = drives_of(core, *view);
+  const std::vector<size_t> instances = instances_in(core, {view.get()});
   if (instances.empty()) return Error(Code::kIo, "no drive is in service");
   const auto milestone = std::make_shared<Barrier>(core);
   milestone->expect(instances.size());
@@ -78,6 +81,23 @@ Status pass_barrier(Core& core, std::unique_ptr<View> view) {
   });
   if (milestone->wait(Deadline::after(kDriveWait))) return {};
   return Error(Code::kTimeout, "a drive takes very long to flush what was written");
+}
+
+void send_receipt(Core& core) {
+  if (core.replicas == 1 || !core.order.is_receipt_due()) return;
+  const View& view = core.view();
+  const auto receipt = std::make_shared<Barrier>(core);
+  std::vector<size_t> instances = core.serving();
+  // It must not take the room that a delete needs, nor wait for room.
+  std::erase_if(instances, [&](size_t instance) {
+    return !core.drive(instance).space().hold_for_change(receipt->change()).ok();
+  });
+  if (instances.empty()) return;
+  receipt->expect(instances.size());
+  const auto still_the_view = [&] { return &core.view() == &view; };
+  (void)core.order.begin(receipt->numbered(), core.all_in_service(view), still_the_view, [&] {
+    for (const size_t instance : instances) core.drive(instance).committer().submit(receipt);
+  });
 }
 
 Status run_on_drive(Core& core, size_t instance, std::function<Status(drive::Index&)> function) {

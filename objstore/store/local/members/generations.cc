@@ -10,24 +10,6 @@ namespace strata::store::local {
 
 namespace {
 
-// The instances in service of both plans of each view.
-std::vector<size_t> instances_in(const Core& core, std::initializer_list<const View*> views) {
-  std::vector<size_t> instances;
-  const auto add = [&](const Plan& plan) {
-    for (const Assignment& assignment : plan.assignments) {
-      if (!core.instance(assignment.instance).in_service()) continue;
-      if (std::ranges::count(instances, assignment.instance) == 0) {
-        instances.push_back(assignment.instance);
-      }
-    }
-  };
-  for (const View* view : views) {
-    add(view->current);
-    if (view->next) add(*view->next);
-  }
-  return instances;
-}
-
 OpenDrives open_drives(const Core& core, const std::vector<size_t>& instances) {
   OpenDrives drives;
   drives.reserve(instances.size());

@@ -15,7 +15,6 @@
 namespace strata::store::local {
 
 inline constexpr std::string_view kReasonOlderCopy = "older_copy";
-inline constexpr std::string_view kReasonOtherHistory = "other_history";
 
 class Moves {
  public:
@@ -71,9 +70,6 @@ class Moves {
   // Validates a returning drive's folder, and finds the member that it belongs to.
   [[nodiscard]] Result<Assignment> assignment_of_returned(const DriveFolderOption& folder,
                                                           const drive::DriveFolder& found) const;
-  // kConflict if the returning drive may have acknowledged writes that the others lack.
-  [[nodiscard]] Status check_not_ahead(const drive::Drive& returning)
-      REQUIRES(resync_.members_mutex());
   // Opens the folder of a returning drive, and has it join, or serve if it has the only copy.
   [[nodiscard]] Status readmit(const DriveFolderOption& folder, drive::DriveFolder found,
                                const Assignment& assignment, OlderCopy older_copy)

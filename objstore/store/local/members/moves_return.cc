@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "common/base/log.h"
+#include "objstore/store/local/drive_log.h"
 #include "objstore/store/local/members/moves.h"
 #include "objstore/store/local/table_check.h"
 
@@ -103,30 +104,6 @@ Status Moves::check_history(const std::string& path, const drive::Identity& iden
   return other_history_error(path);
 }
 
-Status Moves::check_not_ahead(const drive::Drive& returning) {
-  const Generations& generations = resync_.generations();
-  TRY_ASSIGN(const drive::DriveRecords::Position position, returning.records().position());
-  if (position.sequence > core_.order.last() ||
-      has_outrun(returning.identity(), position.sequence, generations.record())) {
-    return other_history_error(returning.path());
-  }
-  if (generations.has_epoch()) return {};
-  // A read-only start has written nothing, so the next start can still take this drive's changes.
-  uint64_t known = position.sequence;
-  for (const size_t instance : core_.serving()) {
-    known = std::min(known, core_.drive(instance).last_sequence());
-  }
-  // Those that had not ended were not acknowledged, unless a lost drive had them too.
-  const auto is_lost = [](const Assignment& assignment) { return assignment.member.is_lost(); };
-  const bool has_lost = std::ranges::any_of(core_.view().current.assignments, is_lost);
-  bool is_ahead = false;
-  const Status read = returning.records().read_log(known, [&](const drive::LogRecord& entry) {
-    is_ahead = is_ahead || (!entry.marker && (has_lost || entry.sequence <= position.agreed));
-    return Status();
-  });
-  return is_ahead || !read.ok() ? other_history_error(returning.path()) : Status();
-}
-
 Status Moves::readmit(const DriveFolderOption& folder, drive::DriveFolder found,
                       const Assignment& assignment, OlderCopy older_copy) {
   Generations& generations = resync_.generations();
@@ -150,7 +127,10 @@ Status Moves::readmit(const DriveFolderOption& folder, drive::DriveFolder found,
   const size_t number = core_.next_instance();
   TRY_ASSIGN(auto opened, open_drive(folder, std::move(found), identity));
   TRY_ASSIGN(const drive::DriveRecords::Position position, opened->records().position());
-  TRY(check_not_ahead(*opened));
+  if (position.sequence > core_.order.last() || has_diverged(*opened, generations.record())) {
+    return other_history_error(folder.path);
+  }
+  TRY(opened->health().check());
   const auto& earlier = core_.instance(assignment.instance).drive;
   if (only_copy && !is_older && earlier && position.sequence < earlier->last_sequence()) {
     TRY(older_copy_found(folder.path, older_copy));

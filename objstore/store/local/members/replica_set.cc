@@ -10,6 +10,7 @@
 #include "objstore/store/local/blob_source.h"
 #include "objstore/store/local/healer.h"
 #include "objstore/store/local/hedged_read.h"
+#include "objstore/store/local/members/barrier.h"
 #include "objstore/store/local/members/moves.h"
 #include "objstore/store/local/members/resync.h"
 #include "objstore/store/local/members/return_monitor.h"
@@ -181,8 +182,14 @@ Result<std::unique_ptr<ReplicaSet>> ReplicaSet::open(ReplicaSetOptions options,
   core->corrupt_found = rebuilt;
   core->corrupt_healed = rebuilt;
   Generations generations(*core, std::move(record), !recovered.read_only_agreed);
-  return std::unique_ptr<ReplicaSet>(new ReplicaSet(
+  std::unique_ptr<ReplicaSet> set(new ReplicaSet(
       std::move(cache), std::move(core), std::move(generations), options.workers, options.drives));
+  if (options.receipt_period > Duration::zero() && set->core_->replicas > 1) {
+    set->receipts_ =
+        std::make_unique<DriveMonitor>(set->core_->drive_loop(), options.receipt_period,
+                                       [&core = *set->core_] { send_receipt(core); });
+  }
+  return set;
 }
 
 std::string ReplicaSet::group_of(const std::string& placement) const {
@@ -195,7 +202,12 @@ std::string ReplicaSet::group_of(const std::string& placement) const {
   return group;
 }
 
+void ReplicaSet::write_receipt() {
+  send_receipt(*core_);
+}
+
 void ReplicaSet::note_stop() {
+  write_receipt();
   const MutexLock lock(resync_->members_mutex());
   resync_->generations().close();
 }

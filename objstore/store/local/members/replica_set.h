@@ -21,6 +21,7 @@
 namespace strata::store::local {
 
 struct Core;
+class DriveMonitor;
 class Generations;
 class Scrub;
 class OrphanSweep;
@@ -84,6 +85,9 @@ class ReplicaSet final : public Store {
   // Takes drives back whose folders were gone (return_monitor.h); the same rule.
   [[nodiscard]] worker::Worker& return_monitor();
 
+  // Has the drives note which of their last changes succeeded. A start on an older copy of another
+  // drive cannot undo those unnoticed then (protocol/branch.h). Any thread; it does not wait.
+  void write_receipt();
   // Call it when a server stops, after its last commit: a copy of a drive that was made while it
   // served is then known to be older. May block. Nothing is lost without it.
   void note_stop();
@@ -114,6 +118,7 @@ class ReplicaSet final : public Store {
   std::unique_ptr<Resync> resync_;
   std::unique_ptr<Moves> moves_;
   std::unique_ptr<ReturnMonitor> returns_;
+  std::unique_ptr<DriveMonitor> receipts_;  // or null
   CommitCount commits_;
 };
 

@@ -1,1 +1,1 @@
-strata_library(objstore_store_local_protocol DEPS objstore_store_local_drive common_base)
+strata_library(objstore_store_local_protocol DEPS objstore_store_local_drive common_base_digest common_base)

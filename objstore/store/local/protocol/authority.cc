@@ -71,6 +71,19 @@ std::vector<size_t> authorities_among(LogStates logs, std::vector<size_t> member
   return members;
 }
 
+std::vector<size_t> lagging_members(LogStates logs) {
+  std::vector<size_t> members;
+  uint64_t furthest = 0;
+  for (size_t i = 0; i < logs.size(); ++i) {
+    if (!logs[i].is_complete()) continue;
+    members.push_back(i);
+    furthest = std::max(furthest, logs[i].position);
+  }
+  std::erase_if(members, [&](size_t i) { return logs[i].position == furthest; });
+  std::ranges::sort(members, {}, [&](size_t i) { return std::pair(logs[i].position, i); });
+  return members;
+}
+
 bool needs_union(LogStates logs, size_t replicas) {
   if (is_no_authority_left(logs)) return true;
   const bool enough = are_enough(logs, replicas, count_complete(logs));

@@ -40,6 +40,10 @@ void distrust_empty_logs(std::span<LogState> logs, size_t replicas);
 // Of these members of a placement, the complete ones with the highest position, in the same order.
 [[nodiscard]] std::vector<size_t> authorities_among(LogStates logs, std::vector<size_t> members);
 
+// The complete members that are behind another, in the order in which to bring them up. The one
+// furthest behind is first: if it is an older copy, no other may be given up for it.
+[[nodiscard]] std::vector<size_t> lagging_members(LogStates logs);
+
 // Whether the union of what the drives hold is all that remains: no drive is to be waited for, and
 // salvages or losses have left too few complete ones.
 [[nodiscard]] bool needs_union(LogStates logs, size_t replicas);

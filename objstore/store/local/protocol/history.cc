@@ -10,13 +10,6 @@ namespace strata::store::local {
 
 namespace {
 
-// Zero if `observer` knows of no generation that the drive took part in.
-drive::Generation last_attended(const drive::Identity& observer, const drive::Id128& drive) {
-  const std::vector<drive::Attendance>& attended = observer.history.attended;
-  const auto found = std::ranges::find(attended, drive, &drive::Attendance::drive);
-  return found == attended.end() ? drive::Generation() : found->generation;
-}
-
 // Whether the history of `later` includes the last generation in which `earlier` may have served.
 bool continues(const drive::Identity& later, const drive::Identity& earlier) {
   const drive::History& history = later.history;
@@ -57,6 +50,12 @@ bool is_other_history(const drive::Identity& drive, const drive::Identity& newes
 }
 
 }  // namespace
+
+drive::Generation last_attended(const drive::Identity& observer, const drive::Id128& drive) {
+  const std::vector<drive::Attendance>& attended = observer.history.attended;
+  const auto found = std::ranges::find(attended, drive, &drive::Attendance::drive);
+  return found == attended.end() ? drive::Generation() : found->generation;
+}
 
 Lineage trace_history(std::span<const drive::Identity> drives) {
   Lineage lineage{.newest = 0, .kinship = std::vector(drives.size(), Kinship::kSameHistory)};

@@ -22,6 +22,10 @@ struct Lineage {
   std::vector<Kinship> kinship;  // by drive
 };
 
+// Zero if `observer` knows of no generation that the drive took part in.
+[[nodiscard]] drive::Generation last_attended(const drive::Identity& observer,
+                                              const drive::Id128& drive);
+
 // For a start. `drives` are different drives of one cluster, at least one.
 [[nodiscard]] Lineage trace_history(std::span<const drive::Identity> drives);
 
