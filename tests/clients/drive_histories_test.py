@@ -72,6 +72,7 @@ class Replay:
             "stop": lambda: rig.server.stop() == 0,
             "kill": lambda: rig.server.kill() if rig.is_running() else None,
             "write": lambda: self.write(drives),
+            "receipt": lambda: None,  # each key of a write is the receipt of the one before
             "outage": lambda: rig.pull(drives),
             "return": lambda: self.bring_back(drives),
             "resync": self.resync,

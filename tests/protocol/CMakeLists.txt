@@ -4,6 +4,10 @@ target_link_libraries(protocol_model PUBLIC strata_flags objstore_store_local_pr
   common_base_digest common_base fmt::fmt)
 
 strata_tests(test_protocol LABELS model DEPS protocol_model)
+if(NOT STRATA_SANITIZE)  # a third of its time would go into malloc
+  pkg_check_modules(TCMALLOC REQUIRED IMPORTED_TARGET libtcmalloc_minimal)
+  target_link_libraries(protocol_model PUBLIC PkgConfig::TCMALLOC)
+endif()
 
 # For tests/clients/drive_histories_test.py.
 add_executable(protocol_histories histories.cc)

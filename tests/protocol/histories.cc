@@ -18,6 +18,8 @@ constexpr Budget kKilledCommands{.starts = 1, .writes = 1, .faults = 1, .command
 constexpr Budget kOutages{.starts = 1, .writes = 1, .outages = 2, .returns = 1, .commands = 1};
 constexpr Budget kRefills{.starts = 2, .writes = 1, .returns = 1, .lost_indexes = 1};
 constexpr Budget kRestores{.starts = 2, .writes = 2, .restores = 1};
+constexpr Budget kLiveBackups{
+    .starts = 1, .writes = 1, .outages = 1, .returns = 1, .restores = 1, .live = 1};
 
 constexpr auto kKinds = std::to_array<Kind>({{{1, 1, 1}, kKilledCommands},
                                              {{2, 2, 1}, kKilledCommands},
@@ -29,6 +31,7 @@ constexpr auto kKinds = std::to_array<Kind>({{{1, 1, 1}, kKilledCommands},
                                              {{4, 4, 0}, kRefills},
                                              {{2, 2, 0}, kRestores},
                                              {{3, 3, 0}, kRestores},
+                                             {{3, 3, 0}, kLiveBackups},
                                              {{4, 3, 0}, kKilledStarts},
                                              {{5, 5, 0}, kKilledStarts}});
 

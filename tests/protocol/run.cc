@@ -2,7 +2,9 @@
 // checked.
 #include "tests/protocol/run.h"
 
+#include <algorithm>
 #include <bit>
+#include <numeric>
 #include <utility>
 
 #include "objstore/store/local/protocol/sequence.h"
@@ -45,6 +47,7 @@ bool Run::step(int disk, bool at_identity) {
   const bool fails = event_.fault == Fault::kFails || event_.fault == Fault::kFailsAfter;
   if (steps_++ != event_.fault_step || !fails) return true;
   world_.server.in_service &= ~bit(disk);
+  failed_ |= bit(disk);
   return event_.fault == Fault::kFailsAfter;
 }
 
@@ -106,10 +109,9 @@ Decision Run::begin_generation(Proposal& proposal, Position last) {
       drives.push_back(read_identity(disk));
     }
   }
-  ++world_.generations;
-  const drive::Generation generation{
-      next_generation(drives, sequence_of(last)),
-      shape_.without == Without::kRandomIds ? uint64_t{1} : world_.generations};
+  const auto id = static_cast<uint16_t>(world_.generations + 1);
+  const drive::Generation generation{next_generation(drives, sequence_of(last)),
+                                     shape_.without == Without::kRandomIds ? uint64_t{1} : id};
   const Mask absent = disks_of(proposal.record.members) & ~in_service;
   if (shape_.without == Without::kTrueMajority &&
       2 * std::popcount(absent) == static_cast<int>(proposal.record.members.size())) {
@@ -118,7 +120,9 @@ Decision Run::begin_generation(Proposal& proposal, Position last) {
   }
   const Decision decision = store::local::begin_generation(
       proposal, generation, std::move(drives), [&](size_t number, const drive::Identity& identity) {
-        return number >= disks.size() || store_identity(disks[number], identity);
+        const bool stored = number >= disks.size() || store_identity(disks[number], identity);
+        if (identity.history.generation == generation) world_.generations = id;
+        return stored;
       });
   if (decision == Decision::kValid) return decision;
   // Only a drive that failed may be left with the lists of a proposal that is not valid.
@@ -133,9 +137,64 @@ void Run::set_mark(int disk, Mark mark) {
   if (world_.disks[disk].mark != mark && step(disk)) world_.disks[disk].mark = mark;
 }
 
+void Run::append_entry(int disk, Position position) {
+  Disk& one = world_.disks[disk];
+  for (int write = 0; write < kWritesMax; ++write) {
+    const Position sequence = world_.sequences[write];
+    if (sequence >> 8 == position >> 8 && sequence < position) one.ended |= one.logged & bit(write);
+  }
+  one.position = std::max(one.position, position);
+}
+
+ChangeLog Run::log_of(int disk) const {
+  const auto read = [this, disk](uint64_t after, const ChangeLog::Each& each) {
+    std::array<int, kWritesMax> writes{};
+    std::iota(writes.begin(), writes.end(), 0);
+    std::ranges::sort(writes, {}, [this](int write) { return world_.sequences[write]; });
+    for (const int write : writes) {
+      drive::LogRecord entry;
+      entry.sequence = sequence_of(world_.sequences[write]);
+      entry.placement = static_cast<uint64_t>(write);
+      if (!has(world_.disks[disk].logged, write) || entry.sequence <= after) continue;
+      each(entry);
+      if (!has(world_.disks[disk].ended, write)) continue;
+      const bool failed = !has(world_.acknowledged, write) && shape_.without != Without::kFailures;
+      entry.agreed = entry.sequence++;
+      entry.failed = failed ? entry.agreed : 0;
+      entry.marker = true;
+      each(entry);
+    }
+  };
+  const auto holders = [this](MemberSpan list, uint64_t write) {
+    // By slot, so that those of lost drives are included.
+    std::vector<drive::MemberRecord> slots(list.begin(), list.end());
+    for (size_t i = 0; i < slots.size(); ++i) slots[i].drive = drive_id(static_cast<int>(i));
+    std::vector<size_t> members;
+    for_disks(holders_in(slots, static_cast<int>(write)),
+              [&](int member) { members.push_back(static_cast<size_t>(member)); });
+    return members;
+  };
+  return {read, holders};
+}
+
+bool Run::has_diverged(int disk, const drive::Identity& record) const {
+  return divergence_of(pool_[world_.disks[disk].identity], log_of(disk), record).acknowledged;
+}
+
+// The acknowledged writes on the disk, but for two kinds after the restore of a live backup. One
+// that is the last in its log looks exactly like a write that was under way. And a drive to which
+// one is only being moved does not make up for its holders.
+Mask Run::protected_on(int disk) const {
+  const Disk& one = world_.disks[disk];
+  const Mask writes = one.writes & world_.acknowledged;
+  if (world_.budget.live == 0 || world_.may_be_stale == 0) return writes;
+  return writes & (~one.logged | one.ended) & writes_of(disk, pool_[one.identity].members);
+}
+
 void Run::write_marker(Mask disks, Position position) {
+  world_.server.owes_receipt = 0;
   for_disks(disks, [&](int disk) {
-    if (step(disk)) world_.disks[disk].position = position;
+    if (step(disk)) append_entry(disk, position);
   });
 }
 
@@ -155,7 +214,7 @@ Mask Run::writes_of(int disk, const std::vector<drive::MemberRecord>& list) cons
 // The program may remove an acknowledged write only from a drive on which it no longer belongs,
 // and only if another has it.
 void Run::set_writes(int disk, Mask writes, const std::vector<drive::MemberRecord>& list) {
-  const Mask removed = world_.disks[disk].writes & ~writes & world_.acknowledged;
+  const Mask removed = protected_on(disk) & ~writes;
   world_.disks[disk].writes = writes;
   Mask kept = 0;
   for (const Disk& other : world_.disks) kept |= other.writes;
@@ -170,11 +229,10 @@ Mask Run::serving() const {
 
 // Every drive that serves has the acknowledged writes that belong on it. Where it may be stale,
 // that holds for those which it could know of: the ones on the members that the server was given.
-void Run::check_reads(Mask given) {
-  Mask known = world_.may_be_stale != 0 ? 0 : world_.acknowledged;
-  for_disks(given & disks_of(record().members), [&](int disk) {
-    known |= world_.disks[disk].writes & writes_of(disk, record().members) & world_.acknowledged;
-  });
+void Run::check_reads(Mask given, bool may_be_stale) {
+  Mask known = may_be_stale ? 0 : world_.acknowledged;
+  for_disks(given & disks_of(record().members),
+            [&](int disk) { known |= protected_on(disk) & writes_of(disk, record().members); });
   for_disks(serving(), [&](int disk) {
     if ((known & writes_of(disk, record().members) & ~world_.disks[disk].writes) == 0) return;
     violate(letters(bit(disk)) + " serves without an acknowledged write");
@@ -194,6 +252,9 @@ bool Run::dispatch() {
       return true;
     case Action::kWrite:
       return write(disk);
+    case Action::kReceipt:
+      write_receipt();
+      return true;
     case Action::kOutage:
       world_.server.in_service &= ~event_.disks;
       return true;
@@ -207,7 +268,6 @@ bool Run::dispatch() {
     case Action::kBackup:
       world_.backup = world_.disks;
       world_.has_backup = 1;
-      world_.stops_next = world_.server.record != 0 ? 1 : 0;
       return true;
     case Action::kRestore:  // the folders that were there are kept, and can be put back in turn
       for_disks(event_.disks, [&](int one) { std::swap(world_.disks[one], world_.backup[one]); });
@@ -221,9 +281,13 @@ bool Run::dispatch() {
 }
 
 bool Run::carry_out() {
+  const bool starts = event_.action == Action::kStart;
+  // After a clean stop, each drive knows that the others' copies are older.
+  const Mask knowing = starts ? std::exchange(world_.sealed, 0) & ~world_.restored : 0;
   const bool done = dispatch();
   if (world_.server.record != 0) {
-    check_reads(event_.action == Action::kStart ? event_.disks : world_.server.in_service);
+    check_reads(starts ? event_.disks & ~failed_ : world_.server.in_service,
+                world_.may_be_stale != 0 && (knowing & serving()) == 0);
   }
   return done;
 }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "objstore/store/local/protocol/authority.h"
+#include "objstore/store/local/protocol/branch.h"
 #include "objstore/store/local/protocol/generation.h"
 #include "objstore/store/local/protocol/history.h"
 #include "tests/protocol/world.h"
@@ -31,6 +32,11 @@ enum class Without : uint8_t {
   kEmptyLogCheck,   // a drive with an empty log is complete
   kReturnCheck,     // any drive may return
   kLastGeneration,  // a stop begins none
+  kBranches,        // no start notes where it found the logs
+  kRecount,         // a drive that fails during a start still counts in its branch
+  kFailures,        // no log says that a write failed
+  kLostHolders,     // a branch does not tell lost drives from absent ones
+  kLaggardsFirst,   // drives are brought up in the order of the list
 };
 
 struct Shape {
@@ -45,6 +51,7 @@ enum class Action : uint8_t {
   kStop,
   kKill,
   kWrite,
+  kReceipt,
   kOutage,
   kReturn,
   kResync,
@@ -103,6 +110,10 @@ class Run {
   [[nodiscard]] bool is_left_out(const drive::Identity& now, const drive::Identity& next) const;
   void set_mark(int disk, Mark mark);
   void set_writes(int disk, Mask writes, const std::vector<drive::MemberRecord>& list);
+  void append_entry(int disk, Position position);
+  [[nodiscard]] store::local::ChangeLog log_of(int disk) const;
+  [[nodiscard]] bool has_diverged(int disk, const drive::Identity& record) const;
+  [[nodiscard]] Mask protected_on(int disk) const;
   void write_marker(Mask disks, Position position);
   [[nodiscard]] store::local::Decision begin_generation(store::local::Proposal& proposal,
                                                         Position last);
@@ -112,7 +123,7 @@ class Run {
   [[nodiscard]] Mask writes_of(int disk, const std::vector<drive::MemberRecord>& list) const;
   [[nodiscard]] const drive::Identity& record() const { return pool_[world_.server.record]; }
   [[nodiscard]] Mask serving() const;
-  void check_reads(Mask given);
+  void check_reads(Mask given, bool may_be_stale);
   void violate(const std::string& promise);
   bool dispatch();
 
@@ -123,7 +134,10 @@ class Run {
   void rebuild_indexes(Start& start);
   void survey(Start& start);
   [[nodiscard]] bool knows_everything(Start& start) const;
-  [[nodiscard]] store::local::StartMode settle_members(Start& start);
+  [[nodiscard]] bool is_contradicted(const Start& start) const;
+  void settle_members(Start& start);
+  void begin_epoch(Start& start);
+  [[nodiscard]] bool recount(Start& start);
   void unite(Start& start);
   void bring_up(Start& start);
   void catch_up(const Start& start, int disk, Position at_least);
@@ -135,6 +149,7 @@ class Run {
   [[nodiscard]] bool begin(store::local::Proposal proposal);
   void fill(int disk, const std::vector<drive::MemberRecord>& list);
   bool write(int number);
+  void write_receipt();
   bool bring_back(int disk);
   bool resync();
   bool end_move();
@@ -147,6 +162,7 @@ class Run {
   World world_;
   const Event event_;
   std::vector<Cut> cuts_;
+  Mask failed_ = 0;  // in this event
   bool keeps_cuts_ = true;
   uint8_t steps_ = 0;
   uint8_t identities_written_ = 0;

@@ -9,13 +9,15 @@
 #include <string_view>
 #include <unordered_set>
 
+#include "common/base/digest/checksum.h"
+
 namespace strata::protocol_model {
 
 namespace {
 
 constexpr auto kActionNames = std::to_array<std::string_view>(
-    {"start", "stop", "kill", "write", "outage", "return", "resync", "add", "drain", "replace",
-     "cancel", "accept-loss", "lose-index", "backup", "restore"});
+    {"start", "stop", "kill", "write", "receipt", "outage", "return", "resync", "add", "drain",
+     "replace", "cancel", "accept-loss", "lose-index", "backup", "restore"});
 
 // How a state was first reached.
 struct Edge {
@@ -58,6 +60,7 @@ uint8_t* budget_of(Budget& budget, Action action) {
       return &budget.restores;
     case Action::kStop:
     case Action::kKill:
+    case Action::kReceipt:
     case Action::kResync:
     case Action::kBackup:
       return nullptr;
@@ -66,15 +69,20 @@ uint8_t* budget_of(Budget& budget, Action action) {
   }
 }
 
-Mask drives_of(const std::array<Disk, kDisksMax>& disks) {
-  Mask mask = 0;
-  for (int disk = 0; disk < kDisksMax; ++disk) mask |= disks[disk].identity != 0 ? bit(disk) : 0;
-  return mask;
-}
-
 template <typename Function>
 void for_subsets(Mask mask, Function function) {
   for (Mask subset = mask; subset != 0; subset = (subset - 1) & mask) function(subset);
+}
+
+// Of all that the last start of a history, with these disks, depends on.
+uint64_t hash_of_probe(World world, Mask disks) {
+  for_disks(drives_of(world.disks) & ~disks, [&](int disk) {
+    world.disks[disk] = {.identity = UINT32_MAX, .writes = world.disks[disk].writes};
+  });
+  world.backup = {};
+  world.budget = {};
+  world.generations = 0;
+  return digest::xxh3(std::as_bytes(std::span(&world, 1)));
 }
 
 class Search {
@@ -118,7 +126,9 @@ class Search {
     if (world.budget.restores == 0) world.backup = {};
     // Only the last starts follow, which use nothing up.
     if (world.server.record == 0 && world.budget.starts == 0) {
-      world.budget = {.lost_indexes = world.budget.lost_indexes, .restores = world.budget.restores};
+      world.budget = {.lost_indexes = world.budget.lost_indexes,
+                      .restores = world.budget.restores,
+                      .live = world.budget.live};
     }
     worlds_.push_back(world);
     if (seen_.insert(static_cast<uint32_t>(worlds_.size() - 1)).second) {
@@ -160,9 +170,12 @@ class Search {
   // the steps.
   std::vector<Cut> follow(const World& world, Event event) {
     Run run(shape_, pool_, world, event);
-    const bool may_kill = world.budget.faults > 0 && world.stops_next == 0;
+    const bool may_kill = world.budget.faults > 0;
     if (!may_kill) run.skip_cuts();
-    const bool repeatable = edges_[current_].repeatable && event.fault == Fault::kNone;
+    // A real server does not hold its receipt back.
+    const bool skips_receipt = world.server.owes_receipt != 0 && event.action != Action::kReceipt;
+    const bool repeatable =
+        edges_[current_].repeatable && event.fault == Fault::kNone && !skips_receipt;
     Edge edge{
         .parent = current_, .event = event, .done = run.carry_out(), .repeatable = repeatable};
     // From outside, a resync that cannot end looks like one that has not ended yet.
@@ -236,14 +249,19 @@ class Search {
   void expand_stopped(const World& world) {
     const Mask drives = drives_of(world.disks);
     for_subsets(drives, [&](Mask disks) {
-      probe(world, disks);
+      pool_.use_scratch(true);
+      if (probed_.insert(hash_of_probe(world, disks)).second) probe(world, disks);
+      pool_.use_scratch(false);
       attempt(world, Action::kStart, disks);
     });
     for_disks(drives, [&](int disk) { attempt(world, Action::kLoseIndex, bit(disk)); });
     if (world.budget.restores == 0) return;
-    if (world.has_backup == 0) return attempt(world, Action::kBackup);
-    for_subsets(drives_of(world.backup),
-                [&](Mask disks) { attempt(world, Action::kRestore, disks); });
+    if (world.has_backup == 0 && world.budget.live == 0) return attempt(world, Action::kBackup);
+    Mask changed = 0;
+    for_disks(drives_of(world.backup), [&](int disk) {
+      if (world.disks[disk] != world.backup[disk]) changed |= bit(disk);
+    });
+    for_subsets(changed, [&](Mask disks) { attempt(world, Action::kRestore, disks); });
   }
 
   void expand_commands(const World& world, const drive::Identity& record) {
@@ -268,7 +286,7 @@ class Search {
       if (world.sequences[write] == 0) attempt(world, Action::kWrite, bit(write));
       if (record.members.size() == shape_.replicas && world.sequences[write] == 0) break;
     }
-    if (world.stops_next != 0) return;
+    if (world.server.owes_receipt != 0) attempt(world, Action::kReceipt);
     attempt(world, Action::kKill);
     attempt(world, Action::kResync);
     const Mask absent =
@@ -279,8 +297,7 @@ class Search {
       attempt(world, Action::kReturn, bit(disk));
       if (world.budget.returns > 0) attempt(world, Action::kLoseIndex, bit(disk));
     });
-    const bool is_calm = absent == 0 && record.next.empty() && world.server.joining == 0;
-    if (world.budget.restores > 0 && world.has_backup == 0 && is_calm) {
+    if (world.budget.live != 0 && world.has_backup == 0) {
       attempt(world, Action::kBackup);
     }
     if (world.budget.commands > 0) expand_commands(world, record);
@@ -291,6 +308,7 @@ class Search {
   std::deque<World> worlds_;
   std::vector<Edge> edges_;
   std::unordered_set<uint32_t, ByBytes, ByBytes> seen_{0, ByBytes{&worlds_}, ByBytes{&worlds_}};
+  std::unordered_set<uint64_t> probed_;
   uint32_t current_ = 0;
   Findings findings_;
 };

@@ -9,6 +9,7 @@
 namespace strata::protocol_model {
 namespace {
 
+constexpr Budget kOneStart{.starts = 1, .writes = 1, .faults = 1};
 constexpr Budget kKills{.starts = 2, .writes = 1, .faults = 1};
 constexpr Budget kTwoKills{.starts = 2, .writes = 1, .faults = 2};
 constexpr Budget kReturns{.starts = 1, .writes = 1, .faults = 1, .outages = 1, .returns = 1};
@@ -19,11 +20,22 @@ constexpr Budget kResumedMoves{.starts = 1, .writes = 1, .faults = 1, .commands 
 constexpr Budget kFailingMoves{.starts = 1, .writes = 1, .faults = 1, .outages = 1, .commands = 1};
 constexpr Budget kLostIndex{.starts = 2, .writes = 1, .returns = 1, .lost_indexes = 1};
 constexpr Budget kKilledRefill{.starts = 2, .writes = 1, .faults = 1, .lost_indexes = 1};
-constexpr Budget kRestore{.starts = 2, .writes = 1, .restores = 1};
+constexpr Budget kRestore{.starts = 3, .writes = 1, .restores = 1};
 constexpr Budget kRestoreAndReturn{.starts = 2, .writes = 1, .returns = 1, .restores = 1};
 constexpr Budget kKilledRestore{.starts = 2, .writes = 1, .faults = 1, .restores = 1};
+constexpr Budget kKilledLateRestore{.starts = 3, .writes = 1, .faults = 1, .restores = 1};
 constexpr Budget kTwoRestores{.starts = 2, .writes = 2, .restores = 2};
 constexpr Budget kRestoredMove{.starts = 1, .writes = 1, .commands = 1, .restores = 1};
+
+constexpr Budget kLive{
+    .starts = 1, .writes = 1, .outages = 1, .returns = 1, .restores = 1, .live = 1};
+constexpr Budget kLiveTwice{.starts = 2, .writes = 2, .restores = 2, .live = 1};
+constexpr Budget kLiveWrites{.starts = 1, .writes = 2, .outages = 1, .restores = 1, .live = 1};
+constexpr Budget kLiveKilled{
+    .starts = 1, .writes = 1, .faults = 1, .outages = 1, .restores = 1, .live = 1};
+constexpr Budget kLiveKilledWrites{.starts = 1, .writes = 2, .faults = 1, .restores = 1, .live = 1};
+constexpr Budget kLiveMove{.starts = 1, .writes = 1, .commands = 1, .restores = 1, .live = 1};
+constexpr Budget kFailedWrite{.starts = 1, .writes = 2, .faults = 1};
 
 struct Theme {
   const char* name;
@@ -32,20 +44,31 @@ struct Theme {
   int whole_drives_max;  // in the complete sweep
 };
 
-constexpr auto kThemes = std::to_array<Theme>({{"kills", kKills, 5, 6},
-                                               {"two_kills", kTwoKills, 3, 5},
-                                               {"returns", kReturns, 3, 5},
-                                               {"moves", kMoves, 3, 5},
-                                               {"two_commands", kTwoCommands, 2, 3},
-                                               {"killed_moves", kKilledMoves, 3, 5},
-                                               {"resumed_moves", kResumedMoves, 2, 4},
-                                               {"failing_moves", kFailingMoves, 2, 3},
-                                               {"lost_index", kLostIndex, 4, 5},
-                                               {"killed_refill", kKilledRefill, 3, 4},
-                                               {"restore", kRestoreAndReturn, 4, 5},
-                                               {"killed_restore", kKilledRestore, 2, 4},
-                                               {"two_restores", kTwoRestores, 3, 4},
-                                               {"restored_move", kRestoredMove, 3, 4}});
+constexpr auto kThemes =
+    std::to_array<Theme>({{"one_start", kOneStart, 5, 6},
+                          {"kills", kKills, 4, 5},
+                          {"two_kills", kTwoKills, 3, 4},
+                          {"returns", kReturns, 3, 5},
+                          {"moves", kMoves, 3, 5},
+                          {"two_commands", kTwoCommands, 2, 3},
+                          {"killed_moves", kKilledMoves, 3, 5},
+                          {"resumed_moves", kResumedMoves, 2, 4},
+                          {"failing_moves", kFailingMoves, 2, 3},
+                          {"lost_index", kLostIndex, 4, 5},
+                          {"killed_refill", kKilledRefill, 3, 4},
+                          {"restore", kRestoreAndReturn, 4, 5},
+                          {"killed_restore", kKilledRestore, 3, 4},
+                          {"two_restores", kTwoRestores, 3, 4},
+                          {"late_restore", kRestore, 3, 4},
+                          {"killed_late_restore", kKilledLateRestore, 2, 3},
+                          {"restored_move", kRestoredMove, 3, 4},
+                          {"live_backup", kLive, 3, 5},
+                          {"live_backup_twice", kLiveTwice, 2, 3},
+                          {"live_backup_writes", kLiveWrites, 3, 4},
+                          {"live_backup_killed", kLiveKilled, 3, 4},
+                          {"live_backup_killed_writes", kLiveKilledWrites, 3, 4},
+                          {"live_backup_move", kLiveMove, 2, 3},
+                          {"failed_write", kFailedWrite, 3, 5}});
 
 class EveryHistory : public ::testing::TestWithParam<Theme> {};
 
@@ -90,10 +113,15 @@ constexpr auto kMutants = std::to_array<Mutant>({
     {"withdrawal", {2, 2, 0, Without::kWithdrawal}, kKills, "a refused change is stored"},
     {"random_ids", {3, 2, 0, Without::kRandomIds}, kRestore, kErased},
     {"attendance", {3, 2, 0, Without::kAttendance}, kRestore, kErased},
-    {"older_copy_mark", {3, 2, 0, Without::kOlderCopyMark}, kKilledRestore, kErased},
+    {"older_copy_mark", {3, 2, 0, Without::kOlderCopyMark}, kKilledLateRestore, kErased},
     {"empty_log_check", {3, 3, 0, Without::kEmptyLogCheck}, kKilledRefill, kStale},
     {"return_check", {2, 2, 0, Without::kReturnCheck}, kRestoreAndReturn, kStale},
-    {"last_generation", {3, 2, 0, Without::kLastGeneration}, kRestore, kErased},
+    {"last_generation", {3, 2, 0, Without::kLastGeneration}, kLive, kStale},
+    {"branches", {3, 3, 0, Without::kBranches}, kLiveWrites, kErased},
+    {"recount", {3, 3, 0, Without::kRecount}, kLiveKilled, kErased},
+    {"failures", {3, 2, 0, Without::kFailures}, kFailedWrite, kStuck},
+    {"lost_holders", {4, 3, 0, Without::kLostHolders}, kMoves, kErased},
+    {"laggards_first", {3, 2, 0, Without::kLaggardsFirst}, kLiveKilledWrites, kStale},
 });
 
 class WithoutOneRule : public ::testing::TestWithParam<Mutant> {};

@@ -62,11 +62,22 @@ bool Run::write(int number) {
   for_disks(now | next, [&](int disk) {
     if (!step(disk)) return;
     world_.disks[disk].writes |= bit(number);
-    world_.disks[disk].position = server.last;
+    world_.disks[disk].logged |= bit(number);
+    append_entry(disk, server.last);
   });
+  // Receipts multiply the states, and decide something only with a live backup or another write.
+  const bool matters = world_.budget.live != 0 || std::ranges::count(world_.sequences, 0) == 0;
+  server.owes_receipt = matters && is_enough() && shape_.replicas > 1 ? 1 : 0;
   if (!is_enough()) return false;
   world_.acknowledged |= bit(number);
   return true;
+}
+
+void Run::write_receipt() {
+  Server& server = world_.server;
+  if (server.owes_receipt == 0 || serving() == 0) return;
+  write_marker(serving(), ++server.last);
+  server.changed = 1;
 }
 
 bool Run::bring_back(int disk) {
@@ -79,6 +90,7 @@ bool Run::bring_back(int disk) {
       kinship_of_returning(read_identity(disk), record(), identities(server.in_service));
   const bool checks = shape_.without != Without::kReturnCheck;
   if (checks && (kinship == Kinship::kOtherHistory || back.position > server.last)) return false;
+  if (checks && has_diverged(disk, record())) return false;
   if (only_copy && (kinship == Kinship::kOlderCopy || back.mark == Mark::kIndexLost)) return false;
   const Mask with_it = server.in_service | bit(disk);
   if (server.has_epoch == 0 && !may_decide(keep_members(record()), ids_of(with_it))) return false;
@@ -208,13 +220,17 @@ bool Run::command(int disk) {
 }
 
 void Run::stop() {
+  write_receipt();
   const Server& server = world_.server;
   if (server.changed != 0 && server.has_epoch != 0 && !record().switching &&
       shape_.without != Without::kLastGeneration) {
     (void)begin(keep_members(record()));
   }
+  const bool has_all = (disks_of(record().members) & ~serving()) == 0 && !record().switching;
+  if (world_.budget.live != 0 && has_all && world_.may_be_stale == 0 && world_.has_backup != 0) {
+    world_.sealed = static_cast<uint8_t>(serving());
+  }
   world_.server = {};
-  world_.stops_next = 0;
 }
 
 }  // namespace strata::protocol_model

@@ -15,6 +15,8 @@ struct Run::Start {
   std::vector<int> disks;  // by member; a lost one has that of its slot
   std::vector<LogState> logs;
   uint64_t epoch = 0;
+  StartMode mode = StartMode::kRefused;
+  bool unites = false;
 
   [[nodiscard]] const std::vector<drive::MemberRecord>& members() const {
     return proposal.record.members;
@@ -41,7 +43,10 @@ bool Run::examine(Start& start) {
   for (const drive::MemberRecord& member : start.members()) {
     start.disks.push_back(disk_of(member.drive));
   }
-  return true;
+  bool diverged = false;
+  for_disks(server.in_service,
+            [&](int disk) { diverged = diverged || has_diverged(disk, start.proposal.record); });
+  return !diverged;
 }
 
 void Run::rebuild_indexes(Start& start) {
@@ -88,7 +93,16 @@ bool Run::knows_everything(Start& start) const {
   return store::local::knows_everything(start.logs, shape_.replicas);
 }
 
-StartMode Run::settle_members(Start& start) {
+bool Run::is_contradicted(const Start& start) const {
+  bool contradicted = false;
+  for_disks(world_.server.in_service & disks_of(start.members()), [&](int disk) {
+    if (!contradicted_by(log_of(disk), start.proposal.record, start.logs).empty())
+      contradicted = true;
+  });
+  return contradicted;
+}
+
+void Run::settle_members(Start& start) {
   Server& server = world_.server;
   Mask complete = 0;
   for (size_t i = 0; i < start.logs.size(); ++i) {
@@ -103,20 +117,48 @@ StartMode Run::settle_members(Start& start) {
     for_disks(start.older & disks_of(start.members()),
               [&](int disk) { set_mark(disk, Mark::kFilling); });
   }
+  begin_epoch(start);
+}
+
+void Run::begin_epoch(Start& start) {
+  const Server& server = world_.server;
+  (void)knows_everything(start);
   // An older copy that none of the others exposes begins a second history.
   const bool some_absent = (disks_of(start.members()) & ~server.in_service) != 0;
-  if ((world_.restored & server.in_service & ~start.older) != 0 && some_absent) {
+  if ((world_.restored & server.in_service & ~start.older) != 0 &&
+      (some_absent || event_.disks != drives_of(world_.disks))) {
     world_.may_refuse = 1;
   }
+  // So may a start without a drive that has shared writes with a lost one.
+  if (some_absent && std::ranges::any_of(start.logs, &LogState::lost)) world_.may_refuse = 1;
   Position last = 0;
   for_disks(server.in_service,
             [&](int disk) { last = std::max(last, world_.disks[disk].position); });
+  std::vector<LogState> logs = start.logs;
+  for (LogState& log : logs) log.lost = log.lost && shape_.without != Without::kLostHolders;
+  if (!start.unites && shape_.without != Without::kBranches) {
+    add_branch(start.proposal.record,
+               next_generation(identities(server.in_service), sequence_of(last)), logs);
+  }
   const Decision decision = begin_generation(start.proposal, last);
   start.epoch = decision == Decision::kValid
                     ? start.proposal.record.history.generation.number
                     : next_generation(identities(server.in_service), sequence_of(last));
-  if (decision == Decision::kValid) world_.restored &= ~server.in_service;
-  return start_mode(start.proposal, decision);
+  // The copy of a running server's drive is not exposed by a generation, and must catch up first.
+  if (decision == Decision::kValid && world_.budget.live == 0)
+    world_.restored &= ~server.in_service;
+  start.mode = start_mode(start.proposal, decision);
+}
+
+bool Run::recount(Start& start) {
+  while (knows_everything(start)) {
+    if (start.unites || shape_.without == Without::kRecount ||
+        !is_branch_outdated(start.proposal.record, start.logs))
+      return true;
+    start.proposal = keep_members(start.proposal.record);
+    begin_epoch(start);
+  }
+  return false;
 }
 
 void Run::unite(Start& start) {
@@ -159,9 +201,13 @@ void Run::catch_up(const Start& start, int disk, Position at_least) {
   }
   if (writes == world_.disks[disk].writes && at_least == 0) return;
   if (!step(disk)) return;
+  Disk& target = world_.disks[disk];
+  const Mask gained = writes & ~target.writes;
   set_writes(disk, writes, start.members());
-  world_.disks[disk].position = position;
-  world_.disks[disk].mark = Mark::kNone;
+  target.logged = at_least == 0 ? (target.logged | gained) & writes : 0;
+  target.ended &= target.logged;
+  target.position = position;
+  target.mark = Mark::kNone;
 }
 
 void Run::bring_up(Start& start) {
@@ -170,9 +216,11 @@ void Run::bring_up(Start& start) {
     if (!start.logs[i].is_complete()) continue;
     furthest = std::max(furthest, world_.disks[start.disks[i]].position);
   }
-  for (size_t i = 0; i < start.logs.size() && shape_.replicas > 1; ++i) {
-    if (!knows_everything(start)) return;
-    if (!start.logs[i].is_complete() || start.logs[i].position == sequence_of(furthest)) continue;
+  std::vector<size_t> lagging = lagging_members(start.logs);
+  if (shape_.without == Without::kLaggardsFirst) std::ranges::sort(lagging);
+  for (const size_t i : lagging) {
+    if (shape_.replicas == 1 || !recount(start)) return;
+    if (!start.logs[i].is_complete()) continue;
     const int disk = start.disks[i];
     if (event_.fault != Fault::kLogsAreShort) {
       catch_up(start, disk, 0);
@@ -197,15 +245,15 @@ bool Run::start() {
   rebuild_indexes(start);
   survey(start);
   const bool knows = knows_everything(start);
-  const bool unites = needs_union(start.logs, shape_.replicas);
-  if (!knows && !unites) return refuse();
-  const StartMode mode = settle_members(start);
-  if (mode == StartMode::kRefused) return refuse();
+  start.unites = needs_union(start.logs, shape_.replicas);
+  if (!start.unites && (!knows || is_contradicted(start))) return refuse();
+  settle_members(start);
+  if (start.mode == StartMode::kRefused) return refuse();
   (void)knows_everything(start);
-  if (unites && needs_union(start.logs, shape_.replicas)) unite(start);
+  if (start.unites && needs_union(start.logs, shape_.replicas)) unite(start);
   if (!knows_everything(start)) return refuse();
   bring_up(start);
-  if (!knows_everything(start)) return refuse();
+  if (!recount(start)) return refuse();
   const Mask members = disks_of(start.members());
   server.joining = server.in_service & ~members;
   for (size_t i = 0; i < start.logs.size(); ++i) {
@@ -213,15 +261,16 @@ bool Run::start() {
   }
   for_disks(server.joining, [&](int disk) { set_mark(disk, Mark::kFilling); });
   server.last = epoch_position(start.epoch);
-  for (int marker = 0; mode == StartMode::kWrites && marker < (shape_.replicas > 1 ? 2 : 1);
+  for (int marker = 0; start.mode == StartMode::kWrites && marker < (shape_.replicas > 1 ? 2 : 1);
        ++marker) {
     server.last = static_cast<Position>(epoch_position(start.epoch) + marker);
     write_marker(members, server.last);
     if (!knows_everything(start)) return refuse();
   }
+  if (start.mode == StartMode::kWrites) world_.restored &= ~server.in_service;
   start.proposal.record.drive = {};
   server.record = pool_.add(start.proposal.record);
-  server.has_epoch = mode == StartMode::kWrites ? 1 : 0;
+  server.has_epoch = start.mode == StartMode::kWrites ? 1 : 0;
   return true;
 }
 

@@ -25,12 +25,20 @@ uint64_t hash_of(const drive::Identity& identity) {
   for (const drive::Generation& one : history.ancestors) mix(one.id << 8 | one.number);
   for (const drive::Attendance& one : history.attended)
     mix(one.generation.id << 8 | one.generation.number);
+  for (const drive::Branch& branch : history.branches) {
+    for (const uint64_t position : branch.positions) mix(position);
+  }
   return hash;
 }
 
 }  // namespace
 
 uint32_t IdentityPool::add(const drive::Identity& identity) {
+  if (uses_scratch_) {
+    if (scratch_used_ == scratch_.size()) scratch_.emplace_back();
+    scratch_[scratch_used_] = identity;
+    return kScratch + scratch_used_++;
+  }
   const uint64_t hash = hash_of(identity);
   for (auto [one, end] = by_hash_.equal_range(hash); one != end; ++one) {
     if (identities_[one->second] == identity) return one->second;
@@ -59,6 +67,12 @@ Mask disks_of(const std::vector<drive::MemberRecord>& list) {
   return disks;
 }
 
+Mask drives_of(const std::array<Disk, kDisksMax>& disks) {
+  Mask mask = 0;
+  for (int disk = 0; disk < kDisksMax; ++disk) mask |= disks[disk].identity != 0 ? bit(disk) : 0;
+  return mask;
+}
+
 std::vector<drive::Id128> ids_of(Mask disks) {
   std::vector<drive::Id128> ids;
   ids.reserve(kDisksMax);
@@ -71,18 +85,17 @@ std::vector<drive::Id128> ids_of(Mask disks) {
 Mask holders(const std::vector<drive::MemberRecord>& list, uint32_t replicas, int write,
              int first_spare) {
   if (list.size() <= replicas) return disks_of(list);
+  // A slot's bit is the lower, the more the write prefers it.
   const auto rank = [&](const drive::MemberRecord& member) {
     const int slot = disk_of(member.slot);
-    return write == 0 && slot < first_spare ? slot : -slot;
+    return bit(kDisksMax + (write == 0 && slot < first_spare ? slot : -slot));
   };
+  Mask passed_over = 0;
+  for (const drive::MemberRecord& member : list) passed_over |= rank(member);
+  for (uint32_t i = 0; i < replicas; ++i) passed_over &= passed_over - 1;
   Mask disks = 0;
   for (const drive::MemberRecord& member : list) {
-    const auto before = [&](const drive::MemberRecord& other) {
-      return rank(other) < rank(member);
-    };
-    if (!member.is_lost() && std::ranges::count_if(list, before) < replicas) {
-      disks |= bit(disk_of(member.drive));
-    }
+    if ((rank(member) & passed_over) == 0 && !member.is_lost()) disks |= bit(disk_of(member.drive));
   }
   return disks;
 }

@@ -30,8 +30,11 @@ enum class Mark : uint16_t { kNone, kFilling, kFillingAtStart, kIndexLost };
 struct Disk {
   uint32_t identity = 0;  // in the IdentityPool; 0: the folder is empty
   Mask writes = 0;
+  Mask logged = 0;  // the writes that its log names
+  Mask ended = 0;   // of those, the ones with a later entry of the same epoch
   Position position = 0;
   Mark mark = Mark::kNone;
+  friend bool operator==(const Disk&, const Disk&) = default;
 };
 
 struct Server {
@@ -40,8 +43,9 @@ struct Server {
   Mask joining = 0;
   Position last = 0;
   uint16_t has_epoch = 0;
-  uint16_t counts_next = 0;  // commits need the drives of both lists
-  uint16_t changed = 0;      // since the generation began
+  uint8_t owes_receipt = 0;
+  uint8_t counts_next = 0;  // commits need the drives of both lists
+  uint16_t changed = 0;     // since the generation began
 };
 
 // How many events of each kind a history may still have.
@@ -54,6 +58,7 @@ struct Budget {
   uint8_t commands = 0;
   uint8_t lost_indexes = 0;
   uint8_t restores = 0;  // of any of the drives, from one backup
+  uint32_t live = 0;     // 1: the backup is made while a server runs; 0: while none does
 };
 
 // It has no padding, so that its bytes can be hashed.
@@ -65,9 +70,10 @@ struct World {
   std::array<Position, kWritesMax> sequences{};  // 0: not written yet
   Mask acknowledged = 0;
   Mask restored = 0;         // disks that are older copies, until a start has seen to them
-  uint16_t generations = 0;  // attempted so far: the id of the last
+  uint16_t generations = 0;  // proposed so far: the id of the last
   uint8_t has_backup = 0;
-  uint8_t stops_next = 0;  // the backup is of a running server, which must stop cleanly
+  uint8_t sealed =
+      0;  // the disks, if the server of a live backup has just stopped with all members
   // Drives may lack acknowledged writes and not know it: after a restore, or if they are given up.
   uint8_t may_be_stale = 0;
   uint8_t may_refuse = 0;  // a start with all drives may need the operator's word
@@ -81,10 +87,20 @@ class IdentityPool {
   IdentityPool() : identities_(1) {}
   [[nodiscard]] uint32_t add(const drive::Identity& identity);
   [[nodiscard]] const drive::Identity& operator[](uint32_t number) const {
-    return identities_[number];
+    return number < kScratch ? identities_[number] : scratch_[number - kScratch];
+  }
+  // While this is on, add() is quicker, and its numbers are valid only until the next call.
+  void use_scratch(bool on) noexcept {
+    uses_scratch_ = on;
+    scratch_used_ = 0;
   }
 
  private:
+  static constexpr uint32_t kScratch = 1U << 31;
+
+  bool uses_scratch_ = false;
+  uint32_t scratch_used_ = 0;
+  std::deque<drive::Identity> scratch_;
   std::deque<drive::Identity> identities_;
   std::unordered_multimap<uint64_t, uint32_t> by_hash_;
 };
@@ -95,6 +111,8 @@ class IdentityPool {
 [[nodiscard]] int disk_of(const drive::Id128& id);
 // The disks of the members that are not lost.
 [[nodiscard]] Mask disks_of(const std::vector<drive::MemberRecord>& list);
+// The disks that are not empty.
+[[nodiscard]] Mask drives_of(const std::array<Disk, kDisksMax>& disks);
 [[nodiscard]] std::vector<drive::Id128> ids_of(Mask disks);
 // The disks of the list on which the write belongs. The two writes prefer opposite ends of the
 // list, and both prefer a drive that is added.
