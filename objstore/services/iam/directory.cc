@@ -188,10 +188,10 @@ async::Task<Result<std::string>> Directory::commit(State draft, std::optional<st
 }
 
 async::Task<Status> Directory::wipe() {
-  User revocations = root_key_holder(*state(), owner_.account, 0);
-  revocations.keys.clear();
   for (bool more = true; more;) {
-    Edit erase_some = [&more](State& draft) {
+    Edit erase_some = [this, &more](State& draft) {
+      User revocations = root_key_holder(draft, owner_.account, 0);
+      revocations.keys.clear();
       std::vector<std::string> keys;
       const auto take = [&keys](const auto&... tables) {
         const auto from = [&keys](const auto& table) {
@@ -204,18 +204,13 @@ async::Task<Status> Directory::wipe() {
       // Delete entities before the ones they refer to.
       take(draft.sessions, draft.users, draft.roles, draft.groups, draft.policies, draft.accounts);
       for (const std::string& key : keys) draft.erase(key);
+      // The console's sign-ins outlast a reset, and those that were revoked must stay so.
+      if (!revocations.generations.empty()) draft.put(std::move(revocations));
       more = keys.size() == store::kScanRowsMax;
       return Status();
     };
     CO_TRY(co_await change(std::move(erase_some)));
   }
-  if (revocations.generations.empty()) co_return Status();
-  // The console's sign-ins outlast a reset, and those that were revoked must stay so.
-  Edit keep_revocations = [&revocations](State& draft) {
-    draft.put(revocations);
-    return Status();
-  };
-  CO_TRY(co_await change(std::move(keep_revocations)));
   co_return Status();
 }
 
