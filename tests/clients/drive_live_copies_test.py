@@ -10,12 +10,18 @@ from strata_server import BINARY, wait_for
 
 
 class LiveCopies(unittest.TestCase):
-    def count_log_entries(self, rig, drive):
+    def inspect_backup(self, rig, drive, *options):
+        command = [BINARY, "inspect", rig.server.folder / "backup" / drive, *options]
+        return subprocess.run(command, capture_output=True, text=True, timeout=60).stdout
+
+    def inspect(self, rig, drive, *options):
         rig.back_up(drive)
-        copy = rig.server.folder / "backup" / drive
-        shown = subprocess.run([BINARY, "inspect", copy], capture_output=True, text=True, timeout=60).stdout
-        shutil.rmtree(copy)
-        return int(re.search(r"log.records\W+(\d+)", shown)[1])
+        shown = self.inspect_backup(rig, drive, *options)
+        shutil.rmtree(rig.server.folder / "backup" / drive)
+        return shown
+
+    def count_log_entries(self, rig, drive):
+        return int(re.search(r"log.records\W+(\d+)", self.inspect(rig, drive))[1])
 
     def test_the_last_write_of_an_idle_server_is_not_undone(self):
         rig = DriveRig(self, "abc", 3)
@@ -36,7 +42,13 @@ class LiveCopies(unittest.TestCase):
     def test_with_more_drives_than_copies_the_start_waits_for_the_missing_one(self):
         rig = DriveRig(self, "abc", 2)
         rig.back_up("a")
-        keys = rig.put("key", 80)
+        copied = int(re.search(r"position\W+(\d+)", self.inspect_backup(rig, "a"))[1])
+        keys = rig.put("key", 40)
+
+        def has_later_receipt():
+            log = self.inspect(rig, "c", "--table", "log", "--limit", "1000")
+            return any(int(sequence) > copied for sequence in re.findall(rig.id_of("a") + r" has (\d+)", log))
+        wait_for(has_later_receipt, 60, "a receipt")
         rig.server.kill()
         rig.restore("a")
         self.assertFalse(rig.start("ac"))

@@ -146,6 +146,19 @@ void Run::append_entry(int disk, Position position) {
   one.position = std::max(one.position, position);
 }
 
+// Only its receipts.
+drive::LogRecord Run::last_marker_of(int disk) const {
+  drive::LogRecord marker;
+  marker.marker = true;
+  for (int write = 0; write < kWritesMax; ++write) {
+    for (int holder = 0; holder < kDisksMax; ++holder) {
+      if ((world_.disks[disk].receipts & receipt_bit(holder, write)) == 0) continue;
+      add_receipt(marker.receipts, {drive_id(holder), sequence_of(world_.sequences[write])});
+    }
+  }
+  return marker;
+}
+
 ChangeLog Run::log_of(int disk) const {
   const auto read = [this, disk](uint64_t after, const ChangeLog::Each& each) {
     std::array<int, kWritesMax> writes{};
@@ -164,6 +177,7 @@ ChangeLog Run::log_of(int disk) const {
       entry.marker = true;
       each(entry);
     }
+    each(last_marker_of(disk));
   };
   const auto holders = [this](MemberSpan list, uint64_t write) {
     // By slot, so that those of lost drives are included.
@@ -177,24 +191,29 @@ ChangeLog Run::log_of(int disk) const {
   return {read, holders};
 }
 
-bool Run::has_diverged(int disk, const drive::Identity& record) const {
-  return divergence_of(pool_[world_.disks[disk].identity], log_of(disk), record).acknowledged;
+bool Run::has_diverged(int disk, const drive::Identity& record, bool read_only) const {
+  const drive::Identity& own = pool_[world_.disks[disk].identity];
+  return is_of_other_history(divergence_of(own, log_of(disk), record), record, read_only);
 }
 
-// The acknowledged writes on the disk, but for two kinds after the restore of a live backup. One
-// that is the last in its log looks exactly like a write that was under way. And a drive to which
-// one is only being moved does not make up for its holders.
+// The acknowledged writes on the disk, but for those that the operator has given up with a drive,
+// or by putting a live backup over it. One without a receipt then looks like a write that was under
+// way. And a drive to which one is only being moved does not make up for its holders.
 Mask Run::protected_on(int disk) const {
   const Disk& one = world_.disks[disk];
   const Mask writes = one.writes & world_.acknowledged;
-  if (world_.budget.live == 0 || world_.may_be_stale == 0) return writes;
-  return writes & (~one.logged | one.ended) & writes_of(disk, pool_[one.identity].members);
+  if (world_.may_be_stale == 0) return writes;
+  const Mask exposed = world_.budget.live != 0 ? writes : world_.given_up > 0 ? world_.degraded : 0;
+  const Mask proven = (one.ended | world_.receipted) & writes_of(disk, pool_[one.identity].members);
+  return writes & (~exposed | proven);
 }
 
 void Run::write_marker(Mask disks, Position position) {
   world_.server.owes_receipt = 0;
   for_disks(disks, [&](int disk) {
-    if (step(disk)) append_entry(disk, position);
+    if (!step(disk)) return;
+    append_entry(disk, position);
+    if (shape_.without != Without::kReceipts) world_.disks[disk].receipts = world_.server.receipts;
   });
 }
 

@@ -11,6 +11,7 @@
 #include "objstore/store/local/protocol/branch.h"
 #include "objstore/store/local/protocol/generation.h"
 #include "objstore/store/local/protocol/history.h"
+#include "objstore/store/local/protocol/receipts.h"
 #include "tests/protocol/world.h"
 
 namespace strata::protocol_model {
@@ -35,7 +36,7 @@ enum class Without : uint8_t {
   kBranches,        // no start notes where it found the logs
   kRecount,         // a drive that fails during a start still counts in its branch
   kFailures,        // no log says that a write failed
-  kLostHolders,     // a branch does not tell lost drives from absent ones
+  kReceipts,        // no marker says what the other drives have
   kLaggardsFirst,   // drives are brought up in the order of the list
 };
 
@@ -111,8 +112,9 @@ class Run {
   void set_mark(int disk, Mark mark);
   void set_writes(int disk, Mask writes, const std::vector<drive::MemberRecord>& list);
   void append_entry(int disk, Position position);
+  [[nodiscard]] drive::LogRecord last_marker_of(int disk) const;
   [[nodiscard]] store::local::ChangeLog log_of(int disk) const;
-  [[nodiscard]] bool has_diverged(int disk, const drive::Identity& record) const;
+  [[nodiscard]] bool has_diverged(int disk, const drive::Identity& record, bool read_only) const;
   [[nodiscard]] Mask protected_on(int disk) const;
   void write_marker(Mask disks, Position position);
   [[nodiscard]] store::local::Decision begin_generation(store::local::Proposal& proposal,
@@ -134,7 +136,7 @@ class Run {
   void rebuild_indexes(Start& start);
   void survey(Start& start);
   [[nodiscard]] bool knows_everything(Start& start) const;
-  [[nodiscard]] bool is_contradicted(const Start& start) const;
+  [[nodiscard]] bool meets_receipts(const Start& start);
   void settle_members(Start& start);
   void begin_epoch(Start& start);
   [[nodiscard]] bool recount(Start& start);

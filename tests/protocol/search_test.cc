@@ -34,7 +34,8 @@ constexpr Budget kLiveWrites{.starts = 1, .writes = 2, .outages = 1, .restores =
 constexpr Budget kLiveKilled{
     .starts = 1, .writes = 1, .faults = 1, .outages = 1, .restores = 1, .live = 1};
 constexpr Budget kLiveKilledWrites{.starts = 1, .writes = 2, .faults = 1, .restores = 1, .live = 1};
-constexpr Budget kLiveMove{.starts = 1, .writes = 1, .commands = 1, .restores = 1, .live = 1};
+constexpr Budget kLiveMove{
+    .starts = 1, .writes = 1, .outages = 1, .commands = 1, .restores = 1, .live = 1};
 constexpr Budget kFailedWrite{.starts = 1, .writes = 2, .faults = 1};
 
 struct Theme {
@@ -120,7 +121,8 @@ constexpr auto kMutants = std::to_array<Mutant>({
     {"branches", {3, 3, 0, Without::kBranches}, kLiveWrites, kErased},
     {"recount", {3, 3, 0, Without::kRecount}, kLiveKilled, kErased},
     {"failures", {3, 2, 0, Without::kFailures}, kFailedWrite, kStuck},
-    {"lost_holders", {4, 3, 0, Without::kLostHolders}, kMoves, kErased},
+    {"branches_after_a_loss", {4, 3, 1, Without::kBranches}, kMoves, kErased},
+    {"receipts", {3, 2, 1, Without::kReceipts}, kLiveMove, kErased},
     {"laggards_first", {3, 2, 0, Without::kLaggardsFirst}, kLiveKilledWrites, kStale},
 });
 

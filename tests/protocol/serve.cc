@@ -65,18 +65,28 @@ bool Run::write(int number) {
     world_.disks[disk].logged |= bit(number);
     append_entry(disk, server.last);
   });
-  // Receipts multiply the states, and decide something only with a live backup or another write.
-  const bool matters = world_.budget.live != 0 || std::ranges::count(world_.sequences, 0) == 0;
-  server.owes_receipt = matters && is_enough() && shape_.replicas > 1 ? 1 : 0;
+  server.owes_receipt = 0;
   if (!is_enough()) return false;
   world_.acknowledged |= bit(number);
+  if ((now & ~serving()) != 0 && shape_.spares > 0) world_.degraded |= bit(number);
+  if (needs_receipts(shape_.replicas, record().members.size())) {
+    for_disks(now & serving(), [&](int disk) { server.receipts |= receipt_bit(disk, number); });
+  }
+  // Receipts multiply the states. They decide something only with a live backup, a drive that may
+  // be given up, or another write.
+  const bool matters = world_.budget.live != 0 || world_.degraded != 0 ||
+                       std::ranges::count(world_.sequences, 0) == 0;
+  if (matters && shape_.replicas > 1) server.owes_receipt = static_cast<uint8_t>(bit(number));
   return true;
 }
 
 void Run::write_receipt() {
   Server& server = world_.server;
   if (server.owes_receipt == 0 || serving() == 0) return;
+  const Mask writes = server.owes_receipt;
+  const Mask holding = holders_in(record().members, std::countr_zero(writes));
   write_marker(serving(), ++server.last);
+  if ((holding & ~serving()) == 0) world_.receipted |= writes;
   server.changed = 1;
 }
 
@@ -90,7 +100,7 @@ bool Run::bring_back(int disk) {
       kinship_of_returning(read_identity(disk), record(), identities(server.in_service));
   const bool checks = shape_.without != Without::kReturnCheck;
   if (checks && (kinship == Kinship::kOtherHistory || back.position > server.last)) return false;
-  if (checks && has_diverged(disk, record())) return false;
+  if (checks && has_diverged(disk, record(), server.has_epoch == 0)) return false;
   if (only_copy && (kinship == Kinship::kOlderCopy || back.mark == Mark::kIndexLost)) return false;
   const Mask with_it = server.in_service | bit(disk);
   if (server.has_epoch == 0 && !may_decide(keep_members(record()), ids_of(with_it))) return false;

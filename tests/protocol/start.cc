@@ -44,8 +44,9 @@ bool Run::examine(Start& start) {
     start.disks.push_back(disk_of(member.drive));
   }
   bool diverged = false;
-  for_disks(server.in_service,
-            [&](int disk) { diverged = diverged || has_diverged(disk, start.proposal.record); });
+  for_disks(server.in_service, [&](int disk) {
+    diverged = diverged || has_diverged(disk, start.proposal.record, false);
+  });
   return !diverged;
 }
 
@@ -93,13 +94,14 @@ bool Run::knows_everything(Start& start) const {
   return store::local::knows_everything(start.logs, shape_.replicas);
 }
 
-bool Run::is_contradicted(const Start& start) const {
-  bool contradicted = false;
-  for_disks(world_.server.in_service & disks_of(start.members()), [&](int disk) {
-    if (!contradicted_by(log_of(disk), start.proposal.record, start.logs).empty())
-      contradicted = true;
+bool Run::meets_receipts(const Start& start) {
+  const drive::Identity& lists = start.proposal.record;
+  Receipts receipts;
+  for_disks(world_.server.in_service & disks_of(lists.members), [&](int disk) {
+    add_last_receipts(receipts, log_of(disk), sequence_of(world_.disks[disk].position), lists);
+    if (!receipts.empty()) world_.server.receipts |= world_.disks[disk].receipts;
   });
-  return contradicted;
+  return copies_without_cover(receipts, lists, start.logs).empty();
 }
 
 void Run::settle_members(Start& start) {
@@ -130,15 +132,14 @@ void Run::begin_epoch(Start& start) {
     world_.may_refuse = 1;
   }
   // So may a start without a drive that has shared writes with a lost one.
-  if (some_absent && std::ranges::any_of(start.logs, &LogState::lost)) world_.may_refuse = 1;
+  if (some_absent && world_.degraded != 0 && std::ranges::any_of(start.logs, &LogState::lost))
+    world_.may_refuse = 1;
   Position last = 0;
   for_disks(server.in_service,
             [&](int disk) { last = std::max(last, world_.disks[disk].position); });
-  std::vector<LogState> logs = start.logs;
-  for (LogState& log : logs) log.lost = log.lost && shape_.without != Without::kLostHolders;
   if (!start.unites && shape_.without != Without::kBranches) {
     add_branch(start.proposal.record,
-               next_generation(identities(server.in_service), sequence_of(last)), logs);
+               next_generation(identities(server.in_service), sequence_of(last)), start.logs);
   }
   const Decision decision = begin_generation(start.proposal, last);
   start.epoch = decision == Decision::kValid
@@ -246,7 +247,7 @@ bool Run::start() {
   survey(start);
   const bool knows = knows_everything(start);
   start.unites = needs_union(start.logs, shape_.replicas);
-  if (!start.unites && (!knows || is_contradicted(start))) return refuse();
+  if (!start.unites && (!knows || !meets_receipts(start))) return refuse();
   settle_members(start);
   if (start.mode == StartMode::kRefused) return refuse();
   (void)knows_everything(start);

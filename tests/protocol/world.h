@@ -22,6 +22,11 @@ using Mask = uint32_t;  // a bit for each disk, or for each write
   return (mask & bit(number)) != 0;
 }
 
+// Says that the disk has the write, and that this was acknowledged.
+[[nodiscard]] constexpr Mask receipt_bit(int disk, int write) noexcept {
+  return bit(disk * kWritesMax + write);
+}
+
 // A sequence in two bytes: the epoch and the counter.
 using Position = uint16_t;
 
@@ -30,8 +35,9 @@ enum class Mark : uint16_t { kNone, kFilling, kFillingAtStart, kIndexLost };
 struct Disk {
   uint32_t identity = 0;  // in the IdentityPool; 0: the folder is empty
   Mask writes = 0;
-  Mask logged = 0;  // the writes that its log names
-  Mask ended = 0;   // of those, the ones with a later entry of the same epoch
+  Mask logged = 0;    // the writes that its log names
+  Mask ended = 0;     // of those, the ones with a later entry of the same epoch
+  Mask receipts = 0;  // of its last marker: see receipt_bit
   Position position = 0;
   Mark mark = Mark::kNone;
   friend bool operator==(const Disk&, const Disk&) = default;
@@ -41,11 +47,12 @@ struct Server {
   uint32_t record = 0;  // 0: no server runs
   Mask in_service = 0;
   Mask joining = 0;
+  Mask receipts = 0;
   Position last = 0;
   uint16_t has_epoch = 0;
-  uint8_t owes_receipt = 0;
-  uint8_t counts_next = 0;  // commits need the drives of both lists
-  uint16_t changed = 0;     // since the generation began
+  uint8_t owes_receipt = 0;  // for this write
+  uint8_t counts_next = 0;   // commits need the drives of both lists
+  uint16_t changed = 0;      // since the generation began
 };
 
 // How many events of each kind a history may still have.
@@ -69,6 +76,8 @@ struct World {
   Budget budget;
   std::array<Position, kWritesMax> sequences{};  // 0: not written yet
   Mask acknowledged = 0;
+  Mask degraded = 0;         // of those, the ones that a holder has missed
+  Mask receipted = 0;        // and the ones whose receipt all holders have
   Mask restored = 0;         // disks that are older copies, until a start has seen to them
   uint16_t generations = 0;  // proposed so far: the id of the last
   uint8_t has_backup = 0;

@@ -39,6 +39,7 @@ Core::Core(Members opened, const Recovered& recovered, Deps deps)
       drive_timeout(deps.drive_timeout),
       drive_left(std::move(deps.drive_left)),
       order(recovered.start, recovered.read_only_agreed, deps.durability),
+      receipts(recovered.receipts),
       suspects(deps.clock, deps.read_wait_max),
       random(deps.random),
       background(deps.pool),

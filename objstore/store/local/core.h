@@ -24,6 +24,7 @@
 #include "objstore/store/local/order.h"
 #include "objstore/store/local/pins.h"
 #include "objstore/store/local/placement.h"
+#include "objstore/store/local/receipt_book.h"
 #include "objstore/store/local/recovery.h"
 #include "objstore/store/local/run_buffers.h"
 #include "objstore/store/local/suspects.h"
@@ -133,6 +134,7 @@ struct Core {
   const Duration drive_timeout;
   const std::function<void(const std::string&)> drive_left;  // or null
   Order order;
+  ReceiptBook receipts;
   Suspects suspects;
   std::atomic<uint64_t> corrupt_found{0};
   std::atomic<uint64_t> corrupt_healed{0};

@@ -29,17 +29,18 @@ ChangeLog change_log_of(drive::Drive& drive) {
   return {read, holders};
 }
 
-bool has_diverged(drive::Drive& drive, const drive::Identity& record) {
+bool has_diverged(drive::Drive& drive, const drive::Identity& record, bool read_only) {
   const auto position = drive.records().position();
   if (position.ok() && has_outrun(drive.identity(), position->sequence, record)) return true;
   const Divergence divergence = divergence_of(drive.identity(), change_log_of(drive), record);
-  if (divergence.changes > 0 && !divergence.acknowledged) {
+  if (is_of_other_history(divergence, record, read_only)) return true;
+  if (divergence.changes > 0) {
     log::warning("drive.unfinished_changes",
                  {{"path", drive.path()},
                   {"changes", divergence.changes},
                   {"effect", "the other drives went on without them, so they are undone"}});
   }
-  return divergence.acknowledged;
+  return false;
 }
 
 }  // namespace strata::store::local

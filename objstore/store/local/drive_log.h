@@ -14,6 +14,7 @@ namespace strata::store::local {
 
 // Whether the drive's log shows that it is of another history than `record`. If not, the changes
 // that it is about to lose are logged. The drive may go out of service, as above.
-[[nodiscard]] bool has_diverged(drive::Drive& drive, const drive::Identity& record);
+[[nodiscard]] bool has_diverged(drive::Drive& drive, const drive::Identity& record,
+                                bool read_only = false);
 
 }  // namespace strata::store::local

@@ -85,10 +85,11 @@ Error two_histories(const std::vector<GivenFolder>& folders) {
   };
   return Error(
       Code::kConflict, kReasonOtherHistory,
-      fmt::format("these drives have two histories, as after the restore of a backup: {} "
-                  "went on without {}, and the other way round. To look at one side, start "
-                  "without the other. To keep one, start with `--accept-loss ID` for each "
-                  "drive of the other: the changes that only those have are lost",
+      fmt::format("these drives have two histories, as after the restore of a backup: {} went on "
+                  "without {}, and the other way round. To keep one side, start with "
+                  "`--accept-loss ID` for each drive of the other: all objects and changes that "
+                  "only those drives have are lost. To see each side first, do that on copies of "
+                  "the folders. To decide later, start with the drives that served last",
                   side(false), side(true)));
 }
 

@@ -86,6 +86,11 @@ uint64_t Order::last_change() const {
   return begun_;
 }
 
+uint64_t Order::last_marker() const {
+  const MutexLock lock(mutex_);
+  return last_marker_;
+}
+
 bool Order::is_receipt_due() const {
   const MutexLock lock(mutex_);
   return std::min(succeeded_, durable_.load()) > std::max({receipted_, failed_, start_});

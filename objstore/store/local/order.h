@@ -76,6 +76,8 @@ class Order {
   [[nodiscard]] uint64_t last_change() const;
   // Whether a marker would now tell the drives of a success that no marker has told them of.
   [[nodiscard]] bool is_receipt_due() const;
+  // The sequence of the last marker.
+  [[nodiscard]] uint64_t last_marker() const;
   // The last change in flight that deletes this row, or 0.
   [[nodiscard]] uint64_t deleting(std::string_view key) const;
   // The last change in flight that deletes anything, or 0.
@@ -95,6 +97,7 @@ class Order {
   uint64_t begun_ GUARDED_BY(mutex_);          // the last one numbered
   uint64_t succeeded_ GUARDED_BY(mutex_) = 0;  // the last one with a quorum, but for markers
   uint64_t failed_ GUARDED_BY(mutex_) = 0;     // the last one without
+  uint64_t last_marker_ GUARDED_BY(mutex_) = 0;
   uint64_t receipted_ GUARDED_BY(mutex_) = 0;  // what the last marker named as agreed
   std::optional<uint64_t> read_only_agreed_ GUARDED_BY(mutex_);
   std::map<uint64_t, bool> in_flight_ GUARDED_BY(mutex_);                  // whether it deletes
@@ -116,7 +119,10 @@ bool Order::begin(drive::Change& change, bool all_drives_in, Ready ready, Enqueu
   change.sequence = next_.fetch_add(1);
   change.agreed = read_only_agreed_.value_or(durable_.load());
   change.failed = failed_;
-  if (change.marker) receipted_ = change.agreed;
+  if (change.marker) {
+    last_marker_ = change.sequence;
+    receipted_ = change.agreed;
+  }
   change.trim_to = trim_point(change.sequence, all_drives_in);
   begun_ = change.sequence;
   in_flight_.emplace(change.sequence, !change.deletes.empty());

@@ -14,7 +14,7 @@ void PendingCommit::choose_targets(const View& view) {
     // A drive that is being filled and falls behind slows the clients down instead of its queue
     // filling up, which would refuse them.
     const bool awaited = serving || counted || core_.drive(assignment.instance).committer().lags();
-    targets_.push_back({assignment.instance, serving, awaited});
+    targets_.push_back({assignment.instance, assignment.member.drive, serving, awaited});
   };
   for (const size_t slot : view.current.placement.targets(change_.placement)) {
     const Assignment& assignment = view.current.assignments[slot];
@@ -83,6 +83,8 @@ Result<bool> PendingCommit::submit(const std::shared_ptr<PendingCommit>& commit,
   commit->left_to_flush_ = commit->left_.load();
   const auto still_the_view = [&] { return &core.view() == &view; };
   return core.order.begin(change, core.all_in_service(view), still_the_view, [&] {
+    // Nothing reads it with one copy, and such a drive may take writes while it has format 2.
+    if (core.replicas == 1) change.failed = 0;
     for (const Target& target : targets) core.drive(target.instance).committer().submit(commit);
   });
 }
@@ -96,10 +98,26 @@ PendingCommit::Target* PendingCommit::target_of(size_t instance) {
 void PendingCommit::flushed(size_t drive_tag) noexcept {
   const Target* target = target_of(drive_tag);
   if (target == nullptr || !target->awaited || --left_to_flush_ > 0) return;
-  const auto kept = std::ranges::count_if(targets_, [this](const Target& one) {
-    return one.serving && core_.instance(one.instance).in_service();
-  });
-  core_.order.flushed(change_, static_cast<size_t>(kept) >= core_.quorum());
+  const bool durable = is_durable();
+  if (durable) note_receipts();
+  core_.order.flushed(change_, durable);
+}
+
+bool PendingCommit::has_kept(const Target& target) const {
+  return target.serving && core_.instance(target.instance).in_service();
+}
+
+bool PendingCommit::is_durable() const {
+  const auto kept =
+      std::ranges::count_if(targets_, [this](const Target& one) { return has_kept(one); });
+  return static_cast<size_t>(kept) >= core_.quorum();
+}
+
+void PendingCommit::note_receipts() {
+  if (!needs_receipts(core_.replicas, core_.view().current.assignments.size())) return;
+  for (const Target& target : targets_) {
+    if (has_kept(target)) core_.receipts.add({target.drive, change_.sequence});
+  }
 }
 
 void PendingCommit::ended(size_t drive_tag, const Status& status) noexcept {
@@ -122,6 +140,7 @@ void PendingCommit::overdue() noexcept {
 void PendingCommit::finish() {
   // A drive that failed has gone out of service by now, so every drive in service has flushed.
   const bool succeeded = flushed_ >= core_.quorum() && flushed_in_next_ >= next_quorum_;
+  if (succeeded && core_.durability == drive::Durability::kStrict) note_receipts();
   core_.order.ended(change_, succeeded);
   if (succeeded && !change_.drops.empty()) {
     core_.pins.dropped(DroppedBlobs{.placement = change_.placement, .blobs = change_.drops});

@@ -32,6 +32,7 @@ class PendingCommit final : public drive::PendingChange {
   // A drive that gets the change.
   struct Target {
     size_t instance;
+    drive::Id128 drive;
     bool serving;                // counts for the quorum
     bool awaited;                // the outcome waits for it
     bool in_next = false;        // counts for the quorum of the members after a move
@@ -43,6 +44,10 @@ class PendingCommit final : public drive::PendingChange {
   [[nodiscard]] bool can_do_without(size_t instance) const;
   [[nodiscard]] Target* target_of(size_t instance);
   void finish();
+  // Call it when every drive has flushed the change or is out of service.
+  [[nodiscard]] bool is_durable() const;
+  void note_receipts();
+  [[nodiscard]] bool has_kept(const Target& target) const;
 
   Core& core_;
   drive::Change change_;

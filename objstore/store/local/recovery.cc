@@ -57,7 +57,7 @@ class Recovery : RecoveryPart {
   [[nodiscard]] Status check_quorum();
   [[nodiscard]] std::string absent_drives() const;
   [[nodiscard]] Error cannot_undo_switch() const;
-  [[nodiscard]] Status check_no_log_contradicts();
+  [[nodiscard]] Status check_receipts();
   [[nodiscard]] Status settle_members();
   [[nodiscard]] Decision begin_epoch();
   [[nodiscard]] Status recount();
@@ -69,6 +69,7 @@ class Recovery : RecoveryPart {
   const Placement& placement_;
   std::vector<LogState> log_state_;
   std::vector<std::string> damage_;  // by member: why it cannot say where it stands; else empty
+  Receipts receipts_;
   uint64_t epoch_ = 1;
   StartMode mode_ = StartMode::kWrites;
   bool unites_ = false;
@@ -108,6 +109,8 @@ void Recovery::survey() {
                              .position = position->sequence,
                              .agreed = position->agreed,
                              .log_start = *log_start};
+    add_last_receipts(receipts_, change_log_of(*member.drive), position->sequence,
+                      members_.proposal.record);
   }
   distrust_empty_logs(logs(), placement_.replicas());
 }
@@ -214,24 +217,17 @@ Error Recovery::cannot_undo_switch() const {
                    absent_drives());
 }
 
-Status Recovery::check_no_log_contradicts() {
+Status Recovery::check_receipts() {
   if (members_.proposal.commanded) return {};  // the operator has given changes up
-  for (size_t witness = 0; witness < log_state_.size(); ++witness) {
-    if (!usable(witness)) continue;
-    std::string suspects;
-    for (const size_t member :
-         contradicted_by(change_log_of(drive(witness)), members_.proposal.record, logs())) {
-      suspects += (suspects.empty() ? "" : " or ") + members_.all[member].path;
-    }
-    if (suspects.empty()) continue;
-    return Error(
-        Code::kIo,
-        fmt::format("{} is an older copy of its drive, and only drives that are missing can "
-                    "make up for it; bring them back, or, if they are gone for good, start "
-                    "with `--accept-loss ID` for each: what only they have is lost{}",
-                    suspects, absent_drives()));
-  }
-  return check_quorum();  // a drive whose log could not be read is out
+  const std::vector<size_t> older =
+      copies_without_cover(receipts_, members_.proposal.record, logs());
+  if (older.empty()) return {};
+  return Error(
+      Code::kIo,
+      fmt::format("{} is an older copy of its drive, and what it lacks may be only on drives that "
+                  "are missing; bring them back, or, if they are gone for good, start with "
+                  "`--accept-loss ID` for each: what only they have is lost{}",
+                  members_.all[older.front()].path, absent_drives()));
 }
 
 // Begins a generation that continues the logs of the drives in service.
@@ -368,7 +364,8 @@ Result<uint64_t> Recovery::write_markers() {
                              .placement = 0,
                              .marker = true,
                              .rows = {},
-                             .blobs = {}};
+                             .blobs = {},
+                             .receipts = receipts_};
       drive::Batch batch = drive(i).index().batch();
       batch.put(Table::kLog, drive::encode_log_key(sequence),
                 drive::encode_log(drive(i).seed(), marker));
@@ -384,7 +381,7 @@ Result<Recovered> Recovery::run() {
   unites_ = needs_union(logs(), placement_.replicas());
   if (!unites_) {
     TRY(check_quorum());
-    TRY(check_no_log_contradicts());
+    TRY(check_receipts());
   }
   TRY(settle_members());
   // The union needs every drive, and one may just have failed.
@@ -393,7 +390,7 @@ Result<Recovered> Recovery::run() {
   bring_up_all();
   TRY(recount());
   mark_filling();
-  Recovered recovered{.start = epoch_start(epoch_)};
+  Recovered recovered{.start = epoch_start(epoch_), .receipts = receipts_};
   if (mode_ == StartMode::kWrites) {
     TRY_ASSIGN(recovered.start, write_markers());
   } else {

@@ -23,6 +23,7 @@
 
 #include "objstore/store/local/membership.h"
 #include "objstore/store/local/placement.h"
+#include "objstore/store/local/protocol/receipts.h"
 
 namespace strata::store::local {
 
@@ -38,6 +39,7 @@ struct Recovered {
   std::optional<uint64_t> read_only_agreed{};
   std::vector<bool> joining{};  // by member: must be filled from the others; marked so
   uint64_t damaged = 0;         // of those, because a record of their log is damaged
+  Receipts receipts{};
 };
 
 // kIo with the reasons of the missing drives when too few are left to know what is true.

@@ -56,8 +56,7 @@ TEST(History, the_largest_one_fits_into_an_identity_file) {
                       .generation = last,
                       .ancestors = std::vector(drive::kAncestorsMax, last),
                       .attended = std::vector(drive::kDrivesMax + 1, drive::Attendance{{}, last})};
-  const drive::Branch branch{last.number, UINT64_MAX,
-                             std::vector(drive::kDrivesMax, drive::kLostPosition)};
+  const drive::Branch branch{last.number, UINT64_MAX, std::vector(drive::kDrivesMax, UINT64_MAX)};
   identity.history.branches.assign(drive::kBranchesMax, branch);
   EXPECT_EQ(drive::parse_identity(drive::render_identity(identity)).value(), identity);
   drive::Identity too_many = identity;

@@ -129,14 +129,28 @@ TEST(LiveCopy, is_noticed_although_a_drive_of_other_placements_is_further_ahead)
   EXPECT_TRUE(set.finds_two_histories({1, 2}));
 }
 
-TEST(LiveCopy, begins_no_history_if_a_log_of_the_start_exposes_it) {
+TEST(LiveCopy, begins_no_history_if_a_receipt_exposes_it) {
   CopiedDrives set(3, 2);
-  const std::string exposing = set.put_on({0, 2});
   const std::string key = set.put_on({0, 1});
   set.fixture.store().write_receipt();
+  for (int i = 0; i < 100; ++i) set.put_on({1, 2});
   EXPECT_TRUE(set.start_with_copy({2}).starts_with("/d0 is an older copy"));
   ASSERT_EQ(set.start_with_copy({1, 2}), "");
-  EXPECT_TRUE(set.serves(exposing) && set.serves(key));
+  EXPECT_TRUE(set.serves(key));
+}
+
+TEST(LiveCopy, is_exposed_also_when_no_log_has_the_write_any_more) {
+  io::MemoryFileSystem replacement;
+  CopiedDrives set(3, 2);
+  const std::string key = set.put_on({0, 1});
+  set.fixture.store().write_receipt();
+  ASSERT_TRUE(set.starts({1, 2}));
+  ASSERT_TRUE(set.fixture.store().replace_drive("/d1", {&replacement, "/d3"}).ok());
+  ASSERT_TRUE(set.fixture.resync().ok());
+  EXPECT_TRUE(set.start_with_copy({2}).starts_with("/d0 is an older copy"));
+  set.fixture.disks().push_back(&replacement);
+  ASSERT_TRUE(set.fixture.start().ok());
+  EXPECT_TRUE(set.serves(key));
 }
 
 TEST(LiveCopy, does_not_overwrite_a_holder_that_failed_during_the_start) {
@@ -160,14 +174,32 @@ TEST(Branch, a_write_that_failed_keeps_no_drive_out) {
   EXPECT_TRUE(set.serves(key));
 }
 
+TEST(Branch, an_unfinished_write_keeps_no_drive_out_while_another_is_lost) {
+  CopiedDrives set(4, 3);
+  set.accept_loss(3);
+  ASSERT_TRUE(set.starts({0, 1, 2}));
+  set.fail_log_writes(1, 0);
+  ASSERT_FALSE(set.fixture.put(set.key_on({0, 1, 3}), "value").ok());
+  ASSERT_TRUE(set.starts({1, 2}));
+  EXPECT_TRUE(set.starts({0, 1, 2}));
+}
+
 TEST(Branch, an_accepted_loss_does_not_take_what_an_absent_drive_has_too) {
   CopiedDrives set(4, 3);
-  set.fail_log_writes(2, 0);
-  const std::string key = set.put_on({0, 1, 2});
+  const std::string key = set.put_without_the_third();
   set.accept_loss(0);
   ASSERT_TRUE(set.starts({2, 3}));
   EXPECT_FALSE(set.starts({1, 2, 3}));
   EXPECT_TRUE(set.holds(1, key));
+}
+
+TEST(Branch, a_log_entry_has_no_more_receipts_than_there_can_be_drives) {
+  drive::LogRecord entry;
+  const auto decoded = [&] { return drive::decode_log({}, 0, drive::encode_log({}, entry)); };
+  entry.receipts.assign(drive::kDrivesMax, {drive::Id128{{std::byte{1}}}, 7});
+  EXPECT_EQ(decoded().value().receipts, entry.receipts);
+  entry.receipts.emplace_back();
+  EXPECT_FALSE(decoded().ok());
 }
 
 TEST(Branch, a_receipt_is_written_once) {

@@ -22,6 +22,13 @@ struct BlobName {
   friend auto operator<=>(const BlobName&, const BlobName&) = default;
 };
 
+// The last acknowledged change that a drive is known to have flushed.
+struct Receipt {
+  Id128 drive;
+  uint64_t sequence = 0;
+  friend bool operator==(const Receipt&, const Receipt&) = default;
+};
+
 struct Change {
   uint64_t sequence = 0;   // its position in the order of all changes
   uint64_t agreed = 0;     // every change up to this one had been flushed on all drives in service
@@ -29,6 +36,7 @@ struct Change {
   uint64_t trim_to = 0;    // log entries up to this one are needed by nobody
   uint64_t placement = 0;  // hash of the placement's name
   bool marker = false;     // changes nothing: a point in the order that every drive has
+  std::vector<Receipt> receipts{};  // of a marker
 
   struct Put {
     std::string key;

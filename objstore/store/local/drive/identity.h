@@ -65,13 +65,12 @@ struct Attendance {
 };
 
 inline constexpr size_t kBranchesMax = 8;
-inline constexpr uint64_t kLostPosition = UINT64_MAX;
 
 // Where a start found the members' logs. Its epoch continues them from there.
 struct Branch {
   uint64_t epoch = 0;
   uint64_t slots = 0;               // a hash of the members' slots, which decide the placement
-  std::vector<uint64_t> positions;  // by member; 0 if it was absent or incomplete, or kLostPosition
+  std::vector<uint64_t> positions;  // by member; 0 if it was absent or incomplete
   friend bool operator==(const Branch&, const Branch&) = default;
 };
 

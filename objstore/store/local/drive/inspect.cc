@@ -110,7 +110,11 @@ void describe_log(RecordSeed seed, std::string_view key, std::string_view record
     return;
   }
   add_sequence(out, "agreed", entry->agreed);
-  if (entry->marker) out.add("marker", "the beginning of an epoch");
+  if (entry->failed != 0) add_sequence(out, "failed", entry->failed);
+  if (entry->marker) out.add("marker", "the beginning of an epoch, or a point in it");
+  for (const Receipt& receipt : entry->receipts) {
+    out.add("receipt", fmt::format("{} has {}", receipt.drive.to_hex(), receipt.sequence));
+  }
   out.add("placement", hex16(entry->placement));
   for (const std::string& row : entry->rows) out.add("row", printable(row));
   for (const BlobName& blob : entry->blobs) out.add("blob", blob_text(blob));

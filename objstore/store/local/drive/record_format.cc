@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "common/base/digest/checksum.h"
+#include "objstore/store/local/drive/identity.h"
 
 namespace strata::drive {
 
@@ -194,7 +195,11 @@ std::string encode_log(RecordSeed seed, const LogRecord& entry) {
     append_u64(content, blob.size_bytes);
     append_u32(content, blob.in_index ? 1 : 0);
   }
-  if (entry.failed != 0) append_u64(content, entry.failed);
+  if (entry.failed != 0 || !entry.receipts.empty()) append_u64(content, entry.failed);
+  for (const Receipt& receipt : entry.receipts) {
+    content.append(receipt.drive.key());
+    append_u64(content, receipt.sequence);
+  }
   return seal(seed, Kind::kLog, encode_log_key(entry.sequence), content);
 }
 
@@ -221,7 +226,10 @@ Result<LogRecord> decode_log(RecordSeed seed, uint64_t sequence, std::string_vie
   }
   if (!take.at_end()) {
     entry.failed = take.u64();
-    if (entry.failed == 0) return corrupt("log", "wrong length");
+    if (entry.failed == 0 && take.at_end()) return corrupt("log", "wrong length");
+  }
+  while (take.good() && !take.at_end() && entry.receipts.size() < kDrivesMax) {
+    entry.receipts.push_back({Id128::from_key(take.text(16)).value_or(Id128()), take.u64()});
   }
   if (!take.at_end()) return corrupt("log", "wrong length");
   return entry;
@@ -232,6 +240,7 @@ LogRecord log_record_of(const Change& change) {
   entry.sequence = change.sequence;
   entry.agreed = change.agreed;
   entry.failed = change.failed;
+  entry.receipts = change.receipts;
   entry.placement = change.placement;
   entry.marker = change.marker;
   entry.rows.reserve(change.puts.size() + change.deletes.size());

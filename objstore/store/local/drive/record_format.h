@@ -59,9 +59,10 @@ struct LogRecord {
   uint64_t agreed = 0;
   uint64_t failed = 0;  // the epoch's changes after this one and up to `agreed` have succeeded
   uint64_t placement = 0;
-  bool marker = false;            // changes nothing, and belongs on every drive
-  std::vector<std::string> rows;  // keys put or deleted
-  std::vector<BlobName> blobs;    // adopted or dropped
+  bool marker = false;              // changes nothing, and belongs on every drive
+  std::vector<std::string> rows;    // keys put or deleted
+  std::vector<BlobName> blobs;      // adopted or dropped
+  std::vector<Receipt> receipts{};  // of a marker: one for each member at most
 };
 [[nodiscard]] std::string encode_log_key(uint64_t sequence);
 [[nodiscard]] Result<uint64_t> decode_log_key(std::string_view key);

@@ -47,6 +47,13 @@ class Barrier final : public drive::PendingChange {
   size_t left_to_flush_ GUARDED_BY(mutex_) = 0;
 };
 
+// Under the order's lock, so that the receipts include all that the marker names as agreed.
+void submit_marker(Core& core, const std::shared_ptr<Barrier>& marker,
+                   const std::vector<size_t>& instances) {
+  marker->numbered().receipts = core.receipts.of_members(core.view().current);
+  for (const size_t instance : instances) core.drive(instance).committer().submit(marker);
+}
+
 }  // namespace
 
 std::vector<size_t> instances_in(const Core& core, std::initializer_list<const View*> views) {
@@ -76,9 +83,8 @@ Status pass_barrier(Core& core, std::unique_ptr<View> view) {
     core.set_view(std::move(view));
     return true;
   };
-  (void)core.order.begin(milestone->numbered(), all_in, enter, [&] {
-    for (const size_t instance : instances) core.drive(instance).committer().submit(milestone);
-  });
+  (void)core.order.begin(milestone->numbered(), all_in, enter,
+                         [&] { submit_marker(core, milestone, instances); });
   if (milestone->wait(Deadline::after(kDriveWait))) return {};
   return Error(Code::kTimeout, "a drive takes very long to flush what was written");
 }
@@ -88,16 +94,16 @@ void send_receipt(Core& core) {
   const View& view = core.view();
   const auto receipt = std::make_shared<Barrier>(core);
   std::vector<size_t> instances = core.serving();
-  // It must not take the room that a delete needs, nor wait for room.
-  std::erase_if(instances, [&](size_t instance) {
-    return !core.drive(instance).space().hold_for_change(receipt->change()).ok();
+  // On a full disk, the changes of other drives must not use up the room that deletes need.
+  std::erase_if(instances, [&, last_marker = core.order.last_marker()](size_t instance) {
+    drive::Drive& drive = core.drive(instance);
+    return !drive.space().reserve().is_whole() && drive.last_sequence() <= last_marker;
   });
   if (instances.empty()) return;
   receipt->expect(instances.size());
   const auto still_the_view = [&] { return &core.view() == &view; };
-  (void)core.order.begin(receipt->numbered(), core.all_in_service(view), still_the_view, [&] {
-    for (const size_t instance : instances) core.drive(instance).committer().submit(receipt);
-  });
+  (void)core.order.begin(receipt->numbered(), core.all_in_service(view), still_the_view,
+                         [&] { submit_marker(core, receipt, instances); });
 }
 
 Status run_on_drive(Core& core, size_t instance, std::function<Status(drive::Index&)> function) {

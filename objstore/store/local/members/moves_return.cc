@@ -48,11 +48,12 @@ Status older_copy_found(const std::string& path, Moves::OlderCopy older_copy) {
 }
 
 Error other_history_error(const std::string& path) {
-  return Error(Code::kConflict, kReasonOtherHistory,
-               fmt::format("{} has changes that the others have not seen, and is left as it is; "
-                           "restart strata, which compares them, or give those changes up with "
-                           "`strata drive replace`",
-                           path));
+  return Error(
+      Code::kConflict, kReasonOtherHistory,
+      fmt::format("{} has changes that the others have not seen, and is left as it is. Give them "
+                  "up with `strata drive replace`, or restart strata: that takes them if the "
+                  "others could only serve reads, and otherwise is refused until you choose a side",
+                  path));
 }
 
 }  // namespace
@@ -127,7 +128,8 @@ Status Moves::readmit(const DriveFolderOption& folder, drive::DriveFolder found,
   const size_t number = core_.next_instance();
   TRY_ASSIGN(auto opened, open_drive(folder, std::move(found), identity));
   TRY_ASSIGN(const drive::DriveRecords::Position position, opened->records().position());
-  if (position.sequence > core_.order.last() || has_diverged(*opened, generations.record())) {
+  if (position.sequence > core_.order.last() ||
+      has_diverged(*opened, generations.record(), !generations.has_epoch())) {
     return other_history_error(folder.path);
   }
   TRY(opened->health().check());

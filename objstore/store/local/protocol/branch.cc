@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <deque>
-#include <optional>
 
 #include "common/base/digest/checksum.h"
 #include "objstore/store/local/protocol/history.h"
@@ -25,69 +24,43 @@ std::vector<uint64_t> positions_of(LogStates logs) {
   std::vector<uint64_t> positions;
   positions.reserve(logs.size());
   for (const LogState& log : logs) {
-    positions.push_back(log.lost ? drive::kLostPosition : log.is_complete() ? log.position : 0);
+    positions.push_back(log.is_complete() ? log.position : 0);
   }
   return positions;
-}
-
-bool is_counted(uint64_t position) {
-  return position != 0 && position != drive::kLostPosition;
 }
 
 // Every drive that counted had its changes up to here.
 uint64_t lowest_position(std::span<const uint64_t> positions) {
   uint64_t lowest = epoch_start(drive::kGenerationMax);
   for (const uint64_t position : positions) {
-    if (is_counted(position)) lowest = std::min(lowest, position);
+    if (position > 0) lowest = std::min(lowest, position);
   }
   return lowest;
 }
 
-// What a start knew of the holders of one change.
-struct Holding {
-  std::vector<size_t> lacking;
-  bool one_has_it = false;
-  bool one_is_lost = false;
-
-  [[nodiscard]] bool allows_quorum(size_t replicas) const {
-    return replicas - lacking.size() >= write_quorum(replicas);
-  }
-};
-
-Holding holding_of(uint64_t sequence, const std::vector<size_t>& holders,
-                   std::span<const uint64_t> positions) {
-  Holding holding;
-  for (const size_t holder : holders) {
-    holding.one_is_lost = holding.one_is_lost || positions[holder] == drive::kLostPosition;
-    if (!is_counted(positions[holder])) continue;
-    holding.one_has_it = holding.one_has_it || positions[holder] >= sequence;
-    if (positions[holder] < sequence) holding.lacking.push_back(holder);
-  }
-  return holding;
+// Whether the start had holders of the change, and none of them had it.
+bool is_left_behind(uint64_t sequence, const std::vector<size_t>& holders,
+                    const drive::Branch& branch) {
+  uint64_t furthest = 0;
+  for (const size_t holder : holders) furthest = std::max(furthest, branch.positions[holder]);
+  return furthest > 0 && furthest < sequence && epoch_of(sequence) < branch.epoch;
 }
 
-struct LoggedChange {
-  uint64_t sequence = 0;
-  uint64_t placement = 0;
-};
-
-// The first change after `after` that matches, and of which a later entry says that it succeeded.
-std::optional<LoggedChange> find_acknowledged(const ChangeLog& log, uint64_t after,
-                                              const std::function<bool(LoggedChange)>& matches) {
-  std::optional<LoggedChange> found;
-  std::deque<LoggedChange> under_way;
-  log.read(after, [&](const drive::LogRecord& entry) {
-    for (; !under_way.empty() && under_way.front().sequence <= entry.agreed;
-         under_way.pop_front()) {
-      const uint64_t ended = under_way.front().sequence;
+Divergence divergence_from(const drive::Branch& branch, MemberSpan list, const ChangeLog& log) {
+  Divergence divergence;
+  std::deque<uint64_t> under_way;
+  log.read(lowest_position(branch.positions), [&](const drive::LogRecord& entry) {
+    for (; !under_way.empty() && under_way.front() <= entry.agreed; under_way.pop_front()) {
       // A later epoch does not know how it ended.
-      const bool succeeded = epoch_of(ended) == epoch_of(entry.sequence) && ended > entry.failed;
-      if (succeeded && !found) found = under_way.front();
+      const bool same_epoch = epoch_of(under_way.front()) == epoch_of(entry.sequence);
+      if (same_epoch && under_way.front() > entry.failed) divergence.acknowledged = true;
     }
-    const LoggedChange change{entry.sequence, entry.placement};
-    if (!entry.marker && matches(change)) under_way.push_back(change);
+    if (entry.marker || !is_left_behind(entry.sequence, log.holders(list, entry.placement), branch))
+      return;
+    under_way.push_back(entry.sequence);
+    ++divergence.changes;
   });
-  return found;
+  return divergence;
 }
 
 // Whether the branch could lack changes of a member that has been absent ever since.
@@ -119,7 +92,7 @@ bool is_branch_outdated(const drive::Identity& record, LogStates logs) {
   const std::vector<uint64_t>& noted = record.history.branches.back().positions;
   const uint64_t lowest = lowest_position(positions_of(logs));
   for (size_t i = 0; i < std::min(noted.size(), logs.size()); ++i) {
-    if (is_counted(noted[i]) && !logs[i].usable && noted[i] > lowest) return true;
+    if (!logs[i].usable && noted[i] > lowest) return true;
   }
   return false;
 }
@@ -132,38 +105,17 @@ Divergence divergence_of(const drive::Identity& drive, const ChangeLog& log,
     const MemberSpan list =
         hash_of_slots(drive.members) == branch.slots ? drive.members : record.members;
     if (hash_of_slots(list) != branch.slots || list.size() != branch.positions.size()) continue;
-    size_t changes = 0;
-    const auto is_left_behind = [&](LoggedChange change) {
-      if (epoch_of(change.sequence) >= branch.epoch) return false;
-      const Holding holding =
-          holding_of(change.sequence, log.holders(list, change.placement), branch.positions);
-      if (holding.one_has_it || holding.lacking.empty()) return false;
-      divergence.changes = std::max(divergence.changes, ++changes);
-      if (holding.one_is_lost && holding.allows_quorum(record.replicas))
-        divergence.acknowledged = true;
-      return true;
-    };
-    if (find_acknowledged(log, lowest_position(branch.positions), is_left_behind)) {
-      divergence.acknowledged = true;
-    }
+    const Divergence found = divergence_from(branch, list, log);
+    if (found.acknowledged) return found;
+    divergence.changes = std::max(divergence.changes, found.changes);
   }
   return divergence;
 }
 
-std::vector<size_t> contradicted_by(const ChangeLog& log, const drive::Identity& record,
-                                    LogStates logs) {
-  const auto is_absent = [](const LogState& one) { return !one.lost && !one.usable; };
-  const size_t replicas = record.replicas;
-  if (replicas == 1 || replicas == logs.size() || std::ranges::none_of(logs, is_absent)) return {};
-  const std::vector<uint64_t> positions = positions_of(logs);
-  const auto holding = [&](LoggedChange change) {
-    const std::vector<size_t> holders = log.holders(record.members, change.placement);
-    return holding_of(change.sequence, holders, positions);
-  };
-  const auto found = find_acknowledged(log, lowest_position(positions), [&](LoggedChange change) {
-    return !holding(change).allows_quorum(replicas);
-  });
-  return found ? holding(*found).lacking : std::vector<size_t>();
+bool is_of_other_history(const Divergence& divergence, const drive::Identity& record,
+                         bool read_only) {
+  const bool has_lost = std::ranges::any_of(record.members, &drive::MemberRecord::is_lost);
+  return divergence.acknowledged || (divergence.changes > 0 && read_only && has_lost);
 }
 
 }  // namespace strata::store::local

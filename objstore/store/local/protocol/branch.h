@@ -35,17 +35,15 @@ void add_branch(drive::Identity& record, uint64_t epoch, LogStates logs);
 // A drive's changes that the starts without it did not have.
 struct Divergence {
   size_t changes = 0;
-  // One of them was acknowledged, or may have been together with a drive that is lost. The drive is
-  // then of another history. Otherwise they were under way, and are undone.
-  bool acknowledged = false;
+  bool acknowledged = false;  // the log says that one of them succeeded
 };
 [[nodiscard]] Divergence divergence_of(const drive::Identity& drive, const ChangeLog& log,
                                        const drive::Identity& record);
 
-// For a start without some members: the complete ones of which one must be an older copy, because
-// too many lack a change that `log` knows as acknowledged. Empty also if every drive holds
-// everything, since the log's own drive then makes up for them.
-[[nodiscard]] std::vector<size_t> contradicted_by(const ChangeLog& log,
-                                                  const drive::Identity& record, LogStates logs);
+// Whether the drive is refused. Otherwise those changes were under way, and are undone. A server
+// that only reads also spares the ones that a lost drive may have shared: its next start takes
+// them.
+[[nodiscard]] bool is_of_other_history(const Divergence& divergence, const drive::Identity& record,
+                                       bool read_only);
 
 }  // namespace strata::store::local
