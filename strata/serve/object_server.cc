@@ -88,6 +88,7 @@ store::local::ReplicaSetOptions replica_options(const ServeOptions& options,
   set_options.memory = &deps.memory;
   set_options.replicas_asked = options.replicas_given;
   set_options.accept_loss = options.accept_loss;
+  set_options.accounts_placement = iam::kPlacement;
   set_options.ledger = deps.ledger;
   if (options.temporary) set_options.reserve_file_bytes_max = 0;
   if (!options.temporary) set_options.receipt_period = store::local::kReceiptPeriod;

@@ -63,7 +63,7 @@ constexpr auto kThemes =
                           {"late_restore", kRestore, 3, 4},
                           {"killed_late_restore", kKilledLateRestore, 2, 3},
                           {"restored_move", kRestoredMove, 3, 4},
-                          {"live_backup", kLive, 3, 5},
+                          {"live_backup", kLive, 3, 4},
                           {"live_backup_twice", kLiveTwice, 2, 3},
                           {"live_backup_writes", kLiveWrites, 3, 4},
                           {"live_backup_killed", kLiveKilled, 3, 4},

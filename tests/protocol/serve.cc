@@ -1,6 +1,7 @@
 // What a running server does, in the order of members/: commits, returns, commands and moves.
 #include <algorithm>
 #include <bit>
+#include <utility>
 
 #include "tests/protocol/run.h"
 
@@ -86,7 +87,8 @@ void Run::write_receipt() {
   const Mask writes = server.owes_receipt;
   const Mask holding = holders_in(record().members, std::countr_zero(writes));
   write_marker(serving(), ++server.last);
-  if ((holding & ~serving()) == 0) world_.receipted |= writes;
+  if (std::cmp_equal(std::popcount(holding & serving()), shape_.replicas))
+    world_.receipted |= writes;
   server.changed = 1;
 }
 

@@ -101,7 +101,8 @@ bool Run::meets_receipts(const Start& start) {
     add_last_receipts(receipts, log_of(disk), sequence_of(world_.disks[disk].position), lists);
     if (!receipts.empty()) world_.server.receipts |= world_.disks[disk].receipts;
   });
-  return copies_without_cover(receipts, lists, start.logs).empty();
+  return !must_wait_for_absent(short_of_receipts(receipts, lists, start.logs), start.logs,
+                               shape_.replicas);
 }
 
 void Run::settle_members(Start& start) {

@@ -89,7 +89,8 @@ Error two_histories(const std::vector<GivenFolder>& folders) {
                   "without {}, and the other way round. To keep one side, start with "
                   "`--accept-loss ID` for each drive of the other: all objects and changes that "
                   "only those drives have are lost. To see each side first, do that on copies of "
-                  "the folders. To decide later, start with the drives that served last",
+                  "the folders. To decide later, start with the drives that served last. A start "
+                  "also opens the folders that the data folder's file `drives` names",
                   side(false), side(true)));
 }
 

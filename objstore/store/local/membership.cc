@@ -111,7 +111,6 @@ class MemberOpener {
   std::vector<GivenFolder>& folders_;
   Members& members_;
   drive::IndexCache& cache_;
-  std::vector<drive::Id128> accepted_copies_;  // older copies that are taken as they are
 };
 
 Member* MemberOpener::member_of(const drive::Id128& drive) {
@@ -174,7 +173,7 @@ void MemberOpener::assign_known_folders() {
       log::warning("drive.older_copy",
                    {{"path", member->path},
                     {"effect", accepted ? "later changes are lost" : "it does not count"}});
-      if (accepted) accepted_copies_.push_back(identity.drive);
+      member->accepted_copy = accepted;
       member->older_copy = !accepted;
     }
     // Nothing could bring the only copy up to date.
@@ -239,7 +238,7 @@ Status MemberOpener::accept_losses() {
     if (!member.in_service()) {
       give_up(members_.proposal, member.record.drive);
       members_.apply_losses();
-    } else if (std::ranges::count(accepted_copies_, member.record.drive) > 0) {
+    } else if (member.accepted_copy) {
       members_.proposal.commanded = true;
     } else {
       return Error(Code::kConflict,

@@ -36,6 +36,9 @@ struct ReplicaSetOptions {
   // decision is stored, so these drives are refused if they reappear. Ids of former members are
   // ignored. A drive that is an older copy of itself is taken as it is.
   std::vector<std::string> accept_loss{};
+  // The placement of the accounts, without which the server does not start; or empty. A start that
+  // lacks it is refused before it records a loss.
+  std::string accounts_placement{};
   // A drive that takes longer for a write or a flush goes out of service.
   Duration drive_timeout = drive::kDriveTimeout;
   // A read that takes longer is also sent to another drive.
@@ -75,6 +78,7 @@ struct Member {
   Away away = Away::kMissing;           // of one without a drive
   std::unique_ptr<drive::Drive> drive;  // null when it is away
   bool older_copy = false;              // of the drive, whose loss of changes nobody has accepted
+  bool accepted_copy = false;           // an older copy that is taken as it is
   [[nodiscard]] bool in_service() const noexcept { return drive && drive->in_service(); }
 };
 

@@ -180,7 +180,8 @@ Status Recovery::check_quorum() {
   }
   constexpr std::string_view kWhenGone =
       "bring the others back, or, if drives are gone for good, start with `--accept-loss ID` for "
-      "each of those: what only they had is lost";
+      "each of those: what only they had is lost, and so may be what they shared only with a drive "
+      "that is still missing then";
   constexpr std::string_view kWhenWaiting =
       "nothing is lost: end what hinders the others, then start again";
   constexpr std::string_view kWhenAllAreThere =
@@ -218,10 +219,14 @@ Error Recovery::cannot_undo_switch() const {
 }
 
 Status Recovery::check_receipts() {
-  if (members_.proposal.commanded) return {};  // the operator has given changes up
-  const std::vector<size_t> older =
-      copies_without_cover(receipts_, members_.proposal.record, logs());
-  if (older.empty()) return {};
+  std::vector<size_t> older = short_of_receipts(receipts_, members_.proposal.record, logs());
+  std::erase_if(older, [this](size_t member) { return members_.all[member].accepted_copy; });
+  for (const size_t member : older) {
+    log::warning("drive.older_copy",
+                 {{"path", members_.all[member].path},
+                  {"effect", "later changes are lost unless another drive has them"}});
+  }
+  if (!must_wait_for_absent(older, logs(), placement_.replicas())) return {};
   return Error(
       Code::kIo,
       fmt::format("{} is an older copy of its drive, and what it lacks may be only on drives that "

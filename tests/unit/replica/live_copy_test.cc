@@ -139,6 +139,29 @@ TEST(LiveCopy, begins_no_history_if_a_receipt_exposes_it) {
   EXPECT_TRUE(set.serves(key));
 }
 
+TEST(LiveCopy, is_not_accepted_along_with_the_loss_of_another_drive) {
+  CopiedDrives set(4, 2);
+  set.put_on({0, 1});
+  set.fixture.store().write_receipt();
+  set.accept_loss(3);
+  EXPECT_TRUE(set.start_with_copy({2}).starts_with("/d0 is an older copy"));
+  set.accept_loss(1);
+  EXPECT_EQ(set.start_with_copy({2}), "");
+}
+
+TEST(AcceptedLoss, is_not_recorded_by_a_start_that_lacks_the_accounts) {
+  CopiedDrives set(4, 2);
+  set.accept_loss(0);
+  set.attach({2, 3});
+  ReplicaSetOptions options = set.fixture.options();
+  options.accounts_placement = "p/" + set.key_on({0, 1});
+  SeededRandom random(2);
+  EXPECT_FALSE(ReplicaSet::open(options, set.fixture.pool(), random).ok());
+  set.fixture.accept_loss.clear();
+  ASSERT_TRUE(set.starts(set.all));
+  EXPECT_EQ(set.fixture.store().status().drives_in_service(), 4U);
+}
+
 TEST(LiveCopy, is_exposed_also_when_no_log_has_the_write_any_more) {
   io::MemoryFileSystem replacement;
   CopiedDrives set(3, 2);

@@ -123,6 +123,26 @@ Task<Status> submit(Core& core, Mutation& mutation, std::shared_ptr<PendingCommi
   co_return Error(Code::kBusy, "drives come and go too fast; try again");
 }
 
+// With one copy there is nothing to check: no loss is recorded while a drive is absent.
+Status check_has_accounts(const ReplicaSetOptions& options, const Members& members,
+                          const Placement& placement) {
+  if (options.accounts_placement.empty() || !members.proposal.commanded || members.replicas == 1)
+    return {};
+  std::string absent;
+  for (const size_t holder : placement.targets(Placement::hash(options.accounts_placement))) {
+    const Member& member = members.all[holder];
+    if (member.in_service()) return {};
+    if (!member.record.is_lost())
+      absent += fmt::format("; drive {}: {}", member.record.drive.to_hex(), member.state);
+  }
+  if (absent.empty()) return {};
+  return Error(
+      Code::kIo,
+      "the accounts, users and policies are on a drive that is not there: bring it back, or, if it "
+      "is gone for good and they with it, start with `--accept-loss ID` for it too" +
+          absent);
+}
+
 }  // namespace
 
 ReplicaSet::ReplicaSet(std::unique_ptr<drive::IndexCache> cache, std::unique_ptr<Core> core,
@@ -162,6 +182,7 @@ Result<std::unique_ptr<ReplicaSet>> ReplicaSet::open(ReplicaSetOptions options,
     slots.push_back({member.record.slot, member.record.weight});
   }
   const Placement placement(std::move(slots), members.replicas);
+  TRY(check_has_accounts(options, members, placement));
   TRY_ASSIGN(const Recovered recovered, recover(members, placement));
   const uint64_t rebuilt = members.rebuilt + members.repaired_at_open + recovered.damaged;
   TRY_ASSIGN(auto drive_thread, async::LoopThread::start("drive-io"));

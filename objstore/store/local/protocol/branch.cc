@@ -48,16 +48,16 @@ bool is_left_behind(uint64_t sequence, const std::vector<size_t>& holders,
 
 Divergence divergence_from(const drive::Branch& branch, MemberSpan list, const ChangeLog& log) {
   Divergence divergence;
-  std::deque<uint64_t> under_way;
+  std::deque<uint64_t> in_flight;
   log.read(lowest_position(branch.positions), [&](const drive::LogRecord& entry) {
-    for (; !under_way.empty() && under_way.front() <= entry.agreed; under_way.pop_front()) {
+    for (; !in_flight.empty() && in_flight.front() <= entry.agreed; in_flight.pop_front()) {
       // A later epoch does not know how it ended.
-      const bool same_epoch = epoch_of(under_way.front()) == epoch_of(entry.sequence);
-      if (same_epoch && under_way.front() > entry.failed) divergence.acknowledged = true;
+      const bool same_epoch = epoch_of(in_flight.front()) == epoch_of(entry.sequence);
+      if (same_epoch && in_flight.front() > entry.failed) divergence.acknowledged = true;
     }
     if (entry.marker || !is_left_behind(entry.sequence, log.holders(list, entry.placement), branch))
       return;
-    under_way.push_back(entry.sequence);
+    in_flight.push_back(entry.sequence);
     ++divergence.changes;
   });
   return divergence;

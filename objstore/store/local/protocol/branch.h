@@ -40,7 +40,7 @@ struct Divergence {
 [[nodiscard]] Divergence divergence_of(const drive::Identity& drive, const ChangeLog& log,
                                        const drive::Identity& record);
 
-// Whether the drive is refused. Otherwise those changes were under way, and are undone. A server
+// Whether the drive is refused. Otherwise those changes were in flight, and are undone. A server
 // that only reads also spares the ones that a lost drive may have shared: its next start takes
 // them.
 [[nodiscard]] bool is_of_other_history(const Divergence& divergence, const drive::Identity& record,

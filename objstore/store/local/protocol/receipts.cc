@@ -35,21 +35,24 @@ void add_last_receipts(Receipts& receipts, const ChangeLog& log, uint64_t positi
   }
 }
 
-std::vector<size_t> copies_without_cover(const Receipts& receipts, const drive::Identity& record,
-                                         LogStates logs) {
-  const auto is_absent = [](const LogState& one) { return !one.lost && !one.usable; };
-  if (std::ranges::none_of(logs, is_absent)) return {};
-  std::vector<LogState> without(logs.begin(), logs.end());
+std::vector<size_t> short_of_receipts(const Receipts& receipts, const drive::Identity& record,
+                                      LogStates logs) {
   std::vector<size_t> older;
   for (size_t i = 0; i < logs.size(); ++i) {
     const auto own = std::ranges::find(receipts, record.members[i].drive, &drive::Receipt::drive);
-    if (own == receipts.end() || !logs[i].is_complete() || logs[i].position >= own->sequence)
-      continue;
-    older.push_back(i);
-    without[i].filling = true;
+    if (own != receipts.end() && logs[i].is_complete() && logs[i].position < own->sequence) {
+      older.push_back(i);
+    }
   }
-  if (knows_everything(without, record.replicas)) older.clear();
   return older;
+}
+
+bool must_wait_for_absent(const std::vector<size_t>& older, LogStates logs, size_t replicas) {
+  const auto is_absent = [](const LogState& one) { return !one.lost && !one.usable; };
+  if (older.empty() || std::ranges::none_of(logs, is_absent)) return false;
+  std::vector<LogState> without(logs.begin(), logs.end());
+  for (const size_t member : older) without[member].filling = true;
+  return !knows_everything(without, replicas);
 }
 
 }  // namespace strata::store::local

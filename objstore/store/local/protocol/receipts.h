@@ -23,10 +23,12 @@ void add_receipt(Receipts& receipts, const drive::Receipt& receipt);
 void add_last_receipts(Receipts& receipts, const ChangeLog& log, uint64_t position,
                        const drive::Identity& record);
 
-// The members that are older copies by these receipts, if the start must therefore wait for absent
-// ones. Otherwise none: they catch up like any drive that is behind.
-[[nodiscard]] std::vector<size_t> copies_without_cover(const Receipts& receipts,
-                                                       const drive::Identity& record,
-                                                       LogStates logs);
+// The complete members that are older copies, since their logs end before their receipts.
+[[nodiscard]] std::vector<size_t> short_of_receipts(const Receipts& receipts,
+                                                    const drive::Identity& record, LogStates logs);
+// Whether the start must therefore wait for absent members. If not, those copies catch up like any
+// drive that is behind.
+[[nodiscard]] bool must_wait_for_absent(const std::vector<size_t>& older, LogStates logs,
+                                        size_t replicas);
 
 }  // namespace strata::store::local
