@@ -32,6 +32,7 @@ class ReplicaFixture {
     }
     options.replicas = replicas_;
     options.drive_timeout = drive_timeout;
+    options.receipt_period = receipt_period;
     options.read_wait_max = read_wait_max;
     options.workers = workers;
     options.accept_loss = accept_loss;
@@ -103,6 +104,7 @@ class ReplicaFixture {
 
   std::string folder;  // where the drives are
   Duration drive_timeout = drive::kDriveTimeout;
+  Duration receipt_period{};
   Duration read_wait_max = store::local::kReadWaitMax;
   store::local::WorkerOptions workers;
   std::vector<std::string> accept_loss;
