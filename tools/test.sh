@@ -114,8 +114,8 @@ usage: ./dev test [--asan | --tsan] [--full | --all] [--new-seeds] [--label LABE
   long (ten minutes without a number), and checks that nothing is lost; as root, for it mounts a small disk
   --power-cuts runs PostgreSQL and SQLite under strata crash-test, on ext4, XFS and btrfs: safe settings must pass 200
   crash states (or STATES), unsafe ones must fail within 20; as root, about ten minutes
-  --sweeps runs the tests of faults, damage and power cuts at all places, where other runs take a sample; over an hour
-  and a half on two cores
+  --sweeps runs the tests of faults, damage and power cuts at all places, where other runs take a sample; about two
+  hours on two cores
   --ceph starts Ceph clusters on loopback, several servers on each, and kills both; and runs the client tests
   against two servers behind haproxy; about half an hour
   --released-pools builds each released commit that ran on Ceph, has it fill a pool, and uses that pool with today's

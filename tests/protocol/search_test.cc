@@ -50,7 +50,7 @@ constexpr auto kThemes =
                           {"kills", kKills, 4, 5},
                           {"two_kills", kTwoKills, 3, 4},
                           {"returns", kReturns, 3, 5},
-                          {"moves", kMoves, 3, 5},
+                          {"moves", kMoves, 3, 4},
                           {"two_commands", kTwoCommands, 2, 3},
                           {"killed_moves", kKilledMoves, 3, 5},
                           {"resumed_moves", kResumedMoves, 2, 4},
