@@ -8,3 +8,7 @@ set_target_properties(wire_load PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINA
 add_executable(key_load key_load.cc)
 target_link_libraries(key_load PRIVATE strata_flags fmt::fmt)
 set_target_properties(key_load PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
+
+add_executable(nbd_load nbd_load.cc)
+target_link_libraries(nbd_load PRIVATE strata_flags)
+set_target_properties(nbd_load PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
