@@ -1,7 +1,7 @@
 """Two runs side by side: what differs by more than its noise."""
 
 from bench.common.processes import BenchError
-from bench.compare import answers, markdown, rates
+from bench.compare import answers, load_tools, markdown, rates
 from bench.compare.model import MACHINE
 from bench.compare.numbers import Pen, milliseconds, rate
 from bench.compare.spread import overlap
@@ -49,6 +49,9 @@ def _unlike(ours, other):
     unlike = [name for key, name in named.items() if ours["settings"].get(key) != other["settings"].get(key)]
     if ours["stage"].get("raw_disk") != other["stage"].get("raw_disk"):
         unlike.append("how the raw disk was measured")
+    then, now = load_tools.of_volume(other["settings"]), load_tools.of_volume(ours["settings"])
+    if then != now:
+        unlike.append(f"the program that loaded the volume ({then} in --against, {now} in --out)")
     return [f"\nNot the same in the two runs: {', '.join(unlike)}."] if unlike else []
 
 

@@ -3,7 +3,7 @@ the Markdown and the terminal all say it through this file."""
 
 from typing import Any
 
-from bench.compare import evidence, rates
+from bench.compare import evidence, load_tools, rates
 from bench.compare.evidence import FIELDS
 from bench.compare.model import FOREIGN, MACHINE, OBJECT, UNTRIED, VIEWS, VOLUME
 from bench.compare.numbers import Pen
@@ -95,4 +95,4 @@ def warnings(report: Data) -> list[str]:
                    "but the figures may be too slow.")
     if not report["settings"].get("finished", True):
         out.append("This run was interrupted: rows or runs are missing.")
-    return out + untried(report) + above_raw(report)
+    return out + untried(report) + above_raw(report) + load_tools.notes(report["settings"])

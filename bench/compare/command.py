@@ -11,7 +11,7 @@ from bench.common.documents import read_json
 from bench.common.mount_table import remove_folder
 from bench.common.processes import BenchError
 from bench.common.setting import FREE_RESERVE_BYTES, GIB, make_scratch
-from bench.compare import against, fio, markdown, mounts, page, results, schedule, terminal
+from bench.compare import against, load_tools, markdown, mounts, page, results, schedule, terminal
 from bench.compare.model import METHOD
 from bench.compare.options import parse
 from bench.compare.progress import Progress
@@ -50,7 +50,8 @@ def _settings(options):
 
 def _run(options, store, progress):
     started = time.monotonic()
-    load_tool = fio.find(options.fio)  # before an earlier run in the folder is discarded
+    # Before an earlier run in the folder is discarded.
+    tools = load_tools.find(options.fio, options.strata, needs_nbd=not options.block_device)
     options.out.mkdir(parents=True, exist_ok=True)
     mounts.remove_left_over(options.out, options.strata)
     needed = QUICK_DISK_BYTES if options.quick else FULL_DISK_BYTES
@@ -58,15 +59,15 @@ def _run(options, store, progress):
     if free < needed + FREE_RESERVE_BYTES:
         raise BenchError(f"{options.out} has {free / GIB:.0f} GiB free; this needs up to {needed / GIB:.0f} GiB "
                          f"and {FREE_RESERVE_BYTES / GIB:.0f} GiB to spare: choose another --out")
-    if store.begin(_settings(options), options.fresh):
+    if store.begin(_settings(options) | tools.settings(), options.fresh):
         progress.say("going on with a run that was interrupted")
     rows = chosen(_settings(options))
     folder = make_scratch(options.out.absolute())
     try:
-        store.note("machine", machine.describe(folder, {"fio": [load_tool, "--version"]})
+        store.note("machine", machine.describe(folder, {"fio": [tools.fio, "--version"]})
                    | {"build": _build(options.strata)})
         progress.begin("starting a server, and filling its volume and the raw file")
-        with Stage(options, folder, progress.say) as stage:
+        with Stage(options, folder, progress.say, tools) as stage:
             store.note("stage", stage.describe())
             schedule.Schedule(stage, store, rows, progress.show, started).run()
     finally:

@@ -23,7 +23,8 @@ PERCENTILES = ("1", "5", "10", "25", "50", "75", "90", "95", "99", "99.5", "99.9
 ENGINES = ("http", "nbd", "io_uring")
 ROOT = pathlib.Path(__file__).resolve().parents[2]  # of a checkout, or what an installation calls share/strata
 # Debian's fio has no http engine. A checkout builds one (./dev compare), and the packages bring theirs.
-OWN_FIO = (ROOT / "build/fio/fio", ROOT.parent.parent / "lib/strata/fio")
+# That of conda-forge has no nbd engine: see load_tools.py.
+OWN_FIO = (ROOT / "build/fio/fio", ROOT.parent.parent / "lib/strata/fio", ROOT / "build/conda/bin/fio")
 GRACE_SECONDS = 60
 FILL_SECONDS = 300
 
@@ -36,6 +37,7 @@ class Job:
     secrets: dict = dataclasses.field(default_factory=dict)
     pieces: int = 1  # of fio's requests that make one operation
     environment: dict = dataclasses.field(default_factory=dict)  # what fio needs beside its options
+    program: str | None = None  # that runs the job in place of fio, with the same files
 
 
 def load_options(load, concurrency, seconds):
@@ -61,7 +63,7 @@ def disk_engine() -> str:
     return "io_uring"
 
 
-def find(asked):
+def find(asked, needed=ENGINES):
     """The fio to use: one with the engines that are needed. Nothing is built or installed."""
     candidates = [asked] if asked else [*map(str, OWN_FIO), shutil.which("fio")]
     missing = "no fio was found"
@@ -71,7 +73,7 @@ def find(asked):
                                      timeout=20, check=False).stdout.split()
         except (OSError, subprocess.TimeoutExpired):
             continue
-        lacking = [engine for engine in ENGINES if engine not in engines]
+        lacking = [engine for engine in needed if engine not in engines]
         if not lacking:
             return str(pathlib.Path(candidate).absolute())
         missing = f"{candidate} lacks the engine {lacking[0]}"
@@ -144,19 +146,20 @@ def execute(program, job, files, seconds, environment):
     log.unlink(missing_ok=True)
     json_path.unlink(missing_ok=True)
     write_job_file(job_path, files.name, job)
-    with Child([program, "--output-format=json", f"--output={json_path}", job_path], log,
+    name = pathlib.Path(job.program or "fio").name
+    with Child([job.program or program, "--output-format=json", f"--output={json_path}", job_path], log,
                environment | job.environment | {key: str(value) for key, value in job.secrets.items()}) as child:
         try:
             status = child.process.wait(seconds + GRACE_SECONDS)
         except subprocess.TimeoutExpired:
-            raise BenchError(f"fio did not end within {seconds + GRACE_SECONDS:.0f} s") from None
+            raise BenchError(f"{name} did not end within {seconds + GRACE_SECONDS:.0f} s") from None
     text = json_path.read_text(errors="replace") if json_path.exists() else ""
     for secret in map(str, job.secrets.values()):  # fio tells the options it was given
         text = text.replace(secret, "(secret)")
     if text:
         json_path.write_text(text)
     if status != 0:
-        raise BenchError(f"fio ended with status {status}: {child.tail(400)}{text[-200:]}".strip())
+        raise BenchError(f"{name} ended with status {status}: {child.tail(400)}{text[-200:]}".strip())
     if not child.tail(1):
         log.unlink(missing_ok=True)
     return text

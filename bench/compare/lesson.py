@@ -14,7 +14,7 @@ from collections.abc import Callable
 from typing import Any
 
 from bench.common.processes import BenchError
-from bench.compare import answers, charts, evidence, markdown, rates, results, tables, words
+from bench.compare import answers, charts, evidence, load_tools, markdown, rates, results, tables, words
 from bench.compare.model import BOTH, CLOUD, MACHINE, METHOD, OBJECT, VIEWS, VOLUME
 from bench.compare.numbers import Pen
 from bench.compare.rows import ROWS
@@ -41,6 +41,7 @@ def objections(report: Report) -> list[str]:
         "an earlier version measured it": report["method"] != METHOD,
         f"it is not from the release build of a checkout, but from {build or 'an unknown one'}": build != "release",
         "it measured a profile, a job file or other storage": any(settings.get(name) for name in _OTHER_STORAGE),
+        "nbd_load loaded the volume, not fio": load_tools.of_volume(settings) == load_tools.NBD_LOAD,
         "the curves over size are missing": any(len(_curves(report, view)) < 2 for view in VIEWS),
         "it does not say up to which rate a limit is kept": any(
             sum(bool(one[side]) for one in row["ceilings"][view] for side in BOTH) < len(BOTH) * len(kind.needs)

@@ -39,8 +39,9 @@ FOREIGN_CACHES = "The caches of storage that is not Strata's are not known, and 
 class Stage:
     """What rows are measured on. Leaving it stops and removes everything."""
 
-    def __init__(self, options, folder, say):
+    def __init__(self, options, folder, say, tools):
         self.options, self.say = options, say
+        self.fio, self._nbd_load = tools.fio, tools.nbd_load
         self.folder = pathlib.Path(folder)
         self.seconds = options.seconds
         self.quick = options.quick
@@ -59,7 +60,6 @@ class Stage:
 
     def __enter__(self):
         try:
-            self.fio = fio.find(self.options.fio)
             self._find()
             self._fill()
         except BaseException:
@@ -84,7 +84,7 @@ class Stage:
             self.on_exit(self._remove_objects)
         if not endpoint or not device:
             self._start()
-        self._volume = self.device.raw() if device else Nbd(f"nbd+unix:///{NAME}?socket={self.nbd_socket}")
+        self._volume = self.device.raw() if device else self._nbd(self.nbd_socket)
         self._raw = Disk(str(self.folder / "raw.img"))
         self._about |= {"object_half": endpoint or "Strata", "block_half": device or "Strata",
                         "caches": FOREIGN_CACHES if endpoint or device else CACHES, "raw_disk": baseline.WORDS}
@@ -190,7 +190,10 @@ class Stage:
         # The cache mode is a server's, not a volume's.
         status = self._serve(self.folder / "warm", self._root, "--s3", "127.0.0.1:0", "--replicas", "1", "--drive",
                              self.folder / "warm/drive", "--volume-cache", "page")
-        return Nbd(f"nbd+unix:///{NAME}?socket={status['listeners']['nbd_socket']}")
+        return self._nbd(status["listeners"]["nbd_socket"])
+
+    def _nbd(self, socket):
+        return Nbd(f"nbd+unix:///{NAME}?socket={socket}", self._nbd_load)
 
     def ours(self, side):
         """Whether a server of our own works when a side is used."""

@@ -11,6 +11,7 @@ import shutil
 
 from bench.common.documents import parse_json, read_json
 from bench.common.processes import BenchError
+from bench.compare import load_tools
 from bench.compare.model import MACHINE, Measurement
 
 SETTINGS = "settings.json"
@@ -41,6 +42,11 @@ class Store:
         found = read_json(path) if kept else None
         same = found and found["settings"] == parse_json(json.dumps(settings, default=str))
         if found and not found["finished"] and not same and not fresh:
+            then, now = load_tools.of_volume(found["settings"]), load_tools.of_volume(settings)
+            if then != now:
+                raise BenchError(f"{self.folder} holds an interrupted run whose volume was loaded by {then}, and this "
+                                 f"one would use {now}; give its options and its fio (--fio) to go on with it, "
+                                 "--fresh to discard it, or another --out")
             raise BenchError(f"{self.folder} holds an interrupted run with other settings; give its "
                              "options again to go on with it, --fresh to discard it, or another --out")
         resumed = bool(same and not found["finished"] and not fresh)

@@ -83,6 +83,8 @@ class Bucket:
 class Blocks:
     """A disk, however it is reached."""
 
+    program: str | None = None  # that runs its jobs in place of fio
+
     def engine(self):
         raise NotImplementedError
 
@@ -96,12 +98,13 @@ class Blocks:
         if not load.rw.startswith("rand"):
             each = span_bytes // processes // load.bytes * load.bytes
             options["size"] = options["offset_increment"] = each
-        return fio.Job(options, pieces=pieces)
+        return fio.Job(options, pieces=pieces, program=self.program)
 
 
 @dataclasses.dataclass
 class Nbd(Blocks):
     uri: str
+    program: str | None = None
 
     def engine(self):
         return {"ioengine": "nbd", "uri": self.uri}

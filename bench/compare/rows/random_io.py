@@ -52,7 +52,7 @@ ROW = Row(
     question="Something reads and writes 4 KiB here and there, hundreds of times a second. What does each "
              "cost in time, processor and money?",
     what=(
-        "Volume: fio reads and writes 4 KiB at random places over NBD, with up to 32 at once; each write "
+        "Volume: reads and writes of 4 KiB at random places over NBD, with up to 32 at once; each write "
         "is followed by a flush.",
         "Objects: every block is an object of 4 KiB of its own, read by GET and replaced by PUT; "
         "in the full form also ranged GETs inside one object of 64 MiB.",
