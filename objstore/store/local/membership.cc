@@ -296,6 +296,26 @@ Status MemberOpener::assign_empty_folders() {
   return {};
 }
 
+// An accepted copy counts as complete, so an absent drive would be overwritten from it on its
+// return. That drive's log need not name what it would lose.
+Status check_accepted_copies(const Members& members) {
+  const auto copy = std::ranges::find_if(
+      members.all, [](const Member& one) { return one.accepted_copy && one.in_service(); });
+  if (copy == members.all.end() || members.replicas == 1) return {};
+  std::string options;
+  for (const Member& member : members.all) {
+    if (member.in_service() || member.record.is_lost()) continue;
+    options += " --accept-loss " + member.record.drive.to_hex();
+  }
+  if (options.empty()) return {};
+  return Error(
+      Code::kConflict,
+      fmt::format("{} is an older copy, and drives that may have its later changes are "
+                  "missing. Bring them back, and start without accepting its loss. If they "
+                  "are gone for good, and those changes with them, add `{}`",
+                  copy->path, options.substr(1)));
+}
+
 Result<Members> open_given(const ReplicaSetOptions& options, drive::IndexCache& cache,
                            RandomSource& random, bool gives_up) {
   TRY_ASSIGN(std::vector<GivenFolder> folders, lock_folders(options));
@@ -324,6 +344,7 @@ Result<Members> open_given(const ReplicaSetOptions& options, drive::IndexCache& 
   }
   rebuild_damaged(options, members, cache);
   TRY(opener.check_logs());  // of the drives that opened only after a repair
+  TRY(check_accepted_copies(members));
   return members;
 }
 
