@@ -87,7 +87,8 @@ uint64_t hash_of_probe(World world, Mask disks) {
 
 class Search {
  public:
-  Search(const Shape& shape, Budget budget) : shape_(shape) {
+  Search(const Shape& shape, Budget budget, bool only_draws)
+      : shape_(shape), only_draws_(only_draws) {
     add(Run::create(shape, pool_, budget), {});
   }
 
@@ -123,6 +124,7 @@ class Search {
   };
 
   void add(World world, const Edge& edge) {
+    if (only_draws_ && !edge.repeatable) return;
     if (world.budget.restores == 0) world.backup = {};
     // Only the last starts follow, which use nothing up.
     if (world.server.record == 0 && world.budget.starts == 0) {
@@ -203,7 +205,7 @@ class Search {
     uint8_t* const left = budget_of(world.budget, action);
     if (left != nullptr && (*left)-- == 0) return;
     const std::vector<Cut> steps = follow(world, {.action = action, .disks = disks});
-    if (steps.empty()) return;
+    if (steps.empty() || only_draws_) return;
     --world.budget.faults;
     for (const Cut& cut : steps) {
       follow(world, {action, disks, Fault::kFails, cut.step});
@@ -250,7 +252,7 @@ class Search {
     const Mask drives = drives_of(world.disks);
     for_subsets(drives, [&](Mask disks) {
       pool_.use_scratch(true);
-      if (probed_.insert(hash_of_probe(world, disks)).second) probe(world, disks);
+      if (!only_draws_ && probed_.insert(hash_of_probe(world, disks)).second) probe(world, disks);
       pool_.use_scratch(false);
       attempt(world, Action::kStart, disks);
     });
@@ -304,6 +306,7 @@ class Search {
   }
 
   const Shape shape_;
+  const bool only_draws_;
   IdentityPool pool_;
   std::deque<World> worlds_;
   std::vector<Edge> edges_;
@@ -316,7 +319,7 @@ class Search {
 }  // namespace
 
 Findings search(const Shape& shape, Budget budget, size_t samples, uint64_t seed) {
-  return Search(shape, budget).run(samples, seed);
+  return Search(shape, budget, samples > 0).run(samples, seed);
 }
 
 }  // namespace strata::protocol_model

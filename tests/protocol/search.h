@@ -20,7 +20,8 @@ struct Findings {
 // `samples` histories are drawn from those that can be repeated from outside: their only faults
 // are kills before the write of an identity. A line is "ACTION DISKS OUTCOME", and the outcome is
 // "done", "refused", or "killed N" after N identities. Each ends with a kill, a start with all
-// drives, and "serves WRITES done" if that is not refused.
+// drives, and "serves WRITES done" if that is not refused. Then only such histories are tried, and
+// without the starts after them.
 [[nodiscard]] Findings search(const Shape& shape, Budget budget, size_t samples = 0,
                               uint64_t seed = 1);
 
