@@ -3,6 +3,7 @@
 #pragma once
 
 #include <rocksdb/db.h>
+#include <rocksdb/table.h>
 #include <rocksdb/write_batch.h>
 
 #include <memory>
@@ -29,6 +30,9 @@ class Format1Index {
     options.info_log = std::make_shared<Silent>();
     rocksdb::ColumnFamilyOptions family;
     drive::pin_format(family);
+    rocksdb::BlockBasedTableOptions blocks;
+    blocks.format_version = 5;  // the default of RocksDB 7.8, which wrote format 1
+    family.table_factory.reset(rocksdb::NewBlockBasedTableFactory(blocks));
     family.enable_blob_files = true;
     family.min_blob_size = 512;
     family.blob_file_size = 256 * kKiB;
