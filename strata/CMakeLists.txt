@@ -1,8 +1,7 @@
 find_package(CLI11 REQUIRED)
 
-configure_file(base/version.h.in ${CMAKE_CURRENT_BINARY_DIR}/include/strata/base/version.h @ONLY)
 add_library(strata_version INTERFACE)
-target_include_directories(strata_version INTERFACE ${CMAKE_CURRENT_BINARY_DIR}/include)
+target_compile_definitions(strata_version INTERFACE STRATA_VERSION="${PROJECT_VERSION}")
 
 foreach(library options base attach snapshot_backend control move console cli init offline serve exec fault_test)
   add_subdirectory(${library})

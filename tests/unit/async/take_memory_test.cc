@@ -5,6 +5,7 @@
 #include <chrono>
 #include <thread>
 
+#include "common/runtime/async/event_loop.h"
 #include "common/runtime/async/when_all.h"
 
 namespace strata::async {

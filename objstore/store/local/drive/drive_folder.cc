@@ -10,6 +10,7 @@
 #include "objstore/store/local/drive/index.h"
 #include "objstore/store/local/drive/index_check.h"
 #include "objstore/store/local/drive/manifest_check.h"
+#include "objstore/store/local/drive/reserve_file.h"
 
 namespace strata::drive {
 
