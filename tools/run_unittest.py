@@ -6,6 +6,7 @@ import json
 import os
 import pathlib
 import runpy
+import shutil
 import sys
 import time
 import unittest
@@ -14,6 +15,15 @@ from typing import Any
 
 # In JSON: for the path of a file, patterns of the tests to leave out, such as "Class.test_*".
 LEAVE_OUT = "STRATA_TEST_LEAVE_OUT"
+# Debian's packages bring these, and conda-forge's do not.
+OPTIONAL_PROGRAMS = ("nbdcopy", "nbdinfo", "qemu-img", "qemu-io", "qemu-nbd", "valgrind", "s3fs", "protoc")
+OPTIONAL_MODULES = ("grpc", "google")
+
+
+def skip_without_program(event: str, arguments: tuple[Any, ...]) -> None:
+    """An audit hook: a test that starts one of them is skipped if it is missing."""
+    if event == "subprocess.Popen" and arguments[0] in OPTIONAL_PROGRAMS and not shutil.which(arguments[0]):
+        raise unittest.SkipTest(f"{arguments[0]} is not installed")
 
 
 def tests_of(suite: Any) -> Iterator[unittest.TestCase]:
@@ -85,7 +95,15 @@ def main() -> None:
     del sys.argv[0]
     sys.path[0] = str(pathlib.Path(sys.argv[0]).resolve().parent)
     setattr(unittest.runner, "TextTestRunner", Runner)  # the default of unittest.main()
-    runpy.run_path(sys.argv[0], run_name="__main__")
+    if not all(map(shutil.which, OPTIONAL_PROGRAMS)):
+        sys.addaudithook(skip_without_program)
+    try:
+        runpy.run_path(sys.argv[0], run_name="__main__")
+    except (unittest.SkipTest, ModuleNotFoundError) as error:
+        if isinstance(error, ModuleNotFoundError) and error.name not in OPTIONAL_MODULES:
+            raise
+        print(f"[ RUN      ] all\nall: Skipped\n{error}\n[  SKIPPED ] all")
+        return
     sys.exit(f"{sys.argv[0]} ended without calling unittest.main()")
 
 

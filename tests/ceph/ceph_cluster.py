@@ -16,6 +16,9 @@ PORTS = 100  # that a cluster takes, from its monitor's on
 
 def missing_programs():
     """Why no cluster can be started here; empty if one can."""
+    program = pathlib.Path(os.environ.get("STRATA_BINARY", ""))
+    if program.is_file() and b"/build/conda/lib" in program.read_bytes():
+        return "conda-forge's build of Strata has no Ceph"
     missing = [name for name in ("ceph-mon", "ceph-osd", "ceph-mgr", "ceph") if shutil.which(name) is None]
     return "Ceph's programs are missing: " + ", ".join(missing) if missing else ""
 

@@ -151,6 +151,8 @@ class Attach(AttachedVolumes):
                 if wanted in (words := line.read_bytes()) and b"\0volume\0" in words:
                     found.append(int(line.parent.name))
         self.assertEqual(len(found), 1)
+        if not hasattr(os, "pidfd_open"):
+            self.skipTest("this Python has no pidfd_open")
         process = os.pidfd_open(found[0])
         self.addCleanup(os.close, process)
 

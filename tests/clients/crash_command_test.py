@@ -12,6 +12,7 @@ import unittest
 
 import crash_databases
 from attached_volume import why_not
+from needs import needs_nbdsh
 from postgres_volume import why_not_postgres
 from python_package import blocks_of, run_pytest
 from sanitizers import forward_signal_under_tsan
@@ -180,20 +181,24 @@ class NothingMounted(Runs):
         for more in [], ["--fs", "none"], ["--setup", "sh save.sh"], ["--setup", "rmdir $CRASH_DIR"]:
             self.refused(1, "$CRASH_DIR is not on it", "--run", "sh save.sh", "--check", "true", *more, **self.user)
 
+    @needs_nbdsh
     def test_a_script_that_uses_the_bare_disk_works(self):
         (self.project / "write.sh").write_text(OverNbd.WRITE)
         (self.project / "write.sh").chmod(0o644)
         self.assertTrue(self.report("--run", "sh write.sh $CRASH_DIR", "--check", "true", **self.user)["passed"])
 
+    @needs_nbdsh
     def test_the_checker_of_a_bare_disk_finds_no_folder(self):
         self.assertTrue(self.report("--run", OverNbd.WRITE, "--check", "! test -e $CRASH_DIR", **self.user)["passed"])
 
+    @needs_nbdsh
     def test_files_that_are_not_on_the_disk_give_no_verdict(self):
         run = ("--run", f"echo hi > $CRASH_DIR/a; {OverNbd.WRITE}")
         self.refused(1, "the checker does not use the disk", *run, "--check", "grep hi $CRASH_DIR/a", **self.user)
         both = f"grep hi $CRASH_DIR/a && {nbdsh('h.pread(512, 0)')}"
         self.assertTrue(self.report(*run, "--check", both, "--states", 2, **self.user)["passed"])
 
+    @needs_nbdsh
     def test_a_checker_that_needs_the_mount_gives_no_verdict_on_a_replay(self):
         if reason := why_not("mkfs.ext4"):
             self.skipTest(reason)
@@ -215,6 +220,7 @@ class OverNbd(Runs):
 h.pwrite(b"b" * 4096, 4096, nbd.CMD_FLAG_FUA); h.pwrite(b"c" * 4096, 8192)
 open(os.environ["CRASH_MARKS"], "w").write("done\\n")""")
 
+    @needs_nbdsh
     def test_without_root_flushed_and_fua_writes_survive_and_others_do_not(self):
         options = {}
         if os.geteuid() == 0:
@@ -228,6 +234,7 @@ open(os.environ["CRASH_MARKS"], "w").write("done\\n")""")
         os.truncate(failure["recording"], 5000)
         self.refused(1, "cut short", "--replay", failure["recording"], "--check", "true")
 
+    @needs_nbdsh
     def test_mistakes_are_not_taken_for_bugs(self):
         def refused(words, run, check, *more):
             self.refused(1, words, "--fs", "none", "--run", run, "--check", check, *more)

@@ -10,6 +10,7 @@ import unittest
 from typing import IO, Any
 
 from launcher_case import LauncherCase
+from needs import needs
 from strata_server import wait_for
 
 EXEC = ("strata", "exec", "--")
@@ -86,6 +87,7 @@ class Environment(ExecCase):
         for name in self.variables().keys() - self.environment.keys():
             self.assertIn(f"`{name}`", page)
 
+    @needs("nbdinfo")
     def test_faults_reset_and_volumes_need_no_credentials(self) -> None:
         script = """curl -fsS $STRATA_CONTROL_URL/faults -d '{"effect": "error", "error": "internal"}' >/dev/null
                     curl -so /dev/null -w '%{http_code} ' $STORAGE_EMULATOR_HOST/storage/v1/b/none

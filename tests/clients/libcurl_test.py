@@ -6,7 +6,7 @@ import unittest
 
 import boto3
 
-from strata_server import ACCESS_KEY, SECRET_KEY, StrataServer, wait_for
+from strata_server import ACCESS_KEY, BINARY, SECRET_KEY, StrataServer, wait_for
 from webhook_receiver import Receiver
 
 
@@ -17,6 +17,7 @@ def subscribe(server, url):
     sns.close()
 
 
+@unittest.skipIf(b"/build/conda/lib" in pathlib.Path(BINARY).read_bytes(), "its RPATH comes before LD_LIBRARY_PATH")
 class Libcurl(unittest.TestCase):
     def hide_library(self):
         """A file that the linker finds first, and cannot load; and the variables for that."""

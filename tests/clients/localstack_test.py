@@ -179,7 +179,7 @@ class Scripts(LocalStack):
 
     def test_restart_erases_and_runs_them_again_and_kill_stops(self):
         self.write("1.sh", MAKE_BUCKET)
-        self.start(*ANY_PORT, INIT_SCRIPTS_PATH="init")
+        self.start(*ANY_PORT, INIT_SCRIPTS_PATH="init", PATH=PATH)
         self.client("s3").create_bucket(Bucket="later")
         self.assertEqual([self.act("kill", Origin="http://localhost"), self.act("dance"), self.act("restart")],
                          [403, 400, 200])

@@ -1,5 +1,6 @@
 """The commands of the README and of every guide work, and print what the page shows. manual_page.py has the rules."""
 
+import re
 import unittest
 
 from manual_page import PageError, follow
@@ -14,7 +15,12 @@ class Pages(unittest.TestCase):
 
 for path in PAGES:
     def test(self, page=path):
-        follow(page.read_text(), in_checkout=page.parent == ROOT)
+        try:
+            follow(page.read_text(), in_checkout=page.parent == ROOT)
+        except PageError as error:
+            if missing := re.search(r"\b(qemu-io|qemu-img|nbdinfo|nbdcopy): command not found", str(error)):
+                self.skipTest(f"{missing[1]} is not installed")
+            raise
     setattr(Pages, "test_" + path.stem.lower().replace("-", "_"), test)
 
 

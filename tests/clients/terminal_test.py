@@ -11,6 +11,7 @@ import unittest
 
 import boto3
 
+from needs import needs
 from strata_server import ACCESS_KEY, BINARY, SECRET_KEY, StrataServer
 
 BOLD, RED, YELLOW, GREEN, END = "\x1b[1m", "\x1b[1;31m", "\x1b[33m", "\x1b[32m", "\x1b[0m"
@@ -104,12 +105,14 @@ class Colour(unittest.TestCase):
         self.assertIn(f"{YELLOW}warning{END} variable.unknown", log("human"))
         self.assertRegex(log("json"), '^[^\x1b]*"variable.unknown"[^\x1b]*$')
 
+    @needs("qemu-io")
     def test_the_result_of_a_test(self):
         shown = on_terminal("crash-test", "--fs", "none", "--size", "1M", "--states", "1", "--check", "true",
                             "--run", 'qemu-io -f raw -c "write 0 4k" "$CRASH_NBD"')
         self.assertIn(f"{GREEN}Passed:{END}", shown)
 
 
+@needs("qemu-img")
 class Progress(unittest.TestCase):
     def test_export_and_import(self):
         image = str(server.folder / "db.raw")

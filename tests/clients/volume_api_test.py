@@ -6,6 +6,7 @@ import unittest
 
 from emulated import call
 from nbd_leaving_test import BLOCK, FLUSH, NEW, OLD, WRITE, Client
+from needs import needs
 from strata_server import StrataServer, wait_for
 
 MIB = 1 << 20
@@ -83,6 +84,7 @@ class WithTesting(unittest.TestCase):
                 self.api("POST", f"snapshots/{action}", body, 403)
                 self.api("POST", "snapshots", {"action": action, **body}, 403)
 
+    @needs("qemu-img")
     def test_every_command_prints_one_json_document(self):
         for line in ["volume create db 1M --layer volatile-cache", "volume list", "volume show db", "volume fsck db",
                      "volume set db --iops 9000", "volume resize db 2M", "volume power-cut db", "volume detach db",

@@ -259,6 +259,7 @@ class Children(unittest.TestCase):
             with self.assertRaisesRegex(BenchError, "did not end within"):
                 processes.run_tool(["tail", "-f", "/dev/null"], folder + "/log", 0.1)
 
+    @unittest.skipUnless(hasattr(os, "pidfd_open"), "this Python has no pidfd_open")
     def test_an_interrupt_ends_the_server_and_removes_everything(self):
         with tempfile.TemporaryDirectory() as name:
             folder = pathlib.Path(name)
