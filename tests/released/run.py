@@ -2,6 +2,7 @@
 printed in GoogleTest's format, which tools/report.py reads."""
 
 import argparse
+import itertools
 import os
 import pathlib
 import re
@@ -11,6 +12,8 @@ import subprocess
 import sys
 import tempfile
 import tomllib
+
+from repeats import own_tests
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
@@ -46,10 +49,11 @@ def unpack(commit: str, folder: pathlib.Path) -> bool:
     return True
 
 
-def run_file(folder: pathlib.Path, name: str) -> tuple[int, str]:
-    """The exit status and the output of one file of tests."""
+def run_file(folder: pathlib.Path, name: str, methods: set[str] | None) -> tuple[int, str]:
+    """The exit status and the output of one file of tests, or of these tests in it."""
     python = "/usr/bin/python3" if DEBIANS_PYTHON.fullmatch(name) else sys.executable
     command = [python, str(ROOT / "tools/run_unittest.py"), str(folder / f"tests/clients/{name}_test.py")]
+    command += [f"-k*.{method}" for method in methods or ()]
     with tempfile.TemporaryFile("w+", errors="replace") as log:
         process = subprocess.Popen(command, cwd=folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
                                    start_new_session=True)
@@ -99,8 +103,17 @@ def show(result: Result) -> None:
           sep="\n", flush=True)
 
 
-def run_release(commit: str, names: list[str], corrected: set[str], excused: dict[str, str]) -> list[Result]:
-    """names: of the files to run; none: all but those that start virtual machines."""
+def not_repeated(commit: str, later: str, name: str, corrected: set[str]) -> set[str] | None:
+    """As own_tests, with those that must run to show that they fail."""
+    own = own_tests(*(git("show", f"{one}:tests/clients/{name}_test.py") for one in (commit, later)))
+    listed = {test.rpartition(".")[2] for test in corrected if test.startswith(f"{commit}/{name}/")}
+    return None if own is None else own | listed
+
+
+def run_release(commit: str, names: list[str], corrected: set[str], excused: dict[str, str],
+                later: str | None) -> list[Result]:
+    """names: of the files to run; none: all but those that start virtual machines. later: a release whose tests are
+    not run here again."""
     (ROOT / "build").mkdir(exist_ok=True)
     results = []
     with tempfile.TemporaryDirectory(prefix=f"released-{commit}-", dir=ROOT / "build") as made:
@@ -113,7 +126,11 @@ def run_release(commit: str, names: list[str], corrected: set[str], excused: dic
             return results
         files = sorted(path.name.removesuffix("_test.py") for path in folder.glob("tests/clients/*_test.py"))
         for name in names or [file for file in files if not file.endswith("_guest")]:
-            status, output = run_file(folder, name)
+            methods = not_repeated(commit, later, name, corrected) if later else None
+            if methods == set():
+                print(f"left out: {commit}/{name}, which {later} repeats")
+                continue
+            status, output = run_file(folder, name, methods)
             file = f"{commit}/{name}"
             of_file = judged(file, results_of(file, status, output), corrected, excused)
             if any(one.state == "failed" for one in of_file):
@@ -130,6 +147,8 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="./dev test --released", description=__doc__)
     parser.add_argument("--quick", action="store_true", help="only the files that a plain ./dev test runs")
     parser.add_argument("--sanitized", action="store_true", help="the program is built with a sanitizer")
+    parser.add_argument("--without-repeats", action="store_true",
+                        help="leave out the tests that the next release has too, with the same code")
     parser.add_argument("commit", nargs="?", choices=list(quick), help="only this release")
     parser.add_argument("files", nargs="*", help="only these files of it: serve for serve_test.py")
     given = parser.parse_args()
@@ -141,9 +160,11 @@ def main() -> int:
     os.environ["STRATA_BINARY"] = os.path.abspath(os.environ.get("STRATA_BINARY", ROOT / "build/release/strata"))
 
     results = []
+    following = dict(itertools.pairwise(quick)) if given.without_repeats else {}
     for commit in [given.commit] if given.commit else quick:
         if quick[commit] or not given.quick:
-            results += run_release(commit, given.files or (quick[commit] if given.quick else []), corrected, excused)
+            results += run_release(commit, given.files or (quick[commit] if given.quick else []), corrected, excused,
+                                   following.get(commit))
     states = [one.state for one in results]
     for one in sorted(results, key=lambda result: result.state == "failed"):
         if one.state != "passed":
