@@ -28,11 +28,13 @@ if(STRATA_CCACHE)
 endif()
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
+include(strata_edited)
 include(strata_flags)
 include(strata_dependencies)
 include(strata_precompiled)
 include(strata_library)
 include(strata_units)
+include(strata_clangd)
 
 strata_add_libraries(common objstore blockdev)
 add_subdirectory(strata program)  # the program itself is built as "strata" beside it

@@ -31,7 +31,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   if(STRATA_CCACHE)  # so that it sees which precompiled header is used
     target_compile_options(strata_flags INTERFACE -fpch-preprocess)
   endif()
-  if(CMAKE_UNITY_BUILD)  # what a class keeps in an unnamed namespace is then included
+  if(CMAKE_UNITY_BUILD OR STRATA_GROUP_UNEDITED)  # what a class keeps in an unnamed namespace is then included
     target_compile_options(strata_flags INTERFACE -Wno-subobject-linkage)
   endif()
 else()

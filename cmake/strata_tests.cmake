@@ -1,6 +1,8 @@
 # The GoogleTest programs. Each is one translation unit, and small folders share a program, for the reason given in
 # strata_units.cmake. Without CMAKE_UNITY_BUILD, each folder has a program of its own.
 
+file(WRITE ${CMAKE_BINARY_DIR}/test_programs.txt "")  # each folder and its program, for the scripts
+
 # strata_shared_program(PROGRAM folder ...): these folders of tests/unit are built as tests/PROGRAM.
 function(strata_shared_program program)
   if(NOT CMAKE_UNITY_BUILD)
@@ -53,8 +55,10 @@ function(strata_tests name)
   endif()
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cc)
   target_sources(${name} PRIVATE ${sources})
+  strata_group_unedited(${name} 8 ${sources})
   target_link_libraries(${name} PRIVATE ${ARG_DEPS})
   file(RELATIVE_PATH folder ${CMAKE_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
+  file(APPEND ${CMAKE_BINARY_DIR}/test_programs.txt "${folder} ${name}\n")
   string(REPLACE / _ folder ${folder})
   add_custom_target(program_of_${folder})
   add_dependencies(program_of_${folder} ${name})

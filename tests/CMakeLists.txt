@@ -14,6 +14,7 @@ if(STRATA_HAS_MOLD)
 endif()
 unset(STRATA_HAS_MOLD CACHE)  # the next configuration looks again
 add_custom_target(test_programs)  # those of GoogleTest
+set(STRATA_PYTHON /usr/bin/python3 CACHE FILEPATH "The Python that has matplotlib and an older boto3")
 set(run_unittest ${CMAKE_SOURCE_DIR}/tools/run_unittest.py)  # starts every file of Python tests
 file(GLOB folders CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*/CMakeLists.txt
   ${CMAKE_CURRENT_SOURCE_DIR}/unit/*/CMakeLists.txt)

@@ -1,5 +1,5 @@
-"""Joins ctest cases of one GoogleTest each into batches that share a process. Under a sanitizer, starting the program
-and its symbolizer takes longer than most tests do."""
+"""Joins ctest cases of one GoogleTest each into batches that share a process. Starting the program takes longer
+than most tests do, above all under a sanitizer."""
 
 import collections
 import json
@@ -35,7 +35,8 @@ def joined(cases: list[Case], number: int) -> Case:
 def batched(cases: list[Case], size: int) -> list[Case]:
     alike = collections.defaultdict(list)
     for case in filter(tests_of, cases):
-        alike[json.dumps([without_filter(case), case["properties"]])].append(case)
+        settings = [one for one in case["properties"] if one["name"] != "DEF_SOURCE_LINE"]  # of newer CMakes
+        alike[json.dumps([without_filter(case), settings])].append(case)
     batches = []
     for group in alike.values():
         count = -(-len(group) // size)
@@ -54,7 +55,7 @@ def declaration(case: Case) -> str:
     return f"add_test({name} {command})\nset_tests_properties({name} PROPERTIES {properties})\n"
 
 
-def write_batches(folder: pathlib.Path, cases: list[Case], size: int) -> None:
+def write_batches(folder: pathlib.Path, cases: list[Case], size: int | None) -> None:
     """Makes a folder in which ctest runs the same tests, up to `size` in a process."""
     folder.mkdir(exist_ok=True)
-    (folder / "CTestTestfile.cmake").write_text("".join(map(declaration, batched(cases, size))))
+    (folder / "CTestTestfile.cmake").write_text("".join(map(declaration, batched(cases, size) if size else cases)))

@@ -52,14 +52,13 @@ is_configured() {
 build_preset() {
   local preset=$1
   shift
-  local folder log tool
+  local folder log made_with=
   folder=$(build_folder "$preset")
-  for tool in cmake ninja pkg-config "${CXX:-c++}"; do
-    command -v "${tool%% *}" >/dev/null && continue
-    echo "$tool is missing; docs/internals/building.md lists what the build needs" >&2
-    return 1
-  done
+  # Objects of another compiler, or for other versions of the libraries, are of no use.
+  [ -z "$toolchain" ] || made_with=$(<"$conda_prefix/stamp")
+  [ "$made_with" = "$(cat "$folder/toolchain.txt" 2>/dev/null)" ] || rm -rf "$folder"
   mkdir -p "$folder"
+  printf %s "$made_with" >"$folder/toolchain.txt"
   log=$folder/build.log
   if [ "$preset" = test ] && [ ! -L build/test ]; then  # scripts may name the program as build/test/strata
     rm -rf build/test
@@ -67,10 +66,12 @@ build_preset() {
   fi
   if ! is_configured "$preset"; then
     echo "Configuring $folder"
-    if ! cmake --preset "$preset" >"$log" 2>&1; then
+    if ! cmake --preset "$preset" ${toolchain:+--toolchain "$toolchain"} >"$log" 2>&1; then
       tail -n 30 "$log" >&2
+      [ -n "$toolchain" ] || explain_other_sources >&2
       return 1
     fi
+    sed -n "s/^-- \(The web console's page is left out\)/\1/p" "$log" >&2
   fi
   if ! (
     set -o pipefail
@@ -80,6 +81,12 @@ build_preset() {
     echo "The build failed; the whole output is in $log" >&2
     return 1
   fi
+}
+
+# test_programs PRESET FOLDER...: the names of the programs that hold these folders' C++ tests, with commas between.
+test_programs() {
+  awk -v folders=" ${*:2} " 'index(folders, " " $1 " ") { print $2 }' "$(build_folder "$1")/test_programs.txt" |
+    sort -u | paste -sd ,
 }
 
 # ensure_program [GROUP...]: installs what the release program needs and these groups of packages, and builds it.
@@ -93,6 +100,6 @@ ensure_program() {
     flock "$lock"
   fi
   ensure_packages build "$@"
-  build_preset release strata
+  build_preset release strata ${toolchain:+nbd_load}  # conda-forge's fio has no nbd engine
   exec {lock}>&-
 }

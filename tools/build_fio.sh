@@ -6,8 +6,9 @@ target=$(realpath -m "${1:-$(dirname "$(readlink -f "$0")")/../build/fio}")
 cd "$(dirname "$(readlink -f "$0")")/.."
 source tools/packages.sh
 if [ -x "$target/fio" ] && [ -f "$target/SOURCE" ]; then exit 0; fi
+[ "$(package_source compare)" != conda ] || exit 0  # its fio has the http engine
 if ! command -v apt-get >/dev/null; then
-  echo "Without apt no fio is built; the comparison uses the one on the PATH, if it has the engines http and nbd" >&2
+  echo "Without apt no fio is built; the comparison uses the one on the PATH, if it has the http engine" >&2
   exit 0
 fi
 ensure_packages compare

@@ -19,10 +19,10 @@ install_missing_clients() {
   local venv=$PWD/build/clients pins=tests/clients/requirements.txt stamp site
   ensure_packages clients
   # An environment does not survive a move of the checkout.
-  stamp=$(readlink -m "$venv"; /usr/bin/python3 --version; cat $pins)
+  stamp=$(readlink -m "$venv"; "${python:?}" -c 'import sys; print(sys.version)'; cat $pins)
   [ "$stamp" != "$(cat "$venv/stamp" 2>/dev/null)" ] || return 0
   echo "Installing the aws CLI, boto3 and pytest into build/clients"
-  /usr/bin/python3 -m venv --clear --system-site-packages "$venv"  # the benchmarks need Debian's modules
+  "$python" -m venv --clear --system-site-packages "$venv"  # the benchmarks need its modules
   "$venv/bin/pip" install --quiet --disable-pip-version-check --constraint $pins awscli boto3 pytest
   site=$("$venv/bin/python3" -I -c 'import sysconfig; print(sysconfig.get_path("purelib"))')
   "$venv/bin/python3" -B deploy/python/strata_wheel.py "$site"

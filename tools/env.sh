@@ -13,7 +13,7 @@ case "$*" in
     cat >&2 <<'TEXT'
 usage: eval "$(./dev env)"
        ./dev env --format fish | source
-Puts strata, aws, python3 with boto3 and pytest, and the NBD and QEMU tools on the PATH, and installs what is missing.
+Puts strata, aws, python3 with boto3 and pytest, and Debian's NBD and QEMU tools on the PATH, and installs what is missing.
 If the server of ./strata-data (or of STRATA_DATA) runs, it adds what `strata env` prints: its address and its keys.
 STRATA_BINARY names another build of the program.
 TEXT
@@ -40,6 +40,12 @@ if [ "$format" = fish ]; then
   echo "set -gx STRATA_BINARY $(quoted "$program"); set -gx PATH $(quoted "${folders[0]}") $(quoted "${folders[1]}") \$PATH;"
 else
   echo "export STRATA_BINARY=$(quoted "$program") PATH=$(quoted "${folders[0]}:${folders[1]}"):\"\$PATH\";"
+fi
+# Last, so that the user keeps their own compiler, git and node.
+if [ -n "$toolchain" ] && [ "$format" = fish ]; then
+  echo "set -gx PATH \$PATH $(quoted "$conda_prefix/bin");"
+elif [ -n "$toolchain" ]; then
+  echo "export PATH=\"\$PATH\":$(quoted "$conda_prefix/bin");"
 fi
 # After a first build, the other terminal's server is just starting.
 "$program" health --wait 3s >/dev/null 2>&1 || true

@@ -5,6 +5,10 @@ set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 source tools/packages.sh
 source tools/build.sh
+if [ "${1:-}" = --editor ]; then
+  ensure_packages build unit_tests editor
+  exec "$python" tools/check_editor.py "${@:2}"
+fi
 ensure_packages build test lint scripts fuzz
 mapfile -t sources < <(git ls-files --cached --others --exclude-standard -- '*.h' '*.cc')
 existing=()

@@ -1,4 +1,11 @@
-# What Debian 12 packages each task needs, and their installation. Sourced by ./dev and the tools.
+# What Debian 12 packages each task needs, and their installation: by apt, or else from conda-forge. Sourced by ./dev and
+# the tools, at the top of the checkout.
+# shellcheck source=tools/conda.sh
+source "$(dirname "${BASH_SOURCE[0]}")/conda.sh"
+
+# ensure_packages sets these: the Python that has the installed modules, and CMake's toolchain file, if one is needed.
+python=/usr/bin/python3
+toolchain=
 
 packages_build=(
   g++ cmake ninja-build pkg-config ccache git ca-certificates
@@ -31,6 +38,7 @@ packages_npm=(npm)
 packages_maven=(maven default-jdk-headless)
 packages_cert=(openssl)
 packages_lint=(clang-19 clang-tidy-19 clang-format-19)
+packages_editor=(clangd-19)
 packages_scripts=(flake8 mypy shellcheck)
 packages_page=(nodejs node-typescript)  # types and tests of the web console's page
 packages_fuzz=(clang-19 libclang-rt-19-dev)
@@ -52,7 +60,7 @@ packages_bench_fault_test=(curl python3)
 packages_bench_full=(postgresql xfsprogs libc6 libcrypt1 libpcre2-8-0 libssl3 zlib1g)  # the last are nginx's
 packages_profile=(linux-perf)
 packages_arm64=(g++-aarch64-linux-gnu qemu-user-static)
-packages_unit_tests=(libgtest-dev librapidcheck-dev curl libnbd-bin)  # in another toolchain
+packages_unit_tests=(libgtest-dev librapidcheck-dev curl libnbd-bin mold python3)  # for the C++ tests alone
 packages_toolchains=(debootstrap)
 packages_full_image=(bash busybox-static curl python3 awscli python3-boto3)  # beside the program and fio
 packages_packaging=(patchelf zstd dpkg-dev binutils python3)
@@ -62,11 +70,14 @@ packages_csi=(  # what the CSI driver's image is made of
 )
 packages_packages=(podman runc uidmap podman-compose python3-yaml python3-boto3 file iproute2 qemu-utils)  # to try them
 
+# The groups that conda-forge's environment stands in for.
+conda_groups=(build test page clients compare cert npm unit_tests bench_fault_test)
+
 as_root() {
   if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi
 }
 may_install() {
-  [ "$(id -u)" = 0 ] || sudo -n true 2>/dev/null || { command -v sudo >/dev/null && [ -t 0 ]; }
+  [ "$(id -u)" = 0 ] || sudo -n true 2>/dev/null || { command -v sudo >/dev/null && [ -t 0 ] && sudo -v; }
 }
 
 # A new machine often runs apt by itself. apt can wait for dpkg's lock, but not for that of its lists.
@@ -98,33 +109,109 @@ install_packages() {
     -o DPkg::Lock::Timeout=600 "${known[@]}"
 }
 
-# ensure_packages GROUP...: installs what is missing of the groups; silent when nothing is.
-ensure_packages() {
-  local wanted=() missing=() group
-  # Other distributions name their packages differently: there CMake names what is missing.
-  command -v apt-get >/dev/null && command -v dpkg-query >/dev/null || return 0
+# A package that this release of the distribution does not have is looked for once.
+absent_packages=build/absent-packages.txt
+
+# missing_packages GROUP...: one on each line.
+missing_packages() {
+  local wanted=() group
   for group in "$@"; do
     local -n list="packages_$group"
     wanted+=("${list[@]}")
   done
-  mapfile -t missing < <(
-    comm -23 <(printf '%s\n' "${wanted[@]}" | sort -u) \
-      <(dpkg-query -W -f '${db:Status-Status} ${Package}\n' 2>/dev/null |
-        sed -n 's/^installed //p' | sort -u))
+  comm -23 <(printf '%s\n' "${wanted[@]}" | sort -u) <({
+    dpkg-query -W -f '${db:Status-Status} ${Package}\n' | sed -n 's/^installed //p' || true
+    cat $absent_packages
+  } 2>/dev/null | sort -u)
+}
+
+has_apt() { command -v apt-get >/dev/null && command -v dpkg-query >/dev/null; }
+
+# Before Debian 12, and so on Ubuntu 22.04, GCC, CMake and RocksDB are too old. The C library dates derived systems too.
+apt_fits() { has_apt && glibc_is_at_least 2.36; }
+
+# Whether the user has named a compiler or libraries, or has built the program with those of the system.
+has_own_toolchain() { [ -n "${CXX:-}${CMAKE_PREFIX_PATH:-}" ] || [ -x build/release/strata ]; }
+
+# package_source GROUP...: apt, conda, or system for what is there. A checkout that has used conda-forge keeps to it.
+package_source() {
+  local group replaceable=()
+  for group in "$@"; do [[ " ${conda_groups[*]} " != *" $group "* ]] || replaceable+=("$group"); done
+  if [ -n "${DEV_PACKAGES:-}" ]; then
+    echo "$DEV_PACKAGES"
+  elif [ -s build/release/toolchain.txt ] || [ -f "$conda_prefix/stamp" ]; then
+    echo conda
+  elif apt_fits; then
+    if ! conda_installer >/dev/null || [ -z "$(missing_packages "${replaceable[@]}")" ] || may_install; then
+      echo apt
+    else
+      echo conda
+    fi
+  elif conda_installer >/dev/null && ! has_own_toolchain; then
+    echo conda
+  else
+    echo system
+  fi
+}
+
+# ensure_packages GROUP...: installs what is missing of the groups; silent when nothing is.
+ensure_packages() {
+  local group
+  case $(package_source "$@") in
+    apt) ensure_debian_packages "$@" ;;
+    conda)
+      for group in "$@"; do
+        [[ $group =~ ^(lint|editor|fuzz|sanitizers|arm64|packaging)$ ]] || continue
+        echo "This takes Debian's packages ($group, in tools/packages.sh), and the checkout uses conda-forge's." >&2
+        echo "On Debian 12 with sudo, set DEV_PACKAGES=apt." >&2
+        return 1
+      done
+      ensure_conda
+      ;;
+    system) has_build_tools "$@" ;;
+    *)
+      echo "DEV_PACKAGES is apt, conda or system, not '$DEV_PACKAGES'" >&2
+      return 1
+      ;;
+  esac
+}
+
+# has_build_tools GROUP...: if the groups need them. CMake names the missing libraries.
+has_build_tools() {
+  local tool missing=()
+  [[ " $* " == *" build "* ]] || return 0
+  for tool in "${CXX:-c++}" cmake ninja pkg-config; do
+    command -v "${tool%% *}" >/dev/null || missing+=("$tool")
+  done
   [ ${#missing[@]} -eq 0 ] && return 0
-  # A package that this release of the distribution does not have is looked for once.
-  local absent=build/absent-packages.txt
-  if [ -f $absent ]; then mapfile -t missing < <(printf '%s\n' "${missing[@]}" | grep -vxFf $absent); fi
+  echo "Strata cannot be built here yet: this system lacks ${missing[*]}." >&2
+  explain_other_sources >&2
+  return 1
+}
+
+explain_other_sources() {
+  if conda_installer >/dev/null; then
+    echo "To take the compiler and the libraries from conda-forge, run this again with DEV_PACKAGES=conda."
+  else
+    explain_conda
+  fi
+  echo "To use your system's packages, install those that docs/internals/building.md lists."
+}
+
+ensure_debian_packages() {
+  local missing=()
+  mapfile -t missing < <(missing_packages "$@")
   [ ${#missing[@]} -eq 0 ] && return 0
   if ! may_install; then
     echo "These packages are missing, and installing them takes root. As root:" >&2
     echo "apt-get install -y --no-install-recommends ${missing[*]}" >&2
+    conda_installer >/dev/null || echo "Or: $(explain_conda)" >&2
     return 1
   fi
   echo "Installing ${#missing[@]} Debian packages: ${missing[*]}"
   local log
   log=$(mktemp)
-  if ! install_packages "$absent" "${missing[@]}" >"$log" 2>&1; then
+  if ! install_packages $absent_packages "${missing[@]}" >"$log" 2>&1; then
     tail -n 20 "$log" >&2
     echo "Could not install the packages; the whole output is in $log" >&2
     return 1

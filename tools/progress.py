@@ -48,4 +48,5 @@ class Progress:
         done = sum(self.expected.get(name, 0) for name in ended)
         left = sum(seconds for name, seconds in self.expected.items() if name not in ended)
         slowdown = (spent_seconds + PRIOR_SECONDS) / (done + PRIOR_SECONDS)
-        return f"{text}, about {int(left * slowdown) // 60 + 1} min left"
+        share = int(100 * done / (done + left or 1))
+        return f"{text}, about {int(left * slowdown) // 60 + 1} min left: {share}% of the work is done"

@@ -104,6 +104,12 @@ def listed(build: pathlib.Path, selection: list[str]) -> dict[str, Any]:
     return cases
 
 
+def is_of(programs: list[str] | None, case: dict[str, Any]) -> bool:
+    """False for a case of another GoogleTest program. One that is not built has no command, and is named after it."""
+    program = re.match(r"(test_\w+?)(_NOT_BUILT|\.threads)?$", os.path.basename(case.get("command", [case["name"]])[0]))
+    return programs is None or program is None or program[1] in programs
+
+
 def sanitizer_options(folder: pathlib.Path) -> dict[str, str]:
     """Sanitizers report into the folder: a server's own output is gone with its test, which may well pass."""
     folder.chmod(0o1777)  # some tests run the program as another user
@@ -177,6 +183,10 @@ def options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--allowed", type=pathlib.Path, default=ALLOWED, help="the skips that pass when CI is set")
     parser.add_argument("--leave-out", type=pathlib.Path, metavar="FILE", help="a list of long tests, for a quick run")
+    parser.add_argument("--with", dest="kept", type=lambda text: text.split(","), action="extend", default=[],
+                        metavar="GROUPS", help="run these groups of that list all the same")
+    parser.add_argument("--programs", type=lambda text: text.split(","), metavar="NAMES",
+                        help="of the GoogleTest programs, run only these; the others need not be built")
     parser.add_argument("--batch", type=int, metavar="N", help="run up to N GoogleTests in one process")
     parser.add_argument("--step", nargs=2, action="append", default=[], metavar=("NAME", "STATUS"),
                         help="count a step outside ctest, with its exit status")
@@ -190,11 +200,14 @@ def main() -> int:
     given = options()
     build = given.build.resolve()
     allowed = allowed_skips(given.allowed, given.build.name)
-    long = long_tests(given.leave_out, listed(build, [])) if given.leave_out else LongTests()
-    selection = given.selection + long.ctest_options()
-    selected = planned = listed(build, selection)
+    long = LongTests()
+    if given.leave_out:
+        long = long_tests(given.leave_out, listed(build, []), given.kept, all_built=given.programs is None)
+    selection = given.selection
+    selected = planned = {name: case for name, case in listed(build, selection).items()
+                          if name not in long.cases and is_of(given.programs, case)}
     ctest_folder, batches = build, {}
-    if given.batch:
+    if given.batch or long.cases or given.programs is not None:  # ctest's expressions are too short for these
         ctest_folder = build / "batches"
         write_batches(ctest_folder, list(selected.values()), given.batch)
         selection, planned = ["--test-dir", str(ctest_folder)], listed(ctest_folder, [])

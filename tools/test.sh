@@ -10,6 +10,18 @@ source tools/clients.sh
 unset STRATA_DATA STRATA_CONTROL_URL STRATA_NBD_URL STORAGE_EMULATOR_HOST AZURE_STORAGE_CONNECTION_STRING \
   GOOGLE_CLOUD_PROJECT "${!AWS_@}" "${!CLOUDSDK_API_@}" "${!CLOUDSDK_AUTH_@}" CLOUDSDK_CORE_PROJECT
 
+fix_seeds() {
+  # RapidCheck draws a seed unless it is given one. Of two, the later counts.
+  if [ -n "${STRATA_TEST_SEED:-}" ] || [ -z "${STRATA_TEST_NEW_SEEDS:-}" ]; then
+    export RC_PARAMS="seed=${STRATA_TEST_SEED:-1} ${RC_PARAMS:-}"
+  fi
+}
+
+if [[ ${1:--} != -* && $1 != help ]]; then
+  fix_seeds
+  exec tools/test_folder.sh "$@"
+fi
+
 preset='test'
 filter=()
 fuzz_seconds=0
@@ -19,7 +31,9 @@ power_cuts=0
 soak=()
 released=()
 all=0
-quick=(--leave-out tests/long_tests.toml)
+without_long=(--batch 30 --leave-out tests/long_tests.toml)
+quick=("${without_long[@]}")
+groups=()
 packages=0
 released_pools=0
 sweeps=0
@@ -30,6 +44,7 @@ while [ $# -gt 0 ]; do
   [[ $1 =~ ^--(new-seeds|fuzz-seconds)$ ]] || quick=()
   case "$1" in
     --full) ;;
+    --with) groups+=(--with "${2:?--with needs a group}"); shift ;;
     --asan) preset=asan ;;
     --tsan) preset=tsan ;;
     --label) filter+=(-L "$2"); shift ;;
@@ -87,6 +102,8 @@ while [ $# -gt 0 ]; do
     *)
       cat >&2 <<'TEXT'
 usage: ./dev test [--asan | --tsan] [--full | --all] [--new-seeds] [--label LABEL] [--only REGEX] [--fuzz-seconds N]
+       ./dev test [--asan | --tsan] --with GROUP[,GROUP...]
+       ./dev test FOLDER [--full | --only REGEX]
        ./dev test [--asan | --tsan] --soak [SECONDS] [ARGUMENTS]
        ./dev test [--asan | --tsan] --kill [N]
        ./dev test [--asan | --tsan] --scarce [SECONDS]
@@ -95,12 +112,13 @@ usage: ./dev test [--asan | --tsan] [--full | --all] [--new-seeds] [--label LABE
        ./dev test [--asan | --tsan] --ceph
        ./dev test [--asan | --tsan] --released-pools
        ./dev test [--asan | --tsan] --guests
-       ./dev test [--asan | --tsan] --released [COMMIT [FILE...]]
-       ./dev test --sanitizers [asan] [tsan]
+       ./dev test [--asan | --tsan] --released [--without-repeats] [COMMIT [FILE...]]
+       ./dev test --sanitizers [asan] [tsan] [FOLDER...]
        ./dev test --packages
        ./dev test --readme [--ccache] [--keep] [--without COMMAND]
        ./dev test --toolchains [debian13] [conda]
-  a plain run leaves out the tests of tests/long_tests.toml; --full runs them too, as CI does
+  a plain run leaves out the tests of tests/long_tests.toml; --full runs them too, and --with only some groups of them
+  FOLDER, such as tests/unit/s3 or just s3, builds only what its C++ tests need, and an edited file by itself
   labels: unit, model, crash, fault, house, client, fuzz, soak, released; --only takes ctest's regular expressions on names
   --new-seeds draws new seeds for the random tests, as --all does; a plain run always has the same
   --all installs every client (SDKs, Terraform, gcloud and others), names those that cannot be had, and also
@@ -128,26 +146,27 @@ usage: ./dev test [--asan | --tsan] [--full | --all] [--new-seeds] [--label LABE
   with clang and leaves out the tests of tests/slow_with_sanitizers.toml. --asan and --tsan run all tests, by GCC
   --packages builds every artefact of deploy/ and uses it (tests/packages); as root, about an hour
   --readme types the README in a fresh Debian 12 chroot, as a user with sudo; as root, about half an hour
-  --toolchains builds with Debian 13 in a chroot (as root) and with conda-forge's newest compiler and libraries
-  (needs micromamba), and runs the unit tests and the first steps with each; about half an hour
+  --toolchains builds with Debian 13 in a chroot and runs the unit tests; and in a chroot without apt, sudo or a
+  compiler, it serves, tests and compares with conda-forge's packages (needs micromamba); as root, about an hour
 TEXT
       exit 2
       ;;
   esac
   shift
 done
+[ ${#groups[@]} -eq 0 ] || quick=("${without_long[@]}" "${groups[@]}")
 
 # The clients from PyPI, in a folder of their own, made again whenever it differs from the pins.
 ensure_venv() {
   local venv=$PWD/build/venv pins=tests/clients/requirements.txt extra
   if [ "$("$venv/bin/python3" -I -m pip freeze 2>/dev/null | sort)" != "$(grep -v '^#' $pins | sort)" ]; then
     echo "Installing the clients of $pins into build/venv"
-    /usr/bin/python3 -m venv --clear "$venv"
+    "$python" -m venv --clear "$venv"
     "$venv/bin/pip" install --quiet --disable-pip-version-check --no-deps --requirement $pins
   fi
   for extra in aiobotocore moto; do
     pins=tests/clients/requirements-$extra.txt
-    cmp -s $pins build/$extra/pins.txt && continue
+    [ "$(<$pins)" != "$(cat build/$extra/pins.txt 2>/dev/null)" ] || continue
     echo "Installing the clients of $pins into build/$extra"
     rm -rf build/$extra
     "$venv/bin/pip" install --quiet --disable-pip-version-check --no-deps --target build/$extra --requirement $pins
@@ -187,10 +206,10 @@ if [ "$power_cuts" -gt 0 ]; then
   exec python3 tests/clients/crash_databases.py "$power_cuts"
 fi
 if [ "$sweeps" -gt 0 ]; then
-  targets=$(/usr/bin/python3 tools/sweeps.py --targets)
+  targets=$("$python" tools/sweeps.py --targets)
   # shellcheck disable=SC2086  # one word for each target
   build_preset "$preset" $targets
-  exec /usr/bin/python3 tools/sweeps.py "$folder" "${filter[@]}"
+  exec "$python" tools/sweeps.py "$folder" "${filter[@]}"
 fi
 ensure_venv
 if [ ${#soak[@]} -gt 0 ]; then
@@ -202,7 +221,7 @@ if [ "$released_pools" -gt 0 ]; then
   PYTHONPATH=tests/clients exec build/venv/bin/python3 tests/ceph/released_pools.py
 fi
 if [ ${#released[@]} -gt 0 ]; then
-  build_preset "$preset" strata key_load
+  build_preset "$preset" strata key_load nbd_load
   tools/build_fio.sh
   PATH=$PWD/build/sdk/bin:$PATH:/usr/sbin:/sbin exec build/venv/bin/python3 "${released[@]}"
 fi
@@ -219,9 +238,6 @@ fi
 if [ "$fuzz_seconds" -gt 0 ] && [ "$preset" = test ]; then
   step libfuzzer tools/fuzz.sh "$fuzz_seconds"
 fi
-# RapidCheck draws a seed unless it is given one. Of two, the later counts.
-if [ -n "${STRATA_TEST_SEED:-}" ] || [ -z "${STRATA_TEST_NEW_SEEDS:-}" ]; then
-  export RC_PARAMS="seed=${STRATA_TEST_SEED:-1} ${RC_PARAMS:-}"
-fi
+fix_seeds
 export PATH=$PWD/build/sdk/bin:$PATH:/usr/sbin:/sbin
-exec /usr/bin/python3 tools/report.py "${steps[@]}" "${quick[@]}" "$folder" "${long[@]}" "${filter[@]}"
+exec "$python" tools/report.py "${steps[@]}" "${quick[@]}" "$folder" "${long[@]}" "${filter[@]}"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test_toolchains.sh [debian13] [conda]: builds a copy of the checkout with other compilers and libraries than Debian
-# 12's, below build/toolchains, and runs the unit tests and the first steps there. The last line is a plain summary.
+# 12's, below build/toolchains, and runs tests and the first steps there. Needs root. The last line is a plain summary.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 source tools/packages.sh
@@ -11,6 +11,7 @@ work=$PWD/build/toolchains
 copy_checkout() {
   local file
   mkdir -p "$1"
+  rm -rf "$1/.git"
   while IFS= read -r -d '' file; do
     [ -e "$file" ] || rm "$1/$file"
   done < <(find "$1" -path "$1/build" -prune -o ! -type d -printf '%P\0')
@@ -19,38 +20,48 @@ copy_checkout() {
   done < <(git ls-files -z --cached --others --exclude-standard)
 }
 
-# Debian 13's own packages in a chroot, from the archive that this machine uses. Needs root.
-try_debian13() {
-  local root=$work/debian13 archive
+# install_debian RELEASE ROOT: the smallest system, from the archive that this machine uses.
+install_debian() {
+  local archive
   ensure_packages toolchains
-  if [ ! -f "$root/etc/apt/sources.list" ] || [ -d "$root/debootstrap" ]; then
-    # shellcheck disable=SC2016 # apt's field
-    archive=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' 'Component: main' | sed -n 1p)
-    echo "Installing Debian 13 into $root"
-    debootstrap --variant=minbase --include=ca-certificates trixie "$root" "$archive" >"$work/debootstrap.log"
-  fi
-  copy_checkout "$root/src"
-  # shellcheck disable=SC2016 # for the inner shell
-  unshare --mount bash -euc 'mount -t proc proc "$0/proc"; mount --rbind /dev "$0/dev"; mount --rbind /sys "$0/sys"
-    exec chroot "$0" env PATH=/usr/sbin:/usr/bin /src/tests/toolchains/build_and_try.sh' "$root"
+  [ ! -f "$2/etc/apt/sources.list" ] || [ -d "$2/debootstrap" ] || return 0
+  # shellcheck disable=SC2016 # apt's field
+  archive=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' 'Component: main' | sed -n 1p)
+  echo "Installing Debian $1 into $2"
+  debootstrap --variant=minbase --include=ca-certificates "$1" "$2" "$archive" >"$work/debootstrap.log"
 }
 
-# conda-forge's newest GCC, fmt, Boost and RocksDB, with a PATH on which there is no apt.
+# inside ROOT COMMAND...
+inside() {
+  # shellcheck disable=SC2016 # for the inner shell
+  unshare --mount bash -euc 'mount --bind "$0" "$0"; mount -t proc proc "$0/proc"; mount --rbind /dev "$0/dev"
+    mount --rbind /sys "$0/sys"; exec chroot "$0" "$@"' "$@"
+}
+
+# Debian 13's own packages.
+try_debian13() {
+  local root=$work/debian13
+  install_debian trixie "$root"
+  copy_checkout "$root/src"
+  inside "$root" env PATH=/usr/sbin:/usr/bin /src/tests/toolchains/build_and_try.sh
+}
+
+# conda-forge's packages, for an ordinary user who has nothing but micromamba.
 try_conda() {
-  local prefix=$work/conda tool
-  if ! cmp -s tests/toolchains/conda.txt "$prefix/env/conda.txt"; then
-    echo "Installing conda-forge's compiler and libraries into $prefix/env"
-    rm -rf "$prefix/env"
-    micromamba create -q -y -p "$prefix/env" -c conda-forge --file tests/toolchains/conda.txt
-    cp tests/toolchains/conda.txt "$prefix/env/"
-  fi
-  copy_checkout "$prefix/src"
-  mkdir -p "$prefix/bin"
-  for tool in /usr/bin/*; do
-    case "${tool##*/}" in apt* | dpkg* | ccache) ;; *) ln -sfn "$tool" "$prefix/bin/" ;; esac
+  local root=$work/without-apt file certificates=/etc/ssl/certs/ca-certificates.crt
+  install_debian bookworm "$root"
+  rm -f "$root"/usr/bin/{apt,dpkg}*
+  cp "$(command -v micromamba)" "$root/usr/bin/"
+  for file in /etc/hosts /etc/pip.conf $certificates; do  # how this machine reaches its packages
+    [ ! -f "$file" ] || cp --parents "$file" "$root"
   done
-  PATH=$prefix/env/bin:$prefix/bin CXX=g++ CMAKE_PREFIX_PATH=$prefix/env CXXFLAGS="-isystem $prefix/env/include" \
-    LDFLAGS="-L$prefix/env/lib -Wl,-rpath,$prefix/env/lib" "$prefix/src/tests/toolchains/build_and_try.sh"
+  [ -d "$root/home/user" ] || chroot "$root" useradd --create-home user
+  copy_checkout "$root/home/user/strata"
+  git clone --quiet --bare --no-hardlinks . "$root/home/user/strata/.git"  # the released commits' tests
+  git config --file "$root/home/user/strata/.git/config" core.bare false
+  chroot "$root" chown -R user: /home/user/strata
+  inside "$root" setpriv --reuid user --regid user --clear-groups --reset-env \
+    /home/user/strata/tests/toolchains/without_root.sh
 }
 
 mkdir -p "$work"

@@ -15,6 +15,7 @@ namespace {
 
 constexpr const char* kFolderVariable = "STRATA_COMPARE_DIR";
 constexpr const char* kPackage = "bench/compare/__main__.py";
+constexpr const char* kCondaPython = "../../build/conda/bin/python3";  // from build/PRESET
 
 }  // namespace
 
@@ -27,6 +28,8 @@ Result<std::string> comparison_python() {
   if (const char* named = std::getenv("STRATA_COMPARE_PYTHON"); named != nullptr && *named != 0) {
     return std::string(named);
   }
+  const auto of_checkout = std::filesystem::path(own_program()).parent_path() / kCondaPython;
+  if (::access(of_checkout.c_str(), X_OK) == 0) return of_checkout.lexically_normal().string();
   const char* const path = std::getenv("PATH");
   std::istringstream folders(std::string("/usr/bin:") + (path == nullptr ? "" : path));
   for (std::string folder; std::getline(folders, folder, ':');) {

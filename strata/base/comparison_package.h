@@ -7,8 +7,9 @@
 
 namespace strata::app {
 
-// The interpreter: STRATA_COMPARE_PYTHON (set by the wheel), else the system's, which has the
-// charting packages, else python3 on the PATH. kNotFound if there is none.
+// The interpreter: STRATA_COMPARE_PYTHON (set by the wheel), else that of the checkout's conda
+// environment or of the system, which have the charting packages, else python3 on the PATH.
+// kNotFound if there is none.
 [[nodiscard]] Result<std::string> comparison_python();
 
 // The path of the running program.

@@ -13,7 +13,7 @@ foreach(script ${scripts})
   string(REGEX REPLACE "_test$" "" name ${name})
   set(python ${client_python})
   if(name MATCHES "^(.*_old_boto3|csi|csi_.*)$") # Debian's libraries; those of the driver's image
-    set(python /usr/bin/python3)
+    set(python ${STRATA_PYTHON})
   endif()
   add_test(NAME client.${name} COMMAND ${python} ${run_unittest} ${script})
   set_tests_properties(client.${name} PROPERTIES LABELS client TIMEOUT ${seconds}
@@ -21,7 +21,9 @@ foreach(script ${scripts})
     ENVIRONMENT "STRATA_BINARY=${CMAKE_BINARY_DIR}/strata")
 endforeach()
 # These measure, or count the work of a fixed time, so they run alone. A disturbed comparison gives no verdict.
-set_tests_properties(client.compare client.console_compare client.kill client.volumes PROPERTIES RUN_SERIAL ON)
+# A slower run counts more instructions, since the store's timers fire more often in it.
+set_tests_properties(client.compare client.console_compare client.instructions client.kill client.volumes
+  PROPERTIES RUN_SERIAL ON)
 # These keep more than one core busy. COST starts them first; later, two jobs are seldom free at once.
 set_tests_properties(client.console client.postgres PROPERTIES PROCESSORS 2 COST 1000)
 # A machine of two processors, in software. Two cores run four jobs (tools/report.py).

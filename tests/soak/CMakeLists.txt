@@ -1,7 +1,7 @@
 # The short form: three fixed rounds, whose seeds between them draw every fault.
 function(soak_round name seed)
   list(TRANSFORM ARGN PREPEND --set=)
-  add_test(NAME soak.${name} COMMAND /usr/bin/python3 -m tests.soak 0 --seed ${seed} --phases 3 ${ARGN})
+  add_test(NAME soak.${name} COMMAND ${STRATA_PYTHON} -m tests.soak 0 --seed ${seed} --phases 3 ${ARGN})
   set_tests_properties(soak.${name} PROPERTIES LABELS soak TIMEOUT 900 PROCESSORS 2 COST 1000
     WORKING_DIRECTORY ${CMAKE_SOURCE_DIR} ENVIRONMENT "STRATA_BINARY=${CMAKE_BINARY_DIR}/strata")
 endfunction()

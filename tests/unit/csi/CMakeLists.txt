@@ -1,4 +1,4 @@
 # The CSI driver is Python, and runs on Debian's libraries.
-add_test(NAME csi.logic COMMAND /usr/bin/python3 ${run_unittest} ${CMAKE_CURRENT_SOURCE_DIR}/csi_logic_test.py)
-add_test(NAME csi.unmount COMMAND /usr/bin/python3 ${run_unittest} ${CMAKE_CURRENT_SOURCE_DIR}/csi_unmount_test.py)
+add_test(NAME csi.logic COMMAND ${STRATA_PYTHON} ${run_unittest} ${CMAKE_CURRENT_SOURCE_DIR}/csi_logic_test.py)
+add_test(NAME csi.unmount COMMAND ${STRATA_PYTHON} ${run_unittest} ${CMAKE_CURRENT_SOURCE_DIR}/csi_unmount_test.py)
 set_tests_properties(csi.logic csi.unmount PROPERTIES LABELS unit TIMEOUT 120)

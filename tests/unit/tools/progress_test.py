@@ -11,7 +11,7 @@ from progress import Progress  # noqa: E402
 def minutes_left(ended, spent_minutes):
     """In a run of 200 cases that is expected to take 20 minutes."""
     log = "".join(f"{n}/200 Test #{n}: case{n} ...   Passed  1.00 sec\n" for n in range(ended))
-    return int(Progress({f"case{n}": 6 for n in range(200)}).line(log, 60 * spent_minutes).split()[-3])
+    return int(Progress({f"case{n}": 6 for n in range(200)}).line(log, 60 * spent_minutes).split()[6])
 
 
 class TimeLeft(unittest.TestCase):
