@@ -9,6 +9,7 @@ class OlderCopyBesideAnAbsentDrive(unittest.TestCase):
     def setUp(self):
         """Only b has some objects, and its log does not name them, since it got them by a refill."""
         self.rig = rig = DriveRig(self, "abc", 2)
+        self.old_keys = rig.put("old", 40)
         rig.server.stop()
         rig.back_up("a")
         self.assertTrue(rig.start("abc"), rig.refusal)
@@ -21,11 +22,12 @@ class OlderCopyBesideAnAbsentDrive(unittest.TestCase):
         rig.restore("a")
         rig.unplug("b")
 
-    def test_it_is_not_taken_as_it_is(self):
+    def test_neither_is_given_up_alone(self):
         rig = self.rig
-        self.assertFalse(rig.start("ac", "--accept-loss", rig.id_of("a")))
-        self.assertIn(f"--accept-loss {rig.id_of('b')}", rig.refusal)
-        self.assertNotIn("drive.loss_stands", rig.server.log())
+        for named, other in ("ab", "ba"):
+            self.assertFalse(rig.start("ac", "--accept-loss", rig.id_of(named)))
+            self.assertIn(f"add `--accept-loss {rig.id_of(other)}`", rig.refusal)
+            self.assertNotIn("drive.loss_stands", rig.server.log())
         self.assertTrue(rig.start("abc"), rig.refusal)
         rig.settle()
         self.assertEqual(rig.reads(self.keys), {200})
@@ -35,8 +37,10 @@ class OlderCopyBesideAnAbsentDrive(unittest.TestCase):
         self.assertFalse(rig.start("ac", "--accept-loss", rig.id_of("a"), "--accept-loss", rig.id_of("b"),
                                    "--tls-cert", "missing.pem", "--tls-key", "missing.pem"))
         self.assertIn("drive.loss_stands", rig.server.log())
+        self.assertNotIn("is being filled", rig.server.log())
         before = {file.name: file.read_bytes() for file in (rig.folder("b") / "index").iterdir()}
         self.assertTrue(rig.start("abc"), rig.refusal)
+        self.assertEqual(rig.reads(self.old_keys), {200})
         self.assertIn("it has left the cluster", rig.server.log())
         self.assertEqual({file.name: file.read_bytes() for file in (rig.folder("b") / "index").iterdir()}, before)
 

@@ -296,24 +296,37 @@ Status MemberOpener::assign_empty_folders() {
   return {};
 }
 
-// An accepted copy counts as complete, so an absent drive would be overwritten from it on its
-// return. That drive's log need not name what it would lose.
-Status check_accepted_copies(const Members& members) {
-  const auto copy = std::ranges::find_if(
-      members.all, [](const Member& one) { return one.accepted_copy && one.in_service(); });
-  if (copy == members.all.end() || members.replicas == 1) return {};
-  std::string options;
+// An older copy and the drives that could complete it are given up together or not at all. Alone,
+// the copy would overwrite them on their return; and without them it could never be filled.
+Status check_older_copies(const Members& members) {
+  if (!members.proposal.commanded || members.replicas == 1) return {};
+  std::string absent;
+  std::string older;
+  size_t lost = 0;
+  size_t unfilled = 0;
+  bool takes_a_copy = false;
   for (const Member& member : members.all) {
-    if (member.in_service() || member.record.is_lost()) continue;
-    options += " --accept-loss " + member.record.drive.to_hex();
+    const std::string option = " --accept-loss " + member.record.drive.to_hex();
+    if (member.record.is_lost()) {
+      ++lost;
+    } else if (!member.in_service()) {
+      absent += option;
+    } else if (member.older_copy) {
+      older += option;
+      ++unfilled;
+    } else if (member.accepted_copy) {
+      takes_a_copy = true;
+    }
   }
+  std::string options = takes_a_copy ? absent : "";
+  if (lost > 0 && lost + unfilled >= members.replicas) options += older;
   if (options.empty()) return {};
   return Error(
       Code::kConflict,
-      fmt::format("{} is an older copy, and drives that may have its later changes are "
-                  "missing. Bring them back, and start without accepting its loss. If they "
-                  "are gone for good, and those changes with them, add `{}`",
-                  copy->path, options.substr(1)));
+      fmt::format("a drive is an older copy, and others that may have its later changes are "
+                  "missing. Bring them back, and start without --accept-loss. If they are "
+                  "gone for good, and those changes with them, add `{}`",
+                  options.substr(1)));
 }
 
 Result<Members> open_given(const ReplicaSetOptions& options, drive::IndexCache& cache,
@@ -344,7 +357,7 @@ Result<Members> open_given(const ReplicaSetOptions& options, drive::IndexCache& 
   }
   rebuild_damaged(options, members, cache);
   TRY(opener.check_logs());  // of the drives that opened only after a repair
-  TRY(check_accepted_copies(members));
+  TRY(check_older_copies(members));
   return members;
 }
 

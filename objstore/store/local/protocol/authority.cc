@@ -60,7 +60,9 @@ bool knows_everything(LogStates logs, size_t replicas) {
 }
 
 bool can_do_without(LogStates logs, size_t replicas, size_t member) {
-  return are_enough(logs, replicas, count_complete(logs) - (logs[member].is_complete() ? 1 : 0));
+  const size_t others = count_complete(logs) - (logs[member].is_complete() ? 1 : 0);
+  // A quorum does not count lost drives, but nobody else can serve what it shared only with them.
+  return are_enough(logs, replicas, others) && (replicas == 1 || logs.size() - others < replicas);
 }
 
 std::vector<size_t> authorities_among(LogStates logs, std::vector<size_t> members) {
