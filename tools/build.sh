@@ -56,7 +56,10 @@ build_preset() {
   folder=$(build_folder "$preset")
   # Objects of another compiler, or for other versions of the libraries, are of no use.
   [ -z "$toolchain" ] || made_with=$(<"$conda_prefix/stamp")
-  [ "$made_with" = "$(cat "$folder/toolchain.txt" 2>/dev/null)" ] || rm -rf "$folder"
+  if [ -f "$folder/CMakeCache.txt" ] && [ "$made_with" != "$(cat "$folder/toolchain.txt" 2>/dev/null)" ]; then
+    echo "$folder was built with other packages, so it is built anew"
+    rm -rf "$folder"
+  fi
   mkdir -p "$folder"
   printf %s "$made_with" >"$folder/toolchain.txt"
   log=$folder/build.log

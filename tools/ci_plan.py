@@ -4,6 +4,7 @@ import argparse
 import fnmatch
 import os
 import pathlib
+import re
 import tomllib
 from collections.abc import Iterable
 from typing import Any
@@ -21,6 +22,9 @@ SETTINGS = ("CMakeLists.txt", "CMakePresets.json", "cmake", "tests/CMakeLists.tx
 # Parsers without threads or stored bytes. All other code gets TSan too.
 WITHOUT_THREADS = ("strata/options", "tests/fuzz")
 SEARCH = "tests/protocol"  # tests/slow_with_sanitizers.toml leaves out all of it
+# A change here may break any long test.
+ANYTHING = (*PROGRAM, "tests", "cmake", "CMake*")
+OWN_FILE = 100  # closer than any folder is deep
 FUZZ, SOAK = "tests/fuzz", "tests/soak"
 
 
@@ -56,12 +60,16 @@ def library_of(file: str) -> str:
 
 
 def used_libraries() -> dict[str, set[str]]:
-    """What each library includes, directly or not, and itself."""
+    """What each library includes or links, directly or not, and itself."""
     used: dict[str, set[str]] = {}
     for file in (one for top in (*PROGRAM, "tests") for one in pathlib.Path(top).rglob("*")):
         if file.suffix in (".cc", ".h"):
             library = library_of(str(file))
             used.setdefault(library, {library}).update(map(library_of, INCLUDE.findall(file.read_text())))
+    targets = {library.replace("/", "_"): library for library in used if "/" in library}
+    for library, reached in used.items():
+        if (listing := pathlib.Path(library, "CMakeLists.txt")).is_file():
+            reached.update(targets[word] for word in re.findall(r"\w+", listing.read_text()) if word in targets)
     for middle, beyond in used.items():
         for reached in used.values():
             if middle in reached:
@@ -81,23 +89,30 @@ def sanitized_folders(sanitizer: str, changed: list[str]) -> list[str]:
     code = [file for file in changed if matches(file, CODE)]
     used, libraries = used_libraries(), set(map(library_of, code))
     chosen = {folder for folder in folders if used.get(folder, set()) & libraries}
-    if any(matches(file, PROGRAM) for file in code):
+    if any(matches(file, PROGRAM) for file in code) or any(matches(file, [SOAK]) for file in changed):
         chosen.add(SOAK)
     return sorted(chosen)
 
 
-def concern(group: dict[str, Any], changed: list[str]) -> int:
-    """How many of the changed files the group covers or consists of."""
-    own = ["tests/clients/" + test.removeprefix("client.").partition("/")[0] + "_test.py"
-           for test in group["tests"] if test.startswith("client.")]
-    return sum(matches(file, [*group["covers"], *own]) and not file.endswith("/README.md") for file in changed)
+def closeness(group: dict[str, Any], file: str) -> int:
+    """How much a change of the file concerns the group: not at all (0), perhaps (1), or more the deeper its folder."""
+    own = ["tests/clients/" + test.removeprefix("client.").partition("/")[0] + "_test.py" for test in group["tests"]]
+    if file.endswith("/README.md"):
+        return 0
+    if file in own:
+        return OWN_FILE
+    return max((2 + path.count("/") for path in group["covers"] if matches(file, [path])),
+               default=int(matches(file, ANYTHING)))
 
 
 def long_groups(changed: list[str], minutes: float) -> list[str]:
-    """Those that the change concerns and that fit into the time. The most changed files for a minute come first."""
-    groups = [one for one in tomllib.loads(LONG_TESTS.read_text())["long"] if concern(one, changed)]
+    """Those that the change concerns and that fit into the time. The closest come first, and of those the shortest."""
+    def concern(group: dict[str, Any]) -> int:
+        return max((closeness(group, file) for file in changed), default=0)
+
+    groups = filter(concern, tomllib.loads(LONG_TESTS.read_text())["long"])
     chosen = []
-    for group in sorted(groups, key=lambda one: -concern(one, changed) / one["minutes"]):
+    for group in sorted(groups, key=lambda one: (-concern(one), one["minutes"])):
         if group["minutes"] <= minutes:
             minutes -= group["minutes"]
             chosen.append(group["name"])

@@ -37,15 +37,14 @@ quietly() {
 install_conda_packages() {
   local installer platform=linux-64
   [ "$(conda_stamp)" != "$(cat "$conda_prefix/stamp" 2>/dev/null)" ] || return 0
-  if ! glibc_is_at_least $conda_glibc; then
-    echo "Strata needs glibc $conda_glibc or newer. On this system, run it as a container: see deploy/README.md" >&2
+  if ! glibc_is_at_least $conda_glibc || ! installer=$(conda_installer); then
+    explain_conda >&2
     return 1
   fi
   if [[ $conda_prefix == *[[:space:]]* ]]; then
     echo "conda-forge's compiler does not work below a path with a space. Move the checkout: $PWD" >&2
     return 1
   fi
-  installer=$(conda_installer) || { explain_conda >&2; return 1; }
   [ "$(uname -m)" = x86_64 ] || platform=linux-$(uname -m)
   echo "Installing the compiler, libraries and clients from conda-forge into build/conda (about 3 GB)"
   rm -rf "$conda_prefix"
@@ -70,8 +69,14 @@ install_page_modules() {
 }
 
 explain_conda() {
-  echo "Install micromamba (https://mamba.readthedocs.io), mamba or conda, and run this again."
-  echo "./dev then takes the compiler, the libraries and the clients from conda-forge, without root."
+  if ! glibc_is_at_least $conda_glibc; then
+    echo "conda-forge's build needs glibc $conda_glibc or newer. On this system, run a container: see deploy/README.md"
+  elif conda_installer >/dev/null; then
+    echo "To take the compiler, the libraries and the clients from conda-forge, run this again with DEV_PACKAGES=conda."
+  else
+    echo "Install micromamba (https://mamba.readthedocs.io), mamba or conda, and run this again."
+    echo "./dev then takes the compiler, the libraries and the clients from conda-forge, without root."
+  fi
 }
 
 # Installs what is missing, and makes this shell use it. A second terminal waits for the first.

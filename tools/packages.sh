@@ -161,7 +161,12 @@ ensure_packages() {
     apt) ensure_debian_packages "$@" ;;
     conda)
       for group in "$@"; do
-        [[ $group =~ ^(lint|editor|fuzz|sanitizers|arm64|packaging)$ ]] || continue
+        [[ " ${conda_groups[*]} " != *" $group "* ]] || continue
+        if [[ $group =~ ^(bench.*|ceph|maven|profile)$ ]]; then
+          local -n others="packages_$group"
+          echo "Going on without installing Debian's ${others[*]}" >&2
+          continue
+        fi
         echo "This takes Debian's packages ($group, in tools/packages.sh), and the checkout uses conda-forge's." >&2
         echo "On Debian 12 with sudo, set DEV_PACKAGES=apt." >&2
         return 1
@@ -190,11 +195,7 @@ has_build_tools() {
 }
 
 explain_other_sources() {
-  if conda_installer >/dev/null; then
-    echo "To take the compiler and the libraries from conda-forge, run this again with DEV_PACKAGES=conda."
-  else
-    explain_conda
-  fi
+  explain_conda
   echo "To use your system's packages, install those that docs/internals/building.md lists."
 }
 
@@ -205,7 +206,7 @@ ensure_debian_packages() {
   if ! may_install; then
     echo "These packages are missing, and installing them takes root. As root:" >&2
     echo "apt-get install -y --no-install-recommends ${missing[*]}" >&2
-    conda_installer >/dev/null || echo "Or: $(explain_conda)" >&2
+    echo "Or: $(explain_conda)" >&2
     return 1
   fi
   echo "Installing ${#missing[@]} Debian packages: ${missing[*]}"

@@ -9,7 +9,7 @@ from typing import Any
 from batches import tests_of
 
 # Before a first run: the usual seconds of one GoogleTest, of a case that holds many tests, and of one that runs alone.
-ONE_TEST_SECONDS, MANY_TESTS_SECONDS, ALONE_SECONDS = 0.3, 16.0, 50.0
+ONE_TEST_SECONDS, MANY_TESTS_SECONDS, ALONE_SECONDS = 0.2, 9.0, 30.0
 # The longest cases start first and end late, so the pace so far says little at first. It is averaged with this many
 # seconds at the expected pace.
 PRIOR_SECONDS = 600.0

@@ -51,7 +51,7 @@ def unpack(commit: str, folder: pathlib.Path) -> bool:
 
 def run_file(folder: pathlib.Path, name: str, methods: set[str] | None) -> tuple[int, str]:
     """The exit status and the output of one file of tests, or of these tests in it."""
-    python = "/usr/bin/python3" if DEBIANS_PYTHON.fullmatch(name) else sys.executable
+    python = f"{sys.base_prefix}/bin/python3" if DEBIANS_PYTHON.fullmatch(name) else sys.executable
     command = [python, str(ROOT / "tools/run_unittest.py"), str(folder / f"tests/clients/{name}_test.py")]
     command += [f"-k*.{method}" for method in methods or ()]
     with tempfile.TemporaryFile("w+", errors="replace") as log:

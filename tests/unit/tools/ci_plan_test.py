@@ -14,6 +14,7 @@ FILES = {
     "objstore/store/store.h": "",
     "objstore/store/commit.cc": "int commit;",
     "objstore/api/api.h": "",
+    "objstore/api/CMakeLists.txt": "strata_library(objstore_api DEPS objstore_api_bucket)",
     "objstore/api/put.cc": '#include "objstore/store/store.h"',
     "strata/options/options.h": "",
     "tests/support/api_rig.h": '#include "objstore/api/api.h"',
@@ -86,11 +87,15 @@ class Plan(unittest.TestCase):
         self.commit({"cmake/flags.cmake": ""})
         self.assertEqual(self.plan("asan"), "tests/fuzz " + ALL)
 
-    def test_long_tests_are_those_concerned_that_fit(self):
-        self.write({"tests/clients/disk_full_test.py": ""})
-        self.assertEqual(self.plan("long"), "slow")
+    def test_a_library_that_is_only_linked_is_reached(self):
+        self.write({"objstore/api/bucket/handler.cc": ""})
+        self.assertEqual(self.plan("tsan"), OF_THE_STORE)
+
+    def test_the_closest_long_tests_come_first_while_they_fit(self):
         self.write({"objstore/store/commit.cc": "new"})
-        self.assertEqual([self.plan("long", "--minutes", n) for n in "45"], ["short", "short,slow"])
+        self.assertEqual([self.plan("long", "--minutes", n) for n in "46"], ["short,manual", "short,slow,manual"])
+        self.write({"tests/clients/disk_full_test.py": ""})
+        self.assertEqual(self.plan("long", "--minutes", "4"), "slow")
 
 
 class OwnGroups(unittest.TestCase):
