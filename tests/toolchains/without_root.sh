@@ -23,7 +23,7 @@ first_steps() (
   echo hello | aws s3 cp - s3://demo/hello.txt
   [ "$(aws s3 cp s3://demo/hello.txt -)" = hello ]
   admin=$(strata status --json | python3 -c 'import json, sys; print(json.load(sys.stdin)["listeners"]["admin"])')
-  script=$(curl -sSfL --compressed "http://$admin/console/" | grep -o '/console/console\.[A-Z0-9]*\.js')
+  script=$(curl -sSfL --compressed "http://$admin/" | grep -o '/console/console\.[A-Z0-9]*\.js')
   [[ $(curl -sSf --compressed "http://$admin$script") == *createRoot* ]]
 )
 
