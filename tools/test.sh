@@ -22,6 +22,11 @@ if [[ ${1:--} != -* && $1 != help ]]; then
   exec tools/test_folder.sh "$@"
 fi
 
+if [[ " $* " == *" --with "* && " $* " =~ \ (--full|--all)\  ]]; then
+  echo "${BASH_REMATCH[1]} runs all long tests, and --with only some: leave one of them out" >&2
+  exit 2
+fi
+
 preset='test'
 filter=()
 fuzz_seconds=0
