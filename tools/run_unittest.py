@@ -15,7 +15,7 @@ from typing import Any
 
 # In JSON: for the path of a file, patterns of the tests to leave out, such as "Class.test_*".
 LEAVE_OUT = "STRATA_TEST_LEAVE_OUT"
-# Debian's packages bring these, and conda-forge's do not.
+# Debian's packages bring these, and tools/conda/packages.txt does not.
 OPTIONAL_PROGRAMS = ("nbdcopy", "nbdinfo", "qemu-img", "qemu-io", "qemu-nbd", "valgrind", "s3fs", "protoc")
 OPTIONAL_MODULES = ("grpc", "google")
 
