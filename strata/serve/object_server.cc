@@ -144,11 +144,6 @@ Status ObjectServer::open_store(const ServeOptions& options, const Deps& deps) {
   if (options.store_pool.empty()) {
     TRY_ASSIGN(replicas_, store::local::ReplicaSet::open(replica_options(options, deps), deps.pool,
                                                          deps.random));
-    // What follows reads the store, so the loss cannot wait for the end of the start.
-    if (!options.accept_loss.empty()) {
-      log::warning("drive.loss_stands",
-                   {{"note", "a loss that was recorded stands, even if this start now fails"}});
-    }
   } else {
     ceph_store::ClusterStoreOptions store_options{
         options.store_pool,

@@ -19,7 +19,7 @@ class Replay:
     def __init__(self, test, drives, copies):
         self.test, self.spare = test, chr(ord("a") + drives)
         self.is_mirror = drives == copies  # then all keys have the same drives, as a write of the model has
-        self.is_restored = self.is_down = False
+        self.may_have_lost = self.is_down = False
         self.written = {}
         self.rig = rig = DriveRig(test, "abcde"[:drives], copies)
         self.slots = {"abcde"[n]: drive["slot"] for n, drive in enumerate(rig.drives())}
@@ -34,6 +34,9 @@ class Replay:
     def name_of(self, drive):
         listed = [one["id"] for one in self.rig.drives()]
         return self.rig.id_of(drive) if self.rig.id_of(drive) in listed else self.slots[drive]
+
+    def start(self, drives, named=""):
+        return self.rig.start(drives, *self.rig.accept_loss(named))
 
     def write(self, name):
         self.written[name] = self.rig.put(name)
@@ -53,22 +56,22 @@ class Replay:
         self.is_mirror = self.is_mirror and sum(bool(one["id"]) for one in self.rig.drives()) == self.rig.copies
 
     def check_reads(self, served):
-        # After a restore only the model knows what is left, and it has two keys.
-        if self.is_restored and not self.is_mirror:
+        # After a restore or a loss only the model knows what is left, and it has two keys.
+        if self.may_have_lost and not self.is_mirror:
             return
         for name, keys in self.written.items():
-            if keys and (name in served or not self.is_restored):
+            if keys and (name in served or not self.may_have_lost):
                 self.test.assertEqual(self.rig.reads(keys), {200}, name)
 
     def carry_out(self, action, drives):
         """Whether the program did it; None where that says nothing."""
         rig = self.rig
-        self.is_restored = self.is_restored or action == "restore"
+        self.may_have_lost = self.may_have_lost or action == "restore" or "/" in drives
         if action == "add":
             self.is_mirror = False
         every = [one for one in "abcdef" if rig.folder(one).exists()]
         actions = {
-            "start": lambda: rig.start(drives),
+            "start": lambda: self.start(*drives.split("/")),
             "stop": lambda: rig.server.stop() == 0,
             "kill": lambda: rig.server.kill() if rig.is_running() else None,
             "write": lambda: self.write(drives),

@@ -31,6 +31,10 @@ class DriveRig:
     def id_of(self, drive):
         return (self.folder(drive) / "identity").read_text().split("\ndrive ")[1].split()[0]
 
+    def accept_loss(self, drives):
+        """The options of a start that name these drives."""
+        return [word for drive in drives for word in ("--accept-loss", self.id_of(drive))]
+
     def unplug(self, drive):
         self.path(drive).rename(self.server.folder / "away" / drive)
 

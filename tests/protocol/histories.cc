@@ -20,6 +20,8 @@ constexpr Budget kRefills{.starts = 2, .writes = 1, .returns = 1, .lost_indexes 
 constexpr Budget kRestores{.starts = 2, .writes = 2, .restores = 1};
 constexpr Budget kLiveBackups{
     .starts = 1, .writes = 1, .outages = 1, .returns = 1, .restores = 1, .live = 1};
+constexpr Budget kLosses{.starts = 2, .writes = 1, .outages = 1, .returns = 1, .losses = 1};
+constexpr Budget kAcceptedCopies{.starts = 2, .writes = 1, .restores = 1, .losses = 1};
 
 constexpr auto kKinds = std::to_array<Kind>({{{1, 1, 1}, kKilledCommands},
                                              {{2, 2, 1}, kKilledCommands},
@@ -32,6 +34,8 @@ constexpr auto kKinds = std::to_array<Kind>({{{1, 1, 1}, kKilledCommands},
                                              {{2, 2, 0}, kRestores},
                                              {{3, 3, 0}, kRestores},
                                              {{3, 3, 0}, kLiveBackups},
+                                             {{3, 3, 0}, kLosses},
+                                             {{3, 3, 0}, kAcceptedCopies},
                                              {{4, 3, 0}, kKilledStarts},
                                              {{5, 5, 0}, kKilledStarts}});
 

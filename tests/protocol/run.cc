@@ -201,7 +201,7 @@ bool Run::has_diverged(int disk, const drive::Identity& record, bool read_only) 
 // way. And a drive to which one is only being moved does not make up for its holders.
 Mask Run::protected_on(int disk) const {
   const Disk& one = world_.disks[disk];
-  const Mask writes = one.writes & world_.acknowledged;
+  const Mask writes = one.writes & world_.acknowledged & ~world_.forfeited;
   if (world_.may_be_stale == 0) return writes;
   const Mask exposed = world_.budget.live != 0 ? writes : world_.given_up > 0 ? world_.degraded : 0;
   const Mask proven = (one.ended | world_.receipted) & writes_of(disk, pool_[one.identity].members);
@@ -306,7 +306,7 @@ bool Run::carry_out() {
   const bool done = dispatch();
   if (world_.server.record != 0) {
     check_reads(starts ? event_.disks & ~failed_ : world_.server.in_service,
-                world_.may_be_stale != 0 && (knowing & serving()) == 0);
+                world_.may_be_stale != 0 && ((knowing & serving()) == 0 || event_.named != 0));
   }
   return done;
 }

@@ -11,6 +11,7 @@
 #include "objstore/store/local/protocol/branch.h"
 #include "objstore/store/local/protocol/generation.h"
 #include "objstore/store/local/protocol/history.h"
+#include "objstore/store/local/protocol/loss.h"
 #include "objstore/store/local/protocol/receipts.h"
 #include "tests/protocol/world.h"
 
@@ -38,6 +39,9 @@ enum class Without : uint8_t {
   kFailures,        // no log says that a write failed
   kReceipts,        // no marker says what the other drives have
   kLaggardsFirst,   // drives are brought up in the order of the list
+  kIncompleteCopy,  // an older copy that is named counts as complete
+  kDrivesToName,    // a start goes on although only a union would keep everything
+  kLastHolder,      // nobody asks how far an incomplete drive has got
 };
 
 struct Shape {
@@ -78,6 +82,7 @@ struct Event {
   Mask disks = 0;  // or the write
   Fault fault = Fault::kNone;
   uint8_t fault_step = 0;
+  Mask named = 0;  // by --accept-loss at a start
 };
 
 // A moment at which the server could be killed.
@@ -132,11 +137,14 @@ class Run {
   // start.cc
   struct Start;
   bool start();
-  [[nodiscard]] bool examine(Start& start);
+  [[nodiscard]] bool examine(Start& start, Mask disks);
+  [[nodiscard]] bool open_members(Start& start);
   void rebuild_indexes(Start& start);
   void survey(Start& start);
   [[nodiscard]] bool knows_everything(Start& start) const;
   [[nodiscard]] bool meets_receipts(const Start& start);
+  [[nodiscard]] bool has_named_enough(const Start& start) const;
+  void note_cost_of_losses(const Start& start);
   void settle_members(Start& start);
   void begin_epoch(Start& start);
   [[nodiscard]] bool recount(Start& start);

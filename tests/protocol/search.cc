@@ -32,8 +32,10 @@ struct Edge {
 
 std::string describe(const Edge& edge) {
   const Event& event = edge.event;
+  // "start ab/c": with the drives a and b, and --accept-loss for c.
   std::string line =
-      fmt::format("{} {} ", kActionNames[static_cast<size_t>(event.action)], letters(event.disks));
+      fmt::format("{} {}{} ", kActionNames[static_cast<size_t>(event.action)], letters(event.disks),
+                  event.named == 0 ? "" : "/" + letters(event.named));
   line += edge.killed ? fmt::format("killed {}", edge.identities) : edge.done ? "done" : "refused";
   if (edge.repeatable) return line;
   if (edge.killed) line += fmt::format(", at step {}", edge.kill_step);
@@ -201,17 +203,19 @@ class Search {
     return run.cuts();
   }
 
-  void attempt(World world, Action action, Mask disks = 0) {
+  void attempt(World world, Action action, Mask disks = 0, Mask named = 0) {
     uint8_t* const left = budget_of(world.budget, action);
     if (left != nullptr && (*left)-- == 0) return;
-    const std::vector<Cut> steps = follow(world, {.action = action, .disks = disks});
+    if (named != 0) --world.budget.losses;
+    const std::vector<Cut> steps =
+        follow(world, {.action = action, .disks = disks, .named = named});
     if (steps.empty() || only_draws_) return;
     --world.budget.faults;
     for (const Cut& cut : steps) {
-      follow(world, {action, disks, Fault::kFails, cut.step});
-      follow(world, {action, disks, Fault::kFailsAfter, cut.step});
+      follow(world, {action, disks, Fault::kFails, cut.step, named});
+      follow(world, {action, disks, Fault::kFailsAfter, cut.step, named});
     }
-    if (action == Action::kStart) follow(world, {action, disks, Fault::kLogsAreShort, 0});
+    if (action == Action::kStart) follow(world, {action, disks, Fault::kLogsAreShort, 0, named});
   }
 
   // Whether the drives that are whole must be enough: at most one has suffered a mishap, and it has
@@ -248,6 +252,35 @@ class Search {
     if (must && !ended && world.given_up == 0) report("a join or a move does not end", edge);
   }
 
+  // Whether the start takes changes again, and every drive that is left comes to serve.
+  [[nodiscard]] bool recovers(const World& world, const Event& event) {
+    Run start(shape_, pool_, world, event);
+    start.skip_cuts();
+    if (!start.carry_out() || start.world().server.has_epoch == 0) return false;
+    Run resync(shape_, pool_, start.world(), {.action = Action::kResync});
+    resync.skip_cuts();
+    resync.carry_out();
+    const Server& server = resync.world().server;
+    return (server.joining & disks_of(pool_[server.record].members)) == 0;
+  }
+
+  // If only these drives are left, some use of --accept-loss brings the store back.
+  void check_way_out(const World& world, Mask disks) {
+    bool has_data = true;
+    for_disks(disks, [&](int disk) {
+      const Disk& one = world.disks[disk];
+      has_data = has_data && one.position > 0 && has(disks_of(pool_[one.identity].members), disk);
+    });
+    if (!has_data) return;
+    pool_.use_scratch(true);
+    bool found = recovers(world, {.disks = disks});
+    for_subsets(drives_of(world.disks), [&](Mask named) {
+      found = found || recovers(world, {.disks = disks, .named = named});
+    });
+    pool_.use_scratch(false);
+    if (!found) report("no accepted loss brings the server back", {.event = {.disks = disks}});
+  }
+
   void expand_stopped(const World& world) {
     const Mask drives = drives_of(world.disks);
     for_subsets(drives, [&](Mask disks) {
@@ -255,6 +288,9 @@ class Search {
       if (!only_draws_ && probed_.insert(hash_of_probe(world, disks)).second) probe(world, disks);
       pool_.use_scratch(false);
       attempt(world, Action::kStart, disks);
+      if (world.budget.losses == 0 || world.budget.starts == 0) return;
+      for_subsets(drives, [&](Mask named) { attempt(world, Action::kStart, disks, named); });
+      if (!only_draws_) check_way_out(world, disks);
     });
     for_disks(drives, [&](int disk) { attempt(world, Action::kLoseIndex, bit(disk)); });
     if (world.budget.restores == 0) return;

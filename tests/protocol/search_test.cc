@@ -38,6 +38,18 @@ constexpr Budget kLiveMove{
     .starts = 1, .writes = 1, .outages = 1, .commands = 1, .restores = 1, .live = 1};
 constexpr Budget kFailedWrite{.starts = 1, .writes = 2, .faults = 1};
 
+constexpr Budget kLoss{.starts = 2, .writes = 1, .outages = 1, .returns = 1, .losses = 1};
+constexpr Budget kKilledLoss{.starts = 2, .writes = 1, .faults = 1, .losses = 1};
+constexpr Budget kTwoLosses{.starts = 3, .writes = 2, .losses = 2};
+constexpr Budget kLossInMove{.starts = 1, .writes = 1, .faults = 1, .commands = 1, .losses = 1};
+constexpr Budget kLossAndIndex{.starts = 2, .writes = 1, .lost_indexes = 1, .losses = 1};
+constexpr Budget kAcceptedCopy{.starts = 3, .writes = 1, .restores = 1, .losses = 1};
+constexpr Budget kKilledCopy{.starts = 2, .writes = 1, .faults = 1, .restores = 1, .losses = 1};
+constexpr Budget kCopyAndReturn{
+    .starts = 2, .writes = 1, .outages = 1, .returns = 1, .restores = 1, .losses = 1};
+constexpr Budget kCopyPutBack{.starts = 2, .writes = 1, .restores = 2, .losses = 1};
+constexpr Budget kLiveLoss{.starts = 2, .writes = 1, .restores = 1, .live = 1, .losses = 1};
+
 struct Theme {
   const char* name;
   Budget budget;
@@ -69,7 +81,17 @@ constexpr auto kThemes =
                           {"live_backup_killed", kLiveKilled, 3, 4},
                           {"live_backup_killed_writes", kLiveKilledWrites, 3, 4},
                           {"live_backup_move", kLiveMove, 2, 3},
-                          {"failed_write", kFailedWrite, 3, 5}});
+                          {"failed_write", kFailedWrite, 3, 5},
+                          {"loss", kLoss, 3, 4},
+                          {"loss_killed", kKilledLoss, 3, 4},
+                          {"loss_twice", kTwoLosses, 2, 4},
+                          {"loss_in_a_move", kLossInMove, 2, 3},
+                          {"loss_and_lost_index", kLossAndIndex, 3, 5},
+                          {"loss_of_a_copy", kAcceptedCopy, 2, 3},
+                          {"loss_of_a_copy_killed", kKilledCopy, 2, 3},
+                          {"loss_of_a_copy_and_return", kCopyAndReturn, 2, 3},
+                          {"loss_of_a_copy_put_back", kCopyPutBack, 3, 4},
+                          {"loss_and_live_backup", kLiveLoss, 3, 4}});
 
 class EveryHistory : public ::testing::TestWithParam<Theme> {};
 
@@ -124,6 +146,9 @@ constexpr auto kMutants = std::to_array<Mutant>({
     {"branches_after_a_loss", {4, 3, 1, Without::kBranches}, kMoves, kErased},
     {"receipts", {3, 2, 1, Without::kReceipts}, kLiveMove, kErased},
     {"laggards_first", {3, 2, 0, Without::kLaggardsFirst}, kLiveKilledWrites, kStale},
+    {"incomplete_copy", {3, 2, 0, Without::kIncompleteCopy}, kCopyAndReturn, kStale},
+    {"last_holder", {3, 3, 0, Without::kLastHolder}, kLoss, kStale},
+    {"drives_to_name", {3, 3, 0, Without::kDrivesToName}, kKilledCopy, kStale},
 });
 
 class WithoutOneRule : public ::testing::TestWithParam<Mutant> {};

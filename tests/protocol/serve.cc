@@ -69,7 +69,8 @@ bool Run::write(int number) {
   server.owes_receipt = 0;
   if (!is_enough()) return false;
   world_.acknowledged |= bit(number);
-  if ((now & ~serving()) != 0 && shape_.spares > 0) world_.degraded |= bit(number);
+  const bool may_lose = shape_.spares > 0 || world_.budget.losses > 0;
+  if ((now & ~serving()) != 0 && may_lose) world_.degraded |= bit(number);
   if (needs_receipts(shape_.replicas, record().members.size())) {
     for_disks(now & serving(), [&](int disk) { server.receipts |= receipt_bit(disk, number); });
   }

@@ -1,6 +1,7 @@
 // A start, in the order of membership.cc, rebuild.cc and recovery.cc.
 #include <algorithm>
 #include <bit>
+#include <utility>
 
 #include "tests/protocol/run.h"
 
@@ -17,27 +18,33 @@ struct Run::Start {
   uint64_t epoch = 0;
   StartMode mode = StartMode::kRefused;
   bool unites = false;
+  bool overrules = false;  // without the named drives, the others are no majority
 
   [[nodiscard]] const std::vector<drive::MemberRecord>& members() const {
     return proposal.record.members;
   }
 };
 
-// Finds the valid lists, and opens the drives that they name.
-bool Run::examine(Start& start) {
-  const std::vector<drive::Identity> given = identities(event_.disks);
+// Finds the valid lists, and opens the drives that they name. False for two histories.
+bool Run::examine(Start& start, Mask disks) {
+  start = {};
+  world_.server = {};
+  if (disks == 0) return false;
+  const std::vector<drive::Identity> given = identities(disks);
   const Lineage lineage = trace_history(given);
   if (std::ranges::count(lineage.kinship, Kinship::kOtherHistory) > 0) return false;
-  start.proposal = keep_members(given[lineage.newest]);
+  start.proposal =
+      start_proposal(given[lineage.newest], ids_of(event_.named), ids_of(event_.disks));
   if (shape_.without == Without::kNewMajority) start.proposal.undone.clear();
   Server& server = world_.server;
   size_t number = 0;
-  for_disks(event_.disks, [&](int disk) {
+  for_disks(disks, [&](int disk) {
     const Kinship kinship = lineage.kinship[number++];
     if (!start.proposal.record.has_member(drive_id(disk)) || kinship == Kinship::kGivenUp) return;
     if (kinship == Kinship::kOlderCopy) start.older |= bit(disk);
-    const bool closed = world_.disks[disk].mark == Mark::kIndexLost ||
-                        (kinship == Kinship::kOlderCopy && shape_.replicas == 1);
+    const bool closed =
+        world_.disks[disk].mark == Mark::kIndexLost ||
+        (kinship == Kinship::kOlderCopy && shape_.replicas == 1 && !has(event_.named, disk));
     (closed ? start.closed : server.in_service) |= bit(disk);
   });
   for (const drive::MemberRecord& member : start.members()) {
@@ -48,6 +55,20 @@ bool Run::examine(Start& start) {
     diverged = diverged || has_diverged(disk, start.proposal.record, false);
   });
   return !diverged;
+}
+
+bool Run::open_members(Start& start) {
+  const Mask named = event_.named;
+  if (!examine(start, event_.disks) && (named == 0 || !examine(start, event_.disks & ~named)))
+    return false;
+  if (named == 0) return true;
+  Server& server = world_.server;
+  start.overrules = !may_decide(start.proposal, ids_of(server.in_service));
+  if (accept_losses(start.proposal, ids_of(named), ids_of(server.in_service), ids_of(start.older)))
+    return false;
+  server.in_service &= disks_of(start.members()) | disks_of(start.proposal.record.next);
+  if (shape_.replicas == 1 || shape_.without == Without::kIncompleteCopy) start.older &= ~named;
+  return true;
 }
 
 void Run::rebuild_indexes(Start& start) {
@@ -72,14 +93,15 @@ void Run::survey(Start& start) {
     if (start.members()[i].is_lost() || !has(world_.server.in_service, start.disks[i])) continue;
     const Disk& disk = world_.disks[start.disks[i]];
     const bool marked = disk.mark != Mark::kNone;
-    const bool older = has(start.older, start.disks[i]);
     const bool needed = disk.mark == Mark::kFillingAtStart && shape_.replicas < start.disks.size();
     start.logs[i] = {.usable = true,
-                     .filling = marked || older,
+                     .filling = marked,
                      .excused = marked && disk.position > 0 && !needed,
-                     .doubtful = older,
                      .position = sequence_of(disk.position),
                      .agreed = sequence_of(disk.position)};
+    if (marked && shape_.without == Without::kLastHolder) start.logs[i].position = 1;
+    if (has(start.older, start.disks[i]))
+      distrust_older_copy(start.logs[i], has(event_.named, start.disks[i]));
   }
   if (shape_.without != Without::kEmptyLogCheck) distrust_empty_logs(start.logs, shape_.replicas);
 }
@@ -105,6 +127,29 @@ bool Run::meets_receipts(const Start& start) {
                                shape_.replicas);
 }
 
+bool Run::has_named_enough(const Start& start) const {
+  return shape_.without == Without::kDrivesToName ||
+         drives_to_name(start.logs, shape_.replicas).empty();
+}
+
+void Run::note_cost_of_losses(const Start& start) {
+  // If drives that were a majority come back after all, they have a history of their own.
+  if (start.overrules) world_.may_refuse = 1;
+  const Mask copies = event_.named & world_.server.in_service;
+  Mask displaced = 0;
+  Mask elsewhere = 0;
+  for (int disk = 0; disk < kDisksMax; ++disk) {
+    (has(event_.named, disk) ? displaced : elsewhere) |= world_.backup[disk].writes;
+    if (!has(event_.named & ~copies, disk)) elsewhere |= world_.disks[disk].writes;
+  }
+  world_.forfeited |= static_cast<uint8_t>(displaced & ~elsewhere);
+  // A drive on its way in does not make up for the loss of all holders.
+  for (int write = 0; write < kWritesMax && !start.proposal.record.next.empty(); ++write) {
+    if (holders_in(start.members(), write) == 0)
+      world_.forfeited |= static_cast<uint8_t>(bit(write));
+  }
+}
+
 void Run::settle_members(Start& start) {
   Server& server = world_.server;
   Mask complete = 0;
@@ -112,10 +157,11 @@ void Run::settle_members(Start& start) {
     if (start.logs[i].is_complete()) complete |= bit(start.disks[i]);
   }
   give_up_replaced_twin(start.proposal, ids_of(complete), ids_of(server.in_service));
-  if (start.proposal.commanded) {
+  if (std::exchange(start.proposal.commanded, false) || event_.named != 0) {
     world_.may_be_stale = 1;
     if (world_.given_up++ > 0) world_.may_refuse = 1;
   }
+  if (event_.named != 0) note_cost_of_losses(start);
   if (shape_.without != Without::kOlderCopyMark) {
     for_disks(start.older & disks_of(start.members()),
               [&](int disk) { set_mark(disk, Mark::kFilling); });
@@ -243,12 +289,13 @@ bool Run::start() {
     return false;
   };
   Start start;
-  if (!examine(start)) return refuse();
+  if (!open_members(start)) return refuse();
   rebuild_indexes(start);
   survey(start);
   const bool knows = knows_everything(start);
   start.unites = needs_union(start.logs, shape_.replicas);
-  if (!start.unites && (!knows || !meets_receipts(start))) return refuse();
+  if (!start.unites && (!knows || !has_named_enough(start) || !meets_receipts(start)))
+    return refuse();
   settle_members(start);
   if (start.mode == StartMode::kRefused) return refuse();
   (void)knows_everything(start);

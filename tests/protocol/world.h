@@ -65,7 +65,8 @@ struct Budget {
   uint8_t commands = 0;
   uint8_t lost_indexes = 0;
   uint8_t restores = 0;  // of any of the drives, from one backup
-  uint32_t live = 0;     // 1: the backup is made while a server runs; 0: while none does
+  uint16_t live = 0;     // 1: the backup is made while a server runs; 0: while none does
+  uint16_t losses = 0;   // how many of the starts may have --accept-loss, with any drives
 };
 
 // It has no padding, so that its bytes can be hashed.
@@ -86,7 +87,8 @@ struct World {
   // Drives may lack acknowledged writes and not know it: after a restore, or if they are given up.
   uint8_t may_be_stale = 0;
   uint8_t may_refuse = 0;  // a start with all drives may need the operator's word
-  uint16_t given_up = 0;   // how many drives
+  uint8_t given_up = 0;    // how often
+  uint8_t forfeited = 0;   // the writes that --accept-loss has cost
 };
 static_assert(std::has_unique_object_representations_v<World>);
 

@@ -5,12 +5,14 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 
 #include "common/base/log.h"
 #include "objstore/store/local/drive/usable.h"
 #include "objstore/store/local/drive_log.h"
 #include "objstore/store/local/given_folders.h"
 #include "objstore/store/local/placement.h"
+#include "objstore/store/local/protocol/loss.h"
 #include "objstore/store/local/rebuild.h"
 
 namespace strata::store::local {
@@ -41,19 +43,40 @@ Result<drive::Identity> new_cluster(const std::vector<GivenFolder>& folders,
   return identity;
 }
 
-Proposal start_proposal(const drive::Identity& record, const std::vector<GivenFolder>& folders,
-                        const ReplicaSetOptions& options) {
-  const auto leaves_and_is_gone = [&](const drive::MemberRecord& member) {
-    const auto has_it = [&](const GivenFolder& folder) {
-      return !folder.trouble && folder.found.identity &&
-             folder.found.identity->drive == member.drive;
-    };
-    return std::ranges::count(record.next, member) == 0 &&
-           is_loss_accepted(options, member.drive) && std::ranges::none_of(folders, has_it);
-  };
-  const bool finishes = record.switching && record.replicas == 1 &&
-                        std::ranges::any_of(record.members, leaves_and_is_gone);
-  return finishes ? finish_switch(record) : keep_members(record);
+// The drives of the record's lists that `--accept-loss` names.
+Result<std::vector<drive::Id128>> named_drives(const drive::Identity& record,
+                                               const ReplicaSetOptions& options) {
+  std::vector<drive::Id128> named;
+  for (const std::string& id : options.accept_loss) {
+    std::set<drive::Id128> matches;
+    for (const std::vector<drive::MemberRecord>* list : {&record.members, &record.next}) {
+      for (const drive::MemberRecord& member : *list) {
+        if (!member.is_lost() && member.drive.to_hex().starts_with(id))
+          matches.insert(member.drive);
+      }
+    }
+    if (id.size() < kIdPrefixMin || matches.size() > 1) {
+      return Error(Code::kInvalidArgument,
+                   fmt::format("'{}' does not name one drive whose loss is to be accepted; give "
+                               "all of its id",
+                               id));
+    }
+    // No error: the option may stay in a service's settings after the loss is recorded.
+    if (matches.empty()) {
+      log::warning("drive.loss_ignored",
+                   {{"id", id}, {"note", "no member has this id: it is mistyped, or has left"}});
+    }
+    named.insert(named.end(), matches.begin(), matches.end());
+  }
+  return named;
+}
+
+std::vector<drive::Id128> found_drives(const std::vector<GivenFolder>& folders) {
+  std::vector<drive::Id128> found;
+  for (const GivenFolder& folder : folders) {
+    if (!folder.trouble && folder.found.identity) found.push_back(folder.found.identity->drive);
+  }
+  return found;
 }
 
 // The members of the proposal, none of which has a drive yet.
@@ -97,7 +120,7 @@ class MemberOpener {
   void assign_known_folders();
   void reopen_with_space();
   [[nodiscard]] Status check_logs();
-  [[nodiscard]] Status accept_losses();
+  [[nodiscard]] Status give_up_named(DriveIds named);
   [[nodiscard]] Status assign_empty_folders();
 
  private:
@@ -170,11 +193,11 @@ void MemberOpener::assign_known_folders() {
     }
     if (folder.kinship == Kinship::kOlderCopy) {
       const bool accepted = is_loss_accepted(options_, identity.drive);
-      log::warning("drive.older_copy",
-                   {{"path", member->path},
-                    {"effect", accepted ? "later changes are lost" : "it does not count"}});
+      log::warning("drive.older_copy", {{"path", member->path},
+                                        {"effect", accepted ? "its newest folder is not waited for"
+                                                            : "it does not count"}});
       member->accepted_copy = accepted;
-      member->older_copy = !accepted;
+      member->older_copy = !accepted || members_.replicas > 1;
     }
     // Nothing could bring the only copy up to date.
     if (member->older_copy && members_.replicas == 1) {
@@ -219,34 +242,22 @@ Status MemberOpener::check_logs() {
 }
 
 // Declares the named members lost, so that the store no longer waits for them.
-Status MemberOpener::accept_losses() {
-  for (const std::string& id : options_.accept_loss) {
-    std::vector<Member*> named;
-    for (std::vector<Member>* list : {&members_.all, &members_.incoming}) {
-      for (Member& member : *list) {
-        if (member.record.drive.to_hex().starts_with(id)) named.push_back(&member);
-      }
-    }
-    if (id.size() < kIdPrefixMin || named.size() > 1) {
-      return Error(Code::kInvalidArgument,
-                   fmt::format("'{}' does not name one drive whose loss is to be accepted; give "
-                               "all of its id",
-                               id));
-    }
-    if (named.empty() || named.front()->record.is_lost()) continue;
-    const Member& member = *named.front();
-    if (!member.in_service()) {
-      give_up(members_.proposal, member.record.drive);
-      members_.apply_losses();
-    } else if (member.accepted_copy) {
-      members_.proposal.commanded = true;
-    } else {
-      return Error(Code::kConflict,
-                   fmt::format("drive {} ({}) is there, and its loss is not accepted; start "
-                               "without that option",
-                               member.path, member.record.drive.to_hex()));
-    }
+Status MemberOpener::give_up_named(DriveIds named) {
+  std::vector<drive::Id128> in_service;
+  std::vector<drive::Id128> older;
+  for (const drive::Id128& drive : named) {
+    const Member* const member = member_of(drive);
+    if (member == nullptr || !member->in_service()) continue;
+    in_service.push_back(drive);
+    if (member->accepted_copy) older.push_back(drive);
   }
+  if (const auto mistaken = accept_losses(members_.proposal, named, in_service, older)) {
+    return Error(Code::kConflict,
+                 fmt::format("drive {} ({}) is there, and its loss is not accepted; start "
+                             "without that option",
+                             member_of(*mistaken)->path, mistaken->to_hex()));
+  }
+  members_.apply_losses();
   return {};
 }
 
@@ -296,39 +307,6 @@ Status MemberOpener::assign_empty_folders() {
   return {};
 }
 
-// An older copy and the drives that could complete it are given up together or not at all. Alone,
-// the copy would overwrite them on their return; and without them it could never be filled.
-Status check_older_copies(const Members& members) {
-  if (!members.proposal.commanded || members.replicas == 1) return {};
-  std::string absent;
-  std::string older;
-  size_t lost = 0;
-  size_t unfilled = 0;
-  bool takes_a_copy = false;
-  for (const Member& member : members.all) {
-    const std::string option = " --accept-loss " + member.record.drive.to_hex();
-    if (member.record.is_lost()) {
-      ++lost;
-    } else if (!member.in_service()) {
-      absent += option;
-    } else if (member.older_copy) {
-      older += option;
-      ++unfilled;
-    } else if (member.accepted_copy) {
-      takes_a_copy = true;
-    }
-  }
-  std::string options = takes_a_copy ? absent : "";
-  if (lost > 0 && lost + unfilled >= members.replicas) options += older;
-  if (options.empty()) return {};
-  return Error(
-      Code::kConflict,
-      fmt::format("a drive is an older copy, and others that may have its later changes are "
-                  "missing. Bring them back, and start without --accept-loss. If they are "
-                  "gone for good, and those changes with them, add `{}`",
-                  options.substr(1)));
-}
-
 Result<Members> open_given(const ReplicaSetOptions& options, drive::IndexCache& cache,
                            RandomSource& random, bool gives_up) {
   TRY_ASSIGN(std::vector<GivenFolder> folders, lock_folders(options));
@@ -337,7 +315,8 @@ Result<Members> open_given(const ReplicaSetOptions& options, drive::IndexCache& 
   if (is_new) {
     TRY_ASSIGN(record, new_cluster(folders, options, random));
   }
-  Members members = absent_members(start_proposal(*record, folders, options));
+  TRY_ASSIGN(const std::vector<drive::Id128> named, named_drives(*record, options));
+  Members members = absent_members(start_proposal(*record, named, found_drives(folders)));
   members.is_new = is_new;
   members.generation_id = is_new ? 0 : random.next_u64();
   MemberOpener opener(options, folders, members, cache);
@@ -348,7 +327,7 @@ Result<Members> open_given(const ReplicaSetOptions& options, drive::IndexCache& 
       return *folder.trouble;
   }
   TRY(opener.check_logs());
-  TRY(opener.accept_losses());
+  TRY(opener.give_up_named(named));
   TRY(opener.assign_empty_folders());
   for (const std::vector<Member>* list : {&members.all, &members.incoming}) {
     for (const Member& member : *list) {
@@ -357,7 +336,6 @@ Result<Members> open_given(const ReplicaSetOptions& options, drive::IndexCache& 
   }
   rebuild_damaged(options, members, cache);
   TRY(opener.check_logs());  // of the drives that opened only after a repair
-  TRY(check_older_copies(members));
   return members;
 }
 
@@ -365,8 +343,8 @@ Result<Members> open_given(const ReplicaSetOptions& options, drive::IndexCache& 
 
 void Members::apply_losses() {
   const drive::Identity& record = proposal.record;
-  const auto note = [](const Member& member) {
-    log::warning("drive.lost", {{"id", member.record.drive.to_hex()}, {"path", member.path}});
+  const auto note = [this](const Member& member) {
+    given_up.push_back({member.record.drive, member.path});
   };
   for (size_t i = 0; i < all.size(); ++i) {
     if (all[i].record == record.members[i]) continue;

@@ -34,7 +34,7 @@ struct ReplicaSetOptions {
   bool replicas_asked = true;
   // Ids or id prefixes of drives that are permanently gone; data that only they held is lost. The
   // decision is stored, so these drives are refused if they reappear. Ids of former members are
-  // ignored. A drive that is an older copy of itself is taken as it is.
+  // ignored. For an older copy of a drive, see protocol/loss.h.
   std::vector<std::string> accept_loss{};
   // The placement of the accounts, without which the server does not start; or empty. A start that
   // lacks it is refused before it records a loss.
@@ -77,8 +77,8 @@ struct Member {
   std::string state;                    // why it is away, in words
   Away away = Away::kMissing;           // of one without a drive
   std::unique_ptr<drive::Drive> drive;  // null when it is away
-  bool older_copy = false;              // of the drive, whose loss of changes nobody has accepted
-  bool accepted_copy = false;           // an older copy that is taken as it is
+  bool older_copy = false;              // of the drive; false once it counts as complete
+  bool accepted_copy = false;           // an older copy that `--accept-loss` names
   [[nodiscard]] bool in_service() const noexcept { return drive && drive->in_service(); }
 };
 
@@ -89,6 +89,12 @@ struct LeftOut {
   bool has_left = false;  // it was a drive of the cluster
 };
 
+// A drive that a start declares lost, unless it is refused.
+struct GivenUp {
+  drive::Id128 id;
+  std::string path;
+};
+
 struct Members {
   Proposal proposal;           // the lists of the generation that the start begins
   uint64_t generation_id = 0;  // for that generation
@@ -97,6 +103,7 @@ struct Members {
   std::vector<Member> all;       // in the order in which the identities list them
   std::vector<Member> incoming;  // drives of the move in progress that are not members yet
   std::vector<LeftOut> left_out;
+  std::vector<GivenUp> given_up;
   uint64_t rebuilt = 0;           // drives whose damaged index was rebuilt just now
   uint64_t repaired_at_open = 0;  // as Drive::repaired_at_open has it
 

@@ -5,13 +5,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <utility>
 
 #include "common/base/log.h"
 #include "objstore/store/local/catch_up.h"
 #include "objstore/store/local/drive_generation.h"
 #include "objstore/store/local/drive_log.h"
 #include "objstore/store/local/drive_union.h"
+#include "objstore/store/local/protocol/loss.h"
 #include "objstore/store/local/protocol/sequence.h"
 #include "objstore/store/local/reconcile.h"
 
@@ -54,10 +54,13 @@ class Recovery : RecoveryPart {
   [[nodiscard]] OpenDrives in_service() const;
   [[nodiscard]] uint64_t last_sequence() const;
   [[nodiscard]] std::string reason_of(size_t member) const;
+  [[nodiscard]] std::string describe(size_t number) const;
   [[nodiscard]] Status check_quorum();
   [[nodiscard]] std::string absent_drives() const;
   [[nodiscard]] Error cannot_undo_switch() const;
+  [[nodiscard]] Status check_named();
   [[nodiscard]] Status check_receipts();
+  void log_losses(Decision decision) const;
   [[nodiscard]] Status settle_members();
   [[nodiscard]] Decision begin_epoch();
   [[nodiscard]] Status recount();
@@ -103,12 +106,12 @@ void Recovery::survey() {
       handle_unreadable_log(i, error);
       continue;
     }
-    log_state_[i] = LogState{.filling = *filling || member.older_copy,
+    log_state_[i] = LogState{.filling = *filling,
                              .excused = *filling && position->sequence > 0 && !was_needed(i),
-                             .doubtful = member.older_copy,
                              .position = position->sequence,
                              .agreed = position->agreed,
                              .log_start = *log_start};
+    if (member.older_copy) distrust_older_copy(log_state_[i], member.accepted_copy);
     add_last_receipts(receipts_, change_log_of(*member.drive), position->sequence,
                       members_.proposal.record);
   }
@@ -154,9 +157,16 @@ std::string Recovery::reason_of(size_t number) const {
   if (const Status health = member.drive->health().check(); !health.ok()) {
     return health.error().message;
   }
-  if (member.older_copy) return older_copy_state(member.record);
   if (!damage_[number].empty()) return damage_[number];
+  if (member.accepted_copy) return "an older copy, whose later changes the others may have";
+  if (member.older_copy) return older_copy_state(member.record);
   return "was salvaged, or was being filled when strata stopped";
+}
+
+std::string Recovery::describe(size_t number) const {
+  const Member& member = members_.all[number];
+  return fmt::format("; drive {} ({}): {}", member.record.drive.to_hex(),
+                     member.path.empty() ? "no folder" : member.path, reason_of(number));
 }
 
 Status Recovery::check_quorum() {
@@ -170,13 +180,12 @@ Status Recovery::check_quorum() {
     const Member& member = members_.all[i];
     if (log_state_[i].is_complete()) ++authoritative;
     if (log_state_[i].is_complete() || member.record.is_lost()) continue;
-    if (member.older_copy) {
+    if (member.older_copy && !member.accepted_copy) {
       ++older;
     } else if (!usable(i)) {
       ++(only_waits(member) ? waiting : gone);
     }
-    reasons += fmt::format("; drive {} ({}): {}", member.record.drive.to_hex(),
-                           member.path.empty() ? "no folder" : member.path, reason_of(i));
+    reasons += describe(i);
   }
   constexpr std::string_view kWhenGone =
       "bring the others back, or, if drives are gone for good, start with `--accept-loss ID` for "
@@ -218,9 +227,24 @@ Error Recovery::cannot_undo_switch() const {
                    absent_drives());
 }
 
+Status Recovery::check_named() {
+  std::string options;
+  std::string reasons;
+  for (const size_t member : drives_to_name(logs(), placement_.replicas())) {
+    options += " --accept-loss " + members_.all[member].record.drive.to_hex();
+    reasons += describe(member);
+  }
+  if (options.empty()) return {};
+  return Error(
+      Code::kConflict,
+      fmt::format("without the lost drives, the complete ones may lack acknowledged writes. "
+                  "Bring back the newest folder of each drive below. If that is gone for good, "
+                  "and what only it has with it, add `{}`{}",
+                  options.substr(1), reasons));
+}
+
 Status Recovery::check_receipts() {
-  std::vector<size_t> older = short_of_receipts(receipts_, members_.proposal.record, logs());
-  std::erase_if(older, [this](size_t member) { return members_.all[member].accepted_copy; });
+  const std::vector<size_t> older = short_of_receipts(receipts_, members_.proposal.record, logs());
   for (const size_t member : older) {
     log::warning("drive.older_copy",
                  {{"path", members_.all[member].path},
@@ -261,6 +285,18 @@ Status Recovery::recount() {
   return {};
 }
 
+void Recovery::log_losses(Decision decision) const {
+  for (const GivenUp& lost : members_.given_up) {
+    const bool stored = decision == Decision::kValid;
+    log::warning(
+        stored ? "drive.lost" : "drive.loss_not_stored",
+        {{"id", lost.id.to_hex()},
+         {"path", lost.path},
+         {"note", stored ? "this is recorded, even if the start now fails"
+                         : "too many drives are missing: keep --accept-loss until they are back"}});
+  }
+}
+
 // Makes the lists of members valid, before any data moves by them, and chooses the epoch.
 Status Recovery::settle_members() {
   if (members_.is_new) return {};  // no drive can know of another generation
@@ -278,13 +314,10 @@ Status Recovery::settle_members() {
   }
   for (drive::Drive* drive : in_service()) (void)mark_strays_if_moved(*drive, proposal.record);
   // With one copy, the server may yet refuse to start without the drives that are absent.
-  const bool has_losses = std::exchange(proposal.commanded, false);
+  proposal.commanded = false;
   const Decision decision = begin_epoch();
   if (mode_ == StartMode::kRefused) return cannot_undo_switch();
-  if (decision != Decision::kValid && has_losses) {
-    log::warning("drive.loss_not_stored",
-                 {{"note", "too many drives are missing: keep --accept-loss until they are back"}});
-  }
+  log_losses(decision);
   return {};
 }
 
@@ -386,6 +419,7 @@ Result<Recovered> Recovery::run() {
   unites_ = needs_union(logs(), placement_.replicas());
   if (!unites_) {
     TRY(check_quorum());
+    TRY(check_named());
     TRY(check_receipts());
   }
   TRY(settle_members());

@@ -18,6 +18,15 @@ size_t count_lost(LogStates logs) {
   return static_cast<size_t>(std::ranges::count_if(logs, &LogState::lost));
 }
 
+// The position of the complete drive that is furthest behind: a placement may have no other.
+uint64_t known_by_all(LogStates logs) {
+  uint64_t known = UINT64_MAX;
+  for (const LogState& log : logs) {
+    if (log.is_complete()) known = std::min(known, log.position);
+  }
+  return known;
+}
+
 bool are_enough(LogStates logs, size_t replicas, size_t complete) {
   if (replicas == 1) return complete > 0;
   return is_read_quorum(complete, logs.size() - count_lost(logs) - complete, replicas);
@@ -86,22 +95,32 @@ std::vector<size_t> lagging_members(LogStates logs) {
   return members;
 }
 
+bool has_last_holder(LogStates logs, size_t replicas) {
+  const size_t complete = count_complete(logs);
+  if (replicas == 1 || count_lost(logs) == 0 ||
+      is_read_quorum(complete, logs.size() - complete, replicas))
+    return false;
+  const uint64_t known = known_by_all(logs);
+  return std::ranges::any_of(
+      logs, [&](const LogState& log) { return log.usable && log.filling && log.position > known; });
+}
+
 bool needs_union(LogStates logs, size_t replicas) {
   if (is_no_authority_left(logs)) return true;
   const bool enough = are_enough(logs, replicas, count_complete(logs));
   if (replicas == 1 || (enough && count_lost(logs) == 0)) return false;
-  uint64_t complete = UINT64_MAX;  // of the one furthest behind: a placement may have no other
-  uint64_t salvaged = 0;           // of the one furthest ahead
+  uint64_t salvaged = 0;  // of the one furthest ahead
   for (const LogState& log : logs) {
     if (log.lost) continue;
     // Drives that are absent, empty or doubtful need the operator's decision.
     if (!log.usable || log.doubtful || log.position == 0) return false;
-    if (!log.filling) complete = std::min(complete, log.position);
     // A salvage with an uncertain result marks the whole log as unreliable.
     if (log.filling && log.log_start >= log.position) salvaged = std::max(salvaged, log.position);
   }
   // The complete drives may have been absent while the salvaged ones were still serving.
-  return !knows_everything(logs, replicas) || salvaged > complete;
+  return !knows_everything(logs, replicas) || salvaged > known_by_all(logs) ||
+         has_last_holder(logs, replicas) ||
+         !cover_everything(count_complete(logs), logs.size(), count_lost(logs), replicas);
 }
 
 }  // namespace strata::store::local

@@ -19,7 +19,8 @@ struct LogState {
   bool filling = false;  // incomplete: never authoritative, filled while the store serves
   // An earlier start or return found that the others make up for it.
   bool excused = false;
-  bool doubtful = false;  // its log is damaged, or it is an older copy; implies `filling`
+  bool doubtful = false;      // its log is damaged, or it is an unnamed copy; implies `filling`
+  bool unnamed_copy = false;  // an older copy that `--accept-loss` does not name
   uint64_t position = 0;
   uint64_t agreed = 0;
   uint64_t log_start = 0;
@@ -44,8 +45,12 @@ void distrust_empty_logs(std::span<LogState> logs, size_t replicas);
 // furthest behind is first: if it is an older copy, no other may be given up for it.
 [[nodiscard]] std::vector<size_t> lagging_members(LogStates logs);
 
+// Whether an incomplete drive may have an acknowledged write that no complete one has, since it
+// shared that with lost drives.
+[[nodiscard]] bool has_last_holder(LogStates logs, size_t replicas);
+
 // Whether the union of what the drives hold is all that remains: no drive is to be waited for, and
-// salvages or losses have left too few complete ones.
+// salvages, older copies or losses have left too few complete ones.
 [[nodiscard]] bool needs_union(LogStates logs, size_t replicas);
 
 }  // namespace strata::store::local
