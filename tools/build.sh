@@ -48,8 +48,28 @@ is_configured() {
   ninja -C "$folder" build.ninja >"$folder/build.log" 2>&1
 }
 
+# locked NAME COMMAND...: a second terminal, or another part of the release check, waits for the first.
+locked() {
+  local lock status
+  mkdir -p build
+  exec {lock}>>"build/$1.lock"
+  if ! flock --nonblock "$lock"; then
+    echo "Waiting for the build or installation in another terminal"
+    flock "$lock"
+  fi
+  "${@:2}"
+  status=$?
+  flock --unlock "$lock"  # a daemon that the command has started may keep the descriptor
+  exec {lock}>&-
+  return $status
+}
+
 # build_preset PRESET TARGET...: configures once, then builds what changed; prints only what matters.
 build_preset() {
+  locked "$(basename "$(build_folder "$1")")" configure_and_build "$@"
+}
+
+configure_and_build() {
   local preset=$1
   shift
   local folder log made_with=
@@ -93,16 +113,7 @@ test_programs() {
 }
 
 # ensure_program [GROUP...]: installs what the release program needs and these groups of packages, and builds it.
-# A second terminal waits for the first.
 ensure_program() {
-  local lock
-  mkdir -p build
-  exec {lock}>>build/program.lock
-  if ! flock --nonblock "$lock"; then
-    echo "Waiting for the build in another terminal"
-    flock "$lock"
-  fi
-  ensure_packages build "$@"
+  locked program ensure_packages build "$@"
   build_preset release strata ${toolchain:+nbd_load}  # conda-forge's fio has no nbd engine
-  exec {lock}>&-
 }

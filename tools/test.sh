@@ -180,6 +180,9 @@ ensure_venv() {
   export STRATA_CLIENT_PYTHON=$venv/bin/python3 PATH=$venv/bin:$PATH
 }
 
+# CTest writes its lists of tests when it first reads them. Two runs must not do that at once.
+discover_tests() { locked "${folder##*/}" ctest --test-dir "$folder" --show-only --quiet; }
+
 # step NAME COMMAND...: something outside ctest that counts as one test.
 steps=()
 step() {
@@ -188,9 +191,9 @@ step() {
   steps+=(--step "$1" "$status")
 }
 
-ensure_packages build test page ceph
+locked program ensure_packages build test page ceph
 if [ "$packages" -gt 0 ]; then
-  ensure_venv
+  locked venv ensure_venv
   exec tools/test_packages.sh
 fi
 
@@ -214,9 +217,10 @@ if [ "$sweeps" -gt 0 ]; then
   targets=$("$python" tools/sweeps.py --targets)
   # shellcheck disable=SC2086  # one word for each target
   build_preset "$preset" $targets
+  discover_tests
   exec "$python" tools/sweeps.py "$folder" "${filter[@]}"
 fi
-ensure_venv
+locked venv ensure_venv
 if [ ${#soak[@]} -gt 0 ]; then
   build_preset "$preset" strata
   exec build/venv/bin/python3 -m tests.soak "${soak[@]}"
@@ -233,6 +237,7 @@ fi
 
 ensure_clients
 build_preset "$preset" all
+discover_tests
 if [ "$all" -gt 0 ]; then
   # Debian's toolchains where the machine has none. Its Go and Rust are too old for the SDKs.
   command -v npm >/dev/null || ensure_packages npm

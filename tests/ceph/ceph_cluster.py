@@ -23,11 +23,13 @@ def missing_programs():
     return "Ceph's programs are missing: " + ", ".join(missing) if missing else ""
 
 
-def free_ports():
-    """The first of PORTS ports in a row that nobody listens on."""
+def reserve_ports(reservation: socket.socket) -> int:
+    """The first of PORTS ports in a row that nobody listens on. While the Unix socket is open, no other cluster takes
+    them: a monitor listens only late in its start."""
     for first in range(23000 + os.getpid() % 50 * PORTS, 32000, PORTS):
-        with socket.socket() as probe:
+        with socket.socket() as probe, contextlib.suppress(OSError):
             if probe.connect_ex(("127.0.0.1", first)) != 0:
+                reservation.bind(f"\0strata-test-ceph-{first}")
                 return first
     raise RuntimeError("no free ports for a Ceph cluster")
 
@@ -36,7 +38,8 @@ class CephCluster:
     """with CephCluster() as ceph: StrataServer(environment=ceph.environment, ...)"""
 
     def __init__(self, store="memstore", auth="none"):
-        self.settings = {"STORE": store, "AUTH": auth, "PORT": str(free_ports()), "POOL": ""}
+        self.reservation = socket.socket(socket.AF_UNIX)
+        self.settings = {"STORE": store, "AUTH": auth, "PORT": str(reserve_ports(self.reservation)), "POOL": ""}
         self.folder = tempfile.mkdtemp(prefix="ceph-")
         self.environment = {"CEPH_CONF": self.folder + "/ceph.conf"}
 
@@ -52,6 +55,7 @@ class CephCluster:
 
     def __exit__(self, *_):
         self._run("stop")
+        self.reservation.close()
         shutil.rmtree(self.folder, ignore_errors=True)
 
     def start(self):
