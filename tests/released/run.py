@@ -2,29 +2,32 @@
 printed in GoogleTest's format, which tools/report.py reads."""
 
 import argparse
+import contextlib
 import itertools
 import os
 import pathlib
 import re
 import shutil
-import signal
 import subprocess
 import sys
 import tempfile
 import tomllib
+from collections.abc import Generator
 
+from processes import Ended, run_commands
 from repeats import own_tests
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 sys.path.insert(0, str(ROOT / "tools"))
-from report import Result, tests_in  # noqa: E402
+from report import Result, jobs, tests_in  # noqa: E402
 
 LIST = HERE / "releases.toml"
 # What the old tests look for below build/, and today's scripts have built or fetched.
 SHARED = ("fio", "sdk", "coldsnap", "nginx", "aiobotocore", "moto")
 DEBIANS_PYTHON = re.compile(r".*_old_boto3|csi|csi_.*")  # as in tests/clients/CMakeLists.txt
-FILE_SECONDS = 1300
+# Before e9414eb8, these failed if another test took a freed loop device, or if the machine was busy.
+ONCE_FRAGILE = {"device_volumes", "nbd_tools", "scarce"}
 SKIPPED = 77
 
 
@@ -49,24 +52,24 @@ def unpack(commit: str, folder: pathlib.Path) -> bool:
     return True
 
 
-def run_file(folder: pathlib.Path, name: str, methods: set[str] | None) -> tuple[int, str]:
-    """The exit status and the output of one file of tests, or of these tests in it."""
+def command_of(folder: pathlib.Path, name: str, methods: set[str] | None) -> list[str]:
+    """For one file of tests, or these tests in it."""
     python = f"{sys.base_prefix}/bin/python3" if DEBIANS_PYTHON.fullmatch(name) else sys.executable
-    command = [python, str(ROOT / "tools/run_unittest.py"), str(folder / f"tests/clients/{name}_test.py")]
-    command += [f"-k*.{method}" for method in methods or ()]
-    with tempfile.TemporaryFile("w+", errors="replace") as log:
-        process = subprocess.Popen(command, cwd=folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
-                                   start_new_session=True)
-        try:
-            process.wait(FILE_SECONDS)
-        except subprocess.TimeoutExpired:
-            print(f"{name} did not end in {FILE_SECONDS} seconds")
-        finally:
-            if process.poll() is None:
-                os.killpg(process.pid, signal.SIGKILL)  # with the servers that it started
-        status = process.wait()
-        log.seek(0)
-        return status, log.read()
+    return [python, str(ROOT / "tools/run_unittest.py"), str(folder / f"tests/clients/{name}_test.py"),
+            *(f"-k*.{method}" for method in methods or ())]
+
+
+def serial_files(folder: pathlib.Path) -> set[str]:
+    """Those that a checkout runs alone, or with more than one core."""
+    settings = re.findall(r"set_tests_properties\(([^)]*(?:RUN_SERIAL|PROCESSORS))",
+                          (folder / "tests/clients/CMakeLists.txt").read_text())
+    return set(re.findall(r"client\.(\w+)", " ".join(settings)))
+
+
+def run_files(folder: pathlib.Path, commands: dict[str, list[str]], at_once: int) -> Generator[Ended, None, None]:
+    serial = serial_files(folder) | serial_files(ROOT) | ONCE_FRAGILE
+    yield from run_commands({name: one for name, one in commands.items() if name not in serial}, folder, at_once)
+    yield from run_commands({name: one for name, one in commands.items() if name in serial}, folder, 1)
 
 
 def results_of(file: str, status: int, output: str) -> list[Result]:
@@ -125,19 +128,23 @@ def run_release(commit: str, names: list[str], corrected: set[str], excused: dic
             show(results[0])
             return results
         files = sorted(path.name.removesuffix("_test.py") for path in folder.glob("tests/clients/*_test.py"))
+        commands = {}
         for name in names or [file for file in files if not file.endswith("_guest")]:
             methods = not_repeated(commit, later, name, corrected) if later else None
             if methods == set():
                 print(f"left out: {commit}/{name}, which {later} repeats")
-                continue
-            status, output = run_file(folder, name, methods)
-            file = f"{commit}/{name}"
-            of_file = judged(file, results_of(file, status, output), corrected, excused)
-            if any(one.state == "failed" for one in of_file):
-                print(output.partition("[ RUN      ]")[0])
-            for one in of_file:
-                show(one)
-            results += of_file
+            else:
+                commands[name] = command_of(folder, name, methods)
+        # Named files, as in a plain ./dev test, share the machine with other tests.
+        with contextlib.closing(run_files(folder, commands, 1 if names else jobs())) as ended:
+            for name, status, output in ended:
+                file = f"{commit}/{name}"
+                of_file = judged(file, results_of(file, status, output), corrected, excused)
+                if any(one.state == "failed" for one in of_file):
+                    print(output.partition("[ RUN      ]")[0])
+                for one in of_file:
+                    show(one)
+                results += of_file
     return results
 
 
