@@ -91,6 +91,8 @@ def sanitized_folders(sanitizer: str, changed: list[str]) -> list[str]:
     chosen = {folder for folder in folders if used.get(folder, set()) & libraries}
     if any(matches(file, PROGRAM) for file in code) or any(matches(file, [SOAK]) for file in changed):
         chosen.add(SOAK)
+    if any(matches(file, [FUZZ]) for file in changed):
+        chosen.add(FUZZ)
     return sorted(chosen)
 
 
