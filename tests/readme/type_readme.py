@@ -69,7 +69,8 @@ def prepare(options):
         built.rename(clone / "build")
     if options.ccache:
         cache = subprocess.run(["ccache", "--get-config", "cache_dir"], capture_output=True, text=True, check=True)
-        shutil.copytree(cache.stdout.strip(), HOME / ".cache/ccache", dirs_exist_ok=True)
+        if os.path.isdir(cache.stdout.strip()):
+            shutil.copytree(cache.stdout.strip(), HOME / ".cache/ccache", dirs_exist_ok=True)
     subprocess.run(["chroot", CHROOT, "chown", "-R", "reader:", "/home/reader"], check=True)
 
 

@@ -2,14 +2,16 @@
 The exit status is 0 when every chosen part has passed."""
 
 import argparse
+import contextlib
+import os
 import pathlib
 import signal
 import sys
 import time
 
 from tools.check_release.parts import Part, git, read_parts
-from tools.check_release.results import PASSED, Results
-from tools.check_release.running import INTERRUPTS, run_part
+from tools.check_release.results import PASSED, Result, Results
+from tools.check_release.running import INTERRUPTS, Runner
 
 FOLDER = pathlib.Path("build/check-release")
 PARTS = pathlib.Path("tools/check_release/parts.toml")
@@ -27,30 +29,43 @@ def options(parts: dict[str, Part]) -> argparse.Namespace:
     parser.add_argument("--again", action="store_true", help="also run the parts that have passed")
     parser.add_argument("--minutes", type=float, default=float("inf"), metavar="N",
                         help="begin no part that would usually end more than N minutes from now")
+    parser.add_argument("--jobs", type=int, default=len(os.sched_getaffinity(0)) + 1, metavar="N",
+                        help="run at most N parts side by side (default: one more than there are cores)")
     parser.add_argument("--results", type=pathlib.Path, default=FOLDER / "results.json", metavar="FILE",
                         help="where the results are kept (default %(default)s)")
     given = parser.parse_args()
+    if given.jobs < 1:
+        parser.error("--jobs is at least 1")
     if unknown := [name for name in given.names if name not in parts]:
         parser.error(f"there is no part {', '.join(unknown)}; --help lists them")
     return given
 
 
 def run_parts(parts: list[Part], results: Results, given: argparse.Namespace) -> None:
-    began = time.monotonic()
-    for part in parts:
-        if part.missing() or (results.state(part) == PASSED and not given.again):
-            continue
-        if (time.monotonic() - began) / 60 + part.minutes > given.minutes:
-            continue
-        commit = git("rev-parse", "HEAD")
-        if commit is None or part.changed_since(commit):
-            print(f"{part.name}: not begun: a result belongs to a commit, so commit your changes first", flush=True)
-            continue
-        log = FOLDER / f"{part.name}.log"
-        print(f"{part.name}: about {part.minutes:g} min; the output goes to {log}", flush=True)
-        result = run_part(part, commit, log)
+    def ended(part: Part, result: Result) -> None:
         results.record(part, result)
         print(f"{part.name}: {result.state}", flush=True)
+
+    def has_time(part: Part) -> bool:
+        return bool((time.monotonic() - began) / 60 + part.minutes <= given.minutes)
+
+    began = time.monotonic()
+    with contextlib.closing(Runner(given.jobs, ended)) as runner:
+        for part in parts:
+            if part.missing() or (results.state(part) == PASSED and not given.again):
+                continue
+            if has_time(part):
+                runner.wait_for_room(part)
+            if not has_time(part):
+                continue
+            commit = git("rev-parse", "HEAD")
+            if commit is None or part.changed_since(commit):
+                print(f"{part.name}: not begun: a result belongs to a commit, so commit your changes first", flush=True)
+                continue
+            log = FOLDER / f"{part.name}.log"
+            print(f"{part.name}: about {part.minutes:g} min; the output goes to {log}", flush=True)
+            runner.start(part, commit, log)
+        runner.wait()
 
 
 def interrupt_once() -> None:
@@ -70,7 +85,7 @@ def interrupt_once() -> None:
 def main() -> int:
     parts = read_parts(PARTS)
     given = options(parts)
-    chosen = [parts[name] for name in given.names or parts]
+    chosen = [parts[name] for name in dict.fromkeys(given.names or parts)]
     try:
         results = Results(given.results)
     except (OSError, ValueError, TypeError, AttributeError) as error:
@@ -85,7 +100,7 @@ def main() -> int:
             # Git inherits the mask. If an interrupt ended it, the table would show a passed part as outdated.
             signal.pthread_sigmask(signal.SIG_BLOCK, INTERRUPTS)
     except KeyboardInterrupt:
-        print("Interrupted. The same command goes on with this part.")
+        print("Interrupted. The same command goes on with the parts that have no result.")
         status = INTERRUPTED
     print(results.table(parts.values()))
     return status or int(any(results.state(part) != PASSED for part in chosen))

@@ -24,6 +24,7 @@ class Part:
     covers: Sequence[str] = ()
     needs: Sequence[str] = ()
     skips_fail: bool = False
+    shares: bool = False
 
     def missing(self) -> list[str]:
         """What it needs and this machine lacks."""
