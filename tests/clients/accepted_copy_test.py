@@ -74,6 +74,7 @@ class IncompleteDrives(unittest.TestCase):
         rig.server.stop()
         rig.restore("a")
         self.assertFalse(rig.start("abc"))
+        self.assertFalse(rig.start("ab", *rig.accept_loss("c")), "the copy is not named")
         self.assertTrue(rig.start("abc", *rig.accept_loss("a")), rig.refusal)
         rig.settle()
         self.assertEqual(rig.reads(keys), {200})

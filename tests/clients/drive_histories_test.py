@@ -107,9 +107,17 @@ class Replay:
 
 
 class Histories(unittest.TestCase):
-    def test_the_program_does_what_the_model_does(self):
+    def setUp(self):
         if not (BUILD / "protocol_histories").exists():
             self.skipTest("the model is built with the tests, beside the program")
+
+    def test_a_start_that_is_killed_before_its_union_leaves_that_to_the_next(self):
+        replay = Replay(self, 3, 3)
+        for line in ("stop - done", "backup - done", "start ab done", "write a done", "outage b done", "return b done",
+                     "stop - done", "restore a done", "start abc/a killed 3", "start abc done", "serves a done"):
+            replay.follow(line)
+
+    def test_the_program_does_what_the_model_does(self):
         printed = subprocess.run([BUILD / "protocol_histories", SAMPLES, str(seed_from())], capture_output=True,
                                  text=True, check=True, timeout=600).stdout
         histories = printed.strip().split("\n\n")

@@ -47,6 +47,8 @@ constexpr Budget kAcceptedCopy{.starts = 3, .writes = 1, .restores = 1, .losses 
 constexpr Budget kKilledCopy{.starts = 2, .writes = 1, .faults = 1, .restores = 1, .losses = 1};
 constexpr Budget kCopyAndReturn{
     .starts = 2, .writes = 1, .outages = 1, .returns = 1, .restores = 1, .losses = 1};
+constexpr Budget kKilledUnion{
+    .starts = 2, .writes = 1, .faults = 1, .outages = 1, .returns = 1, .restores = 1, .losses = 1};
 constexpr Budget kCopyPutBack{.starts = 2, .writes = 1, .restores = 2, .losses = 1};
 constexpr Budget kLiveLoss{.starts = 2, .writes = 1, .restores = 1, .live = 1, .losses = 1};
 
@@ -90,6 +92,7 @@ constexpr auto kThemes =
                           {"loss_of_a_copy", kAcceptedCopy, 2, 3},
                           {"loss_of_a_copy_killed", kKilledCopy, 2, 3},
                           {"loss_of_a_copy_and_return", kCopyAndReturn, 2, 3},
+                          {"loss_and_killed_union", kKilledUnion, 2, 3},
                           {"loss_of_a_copy_put_back", kCopyPutBack, 3, 4},
                           {"loss_and_live_backup", kLiveLoss, 3, 4}});
 

@@ -93,7 +93,8 @@ void Run::survey(Start& start) {
     if (start.members()[i].is_lost() || !has(world_.server.in_service, start.disks[i])) continue;
     const Disk& disk = world_.disks[start.disks[i]];
     const bool marked = disk.mark != Mark::kNone;
-    const bool needed = disk.mark == Mark::kFillingAtStart && shape_.replicas < start.disks.size();
+    const bool needed = disk.mark == Mark::kOlderCopy || (disk.mark == Mark::kFillingAtStart &&
+                                                          shape_.replicas < start.disks.size());
     start.logs[i] = {.usable = true,
                      .filling = marked,
                      .excused = marked && disk.position > 0 && !needed,
@@ -164,7 +165,7 @@ void Run::settle_members(Start& start) {
   if (event_.named != 0) note_cost_of_losses(start);
   if (shape_.without != Without::kOlderCopyMark) {
     for_disks(start.older & disks_of(start.members()),
-              [&](int disk) { set_mark(disk, Mark::kFilling); });
+              [&](int disk) { set_mark(disk, Mark::kOlderCopy); });
   }
   begin_epoch(start);
 }

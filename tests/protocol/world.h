@@ -30,7 +30,7 @@ using Mask = uint32_t;  // a bit for each disk, or for each write
 // A sequence in two bytes: the epoch and the counter.
 using Position = uint16_t;
 
-enum class Mark : uint16_t { kNone, kFilling, kFillingAtStart, kIndexLost };
+enum class Mark : uint16_t { kNone, kFilling, kFillingAtStart, kOlderCopy, kIndexLost };
 
 struct Disk {
   uint32_t identity = 0;  // in the IdentityPool; 0: the folder is empty

@@ -118,12 +118,13 @@ void Recovery::survey() {
   distrust_empty_logs(logs(), placement_.replicas());
 }
 
-// Whether the filling mark is from an interrupted recovery that needed this drive. It may then hold
-// the only copy of some data, unless every drive holds everything and one was further ahead.
+// Whether the filling mark is from an interrupted recovery, so that commits have relied on the
+// drive. One that was being compared is not needed if every drive holds everything: another was
+// further ahead.
 bool Recovery::was_needed(size_t member) const {
-  if (placement_.replicas() >= members_.all.size()) return false;
-  const auto by_start = members_.all[member].drive->records().is_filled_at_start();
-  return !by_start.ok() || *by_start;
+  const auto mark = members_.all[member].drive->records().filling_mark();
+  return !mark.ok() || *mark == drive::kFillingOlderCopy ||
+         (*mark == drive::kFillingAtStart && placement_.replicas() < members_.all.size());
 }
 
 std::span<LogState> Recovery::logs() {
@@ -239,7 +240,8 @@ Status Recovery::check_named() {
       Code::kConflict,
       fmt::format("without the lost drives, the complete ones may lack acknowledged writes. "
                   "Bring back the newest folder of each drive below. If that is gone for good, "
-                  "and what only it has with it, add `{}`{}",
+                  "and what only it has with it, add `{}`, and take away a folder whose log is "
+                  "empty or damaged{}",
                   options.substr(1), reasons));
 }
 
@@ -310,7 +312,9 @@ Status Recovery::settle_members() {
   // A failure takes the drive out. The promise will hide that a drive is an older copy.
   for (size_t i = 0; i < log_state_.size(); ++i) {
     if (!usable(i) || !members_.all[i].older_copy) continue;
-    (void)drive(i).set_mark(drive::kFillingName, true);
+    drive::Batch mark = drive(i).index().batch();
+    mark.put(Table::kMeta, drive::kFillingName, drive::kFillingOlderCopy);
+    (void)drive(i).write_now(mark);
   }
   for (drive::Drive* drive : in_service()) (void)mark_strays_if_moved(*drive, proposal.record);
   // With one copy, the server may yet refuse to start without the drives that are absent.

@@ -81,9 +81,9 @@ Result<bool> DriveRecords::filling() const {
   return has_mark(kFillingName);
 }
 
-Result<bool> DriveRecords::is_filled_at_start() const {
+Result<std::string> DriveRecords::filling_mark() const {
   TRY_ASSIGN(const Index::Found found, index_.get(Table::kMeta, kFillingName, Tier::kDisk));
-  return found.state == Index::Found::State::kFound && found.value == kFillingAtStart;
+  return found.state == Index::Found::State::kFound ? found.value : std::string();
 }
 
 Result<bool> DriveRecords::has_mark(std::string_view name) const {

@@ -18,8 +18,10 @@ namespace strata::drive {
 // Names of marks. filling: the drive is being backfilled, so its content is not consistent. strays:
 // it may hold rows and blobs of placements that belong to other drives.
 inline constexpr std::string_view kFillingName = "filling";
-inline constexpr std::string_view kFillingAtStart = "2";  // the value that recovery sets; else "1"
 inline constexpr std::string_view kStraysName = "strays";
+// A mark's value is "1", but an interrupted start may leave `filling` with one of these.
+inline constexpr std::string_view kFillingAtStart = "2";  // it was comparing the drive with others
+inline constexpr std::string_view kFillingOlderCopy = "3";  // it had found an older copy
 
 // A view that is cheap to copy; the drive outlives it.
 class DriveRecords {
@@ -56,8 +58,8 @@ class DriveRecords {
   [[nodiscard]] Result<bool> has_mark(std::string_view name) const;
   // Whether the drive is being filled from others, so that its content is not yet consistent.
   [[nodiscard]] Result<bool> filling() const;
-  // Whether that is because a start was interrupted while it compared the drive with others.
-  [[nodiscard]] Result<bool> is_filled_at_start() const;
+  // The value of that mark; empty without it.
+  [[nodiscard]] Result<std::string> filling_mark() const;
 
  private:
   const Index& index_;

@@ -44,7 +44,9 @@ bool are_the_rest_excused(LogStates logs, size_t replicas) {
 
 // Drives are lost, and every drive that is left was being filled from them.
 bool is_no_authority_left(LogStates logs) {
-  const auto fills = [](const LogState& log) { return log.usable && log.filling; };
+  const auto fills = [](const LogState& log) {
+    return log.usable && log.filling && !log.unnamed_copy;
+  };
   const auto filling = static_cast<size_t>(std::ranges::count_if(logs, fills));
   return filling > 0 && filling < logs.size() && filling + count_lost(logs) == logs.size();
 }
@@ -112,8 +114,7 @@ bool needs_union(LogStates logs, size_t replicas) {
   uint64_t salvaged = 0;  // of the one furthest ahead
   for (const LogState& log : logs) {
     if (log.lost) continue;
-    // Drives that are absent, empty or doubtful need the operator's decision.
-    if (!log.usable || log.doubtful || log.position == 0) return false;
+    if (log.needs_operator()) return false;
     // A salvage with an uncertain result marks the whole log as unreliable.
     if (log.filling && log.log_start >= log.position) salvaged = std::max(salvaged, log.position);
   }

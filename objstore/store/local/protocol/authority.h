@@ -26,6 +26,10 @@ struct LogState {
   uint64_t log_start = 0;
 
   [[nodiscard]] bool is_complete() const noexcept { return usable && !filling; }
+  // Absent, empty or doubtful: no union is made with it or without it.
+  [[nodiscard]] bool needs_operator() const noexcept {
+    return !lost && (!usable || doubtful || position == 0);
+  }
 };
 using LogStates = std::span<const LogState>;
 

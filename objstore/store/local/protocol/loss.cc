@@ -46,7 +46,7 @@ void distrust_older_copy(LogState& log, bool named) {
 std::vector<size_t> drives_to_name(LogStates logs, size_t replicas) {
   std::vector<size_t> awaited;
   for (size_t i = 0; i < logs.size(); ++i) {
-    if (!logs[i].lost && (!logs[i].usable || logs[i].unnamed_copy)) awaited.push_back(i);
+    if (logs[i].needs_operator()) awaited.push_back(i);
   }
   if (awaited.empty() || has_last_holder(logs, replicas)) return awaited;
   std::vector<LogState> if_named(logs.begin(), logs.end());

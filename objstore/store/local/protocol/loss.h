@@ -1,7 +1,7 @@
 // Losses: what `--accept-loss` does at a start, to the drives that it names.
 //
 // One that is not in service is given up. An older copy is no longer waited for, but it stays
-// incomplete, like a salvaged drive: it can add to what the others have, and never overwrites that.
+// incomplete, like a salvaged drive: it can only add to what the others have.
 #pragma once
 
 #include <optional>
@@ -24,7 +24,7 @@ namespace strata::store::local {
 // an unnamed one out and takes a named one as it is.
 void distrust_older_copy(LogState& log, bool named);
 
-// If only a union keeps everything: the absent drives and unnamed copies that prevent it. The start
+// If only a union keeps everything: the drives that prevent it. The start
 // is refused then.
 [[nodiscard]] std::vector<size_t> drives_to_name(LogStates logs, size_t replicas);
 
