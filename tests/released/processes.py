@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import select
 import signal
 import subprocess
 import tempfile
@@ -9,7 +10,6 @@ import time
 from collections.abc import Iterator
 
 SECONDS_MAX = 1300
-POLL_SECONDS = 0.05
 Ended = tuple[str, int, str]  # the command's name, exit status and output
 
 
@@ -19,6 +19,7 @@ class Process:
         self.log = tempfile.TemporaryFile("w+", errors="replace")
         self.child = subprocess.Popen(command, cwd=folder, stdin=subprocess.DEVNULL, stdout=self.log, stderr=self.log,
                                       start_new_session=True)
+        self.pidfd = os.pidfd_open(self.child.pid)
 
     def is_over(self) -> bool:
         return self.child.poll() is not None or time.monotonic() > self.deadline
@@ -29,6 +30,7 @@ class Process:
             os.killpg(self.child.pid, signal.SIGKILL)  # with the servers that it started
             note = f"{self.name} did not end in {SECONDS_MAX} seconds\n"
         status = self.child.wait()
+        os.close(self.pidfd)
         with self.log:
             self.log.seek(0)
             return self.name, status, note + self.log.read()
@@ -42,7 +44,7 @@ def run_commands(commands: dict[str, list[str]], folder: pathlib.Path, at_once: 
         while waiting or running:
             while waiting and len(running) < at_once:
                 running.append(Process(*waiting.pop(0), folder))
-            time.sleep(POLL_SECONDS)
+            select.select([one.pidfd for one in running], [], [], max(0, running[0].deadline - time.monotonic()))
             for process in list(filter(Process.is_over, running)):
                 running.remove(process)
                 yield process.end()
