@@ -148,7 +148,7 @@ class Run {
   void settle_members(Start& start);
   void begin_epoch(Start& start);
   [[nodiscard]] bool recount(Start& start);
-  void unite(Start& start);
+  [[nodiscard]] bool unite(Start& start);
   void bring_up(Start& start);
   void catch_up(const Start& start, int disk, Position at_least);
 

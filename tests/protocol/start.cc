@@ -99,7 +99,8 @@ void Run::survey(Start& start) {
                      .filling = marked,
                      .excused = marked && disk.position > 0 && !needed,
                      .position = sequence_of(disk.position),
-                     .agreed = sequence_of(disk.position)};
+                     // The first marker of an epoch leaves it in the epoch before.
+                     .agreed = std::max<uint64_t>(sequence_of(disk.position), 1) - 1};
     if (marked && shape_.without == Without::kLastHolder) start.logs[i].position = 1;
     if (has(start.older, start.disks[i]))
       distrust_older_copy(start.logs[i], has(event_.named, start.disks[i]));
@@ -210,8 +211,9 @@ bool Run::recount(Start& start) {
   return false;
 }
 
-void Run::unite(Start& start) {
-  const Mask disks = world_.server.in_service & disks_of(start.members());
+bool Run::unite(Start& start) {
+  const Mask disks = disks_of(start.members());
+  const auto has_all = [&] { return (disks & ~world_.server.in_service) == 0; };
   Mask writes = 0;
   Position furthest = 0;
   for_disks(disks, [&](int disk) {
@@ -219,15 +221,17 @@ void Run::unite(Start& start) {
     furthest = std::max(furthest, world_.disks[disk].position);
   });
   for_disks(disks, [&](int disk) {
-    if (step(disk)) world_.disks[disk].writes |= writes & writes_of(disk, start.members());
+    if (has_all() && step(disk))
+      world_.disks[disk].writes |= writes & writes_of(disk, start.members());
   });
   for_disks(disks, [&](int disk) {
-    if (!step(disk)) return;
+    if (!has_all() || !step(disk)) return;
     world_.disks[disk].position = furthest;
     world_.disks[disk].mark = Mark::kNone;
   });
   start.older = 0;
   survey(start);
+  return has_all();
 }
 
 // Makes the disk agree with the authorities in one batch, which also takes its mark off.
@@ -299,8 +303,7 @@ bool Run::start() {
     return refuse();
   settle_members(start);
   if (start.mode == StartMode::kRefused) return refuse();
-  (void)knows_everything(start);
-  if (start.unites && needs_union(start.logs, shape_.replicas)) unite(start);
+  if (start.unites && !unite(start)) return refuse();
   if (!knows_everything(start)) return refuse();
   bring_up(start);
   if (!recount(start)) return refuse();

@@ -327,6 +327,11 @@ Status Recovery::settle_members() {
 
 // Without enough complete drives, the union of the drives' contents is all that remains.
 Status Recovery::unite() {
+  // Without one that has just failed, the others would get ahead of what only it has.
+  for (size_t i = 0; i < log_state_.size(); ++i) {
+    if (usable(i) || members_.all[i].record.is_lost()) continue;
+    return Error(Code::kIo, "the drives cannot complete each other" + describe(i));
+  }
   for (Member& member : members_.all) member.older_copy = false;
   if (placement_.replicas() == 1 || std::ranges::count_if(members_.all, &Member::in_service) < 2) {
     for (LogState& log_state : log_state_) log_state.filling = false;
@@ -427,8 +432,7 @@ Result<Recovered> Recovery::run() {
     TRY(check_receipts());
   }
   TRY(settle_members());
-  // The union needs every drive, and one may just have failed.
-  if (unites_ && needs_union(logs(), placement_.replicas())) TRY(unite());
+  if (unites_) TRY(unite());
   TRY(check_quorum());
   bring_up_all();
   TRY(recount());

@@ -18,13 +18,14 @@ size_t count_lost(LogStates logs) {
   return static_cast<size_t>(std::ranges::count_if(logs, &LogState::lost));
 }
 
-// The position of the complete drive that is furthest behind: a placement may have no other.
-uint64_t known_by_all(LogStates logs) {
-  uint64_t known = UINT64_MAX;
+// The position that the best of any `count` complete drives has reached.
+uint64_t known_by_any(LogStates logs, size_t count) {
+  std::vector<uint64_t> positions;
   for (const LogState& log : logs) {
-    if (log.is_complete()) known = std::min(known, log.position);
+    if (log.is_complete()) positions.push_back(log.position);
   }
-  return known;
+  std::ranges::sort(positions);
+  return count <= positions.size() ? positions[count - 1] : UINT64_MAX;
 }
 
 bool are_enough(LogStates logs, size_t replicas, size_t complete) {
@@ -49,6 +50,27 @@ bool is_no_authority_left(LogStates logs) {
   };
   const auto filling = static_cast<size_t>(std::ranges::count_if(logs, fills));
   return filling > 0 && filling < logs.size() && filling + count_lost(logs) == logs.size();
+}
+
+// The complete drives may have been absent while a salvaged one was still serving. A salvage with
+// an uncertain result marks the whole log as unreliable.
+bool is_salvage_ahead(LogStates logs) {
+  const uint64_t known = known_by_any(logs, 1);
+  return std::ranges::any_of(logs, [&](const LogState& log) {
+    return log.usable && log.filling && log.log_start >= log.position && log.position > known;
+  });
+}
+
+// Whether only incomplete drives know of an epoch that served. The others are older copies then,
+// which the promise of an interrupted start has hidden.
+bool have_missed_an_epoch(LogStates logs) {
+  uint64_t known = 0;
+  uint64_t agreed = 0;
+  for (const LogState& log : logs) {
+    if (log.is_complete()) known = std::max(known, log.position);
+    if (log.usable && log.filling) agreed = std::max(agreed, log.agreed);
+  }
+  return epoch_of(agreed) > epoch_of(known);
 }
 
 }  // namespace
@@ -102,26 +124,22 @@ bool has_last_holder(LogStates logs, size_t replicas) {
   if (replicas == 1 || count_lost(logs) == 0 ||
       is_read_quorum(complete, logs.size() - complete, replicas))
     return false;
-  const uint64_t known = known_by_all(logs);
+  const size_t others = logs.size() - complete;  // a placement may have all of these
+  const uint64_t known = known_by_any(logs, replicas > others ? replicas - others : 1);
   return std::ranges::any_of(
       logs, [&](const LogState& log) { return log.usable && log.filling && log.position > known; });
 }
 
 bool needs_union(LogStates logs, size_t replicas) {
   if (is_no_authority_left(logs)) return true;
-  const bool enough = are_enough(logs, replicas, count_complete(logs));
-  if (replicas == 1 || (enough && count_lost(logs) == 0)) return false;
-  uint64_t salvaged = 0;  // of the one furthest ahead
-  for (const LogState& log : logs) {
-    if (log.lost) continue;
-    if (log.needs_operator()) return false;
-    // A salvage with an uncertain result marks the whole log as unreliable.
-    if (log.filling && log.log_start >= log.position) salvaged = std::max(salvaged, log.position);
-  }
-  // The complete drives may have been absent while the salvaged ones were still serving.
-  return !knows_everything(logs, replicas) || salvaged > known_by_all(logs) ||
+  if (replicas == 1 || std::ranges::any_of(logs, &LogState::needs_operator)) return false;
+  if (have_missed_an_epoch(logs)) return true;
+  const size_t complete = count_complete(logs);
+  const size_t lost = count_lost(logs);
+  if (lost == 0 && are_enough(logs, replicas, complete)) return false;
+  return !knows_everything(logs, replicas) || is_salvage_ahead(logs) ||
          has_last_holder(logs, replicas) ||
-         !cover_everything(count_complete(logs), logs.size(), count_lost(logs), replicas);
+         !cover_everything(complete, logs.size(), lost, replicas);
 }
 
 }  // namespace strata::store::local
