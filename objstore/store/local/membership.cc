@@ -376,9 +376,8 @@ std::string lost_state(const drive::MemberRecord& record) {
 
 std::string older_copy_state(const drive::MemberRecord& record) {
   return fmt::format(
-      "an older copy of its drive: put the newest folder there, or give up what only that one has "
-      "by "
-      "starting once with `--accept-loss {}`",
+      "an older copy of its drive: put the newest folder there, or give up its later writes and "
+      "deletions by starting once with `--accept-loss {}`",
       record.drive.to_hex().substr(0, 12));
 }
 
