@@ -330,7 +330,10 @@ Status Recovery::unite() {
   // Without one that has just failed, the others would get ahead of what only it has.
   for (size_t i = 0; i < log_state_.size(); ++i) {
     if (usable(i) || members_.all[i].record.is_lost()) continue;
-    return Error(Code::kIo, "the drives cannot complete each other" + describe(i));
+    return Error(
+        Code::kIo,
+        "the drives cannot complete each other without this one: mend it, then start again" +
+            describe(i));
   }
   for (Member& member : members_.all) member.older_copy = false;
   if (placement_.replicas() == 1 || std::ranges::count_if(members_.all, &Member::in_service) < 2) {

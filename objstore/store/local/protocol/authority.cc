@@ -61,8 +61,8 @@ bool is_salvage_ahead(LogStates logs) {
   });
 }
 
-// Whether only incomplete drives know of an epoch that served. The others are older copies then,
-// which the promise of an interrupted start has hidden.
+// Whether only incomplete drives know of an epoch that served. The others may still be a quorum, if
+// they are older copies that the promise of an interrupted start has hidden.
 bool have_missed_an_epoch(LogStates logs) {
   uint64_t known = 0;
   uint64_t agreed = 0;
