@@ -101,7 +101,9 @@ void Run::survey(Start& start) {
                      .position = sequence_of(disk.position),
                      // The first marker of an epoch leaves it in the epoch before.
                      .agreed = std::max<uint64_t>(sequence_of(disk.position), 1) - 1};
-    if (marked && shape_.without == Without::kLastHolder) start.logs[i].position = 1;
+    if (marked && shape_.without == Without::kLastHolder) {
+      start.logs[i].position = start.logs[i].agreed = 1;
+    }
     if (has(start.older, start.disks[i]))
       distrust_older_copy(start.logs[i], has(event_.named, start.disks[i]));
   }

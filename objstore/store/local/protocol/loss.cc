@@ -51,7 +51,9 @@ std::vector<size_t> drives_to_name(LogStates logs, size_t replicas) {
   if (awaited.empty() || has_last_holder(logs, replicas)) return awaited;
   std::vector<LogState> if_named(logs.begin(), logs.end());
   for (LogState& log : if_named) {
-    if (log.unnamed_copy) distrust_older_copy(log, /*named=*/true);
+    if (!log.unnamed_copy) continue;
+    distrust_older_copy(log, /*named=*/true);
+    log.agreed = 0;  // an older copy is no witness against the drives that expose it
   }
   if (!needs_union(if_named, replicas)) awaited.clear();
   return awaited;
