@@ -71,8 +71,32 @@ void detail::no_error() noexcept {
   check_failed("!ok()", __FILE__, __LINE__, "");
 }
 
+struct Error::Value {
+  std::string_view name;
+  std::string text;
+  std::shared_ptr<const Value> next;
+};
+
+Error Error::with(std::string_view static_name, std::string_view value) && {
+  values_ = std::make_shared<Value>(Value{static_name, std::string(value), std::move(values_)});
+  return std::move(*this);
+}
+
+Error Error::with(std::string_view static_name, uint64_t value) && {
+  return std::move(*this).with(static_name, std::to_string(value));
+}
+
+const std::string* Error::find(std::string_view name) const noexcept {
+  for (const Value* value = values_.get(); value != nullptr; value = value->next.get()) {
+    if (value->name == name) return &value->text;
+  }
+  return nullptr;
+}
+
 Error Error::with_context(std::string_view context) const {
-  return Error(code, reason, fmt::format("{}: {}", context, message));
+  Error longer(code, reason, fmt::format("{}: {}", context, message));
+  longer.values_ = values_;
+  return longer;
 }
 
 std::string Error::to_string() const {

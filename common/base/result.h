@@ -4,6 +4,8 @@
 // calls it. `Status` is a Result without a value.
 #pragma once
 
+#include <cstdint>
+#include <memory>
 #include <new>
 #include <optional>
 #include <string>
@@ -41,7 +43,8 @@ enum class Code {
 [[nodiscard]] std::string_view code_name(Code code) noexcept;
 
 // What went wrong. `reason` refines the code within one library ("no_such_bucket"); it always
-// points at static storage. `message` is for people and says what to do.
+// points at static storage. `message` is for people and says what to do. Code decides by the
+// reason and the named values, never by the message.
 struct [[nodiscard]] Error {
   Code code = Code::kInternal;
   std::string_view reason{};
@@ -63,6 +66,16 @@ struct [[nodiscard]] Error {
   [[nodiscard]] Error with_context(std::string_view context) const;
   // "code (reason): message", for logs.
   [[nodiscard]] std::string to_string() const;
+
+  // The same error with a named value, which hides an earlier one of that name.
+  [[nodiscard]] Error with(std::string_view static_name, std::string_view value) &&;
+  [[nodiscard]] Error with(std::string_view static_name, uint64_t value) &&;
+  // Null if the error has no value of that name.
+  [[nodiscard]] const std::string* find(std::string_view name) const noexcept;
+
+ private:
+  struct Value;
+  std::shared_ptr<const Value> values_;  // a list, the newest first
 };
 
 // An Error made from an errno value: kNoSpace, kNotFound, ... or kIo; the message names `what`.
