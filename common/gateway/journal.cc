@@ -6,6 +6,7 @@
 #include <future>
 #include <thread>
 
+#include "common/base/strings.h"
 #include "common/gateway/api.h"
 #include "common/net/http/in_flight_request.h"
 
@@ -76,6 +77,7 @@ void Journal::add(const http::ExchangeRecord& record) noexcept {
   const http::Summary& summary = record.summary;
   if (!is_recorded(summary)) return;
   if (listener_ != nullptr) listener_->count(record);
+  if (!summary.ignored.empty()) ignored_.add(summary, record.request_id);
   const std::array<std::string_view, kTexts> texts = {
       at_most(record.request_id, 32),
       at_most(record.method, 16),
@@ -84,7 +86,8 @@ void Journal::add(const http::ExchangeRecord& record) noexcept {
       at_most(record.peer, 64),
       at_most(summary.rule, 64),
       at_most(record.path, 200),
-      at_most(summary.resource, kResourceBytesMax)};
+      at_most(summary.resource, kResourceBytesMax),
+      summary.ignored};
   size_t bytes = 0;
   for (const std::string_view text : texts) bytes += text.size();
   const auto now = std::chrono::system_clock::now().time_since_epoch();
@@ -120,13 +123,17 @@ JournalRecord Journal::unpack(const Slot& slot) const {
   JournalRecord out;
   static_cast<RecordInfo&>(out) = slot.info;
   std::tie(out.api, out.operation, out.error) = slot.names;
+  std::string ignored;
   const std::array<std::string*, kTexts> texts = {&out.request_id, &out.method, &out.access_key,
                                                   &out.caller,     &out.peer,   &out.rule,
-                                                  &out.path,       &out.bucket};
+                                                  &out.path,       &out.bucket, &ignored};
   const char* from = text_.get() + slot.text_at % kTextBytes;
   for (size_t i = 0; i < kTexts; ++i) {
     texts[i]->assign(from, slot.sizes[i]);
     from += slot.sizes[i];
+  }
+  for (std::string_view rest = ignored; !rest.empty();) {
+    out.ignored.emplace_back(take_until(rest, ' '));
   }
   if (const size_t slash = out.bucket.find('/'); slash != std::string::npos) {
     out.key = out.bucket.substr(slash + 1);

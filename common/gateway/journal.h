@@ -18,6 +18,7 @@
 #include "common/base/bytes.h"
 #include "common/base/codec/json_fields.h"
 #include "common/base/mutex.h"
+#include "common/gateway/ignored_list.h"
 #include "common/net/http/server.h"
 #include "common/runtime/async/event_loop.h"
 
@@ -47,9 +48,10 @@ struct JournalRecord : RecordInfo {
   std::string path;    // still encoded; its first 200 bytes
   std::string bucket;  // or disk, or snapshot
   std::string key;
+  std::vector<std::string> ignored;  // parameters, such as "query:startFrom"
   JSON_FIELDS(JournalRecord, id, time_ms, status, elapsed_us, held_us, bytes_in, bytes_out, api,
               operation, error, request_id, method, access_key, caller, peer, rule, path, bucket,
-              key)
+              key, omit_empty(ignored))
 };
 
 struct JournalPage {
@@ -95,9 +97,11 @@ class Journal {
   [[nodiscard]] uint64_t last_id() const noexcept { return last_.load(std::memory_order_relaxed); }
   // Calls settle() and drops all records, without counting them as lost. Ids keep increasing.
   void clear();
+  // Unlike the records, this list is never cleared.
+  [[nodiscard]] const IgnoredList& ignored() const noexcept { return ignored_; }
 
  private:
-  static constexpr size_t kTexts = 8;
+  static constexpr size_t kTexts = 9;
   struct Slot {
     RecordInfo info;
     std::tuple<std::string_view, std::string_view, std::string_view> names;  // static storage
@@ -108,6 +112,7 @@ class Journal {
 
   Listener* listener_ = nullptr;
   std::vector<async::EventLoop*> loops_;
+  IgnoredList ignored_;
   mutable Mutex mutex_;
   std::vector<Slot> slots_ GUARDED_BY(mutex_);  // number N is at (N - 1) % kRecordsMax
   std::unique_ptr<char[]> text_ GUARDED_BY(mutex_);

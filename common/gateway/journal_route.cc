@@ -156,6 +156,10 @@ void add_journal_routes(Router& router, Journal& journal, async::BlockingPool& p
     journal.clear();
     return Empty();
   });
+  router.add(kListIgnored, [&journal] {
+    journal.settle();
+    return journal.ignored().all();
+  });
   const auto route = std::make_shared<JournalRoute>(journal, pool, stopping);
   router.add_waiting(kFindRequests, std::bind_front(&JournalRoute::find, route));
 }

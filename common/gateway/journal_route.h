@@ -38,6 +38,9 @@ inline constexpr Route<Empty, JournalMatches> kListRequests{
     {"listRequests", "GET", "/v1/requests", "List the recent requests", Channel::kNetwork}};
 inline constexpr Route<Empty, Empty> kClearRequests{
     {"clearRequests", "DELETE", "/v1/requests", "Forget the recent requests", Channel::kNetwork}};
+inline constexpr Route<Empty, IgnoredParameters> kListIgnored{
+    {"listIgnored", "GET", "/v1/requests/ignored", "List the parameters that had no effect",
+     Channel::kNetwork}};
 inline constexpr Route<JournalQuery, JournalMatches> kFindRequests{
     {"findRequests", "POST", "/v1/requests/find", "Filter the recent requests, or wait for some",
      Channel::kNetwork, 200, codec::UnknownMembers::kRefuse}};

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/log.h"
+#include "common/gateway/ignored.h"
 #include "common/runtime/async/lockstep.h"
 
 namespace strata::gateway {
@@ -38,6 +39,11 @@ async::Task<Response> conclude(Request& request, Handler& handler, Result<Respon
   Response response = !done.ok()    ? refused(request, handler, done.error(), {})
                       : done->error ? refused(request, handler, *done->error, done->head.headers)
                                     : std::move(*done);
+  if (response.head.status < 400) {
+    note_ignored_head(request.summary, request.head);
+  } else {
+    request.summary.ignored.clear();
+  }
   // Apply faults only once: this runs again for the error that replaces a failed stream.
   if (FaultPlan* const fault_plan = std::exchange(request.fault_plan, nullptr)) {
     co_await fault_plan->after(response);

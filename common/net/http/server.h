@@ -46,6 +46,7 @@ struct Summary {
   std::string rule{};  // the id of the fault rule that fired, or the limit that was hit
   std::chrono::nanoseconds held{};  // how long rules and profiles kept it waiting
   std::vector<Part> parts;          // the requests of a batch
+  std::string ignored{};            // parameters that had no effect, separated by spaces
 };
 struct Summary::Part {
   Summary summary;
