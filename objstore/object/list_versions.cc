@@ -139,16 +139,21 @@ class VersionsPage {
     const std::string from = rows::version(request_.bucket, key.name, before) + '\0';
     for (;;) {
       CO_TRY_ASSIGN(const store::Row* const row, co_await older_.next(head, from));
-      if (row == nullptr) co_return Status();
+      if (row == nullptr) break;
       CO_TRY_ASSIGN(ObjectRecord record, decode_object(row->value, ObjectDepth::kSummary));
       if (full()) co_return Status();
       add(key.name, std::move(record), false);
     }
+    // A key's only version has no place to lose, so its marker is its plain id, as on S3.
+    if (last_key_ == key.name && page_.versions.back().latest) {
+      last_version_ = page_.versions.back().info.version_id;
+    }
+    co_return Status();
   }
 
   void add(const std::string& key, ObjectRecord record, bool latest) {
     last_key_ = key;
-    last_version_ = record.version_id;
+    last_version_ = version_marker(record.version_id, record.stamp);
     page_.versions.push_back({record.take_info(key), latest});
   }
 
@@ -174,7 +179,7 @@ async::Task<Result<std::optional<store::Sequence>>> ObjectStore::Impl::stamp_of_
                     "A version-id marker cannot be specified without a key marker.");
   }
   if (request.version_id_marker != kNullVersion) {
-    const Stamp stamp = stamp_of_version_id(request.version_id_marker);
+    const Stamp stamp = stamp_of_version_marker(request.version_id_marker);
     if (!stamp) co_return invalid_version_id();
     co_return stamp;
   }

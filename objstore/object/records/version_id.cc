@@ -20,6 +20,7 @@ constexpr std::string_view kAlphabet =
 static_assert(kAlphabet.size() == 64);
 
 constexpr char kSnapshotMark = '@';
+constexpr std::string_view kNullMarker = "null.";
 
 using Raw = std::array<std::byte, kRawBytes>;
 
@@ -55,6 +56,10 @@ std::optional<Raw> raw_version_id(std::string_view id) noexcept {
   return raw;
 }
 
+bool is_null_marker(std::string_view marker) noexcept {
+  return marker.size() < kTextBytes && marker.starts_with(kNullMarker);
+}
+
 }  // namespace
 
 std::string make_version_id(store::Sequence stamp, uint64_t random_1, uint64_t random_2) {
@@ -84,6 +89,22 @@ bool has_version_check(std::string_view id) noexcept {
   const std::optional<Raw> raw = raw_version_id(id);
   return raw &&
          load_big<uint32_t>(raw->data() + kCheckOffset) == check_value_of(*raw, stamp_in(*raw));
+}
+
+std::string version_marker(std::string_view id, store::Sequence stamp) {
+  if (id != kNullVersion) return std::string(id);
+  return std::string(kNullMarker) + std::to_string(stamp.value());
+}
+
+std::optional<store::Sequence> stamp_of_version_marker(std::string_view marker) noexcept {
+  if (!is_null_marker(marker)) return stamp_of_version_id(marker);
+  const std::optional<uint64_t> stamp = parse_u64(marker.substr(kNullMarker.size()));
+  if (!stamp) return std::nullopt;
+  return store::Sequence(*stamp);
+}
+
+std::string_view id_of_version_marker(std::string_view marker) noexcept {
+  return is_null_marker(marker) ? kNullVersion : marker;
 }
 
 std::string snapshot_id(uint64_t tick) {

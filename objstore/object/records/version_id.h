@@ -23,6 +23,14 @@ inline constexpr std::string_view kNullVersion = "null";
 // Whether the check value is right. It is not in a made-up id, nor in one from an older release.
 [[nodiscard]] bool has_version_check(std::string_view id) noexcept;
 
+// A marker names the place of a version in a listing, also once the version is deleted or replaced.
+// It is the version's id, but for "null", which holds no stamp: that becomes "null.STAMP".
+[[nodiscard]] std::string version_marker(std::string_view id, store::Sequence stamp);
+// nullopt if the text is no such marker.
+[[nodiscard]] std::optional<store::Sequence> stamp_of_version_marker(
+    std::string_view marker) noexcept;
+[[nodiscard]] std::string_view id_of_version_marker(std::string_view marker) noexcept;
+
 // Converts between a snapshot's id and its time, in ticks of 100 ns since 1970.
 [[nodiscard]] std::string snapshot_id(uint64_t tick);
 [[nodiscard]] std::optional<uint64_t> tick_of_snapshot(std::string_view id) noexcept;

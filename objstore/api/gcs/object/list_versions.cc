@@ -9,6 +9,7 @@
 #include "objstore/api/gcs/call/object_response.h"
 #include "objstore/api/gcs/object/listing.h"
 #include "objstore/api/gcs/request/errors.h"
+#include "objstore/object/records/version_id.h"
 #include "objstore/object/records/versioning.h"
 
 namespace strata::gcs {
@@ -165,7 +166,8 @@ ResponseTask list_all_versions(const Call& call, const ListOptions& options, Pag
     if (info.delete_marker || !options.takes(info.key)) continue;
     co_await budget.learn(info);
     if (!budget.is_spent()) continue;
-    next = page_token(info.key, info.version_id);
+    next = page_token(info.key,
+                      object::version_marker(info.version_id, store::Sequence(info.generation)));
     std::erase_if(page.common_prefixes, [&info](const std::string& one) { return one > info.key; });
     page.versions.resize(i + 1);
   }
@@ -175,7 +177,8 @@ ResponseTask list_all_versions(const Call& call, const ListOptions& options, Pag
   // The successor of the page's first version ended the previous page.
   std::optional<object::ObjectInfo> previous;
   if (!page.versions.empty() && !page.versions.front().latest && !start.version.empty()) {
-    object::VersionName name{call.bucket_name, start.name, start.version};
+    object::VersionName name{call.bucket_name, start.name,
+                             std::string(object::id_of_version_marker(start.version))};
     Result<object::ObjectInfo> found = co_await call.service.store.describe(std::move(name));
     if (!found.ok() && found.error().code != Code::kNotFound) co_return found.error();
     if (found.ok()) previous = std::move(*found);
