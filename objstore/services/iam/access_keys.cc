@@ -58,15 +58,13 @@ Status create_access_key(ApiCall& call) {
 Status list_access_keys(ApiCall& call) {
   TRY_ASSIGN(const User user, need_key_holder(call));
   write_name(call, user);
-  call.xml.open("AccessKeyMetadata");
-  for (const AccessKey& key : user.keys) {
+  const auto id = [](const AccessKey& key) { return key.id; };
+  return write_unsorted_page(call, "AccessKeyMetadata", user.keys, id, [&](const AccessKey& key) {
     call.xml.open("member");
     write_name(call, user);
     call.xml.element("AccessKeyId", key.id).element("Status", status_of(key));
     call.xml.element("CreateDate", iso_time(key.created_ms)).close();
-  }
-  call.xml.close().element("IsTruncated", false);
-  return {};
+  });
 }
 
 Status update_access_key(ApiCall& call) {

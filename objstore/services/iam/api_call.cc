@@ -81,7 +81,13 @@ Result<std::string> ApiCall::path(std::string_view parameter) const {
   return *path;
 }
 
-Result<Page> page_of(const ApiCall& call, const std::vector<std::string>& names) {
+Result<std::string> marker_of(const ApiCall& call) {
+  std::optional<std::string> marker = codec::from_base64(call.parameters.text("Marker"));
+  if (!marker) return error(code::kValidationError, "Invalid Marker.");
+  return std::move(*marker);
+}
+
+Result<Page> page_from(const ApiCall& call, size_t begin, size_t items) {
   uint64_t items_max = kPageUsual;
   if (const std::string* text = call.find("MaxItems")) {
     const auto number = parse_u64(*text);
@@ -90,16 +96,14 @@ Result<Page> page_of(const ApiCall& call, const std::vector<std::string>& names)
     }
     items_max = *number;
   }
-  Page page;
-  if (const std::string* marker = call.find("Marker")) {
-    const auto after = codec::from_base64(*marker);
-    if (!after) return error(code::kValidationError, "Invalid Marker.");
-    page.begin =
-        static_cast<size_t>(std::upper_bound(names.begin(), names.end(), *after) - names.begin());
-  }
-  page.end = std::min(names.size(), page.begin + items_max);
-  page.truncated = page.end < names.size();
-  return page;
+  const size_t end = std::min(items, begin + items_max);
+  return Page{begin, end, end < items};
+}
+
+Result<Page> page_of(const ApiCall& call, const std::vector<std::string>& names) {
+  TRY_ASSIGN(const std::string after, marker_of(call));
+  const auto begin = static_cast<size_t>(std::ranges::upper_bound(names, after) - names.begin());
+  return page_from(call, begin, names.size());
 }
 
 void write_page_end(const ApiCall& call, const Page& page, const std::vector<std::string>& names) {

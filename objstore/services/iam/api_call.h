@@ -84,6 +84,9 @@ struct Page {
 };
 // `names`: of all items, ascending. ValidationError for a bad Marker or MaxItems.
 [[nodiscard]] Result<Page> page_of(const ApiCall& call, const std::vector<std::string>& names);
+// The two halves of page_of(), for items in another order. No marker is an empty one.
+[[nodiscard]] Result<std::string> marker_of(const ApiCall& call);
+[[nodiscard]] Result<Page> page_from(const ApiCall& call, size_t begin, size_t items);
 // IsTruncated and Marker.
 void write_page_end(const ApiCall& call, const Page& page, const std::vector<std::string>& names);
 
@@ -102,6 +105,26 @@ template <typename Item, typename NameOf, typename Write>
   return {};
 }
 [[nodiscard]] std::string lower_name(const Identity* identity);
+
+// Like write_page(), for a few items in any order. The marker names the first item of the next
+// page, so the client may remove those that it has. If that item is gone too, the listing starts
+// again.
+template <typename Items, typename NameOf, typename Write>
+[[nodiscard]] Status write_unsorted_page(const ApiCall& call, std::string_view element,
+                                         const Items& items, NameOf name_of, Write write) {
+  TRY_ASSIGN(const std::string first, marker_of(call));
+  size_t begin = 0;
+  std::vector<std::string> next_names;
+  for (size_t i = 1; i < items.size(); ++i) {
+    if (next_names.emplace_back(name_of(items[i])) == first) begin = i;
+  }
+  TRY_ASSIGN(const Page page, page_from(call, begin, items.size()));
+  call.xml.open(element);
+  for (size_t i = page.begin; i < page.end; ++i) write(items[i]);
+  call.xml.close();
+  write_page_end(call, page, next_names);
+  return {};
+}
 
 // The entities with the prefix of row keys whose path begins with the parameter PathPrefix.
 template <typename Entity>

@@ -179,12 +179,11 @@ Status get_policy_version(ApiCall& call) {
 
 Status list_policy_versions(ApiCall& call) {
   TRY_ASSIGN(const ManagedPolicy policy, need_policy(call));
-  call.xml.open("Versions");
-  for (auto version = policy.versions.rbegin(); version != policy.versions.rend(); ++version) {
-    write_version(call, policy, *version, "member", false);
-  }
-  call.xml.close().element("IsTruncated", false);
-  return {};
+  const std::vector newest_first(policy.versions.rbegin(), policy.versions.rend());
+  const auto number = [](const PolicyVersion& version) { return std::to_string(version.number); };
+  return write_unsorted_page(call, "Versions", newest_first, number, [&](const auto& version) {
+    write_version(call, policy, version, "member", false);
+  });
 }
 
 Status delete_policy_version(ApiCall& call) {

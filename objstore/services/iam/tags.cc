@@ -55,18 +55,10 @@ Tags::iterator position_of(Tags& tags, std::string_view key) {
 }  // namespace
 
 Status list_tags(ApiCall& call, const Tags& tags) {
-  // Paginate by position, because tags keep their insertion order.
-  std::vector<std::string> positions;
-  positions.reserve(tags.size());
-  for (size_t i = 0; i < tags.size(); ++i) positions.push_back(fmt::format("{:04}", i));
-  TRY_ASSIGN(const Page page, page_of(call, positions));
-  call.xml.open("Tags");
-  for (size_t i = page.begin; i < page.end; ++i) {
-    call.xml.open("member").element("Key", tags[i].first).element("Value", tags[i].second).close();
-  }
-  call.xml.close();
-  write_page_end(call, page, positions);
-  return {};
+  const auto key = [](const auto& tag) { return ascii_lower(tag.first); };
+  return write_unsorted_page(call, "Tags", tags, key, [&](const auto& tag) {
+    call.xml.open("member").element("Key", tag.first).element("Value", tag.second).close();
+  });
 }
 
 Status tag_entity(ApiCall& call, Tags& tags) {
