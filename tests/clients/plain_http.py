@@ -148,6 +148,6 @@ def shared_key(request, keys):
     fields = sorted((k.lower(), v) for k, v in request.headers.items() if k.lower().startswith("x-ms-"))
     text = "\n".join([request.method, "", "", str(len(request.body) or ""), *[""] * 8,
                       *(f"{k}:{v}" for k, v in fields), f"/{keys.name}{request.path}",
-                      *(f"{k}:{v}" for k, v in sorted(request.query.items()))])
+                      *(f"{k}:{v}" for k, v in sorted((k.lower(), v) for k, v in request.query.items()))])
     signature = base64.b64encode(hmac.digest(keys.raw(), text.encode(), "sha256")).decode()
     return request.having(headers={"Authorization": f"SharedKey {keys.name}:{signature}"})
