@@ -56,6 +56,7 @@ std::string trace_line(const gateway::JournalRecord& record) {
   if (!what.empty()) line += " " + what;
   if (!record.error.empty()) line += "  error=" + record.error;
   if (!record.rule.empty()) line += "  rule=" + record.rule;
+  for (const std::string& parameter : record.ignored) line += "  ignored=" + parameter;
   if (record.held_us > 0) line += fmt::format("  held={:.1f}ms", in_ms(record.held_us));
   const std::string& caller = record.caller;
   line += fmt::format("  in={} out={} by={}", record.bytes_in, record.bytes_out,

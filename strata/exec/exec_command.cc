@@ -1,9 +1,12 @@
 // strata exec: runs a command with a temporary server and the variables that lead to it.
+#include <fmt/format.h>
 #include <CLI/CLI.hpp>
 #include <memory>
 
+#include "common/gateway/journal_route.h"
 #include "strata/base/commands.h"
 #include "strata/base/control_client.h"
+#include "strata/base/terminal.h"
 #include "strata/exec/foreground_command.h"
 #include "strata/exec/own_network.h"
 #include "strata/exec/temporary_server.h"
@@ -22,6 +25,18 @@ constexpr const char* kExecFooter =
     "  strata exec --buckets photos -- go test ./...\n"
     "  strata exec --init fixtures.toml --log-level info -- mvn test";
 
+// If the server has died, stopping it says so.
+void print_ignored_parameters(const std::string& data) {
+  const auto list = call_route(data, gateway::kListIgnored, {}, std::chrono::seconds(5));
+  if (!list.ok() || list->ignored.empty()) return;
+  print_error("these parameters had no effect, so the cloud may behave differently:");
+  for (const gateway::IgnoredParameter& one : list->ignored) {
+    print_note(fmt::format("  {} {}, {} ({} request{}): {}", one.api, one.operation, one.parameter,
+                           one.requests, one.requests == 1 ? "" : "s", one.reason));
+  }
+  if (list->left_out > 0) print_note("  and more than the server can list");
+}
+
 ExitCode run_with_server(const ServeArguments& arguments, const std::vector<std::string>& words) {
   if (const Status entered = arguments.isolated ? enter_own_network() : Status(); !entered.ok()) {
     return report_failure(entered.error());
@@ -33,6 +48,7 @@ ExitCode run_with_server(const ServeArguments& arguments, const std::vector<std:
   const Result<int> status = run_in_foreground(
       {words, *environment, std::bind_front(&TemporaryServer::child_ended, server.get())});
   if (!status.ok()) return report(status.error());
+  print_ignored_parameters(server->data());
   const bool server_ok = server->stop();
   server.reset();  // exit_like() may not return
   return *status == 0 && !server_ok ? ExitCode::kFailed : exit_like(*status);

@@ -36,13 +36,14 @@ class RealCloudError(RuntimeError):
 class Control:
     """Each call has a connection of its own, so threads may share this."""
 
-    def __init__(self, data: pathlib.Path) -> None:
+    def __init__(self, data: pathlib.Path, timeout: float = ANSWER_SECONDS) -> None:
         self._data = data
+        self._timeout = timeout
 
     def call(self, method: str, path: str, body: Any = None) -> Any:
         with contextlib.closing(http.client.HTTPConnection("localhost")) as connection:
             connection.sock = socket.socket(socket.AF_UNIX)
-            connection.sock.settimeout(ANSWER_SECONDS)
+            connection.sock.settimeout(self._timeout)
             self._connect(connection.sock)
             connection.request(method, "/v1/" + path, None if body is None else json.dumps(body).encode())
             response = connection.getresponse()

@@ -35,6 +35,7 @@ def pytest_addoption(pluginmanager: "pytest.PytestPluginManager") -> None:  # py
     # Plugins of their own, so that their options are added once even if a conftest.py imports all of this module.
     pluginmanager.import_plugin("strata_storage.moto_option")
     pluginmanager.import_plugin("strata_storage.fault_marker")
+    pluginmanager.import_plugin("strata_storage.ignored_summary")
 
 
 def _words(strata_arguments: Sequence[str]) -> tuple[str, ...]:

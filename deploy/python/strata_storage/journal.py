@@ -5,7 +5,7 @@ import datetime
 import math
 import time
 from collections.abc import Mapping
-from typing import Any, Union
+from typing import Any, NamedTuple, Union
 
 from strata_storage.control import Control, StrataError, seconds_of
 
@@ -40,11 +40,21 @@ class Request:
     bytes_out: int = dataclasses.field(repr=False)
     elapsed_us: int = dataclasses.field(repr=False)
     held_us: int = dataclasses.field(repr=False)
+    ignored: tuple[str, ...] = dataclasses.field(repr=False, default=())
+
+
+class IgnoredParameter(NamedTuple):
+    api: str
+    operation: str
+    parameter: str  # such as "query:startFrom"
+    reason: str
+    requests: int
 
 
 def records_in(found: Mapping[str, Any]) -> list[Request]:
-    names = [field.name for field in dataclasses.fields(Request)]
-    return [Request(**{name: record[name] for name in names}) for record in found["requests"]]
+    names = [field.name for field in dataclasses.fields(Request) if field.name != "ignored"]
+    return [Request(**{name: record[name] for name in names}, ignored=tuple(record.get("ignored", ())))
+            for record in found["requests"]]
 
 
 def check_complete(found: Mapping[str, Any]) -> None:

@@ -5,16 +5,22 @@ import os
 import pathlib
 import secrets
 import subprocess
+from collections.abc import Callable
 from typing import Optional
 
 from strata_storage import launch
+from strata_storage.control import Control
+from strata_storage.journal import IgnoredParameter
 from strata_storage.program import server_program
 
 COMMAND_SECONDS = 60
+IGNORED_SECONDS = 5  # short, since it is also asked of a server that a test has frozen
 OPTIONS = {"--s3": "127.0.0.1:0", "--admin": "127.0.0.1:0", "--nbd": "127.0.0.1:0", "--log-level": "warning"}
 FREE_PORTS = dict.fromkeys(("STRATA_GCS", "STRATA_AZURE", "STRATA_GCE"), "127.0.0.1:0")
 # The servers that this process has started and not yet stopped.
 running: list["Server"] = []
+# Called with each of them before it stops.
+before_stop: list[Callable[["Server"], None]] = []
 
 
 class Server:
@@ -55,7 +61,14 @@ class Server:
         return self
 
     def __exit__(self, *_: object) -> None:
-        self._cleanup.close()
+        with self._cleanup:
+            for callback in before_stop if self in running else ():
+                callback(self)
+
+    def ignored(self) -> list[IgnoredParameter]:
+        """The parameters that requests had without effect, since the server started."""
+        found = Control(self._data, IGNORED_SECONDS).call("GET", "requests/ignored")
+        return [IgnoredParameter(*(one[name] for name in IgnoredParameter._fields)) for one in found["ignored"]]
 
     def run(self, *arguments: str) -> str:
         """One of the program's verbs on this server, as in run("volume", "create", "db", "1G"): what it prints."""
