@@ -41,6 +41,7 @@ quick=("${without_long[@]}")
 groups=()
 packages=0
 released_pools=0
+newest_sdks=0
 sweeps=0
 # Long tests run when they are asked for: those with a Ceph cluster, and those in machines of their own.
 long=(-LE 'ceph_long|guest')
@@ -98,6 +99,7 @@ while [ $# -gt 0 ]; do
     --all) all=1; long=(); export STRATA_TEST_NEW_SEEDS=1 ;;
     --ceph) long=(-L ceph); fuzz_seconds=0 ;;
     --released-pools) released_pools=1 ;;
+    --newest-sdks) newest_sdks=1 ;;
     --sweeps) sweeps=1 ;;
     --guests) long=(-L guest) ;;
     --packages) packages=1 ;;
@@ -117,6 +119,7 @@ usage: ./dev test [--asan | --tsan] [--full | --all] [--new-seeds] [--label LABE
        ./dev test [--asan | --tsan] --ceph
        ./dev test [--asan | --tsan] --released-pools
        ./dev test [--asan | --tsan] --guests
+       ./dev test --newest-sdks
        ./dev test [--asan | --tsan] --released [--without-repeats] [COMMIT [FILE...]]
        ./dev test --sanitizers [asan] [tsan] [FOLDER...]
        ./dev test --packages
@@ -143,6 +146,7 @@ usage: ./dev test [--asan | --tsan] [--full | --all] [--new-seeds] [--label LABE
   against two servers behind haproxy; about half an hour
   --released-pools builds each released commit that ran on Ceph, has it fill a pool, and uses that pool with today's
   program; about 25 minutes the first time
+  --newest-sdks compares the tables of parameters with the newest SDKs on PyPI, instead of the pinned ones
   --guests starts virtual machines that use volumes over ublk, vhost-user and the kernel's NBD client; about
   ten minutes
   --released runs the client tests of each released commit, unedited, against today's program; it needs the
@@ -224,6 +228,10 @@ locked venv ensure_venv
 if [ ${#soak[@]} -gt 0 ]; then
   build_preset "$preset" strata
   exec build/venv/bin/python3 -m tests.soak "${soak[@]}"
+fi
+if [ "$newest_sdks" -gt 0 ]; then
+  build_preset "$preset" strata
+  exec tools/test_newest_sdks.sh
 fi
 if [ "$released_pools" -gt 0 ]; then
   build_preset "$preset" strata
