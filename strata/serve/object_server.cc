@@ -5,6 +5,7 @@
 
 #include "blockdev/export/registry/instance_list.h"
 #include "blockdev/volume/snapshot/repository/claims.h"
+#include "common/base/error_values.h"
 #include "common/base/log.h"
 #include "objstore/object/encryption/key_ring.h"
 #include "objstore/object/records/row_keys.h"
@@ -12,6 +13,7 @@
 #include "objstore/services/iam/revocation.h"
 #include "objstore/services/migration/move_markers.h"
 #include "objstore/store/ceph/cluster_peers.h"
+#include "objstore/store/error_variants.h"
 #include "objstore/store/local/members/replica_set.h"
 #include "strata/control/public_bucket.h"
 #include "strata/snapshot_backend/snapshot_bucket.h"
@@ -67,7 +69,7 @@ Error without_accounts(const Error& error) {
     return error.with_context("the accounts and users cannot be read");
   }
   // A drive that waits (docs/reference/drives.md) has not lost anything.
-  if (error.message.find(": waiting: ") != std::string::npos) {
+  if (variant_of(error) == store::variant::kDriveWaits) {
     return error.with_context(
         "the accounts, users and policies are on a drive that cannot be used now; nothing is lost: "
         "end what hinders it, then start again");

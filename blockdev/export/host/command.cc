@@ -179,7 +179,8 @@ Result<std::string> run_or_fail(const std::vector<std::string>& arguments,
   while (message.ends_with('\n')) message.pop_back();
   // A message is one line.
   return Error(Code::kIo, fmt::format("{} failed with status {}: {}", arguments.front(),
-                                      done.status, fmt::join(split(message, '\n'), "; ")));
+                                      done.status, fmt::join(split(message, '\n'), "; ")))
+      .with(kProgramOutput, message);
 }
 
 Result<pid_t> start_child(const std::vector<std::string>& given, const std::string& log) {

@@ -36,6 +36,8 @@ inline constexpr std::chrono::hours kCopyTime{24};
                               int output = -1);
 // kNoSpace if the free space of the folder's filesystem is at or below the server's reserve.
 [[nodiscard]] Status check_reserve(const std::string& folder);
+// The name of the value in which an error of run_or_fail() has what the program printed.
+inline constexpr std::string_view kProgramOutput = "program_output";
 // Like run_command(), but a non-zero exit status is an error that carries the program's message.
 [[nodiscard]] Result<std::string> run_or_fail(const std::vector<std::string>& arguments,
                                               std::chrono::seconds timeout = kCommandTimeout);

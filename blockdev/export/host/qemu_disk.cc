@@ -18,8 +18,10 @@ Result<std::unique_ptr<QemuDisk>> QemuDisk::open(ImageChain chain, std::string f
   if (!text.ok()) {
     Error error = out->chain_.with_file_names(text.error());
     // That is all that QEMU says of a VHDX that is cut short.
-    if (error.message.ends_with("Invalid argument"))
+    const std::string* const output = error.find(kProgramOutput);
+    if (output != nullptr && output->ends_with("Invalid argument")) {
       error.message += "; is it damaged or cut short?";
+    }
     return error;
   }
   TRY_ASSIGN(const nlohmann::json info, codec::parse_json(*text, codec::kJsonBytesMax));

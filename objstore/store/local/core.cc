@@ -5,8 +5,10 @@
 
 #include <algorithm>
 
+#include "common/base/error_values.h"
 #include "common/base/log.h"
 #include "common/base/strings.h"
+#include "objstore/store/error_variants.h"
 
 namespace strata::store::local {
 
@@ -60,8 +62,8 @@ Core::Core(Members opened, const Recovered& recovered, Deps deps)
   }
   for (std::vector<Member>* list : {&opened.all, &opened.incoming}) {
     for (Member& member : *list) {
-      add_instance({std::move(member.path), std::move(member.state), std::move(member.drive),
-                    member.away != Away::kFailed});
+      add_instance(
+          {std::move(member.path), std::move(member.state), std::move(member.drive), member.away});
     }
   }
   auto first = std::make_unique<View>(View{.layout = record.layout,
@@ -267,21 +269,28 @@ std::string Core::why_not(const Assignment& assignment) const {
 
 Error Core::too_few_drives(uint64_t hash) const {
   const Plan& plan = view().current;
-  std::string reasons;
+  Error error(Code::kIo, kReasonTooFewDrives, "too few drives are in service for this");
   for (const size_t slot : plan.placement.targets(hash)) {
-    const std::string why = why_not(plan.assignments[slot]);
-    if (!why.empty()) reasons += "; " + why;
+    error = with_why_not(std::move(error), plan.assignments[slot]);
   }
-  return Error(Code::kIo, kReasonTooFewDrives, "too few drives are in service for this" + reasons);
+  return error;
 }
 
 Error Core::too_few_drives_for_all(std::string_view what) const {
-  std::string reasons(what);
+  Error error(Code::kIo, kReasonTooFewDrives, std::string(what));
   for (const Assignment& assignment : view().current.assignments) {
-    const std::string why = why_not(assignment);
-    if (!why.empty()) reasons += "; " + why;
+    error = with_why_not(std::move(error), assignment);
   }
-  return Error(Code::kIo, kReasonTooFewDrives, std::move(reasons));
+  return error;
+}
+
+Error Core::with_why_not(Error error, const Assignment& assignment) const {
+  const std::string why = why_not(assignment);
+  if (why.empty()) return error;
+  error.message += "; " + why;
+  const DriveInstance& one = instance(assignment.instance);
+  if (one.drive || one.away != Away::kWaiting || assignment.member.is_lost()) return error;
+  return std::move(error).with(error_value::kVariant, store::variant::kDriveWaits);
 }
 
 }  // namespace strata::store::local

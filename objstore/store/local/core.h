@@ -45,11 +45,13 @@ struct DriveInstance {
   std::string path;
   std::string state;                    // why there is no drive
   std::unique_ptr<drive::Drive> drive;  // or null
-  bool away_waits = false;              // the value of waits() if there is no drive
+  Away away = Away::kFailed;            // if there is no drive
   [[nodiscard]] bool in_service() const noexcept { return drive && drive->in_service(); }
   // Whether the drive has not failed and rejoins automatically: its folder is or was missing, or it
   // had a transient error.
-  [[nodiscard]] bool waits() const noexcept { return drive ? drive->health().waits() : away_waits; }
+  [[nodiscard]] bool waits() const noexcept {
+    return drive ? drive->health().waits() : away != Away::kFailed;
+  }
 };
 
 struct Core {
@@ -166,6 +168,8 @@ struct Core {
   void probe(size_t instance);
   // Why the member is not readable; empty if it is.
   [[nodiscard]] std::string why_not(const Assignment& assignment) const;
+  // Adds why_not() to the message, and variant::kDriveWaits if it applies.
+  [[nodiscard]] Error with_why_not(Error error, const Assignment& assignment) const;
   std::optional<DriveMonitor> monitor_;
 };
 

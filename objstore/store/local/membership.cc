@@ -8,6 +8,7 @@
 #include <set>
 
 #include "common/base/log.h"
+#include "objstore/store/local/drive/drive_error.h"
 #include "objstore/store/local/drive/usable.h"
 #include "objstore/store/local/drive_log.h"
 #include "objstore/store/local/given_folders.h"
@@ -361,10 +362,9 @@ void Members::apply_losses() {
 void record_open_error(Member& member, io::FileSystem& files, const Error& error) {
   const bool passes = drive::is_transient(error, files, member.path);
   member.away = passes ? Away::kWaiting : Away::kFailed;
-  // Strip the path, which is always displayed next to the state.
-  const std::string called = fmt::format("drive {}: ", member.path);
-  std::string_view why = error.message;
-  if (why.starts_with(called)) why.remove_prefix(called.size());
+  // The path is always displayed next to the state.
+  const std::string* const without_path = error.find(drive::kMessageWithoutPath);
+  const std::string& why = without_path != nullptr ? *without_path : error.message;
   member.state = fmt::format("{}: {}", passes ? "waiting" : "cannot be opened", why);
   log::error("drive.open", {{"path", member.path}, {"error", error.to_string()}});
 }

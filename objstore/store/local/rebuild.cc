@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "common/base/log.h"
+#include "objstore/store/local/drive/drive_error.h"
 #include "objstore/store/local/protocol/quorum.h"
 #include "objstore/store/local/table_check.h"
 
@@ -115,8 +116,8 @@ void rebuild(const ReplicaSetOptions& options, Members& members, size_t number,
     return;
   }
   member.drive.reset();
-  record_open_error(member, *files_of(options, member),
-                    rebuilt.error().with_context("its damaged index cannot be made anew"));
+  const Error error = rebuilt.error().with_context("its damaged index cannot be made anew");
+  record_open_error(member, *files_of(options, member), drive::with_drive_path(error, member.path));
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 
 #include "common/base/buffer_pool.h"
 #include "common/base/log.h"
+#include "objstore/store/local/drive/drive_error.h"
 
 namespace strata::drive {
 namespace {
@@ -45,7 +46,7 @@ Result<std::unique_ptr<Drive>> Drive::open(Setup setup) {
   const Status opened = drive->finish_open(setup);
   if (opened.ok()) return drive;
   if (drive->space_) drive->mark_index_damaged(opened.error());
-  return opened.error().with_context("drive " + drive->path());
+  return with_drive_path(opened.error(), drive->path());
 }
 
 Status Drive::open_space(const Setup& setup) {
@@ -189,7 +190,7 @@ Status Drive::change_identity(const Identity& identity) {
   if (!written.ok()) {
     health_.index_failed(Error(written.error().code,
                                "its identity could not be written: " + written.error().message));
-    return written.error().with_context("drive " + path());
+    return with_drive_path(written.error(), path());
   }
   identity_ = identity;
   return {};

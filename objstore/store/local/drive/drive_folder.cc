@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "common/base/log.h"
+#include "objstore/store/local/drive/drive_error.h"
 #include "objstore/store/local/drive/flipped_bits.h"
 #include "objstore/store/local/drive/index.h"
 #include "objstore/store/local/drive/index_check.h"
@@ -40,13 +41,13 @@ bool is_index_good(io::FileSystem& files, const std::string& index_path) {
 Result<DriveFolder> lock_folder(io::FileSystem& unpinned, const std::string& path) {
   TRY(io::create_directories(unpinned, path));
   auto pinned = unpinned.pin(path);
-  if (!pinned.ok()) return pinned.error().with_context("drive " + path);
+  if (!pinned.ok()) return with_drive_path(pinned.error(), path);
   DriveFolder folder;
   folder.lock.folder = std::move(pinned).value();
   io::FileSystem& files = folder.lock.files();
   auto lock = files.lock(io::join_path(path, kLockName));
   if (!lock.ok()) {
-    if (lock.error().code != Code::kConflict) return lock.error().with_context("drive " + path);
+    if (lock.error().code != Code::kConflict) return with_drive_path(lock.error(), path);
     return Error(Code::kConflict,
                  fmt::format("drive {} is in use by another strata process; stop it, or start this "
                              "one with another data folder",
@@ -60,7 +61,7 @@ Result<DriveFolder> lock_folder(io::FileSystem& unpinned, const std::string& pat
     return folder;
   }
   if (identity.error().code != Code::kNotFound) {
-    return identity.error().with_context("drive " + path);
+    return with_drive_path(identity.error(), path);
   }
   TRY_ASSIGN(const std::vector<std::string> names, files.list(path));
   for (const std::string& name : names) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "common/runtime/io/filesystem_traits.h"
+#include "objstore/store/local/drive/drive_error.h"
 #include "objstore/store/local/drive/index_options.h"
 
 namespace strata::drive {
@@ -61,7 +62,7 @@ uint64_t DriveSpace::maintenance_bytes() {
 }
 
 Error DriveSpace::refused(const Error& error) const {
-  return error.with_context("drive " + path());
+  return with_drive_path(error, path());
 }
 
 Status DriveSpace::take(uint64_t more_bytes) {
