@@ -1,7 +1,6 @@
 // Advisor: the pipeline's hook for explaining a client's mistake. Only failed requests reach it.
 #pragma once
 
-#include <algorithm>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,11 +21,10 @@ class Advisor {
                                                        ApiError& error) const = 0;
 };
 
-// Adds a sentence to the first line of a message. Clients match on the cloud's words before it.
+// Adds a sentence to a message. Clients match on the cloud's words before it.
 inline void add_sentence(std::string& message, std::string_view sentence) {
-  const size_t end = std::min(message.find('\n'), message.size());
-  const std::string_view gap = end == 0 ? "" : message[end - 1] == '.' ? " " : ". ";
-  message.insert(end, std::string(gap).append(sentence));
+  if (!message.empty()) message += message.back() == '.' ? " " : ". ";
+  message += sentence;
 }
 
 }  // namespace strata::gateway

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "common/base/codec/text.h"
+#include "common/base/error_values.h"
 #include "common/runtime/records/race_retry.h"
 #include "objstore/object/checksums.h"
 #include "objstore/object/completion.h"
@@ -44,7 +45,9 @@ Status check_stated(const CompleteRequest& request, const UploadRecord& upload,
   if (request.size_bytes && *request.size_bytes != record.size_bytes) {
     return Error(Code::kInvalidArgument, reason::kWrongTotalSize,
                  fmt::format("the object has {} bytes, but {} were stated", record.size_bytes,
-                             *request.size_bytes));
+                             *request.size_bytes))
+        .with(error_value::kStated, *request.size_bytes)
+        .with(error_value::kActual, record.size_bytes);
   }
   for (const StoredChecksum& stated : request.checksums) {
     const StoredChecksum* kept = find_checksum(record.checksums, stated.algorithm);

@@ -4,10 +4,12 @@
 #include <fmt/format.h>
 
 #include "common/base/codec/text.h"
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "objstore/object/body_ingest.h"
 #include "objstore/object/checksums.h"
 #include "objstore/object/parts.h"
+#include "objstore/object/records/error_variants.h"
 
 namespace strata::object {
 namespace {
@@ -85,7 +87,11 @@ Status check_sizes(const std::vector<Segment>& segments, const std::vector<Compl
       return Error(Code::kInvalidArgument, reason::kEntityTooSmall,
                    fmt::format("part {} has {} bytes; every part but the last needs {} (ETag {})",
                                segments[i].part_number, segments[i].size_bytes, kPartBytesMin,
-                               parts[i].etag));
+                               parts[i].etag))
+          .with(error_value::kPartNumber, segments[i].part_number)
+          .with(error_value::kSizeBytes, segments[i].size_bytes)
+          .with(error_value::kLimitBytes, kPartBytesMin)
+          .with(error_value::kEtag, parts[i].etag);
     }
   }
   if (total_bytes > kObjectBytesMax) return entity_too_large(kObjectBytesMax);
@@ -96,9 +102,11 @@ Status check_sizes(const std::vector<Segment>& segments, const std::vector<Compl
 
 Error invalid_part(const CompletePart& named, std::string_view why) {
   constexpr size_t kShownBytesMax = 64;
-  return Error(
-      Code::kInvalidArgument, reason::kInvalidPart,
-      fmt::format("part {} {} (ETag {})", named.number, why, named.etag.substr(0, kShownBytesMax)));
+  const std::string etag = named.etag.substr(0, kShownBytesMax);
+  return Error(Code::kInvalidArgument, reason::kInvalidPart,
+               fmt::format("part {} {} (ETag {})", named.number, why, etag))
+      .with(error_value::kPartNumber, named.number)
+      .with(error_value::kEtag, etag);
 }
 
 Status check_part_order(const std::vector<CompletePart>& parts) {
@@ -113,7 +121,8 @@ Status check_part_order(const std::vector<CompletePart>& parts) {
       return Error(Code::kInvalidArgument, reason::kInvalidPartOrder,
                    fmt::format("part {} comes after part {}: name parts in ascending order, each "
                                "once",
-                               part.number, last));
+                               part.number, last))
+          .with(error_value::kVariant, variant::kPartsNotAscending);
     }
     last = part.number;
   }

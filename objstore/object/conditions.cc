@@ -3,7 +3,9 @@
 
 #include <fmt/format.h>
 
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
+#include "objstore/object/records/error_variants.h"
 
 namespace strata::object {
 namespace {
@@ -21,6 +23,14 @@ Error failed(std::string_view condition) {
 
 Error not_modified(std::string_view condition) {
   return Error(Code::kNotModified, fmt::format("nothing newer by {}", condition));
+}
+
+Error header_failed(std::string_view header) {
+  return failed(header).with(error_value::kCondition, header);
+}
+
+Error not_modified_by_header(std::string_view header) {
+  return not_modified(header).with(error_value::kCondition, header);
 }
 
 struct EntityTag {
@@ -77,19 +87,21 @@ bool etag_list_matches(std::string_view list, std::string_view etag, bool weak_c
 Status check_read_conditions(const Conditions& conditions, const Validators& current) {
   TRY(check_generations(conditions, current, true));
   if (conditions.if_match) {
-    if (!etag_list_matches(*conditions.if_match, current.etag, false)) return failed("If-Match");
+    if (!etag_list_matches(*conditions.if_match, current.etag, false)) {
+      return header_failed("If-Match");
+    }
   } else if (conditions.if_unmodified_since) {
     if (in_seconds(current.modified) > in_seconds(*conditions.if_unmodified_since)) {
-      return failed("If-Unmodified-Since");
+      return header_failed("If-Unmodified-Since");
     }
   }
   if (conditions.if_none_match) {
     if (etag_list_matches(*conditions.if_none_match, current.etag, true)) {
-      return not_modified("If-None-Match");
+      return not_modified_by_header("If-None-Match");
     }
   } else if (conditions.if_modified_since) {
     if (in_seconds(current.modified) <= in_seconds(*conditions.if_modified_since)) {
-      return not_modified("If-Modified-Since");
+      return not_modified_by_header("If-Modified-Since");
     }
   }
   return {};
@@ -100,8 +112,9 @@ Error as_source_error(Error error) {
     error.message = "Operation is not valid for the source object's storage class";
   }
   if (error.code != Code::kNotModified && error.code != Code::kPreconditionFailed) return error;
-  return Error(Code::kPreconditionFailed, error.reason,
-               fmt::format("a condition on the source does not hold: {}", error.message));
+  error.code = Code::kPreconditionFailed;
+  return error.with_context("a condition on the source does not hold")
+      .with(error_value::kVariant, variant::kSourceCondition);
 }
 
 bool if_range_holds(const IfRange& condition, const Validators& current) noexcept {
@@ -117,23 +130,25 @@ Status check_write_conditions(const Conditions& conditions,
     if (!current) {
       return Error(Code::kNotFound, reason::kNoSuchKey, "there is no object for If-Match to match");
     }
-    if (!etag_list_matches(*conditions.if_match, current->etag, false)) return failed("If-Match");
+    if (!etag_list_matches(*conditions.if_match, current->etag, false)) {
+      return header_failed("If-Match");
+    }
   } else if (conditions.if_unmodified_since && current) {
     if (in_seconds(current->modified) > in_seconds(*conditions.if_unmodified_since)) {
-      return failed("If-Unmodified-Since");
+      return header_failed("If-Unmodified-Since");
     }
   }
   if (conditions.if_none_match && current &&
       etag_list_matches(*conditions.if_none_match, current->etag, true)) {
-    return failed("If-None-Match");
+    return header_failed("If-None-Match");
   }
   if (conditions.if_match_modified && current &&
       in_seconds(current->modified) != in_seconds(*conditions.if_match_modified)) {
-    return failed("x-amz-if-match-last-modified-time");
+    return header_failed("x-amz-if-match-last-modified-time");
   }
   if (conditions.if_match_size_bytes && current &&
       current->size_bytes != *conditions.if_match_size_bytes) {
-    return failed("x-amz-if-match-size");
+    return header_failed("x-amz-if-match-size");
   }
   return {};
 }

@@ -1,6 +1,7 @@
 // list_versions: a page of a bucket's versions and delete markers, by key, the newest first.
 #include <algorithm>
 
+#include "common/base/error_values.h"
 #include "objstore/object/listing_walk.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/records/version_id.h"
@@ -176,7 +177,8 @@ async::Task<Result<std::optional<store::Sequence>>> ObjectStore::Impl::stamp_of_
   if (request.version_id_marker.empty()) co_return Stamp();
   if (request.key_marker.empty()) {
     co_return Error(Code::kInvalidArgument,
-                    "A version-id marker cannot be specified without a key marker.");
+                    "A version-id marker cannot be specified without a key marker.")
+        .with(error_value::kParameter, "version-id-marker");
   }
   if (request.version_id_marker != kNullVersion) {
     const Stamp stamp = stamp_of_version_marker(request.version_id_marker);

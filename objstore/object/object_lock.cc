@@ -3,8 +3,10 @@
 
 #include <fmt/format.h>
 
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
+#include "objstore/object/records/error_variants.h"
 #include "objstore/object/records/retention_policy.h"
 #include "objstore/object/records/versioning.h"
 
@@ -18,8 +20,9 @@ constexpr std::string_view kDays = "days";
 constexpr std::string_view kYears = "years";
 
 Error locked_error(std::string_view why) {
-  return {Code::kPermissionDenied, reason::kLocked,
-          fmt::format("Access Denied because object protected by object lock: {}", why)};
+  return Error(Code::kPermissionDenied, reason::kLocked,
+               fmt::format("Access Denied because object protected by object lock: {}", why))
+      .with(error_value::kVariant, variant::kProtectedByObjectLock);
 }
 
 bool in_bounds(const DefaultRetention& retention) {
@@ -95,7 +98,8 @@ Status check_lock_request(const BucketInfo& bucket, WallTime now, const Extras& 
   TRY(require_lock(bucket));
   TRY(lock_of(bucket));  // it must be readable
   if (extras.retention && extras.retention->until <= now) {
-    return Error(Code::kInvalidArgument, "The retain until date must be in the future!");
+    return Error(Code::kInvalidArgument, "The retain until date must be in the future!")
+        .with(error_value::kArgument, "RetainUntilDate");
   }
   return {};
 }
@@ -130,7 +134,8 @@ Status check_removable(const BucketInfo& bucket, const ObjectRecord& record, Wal
 Status check_retention_change(const std::optional<Retention>& before,
                               const std::optional<Retention>& after, WallTime now, bool bypass) {
   if (after && after->until <= now) {
-    return Error(Code::kInvalidArgument, "The retain until date must be in the future!");
+    return Error(Code::kInvalidArgument, "The retain until date must be in the future!")
+        .with(error_value::kArgument, "RetainUntilDate");
   }
   if (!before || before->until <= now) return {};
   if (after && after->mode == before->mode && after->until >= before->until) return {};

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 
 namespace strata::object {
@@ -67,7 +68,9 @@ Result<Extent> resolve_part(const ObjectRecord& record, uint32_t part_number) {
   const uint32_t parts = std::max<uint32_t>(record.parts, 1);
   if (part_number < 1 || part_number > parts) {
     return Error(Code::kOutOfRange, reason::kInvalidPartNumber,
-                 fmt::format("there is no part {}: the object has {}", part_number, parts));
+                 fmt::format("there is no part {}: the object has {}", part_number, parts))
+        .with(error_value::kStated, part_number)
+        .with(error_value::kActual, parts);
   }
   if (record.parts == 0) return Extent{0, record.size_bytes};
   Extent extent;

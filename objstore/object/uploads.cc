@@ -3,10 +3,12 @@
 
 #include <algorithm>
 
+#include "common/base/error_values.h"
 #include "common/runtime/records/race_retry.h"
 #include "objstore/object/listing_walk.h"
 #include "objstore/object/object_lock.h"
 #include "objstore/object/parts.h"
+#include "objstore/object/records/error_variants.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/store_impl.h"
@@ -35,7 +37,9 @@ Result<std::string> uploads_start(const ListUploadsRequest& request) {
   }
   const std::optional<UploadId> id = UploadId::parse(request.upload_id_marker);
   if (!id) {
-    return Error(Code::kInvalidArgument, "the upload-id-marker is not the id of an upload");
+    return Error(Code::kInvalidArgument, "the upload-id-marker is not the id of an upload")
+        .with(error_value::kVariant, variant::kBadUploadMarker)
+        .with(error_value::kParameter, "upload-id-marker");
   }
   std::string start = listing_start(request.prefix, request.delimiter, request.key_marker);
   // Resume within the marker's key only if that key is itself listed.

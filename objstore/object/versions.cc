@@ -1,6 +1,7 @@
 // Looks up the versions of a key and installs a new current version.
 #include <fmt/format.h>
 
+#include "common/base/error_values.h"
 #include "common/runtime/records/race_retry.h"
 #include "objstore/object/conditions.h"
 #include "objstore/object/object_lock.h"
@@ -62,7 +63,8 @@ Error current_again(std::string_view key) {
 }
 
 Error invalid_version_id() {
-  return Error(Code::kInvalidArgument, reason::kInvalidVersionId, "Invalid version id specified");
+  return Error(Code::kInvalidArgument, reason::kInvalidVersionId, "Invalid version id specified")
+      .with(error_value::kParameter, "versionId");
 }
 
 async::Task<Result<std::optional<store::Row>>> ObjectStore::Impl::read_row(

@@ -4,7 +4,9 @@
 #include <array>
 
 #include "common/auth/sigv4/authorization.h"
+#include "common/base/error_values.h"
 #include "common/base/strings.h"
+#include "common/gateway/error_variants.h"
 #include "objstore/api/s3/request/errors.h"
 
 namespace strata::app {
@@ -28,32 +30,30 @@ constexpr std::string_view kAzureAccountAdvice =
     "`strata env` prints a connection string.";
 
 struct KnownRefusal {
-  std::string_view reason;  // of the cause; empty: any
-  std::string_view words;   // in its message, for causes that share their reason
+  std::string_view kind;  // the variant or the reason of the cause
   CredentialAdvice advice;
 };
 
 // The first row that fits counts.
 constexpr auto kKnownRefusals = std::to_array<KnownRefusal>({
-    {"", "; the region '", {kRegionAdvice}},
-    {"", "; the service '", {"The request is signed for another service.", true}},
-    {s3::code::kInvalidAccessKeyId, "", {kUnknownKeyAdvice}},
-    {"", "The access ID you provided does not exist", {kUnknownKeyAdvice}},
-    {"", "The request signature we calculated does not match", {kWrongSecretAdvice}},
+    {gateway::variant::kWrongRegion, {kRegionAdvice}},
+    {gateway::variant::kWrongService, {"The request is signed for another service.", true}},
+    {s3::code::kInvalidAccessKeyId, {kUnknownKeyAdvice}},
+    {gateway::variant::kUnknownAccessKey, {kUnknownKeyAdvice}},
+    {gateway::variant::kWrongSignature, {kWrongSecretAdvice}},
     {s3::code::kInvalidToken,
-     "",
      {"The session token does not belong to this access key. If AWS_SESSION_TOKEN is left over "
       "from another account, unset it."}},
-    {s3::code::kExpiredToken, "", {"The session of the temporary key has expired.", true}},
-    {sigv4::kReasonTimeSkewed, "", {kClockAdvice}},
-    {"", "Request date header too old", {kClockAdvice}},
-    {sigv4::kReasonExpired, "", {"The signed URL has expired.", true}},
-    {sigv4::kReasonNotYetValid, "", {"The signed URL is not valid yet.", true}},
-    {sigv4::kReasonHeadersNotSigned, "", {"The request has a header that is not signed.", true}},
-    {sigv4::kReasonHeaderMalformed, "", {"The Authorization header is malformed.", true}},
-    {sigv4::kReasonUnsupportedScheme, "", {"The Authorization header is not one of AWS.", true}},
-    {"", "The authorization mechanism you have provided", {"Signature Version 2 is off.", true}},
-    {"", "cannot check", {"The server cannot check the token.", true}},
+    {s3::code::kExpiredToken, {"The session of the temporary key has expired.", true}},
+    {sigv4::kReasonTimeSkewed, {kClockAdvice}},
+    {gateway::variant::kClockSkew, {kClockAdvice}},
+    {sigv4::kReasonExpired, {"The signed URL has expired.", true}},
+    {sigv4::kReasonNotYetValid, {"The signed URL is not valid yet.", true}},
+    {sigv4::kReasonHeadersNotSigned, {"The request has a header that is not signed.", true}},
+    {sigv4::kReasonHeaderMalformed, {"The Authorization header is malformed.", true}},
+    {sigv4::kReasonUnsupportedScheme, {"The Authorization header is not one of AWS.", true}},
+    {gateway::variant::kSignatureVersion2Off, {"Signature Version 2 is off.", true}},
+    {gateway::variant::kUnverifiableToken, {"The server cannot check the token.", true}},
 });
 
 bool sends_credentials(const http::RequestHead& head) {
@@ -117,8 +117,7 @@ CredentialAdvice advise_on_credentials(const gateway::Request& request, const Er
                                        const gateway::ApiError& error,
                                        const iam::Directory& directory) {
   for (const KnownRefusal& row : kKnownRefusals) {
-    if (!row.reason.empty() && row.reason != cause.reason) continue;
-    if (cause.message.find(row.words) != std::string::npos) return row.advice;
+    if (row.kind == variant_of(cause) || row.kind == cause.reason) return row.advice;
   }
   const gateway::Api& api = gateway::api_of(request.summary);
   const bool anonymous = request.caller.is_anonymous();

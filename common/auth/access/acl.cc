@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include "common/auth/access/policy_syntax.h"
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 
@@ -47,12 +48,16 @@ Result<Grantee> parse_grantee(std::string_view text) {
     value = value.substr(1, value.size() - 2);
   }
   if (ascii_iequals(type, "id")) {
-    if (!is_canonical_id(value)) return Error(Code::kInvalidArgument, "Invalid id");
+    if (!is_canonical_id(value)) {
+      return Error(Code::kInvalidArgument, "Invalid id").with(error_value::kArgument, "id");
+    }
     return Grantee{ascii_lower(value), std::nullopt};
   }
   if (ascii_iequals(type, "uri")) {
     const auto group = parse_group_uri(value);
-    if (!group) return Error(Code::kInvalidArgument, "Invalid group uri");
+    if (!group) {
+      return Error(Code::kInvalidArgument, "Invalid group uri").with(error_value::kArgument, "uri");
+    }
     return Grantee{{}, group};
   }
   if (ascii_iequals(type, "emailAddress")) {

@@ -3,9 +3,11 @@
 
 #include <optional>
 
+#include "common/auth/sigv4/error_variants.h"
 #include "common/auth/sigv4/grammar.h"
 #include "common/base/codec/http_date.h"
 #include "common/base/codec/text.h"
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 
@@ -160,7 +162,8 @@ Result<Presigned> presigned_of(std::span<const std::pair<std::string, std::strin
       fields.signature == nullptr) {
     return refuse_header(kReasonQueryMalformed,
                          "a presigned URL needs X-Amz-Algorithm, X-Amz-Credential, X-Amz-Date, "
-                         "X-Amz-Expires, X-Amz-SignedHeaders and X-Amz-Signature");
+                         "X-Amz-Expires, X-Amz-SignedHeaders and X-Amz-Signature")
+        .with(error_value::kVariant, variant::kIncompletePresignedUrl);
   }
   Presigned presigned;
   TRY(build(*fields.credential, *fields.signed_headers, *fields.signature, kReasonQueryMalformed,

@@ -11,6 +11,7 @@
 #include "common/auth/sigv4/grammar.h"
 #include "common/base/byte_scan.h"
 #include "common/base/codec/text.h"
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 
@@ -188,7 +189,8 @@ Status check_headers_signed(HeaderList headers, NameList signed_headers, IsIgnor
   }
   if (names.empty()) return {};
   return Error(Code::kPermissionDenied, kReasonHeadersNotSigned,
-               "There were headers present in the request which were not signed: " + names);
+               "There were headers present in the request which were not signed: " + names)
+      .with(error_value::kValue, names);
 }
 
 }  // namespace strata::sigv4

@@ -5,7 +5,9 @@
 #include <array>
 #include <optional>
 
+#include "common/auth/sigv4/error_variants.h"
 #include "common/auth/sigv4/grammar.h"
+#include "common/base/error_values.h"
 #include "common/base/strings.h"
 
 namespace strata::sigv4 {
@@ -55,7 +57,8 @@ Result<Credential> parse_credential(std::string_view text, std::string_view reas
   };
   const auto parts = split_credential(text);
   if (!parts) {
-    return refuse("the credential must be ACCESS_KEY/YYYYMMDD/REGION/SERVICE/aws4_request");
+    return refuse("the credential must be ACCESS_KEY/YYYYMMDD/REGION/SERVICE/aws4_request")
+        .with(error_value::kVariant, variant::kMalformedCredential);
   }
   const auto [access_key, date, region, service, terminator] = *parts;
   if (!is_access_key(access_key)) return refuse("the credential's access key is not valid");

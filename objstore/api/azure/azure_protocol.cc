@@ -96,6 +96,7 @@ class AzureHandler final : public api::ObjectHandler {
   ResponseTask run() override { return row_ != nullptr ? run_operation() : run_public(); }
 
   [[nodiscard]] ApiError map_error(const Error& error) const override {
+    detail_ = detail_of(error);
     return is_data_lake() ? to_data_lake(to_api_error(error)) : to_api_error(error);
   }
 
@@ -112,7 +113,7 @@ class AzureHandler final : public api::ObjectHandler {
     if (head_.method == "HEAD") return response;
     const std::string time = codec::format_iso8601(service_.clock.wall_now());
     headers.add("content-type", is_data_lake() ? "application/json" : "application/xml");
-    response.body = (is_data_lake() ? json_error : xml_error)(error, request_.id, time);
+    response.body = (is_data_lake() ? json_error : xml_error)(error, request_.id, time, detail_);
     return response;
   }
 
@@ -220,6 +221,7 @@ class AzureHandler final : public api::ObjectHandler {
   gateway::Parameters query_;
   const OperationInfo* row_ = nullptr;  // null: the request is public
   Identity identity_;
+  mutable std::optional<ErrorDetail> detail_;  // from map_error(), for render()
 };
 
 }  // namespace

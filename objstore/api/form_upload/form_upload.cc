@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <algorithm>
 
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "objstore/api/form_upload/reasons.h"
 
@@ -109,7 +110,9 @@ async::Task<Result<Bytes>> FormUpload::read_file() {
       co_return Error(
           Code::kTooLarge, reason::kFileTooLarge,
           fmt::format("Your proposed upload exceeds the maximum allowed size: {} bytes, {} at most",
-                      file_bytes_, bytes_max_));
+                      file_bytes_, bytes_max_))
+          .with(error_value::kSizeBytes, file_bytes_)
+          .with(error_value::kLimitBytes, bytes_max_);
     }
     co_return event.data;
   }
@@ -119,7 +122,9 @@ async::Task<Result<Bytes>> FormUpload::read_file() {
         Code::kInvalidArgument, reason::kFileTooSmall,
         fmt::format(
             "Your proposed upload is smaller than the minimum allowed size: {} bytes, {} at least",
-            file_bytes_, bytes_min_));
+            file_bytes_, bytes_min_))
+        .with(error_value::kSizeBytes, file_bytes_)
+        .with(error_value::kLimitBytes, bytes_min_);
   }
   // Read to the end of the form: a body truncated after the file must fail the upload.
   while (event.type != EventType::kEnd) {

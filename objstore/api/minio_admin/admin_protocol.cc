@@ -6,7 +6,9 @@
 #include "common/auth/access/authorize.h"
 #include "common/auth/access/federated.h"
 #include "common/auth/sigv4/authorization.h"
+#include "common/base/error_values.h"
 #include "common/base/strings.h"
+#include "common/gateway/error_variants.h"
 #include "objstore/api/minio_admin/operation_table.h"
 #include "objstore/api/s3/request/errors.h"
 
@@ -112,7 +114,7 @@ class AdminProtocol::Handler final : public gateway::Handler {
     if (!error.reason.starts_with(code::kPrefix)) {
       gateway::ApiError of_s3 = s3::to_api_error(error);
       // mc recognizes this error by its text.
-      if (of_s3.message == "Access Denied") of_s3.message += '.';
+      if (variant_of(error) == gateway::variant::kPlainDenial) of_s3.message += '.';
       return of_s3;
     }
     if (error.code == Code::kNotFound) return {404, error.reason, error.message};

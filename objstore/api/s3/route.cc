@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "objstore/api/s3/query_parameters.h"
@@ -68,7 +69,9 @@ bool may_be_subresource(std::string_view name) {
 Status refuse_selector(const OperationInfo& row, const std::string& name) {
   if (!row.selector.empty()) {
     return invalid_argument("Conflicting query string parameters: " + std::string(row.selector) +
-                            ", " + name);
+                            ", " + name)
+        .with(error_value::kArgument, "ResourceType")
+        .with(error_value::kValue, row.selector);
   }
   if (name == "list-type") {
     return invalid_argument("list-type must be 2.");

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/codec/http_date.h"
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "common/gateway/advisor.h"
 #include "common/runtime/async/take_memory.h"
@@ -20,6 +21,7 @@
 #include "objstore/api/s3/preflight.h"
 #include "objstore/api/s3/request/copy_source.h"
 #include "objstore/api/s3/request/error_details.h"
+#include "objstore/api/s3/request/error_variants.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/api/s3/request/exact_wording.h"
 #include "objstore/api/s3/request/json_call.h"
@@ -224,7 +226,10 @@ class S3Protocol::Handler final : public api::ObjectHandler {
     if (!cors.ok()) co_return preflight_refused("Bucket not found");
     if (*cors == Cors::kNoRules)
       co_return preflight_refused("CORS is not enabled for this bucket.");
-    if (*cors == Cors::kNoneFits) co_return preflight_refused(kNoRuleFits);
+    if (*cors == Cors::kNoneFits) {
+      co_return preflight_refused(kNoRuleFits)
+          .with(error_value::kVariant, variant::kNoCorsRuleFits);
+    }
     co_return std::move(response);
   }
 
@@ -284,12 +289,6 @@ class S3Protocol::Handler final : public api::ObjectHandler {
     if (parsed == nullptr) return context;
     context.details = details_;
     if (error.code == "NoSuchBucket" || error.code == "NoSuchKey") name_missing(error, context);
-    if (error.code == code::kAccessForbidden) {
-      context.method = head.headers.get("access-control-request-method");
-      if (context.method.empty()) context.method = head.method;
-      const bool of_object = !parsed->key().empty() && error.message.ends_with(kNoRuleFits);
-      context.resource_type = of_object ? "OBJECT" : "BUCKET";
-    }
     return context;
   }
 

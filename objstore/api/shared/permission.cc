@@ -7,9 +7,11 @@
 #include "common/auth/access/named_grantee.h"
 #include "common/auth/access/owner.h"
 #include "common/base/codec/http_date.h"
+#include "common/base/error_values.h"
 #include "common/base/log.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
+#include "common/gateway/error_variants.h"
 #include "objstore/object/bucket_config/cache/bucket_restrictions.h"
 #include "objstore/services/iam/state.h"
 
@@ -284,7 +286,8 @@ Status require_of(const Requester& requester, const AccessQuery& access_query,
   }
   if (requester.denied != nullptr)
     return requester.denied(requester.caller, access_query.rules, action);
-  return Error(Code::kPermissionDenied, "Access Denied");
+  return Error(Code::kPermissionDenied, "Access Denied")
+      .with(error_value::kVariant, gateway::variant::kPlainDenial);
 }
 
 async::Task<Status> require(Requester requester, AccessQuery access_query) {

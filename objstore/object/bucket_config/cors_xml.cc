@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "objstore/object/bucket_config/cors.h"
 
@@ -60,7 +61,8 @@ Result<CorsRule> parse_cors_rule(const XmlElement& element) {
                     [&rule](const XmlElement& child) { return add_list_value(rule, child); }));
   if (rule.origins.empty() || rule.methods.empty()) return malformed();
   if (rule.id && rule.id->size() > kRuleIdBytesMax) {
-    return invalid_argument("ID length should not exceed allowed limit of 255");
+    return invalid_argument("ID length should not exceed allowed limit of 255")
+        .with(error_value::kArgument, "ID");
   }
   if (rule.max_age_seconds && *rule.max_age_seconds < 0) return malformed();
   return rule;

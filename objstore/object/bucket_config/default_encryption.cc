@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 
 namespace strata::bucket_config {
@@ -29,8 +30,9 @@ Result<DefaultEncryption> parse_apply(const XmlElement& element) {
   if (!key_id) return parsed;
   if (!parsed.kms) {
     return invalid_argument(
-        "a KMSMasterKeyID is not applicable if the default sse algorithm is not aws:kms or "
-        "aws:kms:dsse");
+               "a KMSMasterKeyID is not applicable if the default sse algorithm is not aws:kms or "
+               "aws:kms:dsse")
+        .with(error_value::kArgument, "ApplyServerSideEncryptionByDefault");
   }
   parsed.kms_key_id = trim(*key_id);
   if (parsed.kms_key_id.empty() || parsed.kms_key_id.size() > kKmsKeyIdBytesMax) {

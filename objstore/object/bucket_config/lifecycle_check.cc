@@ -5,7 +5,9 @@
 #include <string>
 
 #include "common/base/codec/http_date.h"
+#include "common/base/error_values.h"
 #include "common/base/strings.h"
+#include "objstore/object/bucket_config/error_variants.h"
 #include "objstore/object/bucket_config/lifecycle.h"
 
 namespace strata::bucket_config {
@@ -25,14 +27,17 @@ Status check_positive(const std::optional<int64_t>& days, std::string_view name,
                       std::string_view action) {
   if (!days || *days > 0) return {};
   return invalid_argument(
-      fmt::format("'{}' for {} action must be a positive integer", name, action));
+             fmt::format("'{}' for {} action must be a positive integer", name, action))
+      .with(error_value::kArgument, name);
 }
 
 Status check_newer(const std::optional<int64_t>& versions, std::string_view action) {
   if (!versions || (*versions >= 1 && *versions <= kNewerVersionsMax)) return {};
-  return invalid_argument(fmt::format(
-      "'NewerNoncurrentVersions' for {} action must be a positive integer of at most {}", action,
-      kNewerVersionsMax));
+  return invalid_argument(
+             fmt::format(
+                 "'NewerNoncurrentVersions' for {} action must be a positive integer of at most {}",
+                 action, kNewerVersionsMax))
+      .with(error_value::kArgument, "NewerNoncurrentVersions");
 }
 
 Status check_class(std::string_view storage_class, int64_t days, std::string_view name,
@@ -52,7 +57,10 @@ Status check_class(std::string_view storage_class, int64_t days, std::string_vie
 
 Status check_date(const std::optional<Time>& date) {
   if (!date || is_midnight(*date)) return {};
-  return invalid_argument("'Date' must be at midnight GMT: " + codec::format_iso8601(*date));
+  return invalid_argument("'Date' must be at midnight GMT: " + codec::format_iso8601(*date))
+      .with(error_value::kVariant, variant::kDateNotMidnight)
+      .with(error_value::kArgument, "Date")
+      .with(error_value::kValue, codec::format_iso8601(*date));
 }
 
 Error mixed_times(const LifecycleRule& rule) {
@@ -140,7 +148,8 @@ Status check_filter(const LifecycleRule& rule) {
 
 Status check_rule(const LifecycleRule& rule) {
   if (rule.id.size() > kRuleIdBytesMax) {
-    return invalid_argument("ID length should not exceed allowed limit of 255");
+    return invalid_argument("ID length should not exceed allowed limit of 255")
+        .with(error_value::kArgument, "ID");
   }
   if (!rule.expiration && rule.transitions.empty() && !rule.noncurrent_expiration &&
       rule.noncurrent_transitions.empty() && !rule.abort_uploads_days && !rule.deleted_keys_days) {
@@ -170,7 +179,8 @@ Status check_lifecycle(const LifecycleConfiguration& configuration) {
   std::set<std::string_view> ids;
   for (const LifecycleRule& rule : configuration.rules) {
     if (!ids.insert(rule.id).second) {
-      return invalid_argument("Rule ID must be unique. Found same ID for more than one rule");
+      return invalid_argument("Rule ID must be unique. Found same ID for more than one rule")
+          .with(error_value::kArgument, "ID");
     }
     TRY(check_rule(rule));
   }

@@ -1,7 +1,9 @@
 // Parses and writes S3's WebsiteConfiguration XML.
 #include <utility>
 
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
+#include "objstore/object/bucket_config/error_variants.h"
 #include "objstore/object/bucket_config/website.h"
 
 namespace strata::bucket_config {
@@ -51,7 +53,10 @@ Result<std::string> parse_index(const XmlElement& element) {
   if (suffix.empty() || suffix.size() > kWebsiteKeyBytesMax ||
       suffix.find('/') != std::string::npos) {
     return invalid_argument("The IndexDocument Suffix is not well formed: " +
-                            suffix.substr(0, kWebsiteKeyBytesMax));
+                            suffix.substr(0, kWebsiteKeyBytesMax))
+        .with(error_value::kVariant, variant::kBadIndexSuffix)
+        .with(error_value::kArgument, "IndexDocument")
+        .with(error_value::kValue, suffix.substr(0, kWebsiteKeyBytesMax));
   }
   return suffix;
 }
@@ -177,11 +182,16 @@ Result<WebsiteConfiguration> parse_website(std::string_view xml) {
                            {"RoutingRules", rules, parse_rules}}));
   if (website.redirect_all && (suffix || website.error_key || rules)) {
     return invalid_argument(
-        "RedirectAllRequestsTo cannot be provided in conjunction with other Routing Rules.");
+               "RedirectAllRequestsTo cannot be provided in conjunction with other Routing Rules.")
+        .with(error_value::kArgument, "RedirectAllRequestsTo")
+        .with(error_value::kValue, "not null");
   }
   if (!website.redirect_all && !suffix) {
     return invalid_argument(
-        "A value for IndexDocument Suffix must be provided if RedirectAllRequestsTo is empty");
+               "A value for IndexDocument Suffix must be provided if RedirectAllRequestsTo is "
+               "empty")
+        .with(error_value::kArgument, "IndexDocument")
+        .with(error_value::kValue, "null");
   }
   if (suffix) website.index_suffix = std::move(*suffix);
   if (rules) website.routing_rules = std::move(*rules);

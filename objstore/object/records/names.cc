@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "common/base/codec/text.h"
+#include "common/base/error_values.h"
 #include "common/base/strings.h"
 
 namespace strata::object {
@@ -88,9 +89,11 @@ Status check_key(std::string_view key) {
     return Error(Code::kInvalidArgument, reason::kInvalidKey, "an object key must not be empty");
   }
   if (key.size() > kKeyBytesMax) {
-    return Error(
-        Code::kInvalidArgument, reason::kKeyTooLong,
-        fmt::format("the key has {} bytes; at most {} are allowed", key.size(), kKeyBytesMax));
+    return Error(Code::kInvalidArgument, reason::kKeyTooLong,
+                 fmt::format("the key has {} bytes; at most {} are allowed", key.size(),
+                             kKeyBytesMax))
+        .with(error_value::kSizeBytes, key.size())
+        .with(error_value::kLimitBytes, kKeyBytesMax);
   }
   if (key.find('\0') != std::string_view::npos) {
     return Error(Code::kInvalidArgument, reason::kInvalidKey,

@@ -6,7 +6,9 @@
 #include <set>
 
 #include "common/base/codec/text.h"
+#include "common/base/error_values.h"
 #include "common/base/strings.h"
+#include "objstore/object/records/error_variants.h"
 
 namespace strata::object {
 namespace {
@@ -33,9 +35,14 @@ Status check_text(std::string_view text, size_t characters_max, std::string_view
   for (const char c : text) {
     if (!is_allowed(c)) {
       return invalid_tag(
-          fmt::format("The Tag{} you have provided is invalid: in '{}'{}, use letters, digits, "
-                      "spaces and + - = . _ : / @",
-                      what, text, of_key.empty() ? "" : fmt::format(" of '{}'", of_key)));
+                 fmt::format(
+                     "The Tag{} you have provided is invalid: in '{}'{}, use letters, digits, "
+                     "spaces and + - = . _ : / @",
+                     what, text, of_key.empty() ? "" : fmt::format(" of '{}'", of_key)))
+          .with(error_value::kVariant,
+                of_key.empty() ? variant::kBadTagKeyCharacter : variant::kBadTagValueCharacter)
+          .with(error_value::kTagKey, of_key.empty() ? text : of_key)
+          .with(error_value::kValue, text);
     }
   }
   return {};
@@ -56,12 +63,17 @@ Status check_tags(const Tags& tags, size_t tags_max) {
     TRY(check_text(key, kTagKeyCharactersMax, {}));
     TRY(check_text(value, kTagValueCharactersMax, key));
     if (key.starts_with("aws:")) {
-      return invalid_tag(tags_max == kBucketTagsMax
-                             ? "System tags cannot be added/updated by requester: " + key
-                             : "Your TagKey cannot be prefixed with aws: (" + key + ")");
+      const bool of_bucket = tags_max == kBucketTagsMax;
+      return invalid_tag(of_bucket ? "System tags cannot be added/updated by requester: " + key
+                                   : "Your TagKey cannot be prefixed with aws: (" + key + ")")
+          .with(error_value::kVariant,
+                of_bucket ? variant::kReservedBucketTag : variant::kReservedObjectTag)
+          .with(error_value::kTagKey, key);
     }
     if (!keys.insert(key).second) {
-      return invalid_tag("Cannot provide multiple Tags with the same key: " + key);
+      return invalid_tag("Cannot provide multiple Tags with the same key: " + key)
+          .with(error_value::kVariant, variant::kDuplicateTag)
+          .with(error_value::kTagKey, key);
     }
   }
   return {};

@@ -7,6 +7,7 @@
 #include <array>
 
 #include "common/base/codec/text.h"
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "common/base/random.h"
 #include "common/base/strings.h"
@@ -64,9 +65,9 @@ Status read_minio_destination(const Arn& arn, Subscription& into) {
 Status read_destination(std::string_view text, std::string_view service, Subscription& into) {
   const std::optional<Arn> arn = split_arn(text);
   if (!arn || arn->service != service) {
-    return bad_rule(fmt::format("The ARN could not be parsed: {} is {}",
-                                service == "sqs" ? "Queue" : "Topic",
-                                text.substr(0, kArnBytesMax)));
+    return bad_rule("The ARN could not be parsed")
+        .with(error_value::kArgument, service == "sqs" ? "Queue" : "Topic")
+        .with(error_value::kValue, text.substr(0, kArnBytesMax));
   }
   into.extras[kExtraArn] = text;
   if (arn->partition == "minio" && service == "sqs") return read_minio_destination(*arn, into);
@@ -91,7 +92,9 @@ Status read_event(std::string_view name, Subscription& into) {
   const std::optional<object::EventKinds> kinds = kinds_named(name, into.format);
   if (!kinds) {
     return bad_rule(fmt::format("The event is not supported for notifications: {}",
-                                name.substr(0, kQuotedBytesMax)));
+                                name.substr(0, kQuotedBytesMax)))
+        .with(error_value::kArgument, "Event")
+        .with(error_value::kValue, name.substr(0, kQuotedBytesMax));
   }
   into.kinds.bits |= kinds->bits;
   into.extras[kExtraEvents].append(name).push_back(' ');
@@ -106,8 +109,9 @@ Status read_filter_rule(const XmlElement& rule, Subscription& into) {
   const std::string name = ascii_lower(trim(rule.child_text("Name")));
   const std::string value(rule.child_text("Value"));
   if (name != "prefix" && name != "suffix") {
-    return bad_rule(fmt::format("filter rule name must be either prefix or suffix, not {}",
-                                rule.child_text("Name").substr(0, kQuotedBytesMax)));
+    return bad_rule("filter rule name must be either prefix or suffix")
+        .with(error_value::kArgument, "FilterRule.Name")
+        .with(error_value::kValue, rule.child_text("Name").substr(0, kQuotedBytesMax));
   }
   if (!into.extras.emplace(name, value).second) {
     return bad_rule(fmt::format("Cannot specify more than one {} rule in a filter.", name));

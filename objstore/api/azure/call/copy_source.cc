@@ -120,7 +120,8 @@ Error as_source_error(Error error) {
   }
   if (error.code == Code::kPermissionDenied || error.code == Code::kUnauthenticated ||
       error.reason == code::kBlobArchived) {
-    return {error.code, code::kCannotVerifySource, to_api_error(error).message};
+    error.message = to_api_error(error).message;
+    error.reason = code::kCannotVerifySource;
   }
   return error;
 }

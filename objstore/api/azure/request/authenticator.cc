@@ -8,7 +8,9 @@
 #include "common/base/codec/http_date.h"
 #include "common/base/codec/text.h"
 #include "common/base/digest/checksum.h"
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
+#include "common/gateway/error_variants.h"
 #include "common/runtime/io/movable_clock.h"
 #include "objstore/api/azure/request/errors.h"
 #include "objstore/api/azure/request/shared_key.h"
@@ -54,7 +56,8 @@ Status check_date(const http::Headers& headers, io::WallTime now) {
   if (!sent) return refuse(code::kAuthenticationFailed);
   if (now - *sent > kClockSkewMax || *sent - now > kClockSkewMax) {
     return refuse(code::kAuthenticationFailed,
-                  "Request date header too old: 'The Date header in the request is incorrect.'");
+                  "Request date header too old: 'The Date header in the request is incorrect.'")
+        .with(error_value::kVariant, gateway::variant::kClockSkew);
   }
   return {};
 }
@@ -110,7 +113,8 @@ Result<Identity> Authenticator::identify(const http::RequestHead& head, const Ta
   if (ascii_iequals(authorization.substr(0, 7), "bearer ")) {
     if (options_.tokens == nullptr || !account) {
       return refuse(code::kInvalidAuthentication,
-                    "This server cannot check a token: use an account's key or a SAS.");
+                    "This server cannot check a token: use an account's key or a SAS.")
+          .with(error_value::kVariant, gateway::variant::kUnverifiableToken);
     }
     TRY(options_.tokens->check(trim(authorization.substr(7)), io::real_now(clock_)));
     return Identity{account->caller, {}};

@@ -234,9 +234,9 @@ int status_of(const CodeOfAzure& row, const Error& error) {
   return row.status;
 }
 
-// Detail elements. An Error carries one as the last line of its message: "ELEMENT:text".
-constexpr std::string_view kElements[] = {"HeaderName", "QueryParameterName",
-                                          "AuthenticationErrorDetail"};
+// The names under which an Error carries its ErrorDetail.
+constexpr std::string_view kDetailElement = "detail_element";
+constexpr std::string_view kDetailText = "detail_text";
 
 std::string whole_message(std::string_view message, std::string_view request_id,
                           std::string_view time) {
@@ -279,23 +279,26 @@ ApiError to_data_lake(ApiError error) {
   return error;
 }
 
-std::string xml_error(const ApiError& error, std::string_view request_id, std::string_view time) {
+std::optional<ErrorDetail> detail_of(const Error& error) {
+  const std::string* const element = error.find(kDetailElement);
+  if (element == nullptr) return std::nullopt;
+  return ErrorDetail{*element, *error.find(kDetailText)};
+}
+
+std::string xml_error(const ApiError& error, std::string_view request_id, std::string_view time,
+                      const std::optional<ErrorDetail>& detail) {
   codec::XmlWriter xml("Error", "");
   xml.element("Code", error.code);
-  const std::string_view message = error.message;
-  const size_t line = std::min(message.rfind('\n'), message.size());
-  const std::string_view last = message.substr(std::min(line + 1, message.size()));
-  const std::string_view element = last.substr(0, last.find(':'));
-  const bool detailed = element != last && std::ranges::count(kElements, element) > 0;
-  xml.element("Message",
-              whole_message(detailed ? message.substr(0, line) : message, request_id, time));
-  if (detailed) xml.element(element, last.substr(element.size() + 1));
+  xml.element("Message", whole_message(error.message, request_id, time));
+  if (detail) xml.element(detail->element, detail->text);
   return xml.finish();
 }
 
-std::string json_error(const ApiError& error, std::string_view request_id, std::string_view time) {
+std::string json_error(const ApiError& error, std::string_view request_id, std::string_view time,
+                       const std::optional<ErrorDetail>& detail) {
+  const std::string detail_line = detail ? "\n" + detail->element + ":" + detail->text : "";
   std::string out = R"({"error":{"code":")" + std::string(error.code) + R"(","message":")";
-  for (const char c : whole_message(error.message, request_id, time)) {
+  for (const char c : whole_message(error.message + detail_line, request_id, time)) {
     if (c == '"' || c == '\\') out += '\\';
     if (c == '\n') {
       out += "\\n";
@@ -317,9 +320,7 @@ Error refuse(std::string_view azure_code, std::string message) {
 }
 
 Error refuse_with(std::string_view azure_code, std::string_view element, std::string_view text) {
-  Error error = refuse(azure_code);
-  error.message.append("\n").append(element).append(":").append(text);
-  return error;
+  return refuse(azure_code).with(kDetailElement, element).with(kDetailText, text);
 }
 
 Error bad_header(std::string_view name) {

@@ -4,6 +4,7 @@
 // their reason. Source: "Common REST API error codes" and "Blob service error codes".
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -91,11 +92,20 @@ using gateway::ApiError;
 // Translates a Blob error to its Data Lake equivalent.
 [[nodiscard]] ApiError to_data_lake(ApiError error);
 
+// The element that refuse_with() attached to an error.
+struct ErrorDetail {
+  std::string element;
+  std::string text;
+};
+[[nodiscard]] std::optional<ErrorDetail> detail_of(const Error& error);
+
 [[nodiscard]] std::string xml_error(const ApiError& error, std::string_view request_id,
-                                    std::string_view time);
+                                    std::string_view time,
+                                    const std::optional<ErrorDetail>& detail = {});
 // The error body of the Data Lake API.
 [[nodiscard]] std::string json_error(const ApiError& error, std::string_view request_id,
-                                     std::string_view time);
+                                     std::string_view time,
+                                     const std::optional<ErrorDetail>& detail = {});
 
 // An error with this Azure code and Azure's standard message.
 [[nodiscard]] Error refuse(std::string_view azure_code);

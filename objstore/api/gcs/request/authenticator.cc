@@ -7,7 +7,9 @@
 #include "common/auth/sigv4/version2.h"
 #include "common/base/codec/http_date.h"
 #include "common/base/codec/text.h"
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
+#include "common/gateway/error_variants.h"
 #include "common/runtime/io/movable_clock.h"
 #include "objstore/api/gcs/request/errors.h"
 #include "objstore/api/gcs/request/signature.h"
@@ -18,16 +20,17 @@ namespace strata::gcs {
 namespace {
 
 Error unknown_key() {
-  return {Code::kPermissionDenied, code::kForbidden,
-          "The access ID you provided does not exist in our records."};
+  return Error(Code::kPermissionDenied, code::kForbidden,
+               "The access ID you provided does not exist in our records.")
+      .with(error_value::kVariant, gateway::variant::kUnknownAccessKey);
 }
 
 Error unverifiable_credentials(const std::string& hint = {}) {
-  return {
-      Code::kUnauthenticated, code::kAuthError,
-      "Invalid Credentials: this server cannot check the token. Sign with an access key (HMAC), "
-      "or see the page on Google Cloud Storage for local clients." +
-          (hint.empty() ? hint : " " + hint)};
+  return Error(Code::kUnauthenticated, code::kAuthError,
+               "Invalid Credentials: this server cannot check the token. Sign with an access key "
+               "(HMAC), or see the page on Google Cloud Storage for local clients." +
+                   (hint.empty() ? hint : " " + hint))
+      .with(error_value::kVariant, gateway::variant::kUnverifiableToken);
 }
 
 // stated: the signed payload hash.
@@ -48,9 +51,10 @@ std::string issuer_of(std::string_view authorization) {
 }  // namespace
 
 Result<std::optional<access::Caller>> Authenticator::caller_of(const UrlClaim& url) const {
-  Error wrong(Code::kPermissionDenied, code::kForbidden,
-              "The request signature we calculated does not match the signature you "
-              "provided. Check your key and signing method.");
+  Error wrong = Error(Code::kPermissionDenied, code::kForbidden,
+                      "The request signature we calculated does not match the signature you "
+                      "provided. Check your key and signing method.")
+                    .with(error_value::kVariant, gateway::variant::kWrongSignature);
   const auto hmac = url.version_2 ? credentials_.find(url.signer) : nullptr;
   if (hmac != nullptr && hmac->session_token.empty()) {
     const std::string expected = sigv4::v2_sign(hmac->secret, url.text);

@@ -10,9 +10,11 @@
 #include "common/base/codec/http_date.h"
 #include "common/base/codec/text.h"
 #include "common/base/digest/checksum.h"
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "common/gateway/api.h"
+#include "common/gateway/error_variants.h"
 #include "common/runtime/io/movable_clock.h"
 #include "objstore/api/gcs/request/errors.h"
 
@@ -27,9 +29,11 @@ constexpr std::array<SignatureScheme, 2> kSchemes = {{
 constexpr const SignatureScheme& kAmazon = kSchemes[1];
 
 Error bad_signature() {
-  return {Code::kPermissionDenied, code::kForbidden,
-          "The request signature we calculated does not match the signature you provided. Check "
-          "your Google secret key and signing method."};
+  return Error(
+             Code::kPermissionDenied, code::kForbidden,
+             "The request signature we calculated does not match the signature you provided. Check "
+             "your Google secret key and signing method.")
+      .with(error_value::kVariant, gateway::variant::kWrongSignature);
 }
 
 // Clients name this service in several ways, so only the names of the server's other AWS APIs fail.

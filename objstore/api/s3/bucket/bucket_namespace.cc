@@ -7,7 +7,9 @@
 #include <string>
 #include <utility>
 
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
+#include "objstore/api/s3/request/error_variants.h"
 
 namespace strata::s3 {
 namespace {
@@ -62,9 +64,10 @@ Status check_namespace(const Call& call, std::string_view region) {
   if (asked == nullptr) {
     if (!named || call.service.checks != Checks::kStrict) return {};
     return Error(
-        Code::kInvalidArgument, "MissingNamespaceHeader",
-        fmt::format("{} your request is missing the required x-amz-bucket-namespace header.",
-                    kIsRegional));
+               Code::kInvalidArgument, "MissingNamespaceHeader",
+               fmt::format("{} your request is missing the required x-amz-bucket-namespace header.",
+                           kIsRegional))
+        .with(error_value::kVariant, variant::kMissingNamespace);
   }
   if (*asked == "global") {
     if (!named) return {};

@@ -2,9 +2,11 @@
 #include <set>
 #include <utility>
 
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/api/s3/call/xml_request.h"
+#include "objstore/api/s3/request/error_variants.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/object/outbox.h"
 #include "objstore/services/events/hub.h"
@@ -21,12 +23,23 @@ using object::Subscription;
 constexpr size_t kNotificationBytesMax = 256 * kKiB;
 constexpr size_t kNotificationElementsMax = 8000;
 
-constexpr std::string_view kBadDestinations =
-    "Unable to validate the following destination configurations: ";
-
 Error bad_destination(const Subscription& rule, std::string_view why) {
-  return invalid_argument(std::string(kBadDestinations) + rule.extras.at(notifications::kExtraArn) +
-                          ": " + std::string(why));
+  const std::string& arn = rule.extras.at(notifications::kExtraArn);
+  return invalid_argument("Unable to validate the following destination configurations: " + arn +
+                          ": " + std::string(why))
+      .with(error_value::kVariant, variant::kBadDestination)
+      .with(destination_value::kFirstArn, arn)
+      .with(destination_value::kFirstProblem, why);
+}
+
+// Joins two results of bad_destination().
+Error two_bad_destinations(Error first, const Error& second) {
+  const std::string& arn = *second.find(destination_value::kFirstArn);
+  const std::string& why = *second.find(destination_value::kFirstProblem);
+  first.message += "; and " + arn + ": " + why;
+  return std::move(first)
+      .with(destination_value::kSecondArn, arn)
+      .with(destination_value::kSecondProblem, why);
 }
 
 // An unconfigured webhook is rejected even if validation is skipped, because webhooks cannot be
@@ -61,12 +74,8 @@ async::Task<Status> check_destinations(const Call& call, const std::vector<Subsc
   for (const Subscription& rule : rules) {
     Status checked = co_await check_destination(call, rule, skip);
     if (checked.ok()) continue;
-    const std::string& why = checked.error().message;
-    if (!why.starts_with(kBadDestinations)) co_return checked;
-    if (!first.ok()) {
-      co_return invalid_argument(first.error().message + "; and " +
-                                 why.substr(kBadDestinations.size()));
-    }
+    if (variant_of(checked.error()) != variant::kBadDestination) co_return checked;
+    if (!first.ok()) co_return two_bad_destinations(first.error(), checked.error());
     first = std::move(checked);
   }
   co_return first;

@@ -1,6 +1,7 @@
 // GetBucketVersioning, PutBucketVersioning and ListObjectVersions.
 #include <utility>
 
+#include "common/base/error_values.h"
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/api/s3/call/owner_ids.h"
 #include "objstore/api/s3/call/request_headers.h"
@@ -65,7 +66,8 @@ ResponseTask list_object_versions(const Call& call) {
   list.version_id_marker = query.get("version-id-marker");
   list.versions_max = static_cast<size_t>(keys_max);
   if (query.has("version-id-marker") && list.version_id_marker.empty()) {
-    co_return invalid_argument("A version-id marker cannot be empty.");
+    co_return invalid_argument("A version-id marker cannot be empty.")
+        .with(error_value::kParameter, "version-id-marker");
   }
   CO_TRY_ASSIGN(const object::ListVersionsPage page,
                 co_await api::list_page(call.fault_plan, call.service.store, std::move(list)));

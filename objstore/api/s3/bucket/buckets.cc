@@ -2,10 +2,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/error_values.h"
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/api/s3/call/owner_ids.h"
 #include "objstore/api/s3/call/permission.h"
 #include "objstore/api/s3/call/request_headers.h"
+#include "objstore/api/s3/request/error_variants.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/api/s3/request/limits.h"
 #include "objstore/api/s3/request/listing_parameters.h"
@@ -50,7 +52,8 @@ Status check_region_asked(const Service& service, const std::vector<object::Buck
       std::ranges::any_of(buckets, is_there)) {
     return {};
   }
-  return invalid_argument("Argument value " + std::string(region) + " is not a valid AWS Region");
+  return invalid_argument("Argument value " + std::string(region) + " is not a valid AWS Region")
+      .with(error_value::kArgument, "bucket-region");
 }
 
 constexpr int kForcedPagesMax = 1000;  // others may keep writing
@@ -110,7 +113,8 @@ ResponseTask list_buckets(const Call& call) {
   CO_TRY_ASSIGN(const uint64_t buckets_max,
                 number_parameter(query, "max-buckets", kBucketsPageMax, kBucketsPageMax + 1));
   if (buckets_max == 0 || buckets_max > kBucketsPageMax) {
-    co_return invalid_argument("Argument max-buckets must be an integer between 1 and 10000.");
+    co_return invalid_argument("Argument max-buckets must be an integer between 1 and 10000.")
+        .with(error_value::kParameter, "max-buckets");
   }
   std::string after;
   if (const std::string_view token = query.get("continuation-token"); !token.empty()) {
@@ -173,7 +177,8 @@ ResponseTask get_bucket_location(const Call& call) {
 
 ResponseTask unset_configuration(const Call& call) {
   co_return Error(Code::kNotFound, call.operation.unset,
-                  "The bucket has no such configuration; it cannot be set on this server.");
+                  "The bucket has no such configuration; it cannot be set on this server.")
+      .with(error_value::kVariant, variant::kUnsettableConfiguration);
 }
 
 }  // namespace strata::s3

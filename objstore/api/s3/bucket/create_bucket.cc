@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "common/net/http/server.h"
 #include "objstore/api/s3/bucket/bucket_namespace.h"
@@ -9,6 +10,7 @@
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/api/s3/call/permission.h"
 #include "objstore/api/s3/call/xml_configurations.h"
+#include "objstore/api/s3/request/error_variants.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/api/s3/request/limits.h"
 #include "objstore/api/s3/request/regions.h"
@@ -30,17 +32,18 @@ bool has_body(const http::RequestHead& head) {
 }
 
 Error invalid_location(std::string_view location) {
-  return {Code::kInvalidArgument, code::kInvalidLocation,
-          "The specified location-constraint is not valid: " +
-              std::string(location.substr(0, object::kRegionBytesMax))};
+  return Error(Code::kInvalidArgument, code::kInvalidLocation,
+               "The specified location-constraint is not valid")
+      .with(error_value::kValue, location.substr(0, object::kRegionBytesMax));
 }
 
 Error illegal_location(std::string_view location, const std::string& region) {
-  return {Code::kInvalidArgument, code::kIllegalLocation,
-          "The " + std::string(location.substr(0, object::kRegionBytesMax)) +
-              " location constraint is incompatible for the region specific endpoint this "
-              "request was sent to: this is " +
-              region + "."};
+  return Error(Code::kInvalidArgument, code::kIllegalLocation,
+               "The " + std::string(location.substr(0, object::kRegionBytesMax)) +
+                   " location constraint is incompatible for the region specific endpoint this "
+                   "request was sent to: this is " +
+                   region + ".")
+      .with(error_value::kValue, location.substr(0, object::kRegionBytesMax));
 }
 
 Status check_location(std::string_view location, const std::string& region) {
@@ -101,8 +104,10 @@ Status set_ownership(const Call& call, object::BucketSettings& settings) {
   const auto ownership = access::parse_ownership(*name);
   if (!ownership) {
     return invalid_argument(
-        "Invalid x-amz-object-ownership header: BucketOwnerEnforced, "
-        "BucketOwnerPreferred or ObjectWriter.");
+               "Invalid x-amz-object-ownership header: BucketOwnerEnforced, "
+               "BucketOwnerPreferred or ObjectWriter.")
+        .with(error_value::kVariant, variant::kBadOwnership)
+        .with(error_value::kArgument, "x-amz-object-ownership");
   }
   TRY(require(call, "s3:PutBucketOwnershipControls", {}));
   std::optional<std::string> kept;

@@ -1,16 +1,17 @@
 // Converts ACL headers and XML, and validates grantees.
 #include "objstore/api/s3/call/acl_headers.h"
 
-#include <fmt/format.h>
 #include <algorithm>
 #include <iterator>
 #include <utility>
 
 #include "common/auth/access/named_grantee.h"
 #include "common/base/codec/text.h"
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "objstore/api/s3/call/xml_request.h"
+#include "objstore/api/s3/request/error_variants.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/api/s3/request/limits.h"
 #include "objstore/api/s3/request/response.h"
@@ -45,8 +46,9 @@ Error unresolvable() {
 
 Error bad_grantee(std::string_view what, std::string_view argument, std::string_view value) {
   constexpr size_t kShownBytesMax = 256;
-  return invalid_argument(
-      fmt::format("{}: {} is {}", what, argument, value.substr(0, kShownBytesMax)));
+  return invalid_argument(std::string(what))
+      .with(error_value::kArgument, argument)
+      .with(error_value::kValue, value.substr(0, kShownBytesMax));
 }
 
 // The grantee must exist on this server.
@@ -67,11 +69,9 @@ Result<std::vector<access::Grantee>> grantees_of(std::string_view name, std::str
   }
   header = trim(header.substr(0, header.find(',')));
   if (access::parse_grant_header(header).ok()) return grantees;  // too many
-  const std::string& why = grantees.error().message;
-  if (why != "Invalid id" && why != "Invalid group uri") {
-    return bad_grantee("Argument format not recognized", name, header);
-  }
-  return bad_grantee(why, why == "Invalid id" ? "id" : "uri",
+  const std::string* const type = grantees.error().find(error_value::kArgument);
+  if (type == nullptr) return bad_grantee("Argument format not recognized", name, header);
+  return bad_grantee(grantees.error().message, *type,
                      unquoted(header.substr(header.find('=') + 1)));
 }
 
@@ -157,7 +157,9 @@ Result<std::optional<access::Acl>> acl_of_headers(const http::Headers& headers,
   std::optional<access::Acl> acl =
       access::canned_acl(*canned, target.of, target.owner_id, target.bucket_owner_id);
   if (!acl) {
-    return invalid_argument("The canned access control list is not one that S3 has for this.");
+    return invalid_argument("The canned access control list is not one that S3 has for this.")
+        .with(error_value::kVariant, variant::kBadCannedAcl)
+        .with(error_value::kHeader, "x-amz-acl");
   }
   return acl;
 }

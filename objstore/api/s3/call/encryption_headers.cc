@@ -5,6 +5,7 @@
 
 #include "common/base/codec/text.h"
 #include "common/base/digest/checksum.h"
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/object/bucket_config/cache/encryption_choice.h"
@@ -86,7 +87,10 @@ Result<std::optional<Choice>> stated_choice(Service& service, const http::Header
     }
     return std::optional<Choice>(Choice{});
   }
-  if (*method != kKms) return invalid_argument("The encryption method specified is not supported");
+  if (*method != kKms) {
+    return invalid_argument("The encryption method specified is not supported")
+        .with(error_value::kHeader, "x-amz-server-side-encryption");
+  }
   TRY_ASSIGN(Choice choice,
              bucket_config::kms_choice(service.key_context(),
                                        key_id == nullptr ? std::string_view() : *key_id));
@@ -108,12 +112,19 @@ Result<std::optional<CustomerKey>> customer_key(const http::Headers& headers, Ke
   if (algorithm == nullptr && key == nullptr && md5 == nullptr) {
     return std::optional<CustomerKey>();
   }
-  if (algorithm == nullptr) return missing_sse_header("a valid encryption algorithm.");
-  if (key == nullptr) return missing_sse_header("an appropriate secret key.");
+  if (algorithm == nullptr) {
+    return missing_sse_header("a valid encryption algorithm.")
+        .with(error_value::kArgument, "x-amz-server-side-encryption");
+  }
+  if (key == nullptr) {
+    return missing_sse_header("an appropriate secret key.")
+        .with(error_value::kArgument, "x-amz-server-side-encryption");
+  }
   if (*algorithm != kAes256) {
     return Error(Code::kInvalidArgument, code::kInvalidEncryptionAlgorithm,
-                 "The encryption request you specified is not valid: " +
-                     std::string(names.algorithm) + " must be AES256.");
+                 "The Encryption request you specified is not valid. Supported value: AES256.")
+        .with(error_value::kArgument, "x-amz-server-side-encryption")
+        .with(error_value::kValue, *algorithm);
   }
   if (md5 == nullptr) return missing_sse_header("the client calculated MD5 of the secret key.");
   std::optional<std::string> raw = codec::from_base64(*key);
@@ -122,14 +133,16 @@ Result<std::optional<CustomerKey>> customer_key(const http::Headers& headers, Ke
                  "the encryption key is not the one that the object was stored with");
   }
   if (!raw || raw->size() != crypto::kKeyBytes) {
-    return invalid_argument("The secret key was invalid for the specified algorithm.");
+    return invalid_argument("The secret key was invalid for the specified algorithm.")
+        .with(error_value::kArgument, "x-amz-server-side-encryption");
   }
   const std::string actual = codec::to_base64(digest::md5(as_bytes(*raw)));
   CustomerKey customer{crypto::Secret(as_bytes(*raw)), *md5};
   crypto::wipe(std::as_writable_bytes(std::span(*raw)));
   if (!digest::equal_constant_time(actual, *md5)) {
     return invalid_argument(
-        "The calculated MD5 hash of the key did not match the hash that was provided.");
+               "The calculated MD5 hash of the key did not match the hash that was provided.")
+        .with(error_value::kArgument, "x-amz-server-side-encryption");
   }
   return std::optional<CustomerKey>(std::move(customer));
 }
@@ -140,8 +153,9 @@ Result<std::optional<Choice>> write_encryption(const Call& call) {
   if ((!stated.ok() || stated->has_value()) &&
       (headers.find(kEncryptionPrefix) != nullptr || headers.find(kKeyId) != nullptr)) {
     return invalid_argument(
-        "Server Side Encryption with Customer provided key is incompatible with the encryption "
-        "method specified");
+               "Server Side Encryption with Customer provided key is incompatible with the "
+               "encryption method specified")
+        .with(error_value::kHeader, "x-amz-server-side-encryption");
   }
   if (!stated.ok()) return std::move(stated).error();
   if (std::optional<CustomerKey>& customer = *stated) {

@@ -2,11 +2,14 @@
 #include "objstore/api/s3/call/object_extras.h"
 
 #include "common/base/codec/http_date.h"
+#include "common/base/error_values.h"
+#include "common/base/strings.h"
 #include "objstore/api/s3/call/acl_headers.h"
 #include "objstore/api/s3/call/permission.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/api/s3/request/limits.h"
 #include "objstore/object/object_lock.h"
+#include "objstore/object/records/error_variants.h"
 #include "objstore/object/records/tags.h"
 
 namespace strata::s3 {
@@ -15,8 +18,9 @@ namespace {
 
 Error bad_tagging() {
   return invalid_argument(
-      "The header 'x-amz-tagging' shall be encoded as UTF-8 then URLEncoded URL query "
-      "parameters without tag name duplicates.");
+             "The header 'x-amz-tagging' shall be encoded as UTF-8 then URLEncoded URL query "
+             "parameters without tag name duplicates.")
+      .with(error_value::kHeader, "x-amz-tagging");
 }
 
 Status parse_lock_headers(const Call& call, object::Extras& extras) {
@@ -25,16 +29,18 @@ Status parse_lock_headers(const Call& call, object::Extras& extras) {
   const std::string* until = headers.find("x-amz-object-lock-retain-until-date");
   if ((mode == nullptr) != (until == nullptr)) {
     return invalid_argument(
-        std::string("x-amz-object-lock-retain-until-date and x-amz-object-lock-mode must both be "
-                    "supplied: x-amz-object-lock-") +
-        (mode == nullptr ? "mode" : "retain-until-date") + " is missing");
+               "x-amz-object-lock-retain-until-date and x-amz-object-lock-mode must both be "
+               "supplied")
+        .with(error_value::kArgument,
+              mode == nullptr ? "x-amz-object-lock-mode" : "x-amz-object-lock-retain-until-date");
   }
   if (mode != nullptr) {
     object::Retention retention;
     TRY_ASSIGN(retention.mode, parse_retention_mode(*mode));
     const auto date = codec::parse_iso8601(*until);
     if (!date) {
-      return invalid_argument("The retain until date must be provided in ISO 8601 format");
+      return invalid_argument("The retain until date must be provided in ISO 8601 format")
+          .with(error_value::kHeader, "x-amz-object-lock-retain-until-date");
     }
     retention.until = *date;
     extras.retention = retention;
@@ -43,7 +49,8 @@ Status parse_lock_headers(const Call& call, object::Extras& extras) {
   const std::string* hold = headers.find("x-amz-object-lock-legal-hold");
   if (hold == nullptr) return {};
   if (*hold != "ON" && *hold != "OFF") {
-    return invalid_argument("Legal Hold must be either of 'ON' or 'OFF'");
+    return invalid_argument("Legal Hold must be either of 'ON' or 'OFF'")
+        .with(error_value::kHeader, "x-amz-object-lock-legal-hold");
   }
   extras.legal_hold = *hold == "ON";
   return require(call, "s3:PutObjectLegalHold", call.request.key());
@@ -101,7 +108,9 @@ Result<object::Tags> parse_tagging_header(std::string_view header) {
   object::Tags tags = parsed->all();
   const Status checked = object::check_tags(tags, object::kObjectTagsMax);
   // In a header, S3 reports an invalid tag character as an encoding error.
-  if (!checked.ok() && checked.error().message.find("', use letters") != std::string::npos) {
+  if (!checked.ok() &&
+      is_one_of(variant_of(checked.error()),
+                {object::variant::kBadTagKeyCharacter, object::variant::kBadTagValueCharacter})) {
     return bad_tagging();
   }
   TRY(checked);
@@ -111,7 +120,8 @@ Result<object::Tags> parse_tagging_header(std::string_view header) {
 Result<object::RetentionMode> parse_retention_mode(std::string_view text) {
   if (text == "GOVERNANCE") return object::RetentionMode::kGovernance;
   if (text == "COMPLIANCE") return object::RetentionMode::kCompliance;
-  return invalid_argument("Unknown wormMode directive.");
+  return invalid_argument("Unknown wormMode directive.")
+      .with(error_value::kHeader, "x-amz-object-lock-mode");
 }
 
 std::string_view retention_mode_text(object::RetentionMode mode) noexcept {

@@ -7,9 +7,11 @@
 
 #include "common/base/codec/encoded_word.h"
 #include "common/base/codec/http_date.h"
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "objstore/api/s3/request/amz_headers.h"
+#include "objstore/api/s3/request/error_variants.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/api/s3/request/limits.h"
 
@@ -46,7 +48,8 @@ Status check_expected_owner(std::string_view expected, std::string_view owner) {
                      std::string(expected) + "]");
   }
   return Error(Code::kPermissionDenied, code::kAccessDenied,
-               "The bucket is owned by another account than the one you expected.");
+               "The bucket is owned by another account than the one you expected.")
+      .with(error_value::kVariant, variant::kUnexpectedOwner);
 }
 
 // Validates an object's website redirect location.
@@ -145,10 +148,12 @@ Result<object::Conditions> write_conditions(const http::Headers& headers) {
     return not_implemented("If-Modified-Since or If-Unmodified-Since on a write");
   }
   if (conditions.if_none_match && *conditions.if_none_match != "*") {
-    return not_implemented("If-None-Match with another value than * on a write");
+    return not_implemented("If-None-Match with another value than * on a write")
+        .with(error_value::kVariant, variant::kIfNoneMatchEtag);
   }
   if (conditions.if_match && conditions.if_none_match) {
-    return not_implemented("If-Match together with If-None-Match on a write");
+    return not_implemented("If-Match together with If-None-Match on a write")
+        .with(error_value::kVariant, variant::kBothEtagConditions);
   }
   return conditions;
 }
@@ -174,7 +179,8 @@ Result<object::Conditions> removal_conditions(const http::Headers& headers) {
 
 Status check_conditions_of_aws(const http::Headers& headers, std::string_view method) {
   if ((method == "PUT" || method == "POST") && headers.get("if-match") == "*") {
-    return not_implemented("If-Match with * on a write");
+    return not_implemented("If-Match with * on a write")
+        .with(error_value::kVariant, variant::kIfMatchAny);
   }
   for (const std::string_view name : {"x-amz-if-match-size", "x-amz-if-match-last-modified-time"}) {
     if (headers.find(name) != nullptr) return not_implemented(name);
@@ -251,7 +257,8 @@ Result<object::Attributes> parse_attributes(const http::Headers& headers) {
 Result<uint32_t> part_number_parameter(const Query& query) {
   const auto number = parse_u64(query.get("partNumber"));
   if (!number || *number == 0 || *number > object::kPartNumberMax) {
-    return invalid_argument("Part number must be an integer between 1 and 10000, inclusive");
+    return invalid_argument("Part number must be an integer between 1 and 10000, inclusive")
+        .with(error_value::kParameter, "partNumber");
   }
   return static_cast<uint32_t>(*number);
 }
@@ -263,7 +270,8 @@ Result<uint64_t> number_parameter(const Query& query, std::string_view name, uin
   const auto number = parse_u64(*text);
   if (!number || *number > static_cast<uint64_t>(std::numeric_limits<int32_t>::max())) {
     return invalid_argument("Argument " + std::string(name) +
-                            " must be an integer between 0 and 2147483647.");
+                            " must be an integer between 0 and 2147483647.")
+        .with(error_value::kParameter, name);
   }
   return std::min(*number, highest);
 }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/codec/http_date.h"
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "objstore/api/s3/call/permission.h"
 #include "objstore/api/s3/request/errors.h"
@@ -28,7 +29,8 @@ Result<std::optional<std::string>> version_parameter(const Query& query) {
   const std::string* id = query.find("versionId");
   if (id == nullptr) return std::optional<std::string>();
   if (id->empty()) {
-    return invalid_argument("Version id cannot be the empty string");
+    return invalid_argument("Version id cannot be the empty string")
+        .with(error_value::kParameter, "versionId");
   }
   return std::optional<std::string>(*id);
 }
@@ -44,7 +46,8 @@ Status check_version_use(const OperationInfo& operation, const VerifiedRequest& 
   const bool refused = operation.selector.empty() ? !reads_or_deletes(operation.method)
                                                   : has_no_version(operation.selector);
   if (!refused) return {};
-  return invalid_argument("This operation does not accept a version-id.");
+  return invalid_argument("This operation does not accept a version-id.")
+      .with(error_value::kParameter, "versionId");
 }
 
 bool keeps_versions(const object::BucketInfo& bucket) {
@@ -56,7 +59,8 @@ Status check_version_kept(const object::BucketInfo& bucket, const std::string* i
   // Azure snapshots can exist in unversioned buckets too.
   if (bucket.name.empty() || keeps_versions(bucket) || object::tick_of_snapshot(*id)) return {};
   return Error(Code::kInvalidArgument, object::reason::kInvalidVersionId,
-               "Invalid version id specified");
+               "Invalid version id specified")
+      .with(error_value::kParameter, "versionId");
 }
 
 void add_version_header(const object::BucketInfo& bucket, const std::string& version_id,
@@ -95,7 +99,8 @@ Status check_bypass_applies(const Call& call) {
     return {};
   }
   return invalid_argument(
-      "x-amz-bypass-governance-retention is only applicable to Object Lock enabled buckets.");
+             "x-amz-bypass-governance-retention is only applicable to Object Lock enabled buckets.")
+      .with(error_value::kArgument, "x-amz-bypass-governance-retention");
 }
 
 Result<bool> bypasses_governance(const Call& call, std::string_view key) {

@@ -2,11 +2,13 @@
 #include <utility>
 
 #include "common/auth/access/bucket_access.h"
+#include "common/base/error_values.h"
 #include "objstore/api/s3/call/acl_headers.h"
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/api/s3/call/permission.h"
 #include "objstore/api/s3/call/versions.h"
 #include "objstore/api/s3/call/xml_request.h"
+#include "objstore/api/s3/request/error_variants.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/api/s3/request/limits.h"
 
@@ -33,7 +35,8 @@ async::Task<Result<access::Acl>> stated_acl(const Call& call, const AclTarget& t
   }
   if (document.empty()) {
     co_return Error(Code::kInvalidArgument, code::kMissingSecurityHeader,
-                    "Your request was missing a required header: x-amz-acl");
+                    "Your request was missing a required header")
+        .with(error_value::kVariant, variant::kMissingAcl);
   }
   CO_TRY_ASSIGN(access::Acl acl, parse_acl(document, call.service.checks));
   CO_TRY(check_acl(acl, target.owner_id, call.service.directory));

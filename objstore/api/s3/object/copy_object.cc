@@ -1,6 +1,7 @@
 // CopyObject.
 #include <utility>
 
+#include "common/base/error_values.h"
 #include "objstore/api/s3/call/encryption_headers.h"
 #include "objstore/api/s3/call/expiration_header.h"
 #include "objstore/api/s3/call/object_extras.h"
@@ -22,7 +23,8 @@ namespace {
 Result<bool> replaces(std::string_view directive, std::string_view what) {
   if (directive.empty() || directive == "COPY") return false;
   if (directive == "REPLACE") return true;
-  return invalid_argument("Unknown " + std::string(what) + " directive.");
+  return invalid_argument("Unknown " + std::string(what) + " directive.")
+      .with(error_value::kHeader, "x-amz-" + std::string(what) + "-directive");
 }
 
 // Storage class and redirect come from the request even if the other metadata is copied.

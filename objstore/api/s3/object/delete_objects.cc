@@ -3,6 +3,7 @@
 #include <optional>
 #include <utility>
 
+#include "common/base/error_values.h"
 #include "common/base/log.h"
 #include "common/runtime/async/when_all.h"
 #include "objstore/api/s3/call/object_extras.h"
@@ -47,7 +48,8 @@ async::Task<Outcome> delete_one(const Call& call, const DeleteEntry& entry) {
                          {call.rules, "s3:DeleteObject", entry.key, entry.version_id, &stated},
                          nullptr));
   if (entry.version_id && entry.version_id->empty()) {
-    co_return invalid_argument("Version id cannot be the empty string");
+    co_return invalid_argument("Version id cannot be the empty string")
+        .with(error_value::kParameter, "versionId");
   }
   object::RemoveRequest remove;
   remove.cause = call.cause;
@@ -117,7 +119,10 @@ ResponseTask delete_object(const Call& call) {
   remove.owner = owner_of_new(call);
   if (remove.version_id && call.service.checks == Checks::kStrict) {
     const bool made_up = co_await is_made_up(call, remove);
-    if (made_up) co_return invalid_argument("Invalid version id specified");
+    if (made_up) {
+      co_return invalid_argument("Invalid version id specified")
+          .with(error_value::kParameter, "versionId");
+    }
   }
   CO_TRY_ASSIGN(const object::Removal removal,
                 co_await call.service.store.remove(std::move(remove)));

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "common/base/codec/http_date.h"
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "objstore/api/s3/call/encryption_headers.h"
 #include "objstore/api/s3/call/expiration_header.h"
@@ -45,13 +46,15 @@ Status apply_overrides(const Call& call, http::Headers& headers) {
     for (const char c : *value) {
       const auto byte = static_cast<unsigned char>(c);
       if ((byte < 0x20 && c != '\t') || byte == 0x7f) {
-        return invalid_argument(
-            "Header value cannot be represented: it holds a control character.");
+        return invalid_argument("Header value cannot be represented using ISO-8859-1.")
+            .with(error_value::kArgument, entry.parameter)
+            .with(error_value::kValue, *value);
       }
       // In UTF-8 the characters beyond Latin-1 begin with such a byte.
       if (byte >= 0xc4 && call.service.checks == Checks::kStrict) {
-        return invalid_argument("Header value cannot be represented using ISO-8859-1: " +
-                                std::string(entry.parameter) + "=" + *value);
+        return invalid_argument("Header value cannot be represented using ISO-8859-1.")
+            .with(error_value::kArgument, entry.parameter)
+            .with(error_value::kValue, *value);
       }
     }
     headers.set(entry.header, *value);

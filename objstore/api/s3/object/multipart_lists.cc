@@ -1,6 +1,7 @@
 // ListParts and ListMultipartUploads.
 #include <utility>
 
+#include "common/base/error_values.h"
 #include "objstore/api/s3/call/expiration_header.h"
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/api/s3/call/owner_ids.h"
@@ -9,6 +10,7 @@
 #include "objstore/api/s3/request/limits.h"
 #include "objstore/api/s3/request/listing_parameters.h"
 #include "objstore/api/shared/listing_faults.h"
+#include "objstore/object/records/error_variants.h"
 
 namespace strata::s3 {
 
@@ -38,7 +40,9 @@ async::Task<Status> check_upload_marker(const Call& call) {
                 co_await call.service.store.list_uploads(std::move(list)));
   for (const object::UploadInfo& upload : page.uploads) {
     if (upload.upload_id == id && upload.key != key) {
-      co_return invalid_argument("the upload-id-marker is not an upload of the key-marker");
+      co_return invalid_argument("the upload-id-marker is not an upload of the key-marker")
+          .with(error_value::kVariant, object::variant::kBadUploadMarker)
+          .with(error_value::kParameter, "upload-id-marker");
     }
   }
   co_return Status();

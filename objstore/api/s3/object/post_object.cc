@@ -5,6 +5,7 @@
 
 #include "common/base/codec/encoded_word.h"
 #include "common/base/codec/text.h"
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "objstore/api/form_upload/form_response.h"
@@ -89,8 +90,8 @@ Result<std::string> boundary_of_post(const http::Headers& headers) {
     return Error(Code::kInvalidArgument, code::kMalformedPost,
                  "The Content-Type of the form names no boundary, or one that cannot be.");
   }
-  return Error(Code::kPreconditionFailed,
-               "Bucket POST must be of the enclosure-type multipart/form-data");
+  const std::string condition = "Bucket POST must be of the enclosure-type multipart/form-data";
+  return Error(Code::kPreconditionFailed, condition).with(error_value::kCondition, condition);
 }
 
 Result<ParsedRequest> request_of_form(const ParsedRequest& post,
@@ -102,9 +103,10 @@ Result<ParsedRequest> request_of_form(const ParsedRequest& post,
   const std::string* key = form.form_fields().find("key");
   if (key == nullptr || key->empty()) {
     return invalid_argument(
-        "Bucket POST must contain a field named 'key'.  If it is "
-        "specified, please check "
-        "the order of the fields.");
+               "Bucket POST must contain a field named 'key'.  If it is specified, please check "
+               "the order of the fields.")
+        .with(error_value::kArgument, "key")
+        .with(error_value::kValue, "");
   }
   for (const auto& [name, value] : form.form_fields().all()) {
     if (name == "tagging") {

@@ -1,6 +1,7 @@
 // UploadPartCopy.
 #include <utility>
 
+#include "common/base/error_values.h"
 #include "objstore/api/s3/call/encryption_headers.h"
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/api/s3/call/permission.h"
@@ -18,8 +19,9 @@ Result<object::ByteRange> parse_copy_range(std::string_view header) {
   const std::optional<object::ByteRange> range = parse_range(header);
   if (header.starts_with("bytes=") && range && range->first && range->last) return *range;
   return invalid_argument(
-      "The x-amz-copy-source-range value must be of the form bytes=first-last where first "
-      "and last are the zero-based offsets of the first and last bytes to copy");
+             "The x-amz-copy-source-range value must be of the form bytes=first-last where first "
+             "and last are the zero-based offsets of the first and last bytes to copy")
+      .with(error_value::kHeader, "x-amz-copy-source-range");
 }
 
 Result<object::CopyPartRequest> copy_part_request(const Call& call, CopySource source) {

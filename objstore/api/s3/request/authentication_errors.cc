@@ -1,6 +1,8 @@
 // The codes and messages of authentication errors.
 #include "objstore/api/s3/request/authentication_errors.h"
 
+#include "common/base/error_values.h"
+#include "common/gateway/error_variants.h"
 #include "objstore/api/s3/request/errors.h"
 
 namespace strata::s3 {
@@ -12,15 +14,17 @@ Error one_mechanism_only() {
 }
 
 Error signature_does_not_match() {
-  return {Code::kPermissionDenied, code::kSignatureDoesNotMatch,
-          "The request signature we calculated does not match the signature you provided. "
-          "Check your key and signing method."};
+  return Error(Code::kPermissionDenied, code::kSignatureDoesNotMatch,
+               "The request signature we calculated does not match the signature you provided. "
+               "Check your key and signing method.")
+      .with(error_value::kVariant, gateway::variant::kWrongSignature);
 }
 
 Error version2_not_supported() {
   return invalid_request(
-      "The authorization mechanism you have provided is not supported. Please use "
-      "AWS4-HMAC-SHA256.");
+             "The authorization mechanism you have provided is not supported. Please use "
+             "AWS4-HMAC-SHA256.")
+      .with(error_value::kVariant, gateway::variant::kSignatureVersion2Off);
 }
 
 Error no_date() {

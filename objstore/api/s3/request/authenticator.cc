@@ -9,6 +9,8 @@
 #include "common/base/codec/http_date.h"
 #include "common/base/codec/text.h"
 #include "common/base/digest/checksum.h"
+#include "common/base/error_values.h"
+#include "common/gateway/error_variants.h"
 #include "common/runtime/io/movable_clock.h"
 #include "objstore/api/s3/request/amz_headers.h"
 #include "objstore/api/s3/request/authentication_errors.h"
@@ -31,12 +33,21 @@ bool is_presigned_v2(const Query& query) {
   return query.has("AWSAccessKeyId") || query.has("Signature");
 }
 
-Error wrong_scope(std::string_view reason, std::string_view where, std::string_view what,
+struct ScopePart {
+  std::string_view name;
+  std::string_view variant_if_wrong;
+};
+constexpr ScopePart kScopeRegion{"region", gateway::variant::kWrongRegion};
+constexpr ScopePart kScopeService{"service", gateway::variant::kWrongService};
+
+Error wrong_scope(std::string_view reason, std::string_view where, const ScopePart& part,
                   std::string_view given, std::string_view expected) {
   std::string text(where);
-  text.append("; the ").append(what).append(" '").append(given).append("' is wrong; expecting '");
+  text.append("; the ").append(part.name).append(" '").append(given).append(
+      "' is wrong; expecting '");
   text.append(expected).append("'");
-  return {Code::kInvalidArgument, reason, std::move(text)};
+  return Error(Code::kInvalidArgument, reason, std::move(text))
+      .with(error_value::kVariant, part.variant_if_wrong);
 }
 
 bool has_signed_chunks(const sigv4::Payload& payload) {
@@ -129,9 +140,9 @@ Status Authenticator::check_scope(const sigv4::Scope& scope, std::string_view re
   const bool no_region = scope.region.empty() || (options_.strict && options_.open_key.empty() &&
                                                   scope.region == "aws-global");
   if ((!options_.any_region || no_region) && scope.region != options_.region) {
-    return wrong_scope(reason, where, "region", scope.region, options_.region);
+    return wrong_scope(reason, where, kScopeRegion, scope.region, options_.region);
   }
-  if (scope.service != "s3") return wrong_scope(reason, where, "service", scope.service, "s3");
+  if (scope.service != "s3") return wrong_scope(reason, where, kScopeService, scope.service, "s3");
   return {};
 }
 
@@ -288,14 +299,14 @@ Result<access::Caller> Authenticator::verify_query_call(const ParsedRequest& req
   constexpr std::string_view kGlobalRegion = "us-east-1";
   constexpr std::string_view kWhere = "Credential should be scoped to a valid region and service";
   if (scope.service == "s3") {
-    return wrong_scope(code::kSignatureDoesNotMatch, kWhere, "service", scope.service, "iam");
+    return wrong_scope(code::kSignatureDoesNotMatch, kWhere, kScopeService, scope.service, "iam");
   }
   if (scope.service != "iam" && scope.service != "sts") {
     return Error(Code::kInvalidArgument, kNoSuchService,
                  "This server has no service " + scope.service + " at this place.");
   }
   if (!options_.any_region && scope.region != options_.region && scope.region != kGlobalRegion) {
-    return wrong_scope(code::kSignatureDoesNotMatch, kWhere, "region", scope.region,
+    return wrong_scope(code::kSignatureDoesNotMatch, kWhere, kScopeRegion, scope.region,
                        options_.region);
   }
   TRY_ASSIGN(const std::shared_ptr<const access::Credential> owner,
@@ -330,11 +341,11 @@ Result<gateway::Sender> Authenticator::verify_service_call(const http::RequestHe
   const sigv4::Scope& scope = credential.scope;
   constexpr std::string_view kWhere = "Credential should be scoped to a valid region and service";
   if (scope.service != service) {
-    return wrong_scope(code::kSignatureDoesNotMatch, kWhere, "service", scope.service, service);
+    return wrong_scope(code::kSignatureDoesNotMatch, kWhere, kScopeService, scope.service, service);
   }
   // MinIO's admin calls name no region.
   if (!options_.any_region && !scope.region.empty() && scope.region != options_.region) {
-    return wrong_scope(code::kSignatureDoesNotMatch, kWhere, "region", scope.region,
+    return wrong_scope(code::kSignatureDoesNotMatch, kWhere, kScopeRegion, scope.region,
                        options_.region);
   }
   TRY_ASSIGN(const std::shared_ptr<const access::Credential> owner,

@@ -1,6 +1,7 @@
 // Authenticates form uploads: verifies the signature over the POST policy, then applies the policy.
 #include "common/auth/sigv4/version2.h"
 #include "common/base/codec/http_date.h"
+#include "common/base/error_values.h"
 #include "common/runtime/io/movable_clock.h"
 #include "objstore/api/form_upload/form_policy.h"
 #include "objstore/api/s3/request/authentication_errors.h"
@@ -16,7 +17,9 @@ constexpr std::chrono::hours kPolicyAgeMax{7 * 24};
 
 Error missing_field(std::string_view name) {
   return invalid_argument("Bucket POST must contain a field named '" + std::string(name) +
-                          "'.  If it is specified, please check the order of the fields.");
+                          "'.  If it is specified, please check the order of the fields.")
+      .with(error_value::kArgument, name)
+      .with(error_value::kValue, "");
 }
 
 Result<std::string_view> needed(const form_upload::FormFields& form_fields,

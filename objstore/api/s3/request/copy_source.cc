@@ -2,6 +2,8 @@
 #include "objstore/api/s3/request/copy_source.h"
 
 #include "common/base/codec/text.h"
+#include "common/base/error_values.h"
+#include "objstore/api/s3/request/error_variants.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/api/s3/request/limits.h"
 
@@ -11,7 +13,9 @@ namespace {
 
 Error bad_source() {
   return invalid_argument(
-      "Copy Source must mention the source bucket and key: sourcebucket/sourcekey");
+             "Copy Source must mention the source bucket and key: sourcebucket/sourcekey")
+      .with(error_value::kVariant, variant::kBadCopySource)
+      .with(error_value::kHeader, "x-amz-copy-source");
 }
 
 }  // namespace
@@ -26,7 +30,8 @@ Result<CopySource> parse_copy_source(std::string_view header) {
     version_id = codec::uri_decode(header.substr(version + kVersion.size()));
     if (!version_id) return bad_source();
     if (version_id->empty()) {
-      return invalid_argument("Version id cannot be the empty string");
+      return invalid_argument("Version id cannot be the empty string")
+          .with(error_value::kParameter, "versionId");
     }
     header = header.substr(0, version);
   }

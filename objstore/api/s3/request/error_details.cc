@@ -1,190 +1,177 @@
-// The table that maps internal error messages to AWS's messages and elements.
+// The table that maps the reasons and values of errors to AWS's messages and elements.
 #include "objstore/api/s3/request/error_details.h"
 
-#include <optional>
+#include <algorithm>
 #include <string>
-#include <vector>
 
 #include "common/auth/sigv4/authorization.h"
 #include "common/base/codec/http_date.h"
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
-#include "objstore/api/s3/request/message_pattern.h"
+#include "objstore/api/form_upload/reasons.h"
+#include "objstore/api/s3/request/error_variants.h"
+#include "objstore/object/bucket_config/error_variants.h"
+#include "objstore/object/encryption/envelope.h"
+#include "objstore/object/records/error_variants.h"
 #include "objstore/object/records/types.h"
 
 namespace strata::s3 {
 namespace {
 
-// See message_pattern.h for the notation.
-struct MessageRule {
-  std::string_view ours;  // how the message begins; {} stands for any text
-  std::string_view elements;
-  std::string_view sentence{};  // AWS's message, if it differs
+// An element of the error document, and where its text comes from.
+struct ElementRule {
+  enum class From { kError, kHeader, kQuery, kLiteral };
+  std::string_view name{};
+  std::string_view source{};  // the name of a value, header or parameter, or the text itself
+  From from = From::kError;
 };
 
-constexpr std::string_view kOfEncryption = "ArgumentName=x-amz-server-side-encryption";
-constexpr std::string_view kOfEncryptionMethod =
-    "ArgumentName=x-amz-server-side-encryption ArgumentValue=@x-amz-server-side-encryption";
-constexpr std::string_view kOfCopyRange =
-    "ArgumentName=x-amz-copy-source-range ArgumentValue=@x-amz-copy-source-range";
-constexpr std::string_view kOfVersion = "ArgumentName=versionId ArgumentValue=?versionId";
+constexpr ElementRule header_element(std::string_view name, std::string_view header) {
+  return {name, header, ElementRule::From::kHeader};
+}
+
+constexpr ElementRule literal_element(std::string_view name, std::string_view text) {
+  return {name, text, ElementRule::From::kLiteral};
+}
+
+// Fits an error of this kind that has all the values that the elements name.
+struct WordingRule {
+  std::string_view kind;      // a variant or a reason
+  std::string_view sentence;  // AWS's message; empty: ours
+  ElementRule elements[4]{};
+};
+
+constexpr ElementRule kUploadIdElement{"UploadId", "uploadId", ElementRule::From::kQuery};
+constexpr ElementRule kTagKeyElement{"TagKey", error_value::kTagKey};
+constexpr std::string_view kUploadTooSmall =
+    "Your proposed upload is smaller than the minimum allowed size";
 constexpr std::string_view kNotImplementedHeader =
     "A header you provided implies functionality that is not implemented";
 
-constexpr MessageRule kWordings[] = {
+// The first row that fits counts. An error that only names an argument needs no row.
+constexpr WordingRule kWordings[] = {
     // Buckets, keys and versions.
-    {"not a valid bucket name", "", "The specified bucket is not valid."},
-    {"The requested bucket is an account-regional namespace bucket, but your request is missing",
-     "Header=x-amz-bucket-namespace"},
-    {"the key has {} bytes; at most {} are", "Size=$1 MaxSizeAllowed=$2", "Your key is too long"},
-    {"there is no part {}: the object has {}", "PartNumberRequested=$1 ActualPartCount=$2",
-     "The requested partnumber is not satisfiable"},
-    {"copying an object to itself", "",
+    {object::reason::kInvalidBucketName, "The specified bucket is not valid."},
+    {object::reason::kBucketExists,
+     "Your previous request to create the named bucket succeeded and you already own it."},
+    {variant::kMissingNamespace, "", {literal_element("Header", "x-amz-bucket-namespace")}},
+    {code::kInvalidLocation, "", {{"LocationConstraint", error_value::kValue}}},
+    {object::reason::kKeyTooLong,
+     "Your key is too long",
+     {{"Size", error_value::kSizeBytes}, {"MaxSizeAllowed", error_value::kLimitBytes}}},
+    {object::reason::kIsDeleteMarker, "The specified method is not allowed against this resource."},
+    {object::reason::kInvalidPartNumber,
+     "The requested partnumber is not satisfiable",
+     {{"PartNumberRequested", error_value::kStated}, {"ActualPartCount", error_value::kActual}}},
+    {object::reason::kCopyToItself,
      "This copy request is illegal because it is trying to copy an object to itself without "
      "changing the object's metadata, storage class, website redirect location or encryption "
      "attributes."},
-    {"Invalid version id specified", kOfVersion},
-    {"Version id cannot be the empty string", kOfVersion},
-    {"This operation does not accept a version-id", kOfVersion},
-    {"The storage class you specified", "StorageClassRequested=@x-amz-storage-class"},
-    {"The specified location-constraint is not valid: {}", "LocationConstraint=$1",
-     "The specified location-constraint is not valid"},
-    {"Invalid x-amz-object-ownership header", "ArgumentName=x-amz-object-ownership"},
-    {"Copy Source must mention", "ArgumentName=x-amz-copy-source ArgumentValue=@x-amz-copy-source"},
-    {"Unknown metadata directive",
-     "ArgumentName=x-amz-metadata-directive ArgumentValue=@x-amz-metadata-directive"},
-    {"Unknown tagging directive",
-     "ArgumentName=x-amz-tagging-directive ArgumentValue=@x-amz-tagging-directive"},
-    {"Header value cannot be represented using ISO-8859-1: {}={}",
-     "ArgumentName=$1 ArgumentValue=$2", "Header value cannot be represented using ISO-8859-1."},
-    // Lists.
-    {"The continuation token provided", "ArgumentName=continuation-token"},
-    {"Invalid Encoding Method", "ArgumentName=encoding-type ArgumentValue=?encoding-type"},
-    {"A version-id marker", "ArgumentName=version-id-marker ArgumentValue=?version-id-marker"},
-    {"the upload-id-marker is not", "ArgumentName=upload-id-marker ArgumentValue=?upload-id-marker",
-     "Invalid uploadId marker"},
-    {"Argument value {} is not a valid AWS Region", "ArgumentName=bucket-region"},
-    {"Argument {} must be an integer", "ArgumentName=$1 ArgumentValue=?$1"},
-    {"Conflicting query string parameters: {}, ", "ArgumentName=ResourceType ArgumentValue=$1"},
+    {code::kInvalidStorageClass,
+     "",
+     {header_element("StorageClassRequested", "x-amz-storage-class")}},
     // Uploads and checksums.
-    {"Part number must be", "ArgumentName=partNumber ArgumentValue=?partNumber"},
-    {"part {} comes after", "UploadId=?uploadId",
-     "The list of parts was not in ascending order. Parts must be ordered by part number."},
-    {"part {} has {} bytes; every part but the last needs {} (ETag {})",
-     "PartNumber=$1 ProposedSize=$2 MinSizeAllowed=$3 ETag=$4",
-     "Your proposed upload is smaller than the minimum allowed size"},
-    {"part {} {} (ETag {})", "UploadId=?uploadId PartNumber=$1 ETag=$3",
+    {object::variant::kBadUploadMarker, "Invalid uploadId marker"},
+    {object::variant::kPartsNotAscending,
+     "The list of parts was not in ascending order. Parts must be ordered by part number.",
+     {kUploadIdElement}},
+    {object::reason::kEntityTooSmall,
+     kUploadTooSmall,
+     {{"PartNumber", error_value::kPartNumber},
+      {"ProposedSize", error_value::kSizeBytes},
+      {"MinSizeAllowed", error_value::kLimitBytes},
+      {"ETag", error_value::kEtag}}},
+    {object::reason::kInvalidPart,
      "One or more of the specified parts could not be found.  The part may not have been uploaded, "
-     "or the specified entity tag may not match the part's entity tag."},
-    {"The x-amz-copy-source-range value", kOfCopyRange},
-    {"Range specified is not valid for source", kOfCopyRange},
-    {"The Content-MD5 you specified was invalid", "Content-MD5=@content-md5"},
-    {"The Content-MD5 you specified did not match what we received: {} is not {}",
-     "ExpectedDigest=$1 CalculatedDigest=$2",
-     "The Content-MD5 you specified did not match what we received."},
-    {"The provided 'x-amz-content-sha256' header does not match what was computed: {}",
-     "ClientComputedContentSHA256=@x-amz-content-sha256 S3ComputedContentSHA256=$1",
-     "The provided 'x-amz-content-sha256' header does not match what was computed."},
-    {"Your proposed upload exceeds the maximum allowed size: {} bytes, {} at most",
-     "ProposedSize=$1 MaxSizeAllowed=$2", "Your proposed upload exceeds the maximum allowed size"},
-    {"Your proposed upload is smaller than the minimum allowed size: {} bytes, {} at least",
-     "ProposedSize=$1 MinSizeAllowed=$2",
-     "Your proposed upload is smaller than the minimum allowed size"},
-    {"Bucket POST must contain a field named '{}'", "ArgumentName=$1 ArgumentValue="},
+     "or the specified entity tag may not match the part's entity tag.",
+     {kUploadIdElement, {"PartNumber", error_value::kPartNumber}, {"ETag", error_value::kEtag}}},
+    {object::reason::kInvalidCopyRange,
+     "",
+     {literal_element("ArgumentName", "x-amz-copy-source-range"),
+      header_element("ArgumentValue", "x-amz-copy-source-range")}},
+    {code::kInvalidDigest, "", {header_element("Content-MD5", "content-md5")}},
+    {code::kBadDigest,
+     "",
+     {{"ExpectedDigest", error_value::kStated}, {"CalculatedDigest", error_value::kActual}}},
+    {code::kContentSha256Mismatch,
+     "",
+     {header_element("ClientComputedContentSHA256", "x-amz-content-sha256"),
+      {"S3ComputedContentSHA256", error_value::kActual}}},
+    {code::kEntityTooLarge,
+     "Your proposed upload exceeds the maximum allowed size",
+     {{"ProposedSize", error_value::kSizeBytes}, {"MaxSizeAllowed", error_value::kLimitBytes}}},
+    {form_upload::reason::kFileTooSmall,
+     kUploadTooSmall,
+     {{"ProposedSize", error_value::kSizeBytes}, {"MinSizeAllowed", error_value::kLimitBytes}}},
     // Conditions.
-    {"A header or query{}: If-None-Match with another value",
-     "Header=If-None-Match additionalMessage=`We don't accept the provided value of If-None-Match "
-     "header for this API`",
-     kNotImplementedHeader},
-    {"A header or query{}: If-Match with *",
-     "Header=If-Match additionalMessage=`We don't accept the provided value of If-Match header for "
-     "this API`",
-     kNotImplementedHeader},
-    {"A header or query{}: If-Match together",
-     "Header=If-Match,If-None-Match additionalMessage=`Multiple conditional request headers "
-     "present in the request`",
-     kNotImplementedHeader},
-    {"A header or query{}: x-amz-if-match-size", "Header=x-amz-if-match-size",
-     kNotImplementedHeader},
-    {"A header or query{}: x-amz-if-match-last", "Header=x-amz-if-match-last-modified-time",
-     kNotImplementedHeader},
+    {object::reason::kConditionalConflict,
+     "The conditional request cannot succeed due to a conflicting operation against this "
+     "resource."},
+    {variant::kIfNoneMatchEtag,
+     kNotImplementedHeader,
+     {literal_element("Header", "If-None-Match"),
+      literal_element("additionalMessage",
+                      "We don't accept the provided value of If-None-Match header for this API")}},
+    {variant::kIfMatchAny,
+     kNotImplementedHeader,
+     {literal_element("Header", "If-Match"),
+      literal_element("additionalMessage",
+                      "We don't accept the provided value of If-Match header for this API")}},
+    {variant::kBothEtagConditions,
+     kNotImplementedHeader,
+     {literal_element("Header", "If-Match,If-None-Match"),
+      literal_element("additionalMessage",
+                      "Multiple conditional request headers present in the request")}},
     // Tags.
-    {"The header 'x-amz-tagging'", "ArgumentName=x-amz-tagging ArgumentValue=@x-amz-tagging"},
-    {"The TagKey you have provided is invalid: in '{}', use", "TagKey=$1",
-     "The TagKey you have provided is invalid"},
-    {"The TagValue you have provided is invalid: in '{}' of '{}', use", "TagKey=$2 TagValue=$1",
-     "The TagValue you have provided is invalid"},
-    {"Cannot provide multiple Tags with the same key: {}", "TagKey=$1",
-     "Cannot provide multiple Tags with the same key"},
-    {"System tags cannot be added/updated by requester: {}", "TagKey=$1",
-     "System tags cannot be added/updated by requester"},
-    {"Your TagKey cannot be prefixed with aws: ({})", "TagKey=$1",
-     "Your TagKey cannot be prefixed with aws:"},
-    // Object lock.
-    {"Access Denied because object protected by object lock", "",
+    {object::variant::kBadTagKeyCharacter,
+     "The TagKey you have provided is invalid",
+     {kTagKeyElement}},
+    {object::variant::kBadTagValueCharacter,
+     "The TagValue you have provided is invalid",
+     {kTagKeyElement, {"TagValue", error_value::kValue}}},
+    {object::variant::kDuplicateTag,
+     "Cannot provide multiple Tags with the same key",
+     {kTagKeyElement}},
+    {object::variant::kReservedBucketTag,
+     "System tags cannot be added/updated by requester",
+     {kTagKeyElement}},
+    {object::variant::kReservedObjectTag,
+     "Your TagKey cannot be prefixed with aws:",
+     {kTagKeyElement}},
+    // Access and encryption.
+    {object::variant::kProtectedByObjectLock,
      "Access Denied because object protected by object lock."},
-    {"x-amz-bypass-governance-retention is only", "ArgumentName=x-amz-bypass-governance-retention"},
-    {"x-amz-object-lock-retain-until-date and x-amz-object-lock-mode must both be supplied: {} is",
-     "ArgumentName=$1",
-     "x-amz-object-lock-retain-until-date and x-amz-object-lock-mode must both be supplied"},
-    {"Unknown wormMode",
-     "ArgumentName=x-amz-object-lock-mode ArgumentValue=@x-amz-object-lock-mode"},
-    {"The retain until date must be in the future", "ArgumentName=RetainUntilDate"},
-    {"The retain until date must be provided",
-     "ArgumentName=x-amz-object-lock-retain-until-date "
-     "ArgumentValue=@x-amz-object-lock-retain-until-date"},
-    {"Legal Hold must be",
-     "ArgumentName=x-amz-object-lock-legal-hold ArgumentValue=@x-amz-object-lock-legal-hold"},
-    // Access control lists.
-    {"Your request was missing a required header: {}", "MissingHeaderName=$1",
-     "Your request was missing a required header"},
-    {"The canned access control list", "ArgumentName=x-amz-acl ArgumentValue=@x-amz-acl"},
-    {"Invalid id: {} is {}", "ArgumentName=$1 ArgumentValue=$2", "Invalid id"},
-    {"Invalid group uri: {} is {}", "ArgumentName=$1 ArgumentValue=$2", "Invalid group uri"},
-    {"Argument format not recognized: {} is {}", "ArgumentName=$1 ArgumentValue=$2",
-     "Argument format not recognized"},
-    // Encryption.
-    {"Server Side Encryption with Customer provided key is incompatible", kOfEncryptionMethod},
-    {"The encryption method specified is not supported", kOfEncryptionMethod},
-    {"Requests specifying Server Side Encryption with Customer provided keys must provide a",
-     kOfEncryption},
-    {"The secret key was invalid", kOfEncryption},
-    {"The calculated MD5 hash of the key", kOfEncryption},
-    {"the encryption key is not the one", "",
+    {variant::kMissingAcl, "", {literal_element("MissingHeaderName", "x-amz-acl")}},
+    {encryption::kWrongKeyReason,
      "Requests specifying Server Side Encryption with Customer provided keys must provide the "
      "correct secret key."},
-    {"The encryption request you specified is not valid: {} must",
-     "ArgumentName=x-amz-server-side-encryption ArgumentValue=@$1",
-     "The Encryption request you specified is not valid. Supported value: AES256."},
     // Configurations.
-    {"a KMSMasterKeyID is not applicable", "ArgumentName=ApplyServerSideEncryptionByDefault"},
-    {"'Date' must be at midnight GMT: {}", "ArgumentName=Date ArgumentValue=$1",
-     "'Date' must be at midnight GMT"},
-    {"'{}' for {} action must be", "ArgumentName=$1"},
-    {"Rule ID must be unique", "ArgumentName=ID"},
-    {"ID length should not exceed", "ArgumentName=ID"},
-    {"RedirectAllRequestsTo cannot be provided",
-     "ArgumentName=RedirectAllRequestsTo ArgumentValue=`not null`"},
-    {"A value for IndexDocument Suffix", "ArgumentName=IndexDocument ArgumentValue=null"},
-    {"The IndexDocument Suffix is not well formed: {}",
-     "ArgumentName=IndexDocument ArgumentValue=$1", "The IndexDocument Suffix is not well formed"},
-    // Notifications.
-    {"The ARN could not be parsed: {} is {}", "ArgumentName=$1 ArgumentValue=$2",
-     "The ARN could not be parsed"},
-    {"filter rule name must be either prefix or suffix, not {}",
-     "ArgumentName=FilterRule.Name ArgumentValue=$1",
-     "filter rule name must be either prefix or suffix"},
-    {"The event is not supported for notifications: {}", "ArgumentName=Event ArgumentValue=$1"},
-    {"Unable to validate the following destination configurations: {}: {}; and {}: {}",
-     "ArgumentName1=$1 ArgumentValue1=$2 ArgumentName2=$3 ArgumentValue2=$4"},
-    {"Unable to validate the following destination configurations: {}: {}",
-     "ArgumentName1=$1 ArgumentValue1=$2"},
+    {bucket_config::variant::kDateNotMidnight, "'Date' must be at midnight GMT"},
+    {bucket_config::variant::kBadIndexSuffix, "The IndexDocument Suffix is not well formed"},
+    {variant::kBadDestination,
+     "",
+     {{"ArgumentName1", destination_value::kFirstArn},
+      {"ArgumentValue1", destination_value::kFirstProblem},
+      {"ArgumentName2", destination_value::kSecondArn},
+      {"ArgumentValue2", destination_value::kSecondProblem}}},
+    {variant::kBadDestination,
+     "",
+     {{"ArgumentName1", destination_value::kFirstArn},
+      {"ArgumentValue1", destination_value::kFirstProblem}}},
     // Signatures.
-    {"There were headers present in the request which were not signed: {}", "HeadersNotSigned=$1",
-     "There were headers present in the request which were not signed"},
-    {"the request's time is more than", "RequestTime=@x-amz-date",
-     "The difference between the request time and the current time is too large."},
+    {sigv4::kReasonHeadersNotSigned,
+     "There were headers present in the request which were not signed",
+     {{"HeadersNotSigned", error_value::kValue}}},
+    {sigv4::kReasonTimeSkewed,
+     "The difference between the request time and the current time is too large.",
+     {header_element("RequestTime", "x-amz-date")}},
 };
+static_assert(form_upload::reason::kFileTooLarge == code::kEntityTooLarge, "they share a row");
+
+// For the conditions that only directory buckets have.
+constexpr WordingRule kDirectoryCondition{
+    code::kNotImplemented, kNotImplementedHeader, {{"Header", error_value::kFeature}}};
 
 // The errors that name their bucket.
 constexpr std::string_view kCodesOfBuckets[] = {
@@ -204,28 +191,67 @@ constexpr std::string_view kCodesOfBuckets[] = {
     "ServerSideEncryptionConfigurationNotFoundError",
 };
 
-const MessageRule* wording_of(const Error& error, Gaps& gaps) {
-  for (const MessageRule& row : kWordings) {
-    std::optional<Gaps> found = gaps_of(error.message, row.ours);
-    if (!found) continue;
-    gaps = std::move(*found);
-    return &row;
+const WordingRule* wording_of(const Error& error) {
+  const std::string* const feature = error.find(error_value::kFeature);
+  if (feature != nullptr &&
+      is_one_of(*feature, {"x-amz-if-match-size", "x-amz-if-match-last-modified-time"})) {
+    return &kDirectoryCondition;
+  }
+  const auto lacks_value = [&error](const ElementRule& element) {
+    return !element.name.empty() && element.from == ElementRule::From::kError &&
+           error.find(element.source) == nullptr;
+  };
+  const std::string_view its_variant = variant_of(error);
+  for (const WordingRule& row : kWordings) {
+    if (row.kind != its_variant && row.kind != error.reason) continue;
+    if (std::ranges::none_of(row.elements, lacks_value)) return &row;
   }
   return nullptr;
 }
 
-std::string failed_condition(const Error& error, const ParsedRequest& request) {
-  if (request.head().method == "POST" && error.message.starts_with("Bucket POST")) {
-    return error.message;
+std::string_view text_of_element(const ElementRule& element, const Error& error,
+                                 const ParsedRequest& request) {
+  switch (element.from) {
+    case ElementRule::From::kError:
+      return *error.find(element.source);
+    case ElementRule::From::kHeader:
+      return request.headers().get(element.source);
+    case ElementRule::From::kQuery:
+      return request.query().get(element.source);
+    case ElementRule::From::kLiteral:
+      break;
   }
-  const bool of_source = error.message.starts_with("a condition on the source");
-  for (const std::string_view name :
-       {"If-Match", "If-None-Match", "If-Modified-Since", "If-Unmodified-Since",
-        "x-amz-if-match-last-modified-time", "x-amz-if-match-size"}) {
-    if (error.message.find(name) == std::string::npos) continue;
-    return (of_source ? "x-amz-copy-source-" : "") + std::string(name);
+  return element.source;
+}
+
+void add_wrong_argument(const Error& error, const ParsedRequest& request, ErrorDetails& details) {
+  if (const std::string* const header = error.find(error_value::kHeader)) {
+    details.emplace_back("ArgumentName", *header);
+    details.emplace_back("ArgumentValue", request.headers().get(*header));
+  } else if (const std::string* const parameter = error.find(error_value::kParameter)) {
+    details.emplace_back("ArgumentName", *parameter);
+    details.emplace_back("ArgumentValue", request.query().get(*parameter));
+  } else if (const std::string* const argument = error.find(error_value::kArgument)) {
+    details.emplace_back("ArgumentName", *argument);
+    const std::string* const value = error.find(error_value::kValue);
+    if (value != nullptr) details.emplace_back("ArgumentValue", *value);
   }
-  return {};
+}
+
+void add_failed_condition(const Error& error, ErrorDetails& details) {
+  const std::string* const condition = error.find(error_value::kCondition);
+  if (condition == nullptr) return;
+  const bool of_source = variant_of(error) == object::variant::kSourceCondition;
+  details.emplace_back("Condition", (of_source ? "x-amz-copy-source-" : "") + *condition);
+}
+
+void add_refused_preflight(const Error& error, const ParsedRequest& request,
+                           ErrorDetails& details) {
+  std::string_view method = request.headers().get("access-control-request-method");
+  if (method.empty()) method = request.head().method;
+  details.emplace_back("Method", method);
+  const bool of_object = !request.key().empty() && variant_of(error) == variant::kNoCorsRuleFits;
+  details.emplace_back("ResourceType", of_object ? "OBJECT" : "BUCKET");
 }
 
 std::string whole_seconds_text(io::WallTime time) {
@@ -254,8 +280,9 @@ void add_details_of_code(const Error& error, std::string_view code, const Parsed
     details.emplace_back("Key", request.key());
     details.emplace_back("VersionId", request.query().get("versionId"));
   } else if (code == "PreconditionFailed") {
-    std::string condition = failed_condition(error, request);
-    if (!condition.empty()) details.emplace_back("Condition", std::move(condition));
+    add_failed_condition(error, details);
+  } else if (code == code::kAccessForbidden) {
+    add_refused_preflight(error, request, details);
   } else if (code == "ConditionalRequestConflict") {
     const bool match = request.headers().find("if-match") != nullptr;
     details.emplace_back("Condition", match ? "If-Match" : "If-None-Match");
@@ -273,26 +300,20 @@ void add_details_of_code(const Error& error, std::string_view code, const Parsed
 }  // namespace
 
 std::string_view aws_message(const Error& error) {
-  if (error.reason == object::reason::kBucketExists) {
-    return "Your previous request to create the named bucket succeeded and you already own it.";
-  }
-  if (error.reason == object::reason::kIsDeleteMarker) {
-    return "The specified method is not allowed against this resource.";
-  }
-  if (error.reason == object::reason::kConditionalConflict) {
-    return "The conditional request cannot succeed due to a conflicting operation against this "
-           "resource.";
-  }
-  Gaps gaps;
-  const MessageRule* const row = wording_of(error, gaps);
+  const WordingRule* const row = wording_of(error);
   return row == nullptr ? std::string_view() : row->sentence;
 }
 
 ErrorDetails details_of(const Error& error, std::string_view code, const ParsedRequest& request,
                         io::WallTime now) {
-  Gaps gaps;
-  const MessageRule* const row = wording_of(error, gaps);
-  ErrorDetails details = expand_elements(row == nullptr ? "" : row->elements, gaps, request);
+  ErrorDetails details;
+  add_wrong_argument(error, request, details);
+  if (const WordingRule* const row = wording_of(error)) {
+    for (const ElementRule& element : row->elements) {
+      if (element.name.empty()) break;
+      details.emplace_back(element.name, text_of_element(element, error, request));
+    }
+  }
   add_details_of_code(error, code, request, details);
   if (error.reason == sigv4::kReasonExpired) add_expiry(request.query(), now, details);
   if (error.reason == sigv4::kReasonTimeSkewed) {

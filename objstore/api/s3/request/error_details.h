@@ -1,7 +1,7 @@
 // Adds AWS's exact messages and detail elements (argument, condition, part) to S3 errors.
 //
-// An Error has only a reason and a message, which lower layers write for all APIs. The tables here
-// therefore extract the values from the message and the request.
+// Lower layers word their errors for all APIs. AWS's form is chosen by an error's reason, variant
+// and values (common/base/error_values.h).
 // Source: responses recorded from AWS by LocalStack's tests.
 #pragma once
 

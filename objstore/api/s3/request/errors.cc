@@ -8,6 +8,8 @@
 #include "common/auth/sigv4/chunked_decoder.h"
 #include "common/auth/sigv4/version2.h"
 #include "common/base/codec/xml.h"
+#include "common/base/error_values.h"
+#include "common/gateway/error_variants.h"
 #include "common/gateway/parameters.h"
 #include "objstore/api/s3/request/error_details.h"
 #include "objstore/object/bucket_config/xml_reading.h"
@@ -253,8 +255,6 @@ std::string render_error(const ApiError& error, const ErrorContext& context) {
   optional("BucketName", context.bucket);
   optional("Key", context.key);
   optional("Region", context.region);
-  optional("Method", context.method);
-  optional("ResourceType", context.resource_type);
   optional("RangeRequested", context.range);
   optional("ActualObjectSize", context.object_size);
   optional("Resource", context.resource);
@@ -297,13 +297,15 @@ Error invalid_request(std::string message) {
 }
 
 Error access_denied() {
-  return {Code::kPermissionDenied, code::kAccessDenied, "Access Denied"};
+  return Error(Code::kPermissionDenied, code::kAccessDenied, "Access Denied")
+      .with(error_value::kVariant, gateway::variant::kPlainDenial);
 }
 
 Error not_implemented(std::string_view what) {
-  return {Code::kUnsupported, code::kNotImplemented,
-          "A header or query you provided implies functionality that is not implemented: " +
-              std::string(what)};
+  return Error(Code::kUnsupported, code::kNotImplemented,
+               "A header or query you provided implies functionality that is not implemented: " +
+                   std::string(what))
+      .with(error_value::kFeature, what);
 }
 
 }  // namespace strata::s3

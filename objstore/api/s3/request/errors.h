@@ -74,11 +74,9 @@ struct ErrorContext {
   std::string_view resource;  // the path as sent, still encoded
   std::string_view bucket;
   std::string_view key;
-  std::string_view region;         // the right one, when the request named another
-  std::string_view method;         // of a preflight: the method that was asked for
-  std::string_view resource_type;  // of a preflight: BUCKET or OBJECT
-  std::string_view range;          // the unsatisfiable range
-  std::string_view object_size;    // the object's actual size
+  std::string_view region;       // the right one, when the request named another
+  std::string_view range;        // the unsatisfiable range
+  std::string_view object_size;  // the object's actual size
   std::string_view request_id;
   std::string_view host_id;
   ErrorDetails details{};  // written even if empty

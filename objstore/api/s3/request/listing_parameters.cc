@@ -2,6 +2,7 @@
 #include "objstore/api/s3/request/listing_parameters.h"
 
 #include "common/base/codec/text.h"
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/object/records/types.h"
@@ -23,7 +24,8 @@ std::string encode_token(std::string_view after) {
 Result<std::string> decode_token(std::string_view token) {
   const auto plain = token.size() > kTokenBytesMax ? std::nullopt : codec::from_base64(token);
   if (!plain || plain->size() < 2 || plain->front() != kTokenForm) {
-    return invalid_argument("The continuation token provided is incorrect");
+    return invalid_argument("The continuation token provided is incorrect")
+        .with(error_value::kArgument, "continuation-token");
   }
   return plain->substr(1);
 }
@@ -33,7 +35,8 @@ Result<NameEncoding> NameEncoding::parse(const Query& query) {
   const std::string* type = query.find("encoding-type");
   if (type == nullptr) return encoding;
   if (!ascii_iequals(*type, "url")) {
-    return invalid_argument("Invalid Encoding Method specified in Request");
+    return invalid_argument("Invalid Encoding Method specified in Request")
+        .with(error_value::kParameter, "encoding-type");
   }
   encoding.url_ = true;
   return encoding;

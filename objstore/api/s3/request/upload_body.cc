@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/codec/text.h"
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/object/checksums.h"
@@ -46,10 +47,12 @@ Result<std::unique_ptr<UploadBody>> UploadBody::open(const VerifiedRequest& requ
     TRY_ASSIGN(body->size_bytes_, body_length(request));
   }
   if (body->size_bytes_ && *body->size_bytes_ > bytes_max) {
-    return Error(
-        Code::kTooLarge, code::kEntityTooLarge,
-        fmt::format("Your proposed upload exceeds the maximum allowed size: {} bytes, {} at most",
-                    *body->size_bytes_, bytes_max));
+    return Error(Code::kTooLarge, code::kEntityTooLarge,
+                 fmt::format(
+                     "Your proposed upload exceeds the maximum allowed size: {} bytes, {} at most",
+                     *body->size_bytes_, bytes_max))
+        .with(error_value::kSizeBytes, *body->size_bytes_)
+        .with(error_value::kLimitBytes, bytes_max);
   }
   TRY_ASSIGN(body->expected_md5_, parse_content_md5(request.headers()));
   if (meaning == ChecksumMeaning::kOfBody) {
@@ -102,18 +105,18 @@ Status UploadBody::verify_end() {
     const std::string computed = sha256_->finish();
     if (!digest::equal_constant_time(computed, *expected_sha256_)) {
       return Error(Code::kInvalidArgument, code::kContentSha256Mismatch,
-                   "The provided 'x-amz-content-sha256' header does not match what was computed: " +
-                       codec::to_hex(computed));
+                   "The provided 'x-amz-content-sha256' header does not match what was computed.")
+          .with(error_value::kActual, codec::to_hex(computed));
     }
   }
   TRY(verify_checksum());
   if (!md5_) return {};
   const std::string md5 = md5_->finish();
   if (md5 == *expected_md5_) return {};
-  return Error(
-      Code::kInvalidArgument, code::kBadDigest,
-      fmt::format("The Content-MD5 you specified did not match what we received: {} is not {}",
-                  codec::to_base64(*expected_md5_), codec::to_base64(md5)));
+  return Error(Code::kInvalidArgument, code::kBadDigest,
+               "The Content-MD5 you specified did not match what we received.")
+      .with(error_value::kStated, codec::to_base64(*expected_md5_))
+      .with(error_value::kActual, codec::to_base64(md5));
 }
 
 void UploadBody::add_default_checksum() {
