@@ -33,6 +33,7 @@ fi
 python3 tests/house/arrows_test.py || failed=1
 python3 tests/house/groups_test.py || failed=1
 python3 tests/house/words_test.py || failed=1
+python3 tests/house/messages_test.py || failed=1
 python3 tests/house/links_test.py || failed=1
 python3 tests/house/names_test.py || failed=1
 python3 tests/house/rules_test.py || failed=1
