@@ -7,6 +7,7 @@
 
 #include <array>
 #include <utility>
+#include "objstore/api/kms/kms_protocol.h"
 #include "objstore/api/minio_admin/admin_protocol.h"
 #include "objstore/api/s3/s3_protocol.h"
 #include "strata/control/control_api.h"
@@ -87,6 +88,7 @@ async::Task<gateway::Protocol*> AwsRouter::choose(const http::RequestHead& head)
   if (localstack_.serves(head) && (head.path.starts_with(kLocalStackPaths) || !is_signed(head))) {
     return choose_localstack(head);
   }
+  if (kms::KmsProtocol::serves(head)) return kms_.choose(head);
   const std::string_view service = s3::named_service(head);
   gateway::Protocol* other = disks_.protocol_for(head, service);
   if (other == nullptr) other = queues_.protocol_for(head, service);

@@ -1,5 +1,5 @@
 // AwsRouter: routes each request on the S3 port to its API. Beside S3 with IAM and STS there are
-// EC2, EBS, SQS, SNS, MinIO's admin API, and the unsigned routes of MinIO and LocalStack:
+// EC2, EBS, SQS, SNS, KMS, MinIO's admin API, and the unsigned routes of MinIO and LocalStack:
 //
 //   GET /minio/health/live, /ready, /cluster, /cluster/read      as on the admin port
 //   GET /minio/v2/metrics/cluster and related paths               if the options say so
@@ -22,11 +22,12 @@ class AwsRouter final : public gateway::Protocol {
  public:
   // All outlive this. admin: serves health and metrics.
   AwsRouter(gateway::Protocol& s3, const DiskApis& disks, queues::Service& queues,
-            gateway::Protocol& admin, LocalStackStatus& localstack, gateway::Protocol& minio_admin,
-            object::ObjectStore& objects, bool public_metrics)
+            gateway::Protocol& kms, gateway::Protocol& admin, LocalStackStatus& localstack,
+            gateway::Protocol& minio_admin, object::ObjectStore& objects, bool public_metrics)
       : s3_(s3),
         disks_(disks),
         queues_(queues),
+        kms_(kms),
         admin_(admin),
         localstack_(localstack),
         minio_admin_(minio_admin),
@@ -45,6 +46,7 @@ class AwsRouter final : public gateway::Protocol {
   gateway::Protocol& s3_;
   const DiskApis& disks_;
   queues::Service& queues_;
+  gateway::Protocol& kms_;
   gateway::Protocol& admin_;
   LocalStackStatus& localstack_;
   gateway::Protocol& minio_admin_;

@@ -5,6 +5,7 @@
 
 #include "blockdev/export/registry/volume_file.h"
 #include "common/runtime/async/socket.h"
+#include "objstore/api/kms/kms_protocol.h"
 #include "objstore/api/minio_admin/admin_protocol.h"
 #include "objstore/api/s3/s3_protocol.h"
 #include "objstore/api/test_api/test_api_protocol.h"
@@ -68,9 +69,13 @@ Status HttpEndpoints::bind_requested() {
                                                        {"http/1.1", "http/1.0"}));
   }
   minio_admin_ = make_minio_admin(runtime_, *services_.objects);
+  kms_ = std::make_unique<kms::KmsProtocol>(
+      kms::KmsProtocol::Parts{services_.objects->service().key_context(),
+                              services_.objects->s3().authenticate_for("kms", false),
+                              services_.objects->clock(), *runtime_.pool, runtime_.memory});
   aws_router_ = std::make_unique<AwsRouter>(
-      services_.objects->s3(), *services_.disk_apis, *services_.queues, admin_api_, localstack_,
-      *minio_admin_, services_.objects->objects(), options_.public_metrics);
+      services_.objects->s3(), *services_.disk_apis, *services_.queues, *kms_, admin_api_,
+      localstack_, *minio_admin_, services_.objects->objects(), options_.public_metrics);
   TRY_ASSIGN(google_azure_,
              GoogleAzureApis::open(options_, runtime_.credentials,
                                    {services_.objects->service(), *services_.disk_apis,

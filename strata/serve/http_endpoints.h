@@ -66,6 +66,7 @@ class HttpEndpoints {
   azure::MissingService azure_queues_{azure::MissingService::Kind::kQueue, runtime_.clock};
   azure::MissingService azure_tables_{azure::MissingService::Kind::kTable, runtime_.clock};
   std::unique_ptr<gateway::Protocol> minio_admin_;
+  std::unique_ptr<gateway::Protocol> kms_;
   std::unique_ptr<AwsRouter> aws_router_;
   GoogleAzureApis google_azure_;
   std::unique_ptr<gateway::Protocol> s3_;   // aws_router_ with the test API in front

@@ -6,6 +6,7 @@
 #include <array>
 
 #include "common/base/strings.h"
+#include "objstore/api/kms/kms_protocol.h"
 #include "objstore/api/s3/request/other_services.h"
 #include "objstore/api/s3/s3_protocol.h"
 #include "objstore/api/shared/local_program.h"
@@ -32,7 +33,7 @@ std::string_view what_port_serves(std::string_view port) {
 
 bool is_missing_aws_service(const http::RequestHead& head) {
   const std::string_view service = s3::named_service(head);
-  return !service.empty() && !service.starts_with("s3") &&
+  return !service.empty() && !service.starts_with("s3") && !kms::KmsProtocol::serves(head) &&
          !is_one_of(service, gateway::api_names(&gateway::Api::is_aws));
 }
 

@@ -167,6 +167,13 @@ Result<MasterKey> KeyRing::newest(std::string_view name) const {
   return *at;
 }
 
+Result<MasterKey> KeyRing::oldest(std::string_view name) const {
+  const MutexLock lock(mutex_);
+  const auto at = std::ranges::find(keys_, name, &MasterKey::name);
+  if (at == keys_.end()) return no_such_key(name);
+  return *at;
+}
+
 Result<MasterKey> KeyRing::find(std::string_view name, std::string_view generation) const {
   const MutexLock lock(mutex_);
   for (const MasterKey& key : keys_) {

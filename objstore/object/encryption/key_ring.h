@@ -92,6 +92,7 @@ class KeyRing {
 
   // These look only in memory. kNotFound/no_such_encryption_key.
   [[nodiscard]] Result<MasterKey> newest(std::string_view name) const;
+  [[nodiscard]] Result<MasterKey> oldest(std::string_view name) const;
   [[nodiscard]] Result<MasterKey> find(std::string_view name, std::string_view generation) const;
   [[nodiscard]] bool has(std::string_view name) const;
 

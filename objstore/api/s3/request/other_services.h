@@ -10,8 +10,8 @@ namespace strata::s3 {
 
 // For the error of a call to any AWS service that is not served. Needs no escaping in JSON.
 inline constexpr std::string_view kMissingServiceAdvice =
-    "Of the services of AWS, Strata has S3, IAM, STS, SQS, SNS, EBS and the disks of EC2. Give "
-    "any other its own endpoint, as with AWS_ENDPOINT_URL_DYNAMODB.";
+    "Of the services of AWS, Strata has S3, IAM, STS, SQS, SNS, EBS, the disks of EC2 and "
+    "KMS's DescribeKey. Give any other its own endpoint, as with AWS_ENDPOINT_URL_DYNAMODB.";
 
 // What AWS calls the service that the request is signed for, if it is one of these; else empty.
 [[nodiscard]] std::string_view other_service_of(const http::RequestHead& head);

@@ -1,0 +1,2 @@
+strata_library(objstore_api_kms DEPS objstore_object_bucket_config_cache objstore_object_encryption common_gateway
+  common_auth_access common_runtime_async common_base_codec common_base_digest common_base)
