@@ -1,10 +1,29 @@
 // Opens a server's services, and passes each its dependencies.
 #include "strata/serve/services.h"
 
+#include "common/base/user_input.h"
 #include "objstore/api/s3/s3_protocol.h"
+#include "strata/serve/localstack_variables.h"
 #include "strata/serve/snapshot_backends.h"
 
 namespace strata::app {
+namespace {
+
+// Tests that were written for LocalStack or moto purge and re-create their queues at once. So the
+// waits are off there, unless LocalStack's variables ask for them.
+queues::AwsRules queue_rules(const ServeOptions& options) {
+  const bool strict = options.s3_checks == "strict";
+  const auto waits = [&](const std::string& variable) {
+    if (options.like != Like::kLocalStack && options.like != Like::kMoto) return strict;
+    return parse_switch(localstack_variable(variable)).value_or(false);
+  };
+  return {.strict = strict,
+          .waits_after_purge = waits("SQS_DELAY_PURGE_RETRY"),
+          .waits_after_deletion = waits("SQS_DELAY_RECENTLY_DELETED"),
+          .omits_empty_lists = strict && options.like != Like::kMoto};
+}
+
+}  // namespace
 
 Status Services::open_objects() {
   const auto has_profile = [this](std::string_view bucket) {
@@ -60,13 +79,13 @@ Status Services::open_disk_apis() {
 }
 
 Status Services::open_queues(std::function<std::string()> s3_url) {
-  TRY_ASSIGN(queues,
-             queues::Service::open(
-                 {objects->store(), objects->clock(), runtime.random, runtime.memory,
-                  objects->events(), runtime.options.account, runtime.options.region,
-                  objects->s3().authenticate_for("sqs", false),
-                  objects->s3().authenticate_for("sns", false), std::move(s3_url),
-                  objects->service().key_context(), runtime.options.s3_checks == "strict"}));
+  TRY_ASSIGN(queues, queues::Service::open({objects->store(), objects->clock(), runtime.random,
+                                            runtime.memory, objects->events(),
+                                            runtime.options.account, runtime.options.region,
+                                            objects->s3().authenticate_for("sqs", false),
+                                            objects->s3().authenticate_for("sns", false),
+                                            std::move(s3_url), objects->service().key_context(),
+                                            *runtime.store_pool, queue_rules(runtime.options)}));
   return {};
 }
 

@@ -67,7 +67,7 @@ constexpr AttributeRule kAttributeRules[] = {
     {ResourceKind::kTopic, "*FailureFeedbackRoleArn", Takes::kOnly},
     {ResourceKind::kTopic, "FifoTopic", Takes::kOnly, "", 0, 0, "|false|"},
     {ResourceKind::kTopic, "ContentBasedDeduplication", Takes::kOnly, "", 0, 0, "|false|"},
-    {ResourceKind::kTopic, "SignatureVersion", Takes::kOnly, "", 0, 0, "|1|"},
+    {ResourceKind::kTopic, "SignatureVersion", Takes::kOneOf, "", 0, 0, "|1|2|"},
     {ResourceKind::kTopic, "TracingConfig", Takes::kOnly, "", 0, 0, "|passthrough|"},
     {ResourceKind::kTopic, "KmsMasterKeyId", Takes::kKey},
     {ResourceKind::kTopic, "DeliveryPolicy", Takes::kOnly},

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "common/gateway/ignored.h"
 #include "objstore/api/sqs_sns/permission.h"
 
 namespace strata::queues {
@@ -72,6 +73,10 @@ std::string Call::text(const char* name) const {
 
 Texts Call::texts(const char* name) const {
   return input.value(name, Texts());
+}
+
+void Call::note_ignored(std::string_view member) const {
+  if (summary != nullptr) gateway::note_ignored(*summary, gateway::ParameterPlace::kBody, member);
 }
 
 std::string Call::arn_prefix() const {

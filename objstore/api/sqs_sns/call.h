@@ -25,6 +25,7 @@ struct Call {
   std::string region{};
   std::string address{};               // of the server, as the client knows it
   http::Exchange* exchange = nullptr;  // null: the call cannot wait
+  http::Summary* summary = nullptr;    // null: the server itself calls
   std::string trace_header{};
   bool peek = false;  // x-strata-peek: ReceiveMessage only looks, as the console does
   // Set by admit().
@@ -34,6 +35,8 @@ struct Call {
   // A member of the input; empty if absent.
   [[nodiscard]] std::string text(const char* name) const;
   [[nodiscard]] Texts texts(const char* name) const;
+  // Reports a served member that has no effect in this call.
+  void note_ignored(std::string_view member) const;
   // The ARN of the addressed resource, built from account, region and input.
   [[nodiscard]] Result<Arn> subject() const;
   // Looks up the addressed resource and authorizes the call.
@@ -61,9 +64,10 @@ struct Page {
   std::vector<Resource> resources;
   std::string next_token;  // empty on the last page
 };
-// Lists one page of queues or topics, starting at the call's NextToken.
+// Lists one page of queues or topics, starting at the call's NextToken. source_of: only the queues
+// that have this dead-letter queue; it outlives the task.
 [[nodiscard]] async::Task<Result<Page>> list_page(const Call& call, std::string name_prefix,
-                                                  size_t count);
+                                                  size_t count, std::string_view source_of = {});
 
 // The queue of a call with Subject::kMoveSource.
 [[nodiscard]] Result<Arn> move_source_of(const Call& call);
@@ -74,6 +78,7 @@ struct Page {
 [[nodiscard]] Reply list_queues(const Call& call);
 // Deletes the call's queue or topic and schedules the removal of its messages.
 [[nodiscard]] Reply delete_resource(const Call& call);
+[[nodiscard]] Reply delete_queue(const Call& call);
 [[nodiscard]] Reply purge_queue(const Call& call);
 [[nodiscard]] Reply get_queue_attributes(const Call& call);
 [[nodiscard]] Reply set_queue_attributes(const Call& call);

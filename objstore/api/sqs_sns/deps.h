@@ -7,9 +7,12 @@
 #include <string>
 
 #include "common/base/random.h"
+#include "objstore/api/sqs_sns/aws_rules.h"
 #include "objstore/object/bucket_config/cache/encryption_choice.h"
 #include "objstore/services/queues/catalog.h"
+#include "objstore/services/queues/message_signer.h"
 #include "objstore/services/queues/message_store.h"
+#include "objstore/services/queues/recent_deletions.h"
 
 namespace strata::events {
 struct Hub;
@@ -28,7 +31,9 @@ struct Deps {
   store::Coordinator& peers;
   const encryption::Vault& vault;
   bucket_config::KeyContext keys;
-  bool strict = false;  // also refuses what only AWS refuses
+  MessageSigner& signer;
+  RecentDeletions& deletions;
+  AwsRules rules{};
   // Tells the dispatcher that a stored queue has posts to send or a move task, or should be
   // deleted.
   std::function<void(const std::string& queue_id)> schedule{};
@@ -61,6 +66,7 @@ struct Arn {
 inline constexpr std::string_view kBadParameter = "InvalidParameterValue";
 // The code of the calls on move tasks for a missing queue or task, with status 404.
 inline constexpr std::string_view kNoSuchResource = "ResourceNotFoundException";
+inline constexpr std::string_view kPurgeInProgress = "AWS.SimpleQueueService.PurgeQueueInProgress";
 // The error for a missing queue or topic.
 [[nodiscard]] Error resource_not_found(std::string_view arn);
 // Truncates client input for use in an error message.

@@ -119,7 +119,8 @@ async::Task<Status> Dispatcher::make_round() {
 
 async::Task<void> Dispatcher::scan_periodically() {
   while (!tasks_.closed()) {
-    const Status made = co_await make_round();
+    Status made = co_await make_round();
+    if (made.ok() && deps_.rules.waits_after_deletion) made = co_await deps_.deletions.expire();
     if (!made.ok()) log::debug("queues.round", {{"error", made.error().message}});
     co_await rest(kRoundPause);
   }

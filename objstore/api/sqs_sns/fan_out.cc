@@ -3,13 +3,12 @@
 
 #include <nlohmann/json.hpp>
 
-#include "common/base/codec/http_date.h"
 #include "common/base/codec/json.h"
 #include "common/base/codec/json_reader.h"
-#include "common/base/codec/text.h"
 #include "common/base/log.h"
 #include "common/base/parse.h"
 #include "objstore/api/sqs_sns/attributes.h"
+#include "objstore/api/sqs_sns/envelope.h"
 #include "objstore/api/sqs_sns/filter_policy.h"
 #include "objstore/api/sqs_sns/permission.h"
 #include "objstore/api/sqs_sns/queue_encryption.h"
@@ -18,19 +17,6 @@ namespace strata::queues {
 namespace {
 
 constexpr const char* kSnsPrincipal = "sns.amazonaws.com";
-
-// Includes the signature members, which parsers require. They do not verify against any AWS
-// certificate.
-nlohmann::json envelope(const Deps& deps, const std::string& topic_arn,
-                        const Subscriber& subscriber, const char* type, const std::string& id) {
-  return {{"Type", type},
-          {"MessageId", id},
-          {"TopicArn", topic_arn},
-          {"Timestamp", codec::format_iso8601(deps.clock.wall_now())},
-          {"SignatureVersion", "1"},
-          {"Signature", codec::to_base64("not signed")},
-          {"SigningCertURL", subscriber.address + "/not-signed.pem"}};
-}
 
 Texts post_headers(const std::string& topic_arn, const char* type, const std::string& id) {
   return {{"Content-Type", "text/plain; charset=UTF-8"},
@@ -43,17 +29,19 @@ bool wants_raw(const Subscriber& subscriber) {
   return ascii_iequals(text_at(subscriber.attributes, "RawMessageDelivery"), "true");
 }
 
-std::string body_for(const Deps& deps, const Resource& topic, const Subscriber& subscriber,
-                     const Publication& one) {
-  const auto special = one.bodies.find(subscriber.protocol);
-  const std::string& body = special == one.bodies.end() ? one.message.body : special->second;
-  if (wants_raw(subscriber)) return body;
-  nlohmann::json out = envelope(deps, topic.arn, subscriber, "Notification", one.message.id);
-  out["Message"] = body;
-  if (!one.subject.empty()) out["Subject"] = one.subject;
+// One publication, as a subscriber gets it.
+struct Copy {
+  const Publication* of = nullptr;
+  const std::string* text = nullptr;
+  const SignedEnvelope* envelope = nullptr;  // null: raw delivery
+};
+
+std::string body_for(const Subscriber& subscriber, const Copy& copy) {
+  if (copy.envelope == nullptr) return *copy.text;
+  nlohmann::json out = copy.envelope->around(*copy.text, subscriber);
   out["UnsubscribeURL"] =
       subscriber.address + "/?Action=Unsubscribe&SubscriptionArn=" + subscriber.arn;
-  for (const auto& [name, attribute] : one.message.attributes) {
+  for (const auto& [name, attribute] : copy.of->message.attributes) {
     out["MessageAttributes"][name] = {{"Type", attribute.type}, {"Value", attribute.value}};
   }
   return codec::dump_json(out);
@@ -62,30 +50,52 @@ std::string body_for(const Deps& deps, const Resource& topic, const Subscriber& 
 // Where a subscriber's messages go.
 struct Destination {
   const Subscriber* subscriber = nullptr;
-  std::vector<const Publication*> wanted{};
+  std::vector<Copy> wanted{};
   Resource queue{};  // for an HTTP endpoint only its id and encryption
 };
 
-std::vector<const Publication*> wanted_by(const Subscriber& subscriber,
-                                          std::span<const Publication> publications) {
+std::vector<Copy> wanted_by(const Subscriber& subscriber,
+                            std::span<const Publication> publications) {
   const auto policy =
       codec::json_or_null(text_at(subscriber.attributes, "FilterPolicy"), codec::kOwnJson);
   const bool on_body =
       ascii_iequals(text_at(subscriber.attributes, "FilterPolicyScope"), "MessageBody");
-  std::vector<const Publication*> wanted;
+  std::vector<Copy> wanted;
   for (const Publication& one : publications) {
-    if (!policy.is_object() || passes_filter(policy, on_body, one.message)) wanted.push_back(&one);
+    if (policy.is_object() && !passes_filter(policy, on_body, one.message)) continue;
+    const auto special = one.bodies.find(subscriber.protocol);
+    wanted.push_back({&one, special == one.bodies.end() ? &one.message.body : &special->second});
   }
   return wanted;
+}
+
+Texts envelope_members(const char* type, const std::string& id, const std::string& text) {
+  return {{"Type", type}, {"MessageId", id}, {"Message", text}};
+}
+
+// By Copy::text, so that a text is signed once for all its subscribers.
+using EnvelopesByText = std::map<const std::string*, SignedEnvelope>;
+
+async::Task<Status> add_envelopes(const Deps& deps, const Resource& topic, std::span<Copy> copies,
+                                  EnvelopesByText& envelopes) {
+  for (Copy& copy : copies) {
+    SignedEnvelope& envelope = envelopes[copy.text];
+    copy.envelope = &envelope;
+    if (!envelope.members.empty()) continue;
+    Texts members = envelope_members("Notification", copy.of->message.id, *copy.text);
+    if (!copy.of->subject.empty()) members["Subject"] = copy.of->subject;
+    CO_TRY_ASSIGN(envelope, co_await sign_envelope(deps, topic, std::move(members)));
+  }
+  co_return Status();
 }
 
 std::vector<Message> messages_for(const Deps& deps, const Resource& topic,
                                   const Destination& outlet) {
   const Subscriber& subscriber = *outlet.subscriber;
   std::vector<Message> messages;
-  for (const Publication* const one : outlet.wanted) {
-    Message message =
-        for_queue(deps, outlet.queue, body_for(deps, topic, subscriber, *one), kSnsPrincipal);
+  for (const Copy& copy : outlet.wanted) {
+    const Publication* const one = copy.of;
+    Message message = for_queue(deps, outlet.queue, body_for(subscriber, copy), kSnsPrincipal);
     if (subscriber.protocol != "sqs") {
       message.system = post_headers(topic.arn, "Notification", one->message.id);
       message.system["x-amz-sns-subscription-arn"] = subscriber.arn;
@@ -163,29 +173,37 @@ Message for_queue(const Deps& deps, const Resource& queue, std::string body, std
   return message;
 }
 
-Message confirmation_post(const Deps& deps, const std::string& topic_arn,
-                          const Subscriber& subscriber) {
+async::Task<Result<Message>> confirmation_post(const Deps& deps, const Resource& topic,
+                                               const Subscriber& subscriber) {
   constexpr const char* kType = "SubscriptionConfirmation";
+  const std::string text =
+      "To confirm the subscription to " + topic.arn + ", visit the SubscribeURL.";
   Message post{deps.new_uuid()};
-  nlohmann::json out = envelope(deps, topic_arn, subscriber, kType, post.id);
-  out["Token"] = subscriber.token;
-  out["Message"] = "To confirm the subscription to " + topic_arn + ", visit the SubscribeURL.";
-  out["SubscribeURL"] = subscriber.address + "/?Action=ConfirmSubscription&TopicArn=" + topic_arn +
-                        "&Token=" + subscriber.token;
-  post.body = codec::dump_json(out);
-  post.system = post_headers(topic_arn, kType, post.id);
-  return post;
+  Texts members = envelope_members(kType, post.id, text);
+  members["Token"] = subscriber.token;
+  members["SubscribeURL"] = subscriber.address +
+                            "/?Action=ConfirmSubscription&TopicArn=" + topic.arn +
+                            "&Token=" + subscriber.token;
+  CO_TRY_ASSIGN(const SignedEnvelope envelope,
+                co_await sign_envelope(deps, topic, std::move(members)));
+  post.body = codec::dump_json(envelope.around(text, subscriber));
+  post.system = post_headers(topic.arn, kType, post.id);
+  co_return std::move(post);
 }
 
 // The messages are made twice, so that those of only one subscriber are in memory at a time.
 async::Task<Status> fan_out(const Deps& deps, const Resource& topic,
                             std::span<const Publication> publications) {
+  EnvelopesByText envelopes;
   std::vector<Destination> outlets;
   for (const Subscriber& subscriber : topic.subscribers) {
     Destination outlet{&subscriber, wanted_by(subscriber, publications)};
     if (subscriber.pending || outlet.wanted.empty()) continue;
     CO_TRY_ASSIGN(outlet.queue, co_await queue_of(deps, topic, subscriber));
     if (outlet.queue.queue_id.empty()) continue;
+    if (!wants_raw(subscriber)) {
+      CO_TRY(co_await add_envelopes(deps, topic, outlet.wanted, envelopes));
+    }
     // If the first queue is full, sending fails before anything is stored.
     if (!outlets.empty() || subscriber.attributes.contains("RedrivePolicy")) {
       const Status fits = co_await redirect_if_full(deps, topic, outlet);

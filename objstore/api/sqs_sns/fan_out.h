@@ -20,8 +20,10 @@ struct Publication {
                                           std::span<const Publication> publications);
 
 // The POST that asks an HTTP subscriber to confirm. As in all posts, `system` holds the headers.
-[[nodiscard]] Message confirmation_post(const Deps& deps, const std::string& topic_arn,
-                                        const Subscriber& subscriber);
+// All arguments outlive the task.
+[[nodiscard]] async::Task<Result<Message>> confirmation_post(const Deps& deps,
+                                                             const Resource& topic,
+                                                             const Subscriber& subscriber);
 
 // Builds the queue message for a body that comes from a topic or a bucket.
 [[nodiscard]] Message for_queue(const Deps& deps, const Resource& queue, std::string body,

@@ -65,6 +65,17 @@ std::string with_length(const std::string& text) {
   return sortable(text.size()).substr(sizeof(uint32_t)) + text;
 }
 
+// An attribute has its type and one value.
+void note_other_values(const Call& call, const char* map, const Json& attribute,
+                       std::string_view value_name) {
+  for (const auto& member : attribute.items()) {
+    if (member.key() == "DataType" || member.key() == value_name) continue;
+    const auto* const text = member.value().get_ptr<const std::string*>();
+    if (text != nullptr && !text->empty())
+      call.note_ignored(fmt::format("{}.{}", map, member.key()));
+  }
+}
+
 }  // namespace
 
 bool is_message_text(std::string_view text) noexcept {
@@ -76,7 +87,7 @@ bool is_message_text(std::string_view text) noexcept {
          text.find("\xef\xbf\xbf") == std::string_view::npos;
 }
 
-Result<MessageAttributes> read_attributes(const Json& entry, const char* name) {
+Result<MessageAttributes> read_attributes(const Call& call, const Json& entry, const char* name) {
   MessageAttributes attributes;
   if (!entry.contains(name)) return attributes;
   if (entry[name].size() > kMessageAttributesMax) {
@@ -84,7 +95,9 @@ Result<MessageAttributes> read_attributes(const Json& entry, const char* name) {
   }
   for (const auto& item : entry[name].items()) {
     MessageAttribute one{item.value().value("DataType", "")};
-    one.value = item.value().value(one.is_binary() ? "BinaryValue" : "StringValue", "");
+    const char* const value_name = one.is_binary() ? "BinaryValue" : "StringValue";
+    one.value = item.value().value(value_name, "");
+    note_other_values(call, name, item.value(), value_name);
     if (!is_attribute_name(item.key())) {
       return bad_parameter("The message attribute name '" + clipped(item.key()) + "' is invalid.");
     }
@@ -161,6 +174,7 @@ Result<Entries> Entries::of(const Call& call) {
   Entries made;
   made.sqs_ = call.service == "sqs";
   made.batch_ = call.operation->trait == Trait::kBatch;
+  made.omits_empty_lists_ = made.sqs_ && call.deps.rules.omits_empty_lists;
   if (!made.batch_) {
     made.entries_.push_back(&call.input);
     return made;
@@ -203,7 +217,12 @@ void Entries::fail(const Json& entry, const Error& error) {
 }
 
 Result<Json> Entries::finish() {
-  if (batch_) return Json{{"Successful", successful_}, {"Failed", failed_}};
+  if (batch_) {
+    Json result;
+    if (!successful_.empty() || !omits_empty_lists_) result["Successful"] = successful_;
+    if (!failed_.empty() || !omits_empty_lists_) result["Failed"] = failed_;
+    return result;
+  }
   if (error_) return *error_;
   return std::move(successful_.front());
 }

@@ -9,7 +9,8 @@ namespace strata::queues {
 [[nodiscard]] bool is_message_text(std::string_view text) noexcept;
 
 // Parses the attributes in the entry's member `name`; empty if it is absent.
-[[nodiscard]] Result<MessageAttributes> read_attributes(const Json& entry, const char* name);
+[[nodiscard]] Result<MessageAttributes> read_attributes(const Call& call, const Json& entry,
+                                                        const char* name);
 [[nodiscard]] Json attributes_as_json(const MessageAttributes& attributes);
 // Gives the message the entry's group and the call's trace header.
 [[nodiscard]] Status read_group_and_trace(const Call& call, const Json& entry, Message& message);
@@ -34,6 +35,7 @@ class Entries {
  private:
   bool sqs_ = true;
   bool batch_ = false;
+  bool omits_empty_lists_ = false;
   std::vector<const Json*> entries_;
   std::vector<Json> successful_;
   std::vector<Json> failed_;

@@ -14,7 +14,7 @@ constexpr Operation kSqsOperations[] = {
     {{"CreateQueue", kFreeWrite}, Subject::kNewName, create_queue},
     {{"GetQueueUrl", kFreeGet}, Subject::kQueueName, get_queue_url},
     {{"ListQueues", kFreeList}, Subject::kAccount, list_queues},
-    {{"DeleteQueue", kDeletes}, Subject::kQueueUrl, delete_resource},
+    {{"DeleteQueue", kDeletes}, Subject::kQueueUrl, delete_queue},
     {{"PurgeQueue", kDeletes}, Subject::kQueueUrl, purge_queue},
     {{"GetQueueAttributes", kFreeGet}, Subject::kQueueUrl, get_queue_attributes, kRootIsExempt},
     {{"SetQueueAttributes", kFreeWrite}, Subject::kQueueUrl, set_queue_attributes, kRootIsExempt},

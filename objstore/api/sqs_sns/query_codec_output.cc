@@ -21,6 +21,8 @@ constexpr std::pair<std::string_view, std::string_view> kSqsErrorNames[] = {
     {"BatchRequestTooLong", "AWS.SimpleQueueService.BatchRequestTooLong"},
     {"EmptyBatchRequest", "AWS.SimpleQueueService.EmptyBatchRequest"},
     {"InvalidBatchEntryId", "AWS.SimpleQueueService.InvalidBatchEntryId"},
+    {"PurgeQueueInProgress", kPurgeInProgress},
+    {"QueueDeletedRecently", "AWS.SimpleQueueService.QueueDeletedRecently"},
     {"TooManyEntriesInBatchRequest", "AWS.SimpleQueueService.TooManyEntriesInBatchRequest"},
     {"UnsupportedOperation", "AWS.SimpleQueueService.UnsupportedOperation"},
 };
@@ -164,6 +166,7 @@ gateway::ApiError to_api_error(bool sqs, const Error& error) {
   if (error.reason == encryption::kKeyNotFound) {
     return {400, sqs ? error.reason : "KMSNotFound", error.message};
   }
+  if (error.reason == kPurgeInProgress) return {403, error.reason, error.message};
   if (error.reason == kNoSuchResource) return {404, error.reason, error.message};
   switch (error.code) {
     case Code::kUnauthenticated:

@@ -4,7 +4,10 @@
 #include "common/auth/sigv4/authorization.h"
 #include "common/base/codec/json.h"
 #include "common/base/codec/json_reader.h"
+#include "common/base/codec/text.h"
+#include "common/base/strings.h"
 #include "common/gateway/document.h"
+#include "common/gateway/ignored.h"
 #include "common/gateway/trace_header.h"
 #include "common/runtime/async/take_memory.h"
 #include "objstore/api/sqs_sns/call.h"
@@ -21,6 +24,16 @@ constexpr gateway::DocumentLimits kSqsCall{
 constexpr gateway::DocumentLimits kSnsCall{
     .bytes_max = kCallBytesMax,
     .tree_bytes_max = (kCallValuesMax + kMessageValuesMax) * codec::kJsonValueBytes};
+
+// Does not decode the values, which may be long.
+void for_each_field_name(std::string_view form,
+                         const std::function<void(const std::string&)>& visit) {
+  while (!form.empty()) {
+    std::string_view field = take_until(form, '&');
+    const std::optional<std::string> name = codec::uri_decode(take_until(field, '='), true);
+    if (name && !name->empty()) visit(*name);
+  }
+}
 
 }  // namespace
 
@@ -68,6 +81,10 @@ class QueueProtocol::Handler final : public gateway::Handler {
   gateway::ResponseTask run() override {
     call_.address = http::address_of_request(request_.head);
     call_.trace_header = gateway::trace_header_of(request_.head);
+    if (call_.trace_header != request_.head.headers.get("x-amzn-trace-id")) {
+      gateway::note_ignored(request_.summary, gateway::ParameterPlace::kHeader, "x-amzn-trace-id");
+    }
+    call_.summary = &request_.summary;
     call_.peek = request_.head.headers.find("x-strata-peek") != nullptr;
     call_.exchange = request_.exchange;
     CO_TRY_ASSIGN(const Json result, co_await call_.operation->run(call_));
@@ -106,12 +123,32 @@ class QueueProtocol::Handler final : public gateway::Handler {
     if (input.is_object() && !input.contains("Action")) {
       TRY_ASSIGN(const Json of_url, read_form(request_.head.query));
       if (of_url.is_object()) input.insert(of_url.begin(), of_url.end());
+      reads_url_ = true;
     }
     // SQS takes a list of one without its number.
-    for (const std::string name : {"AttributeName", "MessageAttributeName"}) {
-      if (sqs_ && input.contains(name)) input.emplace(name + "s", Json::array({input[name]}));
+    for (const std::string name :
+         {"AttributeName", "MessageAttributeName", "MessageSystemAttributeName", "TagKey"}) {
+      if (!sqs_ || !input.contains(name)) continue;
+      if (input.emplace(name + "s", Json::array({input[name]})).second) input.erase(name);
     }
     return {};
+  }
+
+  // SQS's table has the names of its JSON protocol, and SNS's those of the form.
+  void note_ignored_input() {
+    http::Summary& summary = request_.summary;
+    const auto note_field = std::bind_front(gateway::note_ignored_field, std::ref(summary));
+    if (sqs_) {
+      gateway::note_ignored_json(summary, call_.input);
+    } else {
+      for_each_field_name(body_.text, note_field);
+      if (reads_url_) for_each_field_name(request_.head.query, note_field);
+    }
+    if (reads_url_) return;
+    for_each_field_name(request_.head.query, [&](const std::string& name) {
+      if (name.starts_with("X-Amz-") || name == "Action" || name == "Version") return;
+      gateway::note_ignored(summary, gateway::ParameterPlace::kQuery, name);
+    });
   }
 
   Status read_call() {
@@ -133,6 +170,7 @@ class QueueProtocol::Handler final : public gateway::Handler {
     if (at_queue && name.empty()) return refusal(kUnknownOperation, "The request names no Action.");
     TRY_ASSIGN(call_.operation, find_operation(call_.service, name));
     request_.set_operation(*call_.operation);
+    note_ignored_input();
     // Calls signed in the header are exempt: SDKs may have been given a queue's URL as endpoint.
     const Subject subject = call_.operation->subject;
     if (at_queue && presigned_ && (subject == Subject::kNewName || subject == Subject::kAccount)) {
@@ -158,6 +196,7 @@ class QueueProtocol::Handler final : public gateway::Handler {
   const bool json_;
   const bool wants_json_;  // as the response to a call in the query protocol
   const bool presigned_;
+  bool reads_url_ = false;  // the query is part of the input
   gateway::Document body_;
   Call call_;
 };

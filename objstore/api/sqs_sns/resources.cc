@@ -1,4 +1,6 @@
 // Operations shared by queues and topics: create, delete, list and tagging.
+#include <algorithm>
+
 #include "common/base/codec/text.h"
 #include "common/base/log.h"
 #include "objstore/api/sqs_sns/attributes.h"
@@ -29,7 +31,8 @@ Json tagged(const Call& call) {
 }  // namespace
 
 async::Task<Status> create_resource(const Call& call, Resource fresh, Texts asked, Error differs) {
-  CO_TRY(merge_tags(fresh.tags, call.texts(call.input.contains("tags") ? "tags" : "Tags")));
+  const char* const tags = call.input.contains("tags") ? "tags" : "Tags";
+  CO_TRY(merge_tags(fresh.tags, call.texts(tags)));
   if (call.resource.arn.empty()) {
     CO_TRY_ASSIGN(const bool fits,
                   co_await call.deps.catalog.take_capacity(call.arn_prefix(), kResourcesMax));
@@ -42,6 +45,7 @@ async::Task<Status> create_resource(const Call& call, Resource fresh, Texts aske
   apply_attributes(fresh.attributes, asked);
   Catalog::Edit make = [&](std::optional<Resource>& found) -> Status {
     if (!found) found = fresh;
+    if (!std::ranges::includes(found->tags, fresh.tags)) call.note_ignored(tags);
     for (const auto& one : asked) {
       if (text_at(found->attributes, one.first) == one.second) continue;
       return Error(differs.code, differs.reason, differs.message + one.first);
@@ -72,15 +76,25 @@ Reply delete_resource(const Call& call) {
   co_return Json();
 }
 
-async::Task<Result<Page>> list_page(const Call& call, std::string name_prefix, size_t count) {
-  const std::optional<std::string> after = codec::from_hex(call.text("NextToken"));
+async::Task<Result<Page>> list_page(const Call& call, std::string name_prefix, size_t count,
+                                    std::string_view source_of) {
+  std::optional<std::string> after = codec::from_hex(call.text("NextToken"));
   if (!after || after->size() > 512) co_return bad_parameter("Invalid NextToken value.");
   Page page;
   if (name_prefix.size() > 256) co_return std::move(page);
-  CO_TRY_ASSIGN(page.resources, co_await call.deps.catalog.list(call.arn_prefix() + name_prefix,
-                                                                *after, count + 1));
+  const std::string prefix = call.arn_prefix() + name_prefix;
+  const size_t at_once = source_of.empty() ? count + 1 : kNamedRowsPerPage;
+  for (bool more = true; more && page.resources.size() <= count;) {
+    CO_TRY_ASSIGN(auto some, co_await call.deps.catalog.list(prefix, *after, at_once));
+    more = some.size() == at_once;
+    if (more) after = some.back().arn;
+    for (Resource& one : some) {
+      if (!source_of.empty() && redrive_of(one.attributes).queue_arn != source_of) continue;
+      page.resources.push_back(std::move(one));
+    }
+  }
   if (page.resources.size() > count) {
-    page.resources.pop_back();
+    page.resources.resize(count);
     page.next_token = codec::to_hex(page.resources.back().arn);
   }
   co_return std::move(page);

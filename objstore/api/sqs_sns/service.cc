@@ -2,6 +2,7 @@
 #include "objstore/api/sqs_sns/service.h"
 
 #include "objstore/api/sqs_sns/call.h"
+#include "objstore/api/sqs_sns/certificate_protocol.h"
 #include "objstore/api/sqs_sns/dispatcher.h"
 #include "objstore/api/sqs_sns/event_targets.h"
 #include "objstore/api/sqs_sns/queue_encryption.h"
@@ -15,20 +16,27 @@ struct Service::Impl {
       : catalog(parts.store),
         vault(parts.keys.keys, parts.random),
         message_store(parts.store, parts.clock, {}, &vault),
+        signer(parts.store, parts.pool),
+        deletions(parts.store, parts.clock),
         deps{catalog,      message_store,       parts.events, parts.clock,
              parts.random, parts.owner_account, parts.region, parts.store.peers(),
-             vault,        parts.keys,          parts.strict},
+             vault,        parts.keys,          signer,       deletions,
+             parts.rules},
         sqs("sqs", deps, parts.authenticate_sqs, &parts.memory),
         sns("sns", deps, parts.authenticate_sns, &parts.memory),
+        certificates(signer),
         address(parts.address),
         dispatcher(deps) {}
 
   Catalog catalog;
   encryption::Vault vault;
   MessageStore message_store;
+  MessageSigner signer;
+  RecentDeletions deletions;
   Deps deps;
   QueueProtocol sqs;
   QueueProtocol sns;
+  CertificateProtocol certificates;
   std::function<std::string()> address;
   Dispatcher dispatcher;
 };
@@ -51,6 +59,7 @@ void Service::begin() {
 
 gateway::Protocol* Service::protocol_for(const http::RequestHead& head,
                                          std::string_view signed_for) {
+  if (CertificateProtocol::serves(head)) return &impl_->certificates;
   const std::string_view service = signed_for.empty() ? service_by_url(head) : signed_for;
   if (service == "sqs") return &impl_->sqs;
   return service == "sns" ? &impl_->sns : nullptr;
@@ -84,7 +93,10 @@ void Service::end_long_polls() {
 }
 
 async::Task<Status> Service::wipe() {
-  CO_TRY(co_await impl_->catalog.wipe());
+  const Deps& deps = impl_->deps;
+  CO_TRY(co_await deps.catalog.wipe());
+  CO_TRY(co_await deps.deletions.wipe());
+  CO_TRY(co_await deps.signer.wipe());
   impl_->dispatcher.scan_all_next();
   co_return Status();
 }

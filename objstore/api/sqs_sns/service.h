@@ -11,7 +11,9 @@
 
 #include "common/base/random.h"
 #include "common/gateway/protocol.h"
+#include "common/runtime/async/blocking_pool.h"
 #include "common/runtime/io/clock.h"
+#include "objstore/api/sqs_sns/aws_rules.h"
 #include "objstore/object/bucket_config/cache/encryption_choice.h"
 #include "objstore/store/store.h"
 
@@ -36,7 +38,8 @@ class Service {
     gateway::Authenticate authenticate_sns;
     std::function<std::string()> address;  // the S3 port's URL, for links built without a request
     bucket_config::KeyContext keys;
-    bool strict = false;  // as --s3-checks strict
+    async::BlockingPool& pool;  // signs messages; none of its jobs waits for a loop
+    AwsRules rules{};
   };
 
   [[nodiscard]] static Result<std::unique_ptr<Service>> open(Parts parts);

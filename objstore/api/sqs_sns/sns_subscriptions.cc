@@ -128,7 +128,7 @@ Reply subscribe(const Call& call) {
   };
   CO_TRY(co_await call.edit(change));
   if (fresh.pending) {
-    const Message post = confirmation_post(call.deps, call.resource.arn, fresh);
+    CO_TRY_ASSIGN(const Message post, co_await confirmation_post(call.deps, call.resource, fresh));
     CO_TRY(co_await call.deps.message_store.send(fresh.arn, std::span(&post, 1)));
     call.deps.schedule(fresh.arn);
     if (!ascii_iequals(call.text("ReturnSubscriptionArn"), "true"))
@@ -138,14 +138,15 @@ Reply subscribe(const Call& call) {
 }
 
 Reply confirm_subscription(const Call& call) {
+  const bool protects = ascii_iequals(call.text("AuthenticateOnUnsubscribe"), "true");
   std::string confirmed;
   const auto change = [&](Resource& topic) -> Status {
     const auto one = std::ranges::find(topic.subscribers, call.text("Token"), &Subscriber::token);
     if (one == topic.subscribers.end()) return bad_parameter("Invalid parameter: Token");
     if (std::exchange(one->pending, false)) {
-      one->authenticated = !call.caller.is_anonymous() &&
-                           ascii_iequals(call.text("AuthenticateOnUnsubscribe"), "true");
+      one->authenticated = !call.caller.is_anonymous() && protects;
     }
+    if (protects && !one->authenticated) call.note_ignored("AuthenticateOnUnsubscribe");
     confirmed = one->arn;
     return {};
   };

@@ -34,7 +34,7 @@ Result<Publication> read_publication(const Call& call, const Json& entry) {
     return bad_parameter("Invalid parameter: Subject");
   }
   TRY(read_group_and_trace(call, entry, one.message));
-  TRY_ASSIGN(one.message.attributes, read_attributes(entry, "MessageAttributes"));
+  TRY_ASSIGN(one.message.attributes, read_attributes(call, entry, "MessageAttributes"));
   if (counted_bytes(one.message) > topic_message_bytes_max(call.resource)) {
     return bad_parameter("Invalid parameter: Message too long");
   }
@@ -109,6 +109,8 @@ Reply set_topic_attributes(const Call& call) {
 }
 
 Reply publish(const Call& call) {
+  const std::string target = call.text("TargetArn");
+  if (!target.empty() && target != call.resource.arn) call.note_ignored("TargetArn");
   CO_TRY_ASSIGN(Entries entries, Entries::of(call));
   std::vector<Publication> publications;
   uint64_t bytes = 0;

@@ -47,7 +47,7 @@ Status check_stays_standard(const Call& call) {
   for (const std::string name :
        {"FifoQueue", "ContentBasedDeduplication", "DeduplicationScope", "FifoThroughputLimit"}) {
     const std::string value = text_at(asked, name);
-    if (value.empty() || (!call.deps.strict && ascii_iequals(value, "false"))) continue;
+    if (value.empty() || (!call.deps.rules.strict && ascii_iequals(value, "false"))) continue;
     return refusal("InvalidAttributeName", "Unknown Attribute " + name + ".");
   }
   return {};
@@ -57,14 +57,11 @@ Status check_stays_standard(const Call& call) {
 Reply list_urls(const Call& call, const char* member, std::string source_of) {
   CO_TRY_ASSIGN(const uint64_t count,
                 number_of(call.input, "MaxResults", 1, kQueuesListedMax, kQueuesListedMax));
-  CO_TRY_ASSIGN(const Page page, co_await list_page(call, call.text("QueueNamePrefix"), count));
+  CO_TRY_ASSIGN(const Page page,
+                co_await list_page(call, call.text("QueueNamePrefix"), count, source_of));
   Json result = Json::object();
   if (!source_of.empty()) result[member] = Json::array();
-  for (const Resource& queue : page.resources) {
-    if (source_of.empty() || redrive_of(queue.attributes).queue_arn == source_of) {
-      result[member].push_back(queue_url(call, queue.arn));
-    }
-  }
+  for (const Resource& queue : page.resources) result[member].push_back(queue_url(call, queue.arn));
   if (!page.next_token.empty()) result["NextToken"] = page.next_token;
   co_return std::move(result);
 }
@@ -81,6 +78,24 @@ async::Task<Status> add_counts(const Call& call, Texts& attributes) {
   co_return Status();
 }
 
+bool asks_for_other_encryption(const Call& call) {
+  const std::string asked = text_at(call.texts("Attributes"), kManagedSse);
+  Texts present = call.resource.attributes;
+  add_encryption_defaults(call.deps, present);
+  return !asked.empty() && !ascii_iequals(asked, present[kManagedSse]);
+}
+
+// The queues of an init file are exempt, or a restart could fail.
+async::Task<Status> check_name_is_free(const Call& call) {
+  if (!call.deps.rules.waits_after_deletion || call.summary == nullptr) co_return Status();
+  std::string arn = call.arn.text();
+  CO_TRY_ASSIGN(const bool recent, co_await call.deps.deletions.has(std::move(arn)));
+  if (!recent) co_return Status();
+  co_return refusal("QueueDeletedRecently",
+                    "You must wait 60 seconds after deleting a queue before you can create another "
+                    "with the same name.");
+}
+
 }  // namespace
 
 Reply create_queue(const Call& call) {
@@ -88,9 +103,13 @@ Reply create_queue(const Call& call) {
     co_return bad_parameter("FifoQueue: this server has no FIFO queues.");
   }
   CO_TRY_ASSIGN(Texts asked, co_await asked_of_queue(call));
+  if (call.resource.arn.empty()) CO_TRY(co_await check_name_is_free(call));
   Resource fresh{call.arn.text(), with_random_suffix(call, call.arn.text(), '/'),
                  default_attributes(ResourceKind::kQueue)};
   CO_TRY(co_await settle_default_encryption(call.deps, call.resource, fresh, asked));
+  if (!asked.contains(kManagedSse) && asks_for_other_encryption(call)) {
+    call.note_ignored("Attributes.SqsManagedSseEnabled");
+  }
   fresh.attributes["CreatedTimestamp"] = call.deps.now_seconds();
   fresh.attributes["LastModifiedTimestamp"] = call.deps.now_seconds();
   Error differs =
@@ -112,9 +131,25 @@ Reply list_dead_letter_source_queues(const Call& call) {
   return list_urls(call, "queueUrls", call.resource.arn);
 }
 
+// The deletion is noted first: the note has no effect while the queue exists.
+Reply delete_queue(const Call& call) {
+  if (call.deps.rules.waits_after_deletion) {
+    CO_TRY(co_await call.deps.deletions.add(call.resource.arn));
+  }
+  CO_TRY(co_await delete_resource(call));
+  co_return Json();
+}
+
 Reply purge_queue(const Call& call) {
   std::string before;
-  const auto change = [&](Resource& queue) {
+  const auto change = [&](Resource& queue) -> Status {
+    if (call.deps.rules.waits_after_purge) {
+      if (is_within_a_minute(call.deps.clock, queue.purged_ms)) {
+        return refusal(kPurgeInProgress, "Only one PurgeQueue operation on " + call.arn.name +
+                                             " is allowed every 60 seconds.");
+      }
+      queue.purged_ms = call.info.now_ms;
+    }
     before = queue.queue_id;
     if (queue.is_moving()) queue.move_tasks.front().end();
     queue.queue_id = with_random_suffix(call, identity_of(before), '.');

@@ -172,7 +172,7 @@ Result<VisibilityChange> read_visibility_change(const Call& call, const Json& en
   if (!entry.contains("VisibilityTimeout")) return missing_parameter("VisibilityTimeout");
   TRY_ASSIGN(const uint64_t seconds,
              number_of(entry, "VisibilityTimeout", 0, kVisibilitySecondsMax, 0));
-  if (call.deps.strict &&
+  if (call.deps.rules.strict &&
       seconds_held(call, entry.value("ReceiptHandle", "")) + seconds > kVisibilitySecondsMax) {
     return bad_parameter("Value " + std::to_string(seconds) +
                          " for parameter VisibilityTimeout is invalid. Reason: Total "

@@ -16,7 +16,7 @@ Result<Message> read_message(const Call& call, const Json& entry, Json& result) 
     return refusal("InvalidMessageContents", "The message has characters that are not allowed.");
   }
   TRY(read_group_and_trace(call, entry, message));
-  TRY_ASSIGN(message.attributes, read_attributes(entry, "MessageAttributes"));
+  TRY_ASSIGN(message.attributes, read_attributes(call, entry, "MessageAttributes"));
   const uint64_t bytes_max = number_at(call.resource, "MaximumMessageSize");
   if (counted_bytes(message) > bytes_max) {
     return bad_parameter(fmt::format(
@@ -26,7 +26,8 @@ Result<Message> read_message(const Call& call, const Json& entry, Json& result) 
   TRY_ASSIGN(const uint64_t delay, number_of(entry, "DelaySeconds", 0, kDelaySecondsMax,
                                              number_at(call.resource, "DelaySeconds")));
   message.delay_ms = 1000 * delay;
-  TRY_ASSIGN(const MessageAttributes system, read_attributes(entry, "MessageSystemAttributes"));
+  TRY_ASSIGN(const MessageAttributes system,
+             read_attributes(call, entry, "MessageSystemAttributes"));
   for (const auto& [name, one] : system) {
     if (name != "AWSTraceHeader" || one.type != "String" || one.value.size() > 4096) {
       return bad_parameter("The only message system attribute is the string AWSTraceHeader.");

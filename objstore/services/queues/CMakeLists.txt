@@ -1,2 +1,2 @@
 strata_library(objstore_services_queues DEPS objstore_store common_runtime_async common_runtime_io common_base_codec
-  objstore_object_encryption common_base_crypto common_runtime_records common_base)
+  objstore_object_encryption common_base_crypto common_base_digest common_runtime_records common_base)

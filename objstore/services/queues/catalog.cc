@@ -1,16 +1,13 @@
-// The rows of resources, and counting and removing them page by page.
+// The rows of resources, and counting them page by page.
 #include "objstore/services/queues/catalog.h"
 
 #include <algorithm>
 
-#include "common/runtime/async/when_all.h"
-#include "objstore/services/queues/rows.h"
-#include "objstore/store/row_records.h"
+#include "objstore/services/queues/named_rows.h"
 
 namespace strata::queues {
 namespace {
 
-constexpr size_t kCatalogPageRows = 200;
 constexpr size_t kCountedPrefixesMax = 1000;
 
 }  // namespace
@@ -33,12 +30,7 @@ const Subscriber* Resource::subscriber(std::string_view subscription_arn) const 
   return found == subscribers.end() ? nullptr : &*found;
 }
 
-Catalog::Catalog(store::Store& store)
-    : Table(store::make_row_records(store, {.key_prefix = rows_of_kind(RowKind::kResource),
-                                            .key_ends_in_nul = true,
-                                            .placement = placement_of(""),
-                                            .placement_per_record = true,
-                                            .needs_space = true})) {}
+Catalog::Catalog(store::Store& store) : Table(make_named_rows(store, RowKind::kResource)) {}
 
 async::Task<Result<std::optional<Resource>>> Catalog::find_confirmed(std::string arn) {
   CO_TRY_ASSIGN(std::optional<Resource> found, co_await find(arn));
@@ -62,10 +54,10 @@ async::Task<Result<bool>> Catalog::take_capacity(std::string prefix, size_t limi
   size_t count = 0;
   std::string after;
   while (true) {
-    CO_TRY_ASSIGN(const auto page, co_await untyped().list(prefix, after, kCatalogPageRows));
+    CO_TRY_ASSIGN(const auto page, co_await untyped().list(prefix, after, kNamedRowsPerPage));
     count += page.size();
     if (count >= limit) co_return false;
-    if (page.size() < kCatalogPageRows) break;
+    if (page.size() < kNamedRowsPerPage) break;
     after = page.back().name;
   }
   const MutexLock lock(capacity_mutex_);
@@ -74,18 +66,7 @@ async::Task<Result<bool>> Catalog::take_capacity(std::string prefix, size_t limi
 }
 
 async::Task<Status> Catalog::wipe() {
-  const std::string any;
-  std::string after;
-  while (true) {
-    CO_TRY_ASSIGN(const auto page, co_await untyped().list(any, after, kCatalogPageRows));
-    if (page.empty()) co_return Status();
-    std::vector<async::Task<Status>> removals;
-    removals.reserve(page.size());
-    for (const auto& one : page) removals.push_back(untyped().swap(one.name, one.value, {}));
-    const std::vector<Status> outcomes = co_await async::when_all(std::move(removals));
-    for (const Status& outcome : outcomes) CO_TRY(outcome);
-    after = page.back().name;
-  }
+  return remove_named_rows(untyped(), nullptr);
 }
 
 }  // namespace strata::queues

@@ -67,13 +67,14 @@ struct Resource {
   Texts tags{};
   std::vector<Subscriber> subscribers{};  // of a topic
   std::vector<MoveTask> move_tasks{};     // of a queue, newest first; only that one can be active
+  int64_t purged_ms = 0;                  // of a queue, if the next purge has to wait
 
   [[nodiscard]] bool is_moving() const {
     return !move_tasks.empty() && move_tasks.front().is_active();
   }
   [[nodiscard]] const Subscriber* subscriber(std::string_view subscription_arn) const;
   JSON_FIELDS(Resource, required(arn), required(named("mailbox", queue_id)), required(attributes),
-              required(tags), required(subscribers), omit_empty(move_tasks))
+              required(tags), required(subscribers), omit_empty(move_tasks), omit_empty(purged_ms))
 };
 
 // The records are named by their ARNs.

@@ -9,11 +9,13 @@
 namespace strata::queues {
 
 enum class RowKind : char {
-  kResource = 'r',  // a queue or topic, by its ARN
-  kTotals = 's',    // the counters of a stored queue
-  kHead = 'h',      // a message's delivery state
-  kBody = 'm',      // a message's immutable content
-  kDue = 'v',       // a message, by the time from which it can be received
+  kResource = 'r',     // a queue or topic, by its ARN
+  kTotals = 's',       // the counters of a stored queue
+  kHead = 'h',         // a message's delivery state
+  kBody = 'm',         // a message's immutable content
+  kDue = 'v',          // a message, by the time from which it can be received
+  kDeletion = 'd',     // when a queue was deleted, by its ARN
+  kCertificate = 'c',  // verifies the messages of topics
 };
 
 [[nodiscard]] inline std::string rows_of_kind(RowKind kind) {

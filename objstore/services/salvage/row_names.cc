@@ -48,6 +48,8 @@ std::string RowLabel::text() const {
 RowLabel label_row(std::string_view key, std::string_view value) {
   if (key.starts_with(iam::kRowKind)) return {"account record", printable(key.substr(1))};
   for (const auto& [kind, what] : {std::pair{queues::RowKind::kResource, "queue or topic"},
+                                   {queues::RowKind::kDeletion, "time of a queue's deletion"},
+                                   {queues::RowKind::kCertificate, "certificate of topics"},
                                    {queues::RowKind::kTotals, "queue totals"},
                                    {queues::RowKind::kHead, "queue message"},
                                    {queues::RowKind::kBody, "queue message"},

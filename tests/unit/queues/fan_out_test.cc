@@ -63,8 +63,11 @@ class FullSubscriber : public ::testing::Test {
   object::Outbox outbox_{store_, clock_};
   events::Hub hub_{outbox_};
   encryption::Vault vault_{nullptr, random_};
-  queues::Deps deps_{catalog_,       messages_,   hub_,           clock_, random_,
-                     "000000000000", "us-east-1", store_.peers(), vault_, {}};
+  async::BlockingPool pool_{"signer", 1};
+  queues::MessageSigner signer_{store_, pool_};
+  queues::RecentDeletions deletions_{store_, clock_};
+  queues::Deps deps_{catalog_,    messages_,      hub_,   clock_, random_, "000000000000",
+                     "us-east-1", store_.peers(), vault_, {},     signer_, deletions_};
   queues::Resource topic_{.arn = "arn:aws:sns:us-east-1:000000000000:topic"};
   std::unique_ptr<async::EventLoop> loop_ = async::EventLoop::create().value();
 };
