@@ -142,6 +142,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_restore(const RestoreRequ
   mutation.deletes.push_back(row_of(name));
   record.marks.soft_deleted.reset();
   if (!request.keep_acl) record.extras.acl.clear();
+  CO_TRY(decide(request.conditions, current, name.key, record.extras));
   // The version's own retention has expired or was bypassed, and is left unchanged.
   if (!record.extras.retention) {
     CO_TRY(apply_lock(locked.info, clock.wall_now(), record.extras));

@@ -227,9 +227,9 @@ class GcsProtocol::Handler final : public api::ObjectHandler {
             bucket_.info,
             bucket_.rules,
             bucket_.settings(),
+            request_.summary,
             form_ ? &form_->form_fields() : nullptr,
             request_.fault_plan,
-            &request_.summary.resource,
             this};
   }
 

@@ -16,7 +16,8 @@ namespace strata::gcs {
 namespace {
 
 // Operations are named here without "storage.".
-constexpr std::string_view kOnNumbers =
+constexpr std::string_view kOnMetageneration =
+    "|managedFolders.delete"
     "|objectAccessControls.insert|objectAccessControls.patch|objectAccessControls.update"
     "|objectAccessControls.delete|bucketAccessControls.insert|bucketAccessControls.patch"
     "|bucketAccessControls.update|bucketAccessControls.delete|defaultObjectAccessControls.insert"
@@ -26,6 +27,8 @@ constexpr std::string_view kOnNumbers =
     "|objects.insert|objects.patch|objects.update|objects.delete|objects.compose"
     "|objects.copy|objects.rewrite|objects.move|objects.restore|PUT Object|POST Object"
     "|DELETE Object|Complete a multipart upload|";
+constexpr std::string_view kOnNumbers =
+    kOnMetageneration.substr(kOnMetageneration.find("|objectAccessControls"));
 constexpr std::string_view kOnEntityTag = kOnNumbers.substr(kOnNumbers.find("|buckets.patch"));
 constexpr std::string_view kOnObject = kOnNumbers.substr(kOnNumbers.find("|objects.insert"));
 // Libraries repeat an upload's encryption settings in each of its requests.
@@ -51,8 +54,8 @@ constexpr api::GuardedHeader kGuardedSettings[] = {
     {"x-goog-content-length-range", "|objects.insert|PUT Object|POST Object|Upload a part|"},
     {"x-goog-object-lock-", kXmlUploads},
     {"x-goog-object-lock-legal-hold"},
-    {"x-goog-bucket-object-lock-enabled"},
-    {"x-goog-bucket-retention-period"},
+    {"x-goog-bucket-object-lock-enabled", "|PUT Bucket|"},
+    {"x-goog-bucket-retention-period", "|PUT Bucket|"},
     {"x-amz-bucket-object-lock-enabled"},
     {"x-amz-copy-source"},
     {"x-amz-copy-source-"},
@@ -74,11 +77,11 @@ constexpr api::GuardedHeader kGuardedSettings[] = {
 
 constexpr api::GuardedHeader kGuardedConditions[] = {
     {"x-goog-if-generation-", kOnNumbers},
-    {"x-goog-if-metageneration-", kOnNumbers},
+    {"x-goog-if-metageneration-", kOnMetageneration},
     {"ifGenerationMatch", kOnNumbers},
     {"ifGenerationNotMatch", kOnNumbers},
-    {"ifMetagenerationMatch", kOnNumbers},
-    {"ifMetagenerationNotMatch", kOnNumbers},
+    {"ifMetagenerationMatch", kOnMetageneration},
+    {"ifMetagenerationNotMatch", kOnMetageneration},
     {"if-match", kOnEntityTag},
     {"if-none-match", kOnObject},
     {"if-unmodified-since", kOnObject},

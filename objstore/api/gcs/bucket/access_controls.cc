@@ -43,6 +43,8 @@ ResponseTask list_of_bucket(const Call& call, bool of_objects) {
       return {};
     };
     CO_TRY(co_await call.service.store.edit_bucket(call.bucket_name, std::move(edit)));
+  } else {
+    CO_TRY(check_metageneration(call, metageneration_of(call.bucket)));
   }
   const std::string address = address_of_request(call.head);
   co_return acl_response(call, what, acl, {address, call.bucket_name, {}, 0, of_objects});

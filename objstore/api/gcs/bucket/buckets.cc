@@ -2,19 +2,18 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/auth/access/bucket_access.h"
 #include "common/base/codec/json_reader.h"
 #include "common/base/codec/text.h"
 #include "common/gateway/parameters.h"
 #include "objstore/api/gcs/call/access_lists.h"
 #include "objstore/api/gcs/call/bucket_resource.h"
+#include "objstore/api/gcs/call/new_bucket.h"
 #include "objstore/api/gcs/call/operations.h"
 #include "objstore/api/gcs/call/permission.h"
 #include "objstore/api/gcs/call/preconditions.h"
 #include "objstore/api/gcs/call/requested_acl.h"
 #include "objstore/api/gcs/call/writing.h"
 #include "objstore/api/gcs/request/errors.h"
-#include "objstore/object/records/lock_configuration.h"
 #include "objstore/object/records/retention_policy.h"
 
 namespace strata::gcs {
@@ -49,18 +48,9 @@ Status require_members(const Call& call, const Json& document, BucketUpdateMode 
   return {};
 }
 
-// Omits settings that the caller could not read through S3.
-std::string shown_bucket(const Call& call, const object::BucketInfo& bucket,
-                         const std::string& owner_id = {}) {
-  const Result<bucket_config::BucketRules> rules = call.service.rules->rules_of(bucket);
-  const api::Requester requester = requester_of(call);
-  return bucket_json(bucket, address_of_request(call.head), owner_id, [&](std::string_view action) {
-    return rules.ok() && api::require_of(requester, {*rules, action}, nullptr).ok();
-  });
-}
-
-// `full`: include the ACLs unless the "projection" parameter says otherwise.
-Response bucket_response(const Call& call, const object::BucketInfo& bucket, bool full) {
+// Omits settings that the caller could not read through S3. `full`: include the ACLs unless the
+// "projection" parameter says otherwise.
+std::string shown_bucket(const Call& call, const object::BucketInfo& bucket, bool full = false) {
   const std::string_view projection = call.query.get("projection");
   full = projection == "full" || (projection.empty() && full);
   std::string owner_id;
@@ -69,7 +59,15 @@ Response bucket_response(const Call& call, const object::BucketInfo& bucket, boo
     owner_id =
         directory.canonical_id(bucket.owner.empty() ? directory.owner_account() : bucket.owner);
   }
-  return json_response(shown_bucket(call, bucket, owner_id));
+  const Result<bucket_config::BucketRules> rules = call.service.rules->rules_of(bucket);
+  const api::Requester requester = requester_of(call);
+  return bucket_json(bucket, address_of_request(call.head), owner_id, [&](std::string_view action) {
+    return rules.ok() && api::require_of(requester, {*rules, action}, nullptr).ok();
+  });
+}
+
+Response bucket_response(const Call& call, const object::BucketInfo& bucket, bool full) {
+  return json_response(shown_bucket(call, bucket, full));
 }
 
 ResponseTask change_bucket(const Call& call, BucketUpdateMode update_mode) {
@@ -112,26 +110,13 @@ ResponseTask list_buckets(const Call& call) {
 
 ResponseTask insert_bucket(const Call& call) {
   CO_TRY_ASSIGN(Json document, co_await read_document(call));
-  object::CreateBucketRequest create;
-  create.name = text_in(document, "name");
-  if (create.name.empty()) co_return missing_parameter("name");
-  // As on Google, a new bucket is private, but its owner is not blocked from making it public.
-  create.settings.set(object::BucketSetting::kPublicAccessBlock, std::string(access::kDeleted));
-  create.settings.set(object::BucketSetting::kOwnership, std::string(access::kDeleted));
-  CO_TRY(require_members(call, document, BucketUpdateMode::kNew, create.name));
+  std::string name = text_in(document, "name");
+  if (name.empty()) co_return missing_parameter("name");
+  CO_TRY(require_members(call, document, BucketUpdateMode::kNew, name));
   CO_TRY_ASSIGN(const bool lockable, call.query.flag("enableObjectRetention"));
-  if (lockable) {
-    CO_TRY(require_of_bucket(call, "s3:PutBucketObjectLockConfiguration", {}, create.name));
-    CO_TRY(require_of_bucket(call, "s3:PutBucketVersioning", {}, create.name));
-    document["versioning"] = {{"enabled", true}};
-    create.settings.set(object::BucketSetting::kObjectLock, object::lock_document({}));
-  }
-  CO_TRY(apply_bucket_json(document, BucketUpdateMode::kNew, call.service.clock.wall_now(),
-                           create.settings));
+  CO_TRY_ASSIGN(object::CreateBucketRequest create,
+                new_bucket_request(call, name, document, lockable));
   CO_TRY(apply_bucket_acls(call, call.caller.account, document, create.settings));
-  create.region = call.service.region;
-  create.owner = call.service.owner_in_record(call.caller.account);
-  std::string name = create.name;
   CO_TRY(co_await call.service.store.create_bucket(std::move(create)));
   CO_TRY_ASSIGN(const object::BucketInfo made, co_await call.service.store.bucket(std::move(name)));
   co_return bucket_response(call, made, names_lists(call.query));

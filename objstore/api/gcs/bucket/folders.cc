@@ -9,6 +9,7 @@
 #include "objstore/api/gcs/call/managed_folders.h"
 #include "objstore/api/gcs/call/operations.h"
 #include "objstore/api/gcs/call/permission.h"
+#include "objstore/api/gcs/call/preconditions.h"
 #include "objstore/api/gcs/call/writing.h"
 #include "objstore/api/gcs/request/errors.h"
 
@@ -18,6 +19,7 @@ namespace {
 
 constexpr size_t kFoldersOfPage = 1000;
 constexpr std::ptrdiff_t kFolderDepthMax = 15;
+constexpr uint64_t kFolderMetageneration = 1;  // nothing changes a folder
 
 Result<std::string> folder_name(std::string name) {
   if (!name.ends_with('/')) name += '/';
@@ -39,7 +41,8 @@ std::string folder_json(const Call& call, const ManagedFolder& folder) {
   out.text("id", call.bucket_name + "/" + folder.name);
   out.text("selfLink", address_of_request(call.head) + "/storage/v1/b/" + call.bucket_name +
                            "/managedFolders/" + codec::uri_encode(folder.name, true));
-  out.text("name", folder.name).text("bucket", call.bucket_name).long_number("metageneration", 1);
+  out.text("name", folder.name).text("bucket", call.bucket_name);
+  out.long_number("metageneration", kFolderMetageneration);
   out.text("createTime", folder.created).text("updateTime", folder.created).close();
   return std::move(out).take();
 }
@@ -87,7 +90,9 @@ ResponseTask get_managed_folder(const Call& call) {
   CO_TRY(require_of_bucket(call, "s3:ListBucket"));
   CO_TRY_ASSIGN(const std::string name, folder_name(call.object_name));
   for (const ManagedFolder& folder : managed_folders_of(*call.bucket.settings)) {
-    if (folder.name == name) co_return json_response(folder_json(call, folder));
+    if (folder.name != name) continue;
+    CO_TRY(check_metageneration(call, kFolderMetageneration));
+    co_return json_response(folder_json(call, folder));
   }
   co_return no_folder();
 }
@@ -104,6 +109,7 @@ ResponseTask delete_managed_folder(const Call& call) {
   object::BucketEdit edit = [&](const object::BucketInfo&,
                                 object::BucketSettings& settings) -> Status {
     if (!remove_managed_folder(settings, name)) return no_folder();
+    TRY(check_metageneration(call, kFolderMetageneration));
     const bool holds = !page.objects.empty() ||
                        std::ranges::any_of(managed_folders_of(settings), [&](const auto& other) {
                          return other.name.starts_with(name);

@@ -37,6 +37,11 @@ struct FoundKey {
   iam::AccessKey key;
 };
 
+// The state is all that can change.
+std::string etag_of_key(const iam::AccessKey& key) {
+  return codec::to_base64(std::string(key.active ? "ACTIVE" : "INACTIVE"));
+}
+
 std::string key_json(const FoundKey& found, const std::string& project) {
   const auto& [user, key] = found;
   const std::string created =
@@ -47,7 +52,7 @@ std::string key_json(const FoundKey& found, const std::string& project) {
   out.text("accessId", key.id).text("projectId", project);
   out.text("serviceAccountEmail", email_of(user, project)).text("state", state);
   out.text("timeCreated", created).text("updated", created);
-  out.text("etag", codec::to_base64(std::string(state))).close();
+  out.text("etag", etag_of_key(key)).close();
   return std::move(out).take();
 }
 
@@ -178,6 +183,10 @@ ResponseTask update_hmac_key(const Call& call) {
   const std::string state = text_in(document, "state");
   if (state != "ACTIVE" && state != "INACTIVE") co_return invalid("state is ACTIVE or INACTIVE.");
   CO_TRY_ASSIGN(FoundKey found, find_hmac_key(call));
+  const std::string etag = text_in(document, "etag");
+  if (!etag.empty() && etag != etag_of_key(found.key)) {
+    co_return Error(Code::kPreconditionFailed, "the key changed since it was read");
+  }
   found.key.active = state == "ACTIVE";
   std::string id = found.key.id;
   CO_TRY(co_await iam::set_key_active(call.service.directory, call.caller.account, found.user,

@@ -1,4 +1,4 @@
-// storage.buckets.getIamPolicy, setIamPolicy and testIamPermissions.
+// storage.buckets.getIamPolicy and setIamPolicy.
 //
 // Bindings are stored in the bucket policy, which S3 reads too: one statement each for allUsers,
 // allAuthenticatedUsers and named users, with the role in its Sid. Other statements can be read and
@@ -66,23 +66,6 @@ constexpr Role kRoles[] = {
      "s3:ListBucket s3:PutObject s3:DeleteObject s3:GetBucket* s3:PutBucket* "
      "s3:GetLifecycleConfiguration s3:PutLifecycleConfiguration"},
     {"roles/storage.admin", "GoogleAdmin", "s3:*"},
-};
-
-struct PermissionAction {
-  std::string_view permission;
-  std::string_view action;
-};
-constexpr PermissionAction kPermissions[] = {
-    {"storage.buckets.get", "s3:ListBucket"},
-    {"storage.buckets.update", "s3:PutBucketTagging"},
-    {"storage.buckets.delete", "s3:DeleteBucket"},
-    {"storage.buckets.getIamPolicy", "s3:GetBucketPolicy"},
-    {"storage.buckets.setIamPolicy", "s3:PutBucketPolicy"},
-    {"storage.objects.list", "s3:ListBucket"},
-    {"storage.objects.get", "s3:GetObject"},
-    {"storage.objects.create", "s3:PutObject"},
-    {"storage.objects.update", "s3:PutObject"},
-    {"storage.objects.delete", "s3:DeleteObject"},
 };
 
 // The role encoded in a statement's Sid; null for a statement that was set through S3.
@@ -437,24 +420,6 @@ ResponseTask set_iam_policy(const Call& call) {
   };
   CO_TRY_ASSIGN(const object::BucketInfo edited, co_await edited_bucket(call, std::move(edit)));
   co_return json_response(iam_json(edited));
-}
-
-ResponseTask test_iam_permissions(const Call& call) {
-  JsonWriter out;
-  out.open().text("kind", "storage#testIamPermissionsResponse").open_list("permissions");
-  for (const auto& [name, permission] : call.query.all()) {
-    if (name != "permissions") continue;
-    for (const PermissionAction& row : kPermissions) {
-      if (row.permission != permission) continue;
-      const std::string key =
-          permission.starts_with("storage.objects.") && permission != "storage.objects.list" ? "*"
-                                                                                             : "";
-      const Status allowed = co_await require(call, row.action, key);
-      if (allowed.ok()) out.item(permission);
-    }
-  }
-  out.close_list().close();
-  co_return json_response(std::move(out).take());
 }
 
 }  // namespace strata::gcs

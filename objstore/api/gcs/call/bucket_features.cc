@@ -58,7 +58,7 @@ Status apply_placement(const Json& document, bool is_new, Json& own) {
   }
   Json placement = {{"dataLocations", regions}};
   if (!is_new && placement != own.value(kPlacement, Json())) {
-    return invalid("The placement of a bucket cannot be changed.");
+    return invalid("The customPlacementConfig of a bucket cannot be changed.");
   }
   own[kPlacement] = std::move(placement);
   return {};

@@ -129,11 +129,19 @@ Status apply_labels(const Json& labels, bool whole, BucketSettings& settings) {
   return {};
 }
 
-Status apply_website(const Json& website, BucketSettings& settings) {
+Status apply_website(const Json& website, bool whole, BucketSettings& settings) {
   bucket_config::WebsiteConfiguration site;
   site.index_suffix = text_in(website, "mainPageSuffix");
   const std::string error = text_in(website, "notFoundPage");
   if (!error.empty()) site.error_key = error;
+  // A patch of one page keeps the other.
+  const std::string* const before = settings.find(BucketSetting::kWebsite);
+  if (before != nullptr && !whole &&
+      (!site.index_suffix.empty() || website.contains("notFoundPage"))) {
+    TRY_ASSIGN(const auto kept, bucket_config::parse_website(*before));
+    if (!website.contains("mainPageSuffix")) site.index_suffix = kept.index_suffix;
+    if (!website.contains("notFoundPage")) site.error_key = kept.error_key;
+  }
   if (site.index_suffix.empty() && !site.error_key) {
     settings.set(BucketSetting::kWebsite, std::nullopt);
     return {};
@@ -357,7 +365,7 @@ Status apply_bucket_json(const Json& document, BucketUpdateMode update_mode, obj
   if (sets("labels")) TRY(apply_labels(member_in(document, "labels"), whole, settings));
   if (sets("cors")) TRY(apply_cors(member_in(document, "cors"), settings));
   if (sets("lifecycle")) TRY(apply_lifecycle(member_in(document, "lifecycle"), settings));
-  if (sets("website")) TRY(apply_website(member_in(document, "website"), settings));
+  if (sets("website")) TRY(apply_website(member_in(document, "website"), whole, settings));
   if (sets("encryption")) TRY(apply_encryption(member_in(document, "encryption"), whole, settings));
   TRY(apply_access(member_in(document, "iamConfiguration"), settings));
   TRY(apply_protection(document, whole, now, settings));

@@ -11,7 +11,7 @@ Call Call::at(const api::Bucket& other, const std::string& key) const {
   return {
       service,          operation,       head,    query,      identity,    caller,     body,
       document_memory,  other.info.name, key,     third_name, fourth_name, other.info, other.rules,
-      other.settings(), nullptr,         nullptr, nullptr,    cause};
+      other.settings(), summary,         nullptr, nullptr,    cause};
 }
 
 Response json_response(std::string document) {

@@ -15,6 +15,7 @@
 #include "common/gateway/parameters.h"
 #include "common/gateway/response.h"
 #include "common/net/http/message.h"
+#include "common/net/http/server.h"
 #include "common/net/http/site.h"
 #include "common/runtime/async/byte_source.h"
 #include "common/runtime/async/task.h"
@@ -56,10 +57,10 @@ struct Call {
   const object::BucketInfo& bucket;
   const bucket_config::BucketRules& rules;
   const bucket_config::ParsedSettings& settings;
+  http::Summary& summary;                         // the request's record
   const form_upload::FormFields* form = nullptr;  // of an upload by form, whose file is the body
   gateway::FaultPlan* fault_plan = nullptr;       // injected faults; null: none
-  std::string* resource = nullptr;  // in the request record; set by uploads named in the body
-  const object::CauseSource* cause = nullptr;  // origin of the events that the request raises
+  const object::CauseSource* cause = nullptr;     // origin of the events that the request raises
 
   // A copy of this call that addresses another object, such as a copy's destination. Both arguments
   // outlive the result.

@@ -69,8 +69,7 @@ Result<ConditionRule> conditions_in(const Json& condition) {
   for (const ListName& row : kListNames) {
     TRY_ASSIGN(rule.*(row.member), texts_in(condition, row.name));
   }
-  const auto live = condition.find("isLive");
-  if (live != condition.end() && live->is_boolean()) rule.live = live->get<bool>();
+  TRY_ASSIGN(rule.live, flag_in(condition, "isLive"));
   std::vector<std::string> stored;
   for (const std::string& name : rule.storage_classes) {
     TRY(stored_class(name));

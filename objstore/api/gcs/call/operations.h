@@ -49,6 +49,7 @@ namespace strata::gcs {
 // bucket/iam_policy.cc
 [[nodiscard]] ResponseTask get_iam_policy(const Call& call);
 [[nodiscard]] ResponseTask set_iam_policy(const Call& call);
+// bucket/held_permissions.cc
 [[nodiscard]] ResponseTask test_iam_permissions(const Call& call);
 
 // xml/xml_objects.cc
@@ -69,8 +70,9 @@ namespace strata::gcs {
 [[nodiscard]] ResponseTask xml_list_buckets(const Call& call);
 [[nodiscard]] ResponseTask xml_list_objects(const Call& call);
 [[nodiscard]] ResponseTask xml_head_bucket(const Call& call);
-[[nodiscard]] ResponseTask xml_put_bucket(const Call& call);
 [[nodiscard]] ResponseTask xml_delete_bucket(const Call& call);
+// xml/xml_new_bucket.cc
+[[nodiscard]] ResponseTask xml_put_bucket(const Call& call);
 
 // bucket/folders.cc
 [[nodiscard]] ResponseTask list_no_folders(const Call& call);

@@ -73,6 +73,7 @@ api::ConditionValues terms_of(const Call& call) {
     if (most.ok() && *most && (xml || **most > 0))
       terms.values.set("max-keys", std::to_string(**most));
   }
+  if (row.pattern == "b/*/storageLayout") terms.add("prefix", call.query.find("prefix"));
   if (is_about_an_object(row)) {
     add_precondition_terms(call, terms);
     add_encryption_terms(call, terms);

@@ -39,7 +39,7 @@ std::string text_of(const UploadSession& session, const std::string& hidden_key)
   text += kBetween + codec::to_hex(std::string_view(session.md5));
   append_number(text, session.source_generation);
   text += kBetween;
-  text += session.xml ? "x" : "j";
+  text += session.xml ? "x" : session.shows_acl ? "a" : "j";
   if (session.size_range.text() != SizeRange().text()) text += session.size_range.text();
   text += kBetween + codec::to_hex(std::string_view(hidden_key));
   return text;
@@ -116,6 +116,7 @@ Result<UploadSession> UploadSessions::open(std::string_view token, std::string b
   session.md5 = codec::from_hex(part[7]).value_or("");
   session.source_generation = gateway::parse_long(part[8]);
   session.xml = part[9].starts_with('x');
+  session.shows_acl = part[9].starts_with('a');
   if (part[9].size() > 1) TRY(session.size_range.narrow(part[9].substr(1)));
   session.customer_key = unwrap_key(session.upload_id, codec::from_hex(part[10]).value_or(""));
   return session;

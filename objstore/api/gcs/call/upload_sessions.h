@@ -30,6 +30,7 @@ struct UploadSession {
   SizeRange size_range;
   std::optional<uint64_t> source_generation;  // only for a rewrite
   bool xml = false;                           // begun by the XML API: responses have no body
+  bool shows_acl = false;  // its first request asked for the ACL, and may read it
   // The key from the first request, which later ones need not repeat. It is encrypted in the token.
   std::optional<encryption::CustomerKey> customer_key;
 };

@@ -7,12 +7,16 @@
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "common/gateway/document.h"
+#include "common/gateway/ignored.h"
 #include "common/net/http/server.h"
 #include "common/runtime/async/take_memory.h"
+#include "objstore/api/gcs/call/bucket_resource.h"
 #include "objstore/api/gcs/call/customer_key.h"
 #include "objstore/api/gcs/call/object_resource.h"
+#include "objstore/api/gcs/call/storage_class.h"
 #include "objstore/api/gcs/request/errors.h"
 #include "objstore/object/bucket_config/cache/encryption_choice.h"
+#include "objstore/object/records/archive.h"
 
 namespace strata::gcs {
 
@@ -36,6 +40,7 @@ Result<Json> parse_document(const Call& call, gateway::Document body) {
   TRY_ASSIGN(Json tree, parse_json_object(body.text));
   body.parsed_into(codec::count_values(tree) * codec::kJsonValueBytes);
   call.document_memory = std::move(body.memory);
+  gateway::note_ignored_json(call.summary, tree);
   return tree;
 }
 
@@ -43,6 +48,17 @@ Result<Json> parse_document(const Call& call, gateway::Document body) {
 
 std::string owner_of_new(const Call& call) {
   return api::owner_of_new(call.rules, call.caller.account);
+}
+
+void apply_default_class(const Call& call, const Json& document, object::Attributes& attributes,
+                         object::Extras& extras) {
+  // Most buckets have none, and their uploads need not parse the settings.
+  const std::string* const own = call.bucket.settings->find(object::BucketSetting::kGoogle);
+  if (own == nullptr || own->find("storageClass") == std::string::npos) return;
+  if (!text_in(document, "storageClass").empty()) return;
+  const Result<std::string_view> stored =
+      stored_class(text_in(google_settings(*call.bucket.settings), "storageClass"));
+  if (stored.ok()) object::set_online_class(*stored, attributes, extras);
 }
 
 std::string_view kms_key_of(const Call& call, std::string_view stated) {

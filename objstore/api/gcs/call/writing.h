@@ -18,6 +18,9 @@ namespace strata::gcs {
 
 // The owner in its stored form: the caller's account, or empty for the bucket's owner.
 [[nodiscard]] std::string owner_of_new(const Call& call);
+// Gives a new object the bucket's default storage class, unless its document names a class.
+void apply_default_class(const Call& call, const Json& document, object::Attributes& attributes,
+                         object::Extras& extras);
 // The KMS key named in the request head, else `stated` (from the body); may be empty.
 [[nodiscard]] std::string_view kms_key_of(const Call& call, std::string_view stated);
 void add_kms_terms(std::string_view key, api::ConditionValues& terms);

@@ -34,7 +34,7 @@ ResponseTask change_object(const Call& call, UpdateMode update_mode) {
   }
   const std::string key = text_in(document, "kmsKeyName");
   if (!key.empty() && unversioned_key(key) != unversioned_key(kms_key_in(named.extras))) {
-    co_return invalid("The key of an object changes only when it is rewritten.");
+    co_return invalid("The kmsKeyName of an object changes only when it is rewritten.");
   }
   update.name = {call.bucket_name, call.object_name, {}};
   if (names_generation(call.query)) {

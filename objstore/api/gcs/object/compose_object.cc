@@ -14,6 +14,7 @@
 #include "objstore/api/gcs/object/named_version.h"
 #include "objstore/api/gcs/object/uploading.h"
 #include "objstore/api/gcs/request/errors.h"
+#include "objstore/object/records/versioning.h"
 
 namespace strata::gcs {
 
@@ -25,6 +26,7 @@ struct ComposeSource {
   std::string name;
   std::optional<uint64_t> generation;
   std::optional<uint64_t> if_generation;
+  std::string version_id;  // this and `generation` are set once the source is found
 };
 
 Result<std::vector<ComposeSource>> parse_sources(const Json& document) {
@@ -50,15 +52,17 @@ Result<std::vector<ComposeSource>> parse_sources(const Json& document) {
   return sources;
 }
 
-// Appends one source's data to the upload.
+// Appends one source's data to the upload. The references outlive the task.
 async::Task<Status> append_source(const Call& call, const std::string& upload_id,
-                                  ComposeSource source, std::vector<object::CompletePart>& parts) {
+                                  ComposeSource& source, std::vector<object::CompletePart>& parts) {
   CO_TRY(co_await require(call, "s3:GetObject", source.name, source.generation));
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await find_object(call, source.name, source.generation));
   if (source.if_generation && *source.if_generation != info.generation) {
     co_return Error(Code::kPreconditionFailed, "on a source component");
   }
+  source.generation = info.generation;
+  source.version_id = info.version_id;
   uint64_t at = 0;
   do {
     const uint64_t bytes = std::min(object::kPartBytesMax, info.size_bytes - at);
@@ -82,23 +86,71 @@ async::Task<Status> append_source(const Call& call, const std::string& upload_id
   co_return Status();
 }
 
-async::Task<Result<object::ObjectInfo>> compose(const Call& call, std::string upload_id,
-                                                std::vector<ComposeSource> sources,
-                                                object::Conditions conditions) {
+// All but the upload and its parts.
+Result<object::CompleteRequest> compose_request(const Call& call, const Json& destination) {
   object::CompleteRequest complete;
   complete.cause = call.cause;
-  for (ComposeSource& source : sources) {
-    CO_TRY(co_await append_source(call, upload_id, std::move(source), complete.parts));
-  }
   complete.bucket = call.bucket_name;
   complete.key = call.object_name;
-  complete.upload_id = std::move(upload_id);
-  complete.conditions = std::move(conditions);
   complete.any_part_size = true;
-  CO_TRY_ASSIGN(complete.customer_key, customer_key(call.head.headers));
+  TRY_ASSIGN(complete.conditions, write_conditions(call));
+  TRY_ASSIGN(complete.customer_key, customer_key(call.head.headers));
+  // Python's library sends back the object that it appends to, with the checksum that this had.
+  if (destination.contains("generation") || destination.contains("etag")) return complete;
+  TRY_ASSIGN(const std::string crc32c, checksum_in(destination, "crc32c", kCrc32cBytes));
+  if (!crc32c.empty()) {
+    complete.checksums.push_back({digest::ChecksumAlgorithm::kCrc32c, crc32c, false, 0});
+  }
+  return complete;
+}
+
+bool keeps_versions(const Call& call) {
+  return object::versioning_of(call.bucket) != object::Versioning::kNever;
+}
+
+// deletes: nothing is composed unless the caller may delete every source. The references outlive
+// the task.
+async::Task<Result<object::ObjectInfo>> compose(const Call& call, object::CompleteRequest complete,
+                                                std::vector<ComposeSource>& sources, bool deletes) {
+  for (ComposeSource& source : sources) {
+    CO_TRY(co_await append_source(call, complete.upload_id, source, complete.parts));
+    if (!deletes) continue;
+    CO_TRY(co_await require(call, "s3:DeleteObject", source.name));
+    if (keeps_versions(call)) {
+      CO_TRY(co_await require(call, "s3:DeleteObject", source.name, source.generation));
+    }
+  }
   Result<object::ObjectInfo> done =
       co_await call.service.store.complete_upload(std::move(complete));
   co_return std::move(done);
+}
+
+// A source may be named twice, or have been replaced, also by the composed object itself.
+bool is_gone_already(const Error& error) {
+  return error.code == Code::kNotFound || error.code == Code::kPreconditionFailed;
+}
+
+// Deletes the generation that was read. As on Google, neither versioning nor soft delete keeps it.
+// The references outlive the task.
+async::Task<Status> delete_source(const Call& call, const ComposeSource& source) {
+  object::ObjectStore& store = call.service.store;
+  object::RemoveRequest remove;
+  remove.cause = call.cause;
+  remove.bucket = call.bucket_name;
+  remove.key = source.name;
+  remove.owner = call.service.owner_in_record(call.caller.account);
+  remove.conditions.if_generation = source.generation;
+  // The name goes first, so that no older version becomes current.
+  Result<object::Removal> removed = co_await store.remove(remove);
+  if (keeps_versions(call) && (removed.ok() || is_gone_already(removed.error()))) {
+    remove.version_id = source.version_id;
+    removed = co_await store.remove(std::move(remove));
+  }
+  if (!removed.ok() && !is_gone_already(removed.error())) co_return removed.error();
+  object::SoftDeletedName kept{call.bucket_name, source.name, *source.generation};
+  const Status purged = co_await store.purge_soft_deleted(std::move(kept));
+  if (!purged.ok() && !is_gone_already(purged.error())) co_return purged;
+  co_return Status();
 }
 
 }  // namespace
@@ -106,6 +158,7 @@ async::Task<Result<object::ObjectInfo>> compose(const Call& call, std::string up
 ResponseTask compose_object(const Call& call) {
   CO_TRY_ASSIGN(const Json document, co_await read_document(call));
   CO_TRY_ASSIGN(std::vector<ComposeSource> sources, parse_sources(document));
+  CO_TRY_ASSIGN(const std::optional<bool> deletes, flag_in(document, "deleteSourceObjects"));
   NewObject create;
   create.name = call.object_name;
   create.extras.owner = owner_of_new(call);
@@ -118,17 +171,22 @@ ResponseTask compose_object(const Call& call) {
     const std::string from = call.bucket_name + "/" + source.name;
     CO_TRY(co_await require_write(call, call.object_name, predefined, destination, from));
   }
+  apply_default_class(call, destination, create.attributes, create.extras);
   create.kms_key = text_in(destination, "kmsKeyName");
   CO_TRY(apply_new_acl(call, predefined, destination, create.extras));
-  CO_TRY_ASSIGN(object::Conditions conditions, write_conditions(call));
+  CO_TRY_ASSIGN(object::CompleteRequest complete, compose_request(call, destination));
   CO_TRY_ASSIGN(const object::UploadInfo upload, co_await begin_parts(call, std::move(create)));
+  complete.upload_id = upload.upload_id;
   const Result<object::ObjectInfo> done =
-      co_await compose(call, upload.upload_id, std::move(sources), std::move(conditions));
+      co_await compose(call, std::move(complete), sources, deletes.value_or(false));
   if (!done.ok()) {
     const Status aborted = co_await call.service.store.abort_upload(
         call.bucket_name, call.object_name, upload.upload_id);
     (void)aborted;  // if the abort fails, the upload expires later
     co_return done.error();
+  }
+  if (deletes.value_or(false)) {
+    for (const ComposeSource& source : sources) CO_TRY(co_await delete_source(call, source));
   }
   co_return object_response(call, *done);
 }

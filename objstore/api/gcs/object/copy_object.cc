@@ -15,6 +15,7 @@
 #include "objstore/api/gcs/object/named_version.h"
 #include "objstore/api/gcs/object/uploading.h"
 #include "objstore/api/gcs/request/errors.h"
+#include "objstore/object/records/archive.h"
 #include "objstore/object/rename.h"
 
 namespace strata::gcs {
@@ -66,6 +67,12 @@ async::Task<Result<CopyPlan>> plan_copy(const Call& call, const Call& to) {
   copying.target.extras.owner = owner_of_new(to);
   copying.target.kms_key = text_in(document, "kmsKeyName");
   CO_TRY(describe_target(document, copying.source, copying.target));
+  if (call.operation.handler == move_object && !describes_object(document)) {
+    object::set_online_class(copying.source.attributes.storage_class, copying.target.attributes,
+                             copying.target.extras);
+  } else {
+    apply_default_class(to, document, copying.target.attributes, copying.target.extras);
+  }
   CO_TRY(apply_new_acl(to, predefined, document, copying.target.extras));
   CO_TRY_ASSIGN(copying.target.conditions, write_conditions(call));
   co_return std::move(copying);

@@ -5,6 +5,7 @@
 #include "common/base/codec/encoded_word.h"
 #include "common/base/codec/http_date.h"
 #include "common/base/parse.h"
+#include "common/gateway/ignored.h"
 #include "objstore/api/gcs/call/customer_key.h"
 #include "objstore/api/gcs/call/gunzip_body.h"
 #include "objstore/api/gcs/call/lazy_crc32c.h"
@@ -185,6 +186,9 @@ ResponseTask download_object(const Call& call) {
   if (generation) {
     CO_TRY_ASSIGN(const object::ObjectInfo info, co_await named_object(call));
     get.version_id = info.version_id;
+  }
+  if (ascii_iequals(call.query.get("softDeleted"), "true")) {
+    gateway::note_ignored(call.summary, gateway::ParameterPlace::kQuery, "softDeleted");
   }
   api::apply_range(headers.find("range"), headers, get);
   // The JSON API's ETags are unquoted, and clients send them back that way.

@@ -27,8 +27,8 @@ async::Task<Result<NewObject>> new_object(const Call& call, const Json& document
   object.name =
       call.query.has("name") ? std::string(call.query.get("name")) : text_in(document, "name");
   if (object.name.empty()) co_return missing_parameter("name");
-  if (call.resource != nullptr && object.name.size() <= object::kKeyBytesMax) {
-    *call.resource = call.bucket_name + "/" + object.name;
+  if (object.name.size() <= object::kKeyBytesMax) {
+    call.summary.resource = call.bucket_name + "/" + object.name;
   }
   const std::string_view predefined = call.query.get("predefinedAcl");
   CO_TRY(co_await require_write(call, object.name, predefined, document));
@@ -44,6 +44,7 @@ async::Task<Result<NewObject>> new_object(const Call& call, const Json& document
   }
   object.kms_key = text_in(document, "kmsKeyName");
   object.extras.owner = owner_of_new(call);
+  apply_default_class(call, document, object.attributes, object.extras);
   CO_TRY(apply_new_acl(call, predefined, document, object.extras));
   co_return std::move(object);
 }
@@ -148,8 +149,14 @@ ResponseTask begin_upload(const Call& call, NewObject object, std::string_view p
     size = gateway::parse_long(trim(*length));
     if (!size) co_return invalid("X-Upload-Content-Length is no number.");
   }
+  const bool shows_acl =
+      object_context_of(call).full &&
+      api::require_of(requester_of(call), {call.rules, "s3:GetObjectAcl", object.name},
+                      &object.extras)
+          .ok();
   CO_TRY_ASSIGN(UploadSession session, co_await begin_session(call, std::move(object)));
   session.size_bytes = size;
+  session.shows_acl = shows_acl;
   session.xml = call.operation.surface == Surface::kXml;
   const std::string token = call.service.sessions.token_of(session);
   Response response = empty_response(session.xml ? 201 : 200);

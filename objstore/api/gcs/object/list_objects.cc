@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/gateway/ignored.h"
 #include "common/runtime/async/take_memory.h"
 #include "objstore/api/gcs/call/lazy_crc32c.h"
 #include "objstore/api/gcs/call/managed_folders.h"
@@ -173,6 +174,14 @@ ResponseTask list_objects(const Call& call) {
   if (versions && soft_deleted) co_return invalid("Ask for versions or for softDeleted.");
   CO_TRY(require_of_bucket(call,
                            versions || soft_deleted ? "s3:ListBucketVersions" : "s3:ListBucket"));
+  if (soft_deleted && options.trailing) {
+    gateway::note_ignored(call.summary, gateway::ParameterPlace::kQuery,
+                          "includeTrailingDelimiter");
+  }
+  if (folders && versions && !managed_folders_of(*call.bucket.settings).empty()) {
+    gateway::note_ignored(call.summary, gateway::ParameterPlace::kQuery,
+                          "includeFoldersAsPrefixes");
+  }
   const uint64_t needed =
       options.most * kEntryBytes + (call.query.has("matchGlob") ? Glob::kMemoryBytesMax : 0);
   CO_TRY_ASSIGN(MemoryLease memory, co_await async::take_memory(call.service.memory, needed));

@@ -5,6 +5,7 @@
 #include "objstore/api/gcs/call/operations.h"
 #include "objstore/api/gcs/call/permission.h"
 #include "objstore/api/gcs/call/preconditions.h"
+#include "objstore/api/gcs/call/requested_acl.h"
 #include "objstore/api/gcs/object/named_version.h"
 #include "objstore/api/gcs/request/errors.h"
 
@@ -33,7 +34,12 @@ ResponseTask restore_object(const Call& call) {
   CO_TRY_ASSIGN(restore.name, named_removed(call));
   CO_TRY_ASSIGN(restore.conditions, write_conditions(call));
   CO_TRY_ASSIGN(restore.keep_acl, call.query.flag("copySourceAcl"));
-  if (restore.keep_acl) CO_TRY(co_await require(call, "s3:PutObjectAcl", call.object_name));
+  const bool keeps_acl = restore.keep_acl;
+  if (keeps_acl) CO_TRY(co_await require(call, "s3:PutObjectAcl", call.object_name));
+  restore.conditions.decide = [&call, keeps_acl](const object::ObjectInfo*, object::Extras& next) {
+    next.legal_hold.reset();  // it was released, but would still need a bucket with object lock
+    return keeps_acl ? Status() : apply_new_acl(call, {}, Json::object(), next);
+  };
   Result<object::ObjectInfo> restored = co_await call.service.store.restore(std::move(restore));
   if (!restored.ok()) co_return missing_error(call, call.object_name, std::move(restored).error());
   co_return co_await found_object_response(call, std::move(*restored));

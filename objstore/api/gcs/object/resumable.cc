@@ -41,6 +41,7 @@ Response progress_response(const Call& call, uint64_t received) {
 
 Response finished_response(const Call& call, const UploadSession& session,
                            const object::ObjectInfo& info) {
+  if (session.shows_acl) return json_response(object_json(info, object_context_of(call, true)));
   if (!session.xml) return object_response(call, info);
   Response response = empty_response(200);
   add_media_headers(info, response.head.headers);
@@ -112,6 +113,11 @@ class Writer {
   }
 
   ResponseTask finish() {
+    if (session_.size_bytes.value_or(upload_.bytes()) != upload_.bytes()) {
+      co_return invalid("The upload has " + std::to_string(upload_.bytes()) +
+                        " bytes, but X-Upload-Content-Length announced " +
+                        std::to_string(*session_.size_bytes) + ".");
+    }
     object::CompleteRequest complete;
     complete.cause = call_.cause;
     complete.conditions = session_.conditions;

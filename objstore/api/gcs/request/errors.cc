@@ -51,7 +51,8 @@ constexpr ErrorRow<std::string_view> kReasons[] = {
     {reason::kIncompleteBody, 400, code::kInvalid, "IncompleteBody", ""},
     {reason::kLocked, 403, "retentionPolicyNotMet", "AccessDenied", ""},
     {reason::kBucketNotLockable, 400, code::kInvalid, "InvalidRequest",
-     "Object retention is not enabled in this bucket."},
+     "Object retention is not enabled in this bucket. A retention needs it, and on this server so "
+     "does the temporaryHold of a new object: set that hold with a patch."},
     {reason::kInGlacier, 403, code::kForbidden, "InvalidObjectState", kNeedsRestore},
     {reason::kInDeepArchive, 403, code::kForbidden, "InvalidObjectState", kNeedsRestore},
     {reason::kTooFewDrives, 503, "backendError", "ServiceUnavailable", "Backend Error"},

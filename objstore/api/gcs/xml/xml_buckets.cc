@@ -2,14 +2,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/auth/access/bucket_access.h"
 #include "common/base/codec/http_date.h"
 #include "common/base/codec/text.h"
 #include "common/base/codec/xml.h"
+#include "common/base/parse.h"
+#include "common/gateway/ignored.h"
 #include "common/runtime/async/take_memory.h"
-#include "objstore/api/gcs/call/access_lists.h"
 #include "objstore/api/gcs/call/operations.h"
-#include "objstore/api/gcs/call/permission.h"
 #include "objstore/api/gcs/call/storage_class.h"
 #include "objstore/api/gcs/request/errors.h"
 #include "objstore/api/gcs/xml/xml_headers.h"
@@ -22,12 +21,27 @@ namespace {
 
 constexpr uint64_t kXmlEntryBytes = 2 * kKiB;
 
-void write_listed(codec::XmlWriter& xml, const object::ObjectInfo& info) {
-  xml.open("Contents").element("Key", info.key).element("Generation", info.generation);
+bool encodes_names(const Call& call) {
+  return call.query.get("encoding-type") == "url";
+}
+
+std::string listed_name(const Call& call, const std::string& name) {
+  return encodes_names(call) ? codec::uri_encode(name, false) : name;
+}
+
+void write_listed(const Call& call, codec::XmlWriter& xml, const object::ObjectInfo& info) {
+  xml.open("Contents").element("Key", listed_name(call, info.key));
+  xml.element("Generation", info.generation);
   xml.element("MetaGeneration", info.metageneration);
   xml.element("LastModified", codec::format_iso8601(info.modified));
   xml.element("ETag", "\"" + info.etag + "\"").element("Size", info.size_bytes);
-  xml.element("StorageClass", google_class(info.attributes.storage_class)).close();
+  xml.element("StorageClass", google_class(info.attributes.storage_class));
+  if (ascii_iequals(call.query.get("fetch-owner"), "true")) {
+    const bool of_writer = !info.extras.owner.empty() && call.rules.access->acls_count();
+    const std::string& owner = of_writer ? info.extras.owner : call.rules.owner;
+    xml.open("Owner").element("ID", call.service.directory.canonical_id(owner)).close();
+  }
+  xml.close();
 }
 
 }  // namespace
@@ -54,6 +68,10 @@ ResponseTask xml_list_objects(const Call& call) {
   request.delimiter = call.query.get("delimiter");
   const std::string_view token = call.query.get("continuation-token");
   request.after = call.query.get(version_2 ? "start-after" : "marker");
+  const std::string_view of_other_version = version_2 ? "marker" : "start-after";
+  if (!call.query.get(of_other_version).empty()) {
+    gateway::note_ignored(call.summary, gateway::ParameterPlace::kQuery, of_other_version);
+  }
   if (!token.empty()) {
     const std::optional<std::string> after = codec::from_base64(token);
     if (!after) co_return invalid("The continuation-token is none of this server.");
@@ -64,8 +82,9 @@ ResponseTask xml_list_objects(const Call& call) {
   CO_TRY_ASSIGN(MemoryLease memory, co_await async::take_memory(call.service.memory,
                                                                 request.keys_max * kXmlEntryBytes));
   codec::XmlWriter xml("ListBucketResult", kXmlNamespace);
-  xml.element("Name", call.bucket_name).element("Prefix", request.prefix);
-  if (!request.delimiter.empty()) xml.element("Delimiter", request.delimiter);
+  xml.element("Name", call.bucket_name).element("Prefix", listed_name(call, request.prefix));
+  if (encodes_names(call)) xml.element("EncodingType", "url");
+  if (!request.delimiter.empty()) xml.element("Delimiter", listed_name(call, request.delimiter));
   xml.element("MaxKeys", static_cast<uint64_t>(request.keys_max));
   CO_TRY_ASSIGN(const object::ListPage page,
                 co_await api::list_page(call.fault_plan, call.service.store, std::move(request)));
@@ -75,15 +94,15 @@ ResponseTask xml_list_objects(const Call& call) {
     xml.element("KeyCount", count);
     if (page.truncated) xml.element("NextContinuationToken", codec::to_base64(page.next));
   } else if (page.truncated) {
-    xml.element("NextMarker", page.next);
+    xml.element("NextMarker", listed_name(call, page.next));
   }
   for (const object::ListedObject& listed : page.objects) {
     CO_TRY_ASSIGN(object::ObjectRecord record,
                   object::decode_object(listed.record, object::ObjectDepth::kSummary));
-    write_listed(xml, record.take_info(std::string(listed.key)));
+    write_listed(call, xml, record.take_info(std::string(listed.key)));
   }
   for (const std::string& prefix : page.common_prefixes) {
-    xml.open("CommonPrefixes").element("Prefix", prefix).close();
+    xml.open("CommonPrefixes").element("Prefix", listed_name(call, prefix)).close();
   }
   Response response = xml_response(xml.finish());
   response.memory = std::move(memory);
@@ -91,27 +110,6 @@ ResponseTask xml_list_objects(const Call& call) {
 }
 
 ResponseTask xml_head_bucket(const Call& /*call*/) {
-  co_return empty_response(200);
-}
-
-ResponseTask xml_put_bucket(const Call& call) {
-  object::CreateBucketRequest create;
-  create.name = call.bucket_name;
-  create.region = call.service.region;
-  create.owner = call.service.owner_in_record(call.caller.account);
-  create.settings.set(object::BucketSetting::kPublicAccessBlock, std::string(access::kDeleted));
-  create.settings.set(object::BucketSetting::kOwnership, std::string(access::kDeleted));
-  const std::string_view acl = call.head.headers.get("x-goog-acl");
-  CO_TRY(require_of_bucket(call, "s3:CreateBucket", acl, create.name));
-  if (!acl.empty() && canned_name(acl) != "private")
-    CO_TRY(require_of_bucket(call, "s3:PutBucketAcl", acl, create.name));
-  if (!acl.empty()) {
-    const std::string owner = call.service.directory.canonical_id(call.caller.account);
-    CO_TRY_ASSIGN(const access::Acl list,
-                  predefined_acl(acl, access::AclOf::kBucket, owner, owner));
-    create.settings.set(object::BucketSetting::kAcl, access::encode_acl(list));
-  }
-  CO_TRY(co_await call.service.store.create_bucket(std::move(create)));
   co_return empty_response(200);
 }
 

@@ -4,6 +4,7 @@
 
 #include "common/base/codec/text.h"
 #include "common/base/strings.h"
+#include "common/gateway/ignored.h"
 #include "objstore/api/form_upload/form_response.h"
 #include "objstore/api/gcs/call/operations.h"
 #include "objstore/api/gcs/request/errors.h"
@@ -29,6 +30,14 @@ std::string header_of_field(std::string_view name) {
   return {};
 }
 
+// call.head has the fields that stand for headers.
+void note_ignored_fields(const Call& call) {
+  gateway::note_ignored_head(call.summary, call.head);
+  for (const auto& [name, value] : call.form->all()) {
+    if (header_of_field(name).empty()) gateway::note_ignored_field(call.summary, name);
+  }
+}
+
 }  // namespace
 
 Result<http::RequestHead> head_of_form(const http::RequestHead& post,
@@ -52,6 +61,7 @@ Result<http::RequestHead> head_of_form(const http::RequestHead& post,
 
 ResponseTask xml_post_form(const Call& call) {
   const std::string& object_name = call.object_name;
+  note_ignored_fields(call);
   CO_TRY_ASSIGN(NewObject object, co_await object_of_headers(call));
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await store_object(call, std::move(object), call.body, std::nullopt));

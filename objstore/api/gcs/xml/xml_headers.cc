@@ -4,19 +4,43 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/strings.h"
+#include "common/gateway/ignored.h"
 #include "objstore/api/gcs/call/object_resource.h"
 #include "objstore/api/gcs/call/preconditions.h"
 #include "objstore/api/gcs/call/requested_acl.h"
+#include "objstore/api/gcs/call/storage_class.h"
 #include "objstore/api/gcs/object/named_version.h"
 #include "objstore/api/gcs/request/errors.h"
 
 namespace strata::gcs {
 
 namespace {
+// Whoever holds a signed URL must not add to what its signer chose.
+bool is_of_signer(const Call& call, const std::string& header) {
+  if (call.identity.proof != Identity::Proof::kUrl) return true;
+  if (!call.identity.as_for_s3) return false;
+  for (std::string_view names = call.query.get("X-Amz-SignedHeaders"); !names.empty();) {
+    if (take_until(names, ';') == header) return true;
+  }
+  return call.query.has(header);
+}
+
+// Whether an x-amz- header stands in for its x-goog- twin. Reports it otherwise.
+bool takes_s3_header(const Call& call, const std::string& name, bool is_valid) {
+  const std::string twin = "x-goog" + name.substr(name.find('-', 2));
+  if (is_valid && call.head.headers.find(twin) == nullptr && is_of_signer(call, name)) return true;
+  gateway::note_ignored(call.summary, gateway::ParameterPlace::kHeader, name);
+  return false;
+}
+
 // Converts the headers to the equivalent JSON object resource.
-Json document_of_headers(const http::Headers& headers) {
+Json document_of_headers(const Call& call) {
   Json document = Json::object();
-  for (const auto& [name, value] : headers.all()) {
+  for (const auto& [name, value] : call.head.headers.all()) {
+    if (name == "x-amz-storage-class" && takes_s3_header(call, name, stored_class(value).ok())) {
+      document["storageClass"] = value;
+    }
     if (name == "x-goog-storage-class") document["storageClass"] = value;
     if (name == "x-goog-custom-time") document["customTime"] = value;
     if (name == "x-goog-object-lock-retain-until-date")
@@ -34,7 +58,7 @@ Json document_of_headers(const http::Headers& headers) {
 
 async::Task<Result<NewObject>> object_of_headers(const Call& call, std::string_view source) {
   const http::Headers& headers = call.head.headers;
-  const Json document = document_of_headers(headers);
+  const Json document = document_of_headers(call);
   const std::string_view predefined = headers.get("x-goog-acl");
   CO_TRY(co_await require_write(call, call.object_name, predefined, document, source));
   NewObject object;
@@ -47,6 +71,12 @@ async::Task<Result<NewObject>> object_of_headers(const Call& call, std::string_v
   attributes.content_disposition = headers.get("content-disposition");
   attributes.cache_control = headers.get("cache-control");
   for (const auto& [name, value] : headers.all()) {
+    if (name.starts_with(kS3MetaPrefix)) {
+      std::string key = name.substr(kS3MetaPrefix.size());
+      if (takes_s3_header(call, name, check_metadata(key, value).ok())) {
+        attributes.user_metadata.emplace_back(std::move(key), value);
+      }
+    }
     if (!name.starts_with(kMetaPrefix)) continue;
     CO_TRY(check_metadata(name.substr(kMetaPrefix.size()), value));
     attributes.user_metadata.emplace_back(name.substr(kMetaPrefix.size()), value);
@@ -55,6 +85,7 @@ async::Task<Result<NewObject>> object_of_headers(const Call& call, std::string_v
   CO_TRY(add_expected_hashes(headers, object.stated));
   CO_TRY_ASSIGN(object.conditions, write_conditions(call));
   object.extras.owner = owner_of_new(call);
+  apply_default_class(call, document, attributes, object.extras);
   CO_TRY(apply_new_acl(call, predefined, document, object.extras));
   co_return std::move(object);
 }

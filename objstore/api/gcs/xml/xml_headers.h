@@ -18,6 +18,8 @@ namespace strata::gcs {
                                                      const form_upload::FormFields& form_fields);
 
 [[nodiscard]] Response xml_response(std::string document);
+// S3's clients, which Google serves too, write and read metadata under this prefix.
+inline constexpr std::string_view kS3MetaPrefix = "x-amz-meta-";
 // Google's Python library looks up elements in this namespace.
 inline constexpr std::string_view kXmlNamespace = "http://s3.amazonaws.com/doc/2006-03-01/";
 

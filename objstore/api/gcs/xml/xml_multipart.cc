@@ -5,6 +5,7 @@
 #include "common/base/codec/xml.h"
 #include "common/base/parse.h"
 #include "common/gateway/document.h"
+#include "common/gateway/ignored.h"
 #include "common/net/http/server.h"
 #include "objstore/api/gcs/call/customer_key.h"
 #include "objstore/api/gcs/call/operations.h"
@@ -20,9 +21,10 @@ constexpr gateway::DocumentLimits kPartsDocument{
     .bytes_max = codec::XmlLimits().bytes_max,
     .tree_bytes_max = codec::XmlLimits().elements_max * gateway::kXmlElementBytes};
 
-Result<std::vector<object::CompletePart>> parse_parts(std::string_view text) {
+Result<std::vector<object::CompletePart>> parse_parts(const Call& call, std::string_view text) {
   TRY_ASSIGN(const codec::XmlElement root, codec::parse_xml(text));
   if (root.name != "CompleteMultipartUpload") return invalid("The document lists no parts.");
+  gateway::note_ignored_xml(call.summary, root);
   std::vector<object::CompletePart> parts;
   for (const codec::XmlElement& part : root.children) {
     const std::optional<uint64_t> number = parse_u64(trim(part.child_text("PartNumber")));
@@ -80,9 +82,19 @@ ResponseTask xml_complete_parts(const Call& call) {
                                                 call.service.memory));
   object::CompleteRequest complete;
   complete.cause = call.cause;
-  CO_TRY_ASSIGN(complete.parts, parse_parts(list.text));
+  CO_TRY_ASSIGN(complete.parts, parse_parts(call, list.text));
   list.parsed_into(0);  // releases the parse tree's memory reservation
   CO_TRY_ASSIGN(complete.conditions, write_conditions(call));
+  if (call.head.headers.find("x-goog-hash") != nullptr) {
+    ExpectedHashes stated;
+    CO_TRY(add_expected_hashes(call.head.headers, stated));
+    // An object of parts has no MD5.
+    if (stated.crc32c.empty()) {
+      gateway::note_ignored(call.summary, gateway::ParameterPlace::kHeader, "x-goog-hash");
+    } else {
+      complete.checksums.push_back({digest::ChecksumAlgorithm::kCrc32c, stated.crc32c, false, 0});
+    }
+  }
   complete.bucket = call.bucket_name;
   complete.key = call.object_name;
   complete.upload_id = call.query.get("uploadId");

@@ -34,6 +34,14 @@ Status apply_overrides(const Call& call, http::Headers& headers) {
   return {};
 }
 
+void add_s3_metadata(http::Headers& headers) {
+  const http::Headers googles = headers;
+  for (const auto& [name, value] : googles.all()) {
+    if (!name.starts_with(kMetaPrefix)) continue;
+    headers.add(std::string(kS3MetaPrefix) + name.substr(kMetaPrefix.size()), value);
+  }
+}
+
 // "/bucket/object", encoded, of x-goog-copy-source.
 struct SourceName {
   std::string bucket;
@@ -71,6 +79,10 @@ ResponseTask copy_here(const Call& call, std::string_view source_header) {
     target.attributes = source.attributes;
     target.attributes.storage_class = std::move(storage_class);
     target.attributes.website_redirect_location.clear();
+    if (!target.extras.custom_time) {
+      target.extras.custom_time = source.extras.custom_time;
+      target.extras.custom_micros = source.extras.custom_micros;
+    }
   }
   CopyPlan copying{std::move(source), std::move(target), generation.has_value()};
   CO_TRY_ASSIGN(const object::ObjectInfo info, co_await copy_at_once(from, call, copying));
@@ -87,6 +99,7 @@ ResponseTask copy_here(const Call& call, std::string_view source_header) {
 ResponseTask xml_get_object(const Call& call) {
   CO_TRY_ASSIGN(Response response, co_await download_object(call));
   if (!response.error) CO_TRY(apply_overrides(call, response.head.headers));
+  if (call.identity.as_for_s3) add_s3_metadata(response.head.headers);
   co_return std::move(response);
 }
 
