@@ -107,6 +107,7 @@ void note_ignored_head(http::Summary& summary, const http::RequestHead& head) {
       const std::string header = ascii_lower(pair->name);
       if (header.starts_with("x-")) use = parameters->find(kHeader, header);
     }
+    if (use.kind == ParameterUse::kIgnored && ascii_iequals(pair->value, "false")) continue;
     if (has_no_effect(use)) note_ignored(summary, kQuery, pair->name);
   }
 }
