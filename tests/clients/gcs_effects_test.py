@@ -84,8 +84,10 @@ class Effects(Emulated):
         self.assertEqual(piece.download_as_text(), "text")
 
     def test_right_checksums_of_assembled_objects_pass(self):
-        crc32c = self.put("piece").crc32c
-        self.ask("POST", "/o/whole/compose", {"sourceObjects": [{"name": "piece"}], "destination": {"crc32c": crc32c}})
+        # gcloud sends the checksum of the first source.
+        for blob in self.put("piece", "a"), self.put("expected", "aa"):
+            self.ask("POST", "/o/whole/compose",
+                     {"sourceObjects": [{"name": "piece"}] * 2, "destination": {"crc32c": blob.crc32c}})
         with Line(self.listeners["gcs"]) as line:
             scene = Scene(line, {"home": self.name, "header:x-goog-hash": "crc32c=" + self.put("new", "new").crc32c})
             self.assertEqual(scene.multipart("Complete", f"/{self.name}/parts").status, 200)

@@ -2,9 +2,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/codec/text.h"
 #include "common/gateway/parameters.h"
 #include "objstore/api/gcs/call/customer_key.h"
 #include "objstore/api/gcs/call/json_members.h"
+#include "objstore/api/gcs/call/lazy_crc32c.h"
 #include "objstore/api/gcs/call/object_response.h"
 #include "objstore/api/gcs/call/operations.h"
 #include "objstore/api/gcs/call/permission.h"
@@ -53,16 +55,24 @@ Result<std::vector<ComposeSource>> parse_sources(const Json& document) {
 }
 
 // Appends one source's data to the upload. The references outlive the task.
-async::Task<Status> append_source(const Call& call, const std::string& upload_id,
-                                  ComposeSource& source, std::vector<object::CompletePart>& parts) {
+async::Task<Status> append_source(const Call& call, ComposeSource& source,
+                                  object::CompleteRequest& complete) {
   CO_TRY(co_await require(call, "s3:GetObject", source.name, source.generation));
-  CO_TRY_ASSIGN(const object::ObjectInfo info,
+  CO_TRY_ASSIGN(object::ObjectInfo info,
                 co_await find_object(call, source.name, source.generation));
   if (source.if_generation && *source.if_generation != info.generation) {
     co_return Error(Code::kPreconditionFailed, "on a source component");
   }
   source.generation = info.generation;
   source.version_id = info.version_id;
+  // gcloud describes the destination by a source's metadata, whose checksum says nothing of the
+  // whole.
+  if (!complete.checksums.empty()) {
+    const bool known = co_await ensure_crc32c(call, info, complete.customer_key);
+    if (known && crc32c_of(info) == codec::to_base64(complete.checksums.front().value)) {
+      complete.checksums.clear();
+    }
+  }
   uint64_t at = 0;
   do {
     const uint64_t bytes = std::min(object::kPartBytesMax, info.size_bytes - at);
@@ -74,13 +84,13 @@ async::Task<Status> append_source(const Call& call, const std::string& upload_id
     if (info.size_bytes > 0) part.range = object::ByteRange{at, at + bytes - 1, std::nullopt};
     part.bucket = call.bucket_name;
     part.key = call.object_name;
-    part.upload_id = upload_id;
-    CO_TRY_ASSIGN(part.customer_key, customer_key(call.head.headers));
+    part.upload_id = complete.upload_id;
+    part.customer_key = complete.customer_key;
     part.source_customer_key = part.customer_key;
-    part.part_number = static_cast<uint32_t>(parts.size()) + 1;
+    part.part_number = static_cast<uint32_t>(complete.parts.size()) + 1;
     CO_TRY_ASSIGN(const object::CopyPartResult copied,
                   co_await call.service.store.copy_part(std::move(part)));
-    parts.push_back({copied.part.number, copied.part.etag, {}});
+    complete.parts.push_back({copied.part.number, copied.part.etag, {}});
     at += bytes;
   } while (at < info.size_bytes);
   co_return Status();
@@ -95,7 +105,7 @@ Result<object::CompleteRequest> compose_request(const Call& call, const Json& de
   complete.any_part_size = true;
   TRY_ASSIGN(complete.conditions, write_conditions(call));
   TRY_ASSIGN(complete.customer_key, customer_key(call.head.headers));
-  // Python's library sends back the object that it appends to, with the checksum that this had.
+  // Python's library sends back the object that it replaces, with the checksum that this had.
   if (destination.contains("generation") || destination.contains("etag")) return complete;
   TRY_ASSIGN(const std::string crc32c, checksum_in(destination, "crc32c", kCrc32cBytes));
   if (!crc32c.empty()) {
@@ -113,7 +123,7 @@ bool keeps_versions(const Call& call) {
 async::Task<Result<object::ObjectInfo>> compose(const Call& call, object::CompleteRequest complete,
                                                 std::vector<ComposeSource>& sources, bool deletes) {
   for (ComposeSource& source : sources) {
-    CO_TRY(co_await append_source(call, complete.upload_id, source, complete.parts));
+    CO_TRY(co_await append_source(call, source, complete));
     if (!deletes) continue;
     CO_TRY(co_await require(call, "s3:DeleteObject", source.name));
     if (keeps_versions(call)) {

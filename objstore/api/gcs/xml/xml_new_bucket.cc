@@ -1,6 +1,7 @@
 // PUT Bucket: converts its document and headers to the JSON API's bucket resource.
 #include <utility>
 
+#include "common/auth/access/acl.h"
 #include "common/base/codec/xml.h"
 #include "common/base/parse.h"
 #include "common/gateway/document.h"
