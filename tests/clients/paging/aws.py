@@ -187,7 +187,7 @@ def images(ec2):
 def instances(ec2, members):
     made = [instance["InstanceId"] for count in (3, 4)
             for instance in ec2("RunInstances", ImageId="ami-12345678", MinCount=count, MaxCount=count)["Instances"]]
-    return ec2.listing(made, f"sort({members}[].InstanceId)", ec2.on("TerminateInstances", "InstanceIds", one),
+    return ec2.listing(made, members + "[].InstanceId", ec2.on("TerminateInstances", "InstanceIds", one),
                        retag(ec2), Filters=[{"Name": "instance-state-name", "Values": ["running"]}])
 
 

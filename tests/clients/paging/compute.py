@@ -52,5 +52,4 @@ def make_listing(path, order, case, _random):
 
 
 LISTINGS = [("gce", method, functools.partial(make_listing, path, order))
-            for method, path in PATHS.items() for order in ("name", "creationTimestamp desc")
-            if order == "name" or "aggregated" not in path]  # an aggregated page is regrouped by zone
+            for method, path in PATHS.items() for order in ("name", "creationTimestamp desc")]
