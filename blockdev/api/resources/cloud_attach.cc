@@ -197,8 +197,7 @@ Status CloudVolumes::reserve(const CloudVolume& volume, const AttachOptions& spe
       .device = spec.device,
       .since_ms = deps_.now_ms(),
       .ends_with_instance = spec.ends_with_instance,
-      .read_only =
-          spec.read_only && (spec.instance.empty() || spec.instance == deps_.host_instance()),
+      .read_only = spec.read_only,
       .server = local ? deps_.host : ""};
   // Clear stale reservations that are in the way.
   const auto list = instances.now();

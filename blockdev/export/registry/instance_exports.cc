@@ -12,6 +12,20 @@ constexpr std::string_view kVolumeIdPrefix = "vol-";
 // A shorter id could match several volumes.
 constexpr size_t kVolumeIdDigits = 17;
 
+// A host's attachment asks for a read-only export by itself.
+bool is_reserved_read_only(const Instances& instances, const std::string& volume_id) {
+  if (volume_id.empty()) return false;
+  const auto kept = instances.reservation(volume_id);
+  return kept && kept->read_only && instances.find(kept->instance).has_value();
+}
+
+// name: a valid one.
+std::string read_only_export(std::string_view name) {
+  const volume::ExportName parsed = *volume::parse_export_name(name);
+  if (parsed.token.empty()) return fmt::format("{}:ro", parsed.volume);
+  return volume::attachment_export(parsed.volume, parsed.token, true);
+}
+
 }  // namespace
 
 InstanceExports::Resolved InstanceExports::resolve(std::string_view name) const {
@@ -63,10 +77,13 @@ Result<std::unique_ptr<device::ExportLease>> InstanceExports::lease_for(std::str
     resolved = resolve(name);
   }
   TRY(check_admitted(resolved, client));
-  TRY_ASSIGN(auto lease, others_.lease_for(resolved.name, client));
+  const bool read_only = is_reserved_read_only(instances_, resolved.volume_id);
+  TRY_ASSIGN(auto lease, others_.lease_for(
+                             read_only ? read_only_export(resolved.name) : resolved.name, client));
   // Check again: a concurrent attach may have looked for clients before this lease existed.
   TRY(check_admitted(resolved, client));
-  return lease;
+  if (read_only || !is_reserved_read_only(instances_, resolved.volume_id)) return lease;
+  return others_.lease_for(read_only_export(resolved.name), client);
 }
 
 bool InstanceExports::may_wait(std::string_view name) const {

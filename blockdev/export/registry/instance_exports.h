@@ -1,5 +1,6 @@
 // InstanceExports: an ExportTable for NBD and ublk that enforces volume reservations. A volume that
 // is reserved for an instance with an address is refused to all other machines, including this one.
+// One that is reserved read-only for an instance cannot be written.
 //
 // A volume can also be requested by its cloud API id, "vol-0123...", instead of its name.
 //

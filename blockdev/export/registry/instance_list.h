@@ -82,7 +82,7 @@ struct Reservation {
   std::string device;  // as the instance calls it
   int64_t since_ms = 0;
   bool ends_with_instance = false;
-  bool read_only = false;  // for attachments to a host
+  bool read_only = false;
   // With peers: the server whose data folder has the volume; empty if it is in the cluster.
   std::string server = {};
   JSON_FIELDS(Reservation, required(named("id", volume)), required(instance), required(device),
