@@ -14,6 +14,7 @@
 #include "common/auth/access/caller.h"
 #include "common/auth/access/global_context.h"
 #include "common/base/buffer_pool.h"
+#include "common/gateway/ignored.h"
 #include "common/gateway/operation.h"
 #include "common/gateway/parameters.h"
 #include "common/gateway/response.h"
@@ -26,6 +27,7 @@ struct EbsCall {
   const std::string& body;
   const access::Caller& caller;
   const access::RequestInfo& connection;
+  http::Summary& summary;
   CloudSnapshots& snapshots;
   BufferPool& blocks;      // buffers for responses that carry a block
   std::string snapshot{};  // from the path; may be empty

@@ -13,7 +13,7 @@ class EbsProtocol::Handler final : public AwsApiHandler {
  public:
   Handler(gateway::Request& request, EbsProtocol& protocol)
       : AwsApiHandler(request, gateway::kEbsApi, "EBS", protocol.deps_),
-        call_{request.head,        body_,           request.caller, connection_,
+        call_{request.head,        body_,           request.caller, connection_, request.summary,
               protocol.snapshots_, protocol.blocks_} {}
 
   async::Task<Status> identify() override {

@@ -13,6 +13,7 @@
 #include "common/base/digest/checksum.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
+#include "common/gateway/ignored.h"
 
 namespace strata::cloud {
 namespace {
@@ -102,12 +103,12 @@ Result<CloudEncryption::DataKey> new_data_key(const EbsCall& call, const StartSp
                    "started. Encrypt its parent by copying it.");
 }
 
-Result<StartSpec> read_start(const std::string& body) {
+Result<StartSpec> read_start(const EbsCall& call) {
   // The parsed JSON must fit into the memory reserved for a block.
   constexpr codec::JsonLimits kLimits{.bytes_max = codec::kJsonRequestBytesMax,
                                       .depth_max = codec::kJsonDepthMax,
                                       .values_max = 2048};
-  const Result<json> parsed = codec::parse_json(body, kLimits);
+  const Result<json> parsed = codec::parse_json(call.body, kLimits);
   if (!parsed.ok() || !parsed->is_object() ||
       (parsed->contains("Tags") && !(*parsed)["Tags"].is_array())) {
     return ebs_error(ebs::kValue, "The body is not a JSON object of StartSnapshot's.");
@@ -116,6 +117,7 @@ Result<StartSpec> read_start(const std::string& body) {
     if (is_one_of(name, kStartMembers)) continue;
     return ebs_error(ebs::kValue, name.substr(0, 64) + " is not served here.");
   }
+  gateway::note_ignored_json(call.summary, *parsed);
   StartSpec out;
   TRY_ASSIGN(out.encryption, encryption_members(*parsed));
   TRY_ASSIGN(out.gib, number_member(*parsed, "VolumeSize", 0, 1, kVolumeGibMax, ebs::kVolumeSize));
@@ -163,7 +165,7 @@ Result<std::string> claimed_sha256(const http::Headers& headers) {
 }  // namespace
 
 Result<gateway::Response> start_snapshot(const EbsCall& call) {
-  TRY_ASSIGN(StartSpec spec, read_start(call.body));
+  TRY_ASSIGN(StartSpec spec, read_start(call));
   TRY(allow_start(call, spec));
   TRY_ASSIGN(spec.snapshot.data_key, new_data_key(call, spec));
   TRY_ASSIGN(const CloudSnapshot made,

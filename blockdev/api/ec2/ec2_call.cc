@@ -73,6 +73,7 @@ Status Ec2Call::check_members(std::string_view list_name, std::string_view serve
   const std::string prefix = std::string(list_name) + ".";
   for (auto at = parameters.lower_bound(prefix);
        at != parameters.end() && at->first.starts_with(prefix); ++at) {
+    if (at->second == "false") continue;
     const size_t dot = at->first.find('.', prefix.size());
     if (dot != std::string::npos && has_word(served, std::string_view(at->first).substr(dot + 1)))
       continue;

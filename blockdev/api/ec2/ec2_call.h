@@ -17,6 +17,7 @@
 #include "common/auth/access/global_context.h"
 #include "common/base/codec/xml.h"
 #include "common/gateway/aws_query.h"
+#include "common/gateway/ignored.h"
 
 namespace strata::cloud {
 
@@ -34,6 +35,7 @@ struct Ec2Call {
   ImageTasks& tasks;
   CloudLaunches& launches;
   codec::XmlWriter& xml;
+  http::Summary& summary;
   bool strict = false;  // see ApiDeps
 
   [[nodiscard]] const CloudDeps& deps() const noexcept { return snapshots.deps(); }
@@ -81,8 +83,13 @@ struct Ec2Call {
   // The tags of the TagSpecification for that resource type. Any further type must be in `others`.
   [[nodiscard]] Result<CloudTags> new_tags(std::string_view resource_type,
                                            std::string_view others = {}) const;
-  // UnknownParameter if an item of the list has a member that is not among `served`.
+  // UnknownParameter if an item of the list has a member that is not among `served`, and not
+  // "false".
   [[nodiscard]] Status check_members(std::string_view list_name, std::string_view served) const;
+  // Reports a served parameter, by its name in ec2.toml, that has no effect in this call.
+  void note_ignored(std::string_view name) const {
+    gateway::note_ignored(summary, gateway::ParameterPlace::kBody, name);
+  }
   // A digest of the parameters without the client token, to recognize a repeated request.
   [[nodiscard]] std::string digest() const;
 };

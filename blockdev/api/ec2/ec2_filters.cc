@@ -12,8 +12,8 @@
 namespace strata::cloud {
 namespace {
 
+constexpr size_t kEc2FiltersMax = 200;
 constexpr size_t kFilterValuesMax = 200;
-constexpr uint64_t kPageMin = 5;
 constexpr size_t kPageMax = 1000;
 constexpr std::string_view kTagFilter = "tag:";
 
@@ -63,9 +63,13 @@ void FilterAttributes::add_time(std::string_view name, int64_t time_ms) {
 
 Result<Ec2Filters> Ec2Filters::parse(const Ec2Call& call, std::string_view known) {
   Ec2Filters out;
+  std::vector<std::string> items = call.items("Filter", ".Name");
   // One EC2 action names the list "Filters" instead of "Filter".
-  const std::string list = call.find("Filters.1.Name") != nullptr ? "Filters" : "Filter";
-  for (const std::string& item : call.parameters.items(list, ".Name", kFilterValuesMax)) {
+  for (std::string& item : call.items("Filters", ".Name")) items.push_back(std::move(item));
+  if (items.size() > kEc2FiltersMax) {
+    return cloud::error("FilterLimitExceeded", "A call has at most 200 filters.");
+  }
+  for (const std::string& item : items) {
     const std::string name = call.text(item + ".Name");
     if (!name.starts_with(kTagFilter) && !is_one_of(name, {"tag-key", "tag-value"}) &&
         !has_word(known, name)) {
@@ -100,9 +104,10 @@ bool Ec2Filters::matches_all(const FilterAttributes& attributes) const {
   });
 }
 
-Result<Ec2Page> page_of_list(const Ec2Call& call, const std::vector<std::string>& ids) {
+Result<Ec2Page> page_of_list(const Ec2Call& call, const std::vector<std::string>& ids,
+                             uint64_t size_min) {
   TRY_ASSIGN(const auto wanted, call.number("MaxResults"));
-  if (wanted && *wanted < kPageMin) {
+  if (wanted && *wanted < size_min) {
     return cloud::error(cloud::kValue, "Value (" + std::to_string(*wanted) +
                                            ") for parameter maxResults is invalid. Expecting a "
                                            "value greater than 5.");
@@ -113,7 +118,7 @@ Result<Ec2Page> page_of_list(const Ec2Call& call, const std::vector<std::string>
     if (!after) return cloud::error(cloud::kValue, "Unable to parse pagination token");
     page.begin = static_cast<size_t>(std::ranges::upper_bound(ids, *after) - ids.begin());
   }
-  const size_t most = std::min<size_t>(wanted.value_or(kPageMax), kPageMax);
+  const size_t most = wanted > 0U ? std::min<size_t>(*wanted, kPageMax) : kPageMax;
   page.end = std::min(ids.size(), page.begin + most);
   if (page.end < ids.size()) page.next = codec::to_base64(ids[page.end - 1]);
   return page;

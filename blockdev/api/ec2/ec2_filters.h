@@ -48,19 +48,22 @@ struct Ec2Page {
   size_t end = 0;
   std::string next;  // the next token; empty at the end
 };
+// The least MaxResults of most calls, and of the others, where 0 means the default.
+inline constexpr uint64_t kEc2PageMin = 5;
+inline constexpr uint64_t kAnyPageSize = 0;
 // ids: of all resources, ascending.
-[[nodiscard]] Result<Ec2Page> page_of_list(const Ec2Call& call,
-                                           const std::vector<std::string>& ids);
+[[nodiscard]] Result<Ec2Page> page_of_list(const Ec2Call& call, const std::vector<std::string>& ids,
+                                           uint64_t size_min = kEc2PageMin);
 
 // Writes the requested page of `all` as the element `set`, and the next token. key: gives the text
 // by which `all` ascends.
 template <typename T, typename Key, typename Write>
 [[nodiscard]] Status write_page(const Ec2Call& call, const char* set, const std::vector<T>& all,
-                                Key key, const Write& write) {
+                                Key key, const Write& write, uint64_t size_min = kEc2PageMin) {
   std::vector<std::string> keys;
   keys.reserve(all.size());
   for (const T& one : all) keys.push_back(std::invoke(key, one));
-  TRY_ASSIGN(const Ec2Page page, page_of_list(call, keys));
+  TRY_ASSIGN(const Ec2Page page, page_of_list(call, keys, size_min));
   call.xml.open(set);
   for (size_t i = page.begin; i < page.end; ++i) write(call, all[i]);
   call.xml.close();

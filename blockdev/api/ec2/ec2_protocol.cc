@@ -6,6 +6,7 @@
 #include "blockdev/api/ec2/ec2_operations.h"
 #include "blockdev/api/ec2/ec2_zones.h"
 #include "blockdev/api/resources/cloud_errors.h"
+#include "common/base/parse.h"
 #include "common/base/strings.h"
 
 namespace strata::cloud {
@@ -13,6 +14,7 @@ namespace {
 
 constexpr std::string_view kEc2Namespace = "http://ec2.amazonaws.com/doc/2016-11-15/";
 constexpr size_t kEc2ParametersMax = 4000;
+constexpr size_t kEc2DepthMax = 6;  // parts of a name; no list that is read lies deeper
 constexpr uint64_t kEc2CallBytes = 512 * kKiB;
 constexpr std::string_view kEc2Xml = "text/xml;charset=UTF-8";
 constexpr std::string_view kDryRun = "DryRunOperation";
@@ -55,8 +57,40 @@ gateway::ApiError failure_of(const Error& error) {
   }
 }
 
+// The member that each item of these lists must have.
+constexpr std::pair<std::string_view, std::string_view> kItemKeys[] = {
+    {"BlockDeviceMapping", ".DeviceName"},
+    {"Filter", ".Name"},
+    {"Filters", ".Name"},
+    {"Tag", ".Key"},
+    {"TagSpecification", ".ResourceType"}};
+
+// Refuses a field that the readers of lists would not reach: they stop at their limit, and at an
+// item without its key.
+Status check_list_items(const gateway::Form& parameters, std::string_view field) {
+  std::string_view list = take_until(field, '.');
+  std::string item(list);
+  for (size_t depth = 1; !field.empty() && depth < kEc2DepthMax; ++depth) {
+    const std::string_view part = take_until(field, '.');
+    item.append(".").append(part);
+    const std::optional<uint64_t> number = parse_u64(part);
+    if (number > kEc2ListMax) {
+      return cloud::error(cloud::kValue, "The list " + std::string(list.substr(0, 64)) +
+                                             " has more than 1000 items.");
+    }
+    for (const auto& [name, key] : kItemKeys) {
+      if (!number || name != list || parameters.contains(item + std::string(key))) continue;
+      return missing_parameter(item.substr(0, 64).append(key));
+    }
+    list = part;
+  }
+  return {};
+}
+
 Status check_parameters(const gateway::Form& parameters, const Ec2Operation& operation) {
   for (const auto& [name, value] : parameters) {
+    TRY(check_list_items(parameters, name));
+    if (value == "false") continue;  // asks for nothing
     const std::string_view part = std::string_view(name).substr(0, name.find('.'));
     if (has_word("Action DryRun Version", part) || has_word(operation.parameters, part)) continue;
     return cloud::error("UnknownParameter", "The parameter " + std::string(part.substr(0, 64)) +
@@ -129,6 +163,7 @@ class Ec2Protocol::Handler final : public AwsApiHandler {
                  protocol_.tasks_,
                  protocol_.launches_,
                  xml,
+                 request_.summary,
                  protocol_.deps_.strict};
     TRY(check_ec2_access(call, *operation_));
     TRY_ASSIGN(const bool dry, call.flag("DryRun"));
@@ -136,6 +171,9 @@ class Ec2Protocol::Handler final : public AwsApiHandler {
     // Lists show only the region's resources anyway.
     if (operation_->kind != gateway::OperationKind::kList) TRY(check_region(call));
     TRY(operation_->run(call));
+    // Terraform sends settings that were not made as empty values.
+    std::erase_if(form_, [](const auto& field) { return field.second.empty(); });
+    gateway::note_ignored_form(request_.summary, form_);
     return gateway::text_response(200, kEc2Xml, xml.finish());
   }
 

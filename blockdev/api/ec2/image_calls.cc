@@ -14,8 +14,34 @@ namespace {
 
 constexpr std::string_view kMapping = "BlockDeviceMapping";
 constexpr std::string_view kMappingParts =
-    "DeviceName Ebs.DeleteOnTermination Ebs.SnapshotId Ebs.VolumeSize Ebs.VolumeType";
+    "DeviceName Ebs.DeleteOnTermination Ebs.Iops Ebs.SnapshotId Ebs.Throughput Ebs.VolumeSize "
+    "Ebs.VolumeType";
 constexpr std::string_view kArchitectures[] = {"i386", "x86_64", "arm64"};
+
+// A property of an image's operating system.
+struct ImageFeature {
+  const char* parameter;
+  const char* element;
+  std::string_view filter;  // empty: it has none
+  std::string_view values;
+};
+
+constexpr ImageFeature kImageFeatures[] = {
+    {"BootMode", "bootMode", "boot-mode", "legacy-bios uefi uefi-preferred"},
+    {"EnaSupport", "enaSupport", "ena-support", "false true"},
+    {"ImdsSupport", "imdsSupport", "", "v2.0"},
+    {"SriovNetSupport", "sriovNetSupport", "sriov-net-support", "simple"},
+    {"TpmSupport", "tpmSupport", "", "v2.0"}};
+
+Status add_image_features(const Ec2Call& call, MachineImageInfo& info) {
+  for (const ImageFeature& feature : kImageFeatures) {
+    const std::string value = call.text(feature.parameter);
+    if (value.empty()) continue;
+    if (!has_word(feature.values, value)) return invalid_value(feature.parameter, value);
+    info.features[feature.element] = value;
+  }
+  return {};
+}
 
 std::string_view image_state(const CloudImage& image) {
   if (image.state == SnapshotState::kCompleted) return "available";
@@ -42,9 +68,49 @@ Result<std::vector<ImageDevice>> mapped_devices(const Ec2Call& call) {
     one.type = call.text(item + ".Ebs.VolumeType", kDefaultVolumeType);
     TRY_ASSIGN(one.ends_with_machine,
                call.flag(item + ".Ebs.DeleteOnTermination", one.ends_with_machine));
+    TRY_ASSIGN(const auto iops, call.number(item + ".Ebs.Iops"));
+    one.iops = iops.value_or(0);
+    TRY_ASSIGN(const auto throughput, call.number(item + ".Ebs.Throughput"));
+    one.throughput = throughput.value_or(0);
     out.push_back(std::move(one));
   }
   return out;
+}
+
+// The device of a new image for an attached volume, as yet without its snapshot.
+ImageDevice device_like(const CloudInstance& machine, const CloudVolume& attached) {
+  ImageDevice out;
+  out.device = attached.device();
+  out.type = type_values(attached.info).type;
+  if (machine.launch) out.ends_with_machine = attached.attachment->ends_with_instance;
+  // The limits of other profiles may not be valid for the type that EC2 shows.
+  const volume::Provision& provision = attached.info.provision;
+  if (provision.profile != out.type) return out;
+  if (has_word("gp3 io1 io2", out.type)) out.iops = provision.iops;
+  if (out.type == "gp3") out.throughput = provision.bytes_per_second / kMiB;
+  return out;
+}
+
+// CreateImage's mappings leave out devices, or change whether they end with their instance.
+Status change_image_devices(const Ec2Call& call, MachineImageInfo& info) {
+  TRY(call.check_members(kMapping, "DeviceName Ebs.DeleteOnTermination NoDevice"));
+  for (const std::string& item : call.items(kMapping, ".DeviceName")) {
+    const std::string name = call.text(item + ".DeviceName");
+    const auto device = std::ranges::find(info.devices, name, &ImageDevice::device);
+    const bool left_out = call.find(item + ".NoDevice") != nullptr;
+    if (left_out ? name == info.root_device : device == info.devices.end()) {
+      return cloud::error(
+          "InvalidBlockDeviceMapping",
+          "The device " + name.substr(0, 64) + (left_out ? " is the root." : " has no volume."));
+    }
+    if (!left_out) {
+      TRY_ASSIGN(device->ends_with_machine,
+                 call.flag(item + ".Ebs.DeleteOnTermination", device->ends_with_machine));
+    } else {
+      std::erase_if(info.devices, [&](const ImageDevice& one) { return one.device == name; });
+    }
+  }
+  return {};
 }
 
 FilterAttributes image_attributes(const Ec2Call& call, const CloudImage& image) {
@@ -63,6 +129,10 @@ FilterAttributes image_attributes(const Ec2Call& call, const CloudImage& image) 
                        .tags = &image.metadata.tags};
   out.add_time("creation-date", image.metadata.made_ms);
   out.add("manifest-location", call.deps().owner_of(image.metadata) + "/" + info.name);
+  for (const ImageFeature& feature : kImageFeatures) {
+    const auto found = info.features.find(feature.element);
+    if (found != info.features.end()) out.add(feature.filter, found->second);
+  }
   for (const ImageDevice& one : info.devices) {
     out.values.emplace_back("block-device-mapping.device-name", one.device);
     out.values.emplace_back("block-device-mapping.snapshot-id", one.snapshot);
@@ -90,9 +160,12 @@ void write_image_item(const Ec2Call& call, const CloudImage& image) {
     xml.open("item").element("deviceName", one.device).open("ebs");
     xml.element("snapshotId", one.snapshot).element("volumeSize", one.gib);
     xml.element("volumeType", one.type).element("deleteOnTermination", one.ends_with_machine);
+    if (one.iops != 0) xml.element("iops", one.iops);
+    if (one.throughput != 0) xml.element("throughput", one.throughput);
     xml.element("encrypted", image.encrypted.contains(one.snapshot)).close().close();
   }
   xml.close().element("virtualizationType", "hvm");
+  for (const auto& [element, value] : info.features) xml.element(element, value);
   write_tags(xml, image.metadata.tags);
   xml.close();
 }
@@ -106,7 +179,7 @@ bool wants_image(const Ec2Call& call, const CloudImage& image) {
   const std::vector<std::string> users = call.list("ExecutableBy");
   const auto& shared = image.metadata.shared_with;
   return (owners.empty() || names(owners, owner)) &&
-         (users.empty() || names(users, owner) ||
+         (users.empty() ||
           std::ranges::any_of(shared, [&](const std::string& one) { return names(users, one); }));
 }
 
@@ -126,12 +199,13 @@ Status register_image(Ec2Call& call) {
   TRY_ASSIGN(spec.info.devices, mapped_devices(call));
   if (spec.info.devices.empty()) return missing_parameter("blockDeviceMapping with a snapshot");
   if (call.text("VirtualizationType", "hvm") != "hvm") {
-    return cloud::error(cloud::kUnsupported, "The virtualization type of images is hvm.");
+    return cloud::error(cloud::kUnsupported, "The VirtualizationType of images is hvm.");
   }
   spec.info.architecture = call.text("Architecture", "x86_64");
   if (!is_one_of(spec.info.architecture, kArchitectures)) {
     return cloud::error(cloud::kValue, "The architecture is i386, x86_64 or arm64.");
   }
+  TRY(add_image_features(call, spec.info));
   spec.info.root_device = call.text("RootDeviceName", spec.info.devices.front().device);
   const auto& devices = spec.info.devices;
   if (std::ranges::find(devices, spec.info.root_device, &ImageDevice::device) == devices.end()) {
@@ -154,19 +228,20 @@ Status create_image(Ec2Call& call) {
   TRY_ASSIGN(each.tags, call.new_tags("snapshot", "image"));
   TRY_ASSIGN(const CloudInstance machine, find_instance(call.deps(), call.account(), id));
   TRY_ASSIGN(const auto all, call.volumes.attached_to(call.account(), machine.id));
-  std::vector<volume::VolumeInfo> volumes;
   for (const CloudVolume& one : all) {
-    volumes.push_back(one.info);
-    ImageDevice& device = spec.info.devices.emplace_back();
-    device.device = one.device();
-    device.type = type_values(one.info).type;
-    if (machine.launch) device.ends_with_machine = one.attachment->ends_with_instance;
+    spec.info.devices.push_back(device_like(machine, one));
     if (machine.starts_from(one.device())) spec.info.root_device = one.device();
   }
   if (spec.info.root_device.empty()) {
     return cloud::error(cloud::kUnsupported,
                         "The instance does not start from a volume of this server: none is "
                         "attached to it as /dev/sda1 or /dev/xvda.");
+  }
+  TRY(change_image_devices(call, spec.info));
+  std::vector<volume::VolumeInfo> volumes;
+  for (const CloudVolume& one : all) {
+    if (std::ranges::count(spec.info.devices, one.device(), &ImageDevice::device) == 0) continue;
+    volumes.push_back(one.info);
   }
   spec.info.architecture = machine.launch ? machine.launch->architecture : "x86_64";
   spec.description = call.text("Description");

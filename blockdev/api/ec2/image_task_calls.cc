@@ -108,7 +108,8 @@ Status describe_tasks(Ec2Call& call, bool import, const char* ids_parameter, con
                {.values = {{"task-state", std::string(task_state(one))}}, .tags = &one.tags});
   });
   std::ranges::sort(all, {}, &ImageTask::id);
-  return write_page(call, set, all, &ImageTask::id, as_item(import ? write_import : write_export));
+  return write_page(call, set, all, &ImageTask::id, as_item(import ? write_import : write_export),
+                    kAnyPageSize);
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
 // EC2 calls that describe and register instances: hosts, registered machines and launched ones.
+#include <fmt/format.h>
 #include <sys/sysinfo.h>
 
 #include <algorithm>
@@ -133,10 +134,15 @@ FilterAttributes instance_attributes(const Ec2Call& call, const ShownInstance& o
   for (const char* const check : {"instance-status.status", "system-status.status"}) {
     out.add(check, instance_health(call, instance));
   }
+  if (instance_health(call, instance) == "ok") {
+    out.add("instance-status.reachability", "passed");
+    out.add("system-status.reachability", "passed");
+  }
   if (const auto& launch = instance.launch) {
     out.add("client-token", launch->token);
     out.add("image-id", launch->image);
     if (!launch->key_name.empty()) out.add("key-name", launch->key_name);
+    out.add("monitoring-state", "disabled");
     out.add("root-device-name", launch->root_device);
     if (!launch->subnet.empty()) out.add("subnet-id", launch->subnet);
     out.add("virtualization-type", "hvm");
@@ -152,6 +158,18 @@ FilterAttributes instance_attributes(const Ec2Call& call, const ShownInstance& o
   return out;
 }
 
+// The keys by which lists of instances ascend.
+using InstanceOrder = std::string (*)(const ShownInstance& one);
+
+std::string by_instance_id(const ShownInstance& one) {
+  return one.instance.id;
+}
+
+std::string by_reservation(const ShownInstance& one) {
+  return fmt::format("{} {:04}", one.reservation,
+                     one.instance.launch ? one.instance.launch->index : 0);
+}
+
 struct InstancePage {
   std::vector<ShownInstance> instances;
   std::string next;
@@ -159,16 +177,17 @@ struct InstancePage {
 
 // The instances that the call selects; an error if it names one that does not exist.
 Result<InstancePage> wanted_instances(const Ec2Call& call, std::string_view known_filters,
-                                      bool running_only) {
+                                      bool running_only, InstanceOrder order) {
   TRY_ASSIGN(auto found, shown_instances(call, call.list("InstanceId")));
   TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, known_filters));
   std::erase_if(found, [&](const ShownInstance& one) {
     return (running_only && shown_state(call, one.instance).code != kRunningState.code) ||
            !filters.matches_all(instance_attributes(call, one));
   });
+  std::ranges::sort(found, {}, order);
   std::vector<std::string> ids;
   ids.reserve(found.size());
-  for (const ShownInstance& one : found) ids.push_back(one.instance.id);
+  for (const ShownInstance& one : found) ids.push_back(order(one));
   TRY_ASSIGN(const Ec2Page page, page_of_list(call, ids));
   InstancePage out{{}, page.next};
   for (size_t i = page.begin; i < page.end; ++i) out.instances.push_back(std::move(found[i]));
@@ -231,6 +250,20 @@ void write_reservation(const Ec2Call& call, const std::string& id,
   call.xml.close();
 }
 
+void write_instance_type(codec::XmlWriter& xml, std::string_view type, const HostInfo& host) {
+  xml.open("item").element("instanceType", type).element("currentGeneration", true);
+  if (type == kHostType) {
+    xml.element("bareMetal", true).open("processorInfo").open("supportedArchitectures");
+    xml.element("item", host.architecture).close().close().open("vCpuInfo");
+    xml.element("defaultVCpus", uint64_t{std::thread::hardware_concurrency()}).close();
+    xml.open("memoryInfo").element("sizeInMiB", host.memory_mib).close();
+  }
+  xml.element("instanceStorageSupported", false);
+  xml.open("ebsInfo").element("ebsOptimizedSupport", "unsupported");
+  xml.element("encryptionSupport", "unsupported").element("nvmeSupport", "supported");
+  xml.element("maximumEbsAttachments", kAttachmentsMax).close().close();
+}
+
 FilterAttributes type_attributes(std::string_view type, const HostInfo& host) {
   FilterAttributes out{
       .values = {{"current-generation", "true"},
@@ -262,7 +295,8 @@ Status write_launched(const Ec2Call& call, const std::vector<std::string>& ids) 
 }
 
 Status describe_instances(Ec2Call& call) {
-  TRY_ASSIGN(const InstancePage page, wanted_instances(call, kInstanceFilters, false));
+  TRY_ASSIGN(const InstancePage page,
+             wanted_instances(call, kInstanceFilters, false, by_reservation));
   std::set<std::string> written;
   call.xml.open("reservationSet");
   for (const ShownInstance& one : page.instances) {
@@ -280,7 +314,7 @@ Status describe_instance_status(Ec2Call& call) {
   TRY_ASSIGN(const bool all, call.flag("IncludeAllInstances"));
   std::string filters(kInstanceStatusFilters);
   if (!call.strict) filters.append(" ").append(kInstanceFilters);
-  TRY_ASSIGN(const InstancePage page, wanted_instances(call, filters, !all));
+  TRY_ASSIGN(const InstancePage page, wanted_instances(call, filters, !all, by_instance_id));
   codec::XmlWriter& xml = call.xml;
   xml.open("instanceStatusSet");
   for (const ShownInstance& one : page.instances) {
@@ -288,8 +322,15 @@ Status describe_instance_status(Ec2Call& call) {
     xml.open("item").element("instanceId", one.instance.id);
     write_zone(call, one.instance.zone());
     write_instance_state(call, "instanceState", one.instance);
-    xml.open("systemStatus").element("status", status).close();
-    xml.open("instanceStatus").element("status", status).close().close();
+    for (const char* const check : {"systemStatus", "instanceStatus"}) {
+      xml.open(check).element("status", status);
+      if (status == "ok") {
+        xml.open("details").open("item").element("name", "reachability");
+        xml.element("status", "passed").close().close();
+      }
+      xml.close();
+    }
+    xml.close();
   }
   xml.close();
   write_next_token(xml, page.next);
@@ -344,25 +385,15 @@ Status describe_instance_types(Ec2Call& call) {
                             one.substr(0, 64) + "]");
   }
   const HostInfo host = host_info(call.deps());
-  codec::XmlWriter& xml = call.xml;
-  xml.open("instanceTypeSet");
-  for (const std::string_view type : {kHostType, kMachineType}) {
-    if (!wanted.empty() && !is_one_of(type, wanted)) continue;
-    if (!filters.matches_all(type_attributes(type, host))) continue;
-    xml.open("item").element("instanceType", type).element("currentGeneration", true);
-    if (type == kHostType) {
-      xml.element("bareMetal", true).open("processorInfo").open("supportedArchitectures");
-      xml.element("item", host.architecture).close().close().open("vCpuInfo");
-      xml.element("defaultVCpus", uint64_t{std::thread::hardware_concurrency()}).close();
-      xml.open("memoryInfo").element("sizeInMiB", host.memory_mib).close();
-    }
-    xml.element("instanceStorageSupported", false);
-    xml.open("ebsInfo").element("ebsOptimizedSupport", "unsupported");
-    xml.element("encryptionSupport", "unsupported").element("nvmeSupport", "supported");
-    xml.element("maximumEbsAttachments", kAttachmentsMax).close().close();
-  }
-  xml.close();
-  return {};
+  std::vector<std::string> types = {std::string(kHostType), std::string(kMachineType)};
+  std::erase_if(types, [&](const std::string& type) {
+    return (!wanted.empty() && !is_one_of(type, wanted)) ||
+           !filters.matches_all(type_attributes(type, host));
+  });
+  const auto write = [&](const Ec2Call& to, const std::string& type) {
+    write_instance_type(to.xml, type, host);
+  };
+  return write_page(call, "instanceTypeSet", types, std::identity(), write, kAnyPageSize);
 }
 
 }  // namespace strata::cloud

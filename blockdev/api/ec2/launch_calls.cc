@@ -113,6 +113,9 @@ Status modify_instance_attribute(Ec2Call& call) {
         "also disableApiStop, disableApiTermination and instanceType.");
   }
   call.xml.element("return", true);
+  if (call.find("Value") != nullptr && termination + stop + type != "Value") {
+    call.note_ignored("Value");
+  }
   if (mappings) return change_mappings(call, instance);
   return call.deps().instances.change(id, [&](exports::Instance& one) -> Status {
     if (type.empty()) {

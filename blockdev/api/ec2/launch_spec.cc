@@ -41,6 +41,8 @@ Status add_image_disks(const Ec2Call& call, LaunchSpec& spec) {
     disk.volume.snapshot = one.snapshot;
     disk.volume.type.gib = one.gib;
     if (!one.type.empty()) disk.volume.type.type = one.type;
+    if (one.iops != 0) disk.volume.type.iops = one.iops;
+    if (one.throughput != 0) disk.volume.type.throughput = one.throughput;
     spec.disks.push_back(std::move(disk));
   }
   return {};
@@ -55,9 +57,13 @@ Status apply_ebs(const Ec2Call& call, const std::string& prefix, LaunchDisk& dis
   }
   TRY_ASSIGN(const auto gib, call.number(prefix + "VolumeSize"));
   volume.type.gib = gib.value_or(volume.type.gib);
-  volume.type.type = call.text(prefix + "VolumeType", volume.type.type);
-  TRY_ASSIGN(volume.type.iops, call.number(prefix + "Iops"));
-  TRY_ASSIGN(volume.type.throughput, call.number(prefix + "Throughput"));
+  // The image's speeds belong to its type.
+  const std::string type = call.text(prefix + "VolumeType", volume.type.type);
+  if (type != volume.type.type) volume.type = {.type = type, .gib = volume.type.gib};
+  TRY_ASSIGN(const auto iops, call.number(prefix + "Iops"));
+  if (iops) volume.type.iops = iops;
+  TRY_ASSIGN(const auto throughput, call.number(prefix + "Throughput"));
+  if (throughput) volume.type.throughput = throughput;
   TRY_ASSIGN(volume.encryption, call.encryption_spec(prefix));
   TRY_ASSIGN(disk.ends_with_instance,
              call.flag(prefix + "DeleteOnTermination", disk.ends_with_instance));
@@ -92,6 +98,20 @@ Status apply_mappings(const Ec2Call& call, LaunchSpec& spec) {
   }
 }
 
+// A setting of the instance, or else of its first network interface. It has no other interfaces.
+std::string network_setting(const Ec2Call& call, const std::string& name) {
+  std::string value = call.text(name, call.text("NetworkInterface.1." + name));
+  const std::string member = "." + name;
+  for (const auto& [field, given] : call.parameters) {
+    const bool of_interface = field.starts_with("NetworkInterface.") && field.ends_with(member) &&
+                              std::ranges::count(field, '.') == 2;
+    if (of_interface && !given.empty() && given != value) {
+      call.note_ignored("NetworkInterface" + member);
+    }
+  }
+  return value;
+}
+
 Result<uint64_t> launch_count(const Ec2Call& call) {
   TRY(call.need("MinCount"));
   TRY(call.need("MaxCount"));
@@ -118,7 +138,7 @@ Result<LaunchSpec> launch_spec(const Ec2Call& call) {
   TRY(apply_mappings(call, spec));
   launch.type = call.text("InstanceType", "m1.small");
   launch.key_name = call.text("KeyName");
-  launch.subnet = call.text("SubnetId") + call.text("NetworkInterface.1.SubnetId");
+  launch.subnet = network_setting(call, "SubnetId");
   launch.token = call.text("ClientToken");
   launch.request = call.digest();
   for (const std::string& text :
@@ -128,12 +148,16 @@ Result<LaunchSpec> launch_spec(const Ec2Call& call) {
   }
   TRY_ASSIGN(launch.no_termination, call.flag("DisableApiTermination"));
   TRY_ASSIGN(launch.no_stop, call.flag("DisableApiStop"));
-  spec.address = call.text("PrivateIpAddress") + call.text("NetworkInterface.1.PrivateIpAddress");
+  spec.address = network_setting(call, "PrivateIpAddress");
   if (!spec.address.empty() && (!exports::client_at(spec.address) || spec.count > 1)) {
     return cloud::error(cloud::kValue, "PrivateIpAddress is the IP address of a single instance.");
   }
   TRY_ASSIGN(spec.tags, call.new_tags("instance", "network-interface volume"));
   TRY_ASSIGN(const CloudTags of_volumes, call.new_tags("volume", "instance network-interface"));
+  for (const std::string& item : call.items("TagSpecification", ".ResourceType")) {
+    if (call.text(item + ".ResourceType") != "network-interface") continue;
+    call.note_ignored("TagSpecification.ResourceType");
+  }
   for (LaunchDisk& disk : spec.disks) {
     disk.volume.tags = of_volumes;
     disk.volume.region = call.region();

@@ -134,7 +134,8 @@ Status describe_fast_snapshot_restores(Ec2Call& call) {
                                              {"availability-zone-id", zone_id(zone)},
                                              {"owner-id", call.deps().owner_of(one.metadata)},
                                              {"snapshot-id", one.id},
-                                             {"state", "enabled"}}};
+                                             {"state", "enabled"}},
+                                  .tags = &one.metadata.tags};
       if (std::ranges::count(on, zone) == 0 || !filters.matches_all(info)) continue;
       found.emplace_back(&one, zone);
     }
@@ -143,7 +144,7 @@ Status describe_fast_snapshot_restores(Ec2Call& call) {
   const auto write = [](const Ec2Call& to, const InZone& one) {
     write_fast(to, *one.first, one.second, "enabled", one.first->metadata.fast_ms);
   };
-  return write_page(call, "fastSnapshotRestoreSet", found, key, write);
+  return write_page(call, "fastSnapshotRestoreSet", found, key, write, kAnyPageSize);
 }
 
 }  // namespace strata::cloud

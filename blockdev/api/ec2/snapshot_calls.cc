@@ -6,6 +6,7 @@
 #include "blockdev/api/ec2/ec2_responses.h"
 #include "blockdev/api/resources/cloud_errors.h"
 #include "blockdev/api/resources/cloud_instances.h"
+#include "common/base/parse.h"
 #include "common/base/strings.h"
 
 namespace strata::cloud {
@@ -39,7 +40,7 @@ Result<SnapshotSpec> snapshot_spec(const Ec2Call& call) {
   TRY_ASSIGN(spec.tags, call.new_tags("snapshot"));
   if (call.text("Location", "regional") != "regional") {
     return cloud::error(cloud::kValue,
-                        "Snapshots are kept in their region: there are no Local Zones.");
+                        "The Location of snapshots is regional: there are no Local Zones.");
   }
   spec.region = call.region();
   spec.timeout = kEc2SnapshotWait;
@@ -76,15 +77,22 @@ std::vector<std::string> named_accounts(const Ec2Call& call, const std::string& 
     const std::string user = call.text(item + "UserId");
     const std::string group = call.text(item + "Group");
     if (user.empty() && group.empty()) break;
-    out.push_back(user.empty() ? group : user);
+    if (!user.empty()) out.push_back(user);
+    if (!group.empty()) out.push_back(group);
   }
-  std::string form = call.text("OperationType");
-  if (!form.empty()) form.front() = form.front() == 'a' ? 'A' : 'R';
-  if (form != operation) return out;
+  if (!ascii_iequals(call.text("OperationType"), operation)) return out;
   for (const char* const list : {"UserId", "UserGroup"}) {
     for (std::string& one : call.list(list)) out.push_back(std::move(one));
   }
   return out;
+}
+
+// UserId and UserGroup mean nothing without it.
+Status check_operation_type(const Ec2Call& call) {
+  if (call.list("UserId").empty() && call.list("UserGroup").empty()) return {};
+  TRY_ASSIGN(const std::string type, call.need("OperationType"));
+  if (ascii_iequals(type, "add") || ascii_iequals(type, "remove")) return {};
+  return invalid_value("OperationType", type);
 }
 
 // Recipients need the key, so an encrypted snapshot cannot be public, or shared under the default
@@ -215,6 +223,7 @@ Status modify_snapshot_attribute(Ec2Call& call) {
                                                  call.text("Attribute").substr(0, 64) +
                                                  " is not supported, only createVolumePermission.");
   }
+  TRY(check_operation_type(call));
   const std::vector<std::string> added = named_accounts(call, "Add");
   const std::vector<std::string> removed = named_accounts(call, "Remove");
   for (const std::string& group : call.list("UserGroup")) {

@@ -73,7 +73,8 @@ FilterAttributes modification_attributes(const CloudVolume& volume) {
                  {"target-size", std::to_string(change.to.gib)},
                  {"target-volume-type", change.to.type},
                  {"targetMultiAttachEnabled", "false"},
-                 {"volume-id", volume.id}}};
+                 {"volume-id", volume.id}},
+      .tags = &volume.metadata.tags};
   out.add_time("start-time", change.when_ms);
   return out;
 }
@@ -86,7 +87,8 @@ FilterAttributes status_attributes(const Ec2Call& call, const CloudVolume& volum
                  {"volume-status.details-name", "io-enabled"},
                  {"volume-status.details-status", health.ok() ? "passed" : "failed"},
                  {"volume-status.details-name", "io-performance"},
-                 {"volume-status.details-status", io_performance(volume)}}};
+                 {"volume-status.details-status", io_performance(volume)}},
+      .tags = &volume.metadata.tags};
   for (const StatusEvent& event : status_events(volume)) {
     out.add("event.description", event.description);
     out.add("event.event-id", event.id);

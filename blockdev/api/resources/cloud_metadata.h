@@ -45,7 +45,10 @@ struct ImageDevice {
   uint64_t gib = 0;
   std::string type;  // of the volume
   bool ends_with_machine = true;
-  JSON_FIELDS(ImageDevice, device, snapshot, gib, type, ends_with_machine)
+  uint64_t iops = 0;        // 0: the type's default
+  uint64_t throughput = 0;  // MiB a second; 0: the type's default
+  JSON_FIELDS(ImageDevice, device, snapshot, gib, type, ends_with_machine, omit_empty(iops),
+              omit_empty(throughput))
 };
 struct MachineImageInfo {
   std::string name;
@@ -53,7 +56,10 @@ struct MachineImageInfo {
   std::string architecture = {};  // "x86_64", "arm64"
   std::string root_device = {};   // one of the devices
   std::vector<ImageDevice> devices = {};
-  JSON_FIELDS(MachineImageInfo, name, family, architecture, root_device, devices)
+  // What its operating system supports, by EC2's element, such as "bootMode". Only shown.
+  std::map<std::string, std::string, std::less<>> features = {};
+  JSON_FIELDS(MachineImageInfo, name, family, architecture, root_device, devices,
+              omit_empty(features))
 };
 
 // A finished attachment, kept while it is reported as detaching.
