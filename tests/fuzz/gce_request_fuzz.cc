@@ -7,6 +7,7 @@
 #include "blockdev/api/gce/gce_filter.h"
 #include "blockdev/api/gce/gce_methods.h"
 #include "blockdev/api/gce/gce_names.h"
+#include "blockdev/api/gce/update_mask.h"
 #include "common/base/check.h"
 
 using namespace strata;
@@ -42,6 +43,11 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   fuzz_path(text);
   fuzz_filter(text);
+  if (const auto query = gateway::Parameters::parse("paths=" + std::string(text), "paths");
+      query.ok()) {
+    const UpdateMask mask(*query);
+    for (const UpdateMask::Path& path : mask.paths()) CHECK(mask.selects(path.member));
+  }
   const auto named = parse_reference("field", text);
   if (named.ok()) CHECK(!named->name.empty());
   if (is_google_zone(text)) CHECK(is_google_region(region_of_zone(text)));

@@ -30,16 +30,20 @@ Result<VolumeTypeSpec> disk_spec(const GceCall& call) {
   return spec;
 }
 
+// The query or the body may name it.
+Result<std::string> requested_image(const GceCall& call) {
+  TRY_ASSIGN(std::string of_body, call.text("sourceImage"));
+  const std::string_view of_query = call.query.get("sourceImage");
+  if (of_body.empty()) return std::string(of_query);
+  if (of_query.empty() || of_query == of_body) return of_body;
+  return gce_invalid("sourceImage", of_query, "A disk has one source.");
+}
+
 // The disk is at least as large as its source.
 Status add_image(const GceCall& call, const std::string& source, CloudVolumeSpec& spec) {
-  TRY_ASSIGN(const GoogleReference named, parse_reference("resource.sourceImage", source));
-  const std::string& project = named.project.empty() ? call.project : named.project;
-  TRY_ASSIGN(const CloudImage from, find_google_image(call, project, named.name));
+  TRY_ASSIGN(const CloudImage from, source_image(call, source, spec.source_name));
   const ImageDevice& disk = from.info().devices.front();
-  TRY_ASSIGN(const CloudSnapshot data, call.deps.snapshots.find(call.account(), disk.snapshot));
-  TRY(call.may("snapshot", data.id, &data.metadata.tags));
   spec.snapshot = disk.snapshot;
-  spec.source_name = global_scope(project) + "/images/" + from.info().name;
   const GoogleDiskType* const type = find_disk_type(spec.type.type);
   if (spec.type.gib == 0) spec.type.gib = std::max(disk.gib, type == nullptr ? 0 : type->gib_min);
   return {};
@@ -49,11 +53,12 @@ Status add_image(const GceCall& call, const std::string& source, CloudVolumeSpec
 // them.
 Result<CloudVolume> clone_disk(const GceCall& call, const std::string& source,
                                CloudVolumeSpec& spec) {
-  for (const char* const member : {"sourceImage", "sourceSnapshot"}) {
-    TRY_ASSIGN(const std::string other, call.text(member));
-    if (!other.empty()) return gce_invalid("resource.sourceDisk", source, "A disk has one source.");
+  TRY_ASSIGN(const std::string image, requested_image(call));
+  TRY_ASSIGN(const std::string snapshot, call.text("sourceSnapshot"));
+  if (!image.empty() || !snapshot.empty()) {
+    return gce_invalid("resource.sourceDisk", source, "A disk has one source.");
   }
-  TRY_ASSIGN(const GoogleReference named, parse_reference("resource.sourceDisk", source));
+  TRY_ASSIGN(const GoogleReference named, parse_source("resource.sourceDisk", source, "disks"));
   if (!named.zone.empty() && named.zone != call.names[0]) {
     return gce_invalid("resource.sourceDisk", source,
                        "A clone must be in the zone of its source disk.");
@@ -75,7 +80,7 @@ Result<CloudVolume> clone_disk(const GceCall& call, const std::string& source,
 // Resolves the disk's source, and the size that follows from it.
 Status add_source(const GceCall& call, CloudVolumeSpec& spec) {
   TRY_ASSIGN(const std::string source, call.text("sourceSnapshot"));
-  TRY_ASSIGN(const std::string image, call.text("sourceImage"));
+  TRY_ASSIGN(const std::string image, requested_image(call));
   const GoogleDiskType* const type = find_disk_type(spec.type.type);
   if (!image.empty() && !source.empty()) {
     return gce_invalid("resource.sourceImage", image, "A disk has one source.");

@@ -4,6 +4,8 @@
 #include "blockdev/api/gce/gce_methods.h"
 #include "blockdev/api/gce/gce_names.h"
 #include "blockdev/api/gce/name_lookup.h"
+#include "blockdev/api/gce/update_mask.h"
+#include "common/base/strings.h"
 
 namespace strata::cloud {
 namespace {
@@ -12,13 +14,30 @@ nlohmann::json changed_disk(const GceCall& call, const GoogleDisk& disk) {
   return call.changed(call.path(disk.zone, "disks", disk.name), google_number(disk.volume.id));
 }
 
+Result<std::optional<uint64_t>> masked_number(const GceCall& call, const char* member) {
+  if (UpdateMask(call.query).selects(member)) return call.number(member);
+  return std::optional<uint64_t>();
+}
+
+// An update neither clears a member that its body lacks, nor renames the disk.
+void note_unapplied(const GceCall& call, const GoogleDisk& disk) {
+  const UpdateMask mask(call.query);
+  for (const UpdateMask::Path& path : mask.paths()) {
+    if (has_word(call.method.members, path.member) && call.body.contains(path.member)) continue;
+    gateway::note_ignored(call.summary, gateway::ParameterPlace::kQuery, path.parameter);
+  }
+  if (mask.selects("name") && call.body.value("name", nlohmann::json(disk.name)) != disk.name) {
+    call.note_ignored("name");
+  }
+}
+
 // The disk's limits after the change, validated by the rules of its type.
 Result<volume::Provision> provision_after(const GceCall& call, const GoogleDisk& disk,
                                           uint64_t gib) {
   const GoogleSpeeds now = google_speeds(disk.volume.info);
   VolumeTypeSpec spec{.type = disk.volume.info.provision.profile, .gib = gib};
-  TRY_ASSIGN(spec.iops, call.number("provisionedIops"));
-  TRY_ASSIGN(spec.throughput, call.number("provisionedThroughput"));
+  TRY_ASSIGN(spec.iops, masked_number(call, "provisionedIops"));
+  TRY_ASSIGN(spec.throughput, masked_number(call, "provisionedThroughput"));
   if (!spec.iops && now.iops != 0) spec.iops = now.iops;
   if (!spec.throughput && now.throughput != 0) spec.throughput = now.throughput;
   return google_provision(spec);
@@ -44,7 +63,8 @@ GceResult resize_disk(const GceCall& call) {
 GceResult update_disk(const GceCall& call) {
   TRY_ASSIGN(const GoogleDisk disk, disk_to_change(call));
   const uint64_t now = gib_of(disk.volume.info.size_bytes);
-  TRY_ASSIGN(const auto wanted, call.number("sizeGb"));
+  note_unapplied(call, disk);
+  TRY_ASSIGN(const auto wanted, masked_number(call, "sizeGb"));
   const uint64_t gib = wanted.value_or(now);
   if (gib < now) {
     return gce_invalid("resource.sizeGb", std::to_string(gib), "Disks cannot become smaller.");

@@ -15,6 +15,7 @@
 #include "blockdev/api/resources/cloud_volumes.h"
 #include "common/auth/access/caller.h"
 #include "common/auth/access/global_context.h"
+#include "common/gateway/ignored.h"
 #include "common/gateway/parameters.h"
 
 namespace strata::cloud {
@@ -47,6 +48,7 @@ struct GceCall {
   const gateway::Parameters& query;
   const access::Caller& caller;
   const access::RequestInfo& connection;
+  http::Summary& summary;
 
   [[nodiscard]] const std::string& account() const noexcept { return caller.account; }
   [[nodiscard]] const CloudDeps& disks() const noexcept { return deps.snapshots.deps(); }
@@ -59,6 +61,10 @@ struct GceCall {
   // A numeric member. Google encodes 64-bit numbers as strings.
   [[nodiscard]] Result<std::optional<uint64_t>> number(const char* member) const;
   [[nodiscard]] Result<CloudTags> labels() const;
+  // Reports a member of the body whose value has no effect in this call.
+  void note_ignored(std::string_view member) const {
+    gateway::note_ignored(summary, gateway::ParameterPlace::kBody, member);
+  }
   // A digest of the request without its requestId, to recognize a repeated request.
   [[nodiscard]] std::string digest() const;
 

@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <memory>
 #include <nlohmann/json.hpp>
-#include <optional>
 #include <vector>
 
 #include "blockdev/api/gce/gce_errors.h"
+#include "common/base/codec/http_date.h"
 #include "common/base/codec/json.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
@@ -47,39 +47,55 @@ RE2::Options pattern_options() {
   return options;
 }
 
-// The value at "labels.team" as text; null if there is none.
-std::optional<std::string> value_at(const json& resource, std::string_view field) {
-  const json* at = &resource;
-  while (!field.empty()) {
-    // Keys of labels have no dots.
-    const auto found = at->find(std::string(take_until(field, '.')));
-    if (found == at->end()) return std::nullopt;
-    at = &*found;
-  }
-  return at->is_string() ? at->get<std::string>() : codec::dump_json(*at);
-}
-
-// Compares numbers numerically, and everything else as text.
+// Compares numbers and times by their values, and everything else as text.
 int compare_values(const std::string& a, const std::string& b) {
   const auto first = parse_u64(a);
   const auto second = parse_u64(b);
   if (first && second) return *first < *second ? -1 : static_cast<int>(*first > *second);
+  const auto time = codec::parse_iso8601(a);
+  const auto other = codec::parse_iso8601(b);
+  if (time && other) return *time < *other ? -1 : static_cast<int>(*time > *other);
   return a.compare(b);
 }
 
-bool term_holds(const Term& term, const json& resource) {
-  const std::optional<std::string> value = value_at(resource, term.field);
-  if (term.how == "ne") return !value || !RE2::FullMatch(*value, *term.pattern);
-  if (term.how == "!=") return !value || compare_values(*value, term.value) != 0;
-  if (!value) return false;
-  if (term.how == "eq") return RE2::FullMatch(*value, *term.pattern);
-  if (term.how == ":") return term.value == "*" || value->find(term.value) != std::string::npos;
-  const int order = compare_values(*value, term.value);
-  if (term.how == "=") return order == 0;
+// anywhere: without a wildcard, `wanted` may be any part of the value.
+bool fits_wildcards(std::string_view value, std::string_view wanted, bool anywhere) {
+  const bool any_front = wanted.starts_with('*');
+  if (any_front) wanted.remove_prefix(1);
+  const bool any_back = wanted.ends_with('*');
+  if (any_back) wanted.remove_suffix(1);
+  if (any_front != any_back) return any_front ? value.ends_with(wanted) : value.starts_with(wanted);
+  return any_front || anywhere ? value.find(wanted) != std::string_view::npos : value == wanted;
+}
+
+// For "ne" and "!=": whether the value is the one that they exclude.
+bool value_fits(const Term& term, const std::string& value) {
+  if (term.pattern) return RE2::FullMatch(value, *term.pattern);
+  if (term.how == ":") return fits_wildcards(value, term.value, true);
+  const int order = compare_values(value, term.value);
   if (term.how == ">") return order > 0;
   if (term.how == ">=") return order >= 0;
   if (term.how == "<") return order < 0;
-  return order <= 0;
+  if (term.how == "<=") return order <= 0;
+  return order == 0 || fits_wildcards(value, term.value, false);
+}
+
+// Whether a value at `field`, such as "labels.team", fits. A list stands for each of its items.
+bool field_fits(const Term& term, const json& at, std::string_view field) {
+  if (at.is_array()) {
+    return std::any_of(at.begin(), at.end(),
+                       [&](const json& item) { return field_fits(term, item, field); });
+  }
+  if (field.empty()) {
+    return value_fits(term, at.is_string() ? at.get<std::string>() : codec::dump_json(at));
+  }
+  // Keys of labels have no dots.
+  const auto found = at.find(std::string(take_until(field, '.')));
+  return found != at.end() && field_fits(term, *found, field);
+}
+
+bool term_holds(const Term& term, const json& resource) {
+  return field_fits(term, resource, term.field) != (term.how == "ne" || term.how == "!=");
 }
 
 class FilterParser {
@@ -87,7 +103,7 @@ class FilterParser {
   explicit FilterParser(std::string_view text) : whole_(text), text_(text) {}
 
   Result<FilterTest> all() {
-    TRY_ASSIGN(FilterTest test, any_of(0));
+    TRY_ASSIGN(FilterTest test, all_of(0));
     skip_space();
     if (!text_.empty()) return bad_filter(whole_);
     return test;
@@ -112,7 +128,7 @@ class FilterParser {
   Result<FilterTest> any_of(size_t depth) {
     std::vector<FilterTest> parts;
     do {
-      TRY_ASSIGN(parts.emplace_back(), all_of(depth));
+      TRY_ASSIGN(parts.emplace_back(), one(depth));
     } while (skip_word("OR"));
     return FilterTest([tests = std::move(parts)](const json& resource) {
       return std::ranges::any_of(tests, [&](const FilterTest& test) { return test(resource); });
@@ -124,9 +140,9 @@ class FilterParser {
     std::vector<FilterTest> parts;
     do {
       (void)skip_word("AND");
-      TRY_ASSIGN(parts.emplace_back(), one(depth));
+      TRY_ASSIGN(parts.emplace_back(), any_of(depth));
       skip_space();
-    } while (!text_.empty() && text_.front() != ')' && !text_.starts_with("OR "));
+    } while (!text_.empty() && text_.front() != ')');
     return FilterTest([tests = std::move(parts)](const json& resource) {
       return std::ranges::all_of(tests, [&](const FilterTest& test) { return test(resource); });
     });
@@ -134,14 +150,16 @@ class FilterParser {
 
   Result<FilterTest> one(size_t depth) {
     if (depth > kFilterDepthMax || terms_ >= kFilterTermsMax) return bad_filter(whole_);
-    if (skip_word("NOT")) {
+    skip_space();
+    const bool minus = text_.starts_with('-');
+    if (minus) text_.remove_prefix(1);
+    if (minus || skip_word("NOT")) {
       TRY_ASSIGN(FilterTest part, one(depth + 1));
       return FilterTest(std::not_fn(std::move(part)));
     }
-    skip_space();
     if (!text_.starts_with('(')) return comparison();
     text_.remove_prefix(1);
-    TRY_ASSIGN(FilterTest inside, any_of(depth + 1));
+    TRY_ASSIGN(FilterTest inside, all_of(depth + 1));
     skip_space();
     if (!text_.starts_with(')')) return bad_filter(whole_);
     text_.remove_prefix(1);
@@ -183,22 +201,23 @@ class FilterParser {
   // In a pattern a backslash is kept, unless it escapes a quotation mark.
   Result<std::string> value(bool of_pattern) {
     skip_space();
-    if (!text_.starts_with('"')) {
+    if (!text_.starts_with('"') && !text_.starts_with('\'')) {
       const size_t end = std::min(text_.find_first_of(" )"), text_.size());
       std::string out(text_.substr(0, end));
       text_.remove_prefix(end);
       if (out.empty()) return bad_filter(whole_);
       return out;
     }
+    const char quote = text_.front();
     std::string out;
     for (size_t i = 1; i < text_.size(); ++i) {
-      if (text_[i] == '"') {
+      if (text_[i] == quote) {
         text_.remove_prefix(i + 1);
         return out;
       }
       if (text_[i] == '\\' && i + 1 < text_.size()) {
         ++i;
-        if (of_pattern && text_[i] != '"') out += '\\';
+        if (of_pattern && text_[i] != quote) out += '\\';
       }
       out += text_[i];
     }

@@ -3,6 +3,7 @@
 //   name = data          (sizeGb > 10) AND (labels.team = blue OR labels.team:*)
 //   name eq "da.*"       (name eq da.*) (zone ne .*-b)
 //
+// OR binds more tightly than AND, and a value may begin or end with the wildcard * (AIP-160).
 // eq and ne take one of RE2's expressions, which the whole value has to match. Source: API
 // reference, the parameter "filter". Thread rule: immutable once made.
 #pragma once

@@ -30,11 +30,25 @@ std::string scope_of_resource(const json& resource) {
   return zone.empty() ? "global" : "zones/" + zone.substr(zone.rfind('/') + 1);
 }
 
+// A resource's place in its list: the scope, then what orders a scope. The id comes last, because
+// resources of other APIs may share a name. The separator sorts before any character of a name.
+std::string list_key(const json& resource, bool newest_first) {
+  std::string key = scope_of_resource(resource) + '\0';
+  if (newest_first) key += resource.value("creationTimestamp", resource.value("insertTime", ""));
+  return key + resource.value("name", "") + '\0' + resource.value("id", "");
+}
+
+// Scopes always ascend, as they do within a page.
+bool is_listed_before(std::string_view a, std::string_view b, bool newest_first) {
+  const bool same_scope = a.substr(0, a.find('\0')) == b.substr(0, b.find('\0'));
+  return newest_first && same_scope ? a > b : a < b;
+}
+
 Result<GcePage> page_of_resources(const GceCall& call, std::vector<json> resources) {
   TRY_ASSIGN(const GceFilter filter, GceFilter::parse(call.query.get("filter")));
   const std::string_view order = call.query.get("orderBy");
   const bool newest_first = order == "creationTimestamp desc";
-  if (!order.empty() && order != "name" && !newest_first) {
+  if (!order.empty() && order != "name" && order != "name asc" && !newest_first) {
     return gce_invalid("orderBy", order, "Lists are sorted by name, or creationTimestamp desc.");
   }
   TRY_ASSIGN(const std::optional<uint64_t> wanted, call.query.number("maxResults"));
@@ -44,18 +58,19 @@ Result<GcePage> page_of_resources(const GceCall& call, std::vector<json> resourc
   const size_t most = wanted && *wanted > 0 ? *wanted : kGcePageMax;
   const std::string_view token = call.query.get("pageToken");
   const std::optional<std::string> after = codec::from_hex(token);
-  if (!after) return gce_invalid("pageToken", token, "The page token is not one of this list.");
+  if (!after || (!after->empty() && after->find('\0') == std::string::npos)) {
+    return gce_invalid("pageToken", token, "The page token is not one of this list.");
+  }
 
   std::vector<Listed> found;
   for (json& one : resources) {
     if (!filter.holds(one)) continue;
-    std::string key = scope_of_resource(one) + "/" + one.value("name", "");
-    if (newest_first) key.insert(0, one.value("creationTimestamp", "") + " ");
-    if (!after->empty() && (newest_first ? key >= *after : key <= *after)) continue;
+    std::string key = list_key(one, newest_first);
+    if (!is_listed_before(*after, key, newest_first)) continue;
     found.push_back({std::move(key), std::move(one)});
   }
   std::ranges::sort(found, [&](const Listed& a, const Listed& b) {
-    return newest_first ? a.key > b.key : a.key < b.key;
+    return is_listed_before(a.key, b.key, newest_first);
   });
   GcePage out;
   if (found.size() > most) {

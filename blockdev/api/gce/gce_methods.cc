@@ -6,6 +6,7 @@
 #include "blockdev/api/gce/gce_errors.h"
 #include "blockdev/api/gce/gce_lists.h"
 #include "blockdev/api/gce/gce_names.h"
+#include "blockdev/api/gce/update_mask.h"
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
@@ -26,7 +27,10 @@ constexpr GceMethod kGceMethods[] = {
     {{"disks.delete", kDeletes, "ec2:DeleteVolume"}, "DELETE", "zones/*/disks/*", delete_disk},
     {{"disks.get", kFreeGet, "ec2:DescribeVolumes"}, "GET", "zones/*/disks/*", get_disk},
     {{"disks.insert", kFreeWrite, "ec2:CreateVolume"}, "POST", "zones/*/disks", insert_disk,
-     "description labels name provisionedIops provisionedThroughput sizeGb sourceDisk sourceImage sourceSnapshot type zone"},
+     "description labels name provisionedIops provisionedThroughput sizeGb sourceDisk sourceImage sourceSnapshot type "
+     // Output only, from a client that read another disk.
+     "creationTimestamp id labelFingerprint lastAttachTimestamp selfLink sourceDiskId sourceSnapshotId status users zone",
+     "sourceImage"},
     {{"disks.list", kFreeList, "ec2:DescribeVolumes"}, "GET", "zones/*/disks", list_disks, "", kListParameters},
     {{"disks.resize", kFreeWrite, "ec2:ModifyVolume"}, "POST", "zones/*/disks/*/resize", resize_disk, "sizeGb"},
     {{"disks.setLabels", kFreeWrite, "ec2:CreateTags"}, "POST", "zones/*/disks/*/setLabels", set_disk_labels, "labelFingerprint labels"},
@@ -44,7 +48,7 @@ constexpr GceMethod kGceMethods[] = {
     {{"images.get", kFreeGet, "ec2:DescribeImages"}, "GET", "global/images/*", get_image},
     {{"images.getFromFamily", kFreeGet, "ec2:DescribeImages"}, "GET", "global/images/family/*", get_image_of_family},
     {{"images.insert", kFreeWrite, "ec2:CreateImage"}, "POST", "global/images", insert_image,
-     "description family labels name sourceDisk sourceSnapshot sourceType"},
+     "description family labels name sourceDisk sourceImage sourceSnapshot sourceType", "forceCreate"},
     {{"images.list", kFreeList, "ec2:DescribeImages"}, "GET", "global/images", list_images, "", kListParameters},
     {{"images.setLabels", kFreeWrite, "ec2:CreateTags"}, "POST", "global/images/*/setLabels", set_image_labels, "labelFingerprint labels"},
     {{"instances.aggregatedList", kFreeList, "ec2:DescribeInstances"}, "GET", "aggregated/instances", list_instances, "", kAllParameters},
@@ -99,7 +103,7 @@ constexpr GceMethod kGceMethods[] = {
 
 // Parameters and body members that every method accepts.
 constexpr std::string_view kCommonParameters =
-    "$alt $.xgafv alt fields key prettyPrint quotaUser requestId userIp";
+    "$alt $fields $.xgafv alt fields key prettyPrint quotaUser requestId userIp";
 constexpr std::string_view kCommonMembers = "kind";
 
 bool is_project(std::string_view text) {
@@ -123,6 +127,12 @@ std::optional<std::vector<std::string>> names_in(std::string_view pattern,
     }
   }
   return pattern.empty() ? std::optional(std::move(names)) : std::nullopt;
+}
+
+// Whether the member asks for what every disk has anyway.
+bool is_default_setting(std::string_view member, const json& value) {
+  if (member == "physicalBlockSizeBytes") return value == "4096" || value == 4096;
+  return member == "accessMode" && value == "READ_WRITE_SINGLE";
 }
 
 // Client libraries send members with empty values, which count as absent.
@@ -180,9 +190,10 @@ Status check_gce_request(const GceMethod& method, const gateway::Parameters& que
     if (value.empty() || ascii_iequals(value, "false")) continue;
     return gce_invalid(name, value, "This server does not serve the parameter.");
   }
+  const UpdateMask mask = method.http_method == "PATCH" ? UpdateMask(query) : UpdateMask();
   for (const auto& [name, value] : body.items()) {
     if (has_word(kCommonMembers, name) || has_word(method.members, name)) continue;
-    if (is_empty_value(value)) continue;
+    if (is_empty_value(value) || is_default_setting(name, value) || !mask.selects(name)) continue;
     return gce_invalid("resource." + name, value.is_string() ? value.get<std::string>() : "",
                        "This server does not serve the field.");
   }

@@ -135,4 +135,12 @@ Result<GoogleReference> parse_reference(std::string_view field, std::string_view
   return out;
 }
 
+Result<GoogleReference> parse_source(std::string_view field, std::string_view text,
+                                     std::string_view kind) {
+  constexpr std::string_view kSources = "disks images instantSnapshots machineImages snapshots";
+  TRY_ASSIGN(GoogleReference named, parse_reference(field, text));
+  if (named.kind == kind || !has_word(kSources, named.kind)) return named;
+  return gce_invalid(field, text, "A link to one of the " + std::string(kind) + " is expected.");
+}
+
 }  // namespace strata::cloud

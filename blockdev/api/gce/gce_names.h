@@ -43,5 +43,9 @@ struct GoogleReference {
 // A malformed reference gives the error "invalid", which names `field`.
 [[nodiscard]] Result<GoogleReference> parse_reference(std::string_view field,
                                                       std::string_view text);
+// The same for a source of data. Refuses a link to another kind of source than `kind`, whose name
+// would find the wrong data.
+[[nodiscard]] Result<GoogleReference> parse_source(std::string_view field, std::string_view text,
+                                                   std::string_view kind);
 
 }  // namespace strata::cloud

@@ -36,6 +36,12 @@ constexpr gateway::BatchFormat kGceBatch{.calls_max = kGceBatchMax,
                                          .fits = is_single_call,
                                          .misfit_message = "A batch cannot hold a batch."};
 
+// Java's libraries cannot send PATCH.
+std::string_view meant_http_method(const http::RequestHead& head) {
+  const std::string_view meant = head.headers.get("x-http-method-override");
+  return head.method == "POST" && !meant.empty() ? meant : std::string_view(head.method);
+}
+
 bool is_uuid(std::string_view text) {
   constexpr size_t kUuidLetters = 36;
   return text.size() == kUuidLetters &&
@@ -73,7 +79,7 @@ class GceProtocol::Handler final : public CloudApiHandler {
     }
     request_.summary.operation = "unknown";
     CO_TRY(co_await read_body(kGceBodyMax, kGceCallBytes));
-    CO_TRY_ASSIGN(route_, find_gce_method(request_.head.method, request_.head.path));
+    CO_TRY_ASSIGN(route_, find_gce_method(meant_http_method(request_.head), request_.head.path));
     request_.set_operation(*route_.method);
     if (!route_.names.empty()) request_.summary.resource = route_.names.back();
     co_return Status();
@@ -113,9 +119,14 @@ class GceProtocol::Handler final : public CloudApiHandler {
     }
     if (!body.is_object()) return gce_error(gce::kInvalid, "The body is no JSON object.");
     TRY(check_gce_request(method, query, body));
+    gateway::note_ignored_json(request_.summary, body);
+    for (const std::string_view name : {"alt", "$alt"}) {
+      if (query.get(name).empty() || query.get(name).starts_with("json")) continue;
+      gateway::note_ignored(request_.summary, gateway::ParameterPlace::kQuery, name);
+    }
     const std::string address = http::address_of_request(request_.head);
     const GceCall call{gce_, method, address,         route_.project, route_.names,
-                       body, query,  request_.caller, connection_};
+                       body, query,  request_.caller, connection_,    request_.summary};
     if (method.action.find(":Describe") != std::string_view::npos) TRY(call.may("*", "*"));
     return run_once(call);
   }
@@ -129,7 +140,9 @@ class GceProtocol::Handler final : public CloudApiHandler {
     TRY_ASSIGN(const json done, carry_out(query));
     if (done.is_null()) return gateway::empty_response(204);
     std::string text = codec::dump_json(done);
-    if (const std::string_view field_mask = query.get("fields"); !field_mask.empty()) {
+    for (const std::string_view field_mask : {query.get("fields"), query.get("$fields"),
+                                              request_.head.headers.get("x-goog-fieldmask")}) {
+      if (field_mask.empty()) continue;
       TRY_ASSIGN(text, gateway::select_fields(text, field_mask));
     }
     return gateway::text_response(200, kGceJson, std::move(text));

@@ -38,14 +38,16 @@ json google_image_json(const GceCall& call, const CloudImage& image) {
   if (!info.family.empty()) out["family"] = info.family;
   add_labels(out, image.metadata.tags);
   const std::string& source = image.metadata.source_name;
-  if (!source.empty()) {
+  if (source.find("/global/images/") != std::string::npos) {
+    out["sourceImage"] = call.link(source);
+  } else if (!source.empty()) {
     const bool of_disk = source.find("/disks/") != std::string::npos;
     out[of_disk ? "sourceDisk" : "sourceSnapshot"] = call.link(source);
   }
   return out;
 }
 
-// The image's own snapshot, of the disk or snapshot that the call names.
+// The image's own snapshot, of the disk, image or snapshot that the call names.
 Result<CloudSnapshot> snapshot_of_source(const GceCall& call, CloudImageSpec& image) {
   SnapshotSpec spec{.description = "Of the image " + image.info.name, .tags = {}};
   spec.name = image.info.name;
@@ -53,16 +55,24 @@ Result<CloudSnapshot> snapshot_of_source(const GceCall& call, CloudImageSpec& im
   spec.timeout = kGceSnapshotWait;
   TRY_ASSIGN(const std::string of_disk, call.text("sourceDisk"));
   TRY_ASSIGN(const std::string of_snapshot, call.text("sourceSnapshot"));
-  if (of_disk.empty() == of_snapshot.empty()) {
-    return gce_error(gce::kRequired, "One of sourceDisk and sourceSnapshot is needed.");
+  TRY_ASSIGN(const std::string of_image, call.text("sourceImage"));
+  if (int{!of_disk.empty()} + int{!of_image.empty()} + int{!of_snapshot.empty()} != 1) {
+    return gce_error(gce::kRequired,
+                     "One of sourceDisk, sourceImage and sourceSnapshot is needed.");
+  }
+  if (!of_image.empty()) {
+    TRY_ASSIGN(const CloudImage from, source_image(call, of_image, image.source_name));
+    return call.deps.snapshots.copy(call.account(), from.info().devices.front().snapshot, spec);
   }
   if (!of_snapshot.empty()) {
     TRY_ASSIGN(const CloudSnapshot from, source_snapshot(call, of_snapshot, image.source_name));
     return call.deps.snapshots.copy(call.account(), from.id, spec);
   }
-  TRY_ASSIGN(const GoogleReference named, parse_reference("resource.sourceDisk", of_disk));
-  TRY_ASSIGN(const GoogleDisk from, permitted_disk(call, named.zone, named.name));
-  image.source_name = call.path(from.zone, "disks", from.name);
+  TRY_ASSIGN(const GoogleReference named, parse_source("resource.sourceDisk", of_disk, "disks"));
+  GceCall there = call;
+  if (!named.project.empty()) there.project = named.project;
+  TRY_ASSIGN(const GoogleDisk from, permitted_disk(there, named.zone, named.name));
+  image.source_name = there.path(from.zone, "disks", from.name);
   return call.deps.snapshots.create(call.account(), from.volume.info, spec);
 }
 

@@ -89,7 +89,7 @@ GceResult attach_disk(const GceCall& call) {
   const std::string& zone = call.names[0];
   TRY_ASSIGN(const CloudInstance instance, find_google_instance(call, zone, call.names[1]));
   TRY_ASSIGN(const std::string source, call.need("source"));
-  TRY_ASSIGN(const GoogleReference named, parse_reference("resource.source", source));
+  TRY_ASSIGN(const GoogleReference named, parse_source("resource.source", source, "disks"));
   if ((!named.project.empty() && named.project != call.project) ||
       (!named.zone.empty() && named.zone != zone)) {
     return gce_invalid("resource.source", source,
@@ -101,6 +101,8 @@ GceResult attach_disk(const GceCall& call) {
   if (!mode.empty() && mode != "READ_WRITE" && mode != "READ_ONLY") {
     return gce_invalid("resource.mode", mode, "READ_WRITE or READ_ONLY is expected.");
   }
+  TRY_ASSIGN(const std::string type, call.text("type"));
+  if (!type.empty() && type != "PERSISTENT") call.note_ignored("type");
   AttachOptions spec{
       .device = {}, .link = {}, .instance = instance.id, .read_only = mode == "READ_ONLY"};
   TRY_ASSIGN(spec.device, call.text("deviceName"));

@@ -154,12 +154,26 @@ Result<GoogleDisk> permitted_disk(const GceCall& call, const std::string& zone,
 
 Result<CloudSnapshot> source_snapshot(const GceCall& call, const std::string& reference,
                                       std::string& path) {
-  TRY_ASSIGN(const GoogleReference named, parse_reference("resource.sourceSnapshot", reference));
+  TRY_ASSIGN(const GoogleReference named,
+             parse_source("resource.sourceSnapshot", reference, "snapshots"));
   const std::string& project = named.project.empty() ? call.project : named.project;
   TRY_ASSIGN(const GoogleSnapshot from, find_snapshot(call, project, named.name));
   TRY(call.may("snapshot", from.snapshot.id, &from.snapshot.metadata.tags));
   path = global_scope(project) + "/snapshots/" + from.name;
   return from.snapshot;
+}
+
+Result<CloudImage> source_image(const GceCall& call, const std::string& reference,
+                                std::string& path) {
+  TRY_ASSIGN(const GoogleReference named,
+             parse_source("resource.sourceImage", reference, "images"));
+  const std::string& project = named.project.empty() ? call.project : named.project;
+  TRY_ASSIGN(CloudImage from, find_google_image(call, project, named.name));
+  TRY_ASSIGN(const CloudSnapshot data,
+             call.deps.snapshots.find(call.account(), from.info().devices.front().snapshot));
+  TRY(call.may("snapshot", data.id, &data.metadata.tags));
+  path = global_scope(project) + "/images/" + from.info().name;
+  return from;
 }
 
 Result<GoogleDisk> disk_to_change(const GceCall& call) {

@@ -42,10 +42,12 @@ struct GoogleSnapshot {
 // Like find_disk(), if policies allow the method on it.
 [[nodiscard]] Result<GoogleDisk> permitted_disk(const GceCall& call, const std::string& zone,
                                                 const std::string& name);
-// The same for a body's sourceSnapshot, whose path it stores.
+// The same for a body's sourceSnapshot and sourceImage, whose path they store.
 [[nodiscard]] Result<CloudSnapshot> source_snapshot(const GceCall& call,
                                                     const std::string& reference,
                                                     std::string& path);
+[[nodiscard]] Result<CloudImage> source_image(const GceCall& call, const std::string& reference,
+                                              std::string& path);
 // The disk that the call's path names, if policies allow the method on it.
 [[nodiscard]] Result<GoogleDisk> disk_to_change(const GceCall& call);
 [[nodiscard]] Result<GoogleSnapshot> snapshot_to_change(const GceCall& call);

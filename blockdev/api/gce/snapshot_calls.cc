@@ -65,7 +65,7 @@ GceResult create_disk_snapshot(const GceCall& call) {
 
 GceResult insert_snapshot(const GceCall& call) {
   TRY_ASSIGN(const std::string source, call.need("sourceDisk"));
-  TRY_ASSIGN(const GoogleReference named, parse_reference("resource.sourceDisk", source));
+  TRY_ASSIGN(const GoogleReference named, parse_source("resource.sourceDisk", source, "disks"));
   if (named.zone.empty() || (!named.project.empty() && named.project != call.project)) {
     return gce_invalid("resource.sourceDisk", source,
                        "A disk of a zone of this project is needed.");

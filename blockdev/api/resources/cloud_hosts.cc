@@ -37,17 +37,22 @@ Status outcome_of(const HostOrder& done) {
   return cloud::error(cloud::kIncorrectState, done.problem);
 }
 
+int64_t host_uptime_ms() {
+  struct sysinfo info{};
+  return sysinfo(&info) == 0 ? int64_t{info.uptime} * 1000 : 0;
+}
+
 }  // namespace
 
 Host this_host(const CloudDeps& deps) {
-  Host out{.server = deps.host, .name = {}, .architecture = {}, .booted_ms = deps.now_ms()};
+  // Computed once: the uptime has whole seconds, and lists are sorted and paged by this time.
+  static const int64_t kBootedMs = deps.now_ms() - host_uptime_ms();
+  Host out{.server = deps.host, .name = {}, .architecture = {}, .booted_ms = kBootedMs};
   utsname names{};
   if (uname(&names) == 0) {
     out.name = names.nodename;
     out.architecture = names.machine == std::string_view("aarch64") ? "arm64" : names.machine;
   }
-  struct sysinfo info{};
-  if (sysinfo(&info) == 0) out.booted_ms -= int64_t{info.uptime} * 1000;
   return out;
 }
 

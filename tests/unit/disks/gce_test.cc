@@ -29,7 +29,7 @@ class GoogleDisks : public CloudDisks {
     }
     const std::string address = "http://here";
     const GceCall call{ground_, *route->method, address, route->project, route->names,
-                       body,    *parameters,    caller_, facts_};
+                       body,    *parameters,    caller_, facts_,         summary_};
     const auto done = route->method->run(call);
     if (!done.ok()) return {{"reason", std::string(done.error().reason)}};
     return *done;
@@ -53,6 +53,7 @@ class GoogleDisks : public CloudDisks {
   const GceDeps ground_{volumes_, snapshots_, images_, operations_, "us-east-1", "us-east1-b"};
   access::Caller caller_ = access::Caller::root(kOwner);
   access::RequestInfo facts_;
+  http::Summary summary_;
 };
 
 TEST_F(GoogleDisks, names_count_in_their_project_and_zone) {
