@@ -105,7 +105,9 @@ void note_ignored_head(http::Summary& summary, const http::RequestHead& head) {
     ParameterUse use = parameters->find(kQuery, pair->name);
     if (use.kind == ParameterUse::kUnknown && table.query_has_headers()) {
       const std::string header = ascii_lower(pair->name);
-      if (header.starts_with("x-")) use = parameters->find(kHeader, header);
+      if (header.starts_with("x-") || header.starts_with("if-")) {
+        use = parameters->find(kHeader, header);
+      }
     }
     if (use.kind == ParameterUse::kIgnored && ascii_iequals(pair->value, "false")) continue;
     if (has_no_effect(use)) note_ignored(summary, kQuery, pair->name);
