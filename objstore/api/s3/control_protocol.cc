@@ -128,8 +128,8 @@ class ControlProtocol::Handler final : public api::ObjectHandler {
   async::Task<Result<CorsRules>> cors_rules() override { co_return protocol_.service_.cors; }
 
   [[nodiscard]] Call this_call() const {
-    return {protocol_.service_, *operation_,   *verified_,        request_.body,
-            bucket_.info,       bucket_.rules, bucket_.settings()};
+    return {protocol_.service_, *operation_,   *verified_,         request_.body,
+            bucket_.info,       bucket_.rules, bucket_.settings(), request_.summary};
   }
 
   const ControlProtocol& protocol_;

@@ -11,6 +11,7 @@
 #include "common/runtime/async/take_memory.h"
 #include "common/runtime/io/movable_clock.h"
 #include "objstore/api/s3/call/encryption_headers.h"
+#include "objstore/api/s3/call/ignored_values.h"
 #include "objstore/api/s3/call/permission.h"
 #include "objstore/api/s3/call/request_headers.h"
 #include "objstore/api/s3/call/request_memory.h"
@@ -174,8 +175,15 @@ class S3Protocol::Handler final : public api::ObjectHandler {
   }
 
   [[nodiscard]] Call this_call() const {
-    return {service_,     *operation_,   *verified_,         form_ ? *form_ : request_.body,
-            bucket_.info, bucket_.rules, bucket_.settings(), request_.fault_plan,
+    return {service_,
+            *operation_,
+            *verified_,
+            form_ ? *form_ : request_.body,
+            bucket_.info,
+            bucket_.rules,
+            bucket_.settings(),
+            request_.summary,
+            request_.fault_plan,
             this};
   }
 
@@ -198,6 +206,7 @@ class S3Protocol::Handler final : public api::ObjectHandler {
     if (!stray_condition(request.headers(), *operation_).empty()) {
       CO_TRY(co_await check_stray_conditions(call));
     }
+    note_unusable_headers(call);
     MemoryLease memory;
     const uint64_t needed = memory_needed(*operation_, request);
     if (needed >= MemoryAccount::kCountedBytesMin) {

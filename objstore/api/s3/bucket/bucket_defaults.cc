@@ -59,7 +59,7 @@ ResponseTask put_bucket_default_storage_class(const Call& call) {
                 co_await read_configuration(call, "DefaultStorageClassConfiguration"));
   const std::string_view name = trim(root.child_text("DefaultStorageClass"));
   if (root.children.size() != 1) co_return malformed();
-  if (name == "INTELLIGENT_TIERING") co_return not_implemented("a default storage class");
+  if (name == "INTELLIGENT_TIERING") co_return not_implemented("this DefaultStorageClass");
   if (name != "STANDARD") co_return malformed();
   co_return empty_response(200);
 }

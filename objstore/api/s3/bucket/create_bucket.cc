@@ -119,7 +119,8 @@ Status set_ownership(const Call& call, object::BucketSettings& settings) {
 // Sets the new bucket's ACL. A public ACL is rejected if public access is blocked.
 Status set_acl(const Call& call, object::BucketSettings& settings) {
   const http::Headers& headers = call.request.headers();
-  if (!has_acl_headers(headers) || headers.get("x-amz-acl") == "private") return {};
+  if (!has_acl_headers(headers)) return {};
+  if (headers.get("x-amz-acl") == "private") return check_no_grants(call);
   AclTarget target;
   target.of = access::AclOf::kBucket;
   target.owner_id = call.service.directory.canonical_id(call.request.caller().account);

@@ -10,6 +10,7 @@
 #include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
+#include "objstore/api/s3/call/ignored_values.h"
 #include "objstore/api/s3/call/xml_request.h"
 #include "objstore/api/s3/request/error_variants.h"
 #include "objstore/api/s3/request/errors.h"
@@ -37,6 +38,10 @@ constexpr GrantHeader kGrantHeaders[] = {
 
 Error malformed_acl() {
   return {Code::kInvalidArgument, code::kMalformedAcl, malformed().message};
+}
+
+Error canned_with_grants() {
+  return invalid_request("Specifying both Canned ACLs and Header Grants is not allowed");
 }
 
 Error unresolvable() {
@@ -132,6 +137,14 @@ bool has_acl_headers(const http::Headers& headers) noexcept {
                      [&](const GrantHeader& row) { return headers.find(row.name) != nullptr; });
 }
 
+Status check_no_grants(const Call& call) {
+  for (const GrantHeader& row : kGrantHeaders) {
+    if (call.request.headers().find(row.name) == nullptr) continue;
+    TRY(refuse_if_strict(call, row.name, canned_with_grants()));
+  }
+  return {};
+}
+
 Result<std::optional<access::Acl>> acl_of_headers(const http::Headers& headers,
                                                   const AclTarget& target,
                                                   const iam::Directory& directory) {
@@ -152,7 +165,7 @@ Result<std::optional<access::Acl>> acl_of_headers(const http::Headers& headers,
   }
   if (canned == nullptr) return granted;
   if (granted) {
-    return invalid_request("Specifying both Canned ACLs and Header Grants is not allowed");
+    return canned_with_grants();
   }
   std::optional<access::Acl> acl =
       access::canned_acl(*canned, target.of, target.owner_id, target.bucket_owner_id);

@@ -29,6 +29,10 @@ struct AclTarget {
 // Whether any ACL header is present.
 [[nodiscard]] bool has_acl_headers(const http::Headers& headers) noexcept;
 
+// For a request whose `x-amz-acl: private` is accepted without making an ACL. Grants beside it are
+// InvalidRequest with strict checks, and otherwise reported as ignored.
+[[nodiscard]] Status check_no_grants(const Call& call);
+
 // Nullopt if there are no ACL headers. InvalidRequest for a canned ACL combined with grants;
 // InvalidArgument for an unknown name or id.
 [[nodiscard]] Result<std::optional<access::Acl>> acl_of_headers(const http::Headers& headers,

@@ -7,6 +7,7 @@
 #include "common/base/digest/checksum.h"
 #include "common/base/error_values.h"
 #include "common/base/parse.h"
+#include "objstore/api/s3/call/ignored_values.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/object/bucket_config/cache/encryption_choice.h"
 
@@ -96,6 +97,21 @@ Result<std::optional<Choice>> stated_choice(Service& service, const http::Header
                                        key_id == nullptr ? std::string_view() : *key_id));
   TRY_ASSIGN(choice.context, parse_context(headers));
   return std::optional<Choice>(std::move(choice));
+}
+
+Status compare_customer_key(const VerifiedRequest& request, std::string_view stored) {
+  TRY_ASSIGN(const std::optional<CustomerKey> sent, customer_key(request.headers()));
+  if (!sent) return {};
+  encryption::Envelope envelope;
+  if (!stored.empty()) {
+    TRY_ASSIGN(envelope, encryption::decode_envelope(stored));
+  }
+  if (envelope.method == Method::kCustomer &&
+      encryption::open_data_key(envelope, sent->secret, request.bucket(), request.key()).ok()) {
+    return {};
+  }
+  return invalid_request(
+      "The provided encryption parameters did not match the ones used originally.");
 }
 
 }  // namespace
@@ -189,6 +205,11 @@ Status check_not_blocked(const Call& call) {
                    "\" because this bucket has blocked upload requests that specify Server Side "
                    "Encryption with Customer provided keys (SSE-C). Please specify a different "
                    "server-side encryption type.");
+}
+
+Status check_key_of_upload(const Call& call, const object::UploadInfo& upload) {
+  const Status fits = compare_customer_key(call.request, upload.extras.encryption);
+  return fits.ok() ? fits : refuse_if_strict(call, kKeyOfObject.key, fits.error());
 }
 
 Status check_read_encryption(const http::Headers& headers) {

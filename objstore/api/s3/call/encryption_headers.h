@@ -26,6 +26,10 @@ enum class KeyOf { kObject, kRead, kCopySource };
 // For a write: AccessDenied if it has an SSE-C key for the new data, and the bucket blocks those.
 [[nodiscard]] Status check_not_blocked(const Call& call);
 
+// For an operation that needs no SSE-C key: one that is sent must be the upload's. Another is
+// refused with strict checks, and otherwise reported as ignored.
+[[nodiscard]] Status check_key_of_upload(const Call& call, const object::UploadInfo& upload);
+
 // InvalidArgument if a read carries encryption headers that are valid only on writes.
 [[nodiscard]] Status check_read_encryption(const http::Headers& headers);
 

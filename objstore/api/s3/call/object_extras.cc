@@ -78,7 +78,7 @@ Status parse_acl_headers(const Call& call, object::Extras& extras) {
   const http::Headers& headers = call.request.headers();
   const access::BucketAccess& rules = *call.rules.access;
   const std::string_view canned = headers.get("x-amz-acl");
-  if (canned == "private" && !rules.acls_count()) return {};
+  if (canned == "private" && !rules.acls_count()) return check_no_grants(call);
   if (canned == "bucket-owner-full-control" &&
       rules.ownership != access::Ownership::kObjectWriter) {
     extras.owner.clear();

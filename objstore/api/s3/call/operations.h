@@ -75,6 +75,7 @@ struct Call {
   const object::BucketInfo& bucket;
   const BucketRules& rules;
   const ParsedSettings& settings;
+  http::Summary& summary;
   gateway::FaultPlan* fault_plan = nullptr;    // null: no fault injection
   const object::CauseSource* cause = nullptr;  // origin of the events that the request raises
 };

@@ -63,16 +63,30 @@ Status check_redirect(std::string_view location) {
                "'/'.");
 }
 
+// A list may come in several lines (RFC 9110 section 5.3).
+std::optional<std::string> list_header(const http::Headers& headers, std::string_view name) {
+  std::optional<std::string> list;
+  for (const auto& [other, value] : headers.all()) {
+    if (other != name || list == value) continue;  // a line that is sent twice counts once
+    if (list) {
+      list->append(",").append(value);
+    } else {
+      list = value;
+    }
+  }
+  return list;
+}
+
 Result<std::optional<std::string>> etag_condition(const http::Headers& headers,
                                                   std::string_view name) {
-  const std::string* value = headers.find(name);
-  if (value == nullptr) return std::optional<std::string>();
+  std::optional<std::string> value = list_header(headers, name);
+  if (!value) return value;
   if (value->size() > kConditionBytesMax || value->empty()) {
     return invalid_argument("The value of " + std::string(name) + " is empty or too long.");
   }
   // S3 also accepts an ETag that lacks its opening quote.
   if (value->find('"') == value->size() - 1) return std::optional<std::string>('"' + *value);
-  return std::optional<std::string>(*value);
+  return value;
 }
 
 std::optional<object::WallTime> date_condition(const http::Headers& headers,
@@ -212,10 +226,11 @@ std::string strip_aws_chunked(std::string_view content_encoding) {
 Result<object::Attributes> parse_attributes(const http::Headers& headers) {
   object::Attributes attributes;
   attributes.content_type = headers.get("content-type");
-  attributes.content_encoding = strip_aws_chunked(headers.get("content-encoding"));
-  attributes.content_language = headers.get("content-language");
+  attributes.content_encoding =
+      strip_aws_chunked(list_header(headers, "content-encoding").value_or(""));
+  attributes.content_language = list_header(headers, "content-language").value_or("");
   attributes.content_disposition = headers.get("content-disposition");
-  attributes.cache_control = headers.get("cache-control");
+  attributes.cache_control = list_header(headers, "cache-control").value_or("");
   attributes.expires = headers.get("expires");
   if (const std::string* redirect = headers.find("x-amz-website-redirect-location")) {
     TRY(check_redirect(*redirect));

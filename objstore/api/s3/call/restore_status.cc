@@ -3,6 +3,7 @@
 
 #include "common/base/codec/http_date.h"
 #include "common/base/parse.h"
+#include "objstore/api/s3/call/ignored_values.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/object/records/archive.h"
 #include "objstore/object/records/record_format.h"
@@ -25,7 +26,10 @@ Result<RestoreStatus> RestoreStatus::asked_by(const Call& call) {
       trim(call.request.headers().get("x-amz-optional-object-attributes"));
   if (asked.empty()) return status;
   if (asked != "RestoreStatus") {
-    if (call.service.checks != Checks::kStrict) return status;
+    if (call.service.checks != Checks::kStrict) {
+      note_ignored_header(call, "x-amz-optional-object-attributes");
+      return status;
+    }
     return invalid_argument("Invalid attribute name specified.");
   }
   status.now_ = call.service.clock.wall_now();

@@ -7,6 +7,7 @@
 
 #include "common/base/codec/http_date.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "objstore/api/s3/call/object_extras.h"
 #include "objstore/api/s3/call/xml_request.h"
 #include "objstore/api/s3/request/errors.h"
@@ -55,11 +56,19 @@ Result<object::Tags> parse_tag_set(const XmlElement& element) {
   return tags;
 }
 
+// The reader of a retention's other elements.
+Status refuse_event_hold(const XmlElement& element) {
+  const bool known =
+      is_one_of(element.name, {"DefaultEventHold", "EventHold", "EventHoldDuration"});
+  return known ? not_implemented(element.name) : malformed();
+}
+
 Result<object::DefaultRetention> parse_default_retention(const XmlElement& element) {
   std::optional<object::RetentionMode> mode;
   std::optional<std::string> days;
   std::optional<std::string> years;
-  TRY(read_children(element, {{"Mode", mode, mode_of}, {"Days", days}, {"Years", years}}));
+  TRY(read_children(element, {{"Mode", mode, mode_of}, {"Days", days}, {"Years", years}},
+                    refuse_event_hold));
   if (!mode || days.has_value() == years.has_value()) return malformed();
   object::DefaultRetention retention;
   retention.mode = *mode;
@@ -92,7 +101,7 @@ Result<object::Versioning> parse_versioning(std::string_view xml) {
   TRY(read_children(root, {{"Status", status}, {"MfaDelete", mfa}, {"MFADelete", mfa}}));
   if (mfa && trim(*mfa) != "Disabled") {
     if (trim(*mfa) != "Enabled") return malformed();
-    return not_implemented("MFA delete");
+    return not_implemented("MfaDelete");
   }
   if (!status) {
     return Error(Code::kInvalidArgument, code::kIllegalVersioning,
@@ -149,7 +158,8 @@ Result<std::optional<object::Retention>> parse_retention(std::string_view xml) {
   TRY_ASSIGN(const XmlElement root, parse_small(xml, "Retention"));
   std::optional<object::RetentionMode> mode;
   std::optional<std::string> until;
-  TRY(read_children(root, {{"Mode", mode, mode_of}, {"RetainUntilDate", until}}));
+  TRY(read_children(root, {{"Mode", mode, mode_of}, {"RetainUntilDate", until}},
+                    refuse_event_hold));
   if (!mode && !until) return std::optional<object::Retention>();
   if (!mode || !until) return malformed();
   object::Retention retention;

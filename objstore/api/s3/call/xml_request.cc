@@ -6,6 +6,7 @@
 
 #include "common/base/strings.h"
 #include "common/net/http/server.h"
+#include "objstore/api/s3/call/ignored_values.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/api/s3/request/upload_body.h"
 
@@ -26,6 +27,10 @@ async::Task<Result<std::string>> read_document(const Call& call, size_t bytes_ma
     if (selector == "acl" || selector == "policy") co_return std::move(document);
     if (is_one_of(selector, {"delete", "legal-hold"})) co_return malformed();
     co_return Error(Code::kInvalidArgument, code::kMissingRequestBody, "Request Body is empty");
+  }
+  // A policy is no XML. Lists of keys are long and frequent, and their parser skips nothing.
+  if (!is_one_of(call.operation.selector, {"policy", "delete"})) {
+    note_ignored_elements(call, document);
   }
   co_return std::move(document);
 }

@@ -19,7 +19,8 @@ using bucket_config::take_once;
 // Whether S3 takes the document only with Content-MD5 or a checksum of it.
 enum class Integrity { kRequired, kOptional };
 
-// Reads and verifies the whole request body. MissingRequestBodyError if there is none.
+// Reads and verifies the whole request body, and reports its ignored elements.
+// MissingRequestBodyError if there is none.
 [[nodiscard]] async::Task<Result<std::string>> read_document(
     const Call& call, size_t bytes_max, Integrity integrity = Integrity::kOptional);
 

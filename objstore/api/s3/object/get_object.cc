@@ -6,6 +6,7 @@
 #include "common/base/parse.h"
 #include "objstore/api/s3/call/encryption_headers.h"
 #include "objstore/api/s3/call/expiration_header.h"
+#include "objstore/api/s3/call/ignored_values.h"
 #include "objstore/api/s3/call/object_extras.h"
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/api/s3/call/permission.h"
@@ -78,6 +79,7 @@ Status read_get_request(const Call& call, object::GetRequest& get) {
   TRY_ASSIGN(get.customer_key, customer_key(request.headers(), KeyOf::kRead));
   const std::string* range = request.headers().find("range");
   api::apply_range(range, request.headers(), get);
+  if (range != nullptr && !get.range) note_ignored_header(call, "range");
   if (request.query().has("partNumber")) {
     if (range != nullptr) {
       return invalid_request("Cannot specify both Range header and partNumber query parameter");

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "common/base/error_values.h"
+#include "objstore/api/s3/call/encryption_headers.h"
 #include "objstore/api/s3/call/expiration_header.h"
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/api/s3/call/owner_ids.h"
@@ -75,6 +76,7 @@ ResponseTask list_parts(const Call& call) {
       co_await call.service.store.list_parts(call.request.bucket(), call.request.key(),
                                              std::move(upload_id), static_cast<uint32_t>(marker),
                                              api::entries_of_page(call.fault_plan, parts_max)));
+  CO_TRY(check_key_of_upload(call, page.upload));
   api::note_page(call.fault_plan, page.parts.size());
   codec::XmlWriter xml = s3_document("ListPartsResult");
   xml.element("Bucket", call.request.bucket()).element("Key", encode(call.request.key()));

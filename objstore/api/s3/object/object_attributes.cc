@@ -7,9 +7,11 @@
 #include "common/base/strings.h"
 #include "objstore/api/s3/call/encryption_headers.h"
 #include "objstore/api/s3/call/operations.h"
+#include "objstore/api/s3/call/request_headers.h"
 #include "objstore/api/s3/call/versions.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/api/s3/request/limits.h"
+#include "objstore/object/conditions.h"
 
 namespace strata::s3 {
 
@@ -112,6 +114,16 @@ std::string document_of(const object::ObjectPartsPage& page, const Wanted& wante
   return xml.finish();
 }
 
+// Applies the request's conditions. kPreconditionFailed if they call for a 412.
+Result<bool> is_not_modified(const Call& call, const object::ObjectInfo& info) {
+  TRY_ASSIGN(object::Conditions conditions, read_conditions(call.request.headers()));
+  ignore_future_date(conditions, call.service.clock);
+  const Status holds =
+      object::check_read_conditions(conditions, {info.etag, info.modified, info.size_bytes});
+  if (!holds.ok() && holds.error().code != Code::kNotModified) return holds.error();
+  return !holds.ok();
+}
+
 }  // namespace
 
 ResponseTask get_object_attributes(const Call& call) {
@@ -134,7 +146,9 @@ ResponseTask get_object_attributes(const Call& call) {
     Result<Response> missing = co_await explain_missing(call, std::move(name), std::move(error));
     co_return std::move(missing);
   }
-  Response response = xml_response(200, document_of(*page, wanted, asked));
+  CO_TRY_ASSIGN(const bool unchanged, is_not_modified(call, page->info));
+  Response response =
+      unchanged ? empty_response(304) : xml_response(200, document_of(*page, wanted, asked));
   response.head.headers.add("last-modified", codec::format_http_date(page->info.modified));
   add_version_header(call.bucket, page->info.version_id, "x-amz-version-id", response);
   co_return std::move(response);

@@ -9,6 +9,7 @@
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "objstore/api/form_upload/form_response.h"
+#include "objstore/api/s3/call/ignored_values.h"
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/api/s3/call/xml_request.h"
 #include "objstore/api/s3/request/errors.h"
@@ -132,6 +133,7 @@ Result<ParsedRequest> request_of_form(const ParsedRequest& post,
 
 ResponseTask post_object(const Call& call) {
   CO_TRY_ASSIGN(Response stored, co_await put_object(call));
+  note_ignored_fields(call);
   co_return post_response(call.request, std::move(stored));
 }
 

@@ -34,7 +34,7 @@ Result<object::RestoreOptions> parse_restore(std::string_view document) {
   const auto other = [&job_tier](const codec::XmlElement& child) -> Status {
     if (child.name == "Description") return {};
     if (is_one_of(child.name, {"Type", "SelectParameters", "OutputLocation"})) {
-      return not_implemented("a restore of the type SELECT");
+      return not_implemented(child.name + ", for a restore of the type SELECT");
     }
     if (child.name != "GlacierJobParameters" || child.children.empty()) return malformed();
     return read_children(child, {{"Tier", job_tier}});

@@ -152,7 +152,10 @@ Status ParsedRequest::parse_path(std::string_view host_bucket) {
 
 Status ParsedRequest::hoist_query() {
   for (const auto& [given, value] : query_.all()) {
-    if (!stands_for_header(given)) continue;
+    // Signature Version 2 signs this parameter in place of a missing header, in this spelling only.
+    const bool is_type =
+        given == std::string_view("content-type") && headers().find(given) == nullptr;
+    if (!is_type && !stands_for_header(given)) continue;
     std::string name = ascii_lower(given);
     if (is_checksum_of_no_body(name)) continue;
     if (std::any_of(name.begin(), name.end(), is_control) ||

@@ -48,7 +48,7 @@ class ParsedRequest {
                                                         std::string bucket, std::string_view list);
 
   // The headers, merged with the query parameters that presigned URLs use instead of headers:
-  // x-amz-*, conditions and Content-MD5.
+  // x-amz-*, conditions, Content-MD5 and Content-Type.
   [[nodiscard]] const http::Headers& headers() const noexcept {
     return merged_ ? *merged_ : head_->headers;
   }

@@ -1,0 +1,62 @@
+// Finds header values, XML elements and form fields that have no effect.
+#include "objstore/api/s3/call/ignored_values.h"
+
+#include "common/base/codec/http_date.h"
+#include "common/base/parse.h"
+#include "common/base/strings.h"
+#include "common/gateway/ignored.h"
+
+namespace strata::s3 {
+namespace {
+
+// An upload gets its algorithm from the checksum that comes with it.
+bool lacks_checksum_of(const Call& call, std::string_view algorithm) {
+  if (!has_word("PutObject PostObject UploadPart", call.operation.name)) return false;
+  const std::string name = "x-amz-checksum-" + ascii_lower(algorithm);
+  const http::Headers& headers = call.request.headers();
+  return headers.find(name) == nullptr && !ascii_iequals(headers.get("x-amz-trailer"), name);
+}
+
+}  // namespace
+
+void note_ignored_header(const Call& call, std::string_view name) {
+  using enum gateway::ParameterPlace;
+  gateway::note_ignored(call.summary, call.request.form() != nullptr ? kBody : kHeader, name);
+}
+
+Status refuse_if_strict(const Call& call, std::string_view header, Error error) {
+  if (call.service.checks == Checks::kStrict) return error;
+  note_ignored_header(call, header);
+  return {};
+}
+
+void note_unusable_headers(const Call& call) {
+  for (const auto& [text, value] : call.request.headers().all()) {
+    const std::string_view name = text;
+    const bool is_date = name.ends_with("modified-since") && !name.starts_with("x-amz-meta-");
+    if ((is_date && !codec::parse_http_date(value)) ||
+        (name == "x-amz-checksum-algorithm" && lacks_checksum_of(call, value))) {
+      note_ignored_header(call, name);
+    }
+  }
+  for (const auto& [name, value] : call.request.query().all()) {
+    if (is_one_of(name, {"Cache-Control", "Content-Type"}) &&
+        call.request.headers().get(ascii_lower(name)) != value) {
+      gateway::note_ignored(call.summary, gateway::ParameterPlace::kQuery, name);
+    }
+  }
+}
+
+void note_ignored_elements(const Call& call, std::string_view document) {
+  // The operation's own parser reports a malformed document.
+  const Result<codec::XmlElement> root = codec::parse_xml(document);
+  if (root.ok()) gateway::note_ignored_xml(call.summary, *root);
+}
+
+void note_ignored_fields(const Call& call) {
+  for (const auto& [name, value] : call.request.form()->form_fields().all()) {
+    gateway::note_ignored_field(call.summary, name);
+  }
+}
+
+}  // namespace strata::s3
