@@ -16,7 +16,7 @@ import botocore
 from strata_server import BINARY, StrataServer
 
 MODEL = pathlib.Path(botocore.__file__).parent / "data/s3/2006-03-01/service-2.json"
-PAGE = pathlib.Path("docs/reference/s3-compatibility.md")
+HEADERS = pathlib.Path("objstore/api/s3/request/amz_headers.cc")
 # Older names of operations that look the same on the wire.
 RENAMED = {name: name + "Configuration" for name in
            ("GetBucketLifecycle", "PutBucketLifecycle", "GetBucketNotification", "PutBucketNotification")}
@@ -37,7 +37,6 @@ class Model(unittest.TestCase):
     def setUpClass(cls):
         print("botocore", botocore.__version__, file=sys.stderr)
         cls.model = read_model()
-        cls.page = PAGE.read_text()
 
     def test_every_operation_is_in_the_table(self):
         listed = subprocess.check_output([BINARY, "operations", "--api", "s3", "--json"], timeout=60)
@@ -46,8 +45,7 @@ class Model(unittest.TestCase):
         self.assertEqual(asked - known, set(), "S3 has new operations: add rows to operation_table.cc")
 
     def test_every_header_is_in_the_table(self):
-        known = {"x-amz-" + name for row in re.findall(r"^\| (?:done|no effect|not done) \|(.*)\|$", self.page, re.M)
-                 for name in re.findall(r"`([\w-]+)`", row)}
+        known = set(re.findall(r'\{"(x-amz-[\w-]+)"', HEADERS.read_text()))
         families = tuple(name for name in known if name.endswith("-"))
         for name, operation in self.model["operations"].items():
             for member in members(self.model, operation).values():

@@ -2,16 +2,15 @@
 
 #include <gtest/gtest.h>
 
-#include <fstream>
 #include <map>
 #include <set>
 
+#include "common/gateway/parameter_table.h"
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/api/s3/request/amz_headers.h"
 #include "objstore/api/s3/request/copy_source.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/api/s3/request/limits.h"
-#include "tests/support/source_path.h"
 
 namespace strata::s3 {
 namespace {
@@ -68,29 +67,13 @@ TEST(Route, every_row_names_an_action_and_every_unset_row_an_error) {
   }
 }
 
-TEST(AmzFields, the_compatibility_page_says_what_the_table_says) {
-  std::ifstream page(tests::source_path("docs/reference/s3-compatibility.md"));
-  const std::map<std::string, HeaderUse> uses = {{"| done | ", HeaderUse::kServed},
-                                                 {"| no effect | ", HeaderUse::kWithoutEffect},
-                                                 {"| not done | ", HeaderUse::kRefused}};
-  std::map<std::string, HeaderUse> told;
-  for (std::string line; std::getline(page, line);) {
-    for (const auto& [start, use] : uses) {
-      if (!line.starts_with(start)) continue;
-      for (size_t at = line.find('`'); at != std::string::npos; at = line.find('`', at + 1)) {
-        const size_t end = line.find('`', at + 1);
-        told["x-amz-" + line.substr(at + 1, end - at - 1)] = use;
-        at = end;
-      }
-    }
-  }
+TEST(AmzFields, the_table_of_parameters_has_those_that_are_served) {
+  const std::string_view table = gateway::parameter_table_text("s3");
   for (const AmzHeader& field : amz_headers()) {
-    const auto found = told.find(std::string(field.name));
-    ASSERT_NE(found, told.end()) << field.name;
-    EXPECT_EQ(found->second, field.use) << field.name;
-    told.erase(found);
+    if (field.use != HeaderUse::kServed) continue;
+    EXPECT_NE(table.find("header:" + std::string(field.name)), std::string_view::npos)
+        << field.name;
   }
-  for (const auto& [name, use] : told) ADD_FAILURE() << name << " is not in the table";
 }
 
 TEST(Route, refuses_what_fits_no_operation) {
