@@ -40,9 +40,9 @@ Result<Bytes> Gunzip::next(Bytes& input) {
       return Error(Code::kInvalidArgument, "these bytes are no gzip, or are damaged");
     }
     input = input.subspan(taken - inflate.avail_in);
-    // A full buffer may leave more to come, without any more input.
-    waiting_ = inflate.avail_out == 0;
     complete_ = inflate.block_state == ISAL_BLOCK_FINISH;
+    // A full buffer may leave more to come, without any more input.
+    waiting_ = inflate.avail_out == 0 && !complete_;
     const size_t made = state_->out.size() - inflate.avail_out;
     if (made > 0) return Bytes(reinterpret_cast<const std::byte*>(state_->out.data()), made);
   }
