@@ -4,10 +4,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 #include <fstream>
 
+#include "common/base/codec/media_type.h"
 #include "common/base/codec/text.h"
 #include "common/base/codec/xml.h"
 
@@ -15,25 +15,6 @@ namespace strata::app {
 namespace {
 
 namespace fs = std::filesystem;
-
-constexpr auto kMediaTypes = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {".css", "text/css"},          {".csv", "text/csv"},        {".gif", "image/gif"},
-    {".htm", "text/html"},         {".html", "text/html"},      {".ico", "image/x-icon"},
-    {".jpeg", "image/jpeg"},       {".jpg", "image/jpeg"},      {".js", "text/javascript"},
-    {".json", "application/json"}, {".md", "text/markdown"},    {".mjs", "text/javascript"},
-    {".mp4", "video/mp4"},         {".pdf", "application/pdf"}, {".png", "image/png"},
-    {".svg", "image/svg+xml"},     {".txt", "text/plain"},      {".wasm", "application/wasm"},
-    {".webp", "image/webp"},       {".woff2", "font/woff2"},    {".xml", "application/xml"},
-    {".zip", "application/zip"},
-});
-
-std::string_view media_type(const fs::path& file) {
-  const std::string ending = file.extension().string();
-  for (const auto& [known, type] : kMediaTypes) {
-    if (known == ending) return type;
-  }
-  return "application/octet-stream";
-}
 
 class Upload {
  public:
@@ -62,7 +43,7 @@ class Upload {
     out.target = target_;
     out.query = std::move(query);
     out.body = std::move(body);
-    out.headers.emplace_back("content-type", media_type(file_));
+    out.headers.emplace_back("content-type", codec::media_type_of(file_.string()));
     return send_(out);
   }
   Result<std::string> next(uint64_t bytes) {

@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "blockdev/device/image/image_type.h"
+#include "common/base/codec/tar_header.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "common/base/zeros.h"
@@ -16,50 +17,13 @@ namespace strata::image {
 namespace tar {
 namespace {
 
-constexpr uint64_t kTarBlockBytes = 512;
-constexpr size_t kSizeAt = 124;
-constexpr size_t kChecksumAt = 148;
-constexpr size_t kChecksumBytes = 8;
-constexpr size_t kKindAt = 156;
-constexpr size_t kMagicAt = 257;
-constexpr size_t kPrefixAt = 345;
-constexpr size_t kNumberBytes = 12;
+using namespace codec::tar;
+
 // GNU's sparse files: a header has four runs, and each block that continues it 21.
 constexpr size_t kRunsAt = 386;
 constexpr size_t kRealSizeAt = 483;
 constexpr uint64_t kExtendedBytesMax = kMiB;  // of a long name, or the pax records of one member
 constexpr size_t kNameBytesMax = 4096;
-
-Error bad_tar(std::string_view what) {
-  return {Code::kCorrupt, fmt::format("the tar archive is damaged: {}", what)};
-}
-
-std::string_view up_to_zero(std::string_view field) {
-  return field.substr(0, field.find('\0'));
-}
-
-// Octal digits, or big-endian bytes after a first byte of 0x80.
-Result<uint64_t> number_in(std::string_view field) {
-  const bool binary = field.starts_with('\x80');
-  uint64_t value = 0;
-  for (const char c : binary ? field.substr(1) : trim(up_to_zero(field))) {
-    if (!binary && (c < '0' || c > '7')) return bad_tar("a number is not one");
-    value =
-        binary ? value * 256 + static_cast<uint8_t>(c) : value * 8 + static_cast<uint8_t>(c - '0');
-    if (value > 2 * kDiskBytesMax) return bad_tar("a file in it is too large");
-  }
-  return value;
-}
-
-Status check_header(std::string_view header) {
-  uint64_t sum = kChecksumBytes * ' ';
-  for (size_t i = 0; i < header.size(); ++i) {
-    if (i < kChecksumAt || i >= kChecksumAt + kChecksumBytes)
-      sum += static_cast<uint8_t>(header[i]);
-  }
-  const Result<uint64_t> stored = number_in(header.substr(kChecksumAt, kChecksumBytes));
-  return stored.ok() && *stored == sum ? Status() : bad_tar("the checksum of a header is wrong");
-}
 
 class Reader {
  public:
@@ -124,29 +88,17 @@ class Reader {
     for (const char* key : {"GNU.sparse.name", "path"}) {
       if (pax_.contains(key)) return pax_.at(key);
     }
-    const std::string_view name = up_to_zero(header.substr(0, 100));
-    // GNU's own format has other fields where ustar has the prefix.
-    const bool has_prefix = up_to_zero(header.substr(kMagicAt, 6)) == "ustar";
-    const std::string_view prefix = has_prefix ? up_to_zero(header.substr(kPrefixAt, 155)) : "";
-    return prefix.empty() ? std::string(name) : fmt::format("{}/{}", prefix, name);
+    return path_in(header);
   }
 
-  // Each record is "LENGTH KEY=VALUE\n".
   [[nodiscard]] Status read_pax(std::string_view text) {
     while (!text.empty()) {
-      const size_t space = text.find(' ');
-      const auto length = parse_u64(text.substr(0, space));
-      if (space == std::string_view::npos || !length || *length > text.size() ||
-          *length < space + 2) {
-        return bad_tar("a pax record has no good length");
-      }
-      std::string_view value = text.substr(space + 1, *length - space - 2);
-      const std::string_view key = take_until(value, '=');
+      TRY_ASSIGN(const PaxRecord record, take_pax_record(text));
+      const auto& [key, value] = record;
       if (is_one_of(
               key, {"path", "size", "GNU.sparse.name", "GNU.sparse.realsize", "GNU.sparse.size"})) {
         pax_[std::string(key)] = value;
       }
-      text.remove_prefix(*length);
     }
     return {};
   }
