@@ -80,7 +80,7 @@ std::optional<std::string_view> already_canonical(std::string_view query) {
   return std::nullopt;
 }
 
-Status append_query(std::string& out, std::string_view raw_query) {
+Status append_query(std::string& out, std::string_view raw_query, bool values_as_sent) {
   if (raw_query.size() > kQueryBytesMax) return bad_target("the query is too long");
   if (const std::optional<std::string_view> as_it_is = already_canonical(raw_query)) {
     out += *as_it_is;
@@ -101,7 +101,11 @@ Status append_query(std::string& out, std::string_view raw_query) {
     TRY_ASSIGN(const std::string_view value, normalise(parameter, true, true, respelt));
     parameters.emplace_back(name, value);
   }
-  if (!std::ranges::is_sorted(parameters)) std::ranges::sort(parameters);
+  if (values_as_sent) {
+    std::ranges::stable_sort(parameters, {}, [](const auto& one) { return one.first; });
+  } else if (!std::ranges::is_sorted(parameters)) {
+    std::ranges::sort(parameters);
+  }
   bool first = true;
   for (const auto& [name, value] : parameters) {
     if (!std::exchange(first, false)) out += '&';
@@ -151,7 +155,7 @@ Result<std::string> canonical_path(std::string_view raw_path) {
 
 Result<std::string> canonical_query(std::string_view raw_query) {
   std::string text;
-  TRY(append_query(text, raw_query));
+  TRY(append_query(text, raw_query, false));
   return text;
 }
 
@@ -169,7 +173,7 @@ Result<std::string> canonical_request(const RequestView& request, NameList signe
   text.append(request.method).append("\n");
   TRY(append_path(text, request.path));
   text += '\n';
-  TRY(append_query(text, request.query));
+  TRY(append_query(text, request.query, request.values_as_sent));
   text += '\n';
   for (const std::string& name : signed_headers) TRY(append_header(text, request.headers, name));
   text += '\n';

@@ -29,6 +29,8 @@ struct RequestView {
   std::string_view path;    // from the request line, still encoded, without the query
   std::string_view query;   // after '?', still encoded; empty if none
   HeaderList headers;
+  // The values of a repeated parameter keep their order, as minio-go signs them.
+  bool values_as_sent = false;
 };
 
 // The path decoded once and encoded again, '/' kept; "/" for an empty one.

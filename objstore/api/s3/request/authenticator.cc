@@ -190,7 +190,7 @@ Status Authenticator::check_signature(const ParsedRequest& request, const Claim&
   const http::RequestHead& head = request.head();
   TRY(sigv4::check_headers_signed(head.headers.all(), claim.authorization.signed_headers, ignored));
   // A header that was signed may be in the query instead, which is signed with it.
-  const sigv4::RequestView view{head.method, head.path, head.query, request.headers().all()};
+  sigv4::RequestView view{head.method, head.path, head.query, request.headers().all()};
   const sigv4::Authorization& auth = claim.authorization;
   const Result<std::string> canonical =
       sigv4::canonical_request(view, auth.signed_headers, claim.payload_hash);
@@ -199,7 +199,13 @@ Status Authenticator::check_signature(const ParsedRequest& request, const Claim&
     return missing ? signature_does_not_match() : canonical.error();
   }
   if (!key.has_signed(claim.amz_date, auth.credential.scope, *canonical, auth.signature)) {
-    return signature_does_not_match();
+    // AWS refuses minio-go's order of values, but has no listening to be strict about.
+    view.values_as_sent = !options_.strict || request.query().has("events");
+    TRY_ASSIGN(const std::string unsorted,
+               sigv4::canonical_request(view, auth.signed_headers, claim.payload_hash));
+    if (!key.has_signed(claim.amz_date, auth.credential.scope, unsorted, auth.signature)) {
+      return signature_does_not_match();
+    }
   }
   return request.check_unambiguous();
 }

@@ -61,13 +61,11 @@ async::Task<Result<Bytes>> AwsChunkedBody::next() {
     CO_TRY(handle(event));
     if (event.type == ChunkedDecoder::EventType::kData) co_return event.data;
     if (event.type != ChunkedDecoder::EventType::kEnd) continue;
-    // Nothing may follow: what is not covered by a signature or a length is not part of the body.
-    if (input_.empty()) {
+    // The decoder refuses whatever follows, except the empty line that minio-go adds.
+    do {
+      CO_TRY(decoder_.next(input_));
       CO_TRY_ASSIGN(input_, co_await upstream_.next());
-    }
-    if (!input_.empty()) {
-      co_return invalid_request("There are bytes after the end of the aws-chunked body.");
-    }
+    } while (!input_.empty());
     CO_TRY(verify_end());
     co_return Bytes{};
   }
