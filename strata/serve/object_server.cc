@@ -178,7 +178,7 @@ Status ObjectServer::open_layers(const ServeOptions& options, const Credentials&
   for (const KeyPair& pair : credentials.others) {
     owner.others.emplace_back(pair.user, pair.password);
   }
-  directory_ = std::make_unique<iam::Directory>(store(), std::move(owner));
+  directory_ = std::make_unique<iam::Directory>(store(), std::move(owner), &clock_);
   const Status loaded = deps.loops.run(directory_->load());
   if (!loaded.ok()) return without_accounts(loaded.error());
   // A failure must not keep a full store from starting. Sessions of former keys are refused anyway.

@@ -21,8 +21,8 @@ constexpr size_t kNoticeRowsMax = 128;
 
 }  // namespace
 
-Directory::Directory(store::Store& store, OwnerKey owner)
-    : store_(store), owner_(std::move(owner)) {
+Directory::Directory(store::Store& store, OwnerKey owner, const io::Clock* clock)
+    : store_(store), owner_(std::move(owner)), clock_(clock) {
   store.peers().subscribe(std::string(kTopic),
                           [this](std::string notice) { return catch_up(std::move(notice)); });
 }
@@ -215,6 +215,16 @@ async::Task<Status> Directory::wipe() {
 }
 
 std::shared_ptr<const access::Credential> Directory::find(std::string_view access_key) const {
+  std::shared_ptr<const access::Credential> found = find_cached(access_key);
+  // An expired session is found, because it has an error of its own.
+  if (found == nullptr || found->expires_ms == 0 || !found->session_token.empty()) return found;
+  const bool valid =
+      clock_ != nullptr && clock_->wall_now().time_since_epoch().count() < found->expires_ms;
+  return valid ? found : nullptr;
+}
+
+std::shared_ptr<const access::Credential> Directory::find_cached(
+    std::string_view access_key) const {
   std::string key(access_key);
   UniqueLock lock(mutex_);
   if (const auto known = credentials_.find(key); known != credentials_.end()) return known->second;

@@ -25,6 +25,7 @@
 #include "common/base/result.h"
 #include "common/runtime/async/key_mutex.h"
 #include "common/runtime/async/task.h"
+#include "common/runtime/io/clock.h"
 #include "objstore/services/iam/key_stamps.h"
 #include "objstore/services/iam/principals.h"
 #include "objstore/services/iam/state.h"
@@ -41,8 +42,9 @@ inline constexpr std::string_view kRevisionRow = "i=";
 
 class Directory final : public access::CredentialSource {
  public:
-  // The store outlives this.
-  Directory(store::Store& store, OwnerKey owner);
+  // The store and the clock outlive this. Without a clock, no permanent key with an expiry is
+  // found.
+  Directory(store::Store& store, OwnerKey owner, const io::Clock* clock = nullptr);
   ~Directory() override;
   Directory(const Directory&) = delete;
   Directory& operator=(const Directory&) = delete;
@@ -71,6 +73,9 @@ class Directory final : public access::CredentialSource {
   [[nodiscard]] std::string account_of(std::string_view canonical_id) const;
 
  private:
+  [[nodiscard]] std::shared_ptr<const access::Credential> find_cached(
+      std::string_view access_key) const;
+
   // All of these require changing_ to be held.
   void publish(State state, std::string revision);
   [[nodiscard]] async::Task<Result<std::optional<store::Row>>> get_row(std::string_view key);
@@ -88,6 +93,7 @@ class Directory final : public access::CredentialSource {
 
   store::Store& store_;
   const OwnerKey owner_;
+  const io::Clock* const clock_;
   async::KeyMutex changing_{1};
   std::atomic<bool> ending_{false};
   bool uncertain_ = false;  // guarded by changing_: the rows may differ from the state

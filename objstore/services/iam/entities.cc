@@ -7,6 +7,12 @@ namespace {
 
 constexpr std::string_view kOfRoot = ":root";
 
+struct StoredKey {
+  AccessKey key;
+  bool active_with_limits = false;
+  JSON_FIELDS(StoredKey, flat<AccessKey>(key), omit_empty(active_with_limits))
+};
+
 std::string arn(const std::string& account, std::string_view type, const std::string& path,
                 const std::string& name) {
   std::string text = "arn:aws:iam::" + account + ":";
@@ -35,6 +41,25 @@ void TagsCodec::write(const Tags& tags, nlohmann::json& out) {
   std::vector<std::vector<std::string>> pairs;
   for (const auto& [key, value] : tags) pairs.push_back({key, value});
   JsonCodec::write(pairs, out);
+}
+
+Status KeysCodec::read(const codec::JsonInput& in, std::vector<AccessKey>& keys) {
+  std::vector<StoredKey> stored;
+  TRY(codec::JsonCodec<std::vector<StoredKey>>::read(in, stored));
+  for (StoredKey& one : stored) {
+    one.key.active |= one.active_with_limits;
+    keys.push_back(std::move(one.key));
+  }
+  return {};
+}
+
+void KeysCodec::write(const std::vector<AccessKey>& keys, nlohmann::json& out) {
+  std::vector<StoredKey> stored;
+  for (const AccessKey& key : keys) {
+    stored.push_back({key, key.active && key.has_limits()});
+    stored.back().key.active = key.active && !key.has_limits();
+  }
+  codec::JsonCodec<std::vector<StoredKey>>::write(stored, out);
 }
 
 const PolicyVersion* ManagedPolicy::find(uint32_t number) const noexcept {

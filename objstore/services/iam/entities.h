@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -80,8 +81,22 @@ struct AccessKey {
   bool active = true;
   int64_t created_ms = 0;
   uint64_t generation = 0;  // grows whenever the sessions that it opened end
+  // The rest is for MinIO's service accounts.
+  std::optional<Document> policy{};  // restricts the holder's rights, as a session's does
+  int64_t expires_ms = 0;            // 0: never
+  std::string name{};
+  std::string description{};
+
+  [[nodiscard]] bool has_limits() const noexcept { return policy || expires_ms != 0; }
   JSON_FIELDS(AccessKey, required(id), required(secret), required(active), required(created_ms),
-              omit_empty(generation))
+              omit_empty(generation), policy, omit_empty(expires_ms), omit_empty(name),
+              omit_empty(description))
+};
+
+// Stores a key with limits as inactive for older releases, which would ignore the limits.
+struct KeysCodec : codec::JsonCodec<std::vector<AccessKey>> {
+  static Status read(const codec::JsonInput& in, std::vector<AccessKey>& keys);
+  static void write(const std::vector<AccessKey>& keys, nlohmann::json& out);
 };
 
 struct Account {
@@ -113,8 +128,8 @@ struct User : Identity {
   std::set<std::string> groups;  // names, in lower case
   // Only in the owner's kRootKeysUser: AccessKey::generation for the keys of the server's options.
   std::map<std::string, uint64_t> generations;
-  JSON_FIELDS(User, flat<Identity>(*this), via<TagsCodec>(tags), required(keys), required(groups),
-              omit_empty(generations))
+  JSON_FIELDS(User, flat<Identity>(*this), via<TagsCodec>(tags), required(via<KeysCodec>(keys)),
+              required(groups), omit_empty(generations))
 };
 
 // Keys that a root creates for itself belong to a hidden user under this pseudo-account, so that

@@ -37,9 +37,13 @@ uint64_t owner_generation(const State& state, const OwnerKey& owner, std::string
 std::string stamp_of_held(const State& state, const OwnerKey& owner, HeldKey held) {
   const AccessKey& key = *held.key;
   if (!key.active) return {};
-  const std::string text =
+  std::string text =
       fmt::format("{}\n{}\n{}\n{}\n{}\n{}", key.id, held.holder_id, key.created_ms, key.generation,
                   owner_generation(state, owner, kEveryKey), key.secret);
+  // Sessions that were opened under other limits end.
+  if (key.has_limits()) {
+    text += fmt::format("\n{}\n{}", key.expires_ms, key.policy ? key.policy->text : "");
+  }
   return codec::to_hex(digest::sha256(as_bytes(text)));
 }
 

@@ -160,8 +160,12 @@ std::shared_ptr<const access::Credential> credential_of(const State& state, cons
     const std::string root_of(account_of_root(user));
     for (const AccessKey& key : user.keys) {
       if (key.id != access_key) continue;
-      return credential(key.secret, root_of.empty() ? user_principal(state, user)
-                                                    : root_principal(state, root_of));
+      auto who = root_of.empty() ? user_principal(state, user) : root_principal(state, root_of);
+      who->narrowed = key.policy.has_value();
+      if (key.policy) who->session_policies.push_back({"policy of the key", key.policy->policy});
+      auto permanent = credential(key.secret, std::move(who));
+      permanent->expires_ms = key.expires_ms;
+      return permanent;
     }
   }
   return nullptr;

@@ -68,6 +68,15 @@ Status sweep_expired(ApiCall& call) {
   return {};
 }
 
+void expire_with_opener(const State& state, Session& session) {
+  for (const auto& [entry, row] : state.holders_of_key(session.opener)) {
+    const User* const user = find_in(state.users, row);
+    if (user == nullptr) continue;
+    const AccessKey& key = *std::ranges::find(user->keys, session.opener, &AccessKey::id);
+    if (key.expires_ms != 0) session.expires_ms = std::min(session.expires_ms, key.expires_ms);
+  }
+}
+
 // Ties the session to the caller's key as it was when the request was authenticated. A chained
 // session has its parent's opener, and expires with its parent at the latest.
 Status set_opener(const ApiCall& call, Session& session) {
@@ -76,6 +85,7 @@ Status set_opener(const ApiCall& call, Session& session) {
     // Where an account's number is accepted as its key, that key has no stamp and never ends.
     session.opener = who.access_key.empty() ? who.account : who.access_key;
     if (!who.key_stamp.empty()) bind_to_stamp(session, who.key_stamp);
+    expire_with_opener(call.state, session);
     return {};
   }
   const Session* const parent = find_in(call.state.sessions, rows::session(who.session_key));
@@ -194,7 +204,7 @@ Status keep(ApiCall& call, Session session) {
 // another.
 Status check_lasting_key(const ApiCall& call, std::string_view operation) {
   const access::Principal& who = *call.caller.principal;
-  if (who.kind != access::CallerKind::kRole && who.token_issued_ms == 0) return {};
+  if (who.kind != access::CallerKind::kRole && who.token_issued_ms == 0 && !who.narrowed) return {};
   return Error(Code::kPermissionDenied, code::kAccessDenied,
                "Cannot call " + std::string(operation) + " with session credentials");
 }
