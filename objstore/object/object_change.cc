@@ -1,6 +1,7 @@
 // Builds the events of an object change and matches them against subscriptions.
 #include "objstore/object/object_change.h"
 
+#include "common/base/strings.h"
 #include "objstore/object/records/archive.h"
 #include "objstore/object/records/version_id.h"
 
@@ -67,6 +68,12 @@ bool is_wanted(const Event& event, const Subscription& subscription) noexcept {
   if (event.met_no_object && subscription.format != PayloadFormat::kAws &&
       (subscription.format != PayloadFormat::kMinio || !event.object.delete_marker)) {
     return false;
+  }
+  if (event.kind == EventKind::kCall) {
+    const auto calls = subscription.extras.find(kExtraCalls);
+    if (calls == subscription.extras.end() || !has_word(calls->second, event.cause.operation)) {
+      return false;
+    }
   }
   return subscription.wants(event.kind, event.object.key);
 }

@@ -14,19 +14,31 @@ constexpr size_t kDoubtfulKeysMax = 1000;
 // A full backlog never blocks these, because deleting is how a full store is emptied.
 constexpr EventKinds kRemovals = {EventKind::kDelete, EventKind::kDeleteMarker, EventKind::kExpire,
                                   EventKind::kExpireMarker};
+constexpr EventKinds kUnordered = {EventKind::kTest, EventKind::kCall};
 
 }  // namespace
+
+std::vector<Outbox::Entry> Outbox::entries_of(const BucketInfo& bucket,
+                                              const std::vector<Event>& events) {
+  std::vector<Entry> entries;
+  if (!bucket.subscriptions) return entries;
+  for (const Event& event : events) {
+    std::set<std::string_view> webhooks;  // MinIO's rules may overlap, and a target gets one event
+    for (const Subscription& subscription : *bucket.subscriptions) {
+      if (!is_wanted(event, subscription)) continue;
+      if (subscription.format != PayloadFormat::kMinio ||
+          webhooks.insert(subscription.target).second) {
+        entries.push_back({&event, &subscription});
+      }
+    }
+  }
+  return entries;
+}
 
 async::Task<Status> Outbox::commit(const BucketInfo& bucket, store::Mutation mutation,
                                    Change change) {
   std::vector<Event> events = events_of(bucket, change, clock_.wall_now());
-  std::vector<Entry> entries;
-  for (const Event& event : events) {
-    if (!bucket.subscriptions) break;
-    for (const Subscription& subscription : *bucket.subscriptions) {
-      if (is_wanted(event, subscription)) entries.push_back({&event, &subscription});
-    }
-  }
+  std::vector<Entry> entries = entries_of(bucket, events);
   const bool changes_object = change.version != nullptr || change.reason.kind != EventKind::kDelete;
   if (!changes_object && entries.empty()) co_return Status();
   CO_TRY(co_await commit_entries(std::move(mutation), events, std::move(entries)));
@@ -46,6 +58,26 @@ async::Task<Status> Outbox::commit_test(BucketInfo bucket, Subscription subscrip
   co_return done;
 }
 
+async::Task<Status> Outbox::commit_call(const BucketInfo& bucket, ObjectInfo object,
+                                        const CauseSource* cause) {
+  const Change change{.reason = {EventKind::kCall, cause}};
+  std::vector<Event> events = events_of(bucket, change, clock_.wall_now());
+  Event& event = events.front();
+  event.object = std::move(object);
+  event.object.extras.acl.clear();
+  std::vector<Entry> entries = entries_of(bucket, events);
+  Status done;
+  if (entries.empty()) {
+    done = begin(events, entries, event.object.generation);
+  } else {
+    store::Mutation mutation;
+    mutation.placement = rows::placement(bucket.name, event.object.key);
+    done = co_await commit_entries(std::move(mutation), events, std::move(entries));
+  }
+  if (listened_ && tap_) tap_(event);
+  co_return done;
+}
+
 // Servers' clocks differ and their commits can be reordered, so a row per key and target records
 // the number that the next event must exceed.
 async::Task<Result<Outbox::Lasts>> Outbox::read_lasts(const std::vector<Entry>& entries,
@@ -53,7 +85,7 @@ async::Task<Result<Outbox::Lasts>> Outbox::read_lasts(const std::vector<Entry>& 
   Lasts lasts;
   for (const Entry& entry : entries) {
     const std::string& target = entry.subscription->target;
-    if (entry.event->kind == EventKind::kTest || lasts.contains(target)) continue;
+    if (kUnordered.has(entry.event->kind) || lasts.contains(target)) continue;
     std::string name = rows::last_event(target, entry.event->bucket, entry.event->object.key);
     CO_TRY_ASSIGN(std::optional<store::Row> row, co_await store_.get(mutation.placement, name));
     lasts[target] = row ? parse_u64(row->value).value_or(0) : 0;

@@ -47,6 +47,10 @@ class Outbox {
   // Queues a kTest event in a separate commit.
   [[nodiscard]] async::Task<Status> commit_test(BucketInfo bucket, Subscription subscription,
                                                 const CauseSource* cause);
+  // Raises a kCall event, in a separate commit if it has subscribers. It needs no lock, and so has
+  // no place in the order of its key's changes. The bucket outlives the task.
+  [[nodiscard]] async::Task<Status> commit_call(const BucketInfo& bucket, ObjectInfo object,
+                                                const CauseSource* cause);
 
   void set_limit(uint64_t events) noexcept { limit_ = events; }
   [[nodiscard]] uint64_t limit() const noexcept { return limit_; }
@@ -129,6 +133,8 @@ class Outbox {
   };
   using Lasts = std::map<std::string_view, uint64_t>;  // by target
 
+  [[nodiscard]] static std::vector<Entry> entries_of(const BucketInfo& bucket,
+                                                     const std::vector<Event>& events);
   [[nodiscard]] async::Task<Status> commit_entries(store::Mutation mutation,
                                                    std::vector<Event>& events,
                                                    std::vector<Entry> entries);

@@ -8,6 +8,7 @@
 #include <array>
 #include <utility>
 #include "objstore/api/kms/kms_protocol.h"
+#include "common/base/codec/text.h"
 #include "objstore/api/minio_admin/admin_protocol.h"
 #include "objstore/api/s3/s3_protocol.h"
 #include "strata/control/control_api.h"
@@ -19,6 +20,7 @@ constexpr std::string_view kMinioBucket = "minio";
 constexpr std::string_view kMinioHealth = "/minio/health/";
 constexpr std::string_view kMinioMetrics = "/minio/v2/metrics/";
 constexpr std::string_view kMinioAdminPaths = "/minio/admin/";
+constexpr std::string_view kMinioKmsPaths = "/minio/kms/";
 
 // A part of an admin call's name, and the replacement. The first that fits counts.
 constexpr auto kReplacements = std::to_array<std::pair<std::string_view, std::string_view>>({
@@ -35,12 +37,15 @@ constexpr auto kReplacements = std::to_array<std::pair<std::string_view, std::st
     {"access-key", "`aws iam create-access-key` with this port as --endpoint-url"},
     {"group", "`aws iam create-group` and its relatives, with this port as --endpoint-url"},
     {"user", "`strata user list`"},
-    {"info", "`strata status`"},
+    {"kms", "`strata key`"},
+    {"config", "the options of `strata serve`"},
+    {"port-", "an init file (STRATA_INIT) to set another server up alike"},  // import and export
+    {"/info", "`strata status`"},
     {"heal", "`strata scrub start`"},
-    {"trace", "the server's log, or the console's list of requests"},
+    {"trace", "`strata trace`"},
 });
 
-// The body of the 501 for an admin call that is not served. mc shows its message.
+// The message of the 501 for an admin call that is not served.
 std::string minio_admin_refusal(std::string_view path) {
   std::string_view instead = "`strata --help` to find the command";
   for (const auto& [part, replacement] : kReplacements) {
@@ -48,9 +53,10 @@ std::string minio_admin_refusal(std::string_view path) {
     instead = replacement;
     break;
   }
+  constexpr size_t kNameBytesMax = 100;
   return fmt::format(
-      R"({{"Code":"NotImplemented","Message":"This is Strata: of MinIO's admin API it serves only signed calls for users, groups, policies, service accounts and info. Use {}"}})",
-      instead);
+      "This is Strata, which does not serve MinIO's call {}, nor any unsigned one. Use {}",
+      codec::uri_encode(path.substr(0, kNameBytesMax), false), instead);
 }
 
 bool is_get_or_head(const http::RequestHead& request) {
@@ -74,9 +80,12 @@ class CompatibilityHandler final : public ControlApiHandler {
     co_return Status();
   }
   gateway::ResponseTask run() override {
-    const std::string& path = request_.head.path;
+    const std::string message = minio_admin_refusal(request_.head.path);
     request_.summary.error = "NotImplemented";
-    co_return gateway::text_response(501, "application/json", minio_admin_refusal(path));
+    request_.summary.reason = message;  // for some calls, mc discards the body of an error
+    co_return gateway::text_response(
+        501, "application/json",
+        fmt::format(R"({{"Code":"NotImplemented","Message":"{}"}})", message));
   }
 };
 
@@ -107,7 +116,7 @@ async::Task<gateway::Protocol*> AwsRouter::choose_localstack(const http::Request
 
 async::Task<gateway::Protocol*> AwsRouter::choose_by_path(const http::RequestHead& head) {
   const std::string_view path = head.path;
-  if (path.starts_with(kMinioAdminPaths)) {
+  if (path.starts_with(kMinioAdminPaths) || path.starts_with(kMinioKmsPaths)) {
     std::string bucket(kMinioBucket);
     const Result<object::BucketInfo> there = co_await objects_.bucket(std::move(bucket));
     if (!there.ok() && there.error().code == Code::kNotFound) {

@@ -1,6 +1,7 @@
 // Registers the event formats and targets of S3, MinIO, GCS and Azure, as the options ask.
 #include "strata/serve/start_steps.h"
 
+#include "common/base/log.h"
 #include "objstore/api/azure/call/event_grid.h"
 #include "objstore/api/gcs/pubsub.h"
 #include "objstore/services/events/hub.h"
@@ -9,11 +10,25 @@
 #include "objstore/services/notifications/external_sqs.h"
 #include "objstore/services/notifications/payloads.h"
 #include "objstore/services/notifications/watch.h"
-#include "objstore/services/notifications/webhook_target.h"
+#include "objstore/services/notifications/webhook_registry.h"
 #include "strata/snapshot_backend/s3_keys.h"
 
 namespace strata::app {
 namespace {
+
+void add_webhooks(Runtime& runtime, Services& services) {
+  using notifications::WebhookRegistry;
+  ObjectServer& server = *services.objects;
+  services.webhooks = std::make_unique<WebhookRegistry>(
+      WebhookRegistry::Deps{runtime.options.webhooks, server.objects(), server.store().peers(),
+                            server.events().formats, runtime.http_client});
+  server.events().targets.add("webhook",
+                              std::bind_front(&WebhookRegistry::find, services.webhooks.get()));
+  // A store with missing drives must still start. Events wait for their webhooks.
+  if (const auto loaded = runtime.loops->run(services.webhooks->load()); !loaded.ok()) {
+    log::warning("events.webhooks", {{"error", loaded.error().to_string()}});
+  }
+}
 
 Status add_s3_targets(Runtime& runtime, Services& services, ControlApi& control) {
   events::Hub& hub = services.objects->events();
@@ -23,8 +38,7 @@ Status add_s3_targets(Runtime& runtime, Services& services, ControlApi& control)
   };
   notifications::add_s3_formats(
       hub.formats, {runtime.options.any_region ? "" : runtime.options.region, canonical_id});
-  hub.targets.add("webhook", notifications::webhook_resolver(runtime.options.webhooks, hub.formats,
-                                                             runtime.http_client));
+  add_webhooks(runtime, services);
   notifications::add_watch_routes(control.router(), hub.feed, services.objects->objects());
   if (runtime.options.sqs_endpoint.empty()) return {};
   const Result<sigv4::Keys> keys = find_s3_keys();

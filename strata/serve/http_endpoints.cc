@@ -37,7 +37,8 @@ std::string present_stamp(const AccessDeps& deps, bool any_key, const std::strin
   return credential->caller.principal->key_stamp;
 }
 
-std::unique_ptr<gateway::Protocol> make_minio_admin(Runtime& runtime, ObjectServer& objects) {
+std::unique_ptr<gateway::Protocol> make_minio_admin(Runtime& runtime, Services& services) {
+  ObjectServer& objects = *services.objects;
   const auto server_state = [&objects] {
     return minio_admin::ServerState{"strata " + std::string(kVersion),
                                     std::chrono::duration_cast<std::chrono::seconds>(process_age()),
@@ -47,6 +48,8 @@ std::unique_ptr<gateway::Protocol> make_minio_admin(Runtime& runtime, ObjectServ
       minio_admin::AdminProtocol::Deps{.objects = objects.service(),
                                        .pool = *runtime.pool,
                                        .random = runtime.random,
+                                       .webhooks = *services.webhooks,
+                                       .journal = services.journal,
                                        .authenticate = objects.s3().authenticate_for("s3", false),
                                        .server_state = server_state,
                                        .serves_users = runtime.options.like == Like::kMinio});
@@ -68,7 +71,7 @@ Status HttpEndpoints::bind_requested() {
     TRY_ASSIGN(certificate_, CertificateMonitor::start(runtime_.files, options_.tls_files,
                                                        {"http/1.1", "http/1.0"}));
   }
-  minio_admin_ = make_minio_admin(runtime_, *services_.objects);
+  minio_admin_ = make_minio_admin(runtime_, services_);
   kms_ = std::make_unique<kms::KmsProtocol>(
       kms::KmsProtocol::Parts{services_.objects->service().key_context(),
                               services_.objects->s3().authenticate_for("kms", false),

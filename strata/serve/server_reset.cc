@@ -55,6 +55,7 @@ Status ServerReset::wipe_and_set_up(bool with_init) {
     return services_.objects->wipe(*runtime_.loops, !options_.kms_key_file_given);
   };
   TRY(dispatcher_.reset(wipe_store));
+  TRY(runtime_.loops->run(services_.webhooks->load()));
   // The control socket is not held back: a command may have restored a snapshot meanwhile.
   TRY(services_.blocks->wipe());
   services_.disk_apis->forget();

@@ -10,6 +10,7 @@
 #include "objstore/api/sqs_sns/service.h"
 #include "objstore/object/encryption/volume_keys.h"
 #include "objstore/services/migration/move_worker.h"
+#include "objstore/services/notifications/webhook_registry.h"
 #include "strata/control/object_routes.h"
 #include "strata/serve/block_server.h"
 #include "strata/serve/disk_apis.h"
@@ -38,6 +39,7 @@ struct Services {
   const std::shared_ptr<io::SpaceLedger> ledger = std::make_shared<io::SpaceLedger>();
   std::unique_ptr<ObjectServer> objects;
   std::unique_ptr<queues::Service> queues;
+  std::unique_ptr<notifications::WebhookRegistry> webhooks;  // set by open_events
   std::unique_ptr<encryption::VolumeKeys> volume_keys;
   std::unique_ptr<BlockServer> blocks;
   std::unique_ptr<migration::MoveWorker> move;  // set by open_move (start_steps.h)

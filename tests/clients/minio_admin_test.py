@@ -236,8 +236,6 @@ class Admin(unittest.TestCase):
         self.refused("AccessDenied", power.add_service_account)
 
     def test_what_iam_lacks_is_refused(self):
-        self.refused("NotImplemented", self.user("limited").add_service_account, policy=READER)
-        self.refused("NotImplemented", self.root.add_service_account, expiration="2099-01-01T00:00:00Z")
         self.root.group_add("always", [])
         self.refused("NotImplemented", self.root.group_disable, "always")
         self.refused("is taken", self.root.group_add, "Always", [])

@@ -1,3 +1,4 @@
 strata_library(objstore_api_minio_admin DEPS objstore_api_s3_request objstore_api_shared objstore_services_iam
   objstore_store common_gateway common_net_http common_auth_access common_auth_sigv4 common_runtime_async
-  common_base_codec common_base_crypto common_base nlohmann_json::nlohmann_json fmt::fmt)
+  common_base_codec common_base_crypto common_base nlohmann_json::nlohmann_json fmt::fmt
+  objstore_services_notifications objstore_services_events common_runtime_io)

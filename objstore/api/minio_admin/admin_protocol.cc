@@ -9,6 +9,7 @@
 #include "common/base/error_values.h"
 #include "common/base/strings.h"
 #include "common/gateway/error_variants.h"
+#include "common/runtime/io/movable_clock.h"
 #include "objstore/api/minio_admin/operation_table.h"
 #include "objstore/api/s3/request/errors.h"
 
@@ -102,11 +103,10 @@ class AdminProtocol::Handler final : public gateway::Handler {
 
   gateway::ResponseTask run() override {
     if (route_.has(kDecrypts) || route_.has(kEncrypts)) CO_TRY(co_await prepare_cipher());
-    async::Task<Result<std::string>> work = route_.run == nullptr ? run_info() : run_on_directory();
-    CO_TRY_ASSIGN(std::string text, co_await std::move(work));
-    if (text.empty()) co_return gateway::empty_response(route_.has(kNoContent) ? 204 : 200);
-    if (route_.has(kEncrypts)) text = cipher_.encrypt(text, deps_.random);
-    co_return gateway::text_response(200, "application/json", std::move(text));
+    gateway::ResponseTask work = route_.run == nullptr ? run_on_server() : run_on_directory();
+    CO_TRY_ASSIGN(gateway::Response response, co_await std::move(work));
+    if (route_.has(kEncrypts)) response.body = cipher_.encrypt(response.body, deps_.random);
+    co_return std::move(response);
   }
 
   [[nodiscard]] gateway::ApiError map_error(const Error& error) const override {
@@ -144,7 +144,7 @@ class AdminProtocol::Handler final : public gateway::Handler {
     const access::Principal& who = *request_.caller.principal;
     if (route_.run == nullptr && who.account != directory_.owner_account()) return false;
     if (access::is_owner(who, who.account)) return true;
-    if (!deps_.serves_users || access::is_federated(who)) return false;
+    if (!deps_.serves_users || route_.has(kOwnerOnly) || access::is_federated(who)) return false;
     if (restricts_iam(who.policies, route_) || restricts_iam(who.session_policies, route_)) {
       return false;
     }
@@ -179,33 +179,35 @@ class AdminProtocol::Handler final : public gateway::Handler {
     co_return Status();
   }
 
-  async::Task<Result<std::string>> run_info() {
-    auto read_state = [this] { return deps_.server_state(); };
-    ServerState state = co_await deps_.pool.run(read_state);
-    std::string endpoint(request_.head.headers.get("host"));
-    Result<std::string> text =
-        co_await server_info(deps_.objects, std::move(state), std::move(endpoint));
-    co_return text;
+  gateway::ResponseTask run_on_server() {
+    CO_TRY_ASSIGN(const s3::ParsedRequest parsed, s3::ParsedRequest::parse(request_.head, {}));
+    const ServerCall call{deps_, parsed.query(), body_,
+                          std::string(request_.head.headers.get("host"))};
+    Result<gateway::Response> response = co_await route_.run_on_server(call);
+    co_return std::move(response);
   }
 
-  Result<std::string> run_operation(const iam::State& state, iam::State* draft) const {
+  Result<gateway::Response> run_operation(const iam::State& state, iam::State* draft) const {
     TRY_ASSIGN(const s3::ParsedRequest parsed, s3::ParsedRequest::parse(request_.head, {}));
+    const std::chrono::milliseconds offset = io::offset_of(deps_.objects.clock);
     const Call call{parsed.query(), body_,      *request_.caller.principal,
                     self_only_,     directory_, state,
-                    draft,          now_ms(),   deps_.random};
+                    draft,          now_ms(),   offset.count(),
+                    deps_.random};
     TRY_ASSIGN(const Json response, route_.run(call));
-    return response.is_null() ? std::string() : codec::dump_json(response);
+    if (response.is_null()) return gateway::empty_response(route_.has(kNoContent) ? 204 : 200);
+    return json_response(response);
   }
 
-  async::Task<Result<std::string>> run_on_directory() {
+  gateway::ResponseTask run_on_directory() {
     if (route_.is_read_only()) co_return run_operation(*directory_.state(), nullptr);
-    std::string text;
-    iam::Directory::Edit edit = [this, &text](iam::State& draft) -> Status {
-      TRY_ASSIGN(text, run_operation(draft, &draft));
+    gateway::Response response;
+    iam::Directory::Edit edit = [this, &response](iam::State& draft) -> Status {
+      TRY_ASSIGN(response, run_operation(draft, &draft));
       return {};
     };
     CO_TRY(co_await directory_.change(std::move(edit)));
-    co_return std::move(text);
+    co_return std::move(response);
   }
 
   const Deps& deps_;

@@ -3,28 +3,17 @@
 // Thread rule: as gateway::Protocol.
 #pragma once
 
-#include <functional>
 #include <memory>
 
 #include "common/gateway/protocol.h"
 #include "objstore/api/minio_admin/body_cipher.h"
-#include "objstore/api/minio_admin/server_info.h"
+#include "objstore/api/minio_admin/server_calls.h"
 
 namespace strata::minio_admin {
 
 class AdminProtocol final : public gateway::Protocol {
  public:
-  // The references outlive the protocol.
-  struct Deps {
-    const api::Service& objects;
-    async::BlockingPool& pool;
-    RandomSource& random;  // cryptographically secure
-    gateway::Authenticate authenticate;
-    std::function<ServerState()> server_state;  // called on the pool
-    // Whether others than a root may call. Policies that were written for AWS restrict "iam:"
-    // actions, and may allow "admin:" actions by accident.
-    bool serves_users = false;
-  };
+  using Deps = ServerDeps;
 
   explicit AdminProtocol(Deps deps)
       : deps_(std::move(deps)), deriver_(deps_.pool, deps_.objects.memory) {}

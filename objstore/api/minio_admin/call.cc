@@ -40,6 +40,10 @@ Result<Entity> new_entity(const Call& call, const iam::Table<Entity>& table, std
 
 }  // namespace
 
+gateway::Response json_response(const Json& body) {
+  return gateway::text_response(200, "application/json", codec::dump_json(body));
+}
+
 Error bad_request(std::string_view code, std::string message) {
   return {Code::kInvalidArgument, code, std::move(message)};
 }

@@ -22,6 +22,7 @@ namespace code {
 inline constexpr std::string_view kPrefix = "XMinio";
 inline constexpr std::string_view kAlreadyApplied = "XMinioAdminPolicyChangeAlreadyApplied";
 inline constexpr std::string_view kBadJson = "XMinioAdminConfigBadJSON";
+inline constexpr std::string_view kConfigError = "XMinioConfigError";
 inline constexpr std::string_view kGroupNotEmpty = "XMinioAdminGroupNotEmpty";
 inline constexpr std::string_view kInvalidAccessKey = "XMinioAdminInvalidAccessKey";
 inline constexpr std::string_view kInvalidArgument = "XMinioAdminInvalidArgument";
@@ -40,6 +41,7 @@ inline constexpr codec::JsonLimits kBodyLimits{
 
 using iam::kServiceAccountPath;
 
+[[nodiscard]] gateway::Response json_response(const Json& body);
 [[nodiscard]] Error bad_request(std::string_view code, std::string message);
 // Fails if `count` of `what` are more than `most`.
 [[nodiscard]] Status check_quota(size_t count, size_t most, std::string_view what);
@@ -56,6 +58,7 @@ struct Call {
   const iam::State& state;  // the draft itself, in a mutating operation
   iam::State* draft;        // null in a read-only operation
   int64_t now_ms;
+  int64_t clock_offset_ms;  // how far now_ms is ahead of the caller's clock
   RandomSource& random;
 
   [[nodiscard]] const std::string& account() const noexcept { return caller.account; }

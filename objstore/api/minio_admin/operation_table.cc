@@ -10,7 +10,13 @@ using namespace gateway::presets;
 
 // clang-format off
 constexpr Route kRoutes[] = {
-    {{"MinioServerInfo", kFreeGet, "admin:ServerInfo"}, "GET", "info", nullptr},
+    {{"MinioServerInfo", kFreeGet, "admin:ServerInfo"}, "GET", "info", nullptr, 0, server_info},
+    {{"MinioDataUsageInfo", kFreeGet, "admin:DataUsageInfo"}, "GET", "datausageinfo", nullptr, 0, data_usage},
+    {{"MinioTrace", kFreeGet, "admin:ServerTrace"}, "GET", "trace", nullptr, kOwnerOnly, trace_requests},
+    {{"MinioGetConfig", kFreeGet, "admin:ConfigUpdate"}, "GET", "get-config-kv", nullptr, kEncrypts | kOwnerOnly, get_config},
+    {{"MinioSetConfig", kFreeWrite, "admin:ConfigUpdate"}, "PUT", "set-config-kv", nullptr, kDecrypts | kOwnerOnly, set_config},
+    {{"MinioResetConfig", kDeletes, "admin:ConfigUpdate"}, "DELETE", "del-config-kv", nullptr, kDecrypts | kOwnerOnly, reset_config},
+    {{"MinioService", kFreeWrite, "admin:ServiceRestart"}, "POST", "service", nullptr, 0, control_service},
     {{"MinioAddUser", kFreeWrite, "admin:CreateUser"}, "PUT", "add-user", add_user, kDecrypts | kForSelf},
     {{"MinioRemoveUser", kDeletes, "admin:DeleteUser"}, "DELETE", "remove-user", remove_user},
     {{"MinioSetUserStatus", kFreeWrite, "admin:EnableUser"}, "PUT", "set-user-status", set_user_status},

@@ -1,7 +1,6 @@
 // Describes the server and its drives in MinIO's terms, and counts the owner's objects.
-#include "objstore/api/minio_admin/server_info.h"
-
 #include "objstore/api/minio_admin/call.h"
+#include "objstore/api/minio_admin/server_calls.h"
 
 namespace strata::minio_admin {
 namespace {
@@ -10,7 +9,7 @@ namespace {
 constexpr uint64_t kCountedObjectsMax = 100'000;
 
 struct Usage {
-  uint64_t buckets = 0;
+  Json buckets = Json::object();  // by name
   uint64_t objects = 0;
   uint64_t bytes = 0;
 };
@@ -18,8 +17,9 @@ struct Usage {
 // The references outlive the task.
 async::Task<Status> count_bucket(const api::Service& objects, std::string bucket, Usage& usage) {
   object::ListRequest request;
-  request.bucket = std::move(bucket);
-  ++usage.buckets;
+  request.bucket = bucket;
+  const uint64_t objects_before = usage.objects;
+  const uint64_t bytes_before = usage.bytes;
   for (bool more = true; more && usage.objects < kCountedObjectsMax;) {
     CO_TRY_ASSIGN(const object::ListPage page, co_await objects.store.list(request));
     usage.objects += page.objects.size();
@@ -27,6 +27,8 @@ async::Task<Status> count_bucket(const api::Service& objects, std::string bucket
     request.after = page.next;
     more = page.truncated;
   }
+  usage.buckets[bucket]["objectsCount"] = usage.objects - objects_before;
+  usage.buckets[bucket]["size"] = usage.bytes - bytes_before;
   co_return Status();
 }
 
@@ -48,8 +50,8 @@ Json describe_server(const ServerState& state, const std::string& endpoint) {
           {"drives", drives}};
 }
 
-std::string render_info(const ServerState& state, const std::string& endpoint,
-                        const std::string& region, const Usage& usage) {
+Json describe_info(const ServerState& state, const std::string& endpoint, const std::string& region,
+                   const Usage& usage) {
   const size_t online = state.store.drives_in_service();
   // mc shows drives only for this type of backend.
   const Json backend = {{"backendType", "Erasure"},
@@ -57,17 +59,14 @@ std::string render_info(const ServerState& state, const std::string& endpoint,
                         {"offlineDisks", state.store.drives.size() - online}};
   Json out = {{"mode", "online"}, {"region", region}, {"backend", backend}};
   out["servers"].push_back(describe_server(state, endpoint));
-  out["buckets"]["count"] = usage.buckets;
+  out["buckets"]["count"] = usage.buckets.size();
   out["objects"]["count"] = usage.objects;
   out["usage"]["size"] = usage.bytes;
   if (usage.objects >= kCountedObjectsMax) out["objects"]["error"] = "counting stopped here";
-  return codec::dump_json(out);
+  return out;
 }
 
-}  // namespace
-
-async::Task<Result<std::string>> server_info(const api::Service& objects, ServerState state,
-                                             std::string endpoint) {
+async::Task<Result<Usage>> count_usage(const api::Service& objects) {
   CO_TRY_ASSIGN(const std::vector<object::BucketInfo> buckets,
                 co_await objects.store.list_buckets());
   Usage usage;
@@ -77,7 +76,33 @@ async::Task<Result<std::string>> server_info(const api::Service& objects, Server
     // The bucket may have been deleted meanwhile.
     if (!counted.ok() && counted.error().code != Code::kNotFound) co_return counted.error();
   }
-  co_return render_info(state, endpoint, objects.region, usage);
+  co_return std::move(usage);
+}
+
+}  // namespace
+
+gateway::ResponseTask server_info(const ServerCall& call) {
+  const ServerDeps& server = call.server;
+  auto read_state = [&server] { return server.server_state(); };
+  const ServerState state = co_await server.pool.run(read_state);
+  CO_TRY_ASSIGN(const Usage usage, co_await count_usage(server.objects));
+  Json out = describe_info(state, call.endpoint, server.objects.region, usage);
+  for (const std::string& id : server.webhooks.ids()) {
+    out["sqsARN"].push_back("arn:minio:sqs::" + id + ":webhook");
+  }
+  co_return json_response(out);
+}
+
+gateway::ResponseTask data_usage(const ServerCall& call) {
+  CO_TRY_ASSIGN(const Usage usage, co_await count_usage(call.server.objects));
+  Json out;
+  out["lastUpdate"] =
+      iam::iso_time(call.server.objects.clock.wall_now().time_since_epoch().count());
+  out["objectsCount"] = usage.objects;
+  out["objectsTotalSize"] = usage.bytes;
+  out["bucketsCount"] = usage.buckets.size();
+  out["bucketsUsageInfo"] = usage.buckets;
+  co_return json_response(out);
 }
 
 }  // namespace strata::minio_admin

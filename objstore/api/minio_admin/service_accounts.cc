@@ -1,8 +1,9 @@
-// MinIO's service accounts: further access keys of a user or of the root. An IAM key has no policy,
-// so one of the root's that has a policy is a user of its own, under kServiceAccountPath.
+// MinIO's service accounts: further access keys of a user or of the root. One of the root's that
+// has a policy is a user of its own, under kServiceAccountPath.
 #include <algorithm>
 
 #include "common/auth/access/owner.h"
+#include "common/base/codec/http_date.h"
 #include "common/base/strings.h"
 #include "objstore/api/minio_admin/operations.h"
 #include "objstore/api/minio_admin/policy_documents.h"
@@ -14,6 +15,7 @@ namespace strata::minio_admin {
 namespace {
 
 constexpr size_t kKeysMax = 100;
+constexpr size_t kKeysBytesMax = 256 * kKiB;  // they are in one row
 constexpr const char* kOwnPolicy = "minio-service-account";
 constexpr const char* kNeverExpires = "1970-01-01T00:00:00Z";
 
@@ -29,15 +31,18 @@ struct KeySettings {
   std::string status;
   std::string expiration;
   Json policy;
+  std::string name;
+  std::string description;
   JSON_FIELDS(KeySettings, named("newSecretKey", secret), named("newStatus", status),
-              named("newExpiration", expiration), named("newPolicy", policy))
+              named("newExpiration", expiration), named("newPolicy", policy),
+              named("newName", name), named("newDescription", description))
 };
 
 struct NewKeyRequest : KeySettings {
   std::string parent;
   std::string access_key;
   JSON_FIELDS(NewKeyRequest, named("targetUser", parent), named("accessKey", access_key),
-              named("secretKey", secret), status, expiration, policy)
+              named("secretKey", secret), status, expiration, policy, name, description)
 };
 
 // The root's keys pass every policy, so no policy grants access to them, nor does a session.
@@ -68,7 +73,7 @@ void collect(const iam::User& holder, std::vector<ServiceAccount>& into) {
   const auto policy = holder.inline_policies.find(kOwnPolicy);
   for (const iam::AccessKey& key : holder.keys) {
     if (!of_root && key.id == holder.name) continue;
-    into.push_back({of_root ? std::string() : holder.name, key});
+    into.push_back({of_root ? std::string() : holder.name, key, key.policy});
     if (of_root && policy != holder.inline_policies.end()) into.back().policy = policy->second;
   }
 }
@@ -122,11 +127,7 @@ void erase_account(const Call& call, const ServiceAccount& account) {
 }
 
 Result<iam::User> holder_for(const Call& call, const ServiceAccount& account) {
-  if (!account.parent.empty()) {
-    if (!account.policy) return call.need_user(account.parent);
-    return Error(Code::kUnsupported,
-                 "In Strata only the root's service accounts can have a policy of their own.");
-  }
+  if (!account.parent.empty()) return call.need_user(account.parent);
   if (!account.policy) return iam::root_key_holder(call.state, call.account(), call.now_ms);
   TRY_ASSIGN(iam::User holder, call.new_user(account.key.id));
   holder.path = kServiceAccountPath;
@@ -138,6 +139,9 @@ Status store_account(const Call& call, const ServiceAccount& account) {
   TRY(check_key(account.key));
   TRY_ASSIGN(iam::User holder, holder_for(call, account));
   holder.keys.push_back(account.key);
+  if (!account.parent.empty()) holder.keys.back().policy = account.policy;
+  TRY(check_quota(codec::encode_json(holder.keys).size(), kKeysBytesMax,
+                  "bytes in the service accounts of a user"));
   TRY(check_quota(holder.keys.size(), kKeysMax, "access keys of a user"));
   call.draft->put(std::move(holder));
   return {};
@@ -148,11 +152,50 @@ bool is_blank_policy(const Json& policy) {
   return policy == Json::object() || policy == Json{{"Version", ""}, {"Statement", nullptr}};
 }
 
-Status apply_settings(const KeySettings& settings, ServiceAccount& account) {
+Status set_expiry(const Call& call, std::string_view text, iam::AccessKey& key) {
+  key.expires_ms = 0;
   // The year 1 is Go's zero time.
-  if (!is_one_of(settings.expiration, {"", kNeverExpires, "0001-01-01T00:00:00Z"})) {
-    return Error(Code::kUnsupported, "Strata's service accounts do not expire. Use AssumeRole.");
+  if (text.starts_with("0001-01-01T")) return {};
+  const auto time = codec::parse_iso8601(text);
+  if (time == codec::Time()) return {};
+  if (time) key.expires_ms = time->time_since_epoch().count() + call.clock_offset_ms;
+  if (key.expires_ms > call.now_ms) return {};
+  return bad_request(code::kInvalidArgument, "The expiration must be a time in the future.");
+}
+
+std::string expiry_text(const Call& call, const iam::AccessKey& key) {
+  return key.expires_ms == 0 ? kNeverExpires : iam::iso_time(key.expires_ms - call.clock_offset_ms);
+}
+
+// The statements of all policies that the parent has, in one document.
+std::string implied_policy(const Call& call, const std::string& parent) {
+  Json statements = Json::array();
+  const auto add = [&statements](const iam::Document& document) {
+    const Json some = codec::json_or_null(document.text, codec::kOwnJson)["Statement"];
+    for (const Json& one : some.is_array() ? some : Json::array({some})) statements.push_back(one);
+  };
+  const auto add_all_of = [&](const iam::Identity* holder) {
+    if (holder == nullptr) return;
+    for (const auto& [name, document] : holder->inline_policies) add(document);
+    for (const std::string& arn : holder->attached) {
+      const iam::ManagedPolicy* const policy = call.state.policy_by_arn(arn);
+      if (policy != nullptr) add(policy->find(policy->default_version)->document);
+    }
+  };
+  if (const iam::User* const user = call.state.user(call.account(), parent)) {
+    add_all_of(user);
+    for (const std::string& name : user->groups) add_all_of(call.state.group(user->account, name));
   }
+  if (statements.empty()) return {};
+  return codec::dump_json({{"Version", "2012-10-17"}, {"Statement", statements}});
+}
+
+Status apply_settings(const Call& call, const KeySettings& settings, ServiceAccount& account) {
+  if (!settings.expiration.empty()) TRY(set_expiry(call, settings.expiration, account.key));
+  TRY(check_quota(settings.name.size() + settings.description.size(), iam::kDescriptionBytesMax,
+                  "bytes in name and description"));
+  if (!settings.name.empty()) account.key.name = settings.name;
+  if (!settings.description.empty()) account.key.description = settings.description;
   if (!settings.secret.empty()) account.key.secret = settings.secret;
   if (!settings.status.empty()) {
     TRY_ASSIGN(account.key.active, parse_enabled(settings.status));
@@ -170,7 +213,9 @@ Json describe_account(const Call& call, const ServiceAccount& account) {
           {"parentUser", parent_name(call, account.parent)},
           {"accountStatus", account.key.active ? "on" : "off"},
           {"impliedPolicy", !account.policy},
-          {"expiration", kNeverExpires}};
+          {"name", account.key.name},
+          {"description", account.key.description},
+          {"expiration", expiry_text(call, account.key)}};
 }
 
 Json describe_accounts(const Call& call, const std::string& parent) {
@@ -187,6 +232,18 @@ bool is_opened_for(const Call& call, const iam::Session& session, const std::str
   const std::string& name = opener->caller.principal->username;
   const iam::User* const user = call.state.user(call.account(), name);
   return (user != nullptr && user->path == kServiceAccountPath ? std::string() : name) == parent;
+}
+
+// Those that the parent's own key opened.
+Json describe_sessions(const Call& call, const std::string& parent) {
+  Json out;
+  for (const auto& [entry, row] : call.state.sessions_opened_by(parent_name(call, parent))) {
+    const iam::Session& session = *iam::find_in(call.state.sessions, row);
+    if (session.expires_ms <= call.now_ms || !is_opened_for(call, session, parent)) continue;
+    out.push_back({{"accessKey", session.key.id},
+                   {"expiration", iam::iso_time(session.expires_ms - call.clock_offset_ms)}});
+  }
+  return out;
 }
 
 void revoke_all_of(const Call& call, const std::string& parent) {
@@ -208,18 +265,18 @@ Result<Json> add_service_account(const Call& call) {
   if (call.key_is_taken(account.key.id) || account.key.id == account.parent) {
     return bad_request(code::kServiceAccountNotAllowed, "The access key is already taken.");
   }
-  TRY(apply_settings(request, account));
+  TRY(apply_settings(call, request, account));
   TRY(store_account(call, account));
   const Json credentials = {{"accessKey", account.key.id},
                             {"secretKey", account.key.secret},
-                            {"expiration", kNeverExpires}};
+                            {"expiration", expiry_text(call, account.key)}};
   return Json{{"credentials", credentials}};
 }
 
 Result<Json> update_service_account(const Call& call) {
   TRY_ASSIGN(ServiceAccount account, need_account(call));
   TRY_ASSIGN(const KeySettings settings, call.read_body<KeySettings>());
-  TRY(apply_settings(settings, account));
+  TRY(apply_settings(call, settings, account));
   erase_account(call, account);
   TRY(store_account(call, account));
   return Json();
@@ -234,8 +291,8 @@ Result<Json> remove_service_account(const Call& call) {
 Result<Json> get_service_account(const Call& call) {
   TRY_ASSIGN(const ServiceAccount account, need_account(call));
   Json out = describe_account(call, account);
-  out.erase("expiration");  // here mc would show the date
-  out["policy"] = account.policy ? account.policy->text : std::string();
+  if (account.key.expires_ms == 0) out.erase("expiration");  // here mc would show the date
+  out["policy"] = account.policy ? account.policy->text : implied_policy(call, account.parent);
   out["userType"] = "Service Account";
   out["userProvider"] = "builtin";
   return out;
@@ -248,7 +305,6 @@ Result<Json> list_service_accounts(const Call& call) {
 
 Result<Json> list_access_keys(const Call& call) {
   const std::string_view type = call.query.get("listType");
-  if (type == "sts-only") return Error(Code::kUnsupported, "Strata does not list temporary keys.");
   std::vector<std::string> names = call.values("users");
   if (call.query.get("all") == "true") {
     if (call.self_only) return s3::access_denied();
@@ -259,9 +315,12 @@ Result<Json> list_access_keys(const Call& call) {
   Json out = Json::object();
   for (const std::string& name : names) {
     TRY_ASSIGN(const std::string parent, need_parent(call, name));
-    const Json accounts = type == "users-only" ? Json() : describe_accounts(call, parent);
-    if (type == "svcacc-only" && accounts.empty()) continue;
-    out[parent_name(call, parent)] = {{"serviceAccounts", accounts}, {"stsKeys", nullptr}};
+    const Json accounts =
+        has_word("users-only sts-only", type) ? Json() : describe_accounts(call, parent);
+    const Json sessions =
+        has_word("users-only svcacc-only", type) ? Json() : describe_sessions(call, parent);
+    if (has_word("svcacc-only sts-only", type) && accounts.empty() && sessions.empty()) continue;
+    out[parent_name(call, parent)] = {{"serviceAccounts", accounts}, {"stsKeys", sessions}};
   }
   return out;
 }

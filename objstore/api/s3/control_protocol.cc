@@ -101,7 +101,8 @@ class ControlProtocol::Handler final : public api::ObjectHandler {
 
   ResponseTask run() override {
     const Call call = this_call();
-    CO_TRY(check_supported(call.request.headers(), *operation_, call.rules.owner));
+    CO_TRY(check_supported(call.request.headers(), *operation_, call.rules.owner,
+                           call.service.checks));
     CO_TRY(co_await check_stray_conditions(call));
     Result<Response> done = co_await operation_->handler(call);
     co_return std::move(done);

@@ -104,6 +104,8 @@ Status check_parameters(const OperationInfo& row, const ParsedRequest& request, 
     // For GetPart, uploadId names the part's upload and is not a second subresource.
     if (name == "uploadId" && row.selector == "part") continue;
     if (is_selector(name)) return refuse_selector(row, name);
+    // `mc replicate status` would get a listing.
+    if (name == "replication-metrics") return not_implemented("the subresource " + name);
     if (!value.empty() || name == "versionId" || name == "partNumber") continue;
     if (tolerant && (row.level == Level::kObject || !row.selector.empty())) continue;
     if (!is_read(row.method) || may_be_subresource(name)) {
@@ -113,9 +115,22 @@ Status check_parameters(const OperationInfo& row, const ParsedRequest& request, 
   return {};
 }
 
+OperationInfo row_of_listening_to_all() {
+  OperationInfo row =
+      *std::ranges::find(operations(), std::string_view("events"), &OperationInfo::also);
+  row.level = Level::kService;
+  row.action = "s3:ListenNotification";
+  return row;
+}
+
 }  // namespace
 
 Result<const OperationInfo*> route(const ParsedRequest& request, Checks checks) {
+  if (checks == Checks::kLenient && request.level() == Level::kService &&
+      request.head().method == "GET" && request.query().has("events")) {
+    static const OperationInfo kListenToAll = row_of_listening_to_all();
+    return &kListenToAll;
+  }
   if (request.level() != Level::kObject && request.query().has("events") &&
       (request.level() != Level::kBucket || request.head().method != "GET")) {
     return not_implemented("listening for events other than by GET on one bucket");

@@ -18,6 +18,7 @@
 #include "objstore/api/s3/call/stray_conditions.h"
 #include "objstore/api/s3/call/versions.h"
 #include "objstore/api/s3/key_accounts.h"
+#include "objstore/api/s3/minio/extensions.h"
 #include "objstore/api/s3/object/post_object.h"
 #include "objstore/api/s3/preflight.h"
 #include "objstore/api/s3/request/copy_source.h"
@@ -191,7 +192,7 @@ class S3Protocol::Handler final : public api::ObjectHandler {
     const Call call = this_call();
     const VerifiedRequest& request = call.request;
     if (operation_->handler == nullptr) co_return not_implemented(operation_->name);
-    CO_TRY(check_supported(request.headers(), *operation_, call.rules.owner));
+    CO_TRY(check_supported(request.headers(), *operation_, call.rules.owner, service_.checks));
     if (service_.checks == Checks::kStrict) {
       CO_TRY(check_conditions_of_aws(request.headers(), operation_->method));
     }
@@ -212,7 +213,8 @@ class S3Protocol::Handler final : public api::ObjectHandler {
     if (needed >= MemoryAccount::kCountedBytesMin) {
       CO_TRY_ASSIGN(memory, co_await async::take_memory(service_.memory, needed));
     }
-    Result<Response> done = co_await operation_->handler(call);
+    const OperationFunction function = function_for(call);
+    Result<Response> done = co_await function(call);
     if (done.ok()) done->memory = std::move(memory);
     // Without list permission, the caller must not learn that a key is missing.
     if (operation_->level == Level::kObject && operation_->header.empty() &&

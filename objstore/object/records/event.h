@@ -40,8 +40,9 @@ enum class EventKind : uint8_t {
   kRestoreExpired = 22,
   kSnapshot = 23,
   kTest = 24,  // no change, no object: for one subscription, whatever its kinds
+  kCall = 25,  // no object changed: the cause's operation read one, or made or deleted the bucket
 };
-inline constexpr uint8_t kEventKindsMax = 24;
+inline constexpr uint8_t kEventKindsMax = 25;
 // The kind's display name, such as "delete-marker".
 [[nodiscard]] std::string_view event_kind_name(EventKind kind) noexcept;
 
@@ -114,6 +115,9 @@ inline constexpr size_t kSubscriptionsMax = 300;  // of a bucket
 inline constexpr size_t kSubscriptionIdBytesMax = 1024;
 inline constexpr size_t kTargetNameBytesMax = 1024;
 inline constexpr size_t kSubscriptionExtrasBytesMax = 16 * kKiB;  // names and values together
+
+// In Subscription::extras: the operations whose kCall events it wants, each followed by a space.
+inline constexpr const char* kExtraCalls = "calls";
 
 struct Subscription {
   std::string id{};

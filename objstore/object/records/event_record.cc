@@ -59,7 +59,8 @@ constexpr std::array<std::string_view, kEventKindsMax> kEventKindNames =
                                      "restore-completed",
                                      "restore-expired",
                                      "snapshot",
-                                     "test"});
+                                     "test",
+                                     "call"});
 
 class LifecycleCause final : public CauseSource {
  public:

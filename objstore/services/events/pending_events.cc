@@ -54,7 +54,15 @@ async::Task<Status> PendingEvents::commit(store::Mutation mutation) {
     // Delete the key's ordering row with its last event, unless a new event is arriving.
     std::string name = rows::last_event(last->target, last->bucket, last->key);
     CO_TRY_ASSIGN(std::optional<store::Row> row, co_await store_.get(mutation.placement, name));
-    if (row && parse_u64(row->value).value_or(0) <= last->stamp.value()) {
+    const uint64_t ordered = row ? parse_u64(row->value).value_or(0) : 0;
+    bool is_spent = row && ordered <= last->stamp.value();
+    if (is_spent && ordered != last->stamp.value()) {
+      // The event of a read is in no order, and may have passed the key's last change.
+      const std::string event = rows::event(last->target, ordered, last->bucket, last->key);
+      CO_TRY_ASSIGN(const auto pending, co_await store_.get(mutation.placement, event));
+      is_spent = !pending || std::ranges::count(mutation.deletes, event) != 0;
+    }
+    if (is_spent) {
       store::Mutation whole = mutation;
       whole.deletes.push_back(name);
       whole.seen.push_back({std::move(name), std::move(row)});

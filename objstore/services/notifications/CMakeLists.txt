@@ -1,3 +1,4 @@
 strata_library(objstore_services_notifications DEPS objstore_services_events objstore_object objstore_object_records
   common_gateway common_net_http_client common_auth_sigv4 common_runtime_async common_runtime_io common_base_digest
-  common_runtime_worker common_base_codec common_base nlohmann_json::nlohmann_json fmt::fmt)
+  common_runtime_worker common_base_codec common_base nlohmann_json::nlohmann_json fmt::fmt objstore_store
+  common_runtime_records)

@@ -47,15 +47,19 @@ constexpr std::string_view kNeverHappens[] = {"s3:ReducedRedundancyLostObject",
                                               "s3:Replication:OperationReplicatedAfterThreshold"};
 constexpr std::string_view kNeverHappensOfMinio[] = {"s3:Replication:OperationCompletedReplication",
                                                      "s3:ObjectTransition:Failed"};
-constexpr std::string_view kUnreported[] = {"s3:ObjectAccessed:Get",
-                                            "s3:ObjectAccessed:Head",
-                                            "s3:ObjectAccessed:GetRetention",
-                                            "s3:ObjectAccessed:GetLegalHold",
-                                            "s3:ObjectAccessed:Attributes",
-                                            "s3:BucketCreated",
-                                            "s3:BucketCreated:*",
+// By operation.
+constexpr std::pair<std::string_view, std::string_view> kCallNames[] = {
+    {"GetObject", "s3:ObjectAccessed:Get"},
+    {"HeadObject", "s3:ObjectAccessed:Head"},
+    {"GetObjectRetention", "s3:ObjectAccessed:GetRetention"},
+    {"GetObjectLegalHold", "s3:ObjectAccessed:GetLegalHold"},
+    {"GetObjectAttributes", "s3:ObjectAccessed:Attributes"},
+    {"CreateBucket", "s3:BucketCreated:*"},
+    {"DeleteBucket", "s3:BucketRemoved:*"},
+};
+constexpr std::string_view kUnreported[] = {"s3:BucketCreated",
                                             "s3:BucketRemoved",
-                                            "s3:BucketRemoved:*",
+                                            "s3:LifecycleDelMarkerExpiration:Delete",
                                             "s3:ObjectRemoved:NoOP",
                                             "s3:ObjectRemoved:DeleteAllVersions",
                                             "s3:Scanner:ManyVersions",
@@ -95,7 +99,33 @@ std::optional<object::EventKinds> kinds_named(std::string_view name, object::Pay
   return std::nullopt;
 }
 
+std::string_view minio_event_name(const object::Event& event) {
+  if (event.kind == EventKind::kCall) return event_of_call(event.cause.operation);
+  return event_name(event.kind, object::PayloadFormat::kMinio);
+}
+
+std::string_view event_of_call(std::string_view operation) {
+  for (const auto& [call, event] : kCallNames) {
+    if (call == operation) return event;
+  }
+  return {};
+}
+
+bool add_calls_named(std::string_view name, object::Subscription& into) {
+  bool found = false;
+  for (const auto& [call, event] : kCallNames) {
+    if (!covers(name, event)) continue;
+    into.kinds.add(EventKind::kCall);
+    into.extras[object::kExtraCalls].append(call).push_back(' ');
+    found = true;
+  }
+  return found;
+}
+
 bool is_unreported(std::string_view name) {
+  for (const auto& [call, event] : kCallNames) {
+    if (covers(name, event)) return true;
+  }
   return name != "s3:ObjectRemoved:*" && covers_any(name, kUnreported);
 }
 

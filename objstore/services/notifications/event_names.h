@@ -16,7 +16,15 @@ namespace strata::notifications {
 [[nodiscard]] std::optional<object::EventKinds> kinds_named(std::string_view name,
                                                             object::PayloadFormat format);
 
-// True for MinIO's names of operations that raise no event here: reads and bucket changes.
+// Also for a kCall event, whose name depends on its operation.
+[[nodiscard]] std::string_view minio_event_name(const object::Event& event);
+
+// MinIO's name for the kCall event of an S3 operation; empty if it has none.
+[[nodiscard]] std::string_view event_of_call(std::string_view operation);
+// Subscribes to the kCall events that the name or group covers. False if there are none.
+[[nodiscard]] bool add_calls_named(std::string_view name, object::Subscription& into);
+
+// True for MinIO's names of events that no change of an object raises here.
 [[nodiscard]] bool is_unreported(std::string_view name);
 
 }  // namespace strata::notifications

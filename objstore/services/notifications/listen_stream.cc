@@ -18,7 +18,7 @@ Error bad_listening(std::string text) {
   return {Code::kInvalidArgument, "InvalidArgument", std::move(text)};
 }
 
-Result<object::Subscription> listening_filter(const gateway::Parameters& query) {
+Result<object::Subscription> listening_filter(const gateway::Parameters& query, bool with_calls) {
   object::Subscription filter{.format = object::PayloadFormat::kMinio,
                               .prefix = std::string(query.get("prefix")),
                               .suffix = std::string(query.get("suffix"))};
@@ -26,8 +26,9 @@ Result<object::Subscription> listening_filter(const gateway::Parameters& query) 
     return bad_listening("A prefix or a suffix has at most 1024 bytes.");
   }
   for (const auto& [name, value] : query.all()) {
+    if (name != "events" || (with_calls && add_calls_named(value, filter))) continue;
     // Clients subscribe to read events by default, so ignore those instead of failing.
-    if (name != "events" || is_unreported(value)) continue;
+    if (is_unreported(value)) continue;
     const std::optional<object::EventKinds> kinds = kinds_named(value, filter.format);
     if (!kinds) return bad_listening("A specified event is not supported for notifications.");
     filter.kinds.bits |= kinds->bits;
@@ -90,8 +91,8 @@ class ListenStream final : public async::ByteSource {
 Result<std::unique_ptr<async::ByteSource>> open_listen_stream(events::Feed& feed,
                                                               const object::BucketInfo& bucket,
                                                               const gateway::Parameters& query,
-                                                              Origin origin) {
-  TRY_ASSIGN(object::Subscription filter, listening_filter(query));
+                                                              Origin origin, bool with_calls) {
+  TRY_ASSIGN(object::Subscription filter, listening_filter(query, with_calls));
   std::optional<std::chrono::seconds> ping;
   if (query.has("ping")) {
     const uint64_t seconds = parse_u64(query.get("ping")).value_or(0);

@@ -12,9 +12,10 @@
 namespace strata::notifications {
 
 // query: events (repeated), prefix, suffix, ping. Errors have S3's code as their reason; kBusy
-// where too many listen. The feed outlives the stream.
+// where too many listen. The feed outlives the stream. A bucket without a name stands for all of
+// its owner's. with_calls: reads and buckets have events too.
 [[nodiscard]] Result<std::unique_ptr<async::ByteSource>> open_listen_stream(
     events::Feed& feed, const object::BucketInfo& bucket, const gateway::Parameters& query,
-    Origin origin);
+    Origin origin, bool with_calls);
 
 }  // namespace strata::notifications

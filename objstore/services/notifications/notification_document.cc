@@ -83,11 +83,10 @@ Status read_destination(std::string_view text, std::string_view service, Subscri
 }
 
 Status read_event(std::string_view name, Subscription& into) {
+  into.extras[kExtraEvents].append(name).push_back(' ');
   if (into.format == PayloadFormat::kMinio && is_unreported(name)) {
-    return rule_not_served(fmt::format(
-        "The event {} is not implemented: only changes of objects are reported. With mc, name "
-        "--event put,delete.",
-        name));
+    if (add_calls_named(name, into)) return {};
+    return rule_not_served(fmt::format("The event {} is not implemented.", name));
   }
   const std::optional<object::EventKinds> kinds = kinds_named(name, into.format);
   if (!kinds) {
@@ -97,7 +96,6 @@ Status read_event(std::string_view name, Subscription& into) {
         .with(error_value::kValue, name.substr(0, kQuotedBytesMax));
   }
   into.kinds.bits |= kinds->bits;
-  into.extras[kExtraEvents].append(name).push_back(' ');
   return {};
 }
 
@@ -174,8 +172,7 @@ Result<Subscription> read_any_rule(const XmlElement& rule) {
 
 // AWS sends an event to one destination at most; MinIO to each of its targets once.
 bool overlap(const Subscription& one, const Subscription& other) {
-  if (one.format != other.format) return false;
-  if (one.format == PayloadFormat::kMinio && one.target != other.target) return false;
+  if (one.format != PayloadFormat::kAws || other.format != PayloadFormat::kAws) return false;
   return (one.kinds.bits & other.kinds.bits) != 0 &&
          (one.prefix.starts_with(other.prefix) || other.prefix.starts_with(one.prefix)) &&
          (one.suffix.ends_with(other.suffix) || other.suffix.ends_with(one.suffix));
@@ -184,6 +181,14 @@ bool overlap(const Subscription& one, const Subscription& other) {
 Status check_beside(const Subscription& one, const Subscription& other) {
   if (one.id == other.id) {
     return bad_rule("Same ID used for multiple configurations. IDs must be unique.");
+  }
+  if (one.format == PayloadFormat::kMinio && one.target == other.target &&
+      one.prefix == other.prefix && one.suffix == other.suffix &&
+      one.extras.at(kExtraEvents) == other.extras.at(kExtraEvents)) {
+    // `mc event add --ignore-existing` recognizes the error by this sentence.
+    return bad_rule(
+        "An object key name filtering rule defined with overlapping prefixes, overlapping "
+        "suffixes, or overlapping combinations of prefixes and suffixes for the same event types.");
   }
   if (!overlap(one, other)) return {};
   return bad_rule(

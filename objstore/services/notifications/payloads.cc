@@ -9,6 +9,7 @@
 #include "common/base/codec/text.h"
 #include "common/base/digest/checksum.h"
 #include "objstore/services/notifications/event_names.h"
+#include "objstore/services/notifications/minio_metadata.h"
 
 namespace strata::notifications {
 namespace {
@@ -145,50 +146,16 @@ Record aws_test_message(const Event& event) {
           {"HostId", host_id_of(event)}};
 }
 
-// Capitalizes a header name as Go does: "X-Amz-Meta-Two-Words".
-std::string capitalised(std::string name) {
-  for (size_t i = 0; i < name.size(); ++i) {
-    const bool first = i == 0 || name[i - 1] == '-';
-    if (first && name[i] >= 'a' && name[i] <= 'z') name[i] = static_cast<char>(name[i] - 'a' + 'A');
-  }
-  return name;
-}
-
-Record minio_metadata(const object::ObjectInfo& info, const std::string& type) {
-  const object::Attributes& stored = info.attributes;
-  Record metadata = {{"content-type", type}};
-  const auto add = [&metadata](const char* name, const std::string& value) {
-    if (!value.empty()) metadata[name] = value;
-  };
-  add("cache-control", stored.cache_control);
-  add("content-disposition", stored.content_disposition);
-  add("content-encoding", stored.content_encoding);
-  add("content-language", stored.content_language);
-  add("expires", stored.expires);
-  if (stored.storage_class != "STANDARD") add("x-amz-storage-class", stored.storage_class);
-  if (const auto& retention = info.extras.retention) {
-    add("x-amz-object-lock-mode", retention_mode_text(*retention));
-    add("x-amz-object-lock-retain-until-date", record_time(retention->until));
-  }
-  if (const auto& hold = info.extras.legal_hold) {
-    add("x-amz-object-lock-legal-hold", *hold ? "ON" : "OFF");
-  }
-  for (const auto& [name, value] : stored.user_metadata) {
-    metadata[capitalised("x-amz-meta-" + name)] = value;
-  }
-  return metadata;
-}
-
 Record minio_object(const Event& event, const std::string& key) {
   const object::ObjectInfo& info = event.object;
   Record object = {{"key", key}};
   if (kRemovals.has(event.kind) || kMarkers.has(event.kind)) return object;
-  const std::string& stored = info.attributes.content_type;
-  const std::string type = stored.empty() ? "binary/octet-stream" : stored;
+  if (key.empty()) return object;  // an event of the bucket
+  const auto headers = minio_headers(info);
   object["size"] = info.size_bytes;
   object["eTag"] = info.etag;
-  object["contentType"] = type;
-  object["userMetadata"] = minio_metadata(info, type);
+  object["contentType"] = headers.front().second;
+  for (const auto& [name, value] : headers) object["userMetadata"][name] = value;
   return object;
 }
 
@@ -201,7 +168,7 @@ Record minio_record(const Event& event, const std::string& key, const Origin& or
           {"eventSource", "minio:s3"},
           {"awsRegion", region},
           {"eventTime", record_time(event.time)},
-          {"eventName", event_name(event.kind, PayloadFormat::kMinio)},
+          {"eventName", minio_event_name(event)},
           {"userIdentity", {{"principalId", caller}}},
           {"requestParameters",
            {{"principalId", caller}, {"region", region}, {"sourceIPAddress", cause.address}}},
@@ -225,7 +192,7 @@ void add_s3_formats(events::Formats& formats, const Origin& origin) {
     return events::Payload{.body = record_text(message)};
   });
   formats.add(PayloadFormat::kMinio, [origin](const Event& event, const events::Subscription&) {
-    Record message = {{"EventName", event_name(event.kind, PayloadFormat::kMinio)},
+    Record message = {{"EventName", minio_event_name(event)},
                       {"Key", event.bucket + "/" + event.object.key}};
     message["Records"].push_back(
         minio_record(event, form_encoded(event.object.key, PayloadFormat::kMinio), origin));

@@ -25,7 +25,7 @@ Result<object::EventKinds> watched_kinds(const std::vector<std::string>& names) 
   std::vector<std::string> known;
   for (uint8_t number = 1; number <= object::kEventKindsMax; ++number) {
     const auto kind = static_cast<EventKind>(number);
-    if (kind == EventKind::kTest) continue;
+    if (kind == EventKind::kTest || kind == EventKind::kCall) continue;
     known.emplace_back(object::event_kind_name(kind));
     const bool usual = kind != EventKind::kOverwritten && kind != EventKind::kArchived;
     const bool named = std::find(names.begin(), names.end(), known.back()) != names.end();

@@ -33,11 +33,11 @@ Result<std::pair<std::string, std::string>> split_at_id(std::string_view text,
   return std::pair(std::string(text.substr(0, equals)), std::string(text.substr(equals + 1)));
 }
 
+}  // namespace
+
 bool fits_in_a_header(std::string_view token) {
   return std::ranges::all_of(token, [](char c) { return c >= ' ' && c <= '~'; });
 }
-
-}  // namespace
 
 bool is_webhook_id(std::string_view text) noexcept {
   return !text.empty() && text.size() <= kWebhookIdBytesMax && is_alphanumeric_or(text, "_-.");

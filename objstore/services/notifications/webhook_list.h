@@ -24,6 +24,8 @@ using Webhooks = std::map<std::string, Webhook, std::less<>>;  // by id
 
 // Up to 64 letters, digits, '_', '-' and '.'.
 [[nodiscard]] bool is_webhook_id(std::string_view text) noexcept;
+// Whether a token is printable ASCII.
+[[nodiscard]] bool fits_in_a_header(std::string_view token);
 // text: "ID=URL".
 [[nodiscard]] Status add_webhook(Webhooks& into, std::string_view text);
 // text: "ID=TOKEN" on each line, for webhooks that were added.

@@ -1,8 +1,6 @@
 // Posts events to a webhook, one request at a time.
 #include "objstore/services/notifications/webhook_target.h"
 
-#include <fmt/format.h>
-
 #include "common/base/deadline.h"
 
 namespace strata::notifications {
@@ -74,18 +72,9 @@ class WebhookTarget final : public events::Target {
 
 }  // namespace
 
-events::Targets::Resolver webhook_resolver(const Webhooks& webhooks, const events::Formats& formats,
-                                           http_client::HttpClient& http_client) {
-  std::map<std::string, std::shared_ptr<events::Target>, std::less<>> targets;
-  for (const auto& [id, webhook] : webhooks) {
-    targets[id] = std::make_shared<WebhookTarget>(webhook, formats, http_client);
-  }
-  return [all =
-              std::move(targets)](std::string_view id) -> Result<std::shared_ptr<events::Target>> {
-    if (const auto found = all.find(id); found != all.end()) return found->second;
-    return Error(Code::kNotFound,
-                 fmt::format("the server has no webhook {0}: start it with --webhook {0}=URL", id));
-  };
+std::shared_ptr<events::Target> make_webhook_target(Webhook webhook, const events::Formats& formats,
+                                                    http_client::HttpClient& http_client) {
+  return std::make_shared<WebhookTarget>(std::move(webhook), formats, http_client);
 }
 
 }  // namespace strata::notifications

@@ -7,9 +7,8 @@
 
 namespace strata::notifications {
 
-// The formats and the HTTP client outlive the resolver. Stopping the client interrupts the targets.
-[[nodiscard]] events::Targets::Resolver webhook_resolver(const Webhooks& webhooks,
-                                                         const events::Formats& formats,
-                                                         http_client::HttpClient& http_client);
+// The formats and the HTTP client outlive the target. Stopping the client interrupts it.
+[[nodiscard]] std::shared_ptr<events::Target> make_webhook_target(
+    Webhook webhook, const events::Formats& formats, http_client::HttpClient& http_client);
 
 }  // namespace strata::notifications

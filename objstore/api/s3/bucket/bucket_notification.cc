@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/base/error_values.h"
+#include "common/auth/access/owner.h"
 #include "common/base/parse.h"
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/api/s3/call/xml_request.h"
@@ -42,8 +43,7 @@ Error two_bad_destinations(Error first, const Error& second) {
       .with(destination_value::kSecondProblem, why);
 }
 
-// An unconfigured webhook is rejected even if validation is skipped, because webhooks cannot be
-// added while the server runs.
+// An unconfigured webhook is rejected even if validation is skipped, as on MinIO.
 async::Task<Status> check_destination(const Call& call, const Subscription& rule, bool skip) {
   if (call.service.events == nullptr) co_return not_implemented("event notifications");
   const bool of_aws = rule.format == PayloadFormat::kAws;
@@ -96,6 +96,11 @@ async::Task<Status> validate_destinations(const Call& call, std::vector<Subscrip
   const bool skip =
       ascii_iequals(call.request.headers().get("x-amz-skip-destination-validation"), "true");
   for (Subscription& rule : rules) {
+    if (rule.kinds.has(object::EventKind::kCall) && call.service.checks != Checks::kLenient) {
+      co_return not_implemented(
+          "the events ObjectAccessed, BucketCreated and BucketRemoved without --like minio. With "
+          "mc, name --event put,delete.");
+    }
     if (!skip && rule.format == PayloadFormat::kAws) rule.extras[events::kExtraChecked] = "";
   }
   const std::vector<Subscription> destinations = destinations_of(rules);
@@ -135,12 +140,19 @@ ResponseTask put_bucket_notification(const Call& call) {
 ResponseTask listen_bucket_notification(const Call& call) {
   const Service& service = call.service;
   if (service.events == nullptr) co_return not_implemented("listening for events");
+  object::BucketInfo bucket = call.bucket;
+  if (call.operation.level == Level::kService) {
+    // A user could otherwise hear of buckets that a policy denies it.
+    const access::Caller& caller = call.request.caller();
+    if (!access::is_owner(*caller.principal, caller.account)) co_return access_denied();
+    bucket.owner = service.owner_in_record(caller.account);
+  }
   notifications::Origin origin;
   origin.region = service.region_of(call.bucket);
   Response response = empty_response(200);
-  CO_TRY_ASSIGN(response.stream,
-                notifications::open_listen_stream(service.events->feed, call.bucket,
-                                                  call.request.query(), std::move(origin)));
+  CO_TRY_ASSIGN(response.stream, notifications::open_listen_stream(
+                                     service.events->feed, bucket, call.request.query(),
+                                     std::move(origin), service.checks == Checks::kLenient));
   response.head.headers.add("content-type", "text/event-stream");
   response.head.headers.add("cache-control", "no-cache");
   response.head.headers.add("x-accel-buffering", "no");  // for nginx

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "common/base/error_values.h"
+#include "objstore/api/s3/call/listed_metadata.h"
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/api/s3/call/owner_ids.h"
 #include "objstore/api/s3/call/request_headers.h"
@@ -17,7 +18,7 @@ namespace strata::s3 {
 
 namespace {
 
-void write_version(codec::XmlWriter& xml, const object::ListedVersion& version,
+void write_version(codec::XmlWriter& xml, const Call& call, const object::ListedVersion& version,
                    const NameEncoding& encode, OwnerIds& owners, const RestoreStatus& restores) {
   const object::ObjectInfo& info = version.info;
   xml.open(info.delete_marker ? "DeleteMarker" : "Version");
@@ -31,6 +32,9 @@ void write_version(codec::XmlWriter& xml, const object::ListedVersion& version,
     const std::string& storage_class = info.attributes.storage_class;
     xml.element("StorageClass", storage_class.empty() ? "STANDARD" : storage_class);
     restores.write(xml, info.attributes, info.extras);
+    if (asks_for_metadata(call)) write_listed_metadata(xml, call, info);
+  } else if (call.service.checks == Checks::kLenient) {
+    xml.element("StorageClass", "STANDARD");  // a column of `mc ls`
   }
   owners.write(xml, "Owner", info.extras.owner);
   xml.close();
@@ -89,7 +93,7 @@ ResponseTask list_object_versions(const Call& call) {
   OwnerIds owners(call);
   CO_TRY_ASSIGN(const RestoreStatus restores, RestoreStatus::asked_by(call));
   for (const object::ListedVersion& version : page.versions) {
-    write_version(xml, version, encode, owners, restores);
+    write_version(xml, call, version, encode, owners, restores);
   }
   for (const std::string& prefix : page.common_prefixes) {
     xml.open("CommonPrefixes").element("Prefix", encode(prefix)).close();

@@ -7,6 +7,7 @@
 #include "common/net/http/server.h"
 #include "objstore/api/s3/bucket/bucket_namespace.h"
 #include "objstore/api/s3/call/acl_headers.h"
+#include "objstore/api/s3/call/minio_clients.h"
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/api/s3/call/permission.h"
 #include "objstore/api/s3/call/xml_configurations.h"
@@ -205,6 +206,13 @@ async::Task<Status> create_again(const Call& call, const object::BucketSettings&
   co_return std::move(done);
 }
 
+// MinIO's clients learn from the error that the bucket was there.
+bool may_create_again(const Call& call, bool in_classic_region) {
+  if (call.request.headers().get("x-minio-force-create") == "true") return true;
+  return in_classic_region &&
+         !(call.service.checks == Checks::kLenient && is_from_minio_client(call));
+}
+
 // AWS's rule is for new buckets only: rclone "creates" a bucket before it writes to it.
 async::Task<Status> check_name_of_new(const Call& call) {
   Status checked = object::check_s3_bucket_name(call.request.bucket());
@@ -266,7 +274,7 @@ ResponseTask create_bucket(const Call& call) {
   Status made = co_await call.service.store.create_bucket(std::move(create));
   if (!made.ok()) {
     Error error = made.error();
-    if (error.reason != object::reason::kBucketExists || !classic) {
+    if (error.reason != object::reason::kBucketExists || !may_create_again(call, classic)) {
       co_return std::move(error);
     }
     CO_TRY(co_await create_again(call, stated, std::move(error)));

@@ -1,4 +1,5 @@
 strata_library(objstore_api_s3_call DEPS objstore_api_s3_request objstore_object_bucket_config_cache
   objstore_object_bucket_config objstore_object objstore_object_records objstore_services_iam
   objstore_object_encryption common_auth_access common_net_http common_base_digest common_base_codec
-  common_runtime_async common_runtime_io common_base objstore_api_shared common_gateway)
+  common_runtime_async common_runtime_io common_base objstore_api_shared common_gateway
+  objstore_services_notifications)

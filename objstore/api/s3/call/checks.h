@@ -7,7 +7,7 @@
 namespace strata::s3 {
 
 enum class Checks : uint8_t {
-  kLenient,  // as kUsual, and MinIO's extensions of lifecycle rules
+  kLenient,  // as kUsual, and MinIO's ways where they differ from AWS's
   kUsual,    // accept them; never gains a refusal of what a release has served
   kStrict,   // reject them
 };

@@ -130,7 +130,7 @@ std::string_view retention_mode_text(object::RetentionMode mode) noexcept {
 
 Status check_lock_integrity(const Call& call, const UploadBody& body,
                             const object::Extras& stated) {
-  if (body.has_integrity_check()) return {};
+  if (body.has_integrity_check() || call.service.checks == Checks::kLenient) return {};
   TRY_ASSIGN(const std::optional<object::LockConfiguration> lock, object::lock_of(call.bucket));
   if (!lock) return {};
   if (!stated.retention && !stated.legal_hold && !lock->default_retention) return {};

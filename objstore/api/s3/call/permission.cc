@@ -9,6 +9,7 @@
 #include "common/runtime/io/movable_clock.h"
 #include "objstore/api/s3/call/request_headers.h"
 #include "objstore/api/s3/call/versions.h"
+#include "objstore/api/s3/request/amz_headers.h"
 #include "objstore/api/s3/request/errors.h"
 
 namespace strata::s3 {
@@ -71,8 +72,18 @@ void add_object_terms(const Call& call, api::ConditionValues& terms) {
   add("x-amz-website-redirect-location");
 }
 
+// The x-amz-* headers without those of other operations: an ignored one must not satisfy a policy.
+http::Headers applied_headers(const Call& call) {
+  http::Headers applied;
+  for (const auto& [name, value] : call.request.headers().all()) {
+    const AmzHeader* const header = find_amz_header(name);
+    if (header != nullptr && header->is_for(call.operation.name)) applied.add(name, value);
+  }
+  return applied;
+}
+
 api::ConditionValues terms_of(const Call& call) {
-  const http::Headers& headers = call.request.headers();
+  const http::Headers headers = applied_headers(call);
   const Query& query = call.request.query();
   api::ConditionValues terms;
   for (const std::string_view key : kHeaderKeys) terms.add(key, headers.find(key));

@@ -27,10 +27,6 @@ constexpr std::string_view kStorageClasses[] = {
     "GLACIER",  "GLACIER_IR",         "DEEP_ARCHIVE", "INTELLIGENT_TIERING",
 };
 
-bool is_for(const AmzHeader& header, std::string_view operation) {
-  return header.operations.empty() || has_word(header.operations, operation);
-}
-
 // Only metadata and list headers may repeat. For any other header, one value would be ignored.
 Status check_comes_once(const http::Headers& headers, const std::string& name) {
   if (name.starts_with(kMeta) || name == "x-amz-object-attributes" || headers.count(name) == 1) {
@@ -122,7 +118,7 @@ Result<object::Conditions> conditions_with(const http::Headers& headers,
 }  // namespace
 
 Status check_supported(const http::Headers& headers, const OperationInfo& operation,
-                       std::string_view owner) {
+                       std::string_view owner, Checks checks) {
   for (const auto& [name, value] : headers.all()) {
     if (!name.starts_with(kAmz)) continue;
     const AmzHeader* const header = find_amz_header(name);
@@ -134,7 +130,8 @@ Status check_supported(const http::Headers& headers, const OperationInfo& operat
       continue;
     }
     if (header->use == HeaderUse::kRefused) return not_implemented(name);
-    if (header->use == HeaderUse::kServed && !is_for(*header, operation.name)) {
+    if (header->is_for(operation.name)) continue;
+    if (checks == Checks::kStrict || (header->binds_writes && !operation.is_read_only())) {
       return not_implemented(name);
     }
   }

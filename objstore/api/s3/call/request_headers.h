@@ -8,6 +8,7 @@
 #include "common/base/result.h"
 #include "common/net/http/message.h"
 #include "common/runtime/io/clock.h"
+#include "objstore/api/s3/call/checks.h"
 #include "objstore/api/s3/request/operation.h"
 #include "objstore/api/s3/request/parsed_request.h"
 #include "objstore/object/ranges.h"
@@ -16,10 +17,11 @@
 namespace strata::s3 {
 
 // kUnsupported/NotImplemented for an x-amz-* header that S3 defines but this server does not
-// support for the operation. Other names are ignored. AccessDenied if x-amz-expected-bucket-owner
-// differs from `owner`, which is empty if there is no bucket yet.
+// support. One of another operation is refused by strict checks, or if it binds writes. Other names
+// are ignored. AccessDenied if x-amz-expected-bucket-owner differs from `owner`, which is empty if
+// there is no bucket yet.
 [[nodiscard]] Status check_supported(const http::Headers& headers, const OperationInfo& operation,
-                                     std::string_view owner);
+                                     std::string_view owner, Checks checks = Checks::kStrict);
 
 // If-Match, If-None-Match, If-Modified-Since, If-Unmodified-Since of a read. Dates that do not
 // parse count as absent (RFC 9110 section 13.1.3).

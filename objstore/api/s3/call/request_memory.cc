@@ -29,7 +29,10 @@ uint64_t entries_max(const Query& query) noexcept {
 }  // namespace
 
 uint64_t memory_needed(const OperationInfo& operation, const VerifiedRequest& request) noexcept {
-  if (operation.is(Trait::kPaged)) return entries_max(request.query()) * kListedBytes;
+  if (operation.is(Trait::kPaged)) {
+    const uint64_t metadata = request.query().has("metadata") ? object::kUserMetadataBytesMax : 0;
+    return entries_max(request.query()) * (kListedBytes + metadata);
+  }
   if (operation.is(Trait::kStream) || request.form() != nullptr) return 0;
   const http::RequestHead& head = request.head();
   return kLargestDocument.memory_bytes(head.content_length.value_or(head.chunked ? UINT64_MAX : 0));

@@ -96,6 +96,9 @@ Result<object::DefaultRetention> parse_lock_rule(const XmlElement& element) {
 
 Result<object::Versioning> parse_versioning(std::string_view xml) {
   TRY_ASSIGN(const XmlElement root, parse_small(xml, "VersioningConfiguration"));
+  for (const char* const of_minio : {"ExcludedPrefixes", "ExcludeFolders"}) {
+    if (root.child(of_minio) != nullptr) return not_implemented(of_minio);
+  }
   std::optional<std::string> status;
   std::optional<std::string> mfa;
   TRY(read_children(root, {{"Status", status}, {"MfaDelete", mfa}, {"MFADelete", mfa}}));

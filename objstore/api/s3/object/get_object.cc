@@ -7,6 +7,7 @@
 #include "objstore/api/s3/call/encryption_headers.h"
 #include "objstore/api/s3/call/expiration_header.h"
 #include "objstore/api/s3/call/ignored_values.h"
+#include "objstore/api/s3/call/listed_metadata.h"
 #include "objstore/api/s3/call/object_extras.h"
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/api/s3/call/permission.h"
@@ -109,6 +110,7 @@ Result<Response> response_for(const Call& call, object::OpenObject& open) {
   // Only the current version has an expiration date. Compute it before tags are redacted.
   if (!request.query().has("versionId")) add_expiration_header(call, info, response);
   api::redact_for(requester_of(call), call.rules, api::Seen::kRead, info);
+  add_asked_tags(call, info.extras.tags, headers);
   add_validators(headers, info);
   add_content_headers(headers, info.attributes);
   if (const std::string& elsewhere = info.attributes.website_redirect_location;

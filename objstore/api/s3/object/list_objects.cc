@@ -3,6 +3,7 @@
 
 #include "common/base/codec/http_date.h"
 #include "common/base/parse.h"
+#include "objstore/api/s3/call/listed_metadata.h"
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/api/s3/call/owner_ids.h"
 #include "objstore/api/s3/call/request_headers.h"
@@ -11,6 +12,7 @@
 #include "objstore/api/s3/request/limits.h"
 #include "objstore/api/s3/request/listing_parameters.h"
 #include "objstore/api/shared/listing_faults.h"
+#include "objstore/object/records/record_format.h"
 
 namespace strata::s3 {
 
@@ -27,19 +29,28 @@ class EntryWriter {
               RestoreStatus restores)
       : xml_(xml), encode_(encode), owners_(owners), restores_(restores) {}
 
-  void write(const object::ListPage& page) {
+  Status write(const Call& call, const object::ListPage& page) {
     xml_.expect(kEntryBytesLikely * (page.objects.size() + page.common_prefixes.size()));
-    for (const object::ListedObject& object : page.objects) write(object);
+    const bool with_metadata = asks_for_metadata(call);
+    for (const object::ListedObject& listed : page.objects) {
+      xml_.open("Contents");
+      write(listed);
+      if (with_metadata) {
+        TRY_ASSIGN(object::ObjectRecord record, object::decode_object(listed.record));
+        write_listed_metadata(xml_, call, record.take_info(std::string(listed.key)));
+      }
+      xml_.close();
+    }
     for (const std::string& prefix : page.common_prefixes) {
       xml_.open("CommonPrefixes");
       encode_.write(xml_, "Prefix", prefix);
       xml_.close();
     }
+    return {};
   }
 
  private:
   void write(const object::ListedObject& object) {
-    xml_.open("Contents");
     encode_.write(xml_, "Key", object.key);
     // In whole seconds: see listed_time().
     const auto second = std::chrono::floor<std::chrono::seconds>(object.modified);
@@ -62,7 +73,6 @@ class EntryWriter {
     if (owners_ != nullptr) owners_->write(xml_, "Owner", object.owner);
     xml_.element("StorageClass", object.storage_class.empty() ? "STANDARD" : object.storage_class);
     restores_.write(xml_, object);
-    xml_.close();
   }
 
   codec::XmlWriter& xml_;
@@ -157,7 +167,7 @@ ResponseTask list_objects(const Call& call) {
   }
   OwnerIds owners(call);
   CO_TRY_ASSIGN(const RestoreStatus restores, RestoreStatus::asked_by(call));
-  EntryWriter(xml, encode, &owners, restores).write(page);
+  CO_TRY(EntryWriter(xml, encode, &owners, restores).write(call, page));
   co_return listing_response(call, xml);
 }
 
@@ -191,7 +201,7 @@ ResponseTask list_objects_v2(const Call& call) {
   const bool with_owner = ascii_iequals(query.get("fetch-owner"), "true");
   OwnerIds owners(call);
   CO_TRY_ASSIGN(const RestoreStatus restores, RestoreStatus::asked_by(call));
-  EntryWriter(xml, encode, with_owner ? &owners : nullptr, restores).write(page);
+  CO_TRY(EntryWriter(xml, encode, with_owner ? &owners : nullptr, restores).write(call, page));
   co_return listing_response(call, xml);
 }
 

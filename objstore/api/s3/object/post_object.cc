@@ -110,6 +110,7 @@ Result<ParsedRequest> request_of_form(const ParsedRequest& post,
         .with(error_value::kValue, "");
   }
   for (const auto& [name, value] : form.form_fields().all()) {
+    if (name == "x-minio-fanout-list") return not_implemented(name);
     if (name == "tagging") {
       TRY_ASSIGN(std::string tagging, tagging_header(value));
       if (!tagging.empty()) headers.add("x-amz-tagging", std::move(tagging));

@@ -4,12 +4,15 @@
 #include <algorithm>
 #include <iterator>
 
+#include "common/base/strings.h"
+
 namespace strata::s3 {
 
 namespace {
 
 using enum HeaderUse;
 
+constexpr bool kBindsWrites = true;
 constexpr std::string_view kMakesObjects =
     " PutObject PostObject CopyObject CreateMultipartUpload ";
 constexpr std::string_view kCopies = " CopyObject UploadPartCopy ";
@@ -38,12 +41,12 @@ constexpr AmzHeader kHeaders[] = {
     {"x-amz-client-token", kRefused},
     {"x-amz-confirm-remove-self-bucket-access", kServed, " PutBucketPolicy "},
     {"x-amz-content-sha256"},
-    {"x-amz-copy-source", kServed, kCopies},
+    {"x-amz-copy-source", kServed, kCopies, kBindsWrites},
     {"x-amz-copy-source-if-match"},
     {"x-amz-copy-source-if-modified-since"},
     {"x-amz-copy-source-if-none-match"},
     {"x-amz-copy-source-if-unmodified-since"},
-    {"x-amz-copy-source-range", kServed, " UploadPartCopy "},
+    {"x-amz-copy-source-range", kServed, " UploadPartCopy ", kBindsWrites},
     {"x-amz-copy-source-server-side-encryption-customer-algorithm", kServed, kCopies},
     {"x-amz-copy-source-server-side-encryption-customer-key", kServed, kCopies},
     {"x-amz-copy-source-server-side-encryption-customer-key-md5", kServed, kCopies},
@@ -55,11 +58,11 @@ constexpr AmzHeader kHeaders[] = {
     {"x-amz-grant-full-control", kServed, kTakesAcl},
     {"x-amz-grant-read", kServed, kTakesAcl},
     {"x-amz-grant-read-acp", kServed, kTakesAcl},
-    {"x-amz-grant-write", kServed, " CreateBucket PutBucketAcl PutObjectAcl "},
+    {"x-amz-grant-write", kServed, " CreateBucket PutBucketAcl PutObjectAcl ", kBindsWrites},
     {"x-amz-grant-write-acp", kServed, kTakesAcl},
     {"x-amz-if-match-initiated-time", kRefused},
-    {"x-amz-if-match-last-modified-time", kServed, " DeleteObject "},
-    {"x-amz-if-match-size", kServed, " DeleteObject "},
+    {"x-amz-if-match-last-modified-time", kServed, " DeleteObject ", kBindsWrites},
+    {"x-amz-if-match-size", kServed, " DeleteObject ", kBindsWrites},
     {"x-amz-max-parts", kServed, " GetObjectAttributes "},
     {"x-amz-meta-"},
     {"x-amz-metadata-directive"},
@@ -112,6 +115,10 @@ constexpr bool before(const AmzHeader& a, const AmzHeader& b) {
 }  // namespace
 
 static_assert(std::is_sorted(std::begin(kHeaders), std::end(kHeaders), before));
+
+bool AmzHeader::is_for(std::string_view operation) const noexcept {
+  return operations.empty() || has_word(operations, operation);
+}
 
 std::span<const AmzHeader> amz_headers() noexcept {
   return kHeaders;

@@ -22,6 +22,10 @@ struct AmzHeader {
   HeaderUse use = HeaderUse::kServed;
   // The operations that support it, each surrounded by spaces. Empty: unrestricted.
   std::string_view operations{};
+  // Another write that ignored it would store other data or grants, or skip a condition.
+  bool binds_writes = false;
+
+  [[nodiscard]] bool is_for(std::string_view operation) const noexcept;
 };
 
 [[nodiscard]] std::span<const AmzHeader> amz_headers() noexcept;

@@ -56,6 +56,12 @@ class VerifiedRequest {
   [[nodiscard]] Mechanism mechanism() const noexcept { return mechanism_; }
   // The form of a PostObject, whose file is the body; otherwise null. It outlives the request.
   [[nodiscard]] form_upload::FormUpload* form() const noexcept { return form_; }
+  // The same sender's request for another key of the bucket. It is not authorized yet.
+  [[nodiscard]] VerifiedRequest for_key(std::string other_key, http::Headers its_headers) const {
+    VerifiedRequest other = *this;
+    other.parsed_ = ParsedRequest::of_form(parsed_, std::move(other_key), std::move(its_headers));
+    return other;
+  }
 
  private:
   friend class Authenticator;

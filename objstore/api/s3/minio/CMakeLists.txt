@@ -1,0 +1,3 @@
+strata_library(objstore_api_s3_minio DEPS objstore_api_s3_object objstore_api_s3_call objstore_api_s3_request
+  objstore_api_shared objstore_services_notifications objstore_object common_gateway common_runtime_async
+  common_base_codec common_base_digest common_base common_net_http)
