@@ -12,7 +12,7 @@ jobs=${STRATA_SDK_JOBS:-2}
 # example-NAME is in deploy/examples/NAME.
 declare -A clients=(
   [js]=npm [google-js]=npm [azure-js]=npm
-  [go]=go [google-go]=go [azure-go]=go
+  [go]=go [google-go]=go [azure-go]=go [minio-go]=go
   [java]=mvn [google-java]=mvn [azure-java]=mvn
   [rust]=cargo
   [example-go]=go [example-java]=mvn [example-node]=npm
