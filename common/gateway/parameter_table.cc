@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "common/base/codec/toml_reader.h"
+#include "common/base/parse.h"
 #include "common/base/strings.h"
 
 namespace strata::gateway {
@@ -60,6 +61,12 @@ ParameterUse OperationParameters::find(ParameterPlace place, std::string_view na
       if (name.starts_with(front)) return use;
     }
   }
+  if (place != ParameterPlace::kQuery || !query_has_any_case_) return {};
+  for (const OperationParameters* list = this; list != nullptr; list = list->common_) {
+    for (const auto& [listed, use] : list->names_.at(static_cast<size_t>(place)).whole) {
+      if (ascii_iequals(listed, name)) return use;
+    }
+  }
   return {};
 }
 
@@ -89,6 +96,7 @@ ParameterTable::ParameterTable(std::string_view text) {
   const auto* const root = std::get_if<toml::table>(&parsed);
   CHECK(root != nullptr && (*root)["parameters"].is_array_of_tables());
   header_prefixes_ = strings_of(root->get("header_prefixes"));
+  common_.query_has_any_case_ = (*root)["query_has_any_case"].value_or(false);
   query_is_form_ = (*root)["query_is_form"].value_or(false);
   query_has_headers_ = (*root)["query_has_headers"].value_or(false);
   for (const auto& [operation, why] : table_at(*root, "exempt")) exempt_.emplace_back(operation);
@@ -116,6 +124,7 @@ ParameterTable::ParameterTable(std::string_view text) {
   }
   for (auto& [operation, parameters] : operations_) {
     parameters.common_ = &common_;
+    parameters.query_has_any_case_ = common_.query_has_any_case_;
     parameters.ignores_a_header_ |= common_.ignores_a_header_;
   }
 }

@@ -49,6 +49,7 @@ class OperationParameters {
   std::array<Names, kPlacePrefixes.size()> names_;
   const OperationParameters* common_ = nullptr;  // those of all operations
   bool ignores_a_header_ = false;
+  bool query_has_any_case_ = false;
 };
 
 class ParameterTable {
