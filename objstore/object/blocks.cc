@@ -78,6 +78,13 @@ struct BlockOps {
     co_return record.extras.encryption;
   }
 
+  // Makes another server retry a change for which it has already read the key's blocks.
+  void mark_changed(const std::string& bucket, const std::string& key, store::Mutation& mutation) {
+    if (impl.store.coordinator() == nullptr) return;
+    mutation.puts.push_back({rows::upload_parts_mark(bucket, key, UploadId::of_blocks()),
+                             fmt::format("{:016x}", impl.random_u64())});
+  }
+
   async::Task<Result<PartInfo>> store_block(const PutBlockRequest& request,
                                             const std::string& encryption, PartRecord& record,
                                             const std::shared_ptr<store::BlobWriter>& writer) {
@@ -116,11 +123,7 @@ struct BlockOps {
     }
     record.modified = impl.clock.wall_now();
     mutation.puts.push_back({std::move(row_key), encode(record)});
-    if (impl.store.coordinator() != nullptr) {
-      mutation.puts.push_back(
-          {rows::upload_parts_mark(request.bucket, request.key, UploadId::of_blocks()),
-           fmt::format("{:016x}", impl.random_u64())});
-    }
+    mark_changed(request.bucket, request.key, mutation);
     if (writer) mutation.adopts.push_back(writer);
     CO_TRY(co_await impl.buckets.commit(locked, std::move(mutation), kNoChange));
     co_return part_info(1, record);
@@ -285,16 +288,23 @@ async::Task<Result<ObjectInfo>> BlockOps::commit(const CommitBlocksRequest& requ
   record.checksums = request.checksums;
   CO_TRY(apply_lock(locked.info, impl.clock.wall_now(), record.extras));
   std::sort(choice.used.begin(), choice.used.end());
+  choice.used.erase(std::unique(choice.used.begin(), choice.used.end()), choice.used.end());
+  const bool keeps = request.keeps_unlisted && choice.used.size() < uncommitted.blocks.size();
+  std::vector<std::string> spent_rows;
   for (const auto& [name, part] : uncommitted.blocks) {
     const bool used = std::binary_search(choice.used.begin(), choice.used.end(), &part);
-    if (!used && part.blob) mutation.drops.push_back(*part.blob);
+    if (keeps && used) spent_rows.push_back(rows::block(request.bucket, request.key, name));
+    if (!keeps && !used && part.blob) mutation.drops.push_back(*part.blob);
   }
   CO_TRY(co_await impl.make_current(locked.info, request.key, current, record, mutation));
-  mutation.deletes.insert(mutation.deletes.end(), std::make_move_iterator(uncommitted.rows.begin()),
-                          std::make_move_iterator(uncommitted.rows.end()));
-  if (uncommitted.begun) {
-    mutation.deletes.push_back(rows::upload(request.bucket, request.key, UploadId::of_blocks()));
+  if (keeps) {
+    mark_changed(request.bucket, request.key, mutation);
+  } else if (uncommitted.begun) {
+    spent_rows = std::move(uncommitted.rows);
+    spent_rows.push_back(rows::upload(request.bucket, request.key, UploadId::of_blocks()));
   }
+  mutation.deletes.insert(mutation.deletes.end(), std::make_move_iterator(spent_rows.begin()),
+                          std::make_move_iterator(spent_rows.end()));
   const Change made{{EventKind::kComplete, request.cause}, request.key, &record, &current};
   CO_TRY(co_await impl.buckets.commit(locked, std::move(mutation), made));
   co_return record.take_info(request.key);

@@ -50,6 +50,7 @@ struct CommitBlocksRequest {
   bool append_to_current = false;           // append to the current version, which must exist
   std::vector<StoredChecksum> checksums{};  // of the whole, as the client states them; not verified
   const CauseSource* cause = nullptr;
+  bool keeps_unlisted = false;  // the key's other uncommitted blocks stay for a later commit
 };
 
 struct BlockInfo {
@@ -104,7 +105,7 @@ class ComposedObjects {
   [[nodiscard]] async::Task<Result<PartInfo>> put_block(PutBlockRequest request,
                                                         async::ByteSource& body);
   // kInvalidArgument/invalid_part if a block is not in its BlockSource. Discards the key's unlisted
-  // blocks.
+  // blocks, unless the request keeps them.
   [[nodiscard]] async::Task<Result<ObjectInfo>> commit_blocks(CommitBlocksRequest request);
   // kNotFound/no_such_key if there is neither an object nor a block.
   [[nodiscard]] async::Task<Result<BlockLists>> list_blocks(VersionName name);
