@@ -7,13 +7,15 @@
 #include <cstdint>
 
 #include "common/base/check.h"
+#include "common/base/codec/text.h"
 #include "objstore/api/azure/call/blob_headers.h"
 #include "objstore/api/azure/call/conditions.h"
 #include "objstore/api/azure/call/container_state.h"
+#include "objstore/api/azure/call/path_headers.h"
 #include "objstore/api/azure/call/transfer_body.h"
 #include "objstore/api/azure/container/service_document.h"
-#include "objstore/api/azure/lake/directory.h"
 #include "objstore/api/azure/operation_table.h"
+#include "objstore/api/azure/request/blob_marker.h"
 #include "objstore/api/azure/request/shared_access.h"
 #include "objstore/api/azure/request/shared_key.h"
 #include "objstore/api/azure/request/tag_query.h"
@@ -64,6 +66,8 @@ void fuzz_documents(std::string_view text) {
   for (const Result<TagQuery>& tags : {parse_tag_search(text), parse_tag_condition(text, "h")}) {
     if (tags.ok()) (void)tags->holds({{"a", "b"}});
   }
+  const Result<BlobMarker> marker = parse_blob_marker(codec::to_base64(text));
+  if (marker.ok()) CHECK(parse_blob_marker(blob_marker_text(*marker))->after == marker->after);
   (void)parse_sas_time(text);
   (void)check_lease({}, text, {}, LeaseOf::kBlob).ok();
   (void)parse_properties(text).ok();

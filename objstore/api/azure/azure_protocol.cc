@@ -32,6 +32,17 @@ bool is_version(std::string_view text) {
   return codec::parse_iso8601(std::string(text) + "T00:00:00Z").has_value();
 }
 
+// A write that is meant for a snapshot or version must not change the current blob instead.
+Status check_written_version(const OperationInfo& row, const gateway::Parameters& query) {
+  if (row.level != Level::kBlob || row.reads() || row.of_version() || row.comp == "undelete") {
+    return {};
+  }
+  for (const std::string_view name : {"snapshot", "versionid"}) {
+    if (!query.get(name).empty()) return bad_parameter(name);
+  }
+  return {};
+}
+
 constexpr gateway::BatchFormat kBatch = {
     .calls_max = 256,
     .bytes_max = 4 * kMiB,
@@ -148,12 +159,14 @@ class AzureHandler final : public api::ObjectHandler {
             bucket_.rules,
             bucket_.settings(),
             request_.fault_plan,
-            this};
+            this,
+            &request_.summary};
   }
 
   ResponseTask run_operation() {
     if (row_->handler == nullptr) co_return not_supported(row_->name);
     CO_TRY(check_nothing_dropped(*row_, head_.headers));
+    CO_TRY(check_written_version(*row_, query_));
     const Call call = this_call();
     CO_TRY(check_satisfiable(call));
     if (head_.method == "DELETE" && has_backslash(target_.blob)) {

@@ -32,6 +32,13 @@ bool is_selected(std::string_view selector, const http::Headers& headers,
   return true;
 }
 
+// Java's HttpURLConnection cannot send PATCH, so Hadoop sends PUT and names the method in a header.
+std::string_view meant_method(const http::RequestHead& head) {
+  const bool patches =
+      head.method == "PUT" && head.headers.get("x-http-method-override") == "PATCH";
+  return patches ? std::string_view("PATCH") : head.method;
+}
+
 }  // namespace
 
 Result<const OperationInfo*> route(const http::RequestHead& head, const gateway::Parameters& query,
@@ -43,12 +50,13 @@ Result<const OperationInfo*> route(const http::RequestHead& head, const gateway:
     target.blob = std::exchange(target.container, std::string(kRootContainer));
   }
   const Level level = level_of(target);
+  const std::string_view method = data_lake ? meant_method(head) : head.method;
   bool known = false;
   for (const OperationInfo& row : operations()) {
     if (row.restype != restype || !ascii_iequals(row.comp, comp)) continue;
     if (row.level != level && !row.is(Trait::kAnyLevel)) continue;
     known = true;
-    if (row.method != head.method || !is_selected(row.selector, head.headers, query)) continue;
+    if (row.method != method || !is_selected(row.selector, head.headers, query)) continue;
     if (level != Level::kBlob || !row.of_data_lake) return &row;
     // Signature and authorization must cover the same path that is acted on.
     target.blob = clean_path(target.blob);

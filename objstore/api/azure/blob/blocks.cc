@@ -106,9 +106,7 @@ ResponseTask put_block_from_url(const Call& call) {
 ResponseTask put_block_list(const Call& call) {
   CO_TRY_ASSIGN(ExpectedBody stated, expected_body(call.head));
   TransferBody body(call.body, std::move(stated));
-  const Call verified{call.service,  call.operation, call.head,   call.target, call.query,
-                      call.identity, body,           call.bucket, call.rules,  call.settings};
-  CO_TRY_ASSIGN(gateway::Document list, co_await read_document(verified, kBlockListBytesMax));
+  CO_TRY_ASSIGN(gateway::Document list, co_await read_document(call, body, kBlockListBytesMax));
   CO_TRY_ASSIGN(NewBlob blob, new_blob(call, ContentType::kOfBlob));
   CO_TRY(
       apply_tier(call.headers().get("x-ms-access-tier"), call.now(), blob.attributes, blob.state));

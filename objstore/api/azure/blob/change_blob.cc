@@ -7,6 +7,7 @@
 #include "objstore/api/azure/call/blob_lease.h"
 #include "objstore/api/azure/call/conditions.h"
 #include "objstore/api/azure/call/customer_key.h"
+#include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/lease_headers.h"
 #include "objstore/api/azure/call/operations.h"
 #include "objstore/api/azure/call/permission.h"
@@ -96,6 +97,9 @@ ResponseTask set_blob_properties(const Call& call) {
       });
   const bool about_pages = call.headers().find("x-ms-blob-content-length") != nullptr ||
                            call.headers().find("x-ms-sequence-number-action") != nullptr;
+  if (call.headers().get("x-ms-sequence-number-action").empty()) {
+    note_ignored_headers(call, {"x-ms-blob-sequence-number"});
+  }
   const bool replaces = describes || !about_pages;
   const io::WallTime now = call.now();
   StateEdit edit = [&](const object::ObjectInfo*, BlobState& state) -> Status {

@@ -32,7 +32,8 @@ Result<NewBlob> copied_blob(const Call& call, const Source& source, const std::s
   blob.state.sequence = source.state.sequence;
   blob.state.appended = source.state.appended;
   blob.state.untyped = source.state.untyped;
-  blob.state.sealed = ascii_iequals(call.headers().get("x-ms-seal-blob"), "true");
+  const std::string_view seal = call.headers().get("x-ms-seal-blob");
+  blob.state.sealed = seal.empty() ? source.state.sealed : ascii_iequals(seal, "true");
   const std::string md5 = md5_of(source.info, source.state);
   if (!md5.empty()) blob.state.md5 = md5;
   blob.state.copy = CopyInfo{copy_id, source.url, call.now()};

@@ -23,6 +23,26 @@ Result<object::Snapshots> snapshots_header(const Call& call) {
   return bad_header("x-ms-delete-snapshots");
 }
 
+// The version in x-ms-undelete-source, "PATH?deletionid=N", or else the one deleted last.
+async::Task<Result<object::ObjectInfo>> find_undeleted(const Call& call) {
+  if (const std::string_view source = call.headers().get("x-ms-undelete-source"); !source.empty()) {
+    const std::optional<uint64_t> id = parse_u64(source.substr(source.rfind('=') + 1));
+    if (!id) co_return bad_header("x-ms-undelete-source");
+    object::SoftDeletedName name{call.bucket.name, call.target.blob, *id};
+    co_return co_await call.service.store.find_soft_deleted(std::move(name));
+  }
+  object::ListSoftDeletedRequest list;
+  list.bucket = call.bucket.name;
+  list.prefix = call.target.blob;
+  list.versions_max = 1;
+  CO_TRY_ASSIGN(object::ListSoftDeletedPage page,
+                co_await call.service.store.list_soft_deleted(std::move(list)));
+  if (page.versions.empty() || page.versions.front().key != call.target.blob) {
+    co_return refuse(code::kBlobNotFound);
+  }
+  co_return std::move(page.versions.front());
+}
+
 }  // namespace
 
 ResponseTask snapshot_blob(const Call& call) {
@@ -69,26 +89,18 @@ ResponseTask delete_blob(const Call& call) {
 }
 
 ResponseTask undelete_blob(const Call& call) {
-  object::ListSoftDeletedRequest list;
-  list.bucket = call.bucket.name;
-  list.prefix = call.target.blob;
-  list.versions_max = 1;
-  CO_TRY_ASSIGN(const object::ListSoftDeletedPage page,
-                co_await call.service.store.list_soft_deleted(std::move(list)));
   object::VersionName name = call.current();
   const Result<object::ObjectInfo> there = co_await call.service.store.describe(std::move(name));
   if (!there.ok() && there.error().code != Code::kNotFound) co_return there.error();
   const bool exists = there.ok() && !there->delete_marker;
   // Undeleting a live blob does nothing.
   if (exists) co_return empty_response(200);
-  if (page.versions.empty() || page.versions.front().key != call.target.blob) {
-    co_return refuse(code::kBlobNotFound);
-  }
-  CO_TRY(require_of_version(call, "s3:GetObject", page.versions.front()));
+  CO_TRY_ASSIGN(const object::ObjectInfo deleted, co_await find_undeleted(call));
+  CO_TRY(require_of_version(call, "s3:GetObject", deleted));
   object::RestoreRequest restore;
   restore.cause = call.cause;
   restore.conditions.if_generation = 0;  // not over a blob that was written meanwhile
-  restore.name = {call.bucket.name, call.target.blob, page.versions.front().generation};
+  restore.name = {call.bucket.name, call.target.blob, deleted.generation};
   CO_TRY(co_await call.service.store.restore(std::move(restore)));
   co_return empty_response(200);
 }

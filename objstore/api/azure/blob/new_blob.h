@@ -18,8 +18,8 @@ struct NewBlob {
 };
 
 enum class ContentType : uint8_t {
-  kOfRequest,  // Content-Type sets the blob's type
-  kOfBlob,     // only x-ms-blob-content-type does
+  kOfRequest,  // Content-Type and the like describe the blob
+  kOfBlob,     // only the x-ms-blob-* headers do
 };
 // Builds it from the request's headers.
 [[nodiscard]] Result<NewBlob> new_blob(const Call& call, ContentType type);

@@ -147,15 +147,14 @@ ResponseTask put_page_from_url(const Call& call) {
 
 ResponseTask get_page_ranges(const Call& call) {
   CO_TRY_ASSIGN(object::VersionName name, named_version(call));
-  std::optional<std::string> since;
-  if (const std::string* before = call.query.find("prevsnapshot")) {
-    since = snapshot_of_time(*before);
-    if (!since) co_return bad_parameter("prevsnapshot");
+  CO_TRY_ASSIGN(std::optional<std::string> since, previous_snapshot(call));
+  if (since) {
     const object::VersionName older{name.bucket, name.key, since};
     CO_TRY(co_await require(call, "s3:GetObject", older));
   }
   CO_TRY_ASSIGN(const std::optional<object::ByteRange> range, pages_touched(call.headers()));
   CO_TRY_ASSIGN(const std::optional<uint64_t> wanted, call.query.number("maxresults"));
+  if (wanted == 0) co_return refuse(code::kOutOfRangeQuery);
   CO_TRY_ASSIGN(const std::optional<uint64_t> marker, call.query.number("marker"));
   CO_TRY_ASSIGN(const object::ComposedObjects::Written written,
                 co_await call.service.composed.written(std::move(name), range, std::move(since)));
@@ -163,7 +162,9 @@ ResponseTask get_page_ranges(const Call& call) {
   if (state.type != BlobType::kPage) co_return refuse(code::kInvalidBlobType);
   CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call));
   CO_TRY(check_read(conditions, written.info, state, call.now()));
-  PageList list(marker.value_or(0), std::min<size_t>(wanted.value_or(kRangesMax), kRangesMax));
+  // A client that names no size may know no markers, so it gets all ranges. The limit on an
+  // object's extents bounds them.
+  PageList list(marker.value_or(0), wanted ? std::min<size_t>(*wanted, kRangesMax) : SIZE_MAX);
   for (const object::Extent& run : written.runs) list.add("PageRange", run);
   for (const object::ChangedRun& change : written.changes) {
     list.add(change.cleared ? "ClearRange" : "PageRange", change.run);

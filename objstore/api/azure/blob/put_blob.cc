@@ -5,6 +5,7 @@
 #include "common/base/parse.h"
 #include "objstore/api/azure/blob/new_blob.h"
 #include "objstore/api/azure/call/copy_source.h"
+#include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/operations.h"
 #include "objstore/api/azure/call/transfer_body.h"
 #include "objstore/api/azure/request/errors.h"
@@ -92,6 +93,8 @@ ResponseTask put_blob(const Call& call) {
   CO_TRY_ASSIGN(const BlobType type, type_header(call.headers()));
   CO_TRY_ASSIGN(NewBlob blob, new_blob(call, ContentType::kOfRequest));
   blob.state.type = type;
+  if (type == BlobType::kAppend) note_ignored_headers(call, {"x-ms-access-tier"});
+  if (type != BlobType::kPage) note_ignored_headers(call, {"x-ms-blob-sequence-number"});
   ResponseTask put = type == BlobType::kBlock ? put_block_blob(call, std::move(blob))
                                               : put_sparse(call, std::move(blob));
   Result<Response> response = co_await std::move(put);
@@ -101,6 +104,9 @@ ResponseTask put_blob(const Call& call) {
 ResponseTask put_blob_from_url(const Call& call) {
   CO_TRY_ASSIGN(const Source source, co_await find_source(call));
   CO_TRY_ASSIGN(NewBlob blob, new_blob(call, ContentType::kOfBlob));
+  if (parse_blob_type(call.headers().get("x-ms-blob-type")) != BlobType::kBlock) {
+    note_ignored_headers(call, {"x-ms-blob-type"});
+  }
   const bool copies_headers =
       !ascii_iequals(call.headers().get("x-ms-copy-source-blob-properties"), "false");
   if (copies_headers) {

@@ -4,9 +4,11 @@
 #include "common/base/codec/xml.h"
 #include "objstore/api/azure/call/blob_headers.h"
 #include "objstore/api/azure/call/conditions.h"
+#include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/operations.h"
 #include "objstore/api/azure/call/permission.h"
 #include "objstore/api/azure/call/tags_xml.h"
+#include "objstore/api/azure/call/transfer_body.h"
 #include "objstore/api/azure/request/errors.h"
 
 namespace strata::azure {
@@ -15,10 +17,10 @@ namespace {
 
 constexpr size_t kTagsBytesMax = 64 * kKiB;
 
-Result<object::Tags> parse_tags(const std::string& text) {
-  const Result<codec::XmlElement> root = codec::parse_xml(text);
-  const codec::XmlElement* const set = root.ok() ? root->child("TagSet") : nullptr;
-  if (!root.ok() || root->name != "Tags" || set == nullptr) return refuse(code::kInvalidXml);
+Result<object::Tags> parse_tags(const Call& call, const std::string& text) {
+  TRY_ASSIGN(const codec::XmlElement root, parse_body(call, text, "Tags"));
+  const codec::XmlElement* const set = root.child("TagSet");
+  if (set == nullptr) return refuse(code::kInvalidXml);
   object::Tags tags;
   tags.reserve(set->children.size());
   for (const codec::XmlElement& tag : set->children) {
@@ -45,8 +47,11 @@ ResponseTask get_blob_tags(const Call& call) {
 }
 
 ResponseTask set_blob_tags(const Call& call) {
-  CO_TRY_ASSIGN(const gateway::Document body, co_await read_document(call, kTagsBytesMax));
-  CO_TRY_ASSIGN(const object::Tags tags, parse_tags(body.text));
+  CO_TRY_ASSIGN(ExpectedBody expected, expected_body(call.head));
+  TransferBody verified(call.body, std::move(expected));
+  CO_TRY_ASSIGN(const gateway::Document body,
+                co_await read_document(call, verified, kTagsBytesMax));
+  CO_TRY_ASSIGN(const object::Tags tags, parse_tags(call, body.text));
   CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call));
   CO_TRY_ASSIGN(object::VersionName name, named_version(call));
   auto update = update_request(call, std::move(name), std::move(conditions));

@@ -63,6 +63,7 @@ void add_type_headers(const object::ObjectInfo& info, const BlobState& state,
   headers.add("x-ms-blob-type", std::string(blob_type_name(state.type)));
   if (state.type == BlobType::kPage) {
     headers.add("x-ms-blob-sequence-number", std::to_string(state.sequence));
+    if (!state.tier.empty()) headers.add("x-ms-access-tier", state.tier);
   }
   if (state.type == BlobType::kAppend) {
     headers.add("x-ms-blob-committed-block-count", std::to_string(state.appended));
@@ -138,9 +139,10 @@ Status apply_content_headers(const http::Headers& headers, bool whole,
     } else if (whole) {
       (attributes.*row.member).clear();
     }
-  }
-  if (!whole && attributes.content_type.empty()) {
-    attributes.content_type = headers.get("content-type");
+    // Azure takes the disposition only under its own name.
+    if (!whole && (attributes.*row.member).empty() && row.field != "content-disposition") {
+      attributes.*row.member = headers.get(row.field);
+    }
   }
   const std::string* const md5 = headers.find("x-ms-blob-content-md5");
   if (md5 != nullptr && !md5->empty()) {

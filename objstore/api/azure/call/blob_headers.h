@@ -30,7 +30,7 @@ using Metadata = std::vector<std::pair<std::string, std::string>>;
 void add_metadata(const Metadata& metadata, http::Headers& headers);
 
 // Applies x-ms-blob-content-type and related headers. whole: absent properties are cleared (Set
-// Blob Properties); otherwise Content-Type is the fallback for x-ms-blob-content-type.
+// Blob Properties); otherwise Content-Type and the like are their fallbacks.
 [[nodiscard]] Status apply_content_headers(const http::Headers& headers, bool whole,
                                            object::Attributes& attributes, BlobState& state);
 

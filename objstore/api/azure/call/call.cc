@@ -19,9 +19,14 @@ Response xml_response(std::string document) {
 }
 
 async::Task<Result<gateway::Document>> read_document(const Call& call, size_t bytes_max) {
+  return read_document(call, call.body, bytes_max);
+}
+
+async::Task<Result<gateway::Document>> read_document(const Call& call, async::ByteSource& body,
+                                                     size_t bytes_max) {
   const gateway::DocumentLimits limits{bytes_max,
                                        codec::XmlLimits().elements_max * gateway::kXmlElementBytes};
-  return gateway::read_document(call.body, call.head.content_length, limits, call.service.memory);
+  return gateway::read_document(body, call.head.content_length, limits, call.service.memory);
 }
 
 }  // namespace strata::azure

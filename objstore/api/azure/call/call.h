@@ -11,6 +11,7 @@
 #include "common/gateway/parameters.h"
 #include "common/gateway/response.h"
 #include "common/net/http/message.h"
+#include "common/net/http/server.h"
 #include "common/runtime/async/byte_source.h"
 #include "common/runtime/io/clock.h"
 #include "objstore/api/azure/call/operation.h"
@@ -46,6 +47,7 @@ struct Call {
   const bucket_config::ParsedSettings& settings;
   gateway::FaultPlan* fault_plan = nullptr;    // injected faults; null: none
   const object::CauseSource* cause = nullptr;  // origin of the events that the request raises
+  http::Summary* summary = nullptr;  // takes the names of ignored parameters; null: nobody does
 
   [[nodiscard]] io::WallTime now() const { return service.clock.wall_now(); }
   [[nodiscard]] const http::Headers& headers() const noexcept { return head.headers; }
@@ -70,6 +72,11 @@ struct Call {
 // Reads the request body and reserves memory for its parse tree. Keep the result alive while the
 // tree is in use. Fails with RequestBodyTooLarge.
 [[nodiscard]] async::Task<Result<gateway::Document>> read_document(const Call& call,
+                                                                   size_t bytes_max);
+
+// The same for the body as it comes out of `body`, which may verify it.
+[[nodiscard]] async::Task<Result<gateway::Document>> read_document(const Call& call,
+                                                                   async::ByteSource& body,
                                                                    size_t bytes_max);
 
 }  // namespace strata::azure

@@ -8,6 +8,8 @@
 #include "objstore/api/azure/call/blob_headers.h"
 #include "objstore/api/azure/call/blob_name.h"
 #include "objstore/api/azure/call/conditions.h"
+#include "objstore/api/azure/call/customer_key.h"
+#include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/permission.h"
 #include "objstore/api/azure/request/errors.h"
 #include "objstore/object/encryption/vault.h"
@@ -69,16 +71,16 @@ std::string without_signature(std::string_view url) {
   return plain;
 }
 
-Result<SourceUrl> parse_source(const Call& call) {
-  const std::string_view url = call.headers().get("x-ms-copy-source");
-  if (url.empty()) return missing_header("x-ms-copy-source");
+Result<SourceUrl> parse_source(const Call& call, std::string_view header = "x-ms-copy-source") {
+  const std::string_view url = call.headers().get(header);
+  if (url.empty()) return missing_header(header);
   const size_t scheme = url.find("://");
   if (url.size() > kUrlBytesMax || scheme == std::string_view::npos) {
-    return bad_header("x-ms-copy-source");
+    return bad_header(header);
   }
   const std::string_view rest = url.substr(scheme + 3);
   const size_t slash = rest.find('/');
-  if (slash == std::string_view::npos) return bad_header("x-ms-copy-source");
+  if (slash == std::string_view::npos) return bad_header(header);
   const std::string host(rest.substr(0, slash));
   if (!is_this_server(host, call.head)) {
     return refuse(code::kCannotVerifySource,
@@ -90,19 +92,27 @@ Result<SourceUrl> parse_source(const Call& call) {
   source.plain = without_signature(url);
   TRY_ASSIGN(source.target, call.service.authenticator.locate(host, asked.path));
   TRY_ASSIGN(source.query, parse_query(asked.query));
-  if (source.target.container.empty()) return bad_header("x-ms-copy-source");
+  if (source.target.container.empty()) return bad_header(header);
   if (source.target.blob.empty()) {
     source.target.blob = std::exchange(source.target.container, std::string(kRootContainer));
   }
   return source;
 }
 
-// The identity that reads the source: the SAS in its URL, else the caller if it used no SAS and the
-// account is the same, else anonymous.
+// The identity that reads the source: the SAS in its URL, else the token that came for it, else the
+// caller if it used no SAS and the account is the same, else anonymous.
 Result<Identity> reader_of(const Call& call, const SourceUrl& source) {
   if (has_sas(source.query)) {
     return call.service.authenticator.identify_url(call.head, source.target, source.query);
   }
+  constexpr std::string_view kTokenHeader = "x-ms-copy-source-authorization";
+  const std::string_view token = call.headers().get(kTokenHeader);
+  if (ascii_iequals(token.substr(0, 7), "bearer ") && call.service.authenticator.checks_tokens()) {
+    http::RequestHead with_token = call.head;
+    with_token.headers.set("authorization", std::string(token));
+    return call.service.authenticator.identify(with_token, source.target, source.query);
+  }
+  note_ignored_headers(call, {kTokenHeader});
   Identity reader;
   if (!call.identity.sas && source.target.account == call.target.account) {
     reader.caller = call.identity.caller;
@@ -155,7 +165,11 @@ async::Task<Result<Source>> open_source(const Call& call, const SourceUrl& url, 
   if (!info.ok()) co_return hide_missing(read, std::move(info).error());
   source.info = std::move(*info);
   if (source.info.delete_marker) co_return refuse(code::kBlobNotFound);
-  if (encryption::customer_hash_of(source.info.extras.encryption)) {
+  // As on Azure, only the operations "From URL" take the source's key.
+  if (call.operation.name.ends_with("From URL")) {
+    CO_TRY_ASSIGN(source.key, source_key_of(call));
+  }
+  if (!source.key && encryption::customer_hash_of(source.info.extras.encryption)) {
     co_return Error(Code::kInvalidArgument, encryption::kKeyNeededReason, "of a copy's source");
   }
   CO_TRY_ASSIGN(source.state, state_of(source.info));
@@ -188,6 +202,7 @@ object::GetRequest Source::read(std::optional<object::ByteRange> range) const {
   get.conditions.if_generation = info.generation;
   get.conditions.if_metageneration = info.metageneration;
   get.range = range;
+  get.customer_key = key;
   return get;
 }
 
@@ -231,6 +246,24 @@ async::Task<Result<SourceBytes>> open_source(const Call& call) {
   CO_TRY_ASSIGN(bytes.open, co_await call.service.store.get(std::move(get)));
   bytes.stated.bytes = bytes.open.length;
   co_return std::move(bytes);
+}
+
+Result<std::optional<std::string>> previous_snapshot(const Call& call) {
+  if (const std::string* const time = call.query.find("prevsnapshot")) {
+    std::optional<std::string> id = snapshot_of_time(*time);
+    if (!id) return bad_parameter("prevsnapshot");
+    return id;
+  }
+  constexpr std::string_view kUrlHeader = "x-ms-previous-snapshot-url";
+  if (call.headers().get(kUrlHeader).empty()) return std::optional<std::string>();
+  const Result<SourceUrl> url = parse_source(call, kUrlHeader);
+  if (!url.ok() || url->target.container != call.target.container ||
+      with_slashes(url->target.blob) != with_slashes(call.target.blob)) {
+    return not_supported("Another blob in x-ms-previous-snapshot-url");
+  }
+  std::optional<std::string> id = snapshot_of_time(url->query.get("snapshot"));
+  if (!id) return bad_header(kUrlHeader);
+  return id;
 }
 
 }  // namespace strata::azure

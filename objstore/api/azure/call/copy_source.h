@@ -16,8 +16,9 @@ struct Source {
   std::string bucket;
   object::ObjectInfo info;
   BlobState state;
-  std::string url;    // without its signature
-  object::Tags tags;  // to be set on the copy
+  std::string url;                             // without its signature
+  object::Tags tags;                           // to be set on the copy
+  std::optional<encryption::CustomerKey> key;  // from the request; a read verifies it
 
   // A request to read all of the source, or a range. The version stays readable meanwhile.
   [[nodiscard]] object::GetRequest read(std::optional<object::ByteRange> range = {}) const;
@@ -38,5 +39,9 @@ struct SourceBytes {
   ExpectedBody stated;  // from the request; TransferBody verifies it
 };
 [[nodiscard]] async::Task<Result<SourceBytes>> open_source(const Call& call);
+
+// The id of the snapshot that Get Page Ranges compares with, from "prevsnapshot" or
+// x-ms-previous-snapshot-url; nullopt without either. The URL must name the call's own blob.
+[[nodiscard]] Result<std::optional<std::string>> previous_snapshot(const Call& call);
 
 }  // namespace strata::azure

@@ -17,17 +17,25 @@ std::optional<encryption::Envelope> customer_envelope(const object::ObjectInfo& 
   return std::move(*envelope);
 }
 
+Result<std::optional<encryption::CustomerKey>> customer_key_in(const http::Headers& headers,
+                                                               std::string_view name) {
+  const std::string* const key = headers.find(name);
+  if (key == nullptr) return std::optional<encryption::CustomerKey>();
+  std::optional<encryption::CustomerKey> customer = encryption::decode_customer_key(*key);
+  if (!customer) return bad_header(name);
+  const std::string hash_name = std::string(name) + "-sha256";
+  if (headers.get(hash_name) != encryption::sha256_of(*customer)) return bad_header(hash_name);
+  return customer;
+}
+
 }  // namespace
 
 Result<std::optional<encryption::CustomerKey>> customer_key_of(const Call& call) {
-  const std::string* const key = call.headers().find("x-ms-encryption-key");
-  if (key == nullptr) return std::optional<encryption::CustomerKey>();
-  std::optional<encryption::CustomerKey> customer = encryption::decode_customer_key(*key);
-  if (!customer) return bad_header("x-ms-encryption-key");
-  if (call.headers().get("x-ms-encryption-key-sha256") != encryption::sha256_of(*customer)) {
-    return bad_header("x-ms-encryption-key-sha256");
-  }
-  return customer;
+  return customer_key_in(call.headers(), "x-ms-encryption-key");
+}
+
+Result<std::optional<encryption::CustomerKey>> source_key_of(const Call& call) {
+  return customer_key_in(call.headers(), "x-ms-source-encryption-key");
 }
 
 Status check_customer_key(const Call& call, const object::ObjectInfo& info) {

@@ -21,7 +21,7 @@ enum class Trait : uint8_t {
   kCreatesContainer = 1,      // its container does not exist yet
   kAuthorizesItself = 2,      // like kOfVersion, but the handler authorizes by body or query
   kAnyLevel = 4,              // the same for an account, a container and a blob
-  kOfVersion = 8,             // acts on the version or snapshot in the query, which others ignore
+  kOfVersion = 8,             // acts on the version or snapshot in the query
   kIgnoresNoneMatchAny = 16,  // Azure ignores its "If-None-Match: *", against the reference
 };
 [[nodiscard]] constexpr Trait operator|(Trait one, Trait other) noexcept {

@@ -8,6 +8,7 @@
 #include "common/base/codec/xml.h"
 #include "common/base/digest/checksum.h"
 #include "common/runtime/io/movable_clock.h"
+#include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/operations.h"
 #include "objstore/api/azure/request/errors.h"
 
@@ -57,13 +58,12 @@ ResponseTask get_user_delegation_key(const Call& call) {
                           "Only authentication scheme Bearer is supported");
   }
   CO_TRY_ASSIGN(const gateway::Document body, co_await read_document(call, kKeyInfoBytesMax));
-  const Result<codec::XmlElement> info = codec::parse_xml(body.text);
-  if (!info.ok() || info->name != "KeyInfo") co_return refuse(code::kInvalidXml);
-  if (!info->child_text("DelegatedUserTid").empty()) co_return not_supported("DelegatedUserTid");
-  const std::string_view start_text = info->child_text("Start");
+  CO_TRY_ASSIGN(const codec::XmlElement info, parse_body(call, body.text, "KeyInfo"));
+  if (!info.child_text("DelegatedUserTid").empty()) co_return not_supported("DelegatedUserTid");
+  const std::string_view start_text = info.child_text("Start");
   const io::WallTime now = io::real_now(call.service.clock);
   const auto start = start_text.empty() ? now : parse_sas_time(start_text);
-  const auto expiry = parse_sas_time(info->child_text("Expiry"));
+  const auto expiry = parse_sas_time(info.child_text("Expiry"));
   if (!start || !expiry || *expiry <= now || *expiry - now > kKeyLifeMax) {
     co_return refuse(code::kInvalidXml);
   }

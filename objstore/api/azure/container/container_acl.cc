@@ -7,6 +7,7 @@
 #include "common/base/codec/text.h"
 #include "common/base/codec/xml.h"
 #include "objstore/api/azure/call/container_state.h"
+#include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/operations.h"
 #include "objstore/api/azure/container/public_access.h"
 #include "objstore/api/azure/request/errors.h"
@@ -18,14 +19,13 @@ namespace {
 constexpr size_t kAclBytesMax = 64 * kKiB;
 constexpr size_t kIdCharactersMax = 64;
 
-Result<std::vector<StoredPolicy>> parse_policies(const std::string& text) {
+Result<std::vector<StoredPolicy>> parse_policies(const Call& call, const std::string& text) {
   std::vector<StoredPolicy> policies;
   if (text.empty()) return policies;
-  const Result<codec::XmlElement> root = codec::parse_xml(text);
-  if (!root.ok() || root->name != "SignedIdentifiers") return refuse(code::kInvalidXml);
-  if (root->children.size() > kStoredPoliciesMax) return refuse(code::kInvalidXml);
-  policies.reserve(root->children.size());
-  for (const codec::XmlElement& child : root->children) {
+  TRY_ASSIGN(const codec::XmlElement root, parse_body(call, text, "SignedIdentifiers"));
+  if (root.children.size() > kStoredPoliciesMax) return refuse(code::kInvalidXml);
+  policies.reserve(root.children.size());
+  for (const codec::XmlElement& child : root.children) {
     StoredPolicy policy;
     policy.id = child.child_text("Id");
     if (const codec::XmlElement* requested = child.child("AccessPolicy")) {
@@ -85,7 +85,7 @@ ResponseTask get_container_acl(const Call& call) {
 ResponseTask set_container_acl(const Call& call) {
   CO_TRY(check_own_account(call));
   CO_TRY_ASSIGN(const gateway::Document body, co_await read_document(call, kAclBytesMax));
-  CO_TRY_ASSIGN(const std::vector<StoredPolicy> policies, parse_policies(body.text));
+  CO_TRY_ASSIGN(const std::vector<StoredPolicy> policies, parse_policies(call, body.text));
   CO_TRY_ASSIGN(const std::string access, public_access_header(call));
   ContainerEdit edit = [&](ContainerState& state, object::BucketSettings& settings) -> Status {
     TRY(check_container_lease(call, state));

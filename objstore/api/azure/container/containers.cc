@@ -7,6 +7,7 @@
 #include "objstore/api/azure/call/container_state.h"
 #include "objstore/api/azure/call/lease_headers.h"
 #include "objstore/api/azure/call/operations.h"
+#include "objstore/api/azure/call/path_headers.h"
 #include "objstore/api/azure/call/permission.h"
 #include "objstore/api/azure/container/public_access.h"
 #include "objstore/api/azure/container/service_document.h"
@@ -89,6 +90,10 @@ ResponseTask create_container(const Call& call) {
   }
   ContainerState state;
   CO_TRY_ASSIGN(state.metadata, parse_metadata(call.head));
+  const std::string_view properties = call.headers().get("x-ms-properties");
+  if (call.operation.of_data_lake && !properties.empty()) {
+    CO_TRY_ASSIGN(state.metadata, parse_properties(properties));
+  }
   CO_TRY_ASSIGN(state.public_access, public_access_header(call));
   object::CreateBucketRequest create;
   create.name = bucket_of_container(call.target.container);

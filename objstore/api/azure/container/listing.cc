@@ -59,6 +59,8 @@ void write_properties(const Call& call, const ListedBlob& blob, const BlobState&
     write_tier(xml, info, state, call.now());
     const bool inferred = state.tier.empty() && attributes.storage_class.empty();
     if (inferred) xml.element("AccessTierInferred", true);
+  } else if (state.type == BlobType::kPage && !state.tier.empty()) {
+    xml.element("AccessTier", state.tier);
   }
   write_lease(xml, state.lease, call.now());
   if (state.copy && includes(call.query, "copy")) write_copy(xml, *state.copy, info.size_bytes);
@@ -138,6 +140,8 @@ Status write_blob(const Call& call, const ListedBlob& blob, codec::XmlWriter& xm
   xml.open("Blob");
   write_name(xml, blob.info.key);
   if (blob.deleted) xml.element("Deleted", true);
+  if (blob.deleted && call.query.has("showonly")) xml.element("DeletionId", blob.info.generation);
+  if (blob.has_versions_only) xml.element("HasVersionsOnly", true);
   if (!blob.snapshot.empty()) xml.element("Snapshot", blob.snapshot);
   if (blob.current) {
     xml.element("VersionId", blob.info.version_id);

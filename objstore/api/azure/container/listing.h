@@ -32,6 +32,7 @@ struct ListedBlob {
   std::string_view snapshot{};
   std::optional<bool> current{};  // set only in version listings
   std::optional<object::SoftDeletion> deleted{};
+  bool has_versions_only = false;
 };
 [[nodiscard]] Status write_blob(const Call& call, const ListedBlob& blob, codec::XmlWriter& xml);
 

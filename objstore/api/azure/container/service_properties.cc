@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "common/runtime/records/race_retry.h"
+#include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/operations.h"
 #include "objstore/api/azure/call/permission.h"
 #include "objstore/api/azure/container/service_document.h"
@@ -99,7 +100,7 @@ async::Task<Status> try_set_properties(const Call& call, const std::string& text
                 co_await call.service.store.metadata_record(name));
   CO_TRY_ASSIGN(const ServiceDocument before, stored_service_document(stored_xml));
   CO_TRY_ASSIGN(const ServiceDocument document, parse_service_document(text, &before));
-  CO_TRY_ASSIGN(const codec::XmlElement requested, codec::parse_xml(text));
+  CO_TRY_ASSIGN(const codec::XmlElement requested, parse_body(call, text, document.root.name));
   CO_TRY_ASSIGN(const Buckets all, co_await call.service.store.list_buckets());
   const bool sets_retention = requested.child("DeleteRetentionPolicy") != nullptr;
   CO_TRY(require_changes(call, all, before, document, sets_retention));

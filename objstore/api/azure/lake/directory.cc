@@ -1,12 +1,9 @@
-// Looks up Data Lake paths, checks their conditions and converts x-ms-properties.
+// Looks up Data Lake paths and checks their conditions.
 #include "objstore/api/azure/lake/directory.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "common/base/codec/text.h"
-#include "common/base/parse.h"
-#include "common/base/strings.h"
 #include "objstore/api/azure/call/permission.h"
 #include "objstore/api/azure/request/errors.h"
 #include "objstore/object/conditions.h"
@@ -57,29 +54,6 @@ Status require_below(const Call& call, const Identity& who, const std::string& p
   stated.values.set("prefix", path + "/");
   return api::require_of(requester_of(call), {call.rules, "s3:ListBucket", {}, {}, &stated},
                          nullptr);
-}
-
-Result<Metadata> parse_properties(std::string_view text) {
-  Metadata properties;
-  while (!text.empty()) {
-    const std::string_view item = trim(take_until(text, ','));
-    const size_t equals = item.find('=');
-    if (item.empty()) continue;
-    if (equals == std::string_view::npos || equals == 0) return refuse(code::kInvalidMetadata);
-    std::optional<std::string> value = codec::from_base64(item.substr(equals + 1));
-    if (!value) return refuse(code::kInvalidMetadata);
-    properties.emplace_back(item.substr(0, equals), std::move(*value));
-  }
-  std::sort(properties.begin(), properties.end());
-  return properties;
-}
-
-std::string properties_text(const Metadata& properties) {
-  std::string out;
-  for (const auto& [name, value] : properties) {
-    out += (out.empty() ? "" : ",") + name + "=" + codec::to_base64(value);
-  }
-  return out;
 }
 
 }  // namespace strata::azure

@@ -38,8 +38,4 @@ struct Path {
 // Authorizes a recursive operation. It needs permission to list; a SAS for one file is not enough.
 [[nodiscard]] Status require_below(const Call& call, const Identity& who, const std::string& path);
 
-// x-ms-properties: "name=base64,name=base64". InvalidMetadata.
-[[nodiscard]] Result<Metadata> parse_properties(std::string_view text);
-[[nodiscard]] std::string properties_text(const Metadata& properties);
-
 }  // namespace strata::azure

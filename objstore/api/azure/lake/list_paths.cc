@@ -1,5 +1,6 @@
 // Path List: lists a directory, optionally recursively.
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "common/base/codec/http_date.h"
@@ -19,7 +20,7 @@ namespace strata::azure {
 namespace {
 
 constexpr size_t kPathsMax = 5000;
-constexpr uint64_t kPathBytes = 1024;  // in a response
+constexpr uint64_t kPathBytes = 2048;  // in the page and in the response
 
 void write_path(api::JsonWriter& list, std::string_view name, const object::ObjectInfo* info,
                 const BlobState& state) {
@@ -38,41 +39,68 @@ void write_path(api::JsonWriter& list, std::string_view name, const object::Obje
   list.close();
 }
 
-// A directory may be there as a blob and as a prefix: it is listed once.
-struct PathListing {
-  api::JsonWriter list{};
-  std::string last_directory{};
-  size_t count = 0;
+// A page of paths in the order of their names. A directory may be there as a blob and as a prefix:
+// it is listed once.
+struct PathPage {
+  const Call& call;
+  const object::ListRequest asked;
+  // With those of later pages that came up. A directory that is only a prefix has no info.
+  std::map<std::string, std::optional<object::ObjectInfo>> paths{};
 
-  Status add(const object::ListedObject& listed) {
-    TRY_ASSIGN(object::ObjectRecord record,
-               object::decode_object(listed.record, object::ObjectDepth::kSummary));
-    const object::ObjectInfo info = record.take_info(std::string(listed.key));
-    TRY_ASSIGN(const BlobState state, state_of(info));
-    write_path(list, info.key, &info, state);
-    if (state.directory) last_directory = info.key;
-    ++count;
+  [[nodiscard]] bool is_wanted(std::string_view name) const {
+    return name > asked.after && name >= asked.from;
+  }
+
+  Status add(const object::ListPage& page) {
+    for (const object::ListedObject& listed : page.objects) {
+      TRY_ASSIGN(object::ObjectRecord record,
+                 object::decode_object(listed.record, object::ObjectDepth::kSummary));
+      const std::string name(listed.key);
+      paths[name] = record.take_info(name);
+    }
+    for (std::string name : page.common_prefixes) {
+      name.pop_back();
+      if (is_wanted(name)) paths.try_emplace(std::move(name));
+    }
     return {};
   }
-  void add_prefix(std::string_view prefix) {
-    prefix.remove_suffix(1);
-    if (prefix == last_directory) return;
-    write_path(list, prefix, nullptr, {});
-    ++count;
+
+  // The directory "a" comes before the file "a.txt", but the store has its keys, "a/...", after it.
+  async::Task<Status> add_directories_before(const std::string& key) {
+    for (size_t end = asked.prefix.size(); end < key.size(); ++end) {
+      if (static_cast<unsigned char>(key[end]) >= '/') continue;
+      const std::string name = key.substr(0, end);
+      if (!is_wanted(name) || paths.contains(name)) continue;
+      CO_TRY_ASSIGN(const bool is_directory, co_await has_children(call, name));
+      if (is_directory) paths.try_emplace(name);
+    }
+    co_return Status();
+  }
+
+  // Reads more than `most` paths, if there are as many.
+  async::Task<Status> read(size_t most) {
+    object::ListRequest list = asked;
+    while (paths.size() <= most) {
+      list.keys_max = std::min(most + 1 - paths.size(), object::kListKeysMax);
+      CO_TRY_ASSIGN(const object::ListPage page, co_await call.service.store.list(list));
+      CO_TRY(add(page));
+      if (!page.truncated) co_return Status();
+      list.after = page.next;
+    }
+    if (!asked.delimiter.empty()) CO_TRY(co_await add_directories_before(list.after));
+    co_return Status();
+  }
+
+  [[nodiscard]] Result<std::string> json() const {
+    api::JsonWriter list;
+    list.open().open_list("paths");
+    for (const auto& [name, info] : paths) {
+      TRY_ASSIGN(const BlobState state, info ? state_of(*info) : BlobState());
+      write_path(list, name, info ? &*info : nullptr, state);
+    }
+    return std::move(list.close_list().close()).take();
   }
 };
-
-Status add_page(const object::ListPage& page, PathListing& listing) {
-  auto prefix = page.common_prefixes.begin();
-  for (const object::ListedObject& listed : page.objects) {
-    for (; prefix != page.common_prefixes.end() && *prefix < listed.key; ++prefix) {
-      listing.add_prefix(*prefix);
-    }
-    TRY(listing.add(listed));
-  }
-  for (; prefix != page.common_prefixes.end(); ++prefix) listing.add_prefix(*prefix);
-  return {};
-}
 
 }  // namespace
 
@@ -89,27 +117,32 @@ ResponseTask list_paths(const Call& call) {
   if (!path.directory) co_return refuse(code::kPathNotFound);
   CO_TRY_ASSIGN(MemoryLease memory,
                 co_await async::take_memory(call.service.memory, most * kPathBytes));
-  PathListing listing;
-  listing.list.open().open_list("paths");
-  object::ListRequest asked{call.bucket.name, directory.empty() ? std::string() : directory + "/",
-                            recursive ? "" : "/", *after, most};
-  object::ListRequest list = asked;
+  const std::string prefix = directory.empty() ? std::string() : directory + "/";
+  object::ListRequest list{
+      call.bucket.name, prefix, recursive ? "" : "/",
+      *after,           most,   prefix + clean_path(call.query.get("beginfrom"))};
+  if (list.from.size() > object::kKeyBytesMax) co_return bad_parameter("beginFrom");
   CO_TRY_ASSIGN(const api::PagePlan plan,
-                co_await api::plan_page(call.fault_plan, call.service.store, std::move(list)));
-  std::string next = plan.gap;
-  for (bool more = plan.gap.empty(); more;) {
-    list = asked;
-    list.keys_max = std::min(plan.entries_max - listing.count, object::kListKeysMax);
-    CO_TRY_ASSIGN(const object::ListPage page, co_await call.service.store.list(std::move(list)));
-    CO_TRY(add_page(page, listing));
-    asked.after = next = page.truncated ? page.next : std::string();
-    more = !next.empty() && listing.count < plan.entries_max;
+                co_await api::plan_page(call.fault_plan, call.service.store, list));
+  // A token is the last name given. After an empty page, a NUL and the plan's gap make it a new
+  // one.
+  list.after = after->substr(0, after->find('\0'));
+  PathPage page{call, list};
+  std::string next;
+  if (plan.gap.empty()) {
+    CO_TRY(co_await page.read(plan.entries_max));
+  } else {
+    next = list.after + '\0' + plan.gap;
   }
-  api::note_page(call.fault_plan, listing.count);
+  while (page.paths.size() > plan.entries_max) {
+    page.paths.erase(std::prev(page.paths.end()));
+    next = page.paths.rbegin()->first;
+  }
+  api::note_page(call.fault_plan, page.paths.size());
   Response response = empty_response(200);
   response.head.headers.add("content-type", "application/json");
   if (!next.empty()) response.head.headers.add("x-ms-continuation", codec::to_base64(next));
-  response.body = std::move(listing.list.close_list().close()).take();
+  CO_TRY_ASSIGN(response.body, page.json());
   response.memory = std::move(memory);
   co_return std::move(response);
 }

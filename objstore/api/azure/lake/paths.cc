@@ -6,8 +6,10 @@
 #include "objstore/api/azure/call/blob_headers.h"
 #include "objstore/api/azure/call/conditions.h"
 #include "objstore/api/azure/call/customer_key.h"
+#include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/lease_headers.h"
 #include "objstore/api/azure/call/operations.h"
+#include "objstore/api/azure/call/path_headers.h"
 #include "objstore/api/azure/call/permission.h"
 #include "objstore/api/azure/lake/directory.h"
 #include "objstore/api/azure/lake/mode.h"
@@ -47,14 +49,10 @@ ResponseTask create_path(const Call& call) {
   CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call));
   auto create = call.to_blob<object::CreateSparseRequest>();
   create.extras.owner = owner_of_new(call);
+  create.discards_blocks = true;  // or a flush would commit what was appended to the old file
+  note_ignored_headers(call, {"x-ms-source-"});
   BlobState requested;
-  http::Headers content;
-  for (const auto& [name, value] : call.headers().all()) {
-    // The Data Lake API names the content headers x-ms-content-type and so on.
-    if (name.starts_with("x-ms-content-")) content.add("x-ms-blob-" + name.substr(5), value);
-    if (name == "x-ms-cache-control") content.add("x-ms-blob-cache-control", value);
-  }
-  CO_TRY(apply_content_headers(content, true, create.attributes, requested));
+  CO_TRY(apply_path_content(call.headers(), create.attributes, requested));
   CO_TRY_ASSIGN(create.attributes.user_metadata,
                 parse_properties(call.headers().get("x-ms-properties")));
   CO_TRY_ASSIGN(create.encryption, encryption_of_new(call));

@@ -2,14 +2,18 @@
 #include <utility>
 
 #include "common/base/codec/text.h"
+#include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "objstore/api/azure/call/blob_headers.h"
 #include "objstore/api/azure/call/blob_name.h"
 #include "objstore/api/azure/call/conditions.h"
+#include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/operations.h"
+#include "objstore/api/azure/call/path_headers.h"
 #include "objstore/api/azure/call/permission.h"
 #include "objstore/api/azure/lake/directory.h"
 #include "objstore/api/azure/request/errors.h"
+#include "objstore/object/records/names.h"
 #include "objstore/object/rename.h"
 
 namespace strata::azure {
@@ -52,7 +56,8 @@ Result<Identity> mover_of(const Call& call, const std::string& from) {
   return mover;
 }
 
-// seen: the version on which the source conditions were evaluated; null: the current one.
+// seen: the version on which the source conditions were evaluated, with the attributes that it is
+// to have; null: the current one, as it is.
 async::Task<Result<object::ObjectInfo>> move_blob(const Call& call, std::string from,
                                                   std::string to, object::Conditions conditions,
                                                   const object::ObjectInfo* seen = nullptr) {
@@ -76,7 +81,8 @@ async::Task<Result<object::ObjectInfo>> move_blob(const Call& call, std::string 
   copy.bucket = call.bucket.name;
   copy.key = std::move(to);
   copy.conditions = std::move(conditions);
-  copy.attributes = info.attributes;
+  copy.attributes = seen != nullptr ? seen->attributes : info.attributes;
+  copy.attributes->storage_class = info.attributes.storage_class;  // entity tags do not cover it
   copy.from_archive = true;  // an archived blob stays archived
   copy.extras.restore = info.extras.restore;
   const api::Requester requester = requester_of(call);
@@ -121,6 +127,24 @@ async::Task<Result<Path>> find_moved(const Call& call, const std::string& from) 
   co_return unmet ? refuse(code::kSourceConditionNotMet) : holds.error();
 }
 
+// The properties in the request replace those of the source.
+Status apply_rename_headers(const Call& call, Path& source) {
+  note_ignored_headers(call, {"x-ms-permissions", "x-ms-umask"});
+  if (ascii_iequals(call.query.get("mode"), "posix")) note_ignored_query(call, "mode");
+  if (!source.info) {
+    note_ignored_headers(call, {"x-ms-properties", "x-ms-content-", "x-ms-cache-control"});
+    return {};
+  }
+  object::Attributes& attributes = source.info->attributes;
+  if (const std::string_view text = call.headers().get("x-ms-properties"); !text.empty()) {
+    TRY_ASSIGN(attributes.user_metadata, parse_properties(text));
+  }
+  BlobState with_md5;  // the data stays, and so does its MD5
+  TRY(apply_path_content(call.headers(), attributes, with_md5));
+  // The store would find a fault only after a directory's contents have moved.
+  return object::check_attributes(attributes);
+}
+
 }  // namespace
 
 ResponseTask rename_path(const Call& call) {
@@ -128,7 +152,8 @@ ResponseTask rename_path(const Call& call) {
   const std::string& to = call.target.blob;
   CO_TRY_ASSIGN(const Identity mover, mover_of(call, written));
   CO_TRY_ASSIGN(const std::string from, co_await key_of_name(call, mover, written));
-  CO_TRY_ASSIGN(const Path source, co_await find_moved(call, from));
+  CO_TRY_ASSIGN(Path source, co_await find_moved(call, from));
+  CO_TRY(apply_rename_headers(call, source));
   if (to == from || to.starts_with(from + "/")) co_return refuse(code::kPathExists);
   CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call));
   if (has_backslash(from)) CO_TRY(co_await pin_name(call, from));

@@ -6,10 +6,11 @@
 #include "objstore/api/azure/call/blob_lease.h"
 #include "objstore/api/azure/call/conditions.h"
 #include "objstore/api/azure/call/customer_key.h"
+#include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/lease_headers.h"
 #include "objstore/api/azure/call/operations.h"
+#include "objstore/api/azure/call/path_headers.h"
 #include "objstore/api/azure/call/transfer_body.h"
-#include "objstore/api/azure/lake/directory.h"
 #include "objstore/api/azure/request/errors.h"
 
 namespace strata::azure {
@@ -29,34 +30,16 @@ Result<uint64_t> position_of(const gateway::Parameters& query) {
   return *position;
 }
 
-ResponseTask append_piece(const Call& call, BlobConditions conditions) {
-  CO_TRY_ASSIGN(const bool also_flush, call.query.flag("flush"));
-  if (also_flush) co_return not_supported("An append that flushes");
-  CO_TRY_ASSIGN(const uint64_t position, position_of(call.query));
-  CO_TRY_ASSIGN(ExpectedBody stated, expected_body(call.head));
-  object::PutBlockRequest put;
-  put.bucket = call.bucket.name;
-  put.key = call.target.blob;
-  put.name = piece_name(position);
-  put.size_bytes = stated.bytes;
-  put.conditions = conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion);
-  CO_TRY_ASSIGN(put.encryption, encryption_of_new(call));
-  TransferBody body(call.body, std::move(stated));
-  CO_TRY(co_await call.service.composed.put_block(std::move(put), body));
-  Response response = empty_response(202);
-  body.add_headers(response.head.headers);
-  response.head.headers.add("x-ms-request-server-encrypted", "true");
-  co_return std::move(response);
-}
-
 // The staged blocks that extend the file to exactly `position`. Fails if they leave a gap.
 Result<std::vector<object::BlockChoice>> pieces_until(const object::BlockLists& lists,
                                                       uint64_t position) {
   uint64_t at = lists.object->size_bytes;
+  const std::string first = piece_name(at);
   std::vector<object::BlockChoice> pieces;
   pieces.reserve(lists.uncommitted.size());
   for (const object::BlockInfo& piece : lists.uncommitted) {
     if (at == position) break;
+    if (piece.name < first) continue;  // left by a repeated append, whose bytes the file has
     if (piece.name != piece_name(at)) return refuse(code::kInvalidFlush);
     pieces.push_back({piece.name, object::BlockSource::kUncommitted});
     at += piece.size_bytes;
@@ -65,15 +48,44 @@ Result<std::vector<object::BlockChoice>> pieces_until(const object::BlockLists& 
   return pieces;
 }
 
-ResponseTask flush(const Call& call, BlobConditions conditions) {
-  CO_TRY_ASSIGN(const uint64_t position, position_of(call.query));
+// Applies the content headers, and replaces the metadata unless `properties` is null.
+ResponseTask describe_path(const Call& call, BlobConditions conditions,
+                           const Metadata* properties) {
+  object::Attributes wanted;
+  StateEdit edit = [&](const object::ObjectInfo* before, BlobState& state) -> Status {
+    TRY(check_customer_key(call, *before));
+    state.changed = call.now();
+    wanted = before->attributes;
+    if (properties != nullptr) wanted.user_metadata = *properties;
+    return apply_path_content(call.headers(), wanted, state);
+  };
+  auto update = update_request(call, call.current(), std::move(conditions), std::move(edit));
+  update.edit = [&wanted](object::Attributes& attributes, object::Extras&) -> Status {
+    attributes = wanted;
+    return {};
+  };
+  CO_TRY_ASSIGN(const object::ObjectInfo info,
+                co_await call.service.store.update(std::move(update)));
+  co_return changed_response(200, info);
+}
+
+// Extends the file to `position`. appended: where this request's own piece begins, if it has one.
+ResponseTask flush_until(const Call& call, BlobConditions conditions, uint64_t position,
+                         std::optional<uint64_t> appended) {
   auto commit = call.to_blob<object::CommitBlocksRequest>();
-  object::VersionName name{commit.bucket, commit.key, {}};
+  CO_TRY_ASSIGN(commit.keeps_unlisted, call.query.flag("retainuncommitteddata"));
+  object::VersionName name = call.current();
   CO_TRY_ASSIGN(const object::BlockLists lists,
                 co_await call.service.composed.list_blocks(std::move(name)));
   if (!lists.object) co_return refuse(code::kPathNotFound);
   CO_TRY_ASSIGN(commit.blocks, pieces_until(lists, position));
+  if (appended && (commit.blocks.empty() || commit.blocks.back().name != piece_name(*appended))) {
+    co_return refuse(code::kInvalidFlush);
+  }
   if (commit.blocks.empty()) {
+    if (has_path_content(call.headers())) {
+      co_return co_await describe_path(call, std::move(conditions), nullptr);
+    }
     CO_TRY_ASSIGN(const BlobState state, state_of(*lists.object));
     CO_TRY(check_write(conditions, &*lists.object, state, call.now()));
     co_return changed_response(200, *lists.object);
@@ -81,13 +93,15 @@ ResponseTask flush(const Call& call, BlobConditions conditions) {
   commit.append_to_current = true;
   commit.attributes = lists.object->attributes;
   commit.extras = lists.object->extras;
-  const uint64_t generation = lists.object->generation;
-  const uint64_t metageneration = lists.object->metageneration;
-  StateEdit edit = [=](const object::ObjectInfo* before, BlobState& state) -> Status {
-    if (before->generation != generation || before->metageneration != metageneration) {
+  BlobState requested;
+  CO_TRY(apply_path_content(call.headers(), commit.attributes, requested));
+  StateEdit edit = [&](const object::ObjectInfo* before, BlobState& state) -> Status {
+    if (before->generation != lists.object->generation ||
+        before->metageneration != lists.object->metageneration) {
       return refuse(code::kInvalidFlush);
     }
     state.changed.reset();
+    state.md5 = requested.md5;  // an earlier one was of the shorter file
     return {};
   };
   commit.conditions =
@@ -97,20 +111,45 @@ ResponseTask flush(const Call& call, BlobConditions conditions) {
   co_return changed_response(200, info);
 }
 
+ResponseTask flush(const Call& call, BlobConditions conditions) {
+  CO_TRY_ASSIGN(const uint64_t position, position_of(call.query));
+  note_ignored_headers(call, {"x-ms-properties"});
+  co_return co_await flush_until(call, std::move(conditions), position, std::nullopt);
+}
+
+ResponseTask append_piece(const Call& call, BlobConditions conditions) {
+  CO_TRY_ASSIGN(const bool also_flush, call.query.flag("flush"));
+  CO_TRY_ASSIGN(const uint64_t position, position_of(call.query));
+  CO_TRY_ASSIGN(ExpectedBody stated, expected_body(call.head));
+  note_ignored_headers(call, {"x-ms-properties"});
+  object::PutBlockRequest put;
+  put.bucket = call.bucket.name;
+  put.key = call.target.blob;
+  put.name = piece_name(position);
+  put.size_bytes = stated.bytes;
+  put.conditions = conditions_of_change(conditions, call.now(), Change::kOfVersion);
+  CO_TRY_ASSIGN(put.encryption, encryption_of_new(call));
+  TransferBody body(call.body, std::move(stated));
+  CO_TRY_ASSIGN(const object::PartInfo piece,
+                co_await call.service.composed.put_block(std::move(put), body));
+  Response response = empty_response(202);
+  if (also_flush) {
+    CO_TRY_ASSIGN(Response flushed, co_await flush_until(call, std::move(conditions),
+                                                         position + piece.size_bytes, position));
+    response.head.headers = std::move(flushed.head.headers);
+  } else {
+    note_ignored_headers(call,
+                         {"x-ms-cache-control", "x-ms-content-disposition", "x-ms-content-encoding",
+                          "x-ms-content-language", "x-ms-content-md5", "x-ms-content-type"});
+    response.head.headers.add("x-ms-request-server-encrypted", "true");
+  }
+  body.add_headers(response.head.headers);
+  co_return std::move(response);
+}
+
 ResponseTask set_properties(const Call& call, BlobConditions conditions) {
   CO_TRY_ASSIGN(const Metadata properties, parse_properties(call.headers().get("x-ms-properties")));
-  StateEdit edit = [&call](const object::ObjectInfo* before, BlobState& state) {
-    state.changed = call.now();
-    return check_customer_key(call, *before);
-  };
-  auto update = update_request(call, call.current(), std::move(conditions), std::move(edit));
-  update.edit = [&properties](object::Attributes& attributes, object::Extras&) -> Status {
-    attributes.user_metadata = properties;
-    return {};
-  };
-  CO_TRY_ASSIGN(const object::ObjectInfo info,
-                co_await call.service.store.update(std::move(update)));
-  co_return changed_response(200, info);
+  co_return co_await describe_path(call, std::move(conditions), &properties);
 }
 
 using PathUpdate = ResponseTask (*)(const Call& call, BlobConditions conditions);

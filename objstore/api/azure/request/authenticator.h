@@ -56,6 +56,7 @@ class Authenticator {
   // Authenticates by the SAS in `query` alone, which may come from the URL of a source.
   [[nodiscard]] Result<Identity> identify_url(const http::RequestHead& head, const Target& target,
                                               const gateway::Parameters& query) const;
+  [[nodiscard]] bool checks_tokens() const noexcept { return options_.tokens != nullptr; }
   // Why this client may not use the development account; empty for other accounts.
   [[nodiscard]] std::string why_unknown(const std::string& name,
                                         const http::RequestHead& head) const;

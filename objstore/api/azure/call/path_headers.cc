@@ -1,0 +1,59 @@
+// Converts x-ms-properties, and reads Data Lake's content headers as those of the Blob API.
+#include "objstore/api/azure/call/path_headers.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/base/codec/text.h"
+#include "common/base/parse.h"
+#include "common/base/strings.h"
+#include "objstore/api/azure/request/errors.h"
+
+namespace strata::azure {
+namespace {
+
+http::Headers as_blob_content(const http::Headers& headers) {
+  http::Headers content;
+  for (const std::string name : {"cache-control", "content-disposition", "content-encoding",
+                                 "content-language", "content-md5", "content-type"}) {
+    const std::string_view value = headers.get("x-ms-" + name);
+    if (!value.empty()) content.add("x-ms-blob-" + name, std::string(value));
+  }
+  return content;
+}
+
+}  // namespace
+
+Result<Metadata> parse_properties(std::string_view text) {
+  Metadata properties;
+  while (!text.empty()) {
+    const std::string_view item = trim(take_until(text, ','));
+    const size_t equals = item.find('=');
+    if (item.empty()) continue;
+    if (equals == std::string_view::npos || equals == 0) return refuse(code::kInvalidMetadata);
+    std::optional<std::string> value = codec::from_base64(item.substr(equals + 1));
+    if (!value) return refuse(code::kInvalidMetadata);
+    properties.emplace_back(item.substr(0, equals), std::move(*value));
+  }
+  std::sort(properties.begin(), properties.end());
+  return properties;
+}
+
+std::string properties_text(const Metadata& properties) {
+  std::string out;
+  for (const auto& [name, value] : properties) {
+    out += (out.empty() ? "" : ",") + name + "=" + codec::to_base64(value);
+  }
+  return out;
+}
+
+bool has_path_content(const http::Headers& headers) {
+  return !as_blob_content(headers).all().empty();
+}
+
+Status apply_path_content(const http::Headers& headers, object::Attributes& attributes,
+                          BlobState& state) {
+  return apply_content_headers(as_blob_content(headers), false, attributes, state);
+}
+
+}  // namespace strata::azure

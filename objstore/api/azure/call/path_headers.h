@@ -1,0 +1,21 @@
+// The Data Lake API's headers for metadata and content properties.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "objstore/api/azure/call/blob_headers.h"
+
+namespace strata::azure {
+
+// x-ms-properties: "name=base64,name=base64". InvalidMetadata.
+[[nodiscard]] Result<Metadata> parse_properties(std::string_view text);
+[[nodiscard]] std::string properties_text(const Metadata& properties);
+
+// Whether there is x-ms-content-type, x-ms-content-md5 or a related header.
+[[nodiscard]] bool has_path_content(const http::Headers& headers);
+// Applies those headers. A property without its header stays as it is. InvalidMd5.
+[[nodiscard]] Status apply_path_content(const http::Headers& headers,
+                                        object::Attributes& attributes, BlobState& state);
+
+}  // namespace strata::azure
