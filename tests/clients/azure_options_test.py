@@ -87,6 +87,9 @@ class Listings(WithContainer):
         for size, start in itertools.product((1, 2, 9), ("a", "a.1", "b")):
             listed = self.lake.get_paths("d", recursive=False, max_results=size, start_from=start)
             self.assertEqual([path.name for path in listed], names[names.index("d/" + start):])
+        with self.fault("empty-page"), self.fault("short-page", entries=2):
+            pages = [[path.name for path in page] for page in self.lake.get_paths("d", recursive=False).by_page()]
+        self.assertEqual((pages[0], sum(pages, [])), ([], names))
 
 
 class Copies(WithContainer):
