@@ -4,7 +4,7 @@ import functools
 import unittest
 
 from emulated import Emulated
-from parameters import aws_model, s3_buckets, s3_objects
+from parameters import aws_model, s3_buckets, s3_minio, s3_objects
 from parameters.check import Failure, TableCheck
 from parameters.s3_calls import AMZ, CONTROL
 from parameters.s3_trials import ACCOUNT, OTHER_ACCOUNT, WITH_LOCK, Row, Trial
@@ -24,6 +24,7 @@ def description():
 class S3(TableCheck, Emulated):
     api = "s3"
     unprobed = {
+        **s3_minio.UNPROBED,
         **{("ListParts", f"{s3_objects.SSE}-customer-{end}"): "takes strict checks: s3_ignored_values_test.py"
            for end in ("algorithm", "key", "key-md5")},
         **{("RestoreObject", "body:" + path): "takes restores that last: s3_ignored_values_test.py"
@@ -51,6 +52,7 @@ class S3(TableCheck, Emulated):
         line = self.enterContext(Line(self.server.s3_address))
         for row in *s3_objects.rows(), *s3_buckets.rows(), *self.expected_owners():
             yield from (row.probe(line, operation) for operation in row.operations.split())
+        yield from s3_minio.probes(self)
 
     def check(self, probe, entry):
         if entry.name not in REFUSED_AS:
