@@ -59,9 +59,9 @@ class MemberWalk {
   bool enter(std::string_view name, bool is_off) {
     if (!path_.empty()) path_ += '.';
     path_ += name.substr(0, kIgnoredNameBytesMax);
-    const ParameterUse use = parameters_.find(ParameterPlace::kBody, path_);
+    const ParameterUse use = parameters_.find(ParameterLocation::kBody, path_);
     if (is_off ? use.kind == ParameterUse::kUnknown : has_no_effect(use)) {
-      note_ignored(summary_, ParameterPlace::kBody, path_);
+      note_ignored(summary_, ParameterLocation::kBody, path_);
     }
     return use.kind == ParameterUse::kParent;
   }
@@ -73,8 +73,8 @@ class MemberWalk {
 
 }  // namespace
 
-void note_ignored(http::Summary& summary, ParameterPlace place, std::string_view name) {
-  std::string full_name(kPlacePrefixes.at(static_cast<size_t>(place)));
+void note_ignored(http::Summary& summary, ParameterLocation location, std::string_view name) {
+  std::string full_name(kLocationPrefixes.at(static_cast<size_t>(location)));
   for (const char c : name.substr(0, kIgnoredNameBytesMax)) {
     full_name += c > ' ' && c <= '~' ? c : '?';
   }
@@ -85,7 +85,7 @@ void note_ignored(http::Summary& summary, ParameterPlace place, std::string_view
 }
 
 void note_ignored_head(http::Summary& summary, const http::RequestHead& head) {
-  using enum ParameterPlace;
+  using enum ParameterLocation;
   const OperationParameters* const parameters = parameters_of(summary);
   if (parameters == nullptr) return;
   const ParameterTable& table = *ParameterTable::of(api_of(summary));

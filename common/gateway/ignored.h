@@ -18,7 +18,7 @@ inline constexpr size_t kIgnoredNameBytesMax = 128;  // a longer name is cut
 inline constexpr size_t kIgnoredBytesMax = 1024;     // of one request; further names are dropped
 
 // For a parameter that the table lists as served, but that has no effect in this request.
-void note_ignored(http::Summary& summary, ParameterPlace place, std::string_view name);
+void note_ignored(http::Summary& summary, ParameterLocation location, std::string_view name);
 
 // The query and the headers. The pipeline calls this.
 void note_ignored_head(http::Summary& summary, const http::RequestHead& head);

@@ -11,12 +11,12 @@
 namespace strata::gateway {
 namespace {
 
-// Removes the place from the front of a full name.
-ParameterPlace take_place(std::string_view& name) {
-  size_t place = 0;
-  while (!name.starts_with(kPlacePrefixes.at(place))) ++place;
-  name.remove_prefix(kPlacePrefixes.at(place).size());
-  return static_cast<ParameterPlace>(place);
+// Removes the location from the front of a full name.
+ParameterLocation take_location(std::string_view& name) {
+  size_t location = 0;
+  while (!name.starts_with(kLocationPrefixes.at(location))) ++location;
+  name.remove_prefix(kLocationPrefixes.at(location).size());
+  return static_cast<ParameterLocation>(location);
 }
 
 std::vector<std::string> strings_of(const toml::node* list) {
@@ -37,9 +37,9 @@ const toml::table& table_at(const toml::table& parent, std::string_view key) {
 
 void OperationParameters::add(std::string_view full_name, ParameterUse use) {
   std::string_view name = full_name;
-  const ParameterPlace place = take_place(name);
-  Names& names = names_.at(static_cast<size_t>(place));
-  if (place == ParameterPlace::kHeader && use.kind == ParameterUse::kIgnored) {
+  const ParameterLocation location = take_location(name);
+  Names& names = names_.at(static_cast<size_t>(location));
+  if (location == ParameterLocation::kHeader && use.kind == ParameterUse::kIgnored) {
     ignores_a_header_ = true;
   }
   if (name.ends_with('*')) {
@@ -47,23 +47,23 @@ void OperationParameters::add(std::string_view full_name, ParameterUse use) {
   } else {
     names.whole.insert_or_assign(std::string(name), use);
   }
-  if (place != ParameterPlace::kBody) return;
+  if (location != ParameterLocation::kBody) return;
   for (size_t dot = name.find('.'); dot != std::string_view::npos; dot = name.find('.', dot + 1)) {
     names.whole.emplace(name.substr(0, dot), ParameterUse{ParameterUse::kParent});
   }
 }
 
-ParameterUse OperationParameters::find(ParameterPlace place, std::string_view name) const {
+ParameterUse OperationParameters::find(ParameterLocation location, std::string_view name) const {
   for (const OperationParameters* list = this; list != nullptr; list = list->common_) {
-    const Names& names = list->names_.at(static_cast<size_t>(place));
+    const Names& names = list->names_.at(static_cast<size_t>(location));
     if (const auto found = names.whole.find(name); found != names.whole.end()) return found->second;
     for (const auto& [front, use] : names.families) {
       if (name.starts_with(front)) return use;
     }
   }
-  if (place != ParameterPlace::kQuery || !query_has_any_case_) return {};
+  if (location != ParameterLocation::kQuery || !query_has_any_case_) return {};
   for (const OperationParameters* list = this; list != nullptr; list = list->common_) {
-    for (const auto& [listed, use] : list->names_.at(static_cast<size_t>(place)).whole) {
+    for (const auto& [listed, use] : list->names_.at(static_cast<size_t>(location)).whole) {
       if (ascii_iequals(listed, name)) return use;
     }
   }
@@ -71,8 +71,8 @@ ParameterUse OperationParameters::find(ParameterPlace place, std::string_view na
 }
 
 ParameterUse OperationParameters::find(std::string_view full_name) const {
-  const ParameterPlace place = take_place(full_name);
-  return find(place, full_name);
+  const ParameterLocation location = take_location(full_name);
+  return find(location, full_name);
 }
 
 const ParameterTable* ParameterTable::of(const Api& api) {

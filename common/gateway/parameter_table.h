@@ -15,9 +15,9 @@
 
 namespace strata::gateway {
 
-enum class ParameterPlace : uint8_t { kQuery, kHeader, kBody };
+enum class ParameterLocation : uint8_t { kQuery, kHeader, kBody };
 // How the full name of a parameter begins.
-inline constexpr auto kPlacePrefixes =
+inline constexpr auto kLocationPrefixes =
     std::to_array<std::string_view>({"query:", "header:", "body:"});
 
 struct ParameterUse {
@@ -34,7 +34,7 @@ struct ParameterUse {
 // The parameters of one operation.
 class OperationParameters {
  public:
-  [[nodiscard]] ParameterUse find(ParameterPlace place, std::string_view name) const;
+  [[nodiscard]] ParameterUse find(ParameterLocation location, std::string_view name) const;
   [[nodiscard]] ParameterUse find(std::string_view full_name) const;
   [[nodiscard]] bool ignores_a_header() const noexcept { return ignores_a_header_; }
 
@@ -46,7 +46,7 @@ class OperationParameters {
   };
   void add(std::string_view full_name, ParameterUse use);
 
-  std::array<Names, kPlacePrefixes.size()> names_;
+  std::array<Names, kLocationPrefixes.size()> names_;
   const OperationParameters* common_ = nullptr;  // those of all operations
   bool ignores_a_header_ = false;
   bool query_has_any_case_ = false;

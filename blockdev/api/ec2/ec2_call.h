@@ -88,7 +88,7 @@ struct Ec2Call {
   [[nodiscard]] Status check_members(std::string_view list_name, std::string_view served) const;
   // Reports a served parameter, by its name in ec2.toml, that has no effect in this call.
   void note_ignored(std::string_view name) const {
-    gateway::note_ignored(summary, gateway::ParameterPlace::kBody, name);
+    gateway::note_ignored(summary, gateway::ParameterLocation::kBody, name);
   }
   // A digest of the parameters without the client token, to recognize a repeated request.
   [[nodiscard]] std::string digest() const;

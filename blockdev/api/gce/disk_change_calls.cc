@@ -24,7 +24,7 @@ void note_unapplied(const GceCall& call, const GoogleDisk& disk) {
   const UpdateMask mask(call.query);
   for (const UpdateMask::Path& path : mask.paths()) {
     if (has_word(call.method.members, path.member) && call.body.contains(path.member)) continue;
-    gateway::note_ignored(call.summary, gateway::ParameterPlace::kQuery, path.parameter);
+    gateway::note_ignored(call.summary, gateway::ParameterLocation::kQuery, path.parameter);
   }
   if (mask.selects("name") && call.body.value("name", nlohmann::json(disk.name)) != disk.name) {
     call.note_ignored("name");

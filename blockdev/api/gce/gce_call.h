@@ -63,7 +63,7 @@ struct GceCall {
   [[nodiscard]] Result<CloudTags> labels() const;
   // Reports a member of the body whose value has no effect in this call.
   void note_ignored(std::string_view member) const {
-    gateway::note_ignored(summary, gateway::ParameterPlace::kBody, member);
+    gateway::note_ignored(summary, gateway::ParameterLocation::kBody, member);
   }
   // A digest of the request without its requestId, to recognize a repeated request.
   [[nodiscard]] std::string digest() const;

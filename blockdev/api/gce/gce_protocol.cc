@@ -122,7 +122,7 @@ class GceProtocol::Handler final : public CloudApiHandler {
     gateway::note_ignored_json(request_.summary, body);
     for (const std::string_view name : {"alt", "$alt"}) {
       if (query.get(name).empty() || query.get(name).starts_with("json")) continue;
-      gateway::note_ignored(request_.summary, gateway::ParameterPlace::kQuery, name);
+      gateway::note_ignored(request_.summary, gateway::ParameterLocation::kQuery, name);
     }
     const std::string address = http::address_of_request(request_.head);
     const GceCall call{gce_, method, address,         route_.project, route_.names,

@@ -109,7 +109,7 @@ class DescribeKeyHandler final : public gateway::Handler {
       if (member.key() == "KeyId" && member.value().is_string()) {
         id = member.value().get<std::string>();
       } else if (!member.value().empty()) {
-        gateway::note_ignored(request_.summary, gateway::ParameterPlace::kBody, member.key());
+        gateway::note_ignored(request_.summary, gateway::ParameterLocation::kBody, member.key());
       }
     }
     if (!id.empty() && id.size() <= kKeyIdBytesMax) return id;

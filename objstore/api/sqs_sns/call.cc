@@ -76,7 +76,8 @@ Texts Call::texts(const char* name) const {
 }
 
 void Call::note_ignored(std::string_view member) const {
-  if (summary != nullptr) gateway::note_ignored(*summary, gateway::ParameterPlace::kBody, member);
+  if (summary != nullptr)
+    gateway::note_ignored(*summary, gateway::ParameterLocation::kBody, member);
 }
 
 std::string Call::arn_prefix() const {

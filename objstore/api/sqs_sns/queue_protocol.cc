@@ -82,7 +82,8 @@ class QueueProtocol::Handler final : public gateway::Handler {
     call_.address = http::address_of_request(request_.head);
     call_.trace_header = gateway::trace_header_of(request_.head);
     if (call_.trace_header != request_.head.headers.get("x-amzn-trace-id")) {
-      gateway::note_ignored(request_.summary, gateway::ParameterPlace::kHeader, "x-amzn-trace-id");
+      gateway::note_ignored(request_.summary, gateway::ParameterLocation::kHeader,
+                            "x-amzn-trace-id");
     }
     call_.summary = &request_.summary;
     call_.peek = request_.head.headers.find("x-strata-peek") != nullptr;
@@ -147,7 +148,7 @@ class QueueProtocol::Handler final : public gateway::Handler {
     if (reads_url_) return;
     for_each_field_name(request_.head.query, [&](const std::string& name) {
       if (name.starts_with("X-Amz-") || name == "Action" || name == "Version") return;
-      gateway::note_ignored(summary, gateway::ParameterPlace::kQuery, name);
+      gateway::note_ignored(summary, gateway::ParameterLocation::kQuery, name);
     });
   }
 

@@ -11,14 +11,14 @@ void note_ignored_headers(const Call& call, std::initializer_list<std::string_vi
   for (const auto& [name, value] : call.headers().all()) {
     for (const std::string_view prefix : prefixes) {
       if (value.empty() || !name.starts_with(prefix)) continue;
-      gateway::note_ignored(*call.summary, gateway::ParameterPlace::kHeader, name);
+      gateway::note_ignored(*call.summary, gateway::ParameterLocation::kHeader, name);
     }
   }
 }
 
 void note_ignored_query(const Call& call, std::string_view name) {
   if (call.summary == nullptr) return;
-  gateway::note_ignored(*call.summary, gateway::ParameterPlace::kQuery, name);
+  gateway::note_ignored(*call.summary, gateway::ParameterLocation::kQuery, name);
 }
 
 Result<codec::XmlElement> parse_body(const Call& call, std::string_view text,

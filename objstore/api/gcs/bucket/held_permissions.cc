@@ -52,7 +52,7 @@ ResponseTask test_iam_permissions(const Call& call) {
     const auto* const row =
         std::ranges::find(kPermissions, permission, &PermissionAction::permission);
     if (row == std::end(kPermissions)) {
-      gateway::note_ignored(call.summary, gateway::ParameterPlace::kQuery, name);
+      gateway::note_ignored(call.summary, gateway::ParameterLocation::kQuery, name);
       continue;
     }
     const std::string key(row->key);

@@ -188,7 +188,7 @@ ResponseTask download_object(const Call& call) {
     get.version_id = info.version_id;
   }
   if (ascii_iequals(call.query.get("softDeleted"), "true")) {
-    gateway::note_ignored(call.summary, gateway::ParameterPlace::kQuery, "softDeleted");
+    gateway::note_ignored(call.summary, gateway::ParameterLocation::kQuery, "softDeleted");
   }
   api::apply_range(headers.find("range"), headers, get);
   // The JSON API's ETags are unquoted, and clients send them back that way.

@@ -175,11 +175,11 @@ ResponseTask list_objects(const Call& call) {
   CO_TRY(require_of_bucket(call,
                            versions || soft_deleted ? "s3:ListBucketVersions" : "s3:ListBucket"));
   if (soft_deleted && options.trailing) {
-    gateway::note_ignored(call.summary, gateway::ParameterPlace::kQuery,
+    gateway::note_ignored(call.summary, gateway::ParameterLocation::kQuery,
                           "includeTrailingDelimiter");
   }
   if (folders && versions && !managed_folders_of(*call.bucket.settings).empty()) {
-    gateway::note_ignored(call.summary, gateway::ParameterPlace::kQuery,
+    gateway::note_ignored(call.summary, gateway::ParameterLocation::kQuery,
                           "includeFoldersAsPrefixes");
   }
   const uint64_t needed =

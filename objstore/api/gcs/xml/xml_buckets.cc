@@ -70,7 +70,7 @@ ResponseTask xml_list_objects(const Call& call) {
   request.after = call.query.get(version_2 ? "start-after" : "marker");
   const std::string_view of_other_version = version_2 ? "marker" : "start-after";
   if (!call.query.get(of_other_version).empty()) {
-    gateway::note_ignored(call.summary, gateway::ParameterPlace::kQuery, of_other_version);
+    gateway::note_ignored(call.summary, gateway::ParameterLocation::kQuery, of_other_version);
   }
   if (!token.empty()) {
     const std::optional<std::string> after = codec::from_base64(token);

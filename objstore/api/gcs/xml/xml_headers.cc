@@ -30,7 +30,7 @@ bool is_of_signer(const Call& call, const std::string& header) {
 bool takes_s3_header(const Call& call, const std::string& name, bool is_valid) {
   const std::string twin = "x-goog" + name.substr(name.find('-', 2));
   if (is_valid && call.head.headers.find(twin) == nullptr && is_of_signer(call, name)) return true;
-  gateway::note_ignored(call.summary, gateway::ParameterPlace::kHeader, name);
+  gateway::note_ignored(call.summary, gateway::ParameterLocation::kHeader, name);
   return false;
 }
 

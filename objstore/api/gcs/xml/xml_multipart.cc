@@ -90,7 +90,7 @@ ResponseTask xml_complete_parts(const Call& call) {
     CO_TRY(add_expected_hashes(call.head.headers, stated));
     // An object of parts has no MD5.
     if (stated.crc32c.empty()) {
-      gateway::note_ignored(call.summary, gateway::ParameterPlace::kHeader, "x-goog-hash");
+      gateway::note_ignored(call.summary, gateway::ParameterLocation::kHeader, "x-goog-hash");
     } else {
       complete.checksums.push_back({digest::ChecksumAlgorithm::kCrc32c, stated.crc32c, false, 0});
     }

@@ -41,7 +41,7 @@ Json resource_of_configuration(const Call& call, std::string_view text) {
   if (trim(text).empty()) return resource;
   const Result<codec::XmlElement> root = codec::parse_xml(text, kNewBucketXml);
   if (!root.ok()) {
-    gateway::note_ignored(call.summary, gateway::ParameterPlace::kBody,
+    gateway::note_ignored(call.summary, gateway::ParameterLocation::kBody,
                           "CreateBucketConfiguration");
     return resource;
   }
@@ -53,7 +53,7 @@ Json resource_of_configuration(const Call& call, std::string_view text) {
     if (apply_bucket_json(extended, BucketUpdateMode::kNew, {}, trial).ok()) {
       resource = std::move(extended);
     } else {
-      gateway::note_ignored(call.summary, gateway::ParameterPlace::kBody, element.name);
+      gateway::note_ignored(call.summary, gateway::ParameterLocation::kBody, element.name);
     }
   }
   return resource;

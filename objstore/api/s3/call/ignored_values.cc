@@ -20,7 +20,7 @@ bool lacks_checksum_of(const Call& call, std::string_view algorithm) {
 }  // namespace
 
 void note_ignored_header(const Call& call, std::string_view name) {
-  using enum gateway::ParameterPlace;
+  using enum gateway::ParameterLocation;
   gateway::note_ignored(call.summary, call.request.form() != nullptr ? kBody : kHeader, name);
 }
 
@@ -42,7 +42,7 @@ void note_unusable_headers(const Call& call) {
   for (const auto& [name, value] : call.request.query().all()) {
     if (is_one_of(name, {"Cache-Control", "Content-Type"}) &&
         call.request.headers().get(ascii_lower(name)) != value) {
-      gateway::note_ignored(call.summary, gateway::ParameterPlace::kQuery, name);
+      gateway::note_ignored(call.summary, gateway::ParameterLocation::kQuery, name);
     }
   }
 }

@@ -48,7 +48,7 @@ ResponseTask run_with_repeated_encryption(const Call& call) {
   CO_TRY_ASSIGN(Response response, co_await call.operation.handler(call));
   if (response.head.headers.get(kRepeatedEncryption) !=
       call.request.headers().get(kRepeatedEncryption)) {
-    gateway::note_ignored(call.summary, gateway::ParameterPlace::kHeader, kRepeatedEncryption);
+    gateway::note_ignored(call.summary, gateway::ParameterLocation::kHeader, kRepeatedEncryption);
   }
   co_return std::move(response);
 }
@@ -93,7 +93,7 @@ OperationFunction function_for(const Call& call) {
     if (value != "true") continue;
     const OperationFunction extension = extension_named(call, name);
     if (extension == nullptr) {
-      gateway::note_ignored(call.summary, gateway::ParameterPlace::kHeader, name);
+      gateway::note_ignored(call.summary, gateway::ParameterLocation::kHeader, name);
     } else if (extension != call.operation.handler) {
       return extension;
     }

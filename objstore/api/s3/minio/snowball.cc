@@ -124,7 +124,7 @@ Result<http::Headers> headers_of_file(const Call& call, const TarFile& file) {
                  name)) {
       headers.set(name, std::string(value));
     } else {
-      gateway::note_ignored(call.summary, gateway::ParameterPlace::kBody, record);
+      gateway::note_ignored(call.summary, gateway::ParameterLocation::kBody, record);
     }
   }
   return headers;
