@@ -20,7 +20,7 @@ async::Task<Result<SignedEnvelope>> sign_envelope(const Deps& deps, const Resour
                                                   Texts members) {
   members["TopicArn"] = topic.arn;
   members["Timestamp"] = codec::format_iso8601(deps.clock.wall_now());
-  const std::string version = text_at(topic.attributes, "SignatureVersion");
+  std::string version = text_at(topic.attributes, "SignatureVersion");
   SignedEnvelope made;
   if (deps.rules.strict || !version.empty()) {
     std::string text;
@@ -28,8 +28,13 @@ async::Task<Result<SignedEnvelope>> sign_envelope(const Deps& deps, const Resour
       text.append(one.first).append("\n").append(one.second).append("\n");
     const auto hash =
         version == "2" ? crypto::SignatureHash::kSha256 : crypto::SignatureHash::kSha1;
-    CO_TRY_ASSIGN(const MessageSigner::Signed done,
-                  co_await deps.signer.sign(std::move(text), hash));
+    Result<MessageSigner::Signed> tried = co_await deps.signer.sign(text, hash);
+    // Some systems, such as RHEL 9, forbid signatures with SHA-1.
+    if (!tried.ok() && tried.error().code == Code::kInternal && version.empty()) {
+      version = "2";
+      tried = co_await deps.signer.sign(std::move(text), crypto::SignatureHash::kSha256);
+    }
+    CO_TRY_ASSIGN(const MessageSigner::Signed done, std::move(tried));
     members["Signature"] = codec::to_base64(done.signature);
     made.certificate_path = CertificateProtocol::path_of(done.certificate_id);
   } else {
