@@ -353,6 +353,7 @@ Result<ServeOptions> OptionValues::resolve() const {
       return applied.error().with_context(origin(i));
     }
   }
+  options.s3_checks_given = !given("s3_checks").empty();
   TRY(derive(options));
   if (options.temporary && given("testing").empty() && options.only_loopback()) {
     options.testing = true;

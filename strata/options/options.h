@@ -135,6 +135,7 @@ struct ServeOptions {
   bool new_buckets_open = false;     // ACLs enabled, no public access block
   bool list_usable_buckets = false;  // to users who may not list all
   std::string s3_checks = "usual";   // or lenient, or strict
+  bool s3_checks_given = false;      // else it is the default, or that of --like
   log::Level log_level = log::Level::kInfo;
   log::Format log_format = log::Format::kHuman;
   uint32_t threads = 1;

@@ -10,17 +10,18 @@ namespace strata::app {
 namespace {
 
 // Tests that were written for LocalStack or moto purge and re-create their queues at once. So the
-// waits are off there, unless LocalStack's variables ask for them.
+// waits are off there, unless --s3-checks or LocalStack's variables ask for them.
 queues::AwsRules queue_rules(const ServeOptions& options) {
   const bool strict = options.s3_checks == "strict";
+  const bool asked = strict && options.s3_checks_given;
   const auto waits = [&](const std::string& variable) {
     if (options.like != Like::kLocalStack && options.like != Like::kMoto) return strict;
-    return parse_switch(localstack_variable(variable)).value_or(false);
+    return asked || parse_switch(localstack_variable(variable)).value_or(false);
   };
   return {.strict = strict,
           .waits_after_purge = waits("SQS_DELAY_PURGE_RETRY"),
           .waits_after_deletion = waits("SQS_DELAY_RECENTLY_DELETED"),
-          .omits_empty_lists = strict && options.like != Like::kMoto};
+          .omits_empty_lists = options.like == Like::kMoto ? asked : strict};
 }
 
 }  // namespace

@@ -50,6 +50,17 @@ class Strict(WithQueues):
             self.sqs.purge_queue(QueueUrl=self.queue())
             self.sqs.delete_queue(QueueUrl=self.queue())
 
+    def test_only_a_batch_of_sends_omits_an_empty_list(self):
+        url, entry = self.queue(), {"Id": "a", "ReceiptHandle": "wrong"}
+        sent = self.sqs.send_message_batch(QueueUrl=url, Entries=[{"Id": "a", "MessageBody": "\0"}])
+        self.assertNotIn("Successful", sent)
+        self.assertEqual(self.sqs.delete_message_batch(QueueUrl=url, Entries=[entry])["Successful"], [])
+        self.sqs.send_message(QueueUrl=url, MessageBody="m")
+        entry["ReceiptHandle"] = self.sqs.receive_message(QueueUrl=url)["Messages"][0]["ReceiptHandle"]
+        changed = self.sqs.change_message_visibility_batch(QueueUrl=url, Entries=[{**entry, "VisibilityTimeout": 9}])
+        self.assertEqual(changed["Failed"], [])
+        self.assertEqual(self.sqs.delete_message_batch(QueueUrl=url, Entries=[entry])["Failed"], [])
+
     def test_topics_have_no_wait_and_keep_their_empty_lists(self):
         for _ in range(2):
             topic = self.sns.create_topic(Name=self.name)["TopicArn"]
@@ -71,9 +82,12 @@ class Modes(unittest.TestCase):
                 ("strata", {}, ([], "ok", "ok")),
                 ("aws", {}, (None, PURGING, DELETED)),
                 ("moto", {"STRATA_TEMPORARY": "off"}, ([], "ok", "ok")),
+                ("moto", {"STRATA_TEMPORARY": "off", "STRATA_S3_CHECKS": "strict"}, (None, PURGING, DELETED)),
+                ("localstack --s3-checks strict", {"SQS_DELAY_PURGE_RETRY": "0"}, (None, PURGING, DELETED)),
+                ("localstack --s3-checks usual", {}, ([], "ok", "ok")),
                 ("localstack", {"SQS_DELAY_PURGE_RETRY": "1"}, (None, PURGING, "ok")),
                 ("localstack", {"SQS_DELAY_RECENTLY_DELETED": "1"}, (None, "ok", DELETED))):
-            with self.subTest(like), StrataServer(arguments=["--like", like], environment=variables) as server:
+            with self.subTest(like), StrataServer(arguments=["--like", *like.split()], environment=variables) as server:
                 sqs = client_of(server)
                 url = sqs.create_queue(QueueName="q")["QueueUrl"]
                 sent = sqs.send_message_batch(QueueUrl=url, Entries=[{"Id": "a", "MessageBody": "m"}])

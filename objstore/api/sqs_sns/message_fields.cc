@@ -174,7 +174,8 @@ Result<Entries> Entries::of(const Call& call) {
   Entries made;
   made.sqs_ = call.service == "sqs";
   made.batch_ = call.operation->trait == Trait::kBatch;
-  made.omits_empty_lists_ = made.sqs_ && call.deps.rules.omits_empty_lists;
+  made.omits_empty_lists_ =
+      call.deps.rules.omits_empty_lists && call.operation->name == "SendMessageBatch";
   if (!made.batch_) {
     made.entries_.push_back(&call.input);
     return made;
