@@ -78,10 +78,27 @@ class Effects(Emulated):
         self.ask("PATCH", "", {"versioning": {"enabled": True}})
         self.assertEqual(self.allow("s3:GetObject", "s3:PutObject", "s3:DeleteObject")(compose).status, 403)
         self.assertEqual(self.names(), ["piece"])
-        self.ask("PATCH", "/o/piece", {"temporaryHold": True})
-        with self.assertRaises(exceptions.Forbidden):
-            self.bucket.blob("whole").compose([piece], delete_source_objects=True)
-        self.assertEqual(piece.download_as_text(), "text")
+
+    def test_a_protected_source_stops_the_whole_compose(self):
+        sources = [self.put("free"), self.put("held")]
+        for settings in {}, {"versioning": {"enabled": True}}:
+            self.ask("PATCH", "", settings)
+            for path, member, on, off in (("/o/held", "temporaryHold", True, False),
+                                          ("/o/held", "eventBasedHold", True, False),
+                                          ("", "retentionPolicy", {"retentionPeriod": 3600}, None)):
+                self.ask("PATCH", path, {member: on})
+                with self.assertRaises(exceptions.Forbidden):
+                    self.bucket.blob("whole").compose(sources, delete_source_objects=True)
+                self.assertEqual(self.names(), ["free", "held"], member)
+                self.ask("PATCH", path, {member: off})
+
+    def test_an_unchecked_checksum_of_a_compose_is_reported(self):
+        whole, piece = self.put("whole"), self.put("piece", "a")
+        for crc32c, reported in ((whole.crc32c, set()), (self.put("expected", "textaa").crc32c, set()),
+                                 ("AAAAAQ==", {"body:destination.crc32c"})):
+            whole.crc32c = crc32c
+            whole.compose([whole, piece])
+            self.assertEqual(self.reported(), reported)
 
     def test_right_checksums_of_assembled_objects_pass(self):
         # gcloud sends the checksum of the first source.
@@ -168,6 +185,23 @@ class Effects(Emulated):
             blob._patch_property("novelty", 1)
             blob.patch()
         self.assertEqual(self.reported(), {"body:novelty"})
+
+
+class Archives(Emulated):
+    arguments = ("--like", "localstack")  # S3's own archives need a restore
+
+    def test_every_api_reads_objects_of_a_cold_default_class(self):
+        bucket = self.google().bucket("box")
+        for name in "COLDLINE", "ARCHIVE":
+            bucket.storage_class = name
+            bucket.patch()
+            upload, composed = bucket.blob(name), bucket.blob("composed")
+            upload.upload_from_string("x")
+            composed.compose([upload])
+            for blob in upload, composed, bucket.copy_blob(upload, bucket, "copy"):
+                by_azure = self.azure().get_blob_client("box", blob.name).download_blob().readall()
+                self.assertEqual((blob.storage_class, blob.download_as_bytes(), self.read(blob.name), by_azure),
+                                 (name, b"x", b"x", b"x"))
 
 
 if __name__ == "__main__":

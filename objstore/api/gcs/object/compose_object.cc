@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/base/codec/text.h"
+#include "common/gateway/ignored.h"
 #include "common/gateway/parameters.h"
 #include "objstore/api/gcs/call/customer_key.h"
 #include "objstore/api/gcs/call/json_members.h"
@@ -16,6 +17,7 @@
 #include "objstore/api/gcs/object/named_version.h"
 #include "objstore/api/gcs/object/uploading.h"
 #include "objstore/api/gcs/request/errors.h"
+#include "objstore/object/object_lock.h"
 #include "objstore/object/records/versioning.h"
 
 namespace strata::gcs {
@@ -54,8 +56,28 @@ Result<std::vector<ComposeSource>> parse_sources(const Json& document) {
   return sources;
 }
 
+bool keeps_versions(const Call& call) {
+  return object::versioning_of(call.bucket) != object::Versioning::kNever;
+}
+
+Status check_source_unlocked(const Call& call, const object::ObjectInfo& source) {
+  object::ObjectRecord record;
+  record.extras = source.extras;
+  record.modified = source.modified;
+  return object::check_removable(call.bucket, record, call.service.clock.wall_now(), false);
+}
+
+// The references outlive the task.
+async::Task<Status> check_source_deletable(const Call& call, const object::ObjectInfo& source) {
+  CO_TRY(co_await require(call, "s3:DeleteObject", source.key));
+  if (keeps_versions(call)) {
+    CO_TRY(co_await require(call, "s3:DeleteObject", source.key, source.generation));
+  }
+  co_return check_source_unlocked(call, source);
+}
+
 // Appends one source's data to the upload. The references outlive the task.
-async::Task<Status> append_source(const Call& call, ComposeSource& source,
+async::Task<Status> append_source(const Call& call, ComposeSource& source, bool deletes,
                                   object::CompleteRequest& complete) {
   CO_TRY(co_await require(call, "s3:GetObject", source.name, source.generation));
   CO_TRY_ASSIGN(object::ObjectInfo info,
@@ -63,6 +85,7 @@ async::Task<Status> append_source(const Call& call, ComposeSource& source,
   if (source.if_generation && *source.if_generation != info.generation) {
     co_return Error(Code::kPreconditionFailed, "on a source component");
   }
+  if (deletes) CO_TRY(co_await check_source_deletable(call, info));
   source.generation = info.generation;
   source.version_id = info.version_id;
   // gcloud describes the destination by a source's metadata, whose checksum says nothing of the
@@ -96,6 +119,11 @@ async::Task<Status> append_source(const Call& call, ComposeSource& source,
   co_return Status();
 }
 
+// Python's library sends back the object that it replaces, with the checksum that this had.
+bool is_sent_back(const Json& destination) {
+  return destination.contains("generation") || destination.contains("etag");
+}
+
 // All but the upload and its parts.
 Result<object::CompleteRequest> compose_request(const Call& call, const Json& destination) {
   object::CompleteRequest complete;
@@ -105,8 +133,7 @@ Result<object::CompleteRequest> compose_request(const Call& call, const Json& de
   complete.any_part_size = true;
   TRY_ASSIGN(complete.conditions, write_conditions(call));
   TRY_ASSIGN(complete.customer_key, customer_key(call.head.headers));
-  // Python's library sends back the object that it replaces, with the checksum that this had.
-  if (destination.contains("generation") || destination.contains("etag")) return complete;
+  if (is_sent_back(destination)) return complete;
   TRY_ASSIGN(const std::string crc32c, checksum_in(destination, "crc32c", kCrc32cBytes));
   if (!crc32c.empty()) {
     complete.checksums.push_back({digest::ChecksumAlgorithm::kCrc32c, crc32c, false, 0});
@@ -114,8 +141,15 @@ Result<object::CompleteRequest> compose_request(const Call& call, const Json& de
   return complete;
 }
 
-bool keeps_versions(const Call& call) {
-  return object::versioning_of(call.bucket) != object::Versioning::kNever;
+// The checksum of a destination that was sent back, if it differs from the stored object's, so that
+// the client may have set it on purpose. The references outlive the task.
+async::Task<std::string> unchecked_crc32c(const Call& call, const Json& destination) {
+  if (!is_sent_back(destination)) co_return std::string();
+  std::string stated = text_in(destination, "crc32c");
+  const Result<object::ObjectInfo> replaced =
+      co_await find_object(call, call.object_name, std::nullopt);
+  if (replaced.ok() && crc32c_of(*replaced) == stated) stated.clear();
+  co_return std::move(stated);
 }
 
 // deletes: nothing is composed unless the caller may delete every source. The references outlive
@@ -123,12 +157,7 @@ bool keeps_versions(const Call& call) {
 async::Task<Result<object::ObjectInfo>> compose(const Call& call, object::CompleteRequest complete,
                                                 std::vector<ComposeSource>& sources, bool deletes) {
   for (ComposeSource& source : sources) {
-    CO_TRY(co_await append_source(call, source, complete));
-    if (!deletes) continue;
-    CO_TRY(co_await require(call, "s3:DeleteObject", source.name));
-    if (keeps_versions(call)) {
-      CO_TRY(co_await require(call, "s3:DeleteObject", source.name, source.generation));
-    }
+    CO_TRY(co_await append_source(call, source, deletes, complete));
   }
   Result<object::ObjectInfo> done =
       co_await call.service.store.complete_upload(std::move(complete));
@@ -150,6 +179,10 @@ async::Task<Status> delete_source(const Call& call, const ComposeSource& source)
   remove.key = source.name;
   remove.owner = call.service.owner_in_record(call.caller.account);
   remove.conditions.if_generation = source.generation;
+  // A delete marker would hide a source that got a hold meanwhile.
+  remove.conditions.decide = [&call](const object::ObjectInfo* found, object::Extras&) {
+    return found == nullptr ? Status() : check_source_unlocked(call, *found);
+  };
   // The name goes first, so that no older version becomes current.
   Result<object::Removal> removed = co_await store.remove(remove);
   if (keeps_versions(call) && (removed.ok() || is_gone_already(removed.error()))) {
@@ -185,6 +218,7 @@ ResponseTask compose_object(const Call& call) {
   create.kms_key = text_in(destination, "kmsKeyName");
   CO_TRY(apply_new_acl(call, predefined, destination, create.extras));
   CO_TRY_ASSIGN(object::CompleteRequest complete, compose_request(call, destination));
+  const std::string unchecked = co_await unchecked_crc32c(call, destination);
   CO_TRY_ASSIGN(const object::UploadInfo upload, co_await begin_parts(call, std::move(create)));
   complete.upload_id = upload.upload_id;
   const Result<object::ObjectInfo> done =
@@ -194,6 +228,9 @@ ResponseTask compose_object(const Call& call) {
         call.bucket_name, call.object_name, upload.upload_id);
     (void)aborted;  // if the abort fails, the upload expires later
     co_return done.error();
+  }
+  if (!unchecked.empty() && unchecked != crc32c_of(*done)) {
+    gateway::note_ignored(call.summary, gateway::ParameterPlace::kBody, "destination.crc32c");
   }
   if (deletes.value_or(false)) {
     for (const ComposeSource& source : sources) CO_TRY(co_await delete_source(call, source));
