@@ -1,10 +1,13 @@
 """Parameters of Google Cloud Storage whose effect takes more than one call to show."""
 
+import contextlib
 import json
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 import boto3
 import requests
+from azure.core.exceptions import ResourceNotFoundError
 from botocore.config import Config
 from emulated import Emulated
 from google.api_core import exceptions
@@ -67,6 +70,19 @@ class Effects(Emulated):
         self.assertEqual(self.names(), ["whole"])
         self.assertEqual([blob.generation for blob in self.bucket.list_blobs(prefix="p", versions=True)],
                          [second.generation])
+
+    def test_an_append_during_a_compose_is_not_lost(self):
+        log, whole = self.azure().get_blob_client(self.name, "log"), self.bucket.blob("whole")
+        log.create_append_blob()
+        sources = [self.bucket.blob("log"), *[self.put("empty", "")] * 31]
+        appended = 0
+        with ThreadPoolExecutor() as pool, contextlib.suppress(ResourceNotFoundError):
+            composed = pool.submit(whole.compose, sources, delete_source_objects=True)
+            while not composed.done():
+                log.append_block(b"x")
+                appended += 1
+        composed.result()
+        self.assertEqual((self.bucket.get_blob("log") or whole).size, appended)
 
     def test_sources_outlast_a_refusal(self):
         piece = self.put("piece")

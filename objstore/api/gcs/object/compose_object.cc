@@ -30,7 +30,9 @@ struct ComposeSource {
   std::string name;
   std::optional<uint64_t> generation;
   std::optional<uint64_t> if_generation;
-  std::string version_id;  // this and `generation` are set once the source is found
+  // These and `generation` are set once the source is found.
+  std::string version_id;
+  std::string etag;
 };
 
 Result<std::vector<ComposeSource>> parse_sources(const Json& document) {
@@ -88,6 +90,7 @@ async::Task<Status> append_source(const Call& call, ComposeSource& source, bool 
   if (deletes) CO_TRY(co_await check_source_deletable(call, info));
   source.generation = info.generation;
   source.version_id = info.version_id;
+  source.etag = info.etag;
   // gcloud describes the destination by a source's metadata, whose checksum says nothing of the
   // whole.
   if (!complete.checksums.empty()) {
@@ -179,6 +182,7 @@ async::Task<Status> delete_source(const Call& call, const ComposeSource& source)
   remove.key = source.name;
   remove.owner = call.service.owner_in_record(call.caller.account);
   remove.conditions.if_generation = source.generation;
+  remove.conditions.if_match = source.etag;  // Azure's appends keep the generation
   // A delete marker would hide a source that got a hold meanwhile.
   remove.conditions.decide = [&call](const object::ObjectInfo* found, object::Extras&) {
     return found == nullptr ? Status() : check_source_unlocked(call, *found);
