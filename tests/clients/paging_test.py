@@ -17,7 +17,8 @@ LISTINGS = buckets.LISTINGS * 3 + aws.LISTINGS + compute.LISTINGS  # the first h
 ALWAYS_EMPTY = {"ListAccountAliases", "ListInstanceProfiles", "ListInstanceProfilesForRole", "ListMFADevices",
                 "ListSSHPublicKeys", "ListServiceSpecificCredentials", "ListSigningCertificates",
                 "ListVirtualMFADevices", "storage.folders.list"}
-ONE_PAGE = {"ListSubscriptionsByTopic", "DescribeInstanceTypes"}  # at most 100 subscriptions, and two types
+# A topic has at most 100 subscriptions, there are two types, and Google's XML API does not page buckets.
+ONE_PAGE = {"ListSubscriptionsByTopic", "DescribeInstanceTypes", "GET Service"}
 
 
 class Paging(Emulated):

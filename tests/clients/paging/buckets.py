@@ -212,13 +212,6 @@ def gcs_buckets(bucket):
     return Listing(page=gcs_pages(bucket, "/b", project="p"), **bucket.siblings())
 
 
-def gcs_service(bucket):
-    def page(query, token):
-        root = bucket.xml("gcs", "/", given({"max-keys": query.size, "prefix": query.prefix, "marker": token}))
-        return [Entry(one.text) for one in root.iter("Name")], root.findtext("NextMarker")
-    return Listing(page=page, **bucket.siblings())
-
-
 def managed_folders(bucket):
     path = f"/b/{bucket.name}"
     bucket.json("PATCH", path, body={"iamConfiguration": {"uniformBucketLevelAccess": {"enabled": True}}})
@@ -347,7 +340,6 @@ LISTINGS = [(api, operation, on_a_bucket(*how)) for api, operation, *how in [
     ("s3", "ListParts", parts),
     ("s3", "GetObjectAttributes", object_parts),
     ("s3", "ListBuckets", s3_buckets),
-    ("gcs", "GET Service", gcs_service),
     ("gcs", "GET Bucket (List Objects)", objects_v1, "gcs"),
     ("gcs", "GET Bucket (List Objects)", objects_v2, "gcs"),
     ("gcs", "storage.objects.list", gcs_objects),

@@ -234,7 +234,7 @@ ResponseTask compose_object(const Call& call) {
     co_return done.error();
   }
   if (!unchecked.empty() && unchecked != crc32c_of(*done)) {
-    gateway::note_ignored(call.summary, gateway::ParameterPlace::kBody, "destination.crc32c");
+    gateway::note_ignored(call.summary, gateway::ParameterLocation::kBody, "destination.crc32c");
   }
   if (deletes.value_or(false)) {
     for (const ComposeSource& source : sources) CO_TRY(co_await delete_source(call, source));
