@@ -1,14 +1,16 @@
 """S3 reports the values that it drops, and nothing of what ordinary clients send."""
 
 import contextlib
+import email.utils
+import hmac
 import http.client
 import unittest
 
 from emulated import Emulated
 from parameters.check import Failure
-from parameters.s3_calls import AMZ, form
-from parameters.s3_objects import KEYED, OTHER_SECRET, SSE, WRONG
-from parameters.s3_trials import BEGIN, CREATE, ETAG, LOG_GROUP, PUT, TEXT, Trial
+from parameters.s3_calls import AMZ, base64_text, form
+from parameters.s3_objects import CHECKSUM_BYTES, KEYED, OTHER_SECRET, RIGHT_CRC32, SSE, WRONG
+from parameters.s3_trials import BEGIN, COMPLETE, CREATE, ETAG, LOG_GROUP, PART, PUT, TEXT, Trial
 from plain_http import AMAZON, OWNER, Line, Request
 
 PRIVATE_AND_GRANT = {AMZ + "acl": "private", AMZ + "grant-read": "uri=" + LOG_GROUP}
@@ -96,6 +98,47 @@ class Default(WithLine):
         with self.reports():
             self.after([CREATE, ("PutObject", {"query:If-None-Match": "*", "query:x-id": "PutObject",
                                                "query:x-amz-checksum-crc32": WRONG["CRC32"]})])
+
+    def test_a_type_that_a_version_2_header_does_not_sign_is_not_stored(self):
+        date = email.utils.formatdate(usegmt=True)
+        signature = base64_text(hmac.digest(OWNER.raw(), f"PUT\n\n\n{date}\n/box/unsigned".encode(), "sha1"))
+        request = Request("PUT", "/box/unsigned", {"content-type": "text/html"},
+                          {"Date": date, "Authorization": f"AWS {OWNER.name}:{signature}"})
+        with self.reports("query:content-type"):
+            self.assertEqual(self.line.send(request).status, 200)
+        self.assertEqual(self.s3.head_object(Bucket="box", Key="unsigned")["ContentType"], "binary/octet-stream")
+
+    def test_a_checksum_that_is_only_in_the_query_is_reported(self):
+        trial = self.after([CREATE])
+        for algorithm, size in CHECKSUM_BYTES.items():
+            name = "query:X-Amz-Checksum-" + algorithm
+            with self.subTest(name), self.reports(name):
+                trial.prepare([("PutObject", {name: base64_text(b"x" * size)})])
+        with self.reports():
+            in_query = {name.replace("header:", "query:"): value for name, value in RIGHT_CRC32.items()}
+            trial.prepare([("PutObject", RIGHT_CRC32 | in_query)])
+
+    def test_if_range_counts_in_the_query(self):
+        trial = self.after([CREATE, PUT])
+        for etag, status in (ETAG, "206"), ('"other"', "200"):
+            self.assertEqual(trial.call("GetObject", {"header:range": "bytes=0-1", "query:If-Range": etag})[:3], status)
+
+    def test_a_repeated_completion_reports_what_the_object_does_not_have(self):
+        trial = self.after([CREATE, BEGIN, PART, COMPLETE])
+        for name, right, wrong in [("mp-object-size", str(len(TEXT)), "3"), ("checksum-algorithm", "CRC64NVME", "SHA1"),
+                                   ("checksum-crc64nvme", "$checksum", WRONG["CRC64NVME"])]:
+            for value, reported in (right, []), (wrong, [AMZ + name]):
+                with self.subTest(value), self.reports(*reported):
+                    trial.prepare([("CompleteMultipartUpload", {AMZ + name: value})])
+
+    def test_a_context_beside_a_customers_key_is_reported(self):
+        with self.reports(SSE + "-context"):
+            self.after([*KEYED_UPLOAD, ("PutObject", {**KEYED, SSE + "-context": base64_text(b"{}")})])
+
+    def test_quiet_may_be_a_digit(self):
+        trial = self.after([CREATE])
+        self.assertIn("<Deleted>", trial.call("DeleteObjects", {"body:Quiet": "0"}))
+        self.assertNotIn("<Deleted>", trial.call("DeleteObjects", {"body:Quiet": "1"}))
 
     def status_with_lines(self, method, lines, body=b""):
         request = AMAZON.in_url(Request(method, "/box/lines"), self.line.host, OWNER)

@@ -42,7 +42,7 @@ def new_objects():
         yield Row(operation, AMZ + "acl", "public-read", after=after)
         yield from (Row(operation, AMZ + grant, "uri=" + LOG_GROUP, after=after) for grant in GRANTS)
     yield Row("PutObject", AMZ + "write-offset-bytes", "0")
-    yield Row("PutObject CreateMultipartUpload", "query:content-type", "text/css")
+    yield Row("PutObject CopyObject CreateMultipartUpload", "query:content-type", "text/css")
     for name in "Cache-Control", "Content-Type":
         value = CONTENT[name.lower()]
         yield Row("PutObject CreateMultipartUpload", "query:" + name, value, beside={"header:" + name: value})

@@ -176,6 +176,7 @@ Result<std::optional<Choice>> write_encryption(const Call& call) {
   if (!stated.ok()) return std::move(stated).error();
   if (std::optional<CustomerKey>& customer = *stated) {
     TRY(check_not_blocked(call));
+    if (headers.find(kContext) != nullptr) note_ignored_header(call, kContext);
     Choice choice;
     choice.method = Method::kCustomer;
     choice.customer = std::move(customer);

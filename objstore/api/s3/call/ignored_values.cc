@@ -2,6 +2,8 @@
 #include "objstore/api/s3/call/ignored_values.h"
 
 #include "common/base/codec/http_date.h"
+#include "common/base/codec/text.h"
+#include "common/base/digest/checksum.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "common/gateway/ignored.h"
@@ -15,6 +17,16 @@ bool lacks_checksum_of(const Call& call, std::string_view algorithm) {
   const std::string name = "x-amz-checksum-" + ascii_lower(algorithm);
   const http::Headers& headers = call.request.headers();
   return headers.find(name) == nullptr && !ascii_iequals(headers.get("x-amz-trailer"), name);
+}
+
+// Whether a query parameter has an effect only if the request has it as a header too. The checksum
+// of an empty body asks for nothing: SDKs add it when they presign a URL.
+bool needs_its_header(std::string_view name, std::string_view value) {
+  if (is_one_of(name, {"Cache-Control", "Content-Type", "content-type"})) return true;
+  constexpr std::string_view kFamily = "x-amz-checksum-";
+  if (!ascii_iequals(name.substr(0, kFamily.size()), kFamily)) return false;
+  const auto algorithm = digest::parse_checksum_name(name.substr(kFamily.size()));
+  return algorithm && value != codec::to_base64(digest::checksum(*algorithm, Bytes()));
 }
 
 }  // namespace
@@ -40,8 +52,7 @@ void note_unusable_headers(const Call& call) {
     }
   }
   for (const auto& [name, value] : call.request.query().all()) {
-    if (is_one_of(name, {"Cache-Control", "Content-Type"}) &&
-        call.request.headers().get(ascii_lower(name)) != value) {
+    if (needs_its_header(name, value) && call.request.headers().get(ascii_lower(name)) != value) {
       gateway::note_ignored(call.summary, gateway::ParameterLocation::kQuery, name);
     }
   }

@@ -74,7 +74,7 @@ Result<DeleteList> parse_delete(std::string_view xml) {
   };
   TRY(read_children(root, {{"Quiet", quiet}}, add_entry));
   if (list.entries.empty()) return malformed();
-  list.quiet = quiet && ascii_iequals(trim(*quiet), "true");
+  list.quiet = quiet && (ascii_iequals(trim(*quiet), "true") || trim(*quiet) == "1");
   return list;
 }
 

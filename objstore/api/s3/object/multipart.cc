@@ -5,6 +5,7 @@
 #include "common/net/http/server.h"
 #include "objstore/api/s3/call/encryption_headers.h"
 #include "objstore/api/s3/call/expiration_header.h"
+#include "objstore/api/s3/call/ignored_values.h"
 #include "objstore/api/s3/call/object_extras.h"
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/api/s3/call/permission.h"
@@ -146,6 +147,27 @@ void refuse_changes_meanwhile(object::CompleteRequest& complete) {
   };
 }
 
+// Reports what a successful completion stated and the object does not have. The algorithm is chosen
+// when the upload begins, and a repeated completion is recognized by its parts alone.
+void note_unmet_expectations(const Call& call, const object::ObjectInfo& info) {
+  const http::Headers& headers = call.request.headers();
+  if (parse_u64(headers.get("x-amz-mp-object-size")).value_or(info.size_bytes) != info.size_bytes) {
+    note_ignored_header(call, "x-amz-mp-object-size");
+  }
+  const auto algorithm = digest::parse_checksum_name(headers.get("x-amz-checksum-algorithm"));
+  if (algorithm && object::find_checksum(info.checksums, *algorithm) == nullptr) {
+    note_ignored_header(call, "x-amz-checksum-algorithm");
+  }
+  const Result<std::vector<object::StoredChecksum>> stated = parse_stated_checksums(headers);
+  if (!stated.ok()) return;
+  for (const object::StoredChecksum& one : *stated) {
+    const object::StoredChecksum* const kept = object::find_checksum(info.checksums, one.algorithm);
+    if (kept == nullptr || kept->value != one.value) {
+      note_ignored_header(call, checksum_header(one.algorithm));
+    }
+  }
+}
+
 // Applies check_lock_integrity() to a part.
 async::Task<Status> check_part_integrity(const Call& call, const UploadBody& body) {
   if (body.has_integrity_check()) co_return Status();
@@ -231,6 +253,7 @@ ResponseTask complete_multipart_upload(const Call& call) {
   CO_TRY(co_await fit_checksums(call, complete));
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.store.complete_upload(std::move(complete)));
+  note_unmet_expectations(call, info);
   codec::XmlWriter xml = s3_document("CompleteMultipartUploadResult");
   xml.element("Location", call.request.parsed().address() + call.request.head().path);
   xml.element("Bucket", call.request.bucket()).element("Key", call.request.key());

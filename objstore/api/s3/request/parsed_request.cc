@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/auth/sigv4/authorization.h"
+#include "common/auth/sigv4/version2.h"
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
@@ -35,13 +36,21 @@ bool is_signature_parameter(std::string_view given) {
 }
 
 bool stands_for_header(std::string_view given) {
-  constexpr std::string_view kOthers[] = {"if-match", "if-none-match", "if-modified-since",
-                                          "if-unmodified-since", "content-md5"};
+  constexpr std::string_view kOthers[] = {"if-match",          "if-none-match",
+                                          "if-modified-since", "if-unmodified-since",
+                                          "if-range",          "content-md5"};
   if (ascii_iequals(given.substr(0, kHeaderPrefix.size()), kHeaderPrefix)) {
     return !is_signature_parameter(given);
   }
   return std::ranges::any_of(kOthers,
                              [given](std::string_view name) { return ascii_iequals(name, given); });
+}
+
+// A Version 2 URL signs this parameter in place of a missing header, in this spelling only. A
+// Version 2 Authorization header does not sign it.
+bool stands_for_content_type(std::string_view given, const http::Headers& headers) {
+  return given == "content-type" && headers.find(given) == nullptr &&
+         !sigv4::is_v2_authorization(headers.get("authorization"));
 }
 
 // Known parameters, in addition to those that parse_url_query() always knows.
@@ -152,10 +161,7 @@ Status ParsedRequest::parse_path(std::string_view host_bucket) {
 
 Status ParsedRequest::hoist_query() {
   for (const auto& [given, value] : query_.all()) {
-    // Signature Version 2 signs this parameter in place of a missing header, in this spelling only.
-    const bool is_type =
-        given == std::string_view("content-type") && headers().find(given) == nullptr;
-    if (!is_type && !stands_for_header(given)) continue;
+    if (!stands_for_header(given) && !stands_for_content_type(given, headers())) continue;
     std::string name = ascii_lower(given);
     if (is_checksum_of_no_body(name)) continue;
     if (std::any_of(name.begin(), name.end(), is_control) ||
