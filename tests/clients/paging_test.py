@@ -56,6 +56,13 @@ class Paging(Emulated):
     def test_gce(self):
         self.check("gce")
 
+    def test_tags_go_on_when_the_next_one_is_removed(self):
+        iam, user = self.aws("iam"), {"UserName": "tagged"}
+        iam.create_user(**user, Tags=[{"Key": key, "Value": ""} for key in "dcba"])
+        marker = iam.list_user_tags(**user, MaxItems=2)["Marker"]
+        iam.untag_user(**user, TagKeys=["b"])
+        self.assertEqual(iam.list_user_tags(**user, Marker=marker)["Tags"], [{"Key": "a", "Value": ""}])
+
     def test_no_listing_is_left_out(self):
         rows = json.loads(subprocess.check_output([BINARY, "operations", "--json"], timeout=60))["operations"]
         rows = [row for row in rows if row["served"]]

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -106,23 +107,27 @@ template <typename Item, typename NameOf, typename Write>
 }
 [[nodiscard]] std::string lower_name(const Identity* identity);
 
-// Like write_page(), for a few items in any order. The marker names the first item of the next
-// page, so the client may remove those that it has. If that item is gone too, the listing starts
-// again.
+// Like write_page(), for a few items in any order. The marker names the items on both sides of the
+// page's end, so either may be removed. If both are, the listing starts again.
 template <typename Items, typename NameOf, typename Write>
 [[nodiscard]] Status write_unsorted_page(const ApiCall& call, std::string_view element,
                                          const Items& items, NameOf name_of, Write write) {
-  TRY_ASSIGN(const std::string first, marker_of(call));
-  size_t begin = 0;
-  std::vector<std::string> next_names;
-  for (size_t i = 1; i < items.size(); ++i) {
-    if (next_names.emplace_back(name_of(items[i])) == first) begin = i;
+  TRY_ASSIGN(const std::string marker, marker_of(call));
+  std::optional<size_t> at_next;
+  size_t after_last = 0;
+  std::vector<std::string> markers;
+  for (size_t i = 0; i < items.size(); ++i) {
+    const std::string name = name_of(items[i]);
+    if (marker.starts_with(name + '\n')) after_last = i + 1;
+    if (marker.ends_with('\n' + name)) at_next = i;
+    if (i > 0) markers.back() += name;
+    markers.push_back(name + '\n');
   }
-  TRY_ASSIGN(const Page page, page_from(call, begin, items.size()));
+  TRY_ASSIGN(const Page page, page_from(call, at_next.value_or(after_last), items.size()));
   call.xml.open(element);
   for (size_t i = page.begin; i < page.end; ++i) write(items[i]);
   call.xml.close();
-  write_page_end(call, page, next_names);
+  write_page_end(call, page, markers);
   return {};
 }
 
