@@ -15,8 +15,10 @@ const OperationParameters* parameters_of(const http::Summary& summary) {
   return table != nullptr ? table->find(summary.row->name) : nullptr;
 }
 
-bool has_no_effect(ParameterUse use) {
-  return use.kind == ParameterUse::kUnknown || use.kind == ParameterUse::kIgnored;
+// A known feature that the request turns off is not missed.
+bool is_reported(ParameterUse use, std::string_view value) {
+  return use.kind == ParameterUse::kUnknown ||
+         (use.kind == ParameterUse::kIgnored && !ascii_iequals(value, "false"));
 }
 
 // Descends only where the table does, so the table and the parser's limits bound the recursion.
@@ -31,7 +33,7 @@ class MemberWalk {
     for (auto member = value.begin(); member != value.end(); ++member) {
       if (member->empty()) continue;
       if (member->is_string() && member->get_ref<const std::string&>().empty()) continue;
-      if (value.is_array() || enter(member.key(), *member == false)) json(*member);
+      if (value.is_array() || enter(member.key(), *member == false ? "false" : "")) json(*member);
       path_.resize(parent);
     }
   }
@@ -39,7 +41,7 @@ class MemberWalk {
   void xml(const codec::XmlElement& element) {
     const size_t parent = path_.size();
     for (const codec::XmlElement& child : element.children) {
-      if (enter(child.name, child.text == "false")) xml(child);
+      if (enter(child.name, child.text)) xml(child);
       path_.resize(parent);
     }
   }
@@ -49,18 +51,17 @@ class MemberWalk {
     while (!name.empty()) {
       const std::string_view part = take_until(name, '.');
       if (std::ranges::all_of(part, is_digit) || part == "member" || part == "entry") continue;
-      if (!enter(part, name.empty() && value == "false")) return;
+      if (!enter(part, name.empty() ? value : "")) return;
     }
   }
 
  private:
-  // Appends a member to the path. True if the table lists the members inside it. A known feature
-  // that the request turns off is not missed.
-  bool enter(std::string_view name, bool is_off) {
+  // Appends a member to the path. True if the table lists the members inside it.
+  bool enter(std::string_view name, std::string_view value) {
     if (!path_.empty()) path_ += '.';
     path_ += name.substr(0, kIgnoredNameBytesMax);
     const ParameterUse use = parameters_.find(ParameterLocation::kBody, path_);
-    if (is_off ? use.kind == ParameterUse::kUnknown : has_no_effect(use)) {
+    if (is_reported(use, value)) {
       note_ignored(summary_, ParameterLocation::kBody, path_);
     }
     return use.kind == ParameterUse::kParent;
@@ -93,7 +94,7 @@ void note_ignored_head(http::Summary& summary, const http::RequestHead& head) {
     const bool of_cloud = table.is_cloud_header(name);
     if (!of_cloud && !parameters->ignores_a_header()) continue;
     const ParameterUse use = parameters->find(kHeader, name);
-    if (of_cloud ? has_no_effect(use) : use.kind == ParameterUse::kIgnored) {
+    if ((of_cloud || use.kind == ParameterUse::kIgnored) && is_reported(use, value)) {
       note_ignored(summary, kHeader, name);
     }
   }
@@ -101,7 +102,8 @@ void note_ignored_head(http::Summary& summary, const http::RequestHead& head) {
   for (std::string_view rest = head.query; !rest.empty();) {
     const std::optional<QueryPair> pair = take_pair(rest);
     if (!pair) return;
-    if (pair->name.empty()) continue;
+    if (std::ranges::all_of(pair->name, is_digit))
+      continue;  // empty, or only there to miss a cache
     ParameterUse use = parameters->find(kQuery, pair->name);
     if (use.kind == ParameterUse::kUnknown && table.query_has_headers()) {
       const std::string header = ascii_lower(pair->name);
@@ -109,8 +111,7 @@ void note_ignored_head(http::Summary& summary, const http::RequestHead& head) {
         use = parameters->find(kHeader, header);
       }
     }
-    if (use.kind == ParameterUse::kIgnored && ascii_iequals(pair->value, "false")) continue;
-    if (has_no_effect(use)) note_ignored(summary, kQuery, pair->name);
+    if (is_reported(use, pair->value)) note_ignored(summary, kQuery, pair->name);
   }
 }
 

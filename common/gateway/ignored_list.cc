@@ -42,7 +42,7 @@ bool IgnoredList::count(ApiAndOperation operation, std::string_view parameter,
     return false;
   }
   if (size_ == kEntriesMax || entries.size() == kOfAnOperationMax) {
-    ++left_out_;
+    if (left_out_++ == 0) log::warning("parameter.list_full", {{"operation", operation.second}});
     return false;
   }
   entries.emplace(parameter, Entry{reason, 1});

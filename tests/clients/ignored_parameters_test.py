@@ -55,6 +55,9 @@ class Server(Emulated):
     def test_a_failed_request_reports_nothing(self):
         self.assertEqual(self.ignored_in(Request("GET", "/box/absent", {"odd": "1"}), status=404), [])
 
+    def test_a_number_that_only_defeats_caches_is_not_reported(self):
+        self.assertEqual(self.ignored_in(Request("GET", "/box", {"1700000000": ""})), [])
+
     def test_each_cloud_has_its_own_headers(self):
         for api, path, query, header in [("s3", "/box", {}, "x-amz-odd"),
                                          ("gcs", "/storage/v1/b/box", {}, "x-goog-odd"),

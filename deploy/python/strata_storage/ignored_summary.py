@@ -2,13 +2,11 @@
 
 import collections
 import contextlib
-import http.client
 from typing import Any
 
 import pytest
 
 from strata_storage import server
-from strata_storage.control import StrataError
 
 OF_WORKER = "strata_ignored"  # the key under which a worker of pytest-xdist hands its counts over
 
@@ -18,7 +16,7 @@ class IgnoredSummary:
         self._requests: collections.Counter[tuple[str, ...]] = collections.Counter()
 
     def _collect(self, one: server.Server) -> None:
-        with contextlib.suppress(OSError, http.client.HTTPException, StrataError):  # a test may have killed it
+        with contextlib.suppress(Exception):  # a test may have killed it, or a plugin may forbid sockets
             for found in one.ignored():
                 self._requests[found.api, found.operation, found.parameter, found.reason] += found.requests
 

@@ -57,6 +57,13 @@ def records_in(found: Mapping[str, Any]) -> list[Request]:
             for record in found["requests"]]
 
 
+def ignored_in(found: Mapping[str, Any]) -> list[IgnoredParameter]:
+    listed = [IgnoredParameter(*(one[name] for name in IgnoredParameter._fields)) for one in found["ignored"]]
+    if found["left_out"]:
+        listed.append(IgnoredParameter("*", "*", "others", "The server's list is full.", found["left_out"]))
+    return listed
+
+
 def check_complete(found: Mapping[str, Any]) -> None:
     if found["lost"]:
         raise LostRecords(f"the journal has dropped its oldest {found['lost']} records, so requests may be missing: "

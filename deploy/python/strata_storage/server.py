@@ -10,7 +10,7 @@ from typing import Optional
 
 from strata_storage import launch
 from strata_storage.control import Control
-from strata_storage.journal import IgnoredParameter
+from strata_storage.journal import IgnoredParameter, ignored_in
 from strata_storage.program import server_program
 
 COMMAND_SECONDS = 60
@@ -67,8 +67,7 @@ class Server:
 
     def ignored(self) -> list[IgnoredParameter]:
         """The parameters that requests had without effect, since the server started."""
-        found = Control(self._data, IGNORED_SECONDS).call("GET", "requests/ignored")
-        return [IgnoredParameter(*(one[name] for name in IgnoredParameter._fields)) for one in found["ignored"]]
+        return ignored_in(Control(self._data, IGNORED_SECONDS).call("GET", "requests/ignored"))
 
     def run(self, *arguments: str) -> str:
         """One of the program's verbs on this server, as in run("volume", "create", "db", "1G"): what it prints."""
