@@ -216,11 +216,14 @@ async::Task<Status> Directory::wipe() {
 
 std::shared_ptr<const access::Credential> Directory::find(std::string_view access_key) const {
   std::shared_ptr<const access::Credential> found = find_cached(access_key);
-  // An expired session is found, because it has an error of its own.
   if (found == nullptr || found->expires_ms == 0 || !found->session_token.empty()) return found;
-  const bool valid =
-      clock_ != nullptr && clock_->wall_now().time_since_epoch().count() < found->expires_ms;
-  return valid ? found : nullptr;
+  if (clock_ == nullptr) return nullptr;
+  if (clock_->wall_now().time_since_epoch().count() < found->expires_ms) return found;
+  // An unknown key may count as the owner's. So an expired one is found as an expired session,
+  // which every API refuses, with or without its token.
+  auto expired = std::make_shared<access::Credential>(*found);
+  expired->session_token = "expired";
+  return expired;
 }
 
 std::shared_ptr<const access::Credential> Directory::find_cached(
