@@ -119,6 +119,7 @@ s3::Config s3_config(const ServeOptions& options, const Credentials& credentials
   if (options.s3_checks == "lenient") config.checks = s3::Checks::kLenient;
   if (options.s3_checks == "strict") config.checks = s3::Checks::kStrict;
   config.list_usable_buckets = options.list_usable_buckets;
+  config.like_minio = options.like == Like::kMinio;
   config.omit_legacy_elements = traits.omit_legacy_elements;
   config.exact_responses = traits.exact_responses;
   config.any_principal = traits.any_principal;

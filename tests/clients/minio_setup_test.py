@@ -44,6 +44,11 @@ class SetUp(unittest.TestCase):
         return boto3.client(service, "us-east-1", endpoint_url=self.server.endpoint, aws_access_key_id=key,
                             aws_secret_access_key=secret, aws_session_token=token)
 
+    def test_minios_clients_cannot_make_a_bucket_twice(self):
+        self.assertIn(b"BucketAlreadyOwnedByYou", send(self.server, "PUT", "/box").body)
+        for headers in {"x-minio-force-create": "true"}, {"user-agent": "other"}:
+            self.assertEqual(send(self.server, "PUT", "/box", headers).status, 200)
+
     def test_the_webhook_recipe_survives_a_kill_but_no_reset(self):
         usual = rule("Created:*", "Removed:*", "Accessed:*")
         self.assertEqual(self.notify(usual).status, 400)

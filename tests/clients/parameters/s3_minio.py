@@ -16,7 +16,7 @@ KMS = {SSE: "aws:kms", SSE + "-aws-kms-key-id": "k", SSE + "-context": base64.b6
 LISTINGS = {"ListObjects": "?marker=", "ListObjectsV2": "?list-type=2", "ListObjectVersions": "?versions="}
 UNPROBED = {("DeleteObject", "header:x-minio-force-delete"): "takes lenient checks: minio_extensions_test.py",
             ("DeleteBucket", "header:x-minio-force-delete"): "takes lenient checks: minio_start_test.py",
-            ("CreateBucket", "header:x-minio-force-create"): "takes lenient checks: minio_extensions_test.py"}
+            ("CreateBucket", "header:x-minio-force-create"): "takes --like minio: minio_setup_test.py"}
 
 
 class Bucket:

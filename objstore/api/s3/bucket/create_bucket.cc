@@ -209,8 +209,8 @@ async::Task<Status> create_again(const Call& call, const object::BucketSettings&
 // MinIO's clients learn from the error that the bucket was there.
 bool may_create_again(const Call& call, bool in_classic_region) {
   if (call.request.headers().get("x-minio-force-create") == "true") return true;
-  return in_classic_region &&
-         !(call.service.checks == Checks::kLenient && is_from_minio_client(call));
+  const bool as_minio = call.service.like_minio && call.service.checks == Checks::kLenient;
+  return in_classic_region && !(as_minio && is_from_minio_client(call));
 }
 
 // AWS's rule is for new buckets only: rclone "creates" a bucket before it writes to it.

@@ -47,6 +47,7 @@ struct Config {
   NewBuckets new_buckets = NewBuckets::kClosed;
   // A caller who may not list all buckets gets the accessible ones, as on MinIO.
   bool list_usable_buckets = false;
+  bool like_minio = false;  // the server stands in for MinIO
   Checks checks = Checks::kUsual;
   bool block_customer_keys = false;  // in the buckets that CreateBucket makes
   bucket_config::DayLength lifecycle_day = bucket_config::kRealDay;
