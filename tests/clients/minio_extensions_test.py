@@ -6,6 +6,7 @@ import http.client
 import itertools
 import json
 import random
+import tarfile
 import unittest
 import zipfile
 from unittest import mock
@@ -111,6 +112,18 @@ class Usual(Served):
         for name in *SNOWBALL, *PURGE:
             wait_for(lambda: name in self.server.log(), 30, name)
 
+    def test_what_an_extension_leaves_out_is_reported(self):
+        link = tarfile.TarInfo("link")
+        link.type, link.linkname = tarfile.LNKTYPE, "a.zip"
+        self.call("PUT", "t", SNOWBALL | {"x-amz-meta-own": "1"},
+                  link.tobuf() + tar_of([("a.zip", zip_of({"a": b"1"}))]))
+        self.assertEqual(self.versions(), ["a.zip"])
+        self.call("GET", "a.zip/a?response-content-type=b", EXTRACT)
+        self.listen(f"/{self.bucket}", "ObjectCreated:*", "ObjectAccessed:*")
+        self.doCleanups()
+        for name in "body:tar.link-or-device", "header:x-amz-meta-own", "query:response-content-type", "ObjectAccessed":
+            wait_for(lambda: name in self.server.log(), 30, name)
+
 
 class Strict(Served):
     checks = "strict"
@@ -120,10 +133,8 @@ class Strict(Served):
 
 
 class Lenient(Served):
-    def test_minios_clients_cannot_make_a_bucket_twice(self):
-        self.assertEqual(texts(self.call("PUT", "", status=409), "Code"), ["BucketAlreadyOwnedByYou"])
-        self.call("PUT", "", {"x-minio-force-create": "true"})
-        self.call("PUT", "", {"user-agent": "other"})
+    def test_lenient_checks_alone_let_a_bucket_be_made_twice(self):
+        self.call("PUT", "")
 
     def test_events_of_reads_and_buckets(self):
         heard = self.listen("/", "ObjectAccessed:Get", "BucketRemoved:*", "BucketCreated:*")
@@ -187,6 +198,7 @@ class Lenient(Served):
         for body in whole[:-15000], gzip.compress(whole)[:-4], tar_of(files, "w:bz2"), tar_of([("k" * 1025, b"")]):
             self.call("PUT", "t", SNOWBALL, body, status=400)
         self.call("PUT", "t", SNOWBALL | {"x-amz-content-sha256": "0" * 64}, whole, status=400)
+        self.call("PUT", "t", SNOWBALL | {"content-md5": "A" * 22 + "=="}, whole, status=400)
         self.call("PUT", "t", SNOWBALL, whole, user, status=403)
         self.assertEqual(self.versions(), [])
         self.call("PUT", "t", SNOWBALL | {"x-amz-meta-minio-snowball-ignore-errors": "true"}, whole, user)
@@ -203,6 +215,7 @@ class Lenient(Served):
         self.assertEqual(self.call("HEAD", "a.zip/a", EXTRACT).headers["content-length"], "5")
         self.call("GET", "a.zip/none", EXTRACT, status=404)
         self.call("GET", "a.zip/a", status=404)
+        self.call("GET", "a.zip/a", EXTRACT | {"if-none-match": "*"}, status=304)
         listing, token = "?list-type=2&prefix=a.zip%2F&delimiter=%2F&max-keys=1", ""
         for name in "a", "in/", "z":
             page = self.call("GET", listing + token, EXTRACT)

@@ -5,12 +5,14 @@
 #include "common/base/error_values.h"
 #include "common/auth/access/owner.h"
 #include "common/base/parse.h"
+#include "common/gateway/ignored.h"
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/api/s3/call/xml_request.h"
 #include "objstore/api/s3/request/error_variants.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/object/outbox.h"
 #include "objstore/services/events/hub.h"
+#include "objstore/services/notifications/event_names.h"
 #include "objstore/services/notifications/listen_stream.h"
 #include "objstore/services/notifications/notification_document.h"
 
@@ -113,6 +115,16 @@ async::Task<Status> validate_destinations(const Call& call, std::vector<Subscrip
   co_return Status();
 }
 
+// Clients ask for the events of reads by default, so those that never come are not refused.
+void note_unheard_events(const Call& call, bool with_calls) {
+  object::Subscription heard;
+  for (const auto& [name, value] : call.request.query().all()) {
+    if (name != "events" || !notifications::is_unreported(value)) continue;
+    if (with_calls && notifications::add_calls_named(value, heard)) continue;
+    gateway::note_ignored(call.summary, gateway::ParameterPlace::kQuery, "events=" + value);
+  }
+}
+
 }  // namespace
 
 ResponseTask get_bucket_notification(const Call& call) {
@@ -147,12 +159,14 @@ ResponseTask listen_bucket_notification(const Call& call) {
     if (!access::is_owner(*caller.principal, caller.account)) co_return access_denied();
     bucket.owner = service.owner_in_record(caller.account);
   }
+  const bool with_calls = service.checks == Checks::kLenient;
+  note_unheard_events(call, with_calls);
   notifications::Origin origin;
   origin.region = service.region_of(call.bucket);
   Response response = empty_response(200);
-  CO_TRY_ASSIGN(response.stream, notifications::open_listen_stream(
-                                     service.events->feed, bucket, call.request.query(),
-                                     std::move(origin), service.checks == Checks::kLenient));
+  CO_TRY_ASSIGN(response.stream, notifications::open_listen_stream(service.events->feed, bucket,
+                                                                   call.request.query(),
+                                                                   std::move(origin), with_calls));
   response.head.headers.add("content-type", "text/event-stream");
   response.head.headers.add("cache-control", "no-cache");
   response.head.headers.add("x-accel-buffering", "no");  // for nginx

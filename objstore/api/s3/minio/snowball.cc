@@ -166,6 +166,8 @@ Result<std::map<std::string, TarFile>> take_file_batch(const Call& call,
     }
     if (!*file) {
       rest = {};
+    } else if ((*file)->is_special) {
+      gateway::note_ignored(call.summary, gateway::ParameterPlace::kBody, "tar.link-or-device");
     } else if (std::string key = key_of_file(call, **file); !key.empty()) {
       if (!batch.emplace(std::move(key), std::move(**file)).second) break;
     }
@@ -197,9 +199,19 @@ async::Task<Status> put_files(const Call& call, std::string_view archive, bool d
   co_return Status();
 }
 
+// No object gets the archive's own metadata.
+void note_archive_metadata(const Call& call) {
+  for (const auto& [name, value] : call.request.headers().all()) {
+    if (name.starts_with("x-amz-meta-") && name.find("-snowball-") == std::string::npos) {
+      gateway::note_ignored(call.summary, gateway::ParameterPlace::kHeader, name);
+    }
+  }
+}
+
 }  // namespace
 
 ResponseTask unpack_snowball(const Call& call) {
+  note_archive_metadata(call);
   HeldArchive sent(call.service.memory);
   CO_TRY_ASSIGN(const std::unique_ptr<UploadBody> upload,
                 UploadBody::open(call.request, call.body, sent.bytes_max()));

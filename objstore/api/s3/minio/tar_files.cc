@@ -49,16 +49,15 @@ Result<std::optional<TarFile>> take_tar_file(std::string_view& archive) {
     TRY_ASSIGN(file.content, take_tar_blocks(archive, size));
     if (is_one_of(kind, std::string_view("xLKg"))) {
       TRY(read_tar_extension(kind, file.content, file));
-    } else if (kind == '\0' || is_one_of(kind, std::string_view("057"))) {
-      if (file.pax.contains("size") && file.pax["size"] != std::to_string(size)) {
-        return tar::bad_tar("a file has two sizes");
-      }
-      file.path = file.pax.contains("path") ? std::string(file.pax["path"]) : tar::path_in(header);
-      file.is_folder = kind == '5' || file.path.ends_with('/');
-      return std::optional(std::move(file));
-    } else {
-      file.pax.clear();
+      continue;
     }
+    if (file.pax.contains("size") && file.pax["size"] != std::to_string(size)) {
+      return tar::bad_tar("a file has two sizes");
+    }
+    file.path = file.pax.contains("path") ? std::string(file.pax["path"]) : tar::path_in(header);
+    file.is_folder = kind == '5' || file.path.ends_with('/');
+    file.is_special = kind != '\0' && !is_one_of(kind, std::string_view("057"));
+    return std::optional(std::move(file));
   }
   return std::optional<TarFile>();
 }

@@ -14,12 +14,13 @@ namespace strata::s3 {
 struct TarFile {
   std::string path{};
   bool is_folder = false;
+  bool is_special = false;  // a link, device or pipe
   std::string_view content{};
   std::map<std::string_view, std::string_view> pax{};
 };
 
-// Takes the next file or folder off the front of `archive`; nullopt at its end. Links and devices
-// are left out. kCorrupt; kUnsupported for a sparse file.
+// Takes the next entry off the front of `archive`; nullopt at its end.
+// kCorrupt; kUnsupported for a sparse file.
 [[nodiscard]] Result<std::optional<TarFile>> take_tar_file(std::string_view& archive);
 
 }  // namespace strata::s3

@@ -3,6 +3,7 @@
 
 #include "common/base/codec/http_date.h"
 #include "common/base/codec/media_type.h"
+#include "common/gateway/ignored.h"
 #include "common/net/http/server.h"
 #include "common/runtime/async/take_memory.h"
 #include "objstore/api/s3/call/encryption_headers.h"
@@ -147,6 +148,10 @@ ResponseTask read_in_zip(const Call& call) {
   const VerifiedRequest& request = call.request;
   if (request.headers().find("range") != nullptr || request.query().has("partNumber")) {
     co_return not_implemented("Range or partNumber with x-minio-extract");
+  }
+  for (const auto& parameter : request.query().all()) {
+    if (!parameter.first.starts_with("response-")) continue;
+    gateway::note_ignored(call.summary, gateway::ParameterPlace::kQuery, parameter.first);
   }
   CO_TRY_ASSIGN(object::Conditions conditions, read_conditions(request.headers()));
   StoredZip zip(call, request.key());
