@@ -116,11 +116,11 @@ async::Task<Status> validate_destinations(const Call& call, std::vector<Subscrip
 }
 
 // Clients ask for the events of reads by default, so those that never come are not refused.
-void note_unheard_events(const Call& call, bool with_calls) {
-  object::Subscription heard;
+void note_unserved_events(const Call& call, bool with_calls) {
+  object::Subscription served;
   for (const auto& [name, value] : call.request.query().all()) {
     if (name != "events" || !notifications::is_unreported(value)) continue;
-    if (with_calls && notifications::add_calls_named(value, heard)) continue;
+    if (with_calls && notifications::add_calls_named(value, served)) continue;
     gateway::note_ignored(call.summary, gateway::ParameterPlace::kQuery, "events=" + value);
   }
 }
@@ -160,7 +160,7 @@ ResponseTask listen_bucket_notification(const Call& call) {
     bucket.owner = service.owner_in_record(caller.account);
   }
   const bool with_calls = service.checks == Checks::kLenient;
-  note_unheard_events(call, with_calls);
+  note_unserved_events(call, with_calls);
   notifications::Origin origin;
   origin.region = service.region_of(call.bucket);
   Response response = empty_response(200);
