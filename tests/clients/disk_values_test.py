@@ -6,7 +6,7 @@ import shlex
 import unittest
 
 from emulated import Emulated
-from nbd_late_write import READ_ONLY, Client
+from nbd_late_write import NEW, READ_ONLY, Client
 from parameters.disk_stages import (DISK, DISKS, HYPERDISK, IMAGE, INSERT, LAUNCH, START, VOLUME, EbsStage, Ec2Stage,
                                     GceStage, elements)
 from parameters.scenes import Run
@@ -64,8 +64,28 @@ class DiskValues(Emulated):
     def test_settings_that_ask_for_nothing_pass(self):
         unset = " HibernationOptions.Configured=false Monitoring.Enabled=false IamInstanceProfile.Name="
         self.assertEqual(self.reported(self.ec2, LAUNCH + unset), [])
+        as_aws_ami = " Description= EnaSupport=false ImageLocation= SriovNetSupport=simple"
+        self.assertEqual(self.reported(self.ec2, IMAGE + as_aws_ami), [])
         usual = " physicalBlockSizeBytes=4096 accessMode=READ_WRITE_SINGLE"
         self.assertEqual(self.reported(self.gce, INSERT + usual), [])
+
+    def test_turning_off_an_unserved_attribute_is_refused(self):
+        call = "ModifyInstanceAttribute InstanceId={instance} SourceDestCheck.Value=false"
+        for more in "", " DisableApiStop.Value=false":
+            self.assertEqual(Run(self.ec2).attempt(call + more).code, "UnknownParameter")
+
+    def test_an_image_has_no_speeds_that_a_launch_would_refuse(self):
+        call = f"{IMAGE} {DISK}.Ebs.VolumeType=gp2 {DISK}.Ebs.Iops=3000"
+        self.assertEqual(Run(self.ec2).attempt(call).code, "InvalidParameterCombination")
+
+    def test_an_image_of_a_volume_beyond_ec2s_limits_can_be_launched(self):
+        listed = set(elements("volumeId", self.ec2.call("DescribeVolumes")))
+        self.server.run_verb("volume", "create", "quick", "1G", "--profile", "gp3", "--iops", "9000")
+        [volume] = set(elements("volumeId", self.ec2.call("DescribeVolumes"))) - listed
+        machine = self.ec2.make("machine")
+        self.ec2.call(f"AttachVolume VolumeId={volume} InstanceId={machine} Device=/dev/sda1")
+        image = self.ec2.made(self.ec2.call(f"CreateImage Name=quick InstanceId={machine}"))
+        self.ec2.call(f"{LAUNCH} ImageId={image}")
 
     def test_an_image_keeps_the_speeds_of_its_volumes(self):
         root = f"{DISK}.DeviceName=/dev/sda1 {DISK}.Ebs.VolumeSize=9"
@@ -107,6 +127,8 @@ class DiskValues(Emulated):
             for export in disk, disk + ":exclusive":
                 with Client(self.server.nbd_address, export) as client:
                     self.assertEqual(client.flags & READ_ONLY, flag)
+                    if flag:
+                        self.assertRaises(PermissionError, client.save, NEW)
             self.gce.call("instances.detachDisk /instance={machine} ?deviceName=data")
 
     def test_an_update_applies_only_its_mask(self):

@@ -84,9 +84,9 @@ constexpr Ec2Operation kEc2Operations[] = {
      "BlockDeviceMapping ClientToken DisableApiStop DisableApiTermination ImageId InstanceType "
      "KeyName MaxCount MinCount Placement PrivateIpAddress SubnetId TagSpecification "
      // Accepted and ignored: no virtual machine runs.
-     "CpuOptions CreditSpecification EbsOptimized IamInstanceProfile "
-     "InstanceInitiatedShutdownBehavior MetadataOptions Monitoring NetworkInterface SecurityGroup "
-     "SecurityGroupId UserData",
+     "CapacityReservationSpecification CpuOptions CreditSpecification EbsOptimized IamInstanceProfile "
+     "InstanceInitiatedShutdownBehavior MaintenanceOptions MetadataOptions Monitoring NetworkInterface "
+     "PrivateDnsNameOptions SecurityGroup SecurityGroupId UserData",
      {kLaunch}},
     {{"StartInstances", kFreeWrite}, start_instances, "InstanceId", {kInstance}},
     {{"StopInstances", kFreeWrite}, stop_instances, "Force Hibernate InstanceId SkipOsShutdown", {kInstance}},

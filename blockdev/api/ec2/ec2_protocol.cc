@@ -87,10 +87,16 @@ Status check_list_items(const gateway::Form& parameters, std::string_view field)
   return {};
 }
 
+// Terraform sends such settings. An attribute's new value, "NAME.Value", always asks for a change.
+bool is_unset_setting(std::string_view field, std::string_view value) {
+  if (value.empty()) return field.find('.') == std::string_view::npos;
+  return value == "false" && !field.ends_with(".Value");
+}
+
 Status check_parameters(const gateway::Form& parameters, const Ec2Operation& operation) {
   for (const auto& [name, value] : parameters) {
     TRY(check_list_items(parameters, name));
-    if (value == "false") continue;  // asks for nothing
+    if (is_unset_setting(name, value)) continue;
     const std::string_view part = std::string_view(name).substr(0, name.find('.'));
     if (has_word("Action DryRun Version", part) || has_word(operation.parameters, part)) continue;
     return cloud::error("UnknownParameter", "The parameter " + std::string(part.substr(0, 64)) +

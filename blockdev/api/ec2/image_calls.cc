@@ -52,6 +52,15 @@ bool is_public(const CloudImage& image) {
   return is_one_of("all", image.metadata.shared_with);
 }
 
+// Whether RunInstances could make a volume of that size with the device's speeds.
+Status check_device_speeds(const ImageDevice& device, uint64_t gib) {
+  VolumeTypeSpec spec{.type = device.type, .gib = gib};
+  if (device.iops != 0) spec.iops = device.iops;
+  if (device.throughput != 0) spec.throughput = device.throughput;
+  TRY(provision_of(spec));
+  return {};
+}
+
 Result<std::vector<ImageDevice>> mapped_devices(const Ec2Call& call) {
   TRY(call.check_members(kMapping, kMappingParts));
   std::vector<ImageDevice> out;
@@ -72,6 +81,10 @@ Result<std::vector<ImageDevice>> mapped_devices(const Ec2Call& call) {
     one.iops = iops.value_or(0);
     TRY_ASSIGN(const auto throughput, call.number(item + ".Ebs.Throughput"));
     one.throughput = throughput.value_or(0);
+    if (one.iops != 0 || one.throughput != 0) {
+      TRY_ASSIGN(const CloudSnapshot data, call.snapshots.find(call.account(), one.snapshot));
+      TRY(check_device_speeds(one, std::max(one.gib, gib_of(data.size_bytes))));
+    }
     out.push_back(std::move(one));
   }
   return out;
@@ -83,12 +96,14 @@ ImageDevice device_like(const CloudInstance& machine, const CloudVolume& attache
   out.device = attached.device();
   out.type = type_values(attached.info).type;
   if (machine.launch) out.ends_with_machine = attached.attachment->ends_with_instance;
-  // The limits of other profiles may not be valid for the type that EC2 shows.
   const volume::Provision& provision = attached.info.provision;
   if (provision.profile != out.type) return out;
-  if (has_word("gp3 io1 io2", out.type)) out.iops = provision.iops;
-  if (out.type == "gp3") out.throughput = provision.bytes_per_second / kMiB;
-  return out;
+  ImageDevice with_speeds = out;
+  with_speeds.iops = provision.iops;
+  if (out.type == "gp3") with_speeds.throughput = provision.bytes_per_second / kMiB;
+  // `strata volume` allows speeds that EC2 refuses.
+  const bool valid = check_device_speeds(with_speeds, gib_of(attached.info.size_bytes)).ok();
+  return valid ? with_speeds : out;
 }
 
 // CreateImage's mappings leave out devices, or change whether they end with their instance.
