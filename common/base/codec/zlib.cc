@@ -8,8 +8,9 @@
 #include "common/base/check.h"
 
 namespace strata::codec {
+namespace {
 
-ByteVector deflate_zlib(Bytes bytes) {
+ByteVector deflate_framed(Bytes bytes, uint16_t frame) {
   // Incompressible data is stored in blocks of at most 64 KiB, with 5 bytes before each.
   constexpr size_t kFrameBytes = 64;
   constexpr size_t kStoredBlock = 32 * kKiB;
@@ -21,7 +22,7 @@ ByteVector deflate_zlib(Bytes bytes) {
   stream.level = 1;
   stream.level_buf = tables.data();
   stream.level_buf_size = static_cast<uint32_t>(tables.size());
-  stream.gzip_flag = IGZIP_ZLIB;
+  stream.gzip_flag = frame;
   stream.end_of_stream = 1;
   stream.flush = NO_FLUSH;
   // The library only reads what it is given.
@@ -33,6 +34,16 @@ ByteVector deflate_zlib(Bytes bytes) {
   CHECK(done == COMP_OK && stream.avail_in == 0, "deflate had too little room");
   out.resize(stream.total_out);
   return out;
+}
+
+}  // namespace
+
+ByteVector deflate_zlib(Bytes bytes) {
+  return deflate_framed(bytes, IGZIP_ZLIB);
+}
+
+ByteVector deflate_gzip(Bytes bytes) {
+  return deflate_framed(bytes, IGZIP_GZIP);
 }
 
 Result<size_t> inflate_zlib(Bytes packed, MutableBytes out) {

@@ -1,0 +1,1 @@
+strata_library(common_base_table DEPS common_base_codec common_base)
