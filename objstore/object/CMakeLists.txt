@@ -1,3 +1,3 @@
 strata_library(objstore_object DEPS objstore_store objstore_object_records objstore_object_encryption
   common_runtime_worker common_base_digest common_base_crypto common_base_codec common_runtime_async common_runtime_io
-  common_base common_runtime_records)
+  common_base common_runtime_records objstore_object_bucket_config)

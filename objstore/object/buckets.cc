@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "objstore/object/bucket_config/replication.h"
 #include "objstore/object/records/bucket_record.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
@@ -24,8 +25,13 @@ BucketInfo info_of(std::string name, BucketRecord record) {
           std::make_shared<const BucketSettings>(std::move(record.settings))};
 }
 
-// Parse the subscriptions before caching a bucket: its commits depend on them.
-Status read_subscriptions(BucketInfo& info) {
+// Parse subscriptions and replication before caching a bucket: its commits depend on them.
+Status read_event_rules(BucketInfo& info) {
+  info.replication.reset();
+  if (const std::string* const stored = info.settings->find(BucketSetting::kReplication)) {
+    TRY_ASSIGN(bucket_config::Replication rules, bucket_config::read_replication(*stored));
+    info.replication = std::make_shared<const bucket_config::Replication>(std::move(rules));
+  }
   TRY_ASSIGN(std::vector<Subscription> all, subscriptions_in(*info.settings));
   info.subscriptions.reset();
   if (all.empty()) return {};
@@ -124,7 +130,7 @@ async::Task<Result<BucketInfo>> Buckets::find_to_change(std::string name) {
   if (!row) co_return no_such_bucket(name);
   CO_TRY_ASSIGN(BucketRecord record, decode_bucket(row->value));
   BucketInfo info = info_of(std::move(name), std::move(record));
-  CO_TRY(read_subscriptions(info));
+  CO_TRY(read_event_rules(info));
   remember(info);
   co_return std::move(info);
 }
@@ -203,7 +209,7 @@ async::Task<Status> Buckets::create(CreateBucketRequest request) {
   BucketInfo info =
       info_of(name, BucketRecord{clock_.wall_now(), std::move(request.region),
                                  std::move(request.owner), std::move(request.settings)});
-  CO_TRY(read_subscriptions(info));
+  CO_TRY(read_event_rules(info));
   store::Mutation mutation;
   mutation.placement = name;
   // The lease may have run out since the name was found free.
@@ -327,7 +333,7 @@ async::Task<Status> Buckets::change_locked(std::string name, const InfoChange& e
   const AsyncSharedMutex::Guard guard = co_await locks_.of(name).lock_exclusive();
   CO_TRY_ASSIGN(BucketInfo info, co_await find_to_change(std::move(name)));
   CO_TRY(edit(info));
-  CO_TRY(read_subscriptions(info));
+  CO_TRY(read_event_rules(info));
   store::Mutation mutation;
   mutation.placement = info.name;
   mutation.puts.push_back({rows::bucket(info.name), encode(record_of(info))});
@@ -359,7 +365,7 @@ async::Task<Result<std::vector<BucketInfo>>> Buckets::list() {
   for (store::Row& row : found) {
     CO_TRY_ASSIGN(BucketRecord record, decode_bucket(row.value));
     buckets.push_back(info_of(row.key.substr(rows::buckets_prefix().size()), std::move(record)));
-    CO_TRY(read_subscriptions(buckets.back()));
+    CO_TRY(read_event_rules(buckets.back()));
   }
   co_return std::move(buckets);
 }

@@ -7,6 +7,7 @@
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/records/tags.h"
+#include "objstore/object/replication_marks.h"
 #include "objstore/object/store_impl.h"
 
 namespace strata::object {
@@ -50,6 +51,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_change_version(const Vers
   if (options.if_noncurrent && is_current) co_return current_again(name.key);
   CO_TRY(change(locked.info, *target));
   if (options.counts) ++target->marks.metageneration;
+  if (options.counts) mark_changed_version(locked.info, name.key, why, *target);
   mutation.puts.push_back({is_current ? rows::object(name.bucket, name.key)
                                       : row_of_older(name.bucket, name.key, *target),
                            encode(*target)});
@@ -143,6 +145,12 @@ async::Task<Result<ObjectInfo>> ObjectStore::describe(VersionName name) {
 async::Task<Status> ObjectStore::set_versioning(std::string bucket, Versioning versioning) {
   BucketCheck check = [versioning](const BucketInfo& info) -> Status {
     if (versioning == Versioning::kEnabled) return {};
+    if (info.settings->find(BucketSetting::kReplication) != nullptr) {
+      return Error(Code::kConflict, reason::kInvalidBucketState,
+                   "A replication configuration is present on this bucket, so you cannot change "
+                   "the versioning state. To change the versioning state, first delete the "
+                   "replication configuration.");
+    }
     if (info.settings->find(BucketSetting::kObjectLock) == nullptr) return {};
     return Error(Code::kConflict, reason::kInvalidBucketState,
                  "An Object Lock configuration is present on this bucket, so the versioning state "

@@ -395,7 +395,7 @@ class ObjectStore {
   [[nodiscard]] async::Task<Status> purge_soft_deleted(SoftDeletedName name);
 
   // Enables or suspends versioning; never goes back to kNever. kConflict/invalid_bucket_state:
-  // suspended under object lock.
+  // suspended under object lock or replication.
   [[nodiscard]] async::Task<Status> set_versioning(std::string bucket, Versioning versioning);
 
   // The version of this generation; kNotFound/no_such_key if it is gone or a delete marker.
@@ -450,6 +450,7 @@ class ObjectStore {
 
  private:
   friend class ComposedObjects;
+  friend class BucketReplicas;
   std::unique_ptr<Impl> impl_;
 };
 

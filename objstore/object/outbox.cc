@@ -6,6 +6,7 @@
 #include "common/base/log.h"
 #include "common/base/parse.h"
 #include "objstore/object/records/event_record.h"
+#include "objstore/object/replication_marks.h"
 
 namespace strata::object {
 namespace {
@@ -39,6 +40,8 @@ async::Task<Status> Outbox::commit(const BucketInfo& bucket, store::Mutation mut
                                    Change change) {
   std::vector<Event> events = events_of(bucket, change, clock_.wall_now());
   std::vector<Entry> entries = entries_of(bucket, events);
+  const std::vector<Subscription> orders = replication_orders(bucket, change);
+  for (const Subscription& order : orders) entries.push_back({&events.back(), &order});
   const bool changes_object = change.version != nullptr || change.reason.kind != EventKind::kDelete;
   if (!changes_object && entries.empty()) co_return Status();
   CO_TRY(co_await commit_entries(std::move(mutation), events, std::move(entries)));

@@ -37,7 +37,8 @@ class Outbox {
 
   // Whether a change in this bucket may have a subscriber or listener.
   [[nodiscard]] bool concerns(const BucketInfo& bucket) const noexcept {
-    return bucket.subscriptions != nullptr || listened_.load(std::memory_order_relaxed);
+    return bucket.subscriptions != nullptr || bucket.replication != nullptr ||
+           listened_.load(std::memory_order_relaxed);
   }
   // The caller has the key's lock. kBusy/event_backlog, and nothing is changed, if a target has a
   // full backlog, unless the change removes something. Parked events count only for their own

@@ -7,6 +7,7 @@
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/records/version_id.h"
+#include "objstore/object/replication_marks.h"
 #include "objstore/object/store_impl.h"
 #include "objstore/object/upload_removal.h"
 
@@ -207,6 +208,8 @@ async::Task<Result<Removal>> ObjectStore::Impl::try_remove(const RemoveRequest& 
   ObjectRecord marker;
   marker.marks.delete_marker = true;
   marker.extras.owner = request.owner;
+  // Each bucket has lifecycle rules of its own, so their markers are not replicated.
+  if (request.cause != lifecycle_cause()) mark_new_version(locked.info, request.key, marker);
   CO_TRY(co_await make_current(locked.info, request.key, current, marker, mutation));
   if (request.discards_blocks) {
     CO_TRY(co_await discard_blocks(store, request.bucket, request.key, mutation));

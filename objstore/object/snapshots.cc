@@ -53,6 +53,7 @@ struct SnapshotOps {
       CO_TRY(check_attributes(kept.attributes));
     }
     kept.version_id = snapshot_id(tick);
+    kept.extras.replication.reset();
     kept.marks.null_stamp.reset();
     kept.marks.snapshots = false;
     kept.marks.shares_blobs = true;

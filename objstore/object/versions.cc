@@ -9,6 +9,7 @@
 #include "objstore/object/records/retention_policy.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/records/version_id.h"
+#include "objstore/object/replication_marks.h"
 #include "objstore/object/store_impl.h"
 #include "objstore/object/upload_removal.h"
 
@@ -179,6 +180,7 @@ async::Task<Status> ObjectStore::Impl::make_current(const BucketInfo& bucket,
                           : std::string(kNullVersion);
   record.marks.null_stamp.reset();
   record.marks.metageneration = 1;
+  if (!record.marks.delete_marker) mark_new_version(bucket, key, record);
   record.marks.snapshots = current && current->marks.snapshots;
   const bool shares = record.marks.shares_blobs || (current && current->marks.shares_blobs);
   if (!record.marks.delete_marker && !record.extras.event_hold) {

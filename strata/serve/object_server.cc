@@ -7,6 +7,9 @@
 #include "blockdev/volume/snapshot/repository/claims.h"
 #include "common/base/error_values.h"
 #include "common/base/log.h"
+#include "objstore/api/s3/delivery/access_log.h"
+#include "objstore/api/s3/delivery/inventory_worker.h"
+#include "objstore/api/s3/delivery/replication_target.h"
 #include "objstore/object/encryption/key_ring.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/wipe.h"
@@ -143,6 +146,10 @@ object::ArchiveRules archive_rules(const ServeOptions& options, const ObjectServ
 
 }  // namespace
 
+ObjectServer::ObjectServer(const io::Clock& real) : clock_(real) {}
+
+ObjectServer::~ObjectServer() = default;
+
 Status ObjectServer::open_store(const ServeOptions& options, const Deps& deps) {
   if (options.store_pool.empty()) {
     TRY_ASSIGN(replicas_, store::local::ReplicaSet::open(replica_options(options, deps), deps.pool,
@@ -168,6 +175,14 @@ Status ObjectServer::open_store(const ServeOptions& options, const Deps& deps) {
   TRY_ASSIGN(store_keys_, object::StoreKeys::open(store(), std::move(file), deps.loops, deps.clock,
                                                   deps.random));
   return {};
+}
+
+void ObjectServer::open_deliveries(RandomSource& random) {
+  s3::add_replication_target(*events_, s3_->service());
+  access_log_ = std::make_unique<s3::AccessLog>(s3_->service(), random, advance_->run);
+  s3_->set_access_log(*access_log_);
+  inventories_ = std::make_unique<s3::InventoryWorker>(s3_->service(), random, advance_->run);
+  advance_->others = {access_log_.get(), inventories_.get()};
 }
 
 Status ObjectServer::open_layers(const ServeOptions& options, const Credentials& credentials,
@@ -215,11 +230,13 @@ Status ObjectServer::open_layers(const ServeOptions& options, const Credentials&
                            .make_any_key = traits.any_kms_key,
                            .default_key_by_id = config.exact_responses};
   s3_ = std::make_unique<s3::S3Protocol>(served, *query_api_, config, deps.random);
+  open_deliveries(deps.random);
   website_ = std::make_unique<website::WebsiteProtocol>(served, options.domains, deps.random);
   peers_ = ceph_store::make_peers(store().coordinator(), deps.loops);
   if (store::Coordinator* const others = store().coordinator()) {
     for (worker::Worker* const worker : {static_cast<worker::Worker*>(expiry_.get()),
-                                         static_cast<worker::Worker*>(lifecycle_.get())}) {
+                                         static_cast<worker::Worker*>(lifecycle_.get()),
+                                         static_cast<worker::Worker*>(inventories_.get())}) {
       if (worker == nullptr) continue;
       leased_.push_back(std::make_unique<ceph_store::LeasedWorker>(*worker, *others, deps.loops));
     }
@@ -257,7 +274,9 @@ Status ObjectServer::wipe(async::LoopThreads& loops, bool with_keys) {
            (name.kind == Name::Kind::kBucket || name.key.starts_with(repository::kCollectClaims));
   };
   const object::WipeRequest request{keeps, group_of()};
+  TRY(loops.run(access_log_->discard()));
   TRY(loops.run(objects().wipe(request)));
+  TRY(loops.run(inventories_->discard()));
   TRY(loops.run(directory().wipe()));
   return with_keys ? keys().remove_later_keys() : Status();
 }
@@ -280,11 +299,14 @@ std::vector<worker::Job> ObjectServer::workers() {
     for (const std::unique_ptr<ceph_store::LeasedWorker>& worker : leased_) {
       jobs.push_back({worker.get(), 0});
     }
+    jobs.push_back({access_log_.get(), 0});  // each server has lines of its own
     return jobs;
   }
   std::vector<worker::Job> jobs = replicas_->workers();
   if (expiry_) jobs.push_back({expiry_.get(), 0});
   jobs.push_back({lifecycle_.get(), 0});
+  jobs.push_back({inventories_.get(), 0});
+  jobs.push_back({access_log_.get(), 0});
   return jobs;
 }
 

@@ -34,6 +34,10 @@
 #include "strata/options/credentials.h"
 #include "strata/options/options.h"
 
+namespace strata::s3 {
+class InventoryWorker;
+}  // namespace strata::s3
+
 namespace strata::app {
 
 // The name of TestingMark's record in the store, and of its file in the data folder.
@@ -62,7 +66,7 @@ class ObjectServer {
                                                                   const Credentials& credentials,
                                                                   Deps deps);
   // The S3 server must be stopped first.
-  ~ObjectServer() = default;
+  ~ObjectServer();
   ObjectServer(const ObjectServer&) = delete;
   ObjectServer& operator=(const ObjectServer&) = delete;
 
@@ -74,6 +78,7 @@ class ObjectServer {
   // The services that all object APIs use.
   [[nodiscard]] const api::Service& service() const noexcept { return *service_; }
   [[nodiscard]] s3::S3Protocol& s3() noexcept { return *s3_; }
+  [[nodiscard]] s3::AccessLog& access_log() noexcept { return *access_log_; }
   // Buckets as websites.
   [[nodiscard]] gateway::Protocol& website() noexcept { return *website_; }
   // Null: a cluster has the objects.
@@ -98,10 +103,11 @@ class ObjectServer {
   [[nodiscard]] iam::Directory& directory() noexcept { return *directory_; }
 
  private:
-  explicit ObjectServer(const io::Clock& real) : clock_(real) {}
+  explicit ObjectServer(const io::Clock& real);
   [[nodiscard]] Status open_layers(const ServeOptions& options, const Credentials& credentials,
                                    const Deps& deps);
   [[nodiscard]] Status open_store(const ServeOptions& options, const Deps& deps);
+  void open_deliveries(RandomSource& random);
 
   // In construction order; destroyed in reverse.
   io::MovableClock clock_;
@@ -118,6 +124,8 @@ class ObjectServer {
   std::optional<lifecycle::AdvanceDeps> advance_;
   std::optional<api::Service> service_;
   std::unique_ptr<s3::S3Protocol> s3_;
+  std::unique_ptr<s3::AccessLog> access_log_;
+  std::unique_ptr<s3::InventoryWorker> inventories_;
   std::unique_ptr<website::WebsiteProtocol> website_;
   std::vector<std::unique_ptr<ceph_store::LeasedWorker>> leased_;
 };

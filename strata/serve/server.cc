@@ -7,6 +7,7 @@
 
 #include "common/base/codec/text.h"
 #include "common/base/log.h"
+#include "objstore/api/s3/delivery/access_log.h"
 #include "objstore/services/events/hub.h"
 #include "objstore/services/events/report.h"
 #include "strata/base/version.h"
@@ -110,6 +111,7 @@ void Server::stop(Deadline deadline) {
   services_.disk_apis->stop();
   services_.objects->events().feed.close();
   endpoints_->stop_apis(deadline);
+  if (workers.ok()) (void)services_.objects->access_log().step();  // it logs its own failures
   runtime_.http_client.stop();
   dispatcher_->stop();
   services_.queues->stop();

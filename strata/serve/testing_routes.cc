@@ -8,9 +8,11 @@
 #include "common/base/codec/http_date.h"
 #include "common/base/user_input.h"
 #include "common/gateway/cost/usage.h"
+#include "common/gateway/faults/event_faults.h"
 #include "common/gateway/faults/routes.h"
 #include "common/gateway/journal_route.h"
 #include "common/gateway/openapi.h"
+#include "objstore/api/s3/delivery/replication_target.h"
 #include "objstore/object/stored_sizes.h"
 #include "objstore/services/events/hub.h"
 #include "strata/routes/testing.h"
@@ -86,6 +88,15 @@ Status advance_clock(const Runtime& runtime, Services& services, const TestingMa
   }
   const std::chrono::seconds by(static_cast<int64_t>(seconds));
   TRY(testing.check());
+  // Lifecycle rules spare a version until it is replicated. A rule that delays events is obeyed.
+  const auto is_for_events = [](const auto& fault) {
+    return fault->rule.api == faults::kEventsApi;
+  };
+  const auto& rules = runtime.emulator.faults;
+  if (!rules.any() || std::ranges::none_of(*rules.list(), is_for_events)) {
+    constexpr std::chrono::seconds kReplicationWaitMax{30};
+    s3::await_replication(services.objects->events(), Deadline::after(kReplicationWaitMax));
+  }
   ++services.objects->events().clock_advances;
   Status moved = lifecycle::advance(
       services.objects->advance_deps(), by, [&](std::string_view name) -> Status {

@@ -31,11 +31,6 @@ class Pages(unittest.TestCase):
         self.assertEqual(run.returncode, 1)
         self.assertEqual([line.split()[0] for line in run.stdout.splitlines() if "out of date" in line], ["options.md"])
 
-    def test_a_configuration_that_cannot_be_set_is_not_called_served(self):
-        page = (ROOT / "docs/reference/supported-operations.md").read_text()
-        listing, = (block for block in page.split("\n\n") if "GetBucketReplication" in block)
-        self.assertTrue(listing.startswith("**Never configured"), listing)
-
 
 class Completion(unittest.TestCase):
     def offered(self, line):

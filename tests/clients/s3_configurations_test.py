@@ -102,7 +102,7 @@ class Configurations(unittest.TestCase):
         codes = [code_of(self.put, "metrics", str(number), Filter=large) for number in range(6)]
         self.assertEqual(codes, [""] * 5 + ["TooManyConfigurations"])
 
-    def test_what_is_wrong_or_would_have_to_act_is_refused(self):
+    def test_what_is_wrong_is_refused(self):
         for kind, changes, code in (
                 ("analytics", {"Id": "other"}, "MalformedXML"),
                 ("metrics", {"Filter": {"Prefix": "a", "Tag": TAG}}, "MalformedXML"),
@@ -112,8 +112,7 @@ class Configurations(unittest.TestCase):
                 ("inventory", {"Id": "other"}, "IdMismatch"),
                 ("inventory", {"OptionalFields": ["Size ETag"]}, "MalformedXML"),
                 ("inventory", {"Destination": {"S3BucketDestination": REPORTS | {"Bucket": "reports"}}},
-                 "InvalidS3DestinationBucket"),
-                ("inventory", {"IsEnabled": True}, "NotImplemented")):
+                 "InvalidS3DestinationBucket")):
             self.assertEqual(code_of(self.put, kind, "one", **changes), code, changes)
             self.assertEqual(code_of(self.call, "get", kind, Id="one"), "NoSuchConfiguration")
         self.assertEqual(code_of(self.put, "metrics", "x" * 65), "InvalidId")

@@ -207,13 +207,6 @@ class Features(unittest.TestCase):
         notification = {"EventBridgeConfiguration": {}}
         self.assertEqual(code_of(s3.put_bucket_notification_configuration, Bucket="bucket",
                                  NotificationConfiguration=notification), "NotImplemented")
-        logging = {"LoggingEnabled": {"TargetBucket": "bucket", "TargetPrefix": "log/"}}
-        self.assertEqual(code_of(s3.put_bucket_logging, Bucket="bucket", BucketLoggingStatus=logging),
-                         "NotImplemented")
-        replication = {"Role": "arn:aws:iam::000000000001:role/r", "Rules": [
-            {"Status": "Enabled", "Prefix": "", "Destination": {"Bucket": "arn:aws:s3:::bucket"}}]}
-        self.assertEqual(code_of(s3.put_bucket_replication, Bucket="bucket", ReplicationConfiguration=replication),
-                         "NotImplemented")
         self.assertEqual(code_of(
             s3.select_object_content, Bucket="bucket", Key="log", Expression="SELECT * FROM s3object",
             ExpressionType="SQL", InputSerialization={"CSV": {}}, OutputSerialization={"CSV": {}}), "NotImplemented")

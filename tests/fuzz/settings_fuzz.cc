@@ -8,6 +8,8 @@
 #include "objstore/object/bucket_config/default_encryption.h"
 #include "objstore/object/bucket_config/lifecycle.h"
 #include "objstore/object/bucket_config/lifecycle_conditions.h"
+#include "objstore/object/bucket_config/logging.h"
+#include "objstore/object/bucket_config/replication.h"
 #include "objstore/object/bucket_config/website.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -39,6 +41,13 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const std::string written = bucket_config::render_default_encryption(*encryption);
     CHECK(bucket_config::render_default_encryption(
               bucket_config::parse_default_encryption(written).value()) == written);
+  }
+  if (const auto replication = bucket_config::parse_replication(text); replication.ok()) {
+    const auto read = bucket_config::read_replication(bucket_config::render_tree(*replication));
+    CHECK(read.value().rules_for("key", {}).size() <= bucket_config::kReplicationDestinationsMax);
+  }
+  if (const auto logging = bucket_config::parse_logging(text); logging.ok()) {
+    CHECK(bucket_config::read_logging(bucket_config::render_logging(*logging)).ok());
   }
   return 0;
 }

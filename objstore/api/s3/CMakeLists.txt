@@ -1,4 +1,4 @@
 strata_library(objstore_api_s3 DEPS objstore_api_s3_object objstore_api_s3_bucket objstore_api_s3_call
   objstore_api_s3_request objstore_services_iam common_net_http common_base_digest common_base_codec
   common_runtime_async common_base objstore_api_shared objstore_object_bucket_config common_gateway common_auth_access
-  common_auth_sigv4 common_runtime_io objstore_api_s3_minio)
+  common_auth_sigv4 common_runtime_io objstore_api_s3_minio objstore_api_s3_delivery)

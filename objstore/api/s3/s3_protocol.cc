@@ -17,6 +17,7 @@
 #include "objstore/api/s3/call/request_memory.h"
 #include "objstore/api/s3/call/stray_conditions.h"
 #include "objstore/api/s3/call/versions.h"
+#include "objstore/api/s3/delivery/access_log.h"
 #include "objstore/api/s3/key_accounts.h"
 #include "objstore/api/s3/minio/extensions.h"
 #include "objstore/api/s3/object/post_object.h"
@@ -101,6 +102,7 @@ class S3Protocol::Handler final : public api::ObjectHandler {
   async::Task<Status> authorize() override {
     if (!verified_->bucket().empty() && !operation_->is(Trait::kCreatesBucket)) {
       CO_TRY(co_await find_bucket(verified_->bucket()));
+      if (bucket_.settings().logging) begun_ = service_.clock.steady_now();
     }
     // These operations authorize themselves once they have read their keys, tags or retention.
     if (operation_->is(Trait::kAuthorizesItself)) co_return Status();
@@ -165,7 +167,12 @@ class S3Protocol::Handler final : public api::ObjectHandler {
   }
 
   async::Task<void> finish(Response& response) override {
-    return response.head.status < 400 ? ObjectHandler::finish(response) : finish_error(response);
+    if (response.head.status >= 400) return finish_error(response);
+    if (bucket_.rules.requester_pays && verified_ &&
+        request_.caller.account != bucket_.rules.owner) {
+      response.head.headers.set("x-amz-request-charged", "requester");
+    }
+    return finish_any(response);
   }
 
  private:
@@ -265,7 +272,29 @@ class S3Protocol::Handler final : public api::ObjectHandler {
         response.head.headers.set("x-amz-bucket-region", service_.region_of(bucket_.info));
       }
     }
+    co_await finish_any(response);
+  }
+
+  // A copy, which a header selects, may also be logged in its source.
+  async::Task<void> finish_any(Response& response) {
+    const bool logged =
+        bucket_.settings().logging || (operation_ != nullptr && !operation_->header.empty());
+    return logged ? finish_logged(response) : ObjectHandler::finish(response);
+  }
+
+  async::Task<void> finish_logged(Response& response) {
     co_await ObjectHandler::finish(response);
+    if (protocol_.access_log_ == nullptr || names() == nullptr) co_return;
+    const LoggedRequest logged{
+        .request = request_,
+        .parsed = *names(),
+        .operation = operation_,
+        .mechanism = verified_ ? verified_->mechanism() : Mechanism::kAnonymous,
+        .response = response,
+        .host_id = protocol_.host_id_,
+        .elapsed = begun_ ? service_.clock.steady_now() - *begun_ : Duration()};
+    AccessLog& access_log = *protocol_.access_log_;
+    co_await access_log.add(logged, bucket_);
   }
 
   [[nodiscard]] ErrorDetails details_for(const Error& error, std::string_view error_code_name,
@@ -321,6 +350,7 @@ class S3Protocol::Handler final : public api::ObjectHandler {
   Service& service_;
   std::optional<ParsedRequest> parsed_;  // until it is verified
   const OperationInfo* operation_ = nullptr;
+  std::optional<SteadyTime> begun_;  // only if the bucket has access logging
   std::unique_ptr<form_upload::FormUpload> form_;
   std::optional<VerifiedRequest> verified_;
   mutable ErrorDetails details_;  // of the error that map_error() was given, for render()

@@ -16,6 +16,8 @@
 
 namespace strata::s3 {
 
+class AccessLog;
+
 class S3Protocol final : public gateway::Protocol {
  public:
   // query_api serves IAM and STS and outlives this. random is used only by the constructor.
@@ -31,6 +33,9 @@ class S3Protocol final : public gateway::Protocol {
                                                        bool unsigned_bodies);
 
   [[nodiscard]] Checks checks() const noexcept { return service_.checks; }
+  [[nodiscard]] const Service& service() const noexcept { return service_; }
+  // Call before serving. The log outlives all requests.
+  void set_access_log(AccessLog& log) noexcept { access_log_ = &log; }
 
  private:
   class Handler;
@@ -41,6 +46,7 @@ class S3Protocol final : public gateway::Protocol {
   const std::string host_id_;  // x-amz-id-2: identifies this server
   IamProtocol iam_;
   ControlProtocol control_;
+  AccessLog* access_log_ = nullptr;
 };
 
 // The SERVICE in "Credential=KEY/DATE/REGION/SERVICE/aws4_request". Only for routing: the target

@@ -74,6 +74,12 @@ bool is_filtered(const Requester& requester, const AccessQuery& access_query) {
   return !owner || !access_query.key.empty() || is_one_of(access_query.action, kListingActions);
 }
 
+// With Requester Pays, other accounts must accept the charges, which anonymous callers cannot.
+bool is_unpaid(const Requester& requester, const bucket_config::BucketRules& rules) {
+  if (!rules.requester_pays || requester.caller.account == rules.owner) return false;
+  return requester.caller.is_anonymous() || !requester.terms || !requester.terms().pays;
+}
+
 // Whether a grantee such as "group-team@example.com" means this user of the bucket's account. An
 // address is the user or group of that whole name, or else of what stands before its @.
 bool is_meant_by(const Requester& requester, const bucket_config::BucketRules& rules,
@@ -239,6 +245,11 @@ Result<access::Decision> decide(const Requester& requester, const AccessQuery& a
   if (is_filtered(requester, access_query)) {
     access::Decision no;
     no.reason = "the bucket's IP filter does not admit the client's address";
+    return no;
+  }
+  if (is_unpaid(requester, rules)) {
+    access::Decision no;
+    no.reason = "the bucket has Requester Pays, and the caller does not accept the charges";
     return no;
   }
   access::RequestInfo request_info = requester.request_info;

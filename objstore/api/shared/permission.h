@@ -20,6 +20,7 @@ namespace strata::api {
 struct ConditionValues {
   http::Headers values{};  // by the key in lower case and without "s3:", as "x-amz-acl" or "prefix"
   object::Tags tags{};     // the tags that the request sets
+  bool pays = false;       // it accepts the charges of a bucket with Requester Pays
 
   void add(std::string_view key, const std::string* value);  // does nothing if value is null
   void add_protection(const std::optional<object::Retention>& retention,
@@ -34,7 +35,7 @@ struct Requester {
   const Service& service;
   const access::Caller& caller;
   access::RequestInfo request_info{};        // time, account and (if empty) region are filled in
-  std::function<ConditionValues()> terms{};  // called only if a policy names a key of S3
+  std::function<ConditionValues()> terms{};  // called only if the decision needs them
   // The API's error for a refusal; null: plain kPermissionDenied.
   Error (*denied)(const access::Caller& caller, const bucket_config::BucketRules& rules,
                   std::string_view action) = nullptr;

@@ -1,4 +1,4 @@
-// Validates the configurations that have no effect against a schema table, and stores them.
+// Validates inventories and the configurations without effect, and stores them.
 #include "objstore/object/bucket_config/inert.h"
 
 #include <algorithm>
@@ -14,7 +14,6 @@ namespace {
 using codec::XmlElement;
 
 constexpr size_t kInertElementsMax = 512;  // of one configuration
-constexpr size_t kInertTextBytesMax = 2048;
 constexpr std::string_view kInertRoot = "Configurations";
 
 constexpr InertKind kInertKinds[] = {
@@ -24,17 +23,6 @@ constexpr InertKind kInertKinds[] = {
      "ListBucketIntelligentTieringConfigurationsOutput"},
     {"inventory", "InventoryConfiguration", "ListInventoryConfigurationsResult", "IdMismatch"},
     {"metrics", "MetricsConfiguration", "ListMetricsConfigurationsResult"},
-};
-
-enum class Occurs : uint8_t { kOnce, kAtMostOnce, kAnyNumber, kAtLeastOnce, kOneOfSiblings };
-
-// One child element allowed inside the type `in`. An element whose type has no rows holds text.
-struct SchemaRow {
-  std::string_view in;
-  std::string_view name;
-  Occurs occurs;
-  std::string_view type{};
-  std::string_view words{};  // allowed values, with a space around each; empty: any
 };
 
 using enum Occurs;
@@ -89,7 +77,8 @@ constexpr SchemaRow kInertSchema[] = {
      " Size LastModifiedDate StorageClass ETag IsMultipartUploaded ReplicationStatus "
      "EncryptionStatus ObjectLockRetainUntilDate ObjectLockMode ObjectLockLegalHoldStatus "
      "IntelligentTieringAccessTier BucketKeyStatus ChecksumAlgorithm ObjectAccessControlList "
-     "ObjectOwner LifecycleExpirationDate "},
+     "ObjectOwner LifecycleExpirationDate ObjectLockEventHoldStatus ObjectLockEventHoldDuration "
+     "IntelligentTieringReferenceDate "},
     {"Schedule", "Frequency", kOnce, "", " Daily Weekly "},
 
     {"MetricsConfiguration", "Id", kOnce},
@@ -102,47 +91,6 @@ constexpr SchemaRow kInertSchema[] = {
     {"MetricsAnd", "Tag", kAnyNumber, "Tag"},
     {"MetricsAnd", "AccessPointArn", kAtMostOnce},
 };
-
-bool occurs_rightly(const SchemaRow& row, size_t count, size_t siblings) {
-  switch (row.occurs) {
-    case kOnce:
-      return count == 1;
-    case kAtMostOnce:
-      return count <= 1;
-    case kAtLeastOnce:
-      return count >= 1;
-    case kOneOfSiblings:
-      return siblings <= 1;
-    case kAnyNumber:
-      break;
-  }
-  return true;
-}
-
-bool is_plain_leaf(const XmlElement& element, std::string_view words) {
-  if (!element.children.empty() || element.text.size() > kInertTextBytesMax) return false;
-  return words.empty() || (element.text.find(' ') == std::string::npos &&
-                           words.find(" " + element.text + " ") != std::string_view::npos);
-}
-
-// No type contains itself, so the schema bounds the recursion depth.
-bool fits_schema(const XmlElement& element, std::string_view type) {
-  size_t known = 0;
-  for (const SchemaRow& row : kInertSchema) {
-    if (row.in != type) continue;
-    size_t count = 0;
-    for (const XmlElement& child : element.children) {
-      if (child.name != row.name) continue;
-      ++count;
-      if (row.type.empty() ? !is_plain_leaf(child, row.words) : !fits_schema(child, row.type)) {
-        return false;
-      }
-    }
-    if (!occurs_rightly(row, count, element.children.size())) return false;
-    known += count;
-  }
-  return known == element.children.size() && trim(element.text).empty();
-}
 
 Status check_tierings(const XmlElement& root) {
   constexpr uint64_t kDaysMax = 730;
@@ -191,7 +139,7 @@ const InertKind& inert_kind(std::string_view selector) {
 
 Result<XmlElement> parse_inert(const InertKind& kind, std::string_view id, std::string_view xml) {
   TRY_ASSIGN(XmlElement root, parse_root(xml, kind.root, xml.size(), kInertElementsMax));
-  if (!fits_schema(root, kind.root)) return malformed();
+  if (!fits_schema(kInertSchema, root, kind.root)) return malformed();
   if (root.child_text("Id") != id) {
     if (kind.wrong_id.empty()) return malformed();
     return Error(Code::kInvalidArgument, kind.wrong_id,
@@ -199,21 +147,7 @@ Result<XmlElement> parse_inert(const InertKind& kind, std::string_view id, std::
   }
   TRY(check_tierings(root));
   TRY(check_destinations(root));
-  if (root.child_text("IsEnabled") == "true") {
-    return unsupported("This server writes no inventory reports: IsEnabled must be false.");
-  }
   return root;
-}
-
-void write_children(codec::XmlWriter& xml, const XmlElement& element) {
-  for (const XmlElement& child : element.children) {
-    if (child.children.empty()) {
-      xml.element(child.name, child.text);
-      continue;
-    }
-    write_children(xml.open(child.name), child);
-    xml.close();
-  }
 }
 
 Result<InertSet> InertSet::parse(const std::string* kept, size_t bytes_max) {

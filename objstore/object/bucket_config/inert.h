@@ -1,6 +1,6 @@
 // S3's configurations that concern only AWS's own infrastructure: acceleration, analytics,
-// intelligent tiering, metrics, and inventories that are turned off. They are checked and kept, and
-// have no effect.
+// intelligent tiering and metrics. They are checked and kept, and have no effect. Inventories
+// have the same calls and are kept with them; inventory.h interprets those.
 //
 // Source: Amazon S3 API reference, PutBucketAnalyticsConfiguration and its like. Thread rule: any
 // thread.
@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "common/base/result.h"
-#include "objstore/object/bucket_config/xml_reading.h"
+#include "objstore/object/bucket_config/xml_schema.h"
 
 namespace strata::bucket_config {
 
@@ -28,11 +28,9 @@ struct InertKind {
 // Looks up a kind by its subresource, which must be a known one (CHECK).
 [[nodiscard]] const InertKind& inert_kind(std::string_view selector);
 
-// Parses a client's document for this id. NotImplemented for an inventory that is turned on.
+// Parses a client's document for this id.
 [[nodiscard]] Result<codec::XmlElement> parse_inert(const InertKind& kind, std::string_view id,
                                                     std::string_view xml);
-// Writes the contents of an element.
-void write_children(codec::XmlWriter& xml, const codec::XmlElement& element);
 
 // All such configurations of a bucket, in the order of their kinds and ids.
 class InertSet {

@@ -18,6 +18,7 @@ constexpr size_t kWrapSaltBytes = 16;
 constexpr size_t kWrappedBytes = kWrapSaltBytes + crypto::kKeyBytes + crypto::kTagBytes;
 constexpr size_t kGenerationBytesMax = 32;
 constexpr size_t kMd5TextBytesMax = 24;
+constexpr size_t kOriginBytesMax = 255;
 
 void put_text(std::string& out, std::string_view text) {
   CHECK(text.size() <= UINT16_MAX);
@@ -40,7 +41,7 @@ std::string associated_data(const Envelope& envelope, std::string_view bucket,
   put_text(text, envelope.key_name);
   put_text(text, envelope.generation);
   put_text(text, envelope.context);
-  put_text(text, bucket);
+  put_text(text, envelope.origin_bucket.empty() ? bucket : envelope.origin_bucket);
   put_text(text, key);
   return text;
 }
@@ -58,6 +59,7 @@ std::string encode(const Envelope& envelope) {
   put_text(out, envelope.context);
   put_text(out, envelope.customer_md5);
   put_text(out, envelope.wrapped);
+  if (!envelope.origin_bucket.empty()) put_text(out, envelope.origin_bucket);
   return out;
 }
 
@@ -79,6 +81,10 @@ Result<Envelope> decode_envelope(std::string_view bytes) {
   envelope.context = take_text(in, kContextBytesMax);
   envelope.customer_md5 = take_text(in, kMd5TextBytesMax);
   envelope.wrapped = take_text(in, kWrappedBytes);
+  if (envelope.method == Method::kCustomer && !in.rest().empty()) {
+    envelope.origin_bucket = take_text(in, kOriginBytesMax);
+    if (envelope.origin_bucket.empty()) in.fail();
+  }
   const bool known = method >= 1 && method <= 3 && flags <= 1 && version == kEnvelopeVersion;
   if (!in.ok() || !in.rest().empty() || !known || envelope.wrapped.size() != kWrappedBytes) {
     return Error(Code::kCorrupt, "an object's encryption record does not decode");

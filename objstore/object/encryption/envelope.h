@@ -36,6 +36,9 @@ struct Envelope {
   std::string customer_md5;  // of the customer's key, base64 as sent: echoed in responses
   bool bucket_key = false;   // as asked for; every object has a data key of its own all the same
   std::string wrapped;
+  // In the replica of an SSE-C object: the bucket that `wrapped` authenticates. Without the
+  // customer's key, the data key cannot be wrapped again.
+  std::string origin_bucket{};
 
   friend bool operator==(const Envelope&, const Envelope&) = default;
 };

@@ -19,8 +19,14 @@ constexpr uint8_t kLatestKinds = 4;
 constexpr uint8_t kThirdKindsMax = 16;
 // Version 5 adds subscriptions. Releases that would not raise their events must not open it.
 constexpr uint8_t kSubscribed = 5;
+// Version 6 adds replication, logging and Requester Pays.
+constexpr uint8_t kReplicating = 6;
 
 uint8_t version_of(const BucketRecord& record) noexcept {
+  for (const BucketSetting kind :
+       {BucketSetting::kReplication, BucketSetting::kLogging, BucketSetting::kRequesterPays}) {
+    if (record.settings.find(kind) != nullptr) return kReplicating;
+  }
   if (record.settings.find(BucketSetting::kSubscriptions) != nullptr) return kSubscribed;
   for (uint8_t kind = kBucketSettingsMax; kind > kSecondKindsMax; --kind) {
     if (record.settings.find(static_cast<BucketSetting>(kind)) == nullptr) continue;
@@ -64,7 +70,7 @@ std::string encode(const BucketRecord& record) {
 
 Result<BucketRecord> decode_bucket(std::string_view value) {
   RecordReader in(value);
-  TRY_ASSIGN(const uint8_t version, read_record_version(in, kSubscribed, "a bucket"));
+  TRY_ASSIGN(const uint8_t version, read_record_version(in, kReplicating, "a bucket"));
   BucketRecord record;
   record.created = in.time();
   record.region = in.text(kRegionBytesMax);

@@ -26,7 +26,10 @@ std::string_view bucket_setting_name(BucketSetting kind) noexcept {
                                                 "azure",
                                                 "inert",
                                                 "abac",
-                                                "subscriptions"};
+                                                "subscriptions",
+                                                "replication",
+                                                "logging",
+                                                "requester_pays"};
   static_assert(std::size(kNames) == kBucketSettingsMax);
   const size_t index = static_cast<size_t>(kind) - 1;
   return index < kBucketSettingsMax ? kNames[index] : "unknown";

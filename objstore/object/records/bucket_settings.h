@@ -34,11 +34,14 @@ enum class BucketSetting : uint8_t {
   kRetentionPolicy = 14,
   kLifecycleConditions = 15,  // GCS rules that S3's schema cannot express
   kAzure = 16,                // Azure-specific container settings
-  kInert = 17,                // S3's configurations that are kept and have no effect
+  kInert = 17,                // S3's inventories, and its configurations without effect
   kAbac = 18,                 // present while policies can see the bucket's tags
   kSubscriptions = 19,        // event subscriptions: see event.h
+  kReplication = 20,
+  kLogging = 21,
+  kRequesterPays = 22,  // present while requesters pay
 };
-inline constexpr size_t kBucketSettingsMax = 19;
+inline constexpr size_t kBucketSettingsMax = 22;
 // Size limit per document. S3's largest is a lifecycle configuration of 1,000 rules.
 inline constexpr size_t kBucketSettingBytesMax = 320 * kKiB;
 

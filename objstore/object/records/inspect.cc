@@ -70,6 +70,14 @@ void add_extras(Description& out, const Extras& extras) {
     out.add("encryption", fmt::format("{} bytes", extras.encryption.size()));
   }
   add_if_any(out, "azure", extras.azure);
+  if (const std::optional<ReplicationState>& state = extras.replication) {
+    constexpr std::string_view kStages[] = {"pending", "completed", "failed"};
+    std::string text = state->is_replica ? "replica" : "source";
+    for (const ReplicaProgress& to : state->destinations) {
+      text += fmt::format(", {} for {}", kStages[static_cast<size_t>(to.stage) - 1], to.bucket);
+    }
+    out.add("replication", text);
+  }
   if (const std::optional<Restore>& restore = extras.restore) {
     std::string text = "readable from " + time_text(restore->ready);
     if (restore->kind == RestoreKind::kTemporaryCopy) text += " until " + time_text(restore->until);

@@ -28,9 +28,11 @@ enum class Kind : uint8_t {
   kSharesBlobs = 15,
   kSnapshots = 16,
   kRestore = 17,
+  kReplication = 18,
 };
-constexpr uint8_t kKindsMax = 17;
+constexpr uint8_t kKindsMax = 18;
 constexpr size_t kTagsBytesMax = 16 * kKiB;
+constexpr size_t kReplicationBytesMax = 16 * kKiB;
 constexpr size_t kRetentionBytesMax = 16;
 constexpr size_t kTwoTimesBytesMax = 24;
 constexpr std::string_view kHoldEnded = "-";  // an active hold has an empty value
@@ -43,7 +45,8 @@ size_t count_extras(const Extras& extras, const VersionMarks& marks) noexcept {
          (marks.metageneration > 1 ? 1u : 0u) + (extras.custom_time ? 1u : 0u) +
          (extras.event_hold ? 1u : 0u) + (marks.soft_deleted ? 1u : 0u) +
          (extras.azure.empty() ? 0u : 1u) + (marks.extents ? 1u : 0u) +
-         (marks.shares_blobs ? 1u : 0u) + (marks.snapshots ? 1u : 0u) + (extras.restore ? 1u : 0u);
+         (marks.shares_blobs ? 1u : 0u) + (marks.snapshots ? 1u : 0u) + (extras.restore ? 1u : 0u) +
+         (extras.replication ? 1u : 0u);
 }
 
 void write_extra(RecordWriter& out, Kind kind, std::string_view value) {
@@ -141,6 +144,32 @@ bool decode_restore(std::string_view bytes, std::optional<Restore>& into) {
   return in.ok() && in.at_end() && kind >= 1 && kind <= 3 && speed >= 1 && speed <= 3;
 }
 
+std::string encode_replication(const ReplicationState& state) {
+  RecordWriter out;
+  out.boolean(state.is_replica);
+  out.varint(state.destinations.size());
+  for (const ReplicaProgress& progress : state.destinations) {
+    out.text(progress.bucket);
+    out.u8(static_cast<uint8_t>(progress.stage));
+    out.varint(progress.metageneration);
+  }
+  return std::move(out).take();
+}
+
+bool decode_replication(std::string_view bytes, ReplicationState& into) {
+  RecordReader in(bytes);
+  into.is_replica = in.boolean();
+  into.destinations.resize(in.varint(kReplicaBucketsMax));
+  for (ReplicaProgress& progress : into.destinations) {
+    progress.bucket = in.text(kReplicationBytesMax);
+    const uint8_t stage = in.u8();
+    if (stage < 1 || stage > 3) return false;
+    progress.stage = static_cast<ReplicaProgress::Stage>(stage);
+    progress.metageneration = in.varint();
+  }
+  return in.ok() && in.at_end();
+}
+
 bool decode_stamp(std::string_view bytes, std::optional<store::Sequence>& into) {
   RecordReader in(bytes);
   into = store::Sequence(in.varint());
@@ -177,6 +206,8 @@ size_t bytes_max(Kind kind) noexcept {
       return kHoldEnded.size();
     case Kind::kAzure:
       return kAzureBytesMax;
+    case Kind::kReplication:
+      return kReplicationBytesMax;
     case Kind::kDeleteMarker:
     case Kind::kExtents:
     case Kind::kSharesBlobs:
@@ -233,6 +264,8 @@ bool take_extra(Kind kind, std::string_view value, Extras& extras, VersionMarks*
       return set_mark(marks, &VersionMarks::snapshots);
     case Kind::kRestore:
       return decode_restore(value, extras.restore);
+    case Kind::kReplication:
+      return decode_replication(value, extras.replication.emplace());
   }
   return false;
 }
@@ -261,7 +294,7 @@ bool has_extras(const Extras& extras, const VersionMarks& marks) noexcept {
 bool has_later_extras(const Extras& extras, const VersionMarks& marks) noexcept {
   return marks.metageneration > 1 || extras.custom_time || extras.event_hold ||
          marks.soft_deleted || !extras.azure.empty() || marks.extents || marks.shares_blobs ||
-         marks.snapshots || extras.restore;
+         marks.snapshots || extras.restore || extras.replication;
 }
 
 void write_extras(RecordWriter& out, const Extras& extras, const VersionMarks& marks) {
@@ -299,6 +332,9 @@ void write_extras(RecordWriter& out, const Extras& extras, const VersionMarks& m
   if (marks.shares_blobs) write_extra(out, Kind::kSharesBlobs, "");
   if (marks.snapshots) write_extra(out, Kind::kSnapshots, "");
   if (extras.restore) write_extra(out, Kind::kRestore, encode_restore(*extras.restore));
+  if (extras.replication) {
+    write_extra(out, Kind::kReplication, encode_replication(*extras.replication));
+  }
 }
 
 void read_extras(RecordReader& in, Extras& extras, VersionMarks* marks, bool may_be_empty) {

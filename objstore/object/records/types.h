@@ -15,6 +15,10 @@
 #include "common/runtime/io/clock.h"
 #include "objstore/object/records/bucket_settings.h"
 
+namespace strata::bucket_config {
+struct Replication;
+}  // namespace strata::bucket_config
+
 namespace strata::object {
 
 // Limits: S3's own where it has one.
@@ -145,6 +149,23 @@ struct Restore {
   friend bool operator==(const Restore&, const Restore&) = default;
 };
 
+// How far a version has been replicated to one bucket.
+struct ReplicaProgress {
+  enum class Stage : uint8_t { kPending = 1, kCompleted = 2, kFailed = 3 };  // numbers on disk
+  std::string bucket{};
+  Stage stage = Stage::kPending;
+  uint64_t metageneration = 1;  // of the version, when it last became pending
+  friend bool operator==(const ReplicaProgress&, const ReplicaProgress&) = default;
+};
+inline constexpr size_t kReplicaBucketsMax = 64;  // of one version
+
+// A version's part in replication between buckets.
+struct ReplicationState {
+  bool is_replica = false;
+  std::vector<ReplicaProgress> destinations{};
+  friend bool operator==(const ReplicationState&, const ReplicationState&) = default;
+};
+
 // A version's metadata beyond Attributes: ownership, tags, locks, encryption.
 struct Extras {
   std::string owner;  // the account's number; empty: the bucket's owner
@@ -158,6 +179,7 @@ struct Extras {
   std::string azure{};                  // Azure-specific properties, opaque here
   uint16_t custom_micros = 0;           // the sub-millisecond part of custom_time
   std::optional<Restore> restore{};
+  std::optional<ReplicationState> replication{};  // set by the store alone
   friend bool operator==(const Extras&, const Extras&) = default;
 };
 
@@ -178,6 +200,7 @@ struct BucketInfo {
   std::string owner;  // the account's number; empty: the account created at first start
   std::shared_ptr<const BucketSettings> settings;                    // never null in a result
   std::shared_ptr<const std::vector<Subscription>> subscriptions{};  // parsed; null: none
+  std::shared_ptr<const bucket_config::Replication> replication{};   // likewise
 };
 
 struct ObjectInfo {

@@ -26,14 +26,27 @@ Result<worker::Progress> whole_pass(worker::Worker& worker, const MayGoOn& may_g
   }
 }
 
-Status walk_days(LifecycleWorker& rules, std::chrono::seconds day, std::chrono::seconds left,
+// Returns how many versions or other units they examined.
+Result<uint64_t> run_others(const AdvanceDeps& deps, const MayGoOn& may_go_on) {
+  uint64_t visits = 0;
+  for (worker::Worker* const other : deps.others) {
+    TRY_ASSIGN(const worker::Progress pass, whole_pass(*other, may_go_on));
+    visits += pass.done;
+  }
+  return visits;
+}
+
+Status walk_days(const AdvanceDeps& deps, LifecycleWorker& rules, std::chrono::seconds left,
                  const io::MovableClock::Move& move, const MayGoOn& may_go_on) {
+  const auto day = std::chrono::ceil<std::chrono::seconds>(deps.day);
   uint64_t visits_left = kVisitsInAdvanceMax;
   for (uint64_t steps_left = kStepsInAdvanceMax; left.count() > 0; --steps_left) {
     TRY_ASSIGN(const worker::Progress pass, whole_pass(rules, may_go_on));
-    visits_left -= std::min(visits_left, pass.done);
+    TRY_ASSIGN(uint64_t visits, run_others(deps, may_go_on));
+    visits += pass.done;
+    visits_left -= std::min(visits_left, visits);
     const auto steps = static_cast<int64_t>(
-        std::clamp<uint64_t>(visits_left / std::max<uint64_t>(pass.done, 1), 1, steps_left));
+        std::clamp<uint64_t>(visits_left / std::max<uint64_t>(visits, 1), 1, steps_left));
     const std::chrono::seconds step = std::min(left, std::max(day, left / steps));
     move(step);
     left -= step;
@@ -42,6 +55,7 @@ Status walk_days(LifecycleWorker& rules, std::chrono::seconds day, std::chrono::
     TRY_ASSIGN(const worker::Progress pass, whole_pass(rules, may_go_on));
     if (pass.findings == 0) break;
   }
+  TRY(run_others(deps, may_go_on));
   return {};
 }
 
@@ -54,9 +68,9 @@ Status advance(const AdvanceDeps& deps, std::chrono::seconds by, const MayGoOn& 
   if (deps.upload_age) uploads.emplace(deps.store, deps.clock, *deps.upload_age, deps.run);
   TRY(may_go_on(rules.name()));
   if (uploads) TRY(may_go_on(uploads->name()));
-  const auto day = std::chrono::ceil<std::chrono::seconds>(deps.day);
+  for (const worker::Worker* const other : deps.others) TRY(may_go_on(other->name()));
   return deps.clock.advance(by, [&](const io::MovableClock::Move& move) -> Status {
-    Status done = walk_days(rules, day, by, move, may_go_on);
+    Status done = walk_days(deps, rules, by, move, may_go_on);
     if (done.ok() && uploads) {
       const Result<worker::Progress> pass = whole_pass(*uploads, may_go_on);
       if (!pass.ok()) done = pass.error();

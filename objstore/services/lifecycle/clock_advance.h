@@ -7,6 +7,7 @@
 #include <chrono>
 #include <functional>
 #include <optional>
+#include <vector>
 
 #include "common/runtime/io/movable_clock.h"
 #include "objstore/services/lifecycle/lifecycle_worker.h"
@@ -20,6 +21,8 @@ struct AdvanceDeps {
   bucket_config::DayLength day;
   std::optional<Duration> upload_age;  // absent: uploads stay
   LifecycleWorker::RunOnLoop run;
+  // Further workers that follow the clock. They must allow step() from two threads at once.
+  std::vector<worker::Worker*> others{};
 };
 
 // Advances day by day, so that one rule's action starts the next rule's countdown: an expired

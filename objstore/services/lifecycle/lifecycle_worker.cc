@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "common/base/log.h"
+#include "objstore/object/replication_marks.h"
 #include "objstore/services/lifecycle/all_versions.h"
 
 namespace strata::lifecycle {
@@ -243,6 +244,7 @@ async::Task<Status> LifecycleWorker::evaluate(PendingVersion pending, bool only_
   if (restores_ && info.extras.restore) {
     CO_TRY(co_await raise_restore_events(store_, bucket_, info, clock_.wall_now()));
   }
+  if (object::awaits_replication(info.extras)) co_return Status();
   bucket_config::VersionInfo candidate;
   candidate.key = info.key;
   candidate.size_bytes = info.size_bytes;

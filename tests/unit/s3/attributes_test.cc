@@ -93,11 +93,11 @@ TEST_F(AttributesWire, configurations_with_one_value_tell_it_and_take_it) {
                                       "</RequestPaymentConfiguration>");
   };
   EXPECT_EQ(payer("BucketOwner"), "");
-  EXPECT_EQ(payer("Requester"), "NotImplemented");
+  EXPECT_EQ(payer("Requester"), "");
   EXPECT_EQ(payer("Nobody"), "MalformedXML");
   EXPECT_EQ(set("logging=", "<BucketLoggingStatus/>"), "");
   EXPECT_EQ(set("logging=", "<BucketLoggingStatus><LoggingEnabled/></BucketLoggingStatus>"),
-            "NotImplemented");
+            "MalformedXML");
   EXPECT_EQ(set("accelerate=", "<AccelerateConfiguration/>"), "MalformedXML");
 }
 

@@ -60,7 +60,6 @@ TEST(Route, every_row_names_an_action_and_every_unset_row_an_error) {
   for (const OperationInfo& row : operations()) {
     EXPECT_TRUE(names.insert(row.name).second) << row.name << " is there twice";
     EXPECT_FALSE(row.action.empty()) << row.name;
-    EXPECT_TRUE(row.handler != &unset_configuration || !row.unset.empty()) << row.name;
     if (row.unset.empty()) continue;
     EXPECT_EQ(to_api_error(Error(Code::kNotFound, row.unset, "")).status, 404) << row.name;
     EXPECT_EQ(to_api_error(Error(Code::kNotFound, row.unset, "")).code, row.unset);

@@ -1,4 +1,4 @@
 strata_library(objstore_api_s3_bucket DEPS objstore_services_notifications objstore_services_events
   objstore_api_s3_call objstore_api_s3_request objstore_object_bucket_config objstore_object_bucket_config_cache
   objstore_object_records objstore_services_iam common_auth_access common_net_http common_base_codec common_base
-  objstore_object objstore_api_shared common_gateway)
+  objstore_object objstore_api_shared common_gateway objstore_api_s3_delivery)

@@ -21,33 +21,6 @@ async::Task<Result<codec::XmlElement>> read_configuration(const Call& call, std:
 
 }  // namespace
 
-ResponseTask get_bucket_logging(const Call& /*call*/) {
-  co_return xml_response(200, s3_document("BucketLoggingStatus").finish());
-}
-
-ResponseTask put_bucket_logging(const Call& call) {
-  CO_TRY_ASSIGN(const codec::XmlElement root,
-                co_await read_configuration(call, "BucketLoggingStatus"));
-  if (!root.children.empty()) co_return not_implemented("bucket logging");
-  co_return empty_response(200);
-}
-
-ResponseTask get_bucket_request_payment(const Call& /*call*/) {
-  codec::XmlWriter xml = s3_document("RequestPaymentConfiguration");
-  xml.element("Payer", "BucketOwner");
-  co_return xml_response(200, xml.finish());
-}
-
-ResponseTask put_bucket_request_payment(const Call& call) {
-  CO_TRY_ASSIGN(const codec::XmlElement root,
-                co_await read_configuration(call, "RequestPaymentConfiguration"));
-  const std::string_view payer = trim(root.child_text("Payer"));
-  if (root.children.size() != 1) co_return malformed();
-  if (payer == "Requester") co_return not_implemented("payment by the requester");
-  if (payer != "BucketOwner") co_return malformed();
-  co_return empty_response(200);
-}
-
 ResponseTask get_bucket_default_storage_class(const Call& /*call*/) {
   codec::XmlWriter xml = s3_document("DefaultStorageClassConfiguration");
   xml.element("DefaultStorageClass", "STANDARD");
@@ -62,10 +35,6 @@ ResponseTask put_bucket_default_storage_class(const Call& call) {
   if (name == "INTELLIGENT_TIERING") co_return not_implemented("this DefaultStorageClass");
   if (name != "STANDARD") co_return malformed();
   co_return empty_response(200);
-}
-
-ResponseTask delete_bucket_replication(const Call& /*call*/) {
-  co_return empty_response(204);
 }
 
 }  // namespace strata::s3

@@ -175,10 +175,4 @@ ResponseTask get_bucket_location(const Call& call) {
   co_return xml_response(200, std::move(document));
 }
 
-ResponseTask unset_configuration(const Call& call) {
-  co_return Error(Code::kNotFound, call.operation.unset,
-                  "The bucket has no such configuration; it cannot be set on this server.")
-      .with(error_value::kVariant, variant::kUnsettableConfiguration);
-}
-
 }  // namespace strata::s3

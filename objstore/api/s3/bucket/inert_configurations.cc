@@ -1,14 +1,16 @@
-// Get, Put, Delete and List of the configurations that are kept and have no effect, for all their
-// kinds (objstore/object/bucket_config/inert.h).
+// Get, Put, Delete and List of inventories and of the configurations without effect
+// (objstore/object/bucket_config/inert.h).
 #include <algorithm>
 #include <utility>
 
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/api/s3/call/xml_request.h"
+#include "objstore/api/s3/delivery/delivery_access.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/api/s3/request/limits.h"
 #include "objstore/api/s3/request/listing_parameters.h"
 #include "objstore/object/bucket_config/inert.h"
+#include "objstore/object/bucket_config/inventory.h"
 
 namespace strata::s3 {
 namespace {
@@ -56,7 +58,9 @@ ResponseTask get_inert(const Call& call) {
   const codec::XmlElement* const found = set.find(kind, id);
   if (found == nullptr && !id.empty()) co_return no_such_configuration();
   codec::XmlWriter xml = s3_document(kind.root);
-  if (found != nullptr) bucket_config::write_children(xml, *found);
+  if (found != nullptr) {
+    bucket_config::write_children(xml, bucket_config::without_server_elements(*found));
+  }
   co_return xml_response(200, xml.finish());
 }
 
@@ -68,7 +72,12 @@ ResponseTask put_inert(const Call& call) {
     co_return bucket_config::invalid_request(
         "S3 Transfer Acceleration is not supported for buckets with periods (.) in their names");
   }
-  CO_TRY_ASSIGN(const codec::XmlElement configuration, bucket_config::parse_inert(kind, id, xml));
+  CO_TRY_ASSIGN(codec::XmlElement configuration, bucket_config::parse_inert(kind, id, xml));
+  if (configuration.child_text("IsEnabled") == "true") {
+    note_who_configures(call, configuration);
+    bucket_config::schedule_first_report(configuration, call.service.clock.wall_now(),
+                                         call.service.lifecycle_day);
+  }
   object::BucketEdit edit = [&configuration](const object::BucketInfo& /*bucket*/,
                                              object::BucketSettings& all) -> Status {
     TRY_ASSIGN(InertSet set, inert_of(all));
@@ -107,7 +116,7 @@ ResponseTask list_inert(const Call& call) {
     if (one.name != kind.root || one.child_text("Id") <= after) continue;
     truncated = listed++ == kInertPageMax;
     if (truncated) break;
-    bucket_config::write_children(xml.open(one.name), one);
+    bucket_config::write_children(xml.open(one.name), bucket_config::without_server_elements(one));
     xml.close();
     after = one.child_text("Id");
   }

@@ -86,7 +86,6 @@ struct Call {
 [[nodiscard]] ResponseTask head_bucket(const Call& call);
 [[nodiscard]] ResponseTask delete_bucket(const Call& call);
 [[nodiscard]] ResponseTask get_bucket_location(const Call& call);
-[[nodiscard]] ResponseTask unset_configuration(const Call& call);
 
 // create_bucket.cc
 [[nodiscard]] ResponseTask create_bucket(const Call& call);
@@ -136,12 +135,20 @@ struct Call {
 [[nodiscard]] ResponseTask listen_bucket_notification(const Call& call);
 
 // bucket_defaults.cc
-[[nodiscard]] ResponseTask get_bucket_logging(const Call& call);
-[[nodiscard]] ResponseTask put_bucket_logging(const Call& call);
-[[nodiscard]] ResponseTask get_bucket_request_payment(const Call& call);
-[[nodiscard]] ResponseTask put_bucket_request_payment(const Call& call);
 [[nodiscard]] ResponseTask get_bucket_default_storage_class(const Call& call);
 [[nodiscard]] ResponseTask put_bucket_default_storage_class(const Call& call);
+
+// bucket_logging.cc
+[[nodiscard]] ResponseTask get_bucket_logging(const Call& call);
+[[nodiscard]] ResponseTask put_bucket_logging(const Call& call);
+
+// bucket_payment.cc
+[[nodiscard]] ResponseTask get_bucket_request_payment(const Call& call);
+[[nodiscard]] ResponseTask put_bucket_request_payment(const Call& call);
+
+// bucket_replication.cc
+[[nodiscard]] ResponseTask get_bucket_replication(const Call& call);
+[[nodiscard]] ResponseTask put_bucket_replication(const Call& call);
 [[nodiscard]] ResponseTask delete_bucket_replication(const Call& call);
 
 // inert_configurations.cc; the operation's selector determines the kind of configuration.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/codec/http_date.h"
+#include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "common/gateway/protocol.h"
 #include "common/runtime/io/movable_clock.h"
@@ -106,6 +107,7 @@ api::ConditionValues terms_of(const Call& call) {
   const bool creates = call.request.form() != nullptr || call.request.head().method == making;
   terms.values.set("objectcreationoperation", creates ? "true" : "false");
   add_signature_terms(call, terms);
+  terms.pays = ascii_iequals(headers.get("x-amz-request-payer"), "requester");
   return terms;
 }
 

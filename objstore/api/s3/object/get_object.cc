@@ -16,6 +16,7 @@
 #include "objstore/api/s3/call/versions.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/api/shared/ranges.h"
+#include "objstore/object/replication_marks.h"
 
 namespace strata::s3 {
 
@@ -92,6 +93,9 @@ Status read_get_request(const Call& call, object::GetRequest& get) {
 
 void add_extras(const object::Extras& extras, http::Headers& headers) {
   if (!extras.tags.empty()) headers.add("x-amz-tagging-count", std::to_string(extras.tags.size()));
+  if (extras.replication) {
+    headers.add("x-amz-replication-status", std::string(object::replication_status(extras)));
+  }
   if (extras.retention) {
     headers.add("x-amz-object-lock-mode", std::string(retention_mode_text(extras.retention->mode)));
     headers.add("x-amz-object-lock-retain-until-date",

@@ -38,6 +38,7 @@ Result<BucketRules> BucketRulesCache::rules_of(const object::BucketInfo& bucket)
   BucketRules rules;
   rules.name = bucket.name;
   rules.owner = bucket.owner.empty() ? first_owner_ : bucket.owner;
+  rules.requester_pays = bucket.settings->find(object::BucketSetting::kRequesterPays) != nullptr;
   const access::BucketDocuments documents = documents_of(*bucket.settings);
   if (documents.policy == nullptr && documents.acl == nullptr && documents.ownership == nullptr &&
       documents.public_access_block == nullptr &&

@@ -23,6 +23,7 @@ struct BucketRules {
   std::shared_ptr<const access::BucketAccess> access = access::BucketAccess::plain();
   std::shared_ptr<const BucketRestrictions> restrictions{};  // null: none
   std::shared_ptr<const object::Tags> tags{};                // that policies see; null: ABAC is off
+  bool requester_pays = false;
 };
 
 // Whether attribute-based access control is on. Then tags decide access, and only the calls whose

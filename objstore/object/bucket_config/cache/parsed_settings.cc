@@ -36,6 +36,9 @@ ParsedSettings parse(const object::BucketInfo& bucket) {
   if (const std::string* website = bucket.settings->find(BucketSetting::kWebsite)) {
     take(bucket, bucket_config::parse_website(*website), parsed.website);
   }
+  if (const std::string* logging = bucket.settings->find(BucketSetting::kLogging)) {
+    take(bucket, bucket_config::read_logging(*logging), parsed.logging);
+  }
   parsed.restrictions = restrictions_of(*bucket.settings);
   return parsed;
 }
@@ -47,6 +50,7 @@ std::shared_ptr<const ParsedSettings> SettingsCache::of(const object::BucketInfo
       bucket.settings->find(BucketSetting::kLifecycle) == nullptr &&
       bucket.settings->find(BucketSetting::kEncryption) == nullptr &&
       bucket.settings->find(BucketSetting::kGoogle) == nullptr &&
+      bucket.settings->find(BucketSetting::kLogging) == nullptr &&
       bucket.settings->find(BucketSetting::kWebsite) == nullptr) {
     return nothing_;
   }

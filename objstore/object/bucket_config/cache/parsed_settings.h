@@ -1,5 +1,5 @@
-// ParsedSettings: a bucket's CORS, lifecycle, encryption and website settings, parsed and cached
-// until they change.
+// ParsedSettings: a bucket's CORS, lifecycle, encryption, website and logging settings, parsed and
+// cached until they change.
 #pragma once
 
 #include <map>
@@ -11,6 +11,7 @@
 #include "objstore/object/bucket_config/cors.h"
 #include "objstore/object/bucket_config/default_encryption.h"
 #include "objstore/object/bucket_config/lifecycle.h"
+#include "objstore/object/bucket_config/logging.h"
 #include "objstore/object/bucket_config/website.h"
 #include "objstore/object/records/bucket_settings.h"
 #include "objstore/object/records/types.h"
@@ -29,6 +30,7 @@ struct ParsedSettings {
   std::optional<bucket_config::WebsiteConfiguration> website;
   bool unreadable_encryption = false;
   std::shared_ptr<const BucketRestrictions> restrictions{};  // null: none
+  std::optional<bucket_config::Logging> logging{};
 };
 
 // Thread rule: any thread.
