@@ -3,18 +3,9 @@
 
 #include <utility>
 
-#include "objstore/api/azure/request/errors.h"
+#include "objstore/api/azure/call/permission.h"
 
 namespace strata::azure {
-
-namespace {
-
-// A SAS may allow creating blobs but not overwriting them.
-bool may_only_create(const Identity& identity) {
-  return identity.sas && identity.sas->permissions.find('w') == std::string::npos;
-}
-
-}  // namespace
 
 Result<NewBlob> new_blob(const Call& call, ContentType type) {
   const http::Headers& headers = call.headers();
@@ -29,13 +20,8 @@ Result<NewBlob> new_blob(const Call& call, ContentType type) {
 }
 
 object::Conditions conditions_of(const Call& call, const NewBlob& blob) {
-  const bool only_create = may_only_create(call.identity);
-  StateEdit edit = [&blob, only_create](const object::ObjectInfo* before,
-                                        BlobState& state) -> Status {
-    if (only_create && before != nullptr) {
-      return refuse("UnauthorizedBlobOverwrite",
-                    "This request is not authorized to perform blob overwrites.");
-    }
+  StateEdit edit = [&call, &blob](const object::ObjectInfo* before, BlobState& state) -> Status {
+    if (before != nullptr) TRY(authorize_overwrite(call));
     const Lease lease = state.lease;
     const std::optional<io::WallTime> created = state.created;
     state = blob.state;

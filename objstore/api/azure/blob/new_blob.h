@@ -24,7 +24,7 @@ enum class ContentType : uint8_t {
 // Builds it from the request's headers.
 [[nodiscard]] Result<NewBlob> new_blob(const Call& call, ContentType type);
 
-// The store's conditions for it. The blob outlives the store's call.
+// The store's conditions for it. Both arguments outlive the store's call.
 [[nodiscard]] object::Conditions conditions_of(const Call& call, const NewBlob& blob);
 
 // Begins the store's request that writes it.

@@ -181,6 +181,14 @@ Status authorize_sas(const Call& call) {
   return {};
 }
 
+Status authorize_overwrite(const Call& call) {
+  if (!call.identity.sas) return {};
+  SasToken sas = *call.identity.sas;
+  if (!sas.identifier.empty()) TRY(apply_stored_policy(call.bucket, sas));
+  if (sas.permissions.find('w') == std::string::npos) return refuse("UnauthorizedBlobOverwrite");
+  return {};
+}
+
 async::Task<Status> require(const Call& call, std::string_view action,
                             const object::VersionName& blob, const api::ConditionValues* stated) {
   return api::require(requester_of(call), {call.rules, action, blob.key, blob.version_id, stated});

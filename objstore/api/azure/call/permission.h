@@ -20,6 +20,8 @@ namespace strata::azure {
 // Checks that the request's SAS allows the operation. A stored policy that it names is looked up in
 // the container.
 [[nodiscard]] Status authorize_sas(const Call& call);
+// A SAS may allow creating blobs but not replacing them. UnauthorizedBlobOverwrite.
+[[nodiscard]] Status authorize_overwrite(const Call& call);
 
 // Whether the caller may do the action to the blob, or to a version or snapshot of it.
 [[nodiscard]] async::Task<Status> require(const Call& call, std::string_view action,
