@@ -31,6 +31,7 @@ async::Task<Status> remove_below(const Call& call, const std::string& directory)
       remove.cause = call.cause;
       remove.bucket = call.bucket.name;
       remove.key = listed.key;
+      remove.discards_blocks = true;
       const object::VersionName name{remove.bucket, remove.key, {}};
       CO_TRY(co_await require(call, "s3:DeleteObject", name));
       CO_TRY(co_await call.service.store.remove(std::move(remove)));
@@ -61,6 +62,7 @@ ResponseTask create_path(const Call& call) {
       TRY_ASSIGN(const BlobState older, state_of(*before));
       // An existing directory may be created again, but a path cannot change its kind.
       if (older.directory != directory) return refuse(code::kPathExists);
+      if (!directory) TRY(authorize_overwrite(call));
     }
     state.directory = directory;
     if (!lease.proposed.empty()) TRY(act_on_lease(lease, call.now(), {}, state.lease));
@@ -113,6 +115,7 @@ ResponseTask delete_path(const Call& call) {
   if (path.info) {
     auto remove = call.to_blob<object::RemoveRequest>();
     remove.owner = call.service.owner_in_record(call.identity.caller.account);
+    remove.discards_blocks = true;
     remove.conditions = conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion);
     CO_TRY(co_await call.service.store.remove(std::move(remove)));
   }

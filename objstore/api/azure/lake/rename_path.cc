@@ -14,6 +14,7 @@
 #include "objstore/api/azure/lake/directory.h"
 #include "objstore/api/azure/request/errors.h"
 #include "objstore/object/records/names.h"
+#include "objstore/object/records/row_keys.h"
 #include "objstore/object/rename.h"
 
 namespace strata::azure {
@@ -94,6 +95,7 @@ async::Task<Result<object::ObjectInfo>> move_blob(const Call& call, std::string 
   remove.cause = call.cause;
   remove.bucket = call.bucket.name;
   remove.key = std::move(from);
+  remove.discards_blocks = true;
   remove.conditions.if_generation = info.generation;
   remove.conditions.if_metageneration = info.metageneration;  // an append changes only this
   Result<object::ObjectInfo> renamed =
@@ -145,6 +147,16 @@ Status apply_rename_headers(const Call& call, Path& source) {
   return object::check_attributes(attributes);
 }
 
+// A flush must not extend the renamed file by what was appended to the one that it replaced.
+async::Task<Status> discard_appended(const Call& call) {
+  object::VersionName name = call.current();
+  std::string id = object::UploadId::of_blocks().to_text();
+  const Status done = co_await call.service.store.abort_upload(std::move(name.bucket),
+                                                               std::move(name.key), std::move(id));
+  if (!done.ok() && done.error().code != Code::kNotFound) co_return done.error();
+  co_return Status();
+}
+
 }  // namespace
 
 ResponseTask rename_path(const Call& call) {
@@ -183,6 +195,7 @@ ResponseTask rename_path(const Call& call) {
       conditions_of_change(std::move(conditions), call.now(), Change::kNewVersion, std::move(edit));
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await move_blob(call, from, to, std::move(rules), &*source.info));
+  CO_TRY(co_await discard_appended(call));
   co_return changed_response(201, info);
 }
 

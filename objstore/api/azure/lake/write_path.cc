@@ -39,7 +39,7 @@ Result<std::vector<object::BlockChoice>> pieces_until(const object::BlockLists& 
   pieces.reserve(lists.uncommitted.size());
   for (const object::BlockInfo& piece : lists.uncommitted) {
     if (at == position) break;
-    if (piece.name < first) continue;  // left by a repeated append, whose bytes the file has
+    if (piece.name < first) continue;  // such as a repeated append that came late
     if (piece.name != piece_name(at)) return refuse(code::kInvalidFlush);
     pieces.push_back({piece.name, object::BlockSource::kUncommitted});
     at += piece.size_bytes;
@@ -127,7 +127,13 @@ ResponseTask append_piece(const Call& call, BlobConditions conditions) {
   put.key = call.target.blob;
   put.name = piece_name(position);
   put.size_bytes = stated.bytes;
-  put.conditions = conditions_of_change(conditions, call.now(), Change::kOfVersion);
+  bool within_file = false;
+  StateEdit look = [&within_file, position](const object::ObjectInfo* before, BlobState&) {
+    within_file = position < before->size_bytes;
+    return Status();
+  };
+  put.conditions =
+      conditions_of_change(conditions, call.now(), Change::kOfVersion, std::move(look));
   CO_TRY_ASSIGN(put.encryption, encryption_of_new(call));
   TransferBody body(call.body, std::move(stated));
   CO_TRY_ASSIGN(const object::PartInfo piece,
@@ -138,6 +144,7 @@ ResponseTask append_piece(const Call& call, BlobConditions conditions) {
                                                          position + piece.size_bytes, position));
     response.head.headers = std::move(flushed.head.headers);
   } else {
+    if (within_file) note_ignored_query(call, "position");  // no flush will take this piece
     note_ignored_headers(call,
                          {"x-ms-cache-control", "x-ms-content-disposition", "x-ms-content-encoding",
                           "x-ms-content-language", "x-ms-content-md5", "x-ms-content-type"});
