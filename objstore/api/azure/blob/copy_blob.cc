@@ -8,6 +8,7 @@
 #include "common/base/parse.h"
 #include "objstore/api/azure/blob/new_blob.h"
 #include "objstore/api/azure/call/copy_source.h"
+#include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/operations.h"
 #include "objstore/api/azure/call/rehydration.h"
 #include "objstore/api/azure/request/errors.h"
@@ -32,6 +33,7 @@ Result<NewBlob> copied_blob(const Call& call, const Source& source, const std::s
   blob.state.sequence = source.state.sequence;
   blob.state.appended = source.state.appended;
   blob.state.untyped = source.state.untyped;
+  if (source.state.type != BlobType::kAppend) note_ignored_headers(call, {"x-ms-seal-blob"});
   const std::string_view seal = call.headers().get("x-ms-seal-blob");
   blob.state.sealed = seal.empty() ? source.state.sealed : ascii_iequals(seal, "true");
   const std::string md5 = md5_of(source.info, source.state);

@@ -93,16 +93,20 @@ ResponseTask undelete_blob(const Call& call) {
   const Result<object::ObjectInfo> there = co_await call.service.store.describe(std::move(name));
   if (!there.ok() && there.error().code != Code::kNotFound) co_return there.error();
   const bool exists = there.ok() && !there->delete_marker;
-  // Undeleting a live blob does nothing.
-  if (exists) co_return empty_response(200);
+  // Undeleting a live blob does nothing, but a named deletion cannot be restored over it.
+  if (exists && call.headers().get("x-ms-undelete-source").empty()) co_return empty_response(200);
+  if (exists) co_return refuse(code::kBlobExists);
   CO_TRY_ASSIGN(const object::ObjectInfo deleted, co_await find_undeleted(call));
   CO_TRY(require_of_version(call, "s3:GetObject", deleted));
+  CO_TRY_ASSIGN(const BlobState state, state_of(deleted));
   object::RestoreRequest restore;
   restore.cause = call.cause;
   restore.conditions.if_generation = 0;  // not over a blob that was written meanwhile
   restore.name = {call.bucket.name, call.target.blob, deleted.generation};
   CO_TRY(co_await call.service.store.restore(std::move(restore)));
-  co_return empty_response(200);
+  Response response = empty_response(200);
+  response.head.headers.add("x-ms-resource-type", state.directory ? "directory" : "file");
+  co_return std::move(response);
 }
 
 }  // namespace strata::azure

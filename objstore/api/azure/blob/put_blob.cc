@@ -48,6 +48,7 @@ ResponseTask put_block_blob(const Call& call, NewBlob blob) {
   CO_TRY(
       apply_tier(call.headers().get("x-ms-access-tier"), call.now(), blob.attributes, blob.state));
   CO_TRY_ASSIGN(ExpectedBody stated, expected_body(call.head));
+  if (blob.state.md5 && *blob.state.md5 != stated.md5) note_ignored_headers(call, {"content-md5"});
   CO_TRY(expect_md5_of(blob, stated));
   const std::optional<uint64_t> bytes = stated.bytes;
   TransferBody body(call.body, std::move(stated));
