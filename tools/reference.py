@@ -193,14 +193,9 @@ def api_blocks(api: str, rows: list[Json]) -> Iterator[str]:
     yield wrapped(f"{name}. Details and differences: [{differences}]({differences}).")
     served = {row["name"] for row in rows if row["served"]}
     refused = {row["name"] for row in rows} - served
-    unset = {name for name in served if api == "s3" and re.sub("^(Get|Delete)", "Put", name) in refused}
-    for label, names in (("Served", served - unset), ("Never configured", unset), ("Refused", refused)):
-        if not names:
-            continue
-        text = f"**{label} ({len(names)}):** {', '.join(sorted(names, key=str.lower))}."
-        if names is unset:
-            text += " These respond as S3 does for a bucket without that configuration, since it cannot be set."
-        yield wrapped(text)
+    for label, names in (("Served", served), ("Refused", refused)):
+        if names:
+            yield wrapped(f"**{label} ({len(names)}):** {', '.join(sorted(names, key=str.lower))}.")
 
 
 def operations_blocks(rows: list[Json]) -> Iterator[str]:

@@ -4,7 +4,7 @@ import functools
 import unittest
 
 from emulated import Emulated
-from parameters import aws_model, s3_buckets, s3_minio, s3_objects
+from parameters import aws_model, s3_buckets, s3_minio, s3_objects, s3_stack
 from parameters.check import Failure, TableCheck
 from parameters.s3_calls import AMZ, CONTROL
 from parameters.s3_trials import ACCOUNT, OTHER_ACCOUNT, WITH_LOCK, Row, Trial
@@ -53,6 +53,7 @@ class S3(TableCheck, Emulated):
         for row in *s3_objects.rows(), *s3_buckets.rows(), *self.expected_owners():
             yield from (row.probe(line, operation) for operation in row.operations.split())
         yield from s3_minio.probes(self)
+        yield from s3_stack.probes(self)
 
     def check(self, probe, entry):
         if entry.name not in REFUSED_AS:

@@ -2,8 +2,8 @@
 #include <set>
 #include <utility>
 
-#include "common/base/error_values.h"
 #include "common/auth/access/owner.h"
+#include "common/base/error_values.h"
 #include "common/base/parse.h"
 #include "common/gateway/ignored.h"
 #include "objstore/api/s3/call/operations.h"
@@ -121,7 +121,7 @@ void note_unserved_events(const Call& call, bool with_calls) {
   for (const auto& [name, value] : call.request.query().all()) {
     if (name != "events" || !notifications::is_unreported(value)) continue;
     if (with_calls && notifications::add_calls_named(value, served)) continue;
-    gateway::note_ignored(call.summary, gateway::ParameterPlace::kQuery, "events=" + value);
+    gateway::note_ignored(call.summary, gateway::ParameterLocation::kQuery, "events=" + value);
   }
 }
 

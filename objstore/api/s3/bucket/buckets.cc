@@ -7,7 +7,6 @@
 #include "objstore/api/s3/call/owner_ids.h"
 #include "objstore/api/s3/call/permission.h"
 #include "objstore/api/s3/call/request_headers.h"
-#include "objstore/api/s3/request/error_variants.h"
 #include "objstore/api/s3/request/errors.h"
 #include "objstore/api/s3/request/limits.h"
 #include "objstore/api/s3/request/listing_parameters.h"

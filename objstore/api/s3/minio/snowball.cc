@@ -167,7 +167,7 @@ Result<std::map<std::string, TarFile>> take_file_batch(const Call& call,
     if (!*file) {
       rest = {};
     } else if ((*file)->is_special) {
-      gateway::note_ignored(call.summary, gateway::ParameterPlace::kBody, "tar.link-or-device");
+      gateway::note_ignored(call.summary, gateway::ParameterLocation::kBody, "tar.link-or-device");
     } else if (std::string key = key_of_file(call, **file); !key.empty()) {
       if (!batch.emplace(std::move(key), std::move(**file)).second) break;
     }
@@ -203,7 +203,7 @@ async::Task<Status> put_files(const Call& call, std::string_view archive, bool d
 void note_archive_metadata(const Call& call) {
   for (const auto& [name, value] : call.request.headers().all()) {
     if (name.starts_with("x-amz-meta-") && name.find("-snowball-") == std::string::npos) {
-      gateway::note_ignored(call.summary, gateway::ParameterPlace::kHeader, name);
+      gateway::note_ignored(call.summary, gateway::ParameterLocation::kHeader, name);
     }
   }
 }

@@ -151,7 +151,7 @@ ResponseTask read_in_zip(const Call& call) {
   }
   for (const auto& parameter : request.query().all()) {
     if (!parameter.first.starts_with("response-")) continue;
-    gateway::note_ignored(call.summary, gateway::ParameterPlace::kQuery, parameter.first);
+    gateway::note_ignored(call.summary, gateway::ParameterLocation::kQuery, parameter.first);
   }
   CO_TRY_ASSIGN(object::Conditions conditions, read_conditions(request.headers()));
   StoredZip zip(call, request.key());

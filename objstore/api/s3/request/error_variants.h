@@ -14,7 +14,6 @@ inline constexpr std::string_view kMissingAcl = "missing_acl";
 inline constexpr std::string_view kMissingNamespace = "missing_namespace";
 inline constexpr std::string_view kNoCorsRuleFits = "no_cors_rule_fits";
 inline constexpr std::string_view kUnexpectedOwner = "unexpected_owner";
-inline constexpr std::string_view kUnsettableConfiguration = "unsettable_configuration";
 // Conditions that a write cannot have.
 inline constexpr std::string_view kIfNoneMatchEtag = "if_none_match_etag";
 inline constexpr std::string_view kIfMatchAny = "if_match_any";

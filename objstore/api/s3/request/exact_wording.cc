@@ -19,7 +19,6 @@ namespace {
 
 constexpr std::pair<std::string_view, std::string_view> kExactSentences[] = {
     {variant::kUnexpectedOwner, "Access Denied"},
-    {variant::kUnsettableConfiguration, "The replication configuration was not found"},
     {variant::kBadCannedAcl, ""},
     {variant::kBadCopySource, "Invalid copy source object key"},
     {variant::kBadDestination, "Unable to validate the following destination configurations"},
