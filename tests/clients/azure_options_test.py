@@ -1,5 +1,7 @@
 """Options of Azure's SDKs that select what is listed or describe what is written, with their exact results."""
 
+import base64
+import datetime
 import hashlib
 import io
 import itertools
@@ -8,9 +10,10 @@ import uuid
 
 from azure.core.exceptions import HttpResponseError
 from azure.storage import blob as library
-from azure.storage.filedatalake import ContentSettings, DataLakeServiceClient
+from azure.storage.filedatalake import ContentSettings, DataLakeFileClient, DataLakeServiceClient
 
 from emulated import Emulated
+from plain_http import DEVELOPMENT, Line, Request, shared_key
 
 
 class WithContainer(Emulated):
@@ -70,8 +73,11 @@ class Listings(WithContainer):
         self.upload("gone", "there")
         self.lake.delete_file("gone")
         (path,) = self.lake.list_deleted_paths()
-        self.container.get_blob_client(path.name).undelete_blob(
-            headers={"x-ms-undelete-source": f"gone?deletionid={path.deletion_id}"})
+        self.lake.create_file("gone")
+        with self.assertRaisesRegex(HttpResponseError, "BlobAlreadyExists"):
+            self.lake._undelete_path(path.name, path.deletion_id)
+        self.lake.delete_file("gone")
+        self.assertEqual(self.lake._undelete_path(path.name, path.deletion_id).download_file().readall(), b"x")
         self.assertEqual(list(self.container.list_blob_names()), ["gone", "there"])
 
     def test_only_files_or_directories(self):
@@ -102,6 +108,51 @@ class Copies(WithContainer):
             copy.start_copy_from_url(log.url, seal_destination_blob=seal)
             self.assertEqual(bool(copy.get_blob_properties().is_append_blob_sealed), sealed)
 
+    def test_a_source_is_read_only_with_its_own_key(self):
+        def headers(prefix, key):
+            return {prefix + "encryption-key": base64.b64encode(key).decode(),
+                    prefix + "encryption-key-sha256": base64.b64encode(hashlib.sha256(key).digest()).decode()}
+        source, copy = map(self.container.get_blob_client, ("source", "copy"))
+        source.upload_blob(b"secret", headers=headers("x-ms-", b"a" * 32))
+        with self.assertRaisesRegex(HttpResponseError, "EncryptionMismatch"):
+            copy.upload_blob_from_url(source.url, headers=headers("x-ms-source-", b"b" * 32))
+        copy.upload_blob_from_url(source.url, headers=headers("x-ms-source-", b"a" * 32))
+        self.assertEqual(copy.download_blob().readall(), b"secret")
+
+
+class Signatures(WithContainer):
+    def signatures(self, permission):
+        """One that states the permission, and one that has it from a stored policy."""
+        expiry = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(days=1)
+        self.container.set_container_access_policy({"stored": library.AccessPolicy(permission, expiry)})
+        return [library.generate_container_sas(DEVELOPMENT.name, self.name, DEVELOPMENT.for_azure(), **terms)
+                for terms in ({"permission": permission, "expiry": expiry}, {"policy_id": "stored"})]
+
+    def test_an_overwrite_needs_the_permission_to_write(self):
+        def put_blob(name, sas):
+            library.BlobClient(self.client.url, self.name, name, credential=sas).upload_blob(b"", overwrite=True)
+
+        def create_file(name, sas):
+            DataLakeFileClient(self.client.url, self.name, name, sas).create_file()
+        for write in put_blob, create_file:
+            for sas in self.signatures("c"):
+                name = uuid.uuid4().hex
+                write(name, sas)
+                with self.assertRaisesRegex(HttpResponseError, "not authorized to perform blob overwrites"):
+                    write(name, sas)
+            for sas in self.signatures("w"):
+                write(name, sas)
+
+    def test_an_overridden_method_is_signed_as_sent_and_authorized_as_meant(self):
+        url = self.lake.create_file("f").url + "?action=append&position=0&"
+
+        def append(sas=""):
+            return Request.to("PUT", url + sas, headers={"X-HTTP-Method-Override": "PATCH"}, body=b"x")
+        with Line(self.listeners["azure"]) as line:
+            self.assertEqual(line.send(shared_key(append(), DEVELOPMENT)).status, 202)
+            for permission, status in ("rc", 403), ("a", 202):
+                self.assertEqual(line.send(append(self.signatures(permission)[0])).status, status)
+
 
 class Paths(WithContainer):
     def test_a_flush_sets_content_headers_and_drops_an_outdated_md5(self):
@@ -131,6 +182,16 @@ class Paths(WithContainer):
         self.lake.create_file("f").append_data(b"old", 0)
         with self.assertRaisesRegex(HttpResponseError, "InvalidFlushPosition"):
             self.lake.create_file("f").flush_data(3)
+
+    def test_deletes_and_renames_leave_no_appended_data(self):
+        for name in "d/f", "f", "old", "new":
+            self.lake.create_file(name).append_data(b"x", 0)
+        self.lake.delete_directory("d")
+        self.lake.delete_file("f", params={"recursive": "false"})
+        file = self.lake.get_file_client("old").rename_file(f"{self.name}/new")
+        self.assertEqual([blob.name for blob in self.container.list_blobs(include=["uncommittedblobs"])], ["new"])
+        with self.assertRaisesRegex(HttpResponseError, "InvalidFlushPosition"):
+            file.flush_data(1)
 
     def test_a_rename_replaces_the_properties_that_it_names(self):
         file = self.lake.create_file("old", metadata={"a": "b"})
@@ -183,6 +244,14 @@ class Reports(WithContainer):
         self.assertEqual(self.reported(), {
             ("List Blobs", "query:include"), ("List Blobs", "query:newFilter"),
             ("Put Blob", "header:x-ms-access-tier"), ("Path Create", "header:x-ms-permissions")})
+
+    def test_values_that_the_blob_or_another_header_overrules_are_reported(self):
+        blob = self.container.upload_blob("f", b"x", headers={"Content-MD5": "A" * 22 + "=="},
+                                          content_settings=ContentSettings(content_md5=hashlib.md5(b"x").digest()))
+        self.container.get_blob_client("copy").start_copy_from_url(blob.url, seal_destination_blob=True)
+        self.lake.get_file_client("f").append_data(b"y", 0)
+        self.assertEqual(self.reported(), {("Put Blob", "header:content-md5"), ("Path Update", "query:position"),
+                                           ("Copy Blob", "header:x-ms-seal-blob")})
 
 
 if __name__ == "__main__":

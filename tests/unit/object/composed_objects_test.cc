@@ -104,6 +104,23 @@ TEST_F(Composed, blocks_become_an_object_in_the_order_of_the_list) {
   EXPECT_EQ(store.owned_blobs(), 0u);
 }
 
+TEST_F(Composed, a_commit_may_keep_the_unlisted_blocks_and_leaks_none) {
+  for (const char* name : {"a", "b", "c"}) ASSERT_TRUE(put_block("k", name, name).ok());
+  CommitBlocksRequest request;
+  request.bucket = "bucket";
+  request.key = "k";
+  request.blocks = {{"a"}, {"a"}, {"a"}};
+  request.keeps_unlisted = true;
+  ASSERT_TRUE(run(composed.commit_blocks(std::move(request))).ok());
+  EXPECT_EQ(store.owned_blobs(), 3u);
+  EXPECT_FALSE(commit("k", {{"a", BlockSource::kUncommitted}}).ok());
+  ASSERT_TRUE(commit("k", {{"a"}, {"b"}}).ok());
+  EXPECT_EQ(read("k").value(), "ab");
+  EXPECT_EQ(store.owned_blobs(), 2u);
+  ASSERT_TRUE(remove("k").ok());
+  EXPECT_EQ(store.owned_blobs(), 0u);
+}
+
 TEST_F(Composed, blocks_stay_as_long_as_a_soft_deleted_version_or_the_current_one_has_them) {
   const auto keep = [this](std::chrono::seconds time) {
     BucketEdit edit = [time](const BucketInfo&, BucketSettings& settings) {
