@@ -9,6 +9,7 @@ namespace strata::object {
 namespace {
 
 constexpr size_t kStepUploads = 500;
+constexpr size_t kStepEmptyBuckets = 200;
 // The I/O cost charged for examining one upload's row.
 constexpr uint64_t kRowCostBytes = 1024;
 // Passes per age limit: enough that no upload outlives the limit by much.
@@ -45,8 +46,16 @@ worker::Step UploadExpiry::end_pass() {
 
 async::Task<Result<std::string>> UploadExpiry::next_bucket() {
   CO_TRY_ASSIGN(const std::vector<BucketInfo> buckets, co_await store_.list_buckets());
+  size_t skipped = 0;
   for (const BucketInfo& bucket : buckets) {
-    if (bucket.name > bucket_ || (bucket.name == bucket_ && !bucket_done_)) co_return bucket.name;
+    if (bucket.name < bucket_ || (bucket.name == bucket_ && bucket_done_)) continue;
+    // A step for each bucket without uploads would list all buckets as often.
+    ListUploadsRequest first;
+    first.bucket = bucket.name;
+    first.uploads_max = 1;
+    const Result<ListUploadsPage> page = co_await store_.list_uploads(std::move(first));
+    const bool has_none = page.ok() && page->uploads.empty() && !page->truncated;
+    if (!has_none || ++skipped == kStepEmptyBuckets) co_return bucket.name;
   }
   co_return std::string();
 }
