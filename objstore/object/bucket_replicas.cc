@@ -238,8 +238,13 @@ async::Task<Status> try_record_outcome(ObjectStore::Impl& impl, const VersionNam
 
 async::Task<Status> BucketReplicas::write(const ReplicaRequest& request) {
   const VersionName name{request.bucket, request.source.key, request.source.version_id};
+  CO_TRY_ASSIGN(const MaybeRecord source,
+                co_await impl_.named_version(request.source.bucket, name.key, name.version_id));
   const ObjectStore::Impl::RecordChange update = [&](const BucketInfo& bucket,
-                                                     ObjectRecord& replica) {
+                                                     ObjectRecord& replica) -> Status {
+    if (replica.etag != source->etag) {
+      return Error(Code::kUnsupported, "the version's bytes changed after it was replicated");
+    }
     return update_replica(request, bucket, impl_.clock.wall_now(), replica);
   };
   // Without an event, the change is not replicated back.

@@ -14,6 +14,7 @@
 #include "objstore/object/object_lock.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
+#include "objstore/object/replication_marks.h"
 #include "objstore/object/store_impl.h"
 
 namespace strata::object {
@@ -126,6 +127,8 @@ struct ByteOps {
     record.later_crc32c.clear();
     record.modified = impl.clock.wall_now();
     ++record.marks.metageneration;
+    const EventTrigger why{EventKind::kWrite, request.cause};
+    mark_changed_version(locked.info, request.key, why, record);
     for (const store::BlobRef& blob : current->blobs()) mutation.drops.push_back(blob);
     mutation.puts.push_back({rows::object(request.bucket, request.key), encode(record)});
     if (current->marks.shares_blobs) {
@@ -136,7 +139,7 @@ struct ByteOps {
       });
     }
     if (writer) mutation.adopts.push_back(writer);
-    const Change made{{EventKind::kWrite, request.cause}, request.key, &record};
+    const Change made{why, request.key, &record};
     CO_TRY(co_await impl.buckets.commit(locked, std::move(mutation), made));
     co_return record.take_info(request.key);
   }

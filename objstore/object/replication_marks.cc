@@ -13,9 +13,9 @@ using bucket_config::ReplicationRule;
 
 static_assert(bucket_config::kReplicationDestinationsMax <= kReplicaBucketsMax);
 
-constexpr EventKinds kReplicatedUpdates = {EventKind::kTagsPut,   EventKind::kTagsDelete,
-                                           EventKind::kAclPut,    EventKind::kRetention,
-                                           EventKind::kLegalHold, EventKind::kMetadata};
+constexpr EventKinds kReplicatedUpdates = {
+    EventKind::kTagsPut,   EventKind::kTagsDelete, EventKind::kAclPut, EventKind::kRetention,
+    EventKind::kLegalHold, EventKind::kMetadata,   EventKind::kWrite};
 
 bool has_kms_key(const Extras& extras) {
   if (extras.encryption.empty()) return false;

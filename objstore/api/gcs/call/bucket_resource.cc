@@ -95,6 +95,9 @@ Status apply_versioning(const Json& versioning, BucketSettings& settings) {
   if (!enabled && settings.find(BucketSetting::kObjectLock) != nullptr) {
     return invalid("Versioning cannot be switched off while objects may have a retention.");
   }
+  if (!enabled && settings.find(BucketSetting::kReplication) != nullptr) {
+    return invalid("Versioning cannot be switched off while the bucket has S3's replication.");
+  }
   settings.set(BucketSetting::kVersioning,
                std::string(object::versioning_document(enabled ? object::Versioning::kEnabled
                                                                : object::Versioning::kSuspended)));

@@ -80,9 +80,14 @@ struct ReplicaPlanner {
     if (order.changes_owner) return need(role, target, "s3:ObjectOwnerOverrideToBucketOwner");
     const bool has_acls = source.rules.access->acls_count();
     const std::string& writer = version.extras.owner;
-    extras.owner =
-        api::owner_of_new(target.rules, has_acls && !writer.empty() ? writer : source.rules.owner);
-    if (!has_acls || version.extras.acl.empty()) return {};
+    const std::string& owner = has_acls && !writer.empty() ? writer : source.rules.owner;
+    extras.owner = api::owner_of_new(target.rules, owner);
+    if (!has_acls) return {};
+    if (version.extras.acl.empty()) {
+      // An empty list would leave an existing replica its grants.
+      extras.acl = access::encode_acl(access::private_acl(service.directory.canonical_id(owner)));
+      return {};
+    }
     TRY_ASSIGN(const access::Acl acl, access::decode_acl(version.extras.acl));
     if (target.rules.access->block.block_public_acls && access::is_public(acl)) {
       return Error(Code::kPermissionDenied, "the destination blocks public access control lists");
@@ -156,7 +161,9 @@ class ReplicationTarget final : public events::Target {
                                     version->metageneration};
     const Status written = co_await write(order, name.bucket, *version);
     if (!written.ok()) {
-      if (!is_lasting_failure(written.error())) co_return written;
+      // Retrying a damaged version would hold up the key's later ones.
+      const bool damaged = written.error().code == Code::kCorrupt;
+      if (!damaged && !is_lasting_failure(written.error())) co_return written;
       outcome.stage = object::ReplicaProgress::Stage::kFailed;
       log::warning("replication.failed", {{"bucket", name.bucket},
                                           {"key", name.key},
