@@ -63,6 +63,8 @@ struct Call {
 struct Page {
   std::vector<Resource> resources;
   std::string next_token;  // empty on the last page
+
+  void end_after(size_t count);  // at least 1
 };
 // Lists one page of queues or topics, starting at the call's NextToken. source_of: only the queues
 // that have this dead-letter queue; it outlives the task.

@@ -76,6 +76,11 @@ Reply delete_resource(const Call& call) {
   co_return Json();
 }
 
+void Page::end_after(size_t count) {
+  resources.resize(count);
+  next_token = codec::to_hex(resources.back().arn);
+}
+
 async::Task<Result<Page>> list_page(const Call& call, std::string name_prefix, size_t count,
                                     std::string_view source_of) {
   std::optional<std::string> after = codec::from_hex(call.text("NextToken"));
@@ -93,10 +98,7 @@ async::Task<Result<Page>> list_page(const Call& call, std::string name_prefix, s
       page.resources.push_back(std::move(one));
     }
   }
-  if (page.resources.size() > count) {
-    page.resources.resize(count);
-    page.next_token = codec::to_hex(page.resources.back().arn);
-  }
+  if (page.resources.size() > count) page.end_after(count);
   co_return std::move(page);
 }
 

@@ -168,7 +168,14 @@ Reply unsubscribe(const Call& call) {
 
 Reply list_subscriptions(const Call& call) {
   const std::string any_name;
-  CO_TRY_ASSIGN(const Page page, co_await list_page(call, any_name, 100));
+  constexpr size_t kOfAPage = 100;
+  CO_TRY_ASSIGN(Page page, co_await list_page(call, any_name, kOfAPage));
+  // A page ends between two topics, since no topic has more subscriptions than fit on one.
+  size_t subscriptions = 0;
+  for (size_t topics = 0; topics < page.resources.size(); ++topics) {
+    subscriptions += page.resources[topics].subscribers.size();
+    if (topics > 0 && subscriptions > kOfAPage) page.end_after(topics);
+  }
   Json result = listed(page.resources);
   if (!page.next_token.empty()) result["NextToken"] = page.next_token;
   co_return std::move(result);
