@@ -1,9 +1,11 @@
 // GetBucketLogging and PutBucketLogging.
+#include "common/base/error_values.h"
 #include "objstore/api/s3/call/acl_headers.h"
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/api/s3/call/xml_request.h"
 #include "objstore/api/s3/delivery/access_log.h"
 #include "objstore/api/s3/delivery/delivery_access.h"
+#include "objstore/api/s3/request/errors.h"
 #include "objstore/object/bucket_config/logging.h"
 #include "objstore/object/bucket_config/xml_schema.h"
 
@@ -11,8 +13,8 @@ namespace strata::s3 {
 namespace {
 
 Error invalid_log_target(const bucket_config::Logging& logging, std::string message) {
-  return Error(Code::kInvalidArgument, "InvalidTargetBucketForLogging", std::move(message))
-      .with("TargetBucket", logging.bucket);
+  return Error(Code::kInvalidArgument, code::kInvalidLogTarget, std::move(message))
+      .with(error_value::kValue, logging.bucket);
 }
 
 Status check_log_target(const Call& call, const bucket_config::Logging& logging,
@@ -23,11 +25,11 @@ Status check_log_target(const Call& call, const bucket_config::Logging& logging,
   }
   const std::string& region = call.service.region_of(call.bucket);
   if (const std::string& other = call.service.region_of(target.info); other != region) {
-    // The spelling of the code, and the space that ends the message, are AWS's.
-    Error refused(Code::kPermissionDenied, "CrossLocationLoggingProhibitted",
+    // The space that ends the message is AWS's.
+    Error refused(Code::kPermissionDenied, code::kCrossLocationLogging,
                   "Cross S3 location logging not allowed. ");
-    if (region != "us-east-1") refused = std::move(refused).with("SourceBucketLocation", region);
-    return std::move(refused).with("TargetBucketLocation", other);
+    if (region != "us-east-1") refused = std::move(refused).with(error_value::kActual, region);
+    return std::move(refused).with(error_value::kStated, other);
   }
   if (target.rules.requester_pays) {
     return invalid_log_target(logging,

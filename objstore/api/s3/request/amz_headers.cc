@@ -85,7 +85,7 @@ constexpr AmzHeader kHeaders[] = {
     {"x-amz-rename-source-if-modified-since", kRefused},
     {"x-amz-rename-source-if-none-match", kRefused},
     {"x-amz-rename-source-if-unmodified-since", kRefused},
-    {"x-amz-request-payer", kWithoutEffect},
+    {"x-amz-request-payer"},
     {"x-amz-request-route", kRefused},
     {"x-amz-request-token", kRefused},
     {"x-amz-sdk-checksum-algorithm"},

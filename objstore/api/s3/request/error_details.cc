@@ -71,6 +71,12 @@ constexpr WordingRule kWordings[] = {
     {code::kInvalidStorageClass,
      "",
      {header_element("StorageClassRequested", "x-amz-storage-class")}},
+    {code::kInvalidLogTarget, "", {{"TargetBucket", error_value::kValue}}},
+    {code::kCrossLocationLogging,
+     "",
+     {{"SourceBucketLocation", error_value::kActual},
+      {"TargetBucketLocation", error_value::kStated}}},
+    {code::kCrossLocationLogging, "", {{"TargetBucketLocation", error_value::kStated}}},
     // Uploads and checksums.
     {object::variant::kBadUploadMarker, "Invalid uploadId marker"},
     {object::variant::kPartsNotAscending,

@@ -146,8 +146,8 @@ constexpr Mapping kByReason[] = {
     {"InvalidNamespaceHeader", "InvalidNamespaceHeader", 400},
     {"MissingNamespaceHeader", "MissingNamespaceHeader", 400},
     {"InvalidS3DestinationBucket", "InvalidS3DestinationBucket", 400},
-    {"InvalidTargetBucketForLogging", "InvalidTargetBucketForLogging", 400},
-    {"CrossLocationLoggingProhibitted", "CrossLocationLoggingProhibitted", 403},
+    {code::kInvalidLogTarget, code::kInvalidLogTarget, 400},
+    {code::kCrossLocationLogging, code::kCrossLocationLogging, 403},
     {"TooManyConfigurations", "TooManyConfigurations", 400},
     // Missing configurations; see OperationInfo::unset.
     {"NoSuchBucketPolicy", "NoSuchBucketPolicy", 404},
