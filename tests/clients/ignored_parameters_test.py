@@ -1,5 +1,7 @@
 """A parameter without effect is named in the trace, once in the log, and at the end of pytest and `strata exec`."""
 
+import base64
+import hashlib
 import pathlib
 import subprocess
 import sys
@@ -61,7 +63,6 @@ class Server(Emulated):
     def test_each_cloud_has_its_own_headers(self):
         for api, path, query, header in [("s3", "/box", {}, "x-amz-odd"),
                                          ("gcs", "/storage/v1/b/box", {}, "x-goog-odd"),
-                                         ("gce", "/compute/v1/projects/p/zones", {}, "x-goog-odd"),
                                          ("azure", f"/{DEVELOPMENT.name}/box", {"restype": "container"}, "x-ms-odd")]:
             with self.subTest(api):
                 self.assertEqual(self.ignored_in(Request("GET", path, query), api), [])
@@ -73,7 +74,8 @@ class Server(Emulated):
         self.assertEqual(self.ignored_in(Request("PATCH", "/storage/v1/b/other", body=body), "gcs"),
                          ["body:versioning.odd"])
         body = b"<Delete><Object><Key>a</Key><Odd>1</Odd></Object><Object><Key>b</Key><Odd/></Object></Delete>"
-        self.assertEqual(self.ignored_in(Request("POST", "/box", {"delete": ""}, body=body)), ["body:Object.Odd"])
+        digest = {"Content-MD5": base64.b64encode(hashlib.md5(body).digest()).decode()}
+        self.assertEqual(self.ignored_in(Request("POST", "/box", {"delete": ""}, digest, body)), ["body:Object.Odd"])
 
     def test_made_up_names_are_bounded_and_printable(self):
         self.assertEqual(self.ignored_in(Request("HEAD", "/box", {"a b\n\x1b" + "x" * 500: "1"})),

@@ -10,6 +10,7 @@ from deliveries import ACCOUNT, ARN, admit, contents, new_account, new_bucket, p
 from parameters.check import Failure, Probe
 from plain_http import AMAZON, OWNER, Line, Request
 
+BUCKETS_MAX = 20
 STRANGER = "999999999999"
 ROLE = f"arn:aws:iam::{ACCOUNT}:role/"
 GROUPS = "http://acs.amazonaws.com/groups/"
@@ -51,6 +52,10 @@ class Stack:
         return new_account(self.case)
 
     def begin(self, versioned=False):
+        """Moving the clock visits every bucket, so those of earlier probes are removed now and then."""
+        if len(self.s3.list_buckets(MaxBuckets=BUCKETS_MAX)["Buckets"]) == BUCKETS_MAX:
+            self.case.control("POST", "reset")
+            vars(self).pop("other", None)
         self.source = new_bucket(self.s3, True)
         self.targets = [new_bucket(self.s3, versioned, ObjectOwnership="ObjectWriter") for _ in range(2)]
 
@@ -241,7 +246,7 @@ def inventory_probes(stack):
 
 
 def probes(case):
-    """The last ones move the server's clock by some weeks."""
+    """These reset the server and move its clock, so they come last."""
     stack = Stack(case)
     yield Probe("PutBucketRequestPayment", "body:Payer", lambda payer: stack.paid("GetObject", payer, None),
                 "BucketOwner", "Requester")
