@@ -7,8 +7,8 @@
 
 #include <array>
 #include <utility>
-#include "objstore/api/kms/kms_protocol.h"
 #include "common/base/codec/text.h"
+#include "objstore/api/kms/kms_protocol.h"
 #include "objstore/api/minio_admin/admin_protocol.h"
 #include "objstore/api/s3/s3_protocol.h"
 #include "strata/control/control_api.h"
