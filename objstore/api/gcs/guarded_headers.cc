@@ -28,7 +28,7 @@ constexpr std::string_view kOnMetageneration =
     "|objects.copy|objects.rewrite|objects.move|objects.restore|PUT Object|POST Object"
     "|DELETE Object|Complete a multipart upload|";
 constexpr std::string_view kOnNumbers =
-    kOnMetageneration.substr(kOnMetageneration.find("|objectAccessControls"));
+    kOnMetageneration.substr(kOnMetageneration.find("|objectAccessControls.insert"));
 constexpr std::string_view kOnEntityTag = kOnNumbers.substr(kOnNumbers.find("|buckets.patch"));
 constexpr std::string_view kOnObject = kOnNumbers.substr(kOnNumbers.find("|objects.insert"));
 // Libraries repeat an upload's encryption settings in each of its requests.

@@ -1,7 +1,7 @@
 // The x-amz-* request headers that S3 defines, and whether each is supported.
 //
 // Other names (added by proxies and SDKs) are ignored, as on S3. A test compares this list with
-// docs/reference/s3-compatibility.md.
+// common/gateway/parameter_tables/s3.toml.
 // Source: Amazon S3 API reference, "Common request headers" and the headers of every action.
 #pragma once
 
