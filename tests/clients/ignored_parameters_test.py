@@ -1,7 +1,5 @@
 """A parameter without effect is named in the trace, once in the log, and at the end of pytest and `strata exec`."""
 
-import base64
-import hashlib
 import pathlib
 import subprocess
 import sys
@@ -73,9 +71,8 @@ class Server(Emulated):
         body = b'{"labels": {"any": "name"}, "versioning": {"enabled": true, "odd": {"inner": 1}}, "nothing": null}'
         self.assertEqual(self.ignored_in(Request("PATCH", "/storage/v1/b/other", body=body), "gcs"),
                          ["body:versioning.odd"])
-        body = b"<Delete><Object><Key>a</Key><Odd>1</Odd></Object><Object><Key>b</Key><Odd/></Object></Delete>"
-        digest = {"Content-MD5": base64.b64encode(hashlib.md5(body).digest()).decode()}
-        self.assertEqual(self.ignored_in(Request("POST", "/box", {"delete": ""}, digest, body)), ["body:Object.Odd"])
+        body = b"<CreateBucketConfiguration><Odd><Inner/></Odd><Odd/></CreateBucketConfiguration>"
+        self.assertEqual(self.ignored_in(Request("PUT", "/new", body=body)), ["body:Odd"])
 
     def test_made_up_names_are_bounded_and_printable(self):
         self.assertEqual(self.ignored_in(Request("HEAD", "/box", {"a b\n\x1b" + "x" * 500: "1"})),

@@ -101,7 +101,7 @@ class Published(unittest.TestCase):
         strata.s3().put_object(Bucket="box", Key="k", Body=b"x")
         self.assertEqual(self.call("POST", "requests/find", key="k", status="2xx", wait_ms=60_000)["count"], 1)
         self.call("POST", "clock", advance="1d")
-        for path in ("requests", "cost", "cost/traffic", "clock", "openapi.json"):
+        for path in ("requests", "requests/ignored", "cost", "cost/traffic", "clock", "openapi.json"):
             self.call("GET", path)
         self.call("DELETE", "requests")
         self.call("POST", "cost/mark")
@@ -160,7 +160,9 @@ class PythonPackage(unittest.TestCase):
     def test_its_records_have_the_members_that_the_server_promises(self):
         schemas = self.contract.document["components"]["schemas"]
         for record, name in ((strata_storage.Request, "JournalRecord"), (strata_storage.Event, "WatchedEvent")):
-            self.assertLessEqual({field.name for field in dataclasses.fields(record)}, set(schemas[name]["required"]))
+            for field in dataclasses.fields(record):
+                promised = "required" if field.default is dataclasses.MISSING else "properties"
+                self.assertIn(field.name, schemas[name][promised])
 
     def test_it_sends_and_reads_only_documented_members(self):
         plain_call = strata._control.call
