@@ -71,8 +71,9 @@ class Server(Emulated):
         body = b'{"labels": {"any": "name"}, "versioning": {"enabled": true, "odd": {"inner": 1}}, "nothing": null}'
         self.assertEqual(self.ignored_in(Request("PATCH", "/storage/v1/b/other", body=body), "gcs"),
                          ["body:versioning.odd"])
-        body = b"<CreateBucketConfiguration><Odd><Inner/></Odd><Odd/></CreateBucketConfiguration>"
-        self.assertEqual(self.ignored_in(Request("PUT", "/new", body=body)), ["body:Odd"])
+        body = b"<MetricsConfiguration><Id>m</Id><Filter><Prefix>a</Prefix></Filter></MetricsConfiguration>"
+        self.assertEqual(self.ignored_in(Request("PUT", "/box", {"metrics": "", "id": "m"}, body=body)),
+                         ["body:Filter"])
 
     def test_made_up_names_are_bounded_and_printable(self):
         self.assertEqual(self.ignored_in(Request("HEAD", "/box", {"a b\n\x1b" + "x" * 500: "1"})),
