@@ -136,7 +136,7 @@ class BlobCollector {
                       object::decode_object(listed.record, object::ObjectDepth::kSummary));
         BlobEntry entry{record.take_info(std::string(listed.key)), true};
         if (wants_snapshots(entry.info)) CO_TRY(co_await add_snapshots(entry.info.key));
-        CO_TRY(offer(BlobPosition::kBlob, 0, std::move(entry)));
+        CO_TRY(offer(BlobPosition::kCurrent, 0, std::move(entry)));
       }
       offer_prefixes(page.common_prefixes);
       if (!page.truncated || is_beyond(page.next)) co_return Status();
@@ -153,10 +153,10 @@ class BlobCollector {
     }
     if (info.delete_marker) return {};
     if (std::exchange(history.only_delete_markers, false) && selection_.deleted_with_versions) {
-      TRY(offer(BlobPosition::kBlob, 0, {.info = info, .has_versions_only = true}));
+      TRY(offer(BlobPosition::kCurrent, 0, {.info = info, .has_versions_only = true}));
     }
     if (!selection_.versions) {
-      return version.latest ? offer(BlobPosition::kBlob, 0, {info, true}) : Status();
+      return version.latest ? offer(BlobPosition::kCurrent, 0, {info, true}) : Status();
     }
     if (info.generation > history.newest_generation) return {};
     return offer(BlobPosition::kVersion, info.generation,
@@ -207,7 +207,7 @@ class BlobCollector {
     if (blob.ok() && !blob->delete_marker) co_return Status();
     BlobEntry entry;
     entry.info.key = key;
-    co_return offer(BlobPosition::kBlob, 0, std::move(entry));
+    co_return offer(BlobPosition::kCurrent, 0, std::move(entry));
   }
 
   async::Task<Status> add_uncommitted() {

@@ -68,7 +68,7 @@ Status write_entries(const Call& call, BlobPage& page, codec::XmlWriter& xml) {
       continue;
     }
     // Removes attributes that the caller could not read through S3.
-    const bool by_name = position.kind == BlobPosition::kBlob && !entry.has_versions_only;
+    const bool by_name = position.kind == BlobPosition::kCurrent && !entry.has_versions_only;
     api::redact_for(requester, call.rules, by_name ? api::Seen::kListed : api::Seen::kListedVersion,
                     entry.info);
     const std::string time =

@@ -13,7 +13,7 @@ namespace strata::azure {
 // Where an entry stands in the listing. No change to other entries moves it.
 struct BlobPosition {
   // The order among the entries of one name. Markers hold these numbers.
-  enum Kind : uint8_t { kDeleted, kSnapshot, kVersion, kBlob, kPrefix, kEndOfName };
+  enum Kind : uint8_t { kDeleted, kSnapshot, kVersion, kCurrent, kPrefix, kEndOfName };
   std::string name{};
   Kind kind = kEndOfName;
   uint64_t number = 0;  // a snapshot's time, or a version's generation
