@@ -72,7 +72,7 @@ class Server(Emulated):
         self.assertEqual(self.ignored_in(Request("PATCH", "/storage/v1/b/other", body=body), "gcs"),
                          ["body:versioning.odd"])
         body = b"<MetricsConfiguration><Id>m</Id><Filter><Prefix>a</Prefix></Filter></MetricsConfiguration>"
-        self.assertEqual(self.ignored_in(Request("PUT", "/box", {"metrics": "", "id": "m"}, body=body)),
+        self.assertEqual(self.ignored_in(Request("PUT", "/box", {"metrics": "", "id": "m"}, body=body), status=204),
                          ["body:Filter"])
 
     def test_made_up_names_are_bounded_and_printable(self):
