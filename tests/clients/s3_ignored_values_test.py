@@ -59,7 +59,7 @@ class Default(WithLine):
         for operation, name, value in [
                 ("GetObject", "header:range", "bytes=0-1,4-5"), ("GetObject", "header:if-unmodified-since", "today"),
                 ("CopyObject", AMZ + "copy-source-if-unmodified-since", "today"),
-                ("PutObject", AMZ + "checksum-algorithm", "SHA1"), ("PutObject", "header:content-range", "bytes 1-2/3"),
+                ("PutObject", "header:content-range", "bytes 1-2/3"),
                 ("PutObject", AMZ + "novel", "1"), ("PutObject", "header:x-minio-novel", "1"),
                 ("PostObject", "body:x-amz-checksum-algorithm", "SHA1"), ("PostObject", "body:if-none-match", "*"),
                 ("ListObjectsV2", "query:marker", "a"), ("PutBucketTagging", "header:if-match", ETAG)]:

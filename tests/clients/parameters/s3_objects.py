@@ -101,6 +101,7 @@ def checksums():
         yield Row("PutObject UploadPart", name, WRONG["MD5"], error="BadDigest")
     yield Row(UPLOADS, AMZ + "sdk-checksum-algorithm", "SHA1", "CRC32", "InvalidRequest", RIGHT_CRC32)
     yield Row(UPLOADS, AMZ + "checksum-algorithm", "CRC32", beside=RIGHT_CRC32)
+    yield Row("PutObject UploadPart", AMZ + "checksum-algorithm", "SHA1")
     yield Row("PutObject UploadPart", AMZ + "checksum-type", "FULL_OBJECT", beside=RIGHT_CRC32)
     yield Row("CopyObject", AMZ + "checksum-algorithm", "SHA1")
     yield Row("CreateMultipartUpload", AMZ + "checksum-algorithm", "SHA1", after=[("ListParts", {})])

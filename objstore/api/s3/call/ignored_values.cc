@@ -11,12 +11,11 @@
 namespace strata::s3 {
 namespace {
 
-// An upload gets its algorithm from the checksum that comes with it.
+// An upload gets its algorithm from the checksum that comes with it. Only a form may expect more:
+// S3 ignores the header of a PUT too, and minio-go always sends it.
 bool lacks_checksum_of(const Call& call, std::string_view algorithm) {
-  if (!has_word("PutObject PostObject UploadPart", call.operation.name)) return false;
-  const std::string name = "x-amz-checksum-" + ascii_lower(algorithm);
-  const http::Headers& headers = call.request.headers();
-  return headers.find(name) == nullptr && !ascii_iequals(headers.get("x-amz-trailer"), name);
+  if (call.request.form() == nullptr) return false;
+  return call.request.headers().find("x-amz-checksum-" + ascii_lower(algorithm)) == nullptr;
 }
 
 // Whether a query parameter has an effect only if the request has it as a header too. The checksum
