@@ -33,7 +33,7 @@ class WarningList {
 void warn_about_closed_ports(const ServeOptions& options, WarningList& list) {
   list.add_if(!options.gcs && !options.gce, "gcs_clients google_accounts",
               "it has no effect while --gcs and --gce are off");
-  list.add_if(!options.azure, "azure_clients azure_token_key",
+  list.add_if(!options.azure, "azure_hns azure_clients azure_token_key",
               "it has no effect while --azure is off");
   list.add_if(!options.admin && options.console != ConsoleUse::kOff, "console",
               "it has no effect while --admin is off");

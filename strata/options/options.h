@@ -101,6 +101,9 @@ struct ServeOptions {
   bool azure_given = false;       // as for Google
   LocalClients azure_clients = LocalClients::kAuto;
   std::string azure_token_key;  // a file; empty: likewise
+  bool azure_hns = false;
+  bool azure_versioning = false;
+  bool azure_oauth_basic = false;
   std::optional<HostPort> gce;  // Google Compute Engine's disks; its clients are those of gcs
   bool gce_given = false;       // as for Cloud Storage
   // The start goes on without these ports if they are taken.

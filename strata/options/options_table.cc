@@ -221,6 +221,9 @@ constexpr std::array<OptionSpec, kOptionCount> kTable = {{
      .help = "Where Azure Blob Storage's API is served; `off` serves none",
      .usual = true,
      .apply = apply_given_listener<&ServeOptions::azure, &ServeOptions::azure_given>},
+    {.name = "azure-hns", .value_name = "", .default_value = "off", .default_note = "",
+     .help = "Azure's accounts have a hierarchical namespace, as in Data Lake Storage Gen2",
+     .apply = apply_switch<&ServeOptions::azure_hns>},
     {.name = "azure-clients", .value_name = "MODE", .default_value = "",
      .default_note = "`local` with the built-in credentials, else `keys`",
      .help = "Azure's development account is the owner for clients on this machine (local), or there "

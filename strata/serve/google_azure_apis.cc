@@ -42,6 +42,7 @@ Result<gcs::AuthenticatorOptions> google_clients(const ServeOptions& options,
 Result<azure::Config> azure_config(const ServeOptions& options, const Credentials& credentials,
                                    io::FileSystem& files) {
   azure::Config config;
+  config.account.hierarchical = options.azure_hns;
   // The development account's key is public, like the built-in credentials.
   if (credentials.trusts(options.azure_clients)) config.clients.local.key = credentials.user;
   config.clients.local.anywhere = options.weak_credentials_anywhere;

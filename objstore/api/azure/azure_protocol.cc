@@ -241,7 +241,8 @@ class AzureHandler final : public api::ObjectHandler {
 
 AzureProtocol::AzureProtocol(api::Service service, Config config, RandomSource& random)
     : service_{service, object::ComposedObjects(service.store), random,
-               Authenticator(service.directory, service.clock, std::move(config.clients))} {}
+               Authenticator(service.directory, service.clock, std::move(config.clients)),
+               config.account} {}
 
 std::unique_ptr<gateway::Handler> AzureProtocol::begin(gateway::Request& request) {
   return std::make_unique<AzureHandler>(request, service_);

@@ -15,6 +15,7 @@ namespace strata::azure {
 
 struct Config {
   AuthenticatorOptions clients{};  // the identity behind the development account
+  AccountSettings account{};
 };
 
 class AzureProtocol final : public gateway::Protocol {

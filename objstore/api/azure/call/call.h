@@ -26,11 +26,18 @@ using gateway::empty_response;
 using gateway::Response;
 using gateway::ResponseTask;
 
+// What Azure's management API sets for an account. Here it holds for all accounts.
+struct AccountSettings {
+  bool hierarchical = false;  // the namespace; else it is flat
+  bool versioning = false;
+};
+
 // The dependencies of the operations.
 struct Service : api::Service {
   object::ComposedObjects composed;
   RandomSource& random;  // from any thread
   Authenticator authenticator;
+  AccountSettings account;
 };
 
 struct Call {
