@@ -11,6 +11,7 @@
 #include "objstore/object/checksums.h"
 #include "objstore/object/composed_objects.h"
 #include "objstore/object/object_lock.h"
+#include "objstore/object/parents.h"
 #include "objstore/object/parts.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
@@ -57,7 +58,7 @@ struct BlockOps {
     mutation.placement = rows::placement(request.bucket, request.key);
     const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
     CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
-                  co_await impl.buckets.lock_bucket(request.bucket));
+                  co_await impl.buckets.lock_bucket(request.bucket, request.key));
     CO_TRY_ASSIGN(const std::optional<UploadRecord> other,
                   co_await read_begun(request.bucket, request.key, &mutation));
     if (other) co_return other->extras.encryption;
@@ -92,7 +93,7 @@ struct BlockOps {
     mutation.placement = rows::placement(request.bucket, request.key);
     const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
     CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
-                  co_await impl.buckets.lock_bucket(request.bucket));
+                  co_await impl.buckets.lock_bucket(request.bucket, request.key));
     if (!request.conditions.empty()) {
       CO_TRY_ASSIGN(const MaybeRecord current,
                     co_await impl.read_current(request.bucket, request.key, &mutation));
@@ -259,7 +260,7 @@ async::Task<Result<ObjectInfo>> BlockOps::commit(const CommitBlocksRequest& requ
   mutation.placement = rows::placement(request.bucket, request.key);
   const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
   CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
-                co_await impl.buckets.lock_bucket(request.bucket));
+                co_await impl.buckets.lock_bucket(request.bucket, request.key));
   CO_TRY_ASSIGN(const MaybeRecord current,
                 co_await impl.read_current(request.bucket, request.key, &mutation));
   CO_TRY_ASSIGN(UncommittedBlocks uncommitted,
@@ -287,6 +288,9 @@ async::Task<Result<ObjectInfo>> BlockOps::commit(const CommitBlocksRequest& requ
   record.etag = composed_etag(record);
   record.checksums = request.checksums;
   CO_TRY(apply_lock(locked.info, impl.clock.wall_now(), record.extras));
+  if (const Hierarchy* const rules = request.conditions.hierarchy.get()) {
+    CO_TRY(co_await check_hierarchy(impl, *rules, request.bucket, request.key, current, record));
+  }
   std::sort(choice.used.begin(), choice.used.end());
   choice.used.erase(std::unique(choice.used.begin(), choice.used.end()), choice.used.end());
   const bool keeps = request.keeps_unlisted && choice.used.size() < uncommitted.blocks.size();
@@ -360,7 +364,8 @@ async::Task<Result<ObjectInfo>> ComposedObjects::commit_blocks(CommitBlocksReque
   }
   BlockOps ops{impl_};
   const auto attempt = [&] { return ops.commit(request); };
-  Result<ObjectInfo> done = co_await records::retry_on_race(attempt);
+  Result<ObjectInfo> done =
+      co_await retry_with_parents(impl_, request.bucket, request.key, request.conditions, attempt);
   co_return std::move(done);
 }
 

@@ -160,7 +160,7 @@ async::Task<Status> try_insert_replica(ObjectStore::Impl& impl, const std::strin
   store::Mutation mutation;
   mutation.placement = rows::placement(bucket, key);
   const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
-  CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await impl.buckets.lock_bucket(bucket));
+  CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await impl.buckets.lock_bucket(bucket, key));
   if (versioning_of(locked.info) != Versioning::kEnabled) {
     co_return Error(Code::kConflict, "the destination does not have versioning enabled");
   }
@@ -214,7 +214,8 @@ async::Task<Status> try_record_outcome(ObjectStore::Impl& impl, const VersionNam
   store::Mutation mutation;
   mutation.placement = rows::placement(name.bucket, name.key);
   const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
-  CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await impl.buckets.lock_bucket(name.bucket));
+  CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
+                co_await impl.buckets.lock_bucket(name.bucket, name.key));
   CO_TRY_ASSIGN(const MaybeRecord current,
                 co_await impl.read_current(name.bucket, name.key, &mutation));
   CO_TRY_ASSIGN(

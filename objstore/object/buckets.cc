@@ -9,6 +9,7 @@
 #include "objstore/object/records/bucket_record.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
+#include "objstore/object/records/tree_intent.h"
 #include "objstore/object/store_impl.h"
 #include "objstore/object/upload_removal.h"
 
@@ -44,6 +45,13 @@ async::Task<Status> commit_alone(store::Store& store, store::Mutation mutation) 
   co_return Status();
 }
 
+// An intent that does not decode freezes everything, and the wait for it reports the damage.
+bool is_frozen(const BucketInfo& bucket, std::string_view prefix) {
+  if (bucket.settings->find(BucketSetting::kTreeIntent) == nullptr) return false;
+  const Result<std::optional<TreeIntent>> intent = tree_intent_of(*bucket.settings);
+  return !intent.ok() || (*intent)->overlaps(bucket.name, prefix);
+}
+
 BucketRecord record_of(const BucketInfo& info) {
   return {info.created, info.region, info.owner, *info.settings};
 }
@@ -65,8 +73,8 @@ Error no_such_bucket(std::string_view name) {
   return Error(Code::kNotFound, reason::kNoSuchBucket, fmt::format("there is no bucket {}", name));
 }
 
-Buckets::Buckets(store::Store& store, const io::Clock& clock)
-    : store_(store), clock_(clock), outbox_(store, clock) {
+Buckets::Buckets(store::Store& store, const io::Clock& clock, TreeWait tree_wait)
+    : store_(store), clock_(clock), tree_wait_(std::move(tree_wait)), outbox_(store, clock) {
   store.peers().subscribe(std::string(kBucketTopic),
                           [this](std::string name) { return invalidate(std::move(name)); });
 }
@@ -97,6 +105,13 @@ std::optional<BucketInfo> Buckets::known(const std::string& name) const {
   return found->second;
 }
 
+bool Buckets::is_known_without_intent(const std::string& name) const {
+  const ReaderLock lock(known_mutex_);
+  const auto found = known_.find(name);
+  return found != known_.end() &&
+         found->second.settings->find(BucketSetting::kTreeIntent) == nullptr;
+}
+
 void Buckets::remember(const BucketInfo& info) {
   const MutexLock lock(known_mutex_);
   known_.insert_or_assign(info.name, info);
@@ -113,6 +128,7 @@ std::vector<std::string> Buckets::known_names() const {
 void Buckets::forget(const std::string& name) {
   const MutexLock lock(known_mutex_);
   known_.erase(name);
+  forgotten_.fetch_add(1);
 }
 
 async::Task<Result<BucketInfo>> Buckets::find_locked(std::string name) {
@@ -142,12 +158,18 @@ async::Task<Result<BucketInfo>> Buckets::find(std::string name) {
   co_return std::move(locked.info);
 }
 
-async::Task<Result<Buckets::LockedBucket>> Buckets::lock_bucket(std::string bucket) {
+async::Task<Result<Buckets::LockedBucket>> Buckets::lock_bucket(
+    std::string bucket, std::optional<std::string_view> prefix) {
   std::optional<ChangeWait> wait;
   while (true) {
     LockedBucket locked;
     locked.guard = co_await locks_.of(bucket).lock_shared();
     Result<BucketInfo> found = co_await find_locked(bucket);
+    if (found.ok() && prefix && is_frozen(*found, *prefix)) {
+      locked.guard.release();
+      Result<LockedBucket> later = co_await tree_wait_(std::move(bucket));
+      co_return std::move(later);
+    }
     if (found.ok()) {
       locked.info = std::move(*found);
       co_return std::move(locked);
@@ -230,6 +252,7 @@ async::Task<Result<bool>> Buckets::has_rows(std::string head) {
 
 async::Task<Status> Buckets::remove(std::string name, ObjectStore::Markers markers) {
   CO_TRY(check_bucket_name(name));
+  CO_TRY(co_await lock_bucket(name, ""));  // what a crash left of a removed tree is no content
   const AsyncSharedMutex::Guard administration = co_await administration_.lock_exclusive();
   CO_TRY_ASSIGN(BucketChange change, co_await BucketChange::begin(store_, name));
   const Status removed = co_await remove_locked(std::move(name), markers, change);

@@ -1,6 +1,8 @@
 // Buckets: stores and caches bucket records, and serializes commits against bucket deletion.
 #pragma once
 
+#include <atomic>
+#include <functional>
 #include <optional>
 #include <string>
 #include <unordered_map>
@@ -21,8 +23,16 @@ namespace strata::object {
 // Thread rule: every method from any event loop.
 class Buckets {
  public:
-  // Both outlive this.
-  Buckets(store::Store& store, const io::Clock& clock);
+  // A bucket under its shared lock: it cannot be deleted or reconfigured while this lives.
+  struct LockedBucket {
+    AsyncSharedMutex::Guard guard;
+    BucketInfo info;
+  };
+  // Locks a bucket once no tree of it is frozen.
+  using TreeWait = std::function<async::Task<Result<LockedBucket>>(std::string bucket)>;
+
+  // The store and the clock outlive this.
+  Buckets(store::Store& store, const io::Clock& clock, TreeWait tree_wait);
   ~Buckets();
   Buckets(const Buckets&) = delete;
   Buckets& operator=(const Buckets&) = delete;
@@ -43,13 +53,25 @@ class Buckets {
   // Sorted by name.
   [[nodiscard]] async::Task<Result<std::vector<BucketInfo>>> list();
 
-  // A bucket under its shared lock: it cannot be deleted or reconfigured while this lives.
-  struct LockedBucket {
-    AsyncSharedMutex::Guard guard;
-    BucketInfo info;
-  };
   // While it holds the result, a task may read and commit but must not wait for another lock.
-  [[nodiscard]] async::Task<Result<LockedBucket>> lock_bucket(std::string bucket);
+  // With a key or prefix, which outlives the task, this waits for a change of the trees there.
+  [[nodiscard]] async::Task<Result<LockedBucket>> lock_bucket(
+      std::string bucket, std::optional<std::string_view> prefix = std::nullopt);
+  // Runs `read`, perhaps twice, so that it sees no unfinished change of a tree. It returns a task
+  // that takes no lock and reads only keys with the prefix. The arguments outlive the task.
+  template <typename Read>
+  auto read_settled(const std::string& bucket, std::string_view prefix, Read read)
+      -> decltype(read()) {
+    const uint64_t before = forgotten_.load();
+    if (is_known_without_intent(bucket)) {
+      auto outcome = co_await read();
+      if (forgotten_.load() == before) co_return std::move(outcome);
+    }
+    CO_TRY(check_bucket_name(bucket));
+    CO_TRY_ASSIGN(const LockedBucket locked, co_await lock_bucket(bucket, prefix));
+    auto settled = co_await read();
+    co_return std::move(settled);
+  }
   // Commits the mutation together with the change's events: see Outbox::commit. Every commit inside
   // a bucket goes through here, so that a bucket found empty stays empty while it is deleted.
   [[nodiscard]] async::Task<Status> commit(const LockedBucket& locked, store::Mutation mutation,
@@ -58,6 +80,7 @@ class Buckets {
 
  private:
   [[nodiscard]] std::optional<BucketInfo> known(const std::string& name) const;
+  [[nodiscard]] bool is_known_without_intent(const std::string& name) const;
   void remember(const BucketInfo& info);
   void forget(const std::string& name);
   [[nodiscard]] std::vector<std::string> known_names() const;
@@ -87,6 +110,7 @@ class Buckets {
 
   store::Store& store_;
   const io::Clock& clock_;
+  const TreeWait tree_wait_;
   Outbox outbox_;
   BucketLocks locks_;
   // Serializes creation and deletion, to enforce the limit on buckets; in a shared store, all
@@ -99,6 +123,7 @@ class Buckets {
   // bucket; about kBucketsMax at most.
   mutable SharedMutex known_mutex_;
   std::unordered_map<std::string, BucketInfo> known_ GUARDED_BY(known_mutex_);
+  std::atomic<uint64_t> forgotten_{0};  // counts removals from known_, which precede each change
 };
 
 [[nodiscard]] Error no_such_bucket(std::string_view name);

@@ -37,7 +37,8 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_change_version(const Vers
   store::Mutation mutation;
   mutation.placement = rows::placement(name.bucket, name.key);
   const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
-  CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(name.bucket));
+  CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
+                co_await buckets.lock_bucket(name.bucket, name.key));
   CO_TRY_ASSIGN(MaybeRecord current, co_await read_current(name.bucket, name.key, &mutation));
   MaybeRecord target = current;
   if (name.version_id) {

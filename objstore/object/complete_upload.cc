@@ -84,7 +84,8 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_complete_upload(
   store::Mutation mutation;
   mutation.placement = rows::placement(request.bucket, request.key);
   const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
-  CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(request.bucket));
+  CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
+                co_await buckets.lock_bucket(request.bucket, request.key));
 
   CO_TRY_ASSIGN(MaybeRecord current, co_await read_current(request.bucket, request.key, &mutation));
   Result<UploadRecord> upload =

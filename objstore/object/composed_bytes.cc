@@ -98,7 +98,7 @@ struct ByteOps {
     mutation.placement = rows::placement(request.bucket, request.key);
     const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
     CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
-                  co_await impl.buckets.lock_bucket(request.bucket));
+                  co_await impl.buckets.lock_bucket(request.bucket, request.key));
     // The key's lock does not stop a peer from dropping the blobs being compacted.
     const std::unique_ptr<store::ReadPin> pin =
         impl.store.coordinator() != nullptr ? impl.store.pin() : nullptr;
@@ -174,11 +174,8 @@ async::Task<Result<ObjectInfo>> ComposedObjects::create_sparse(CreateSparseReque
 async::Task<Result<ObjectInfo>> ComposedObjects::change_bytes(ChangeBytesRequest request,
                                                               async::ByteSource* body) {
   CO_TRY(check_names(request.bucket, request.key));
-  CO_TRY_ASSIGN(const MaybeRecord before, co_await impl_.read_current(request.bucket, request.key));
-  if (!is_object(before)) {
-    CO_TRY(co_await impl_.buckets.find(request.bucket));
-    co_return no_such_key(request.key);
-  }
+  CO_TRY_ASSIGN(const MaybeRecord before, co_await impl_.read_settled(request.bucket, request.key));
+  if (!is_object(before)) co_return no_such_key(request.key);
   if (!before->marks.extents) {
     co_return Error(Code::kConflict, reason::kNotComposed,
                     "the object was uploaded as a whole: its bytes do not change");

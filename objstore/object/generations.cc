@@ -16,7 +16,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::find_generation(std::string bucket,
   Impl& impl = *impl_;
   CO_TRY(check_names(bucket, key));
   // A version replaced between the two reads is found by the second.
-  CO_TRY_ASSIGN(MaybeRecord found, co_await impl.read_current(bucket, key));
+  CO_TRY_ASSIGN(MaybeRecord found, co_await impl.read_settled(bucket, key));
   if (found && found->stamp.value() != generation) {
     std::string row_key = rows::version(bucket, key, store::Sequence(generation));
     std::string placement = rows::placement(bucket, key);
@@ -29,7 +29,6 @@ async::Task<Result<ObjectInfo>> ObjectStore::find_generation(std::string bucket,
     }
   }
   if (is_object(found)) co_return found->take_info(std::move(key));
-  CO_TRY(co_await impl.buckets.find(std::move(bucket)));
   co_return no_such_key(key);
 }
 

@@ -196,16 +196,24 @@ async::Task<Result<ListVersionsPage>> ObjectStore::list_versions(ListVersionsReq
   Impl& impl = *impl_;
   CO_TRY_ASSIGN(const BucketInfo bucket, co_await impl.buckets.find(request.bucket));
   const bool has_versions = versioning_of(bucket) != Versioning::kNever;
-  CO_TRY_ASSIGN(const std::optional<store::Sequence> after, co_await impl.stamp_of_marker(request));
+  const auto read = [&] { return impl.list_versions(request, has_versions); };
+  Result<ListVersionsPage> page =
+      co_await impl.buckets.read_settled(request.bucket, request.prefix, read);
+  co_return std::move(page);
+}
+
+async::Task<Result<ListVersionsPage>> ObjectStore::Impl::list_versions(
+    const ListVersionsRequest& request, bool has_versions) {
+  CO_TRY_ASSIGN(const std::optional<store::Sequence> after, co_await stamp_of_marker(request));
   const size_t entries_max = std::min(request.versions_max, kListKeysMax);
   if (entries_max == 0) co_return ListVersionsPage();
   for (int attempt = 1;; ++attempt) {
-    const uint64_t started = impl.promotions_started.load();
-    const bool quiet = impl.promotions_ended.load() == started;
-    VersionsPage attempted(impl.store, request, after, entries_max);
+    const uint64_t started = promotions_started.load();
+    const bool quiet = promotions_ended.load() == started;
+    VersionsPage attempted(store, request, after, entries_max);
     CO_TRY_ASSIGN(ListVersionsPage page, co_await attempted.read());
-    bool as_it_was = quiet && impl.promotions_started.load() == started;
-    if (as_it_was && has_versions && impl.store.coordinator() != nullptr) {
+    bool as_it_was = quiet && promotions_started.load() == started;
+    if (as_it_was && has_versions && store.coordinator() != nullptr) {
       CO_TRY_ASSIGN(as_it_was, co_await attempted.is_as_it_was());
     }
     if (as_it_was || attempt == kAttempts) co_return std::move(page);

@@ -49,16 +49,21 @@ void end_before_last(ListPage& page) {
 }  // namespace
 
 async::Task<Result<ListPage>> ObjectStore::list(ListRequest request) {
-  Impl& impl = *impl_;
-  CO_TRY(co_await impl.buckets.find(request.bucket));
+  const auto read = [this, &request] { return impl_->list(request); };
+  Result<ListPage> page =
+      co_await impl_->buckets.read_settled(request.bucket, request.prefix, read);
+  co_return std::move(page);
+}
+
+async::Task<Result<ListPage>> ObjectStore::Impl::list(const ListRequest& request) {
   const size_t entries_max = std::min(request.keys_max, kListKeysMax);
   ListPage page;
   if (entries_max == 0) co_return std::move(page);
 
   const std::string start =
       std::max(listing_start(request.prefix, request.delimiter, request.after), request.from);
-  ListingWalk walk(impl.store, rows::objects_prefix(request.bucket), std::move(request.prefix),
-                   std::move(request.delimiter), start, entries_max + 1, is_listed);
+  ListingWalk walk(store, rows::objects_prefix(request.bucket), request.prefix, request.delimiter,
+                   start, entries_max + 1, is_listed);
   page.rows.reserve(entries_max + 1);
   page.objects.reserve(entries_max + 1);
   while (page.objects.size() + page.common_prefixes.size() <= entries_max) {

@@ -451,6 +451,7 @@ class ObjectStore {
  private:
   friend class ComposedObjects;
   friend class BucketReplicas;
+  friend class Trees;
   std::unique_ptr<Impl> impl_;
 };
 

@@ -163,10 +163,18 @@ async::Task<Result<Removal>> ObjectStore::remove(RemoveRequest request) {
 }
 
 async::Task<Result<Removal>> ObjectStore::Impl::try_remove(const RemoveRequest& request) {
+  const std::string placement = rows::placement(request.bucket, request.key);
+  const async::KeyMutex::Guard guard = co_await keys.lock(placement);
+  CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
+                co_await buckets.lock_bucket(request.bucket, request.key));
+  Result<Removal> removed = co_await remove_locked(locked, request);
+  co_return std::move(removed);
+}
+
+async::Task<Result<Removal>> ObjectStore::Impl::remove_locked(const Buckets::LockedBucket& locked,
+                                                              const RemoveRequest& request) {
   store::Mutation mutation;
   mutation.placement = rows::placement(request.bucket, request.key);
-  const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
-  CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(request.bucket));
   CO_TRY_ASSIGN(const MaybeRecord current,
                 co_await read_current(request.bucket, request.key, &mutation));
   CO_TRY(check_still_current(request, current));

@@ -41,7 +41,7 @@ struct SnapshotOps {
     mutation.placement = rows::placement(request.bucket, request.key);
     const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
     CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
-                  co_await impl.buckets.lock_bucket(request.bucket));
+                  co_await impl.buckets.lock_bucket(request.bucket, request.key));
     CO_TRY_ASSIGN(MaybeRecord current,
                   co_await impl.read_current(request.bucket, request.key, &mutation));
     if (!is_object(current)) co_return no_such_key(request.key);

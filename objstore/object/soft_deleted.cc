@@ -6,6 +6,7 @@
 #include "common/runtime/records/race_retry.h"
 #include "objstore/object/listing_walk.h"
 #include "objstore/object/object_lock.h"
+#include "objstore/object/parents.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/records/soft_delete.h"
@@ -123,7 +124,8 @@ async::Task<Result<ObjectInfo>> ObjectStore::find_soft_deleted(SoftDeletedName n
 
 async::Task<Result<ObjectInfo>> ObjectStore::restore(RestoreRequest request) {
   const auto attempt = [&] { return impl_->try_restore(request); };
-  Result<ObjectInfo> restored = co_await records::retry_on_race(attempt);
+  Result<ObjectInfo> restored = co_await retry_with_parents(
+      *impl_, request.name.bucket, request.name.key, request.conditions, attempt);
   co_return std::move(restored);
 }
 
@@ -133,7 +135,8 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_restore(const RestoreRequ
   store::Mutation mutation;
   mutation.placement = rows::placement(name.bucket, name.key);
   const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
-  CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(name.bucket));
+  CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
+                co_await buckets.lock_bucket(name.bucket, name.key));
   CO_TRY_ASSIGN(const MaybeRecord current, co_await read_current(name.bucket, name.key, &mutation));
   Extras nobodys;
   CO_TRY(check_replacement(request.conditions, current, name.key, nobodys));
@@ -146,6 +149,9 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_restore(const RestoreRequ
   // The version's own retention has expired or was bypassed, and is left unchanged.
   if (!record.extras.retention) {
     CO_TRY(apply_lock(locked.info, clock.wall_now(), record.extras));
+  }
+  if (const Hierarchy* const rules = request.conditions.hierarchy.get()) {
+    CO_TRY(co_await check_hierarchy(*this, *rules, name.bucket, name.key, current, record));
   }
   CO_TRY(co_await make_current(locked.info, name.key, current, record, mutation));
   const Change made{{EventKind::kUndelete, request.cause}, name.key, &record, &current};
@@ -163,7 +169,8 @@ async::Task<Status> ObjectStore::Impl::try_purge_soft_deleted(const SoftDeletedN
   CO_TRY(check_names(name.bucket, name.key));
   const std::string placement = rows::placement(name.bucket, name.key);
   const async::KeyMutex::Guard guard = co_await keys.lock(placement);
-  CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(name.bucket));
+  CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
+                co_await buckets.lock_bucket(name.bucket, name.key));
   store::Mutation seen;
   std::string row_key = row_of(name);
   CO_TRY_ASSIGN(const std::optional<store::Row> row,

@@ -25,15 +25,15 @@ struct RewriteOptions {
   bool if_noncurrent = false;  // as in UpdateRequest
 };
 
-// Order of locks: a key's, then (inside Buckets::commit) its bucket's. Neither is held while a body
-// is read from a client.
+// Order of locks: a key's, the one of all trees, a bucket's. None is held while a body is read from
+// a client.
 struct ObjectStore::Impl {
   Impl(store::Store& the_store, const io::Clock& the_clock, RandomSource& the_random,
        encryption::KeyRing* keys_or_null)
       : store(the_store),
         clock(the_clock),
         hints(dynamic_cast<store::AbsenceHint*>(&the_store)),
-        buckets(the_store, the_clock),
+        buckets(the_store, the_clock, std::bind_front(&Impl::lock_after_tree_change, this)),
         vault(keys_or_null, the_random),
         random_(the_random) {}
 
@@ -46,6 +46,7 @@ struct ObjectStore::Impl {
   ArchiveRules archives;
   // Per-key locks, by placement. They serialize changes to a key and its uploads.
   async::KeyMutex keys;
+  async::KeyMutex trees{1};  // see TreeLock
   const std::unique_ptr<records::RecordStore> metadata_records =
       store::make_row_records(store, {.key_prefix = rows::metadata_record(""),
                                       .placement = std::string(rows::kMetadataPlacement)});
@@ -73,6 +74,17 @@ struct ObjectStore::Impl {
   [[nodiscard]] async::Task<Result<MaybeRecord>> read_current(std::string_view bucket,
                                                               std::string_view key,
                                                               store::Mutation* change = nullptr);
+  // The same for a caller without locks: waits for a change of the key's tree. The arguments
+  // outlive the task.
+  [[nodiscard]] async::Task<Result<MaybeRecord>> read_settled(const std::string& bucket,
+                                                              const std::string& key);
+  // See Buckets::TreeWait.
+  [[nodiscard]] async::Task<Result<Buckets::LockedBucket>> lock_after_tree_change(
+      std::string bucket);
+  // The listings, without waiting for changes of trees. The request outlives the task.
+  [[nodiscard]] async::Task<Result<ListPage>> list(const ListRequest& request);
+  [[nodiscard]] async::Task<Result<ListVersionsPage>> list_versions(
+      const ListVersionsRequest& request, bool has_versions);
   // The record in a row, as read_row.
   [[nodiscard]] async::Task<Result<MaybeRecord>> read_record(std::string placement,
                                                              std::string row_key,
@@ -134,6 +146,9 @@ struct ObjectStore::Impl {
                                                             const MaybeRecord& current,
                                                             store::Mutation mutation);
   [[nodiscard]] async::Task<Result<Removal>> try_remove(const RemoveRequest& request);
+  // The same for a caller that has excluded other changes of the key.
+  [[nodiscard]] async::Task<Result<Removal>> remove_locked(const Buckets::LockedBucket& locked,
+                                                           const RemoveRequest& request);
   [[nodiscard]] async::Task<Result<ObjectInfo>> complete_upload(CompleteRequest request);
   [[nodiscard]] async::Task<Result<ObjectInfo>> try_complete_upload(const CompleteRequest& request);
   [[nodiscard]] async::Task<Status> try_abort_upload(const std::string& bucket,

@@ -139,7 +139,7 @@ async::Task<Status> ObjectStore::Impl::try_abort_upload(const std::string& bucke
                                                         const std::string& upload_id) {
   std::string placement = rows::placement(bucket, key);
   const async::KeyMutex::Guard guard = co_await keys.lock(placement);
-  CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(bucket));
+  CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(bucket, key));
   store::Mutation read;
   CO_TRY(co_await read_upload(bucket, key, upload_id, &read));
   const UploadId id = *UploadId::parse(upload_id);

@@ -2,9 +2,9 @@
 #include <fmt/format.h>
 
 #include "common/base/error_values.h"
-#include "common/runtime/records/race_retry.h"
 #include "objstore/object/conditions.h"
 #include "objstore/object/object_lock.h"
+#include "objstore/object/parents.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/retention_policy.h"
 #include "objstore/object/records/row_keys.h"
@@ -110,6 +110,12 @@ async::Task<Result<MaybeRecord>> ObjectStore::Impl::read_current(std::string_vie
   return read_record(rows::placement(bucket, key), rows::object(bucket, key), change);
 }
 
+async::Task<Result<MaybeRecord>> ObjectStore::Impl::read_settled(const std::string& bucket,
+                                                                 const std::string& key) {
+  return buckets.read_settled(bucket, key,
+                              [this, &bucket, &key] { return read_current(bucket, key); });
+}
+
 async::Task<Result<MaybeRecord>> ObjectStore::Impl::find_version(std::string bucket,
                                                                  std::string key,
                                                                  std::string version_id,
@@ -142,23 +148,21 @@ async::Task<Result<MaybeRecord>> ObjectStore::Impl::named_version(
     const std::string& bucket, const std::string& key,
     const std::optional<std::string>& version_id) {
   CO_TRY(check_names(bucket, key));
-  CO_TRY_ASSIGN(MaybeRecord found, co_await read_current(bucket, key));
+  CO_TRY_ASSIGN(MaybeRecord found, co_await read_settled(bucket, key));
   // Try twice: a concurrent write may move the version to another row during the lookup.
   for (int attempt = 0; version_id && attempt < 2; ++attempt) {
     CO_TRY_ASSIGN(MaybeRecord version, co_await find_version(bucket, key, *version_id, found));
     if (version) co_return std::move(version);
-    CO_TRY_ASSIGN(found, co_await read_current(bucket, key));
+    CO_TRY_ASSIGN(found, co_await read_settled(bucket, key));
   }
   if (found && !version_id) co_return std::move(found);
-  // Checked only on a miss: an existing object implies its bucket.
-  CO_TRY(co_await buckets.find(bucket));
   co_return version_id ? no_such_version(key) : no_such_key(key);
 }
 
 async::Task<Status> ObjectStore::Impl::check_conditions_early(std::string bucket, std::string key,
                                                               Conditions conditions) {
   if (conditions.empty()) co_return Status();
-  CO_TRY_ASSIGN(const MaybeRecord current, co_await read_current(bucket, key));
+  CO_TRY_ASSIGN(const MaybeRecord current, co_await read_settled(bucket, key));
   Extras nobodys;
   co_return check_replacement(conditions, current, key, nobodys);
 }
@@ -234,7 +238,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::add_version(
   const auto attempt = [&] {
     return try_add_version(bucket, key, record, body, conditions, why, discards_blocks, false);
   };
-  CO_TRY(co_await records::retry_on_race(attempt));
+  CO_TRY(co_await retry_with_parents(*this, bucket, key, conditions, attempt));
   co_return record.take_info(std::move(key));
 }
 
@@ -245,7 +249,7 @@ async::Task<Status> ObjectStore::Impl::try_add_version(
   store::Mutation mutation;
   mutation.placement = rows::placement(bucket, key);
   const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
-  CO_TRY_ASSIGN(const Buckets::LockedBucket& locked, co_await buckets.lock_bucket(bucket));
+  CO_TRY_ASSIGN(const Buckets::LockedBucket& locked, co_await buckets.lock_bucket(bucket, key));
   MaybeRecord current;
   if (guess) {
     mutation.seen.push_back({rows::object(bucket, key), std::nullopt});
@@ -254,6 +258,9 @@ async::Task<Status> ObjectStore::Impl::try_add_version(
   }
   CO_TRY(check_replacement(conditions, current, key, record.extras));
   CO_TRY(apply_lock(locked.info, clock.wall_now(), record.extras));
+  if (conditions.hierarchy) {
+    CO_TRY(co_await check_hierarchy(*this, *conditions.hierarchy, bucket, key, current, record));
+  }
   CO_TRY(co_await make_current(locked.info, key, current, record, mutation));
   if (discards_blocks) CO_TRY(co_await discard_blocks(store, bucket, key, mutation));
   if (writer) mutation.adopts.push_back(writer);

@@ -10,12 +10,20 @@
 #include "common/base/check.h"
 #include "objstore/object/records/bucket_record.h"
 #include "objstore/object/records/record_format.h"
+#include "objstore/object/records/tree_intent.h"
 
 namespace {
 
 template <typename Record>
 void check_one_form(const strata::Result<Record>& record, std::string_view bytes) {
   if (record.ok()) CHECK(strata::object::encode(*record) == bytes, "a record has one encoding");
+}
+
+void check_tree_intent(std::string_view bytes) {
+  strata::object::BucketSettings settings;
+  settings.set(strata::object::BucketSetting::kTreeIntent, std::string(bytes));
+  const auto intent = strata::object::tree_intent_of(settings);
+  if (intent.ok()) CHECK(strata::object::encode(**intent) == bytes, "an intent has one encoding");
 }
 
 }  // namespace
@@ -26,6 +34,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   switch (data[0] % 5) {
     case 0:
       check_one_form(strata::object::decode_bucket(bytes), bytes);
+      check_tree_intent(bytes.substr(0, strata::object::kBucketSettingBytesMax));
       break;
     case 1:
       check_one_form(strata::object::decode_object(bytes), bytes);

@@ -19,12 +19,12 @@ constexpr uint8_t kLatestKinds = 4;
 constexpr uint8_t kThirdKindsMax = 16;
 // Version 5 adds subscriptions. Releases that would not raise their events must not open it.
 constexpr uint8_t kSubscribed = 5;
-// Version 6 adds replication, logging and Requester Pays.
+// Version 6 adds replication, logging, Requester Pays and the intent to change a tree.
 constexpr uint8_t kReplicating = 6;
 
 uint8_t version_of(const BucketRecord& record) noexcept {
-  for (const BucketSetting kind :
-       {BucketSetting::kReplication, BucketSetting::kLogging, BucketSetting::kRequesterPays}) {
+  for (const BucketSetting kind : {BucketSetting::kReplication, BucketSetting::kLogging,
+                                   BucketSetting::kRequesterPays, BucketSetting::kTreeIntent}) {
     if (record.settings.find(kind) != nullptr) return kReplicating;
   }
   if (record.settings.find(BucketSetting::kSubscriptions) != nullptr) return kSubscribed;

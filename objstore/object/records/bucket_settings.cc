@@ -29,7 +29,8 @@ std::string_view bucket_setting_name(BucketSetting kind) noexcept {
                                                 "subscriptions",
                                                 "replication",
                                                 "logging",
-                                                "requester_pays"};
+                                                "requester_pays",
+                                                "tree_intent"};
   static_assert(std::size(kNames) == kBucketSettingsMax);
   const size_t index = static_cast<size_t>(kind) - 1;
   return index < kBucketSettingsMax ? kNames[index] : "unknown";

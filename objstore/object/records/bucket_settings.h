@@ -40,8 +40,9 @@ enum class BucketSetting : uint8_t {
   kReplication = 20,
   kLogging = 21,
   kRequesterPays = 22,  // present while requesters pay
+  kTreeIntent = 23,     // present while a directory is moved or removed: see tree_intent.h
 };
-inline constexpr size_t kBucketSettingsMax = 22;
+inline constexpr size_t kBucketSettingsMax = 23;
 // Size limit per document. S3's largest is a lifecycle configuration of 1,000 rules.
 inline constexpr size_t kBucketSettingBytesMax = 320 * kKiB;
 

@@ -107,6 +107,7 @@ struct Attributes {
   std::string storage_class;  // empty means STANDARD
   // Names in lower case without "x-amz-meta-", sorted; values as sent.
   std::vector<std::pair<std::string, std::string>> user_metadata;
+  friend bool operator==(const Attributes&, const Attributes&) = default;
 };
 
 // Key and value, in the order given.
@@ -191,6 +192,7 @@ struct StoredChecksum {
   uint32_t parts = 0;      // for a composite one
 };
 
+struct Hierarchy;     // hierarchy.h
 struct Subscription;  // event.h
 
 struct BucketInfo {
@@ -238,9 +240,12 @@ struct Conditions {
   // may edit the new version's extras. Runs under the key's lock, possibly several times: it must
   // not block.
   std::function<Status(const ObjectInfo* current, Extras& next)> decide{};
+  // For put, copy, restore and composed objects; null: keys have no directories.
+  std::shared_ptr<const Hierarchy> hierarchy{};
   [[nodiscard]] bool empty() const noexcept {
     return !if_match && !if_none_match && !if_modified_since && !if_unmodified_since &&
-           !if_match_modified && !if_match_size_bytes && !has_generations() && !decide;
+           !if_match_modified && !if_match_size_bytes && !has_generations() && !decide &&
+           !hierarchy;
   }
   [[nodiscard]] bool has_generations() const noexcept {
     return if_generation || if_not_generation || if_metageneration || if_not_metageneration;

@@ -129,7 +129,7 @@ TEST_F(BucketTests, have_a_greatest_number) {
 
 TEST_F(BucketTests, are_seldom_counted_among_peers_and_all_listed_beyond_the_limit) {
   testing::MemoryStore shared(&store);
-  Buckets peer(shared, clock);
+  Buckets peer(shared, clock, nullptr);
   size_t count = 1;
   const auto next = [&count] {
     return CreateBucketRequest{.name = "many-" + std::to_string(count), .region = "x"};
