@@ -16,6 +16,7 @@
 #include "objstore/api/azure/request/errors.h"
 #include "objstore/api/azure/route.h"
 #include "objstore/api/shared/object_handler.h"
+#include "objstore/object/trees.h"
 
 namespace strata::azure {
 
@@ -41,6 +42,22 @@ Status check_written_version(const OperationInfo& row, const gateway::Parameters
     if (!query.get(name).empty()) return bad_parameter(name);
   }
   return {};
+}
+
+// A page takes several reads, and no directory may move between them. A move changes the bucket's
+// settings, so the lock is needed only if that happens again and again.
+ResponseTask list_atomically(const Call& call) {
+  std::shared_ptr<const object::BucketSettings> before = call.bucket.settings;
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    Result<Response> page = co_await call.operation.handler(call);
+    CO_TRY_ASSIGN(const object::BucketInfo after,
+                  co_await call.service.store.bucket(call.bucket.name));
+    if (std::exchange(before, after.settings) == after.settings) co_return std::move(page);
+  }
+  object::Trees trees(call.service.store);
+  CO_TRY_ASSIGN(const object::TreeLock lock, co_await trees.lock(call.bucket.name));
+  Result<Response> last = co_await call.operation.handler(call);
+  co_return std::move(last);
 }
 
 constexpr gateway::BatchFormat kBatch = {
@@ -172,7 +189,9 @@ class AzureHandler final : public api::ObjectHandler {
     if (head_.method == "DELETE" && has_backslash(target_.blob)) {
       CO_TRY(co_await pin_name(call, target_.blob));
     }
-    Result<Response> done = co_await row_->handler(call);
+    const bool lists = row_->kind == gateway::OperationKind::kList && !bucket_.info.name.empty();
+    ResponseTask running = lists ? list_atomically(call) : row_->handler(call);
+    Result<Response> done = co_await std::move(running);
     if (!done.ok() && row_->reads()) co_return hide_missing(call, std::move(done).error());
     // Echo the key's hash, which clients compare with the one they sent.
     const std::string* const key_hash = head_.headers.find("x-ms-encryption-key-sha256");

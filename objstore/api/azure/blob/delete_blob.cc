@@ -5,6 +5,7 @@
 #include "objstore/api/azure/call/blob_headers.h"
 #include "objstore/api/azure/call/conditions.h"
 #include "objstore/api/azure/call/customer_key.h"
+#include "objstore/api/azure/call/directories.h"
 #include "objstore/api/azure/call/operations.h"
 #include "objstore/api/azure/call/permission.h"
 #include "objstore/api/azure/request/errors.h"
@@ -81,7 +82,12 @@ ResponseTask delete_blob(const Call& call) {
   }
   remove.conditions = conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion);
   remove.discards_blocks = true;
-  CO_TRY(co_await call.service.store.remove(std::move(remove)));
+  if (call.service.account.hierarchical && !name.version_id &&
+      remove.snapshots != object::Snapshots::kOnly) {
+    CO_TRY(co_await remove_path(call, std::move(remove), false));
+  } else {
+    CO_TRY(co_await call.service.store.remove(std::move(remove)));
+  }
   Response response = empty_response(202);
   const bool kept = object::soft_delete_of(*call.bucket.settings).count() > 0;
   response.head.headers.add("x-ms-delete-type-permanent", kept ? "false" : "true");
@@ -102,6 +108,7 @@ ResponseTask undelete_blob(const Call& call) {
   object::RestoreRequest restore;
   restore.cause = call.cause;
   restore.conditions.if_generation = 0;  // not over a blob that was written meanwhile
+  restore.conditions.hierarchy = hierarchy_of(call);
   restore.name = {call.bucket.name, call.target.blob, deleted.generation};
   CO_TRY(co_await call.service.store.restore(std::move(restore)));
   Response response = empty_response(200);

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "objstore/api/azure/call/directories.h"
 #include "objstore/api/azure/call/permission.h"
 
 namespace strata::azure {
@@ -29,7 +30,10 @@ object::Conditions conditions_of(const Call& call, const NewBlob& blob) {
     state.created = created;
     return {};
   };
-  return conditions_of_change(blob.conditions, call.now(), Change::kNewVersion, std::move(edit));
+  object::Conditions conditions =
+      conditions_of_change(blob.conditions, call.now(), Change::kNewVersion, std::move(edit));
+  conditions.hierarchy = hierarchy_of(call);
+  return conditions;
 }
 
 }  // namespace strata::azure

@@ -1,12 +1,10 @@
-// Looks up Data Lake paths and checks their conditions.
+// Looks up Data Lake paths.
 #include "objstore/api/azure/lake/directory.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "objstore/api/azure/call/permission.h"
 #include "objstore/api/azure/request/errors.h"
-#include "objstore/object/conditions.h"
 
 namespace strata::azure {
 
@@ -38,22 +36,6 @@ async::Task<Result<Path>> find_path(const Call& call, std::string path) {
   CO_TRY_ASSIGN(found.directory, co_await has_children(call, std::move(path)));
   if (!found.directory) co_return refuse(code::kPathNotFound);
   co_return std::move(found);
-}
-
-Status check_path(BlobConditions conditions, const Path& path, io::WallTime now, Change change) {
-  if (path.directory && !path.info && conditions.if_match &&
-      object::etag_list_matches(*conditions.if_match, kEtagOfPrefix, false)) {
-    conditions.if_match.reset();
-  }
-  return check_write(conditions, path.info ? &*path.info : nullptr, path.state, now, change);
-}
-
-Status require_below(const Call& call, const Identity& who, const std::string& path) {
-  if (who.sas && who.sas->resource == "b") return refuse(code::kAuthorizationFailure);
-  api::ConditionValues stated;
-  stated.values.set("prefix", path + "/");
-  return api::require_of(requester_of(call), {call.rules, "s3:ListBucket", {}, {}, &stated},
-                         nullptr);
 }
 
 }  // namespace strata::azure

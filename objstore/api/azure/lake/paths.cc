@@ -17,30 +17,6 @@
 
 namespace strata::azure {
 
-namespace {
-
-constexpr size_t kRemovedAtOnce = 1000;
-
-async::Task<Status> remove_below(const Call& call, const std::string& directory) {
-  for (;;) {
-    CO_TRY_ASSIGN(const object::ListPage page,
-                  co_await list_below(call, directory, kRemovedAtOnce));
-    if (page.objects.empty()) co_return Status();
-    for (const object::ListedObject& listed : page.objects) {
-      object::RemoveRequest remove;
-      remove.cause = call.cause;
-      remove.bucket = call.bucket.name;
-      remove.key = listed.key;
-      remove.discards_blocks = true;
-      const object::VersionName name{remove.bucket, remove.key, {}};
-      CO_TRY(co_await require(call, "s3:DeleteObject", name));
-      CO_TRY(co_await call.service.store.remove(std::move(remove)));
-    }
-  }
-}
-
-}  // namespace
-
 ResponseTask create_path(const Call& call) {
   const std::string_view resource = call.query.get("resource");
   const bool directory = ascii_iequals(resource, "directory");
@@ -61,7 +37,7 @@ ResponseTask create_path(const Call& call) {
     if (before != nullptr) {
       TRY_ASSIGN(const BlobState older, state_of(*before));
       // An existing directory may be created again, but a path cannot change its kind.
-      if (older.directory != directory) return refuse(code::kPathExists);
+      if (older.directory != directory) return refuse(object::kReasonPathConflict);
       if (!directory) TRY(authorize_overwrite(call));
     }
     state.directory = directory;
@@ -70,6 +46,7 @@ ResponseTask create_path(const Call& call) {
   };
   create.conditions =
       conditions_of_change(std::move(conditions), call.now(), Change::kNewVersion, std::move(edit));
+  create.conditions.hierarchy = hierarchy_of(call);
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.composed.create_sparse(std::move(create)));
   co_return changed_response(201, info);
@@ -100,25 +77,10 @@ ResponseTask get_path_properties(const Call& call) {
 
 ResponseTask delete_path(const Call& call) {
   CO_TRY_ASSIGN(const bool recursive, call.query.flag("recursive"));
-  const std::string& name = call.target.blob;
-  CO_TRY_ASSIGN(const Path path, co_await find_path(call, name));
-  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call));
-  if (path.directory) {
-    CO_TRY_ASSIGN(const bool full, co_await has_children(call, name));
-    if (full && !recursive) co_return refuse(code::kDirectoryNotEmpty);
-    CO_TRY(check_path(conditions, path, call.now()));
-    if (full) {
-      CO_TRY(require_below(call, call.identity, name));
-      CO_TRY(co_await remove_below(call, name));
-    }
-  }
-  if (path.info) {
-    auto remove = call.to_blob<object::RemoveRequest>();
-    remove.owner = call.service.owner_in_record(call.identity.caller.account);
-    remove.discards_blocks = true;
-    remove.conditions = conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion);
-    CO_TRY(co_await call.service.store.remove(std::move(remove)));
-  }
+  auto remove = call.to_blob<object::RemoveRequest>();
+  remove.owner = call.service.owner_in_record(call.identity.caller.account);
+  remove.discards_blocks = true;
+  CO_TRY(co_await remove_path(call, std::move(remove), recursive));
   co_return empty_response(200);
 }
 

@@ -6,6 +6,7 @@
 
 #include "common/base/codec/xml.h"
 #include "objstore/object/encryption/vault.h"
+#include "objstore/object/hierarchy.h"
 #include "objstore/object/records/types.h"
 
 namespace strata::azure {
@@ -95,6 +96,11 @@ constexpr CodeOfAzure kCodes[] = {
     {code::kPathNotFound, 404, "The specified path does not exist."},
     {code::kPathExists, 409, "The specified path already exists."},
     {code::kDirectoryNotEmpty, 409, "The recursive query parameter value must be true to delete a non-empty directory."},
+    {"DirectoryIsNotEmpty", 409, "This operation is not permitted on a non-empty directory."},
+    {"SourcePathNotFound", 404, "The source path for a rename operation does not exist."},
+    {"RenameDestinationParentPathNotFound", 404, "The parent directory of the destination path does not exist."},
+    {"InvalidRenameSourcePath", 409, "The source directory cannot be the same as the destination directory, nor can the destination be a subdirectory of the source directory."},
+    {"InvalidSourceOrDestinationResourceType", 409, "The source and destination resource type must be identical."},
     {code::kInvalidFlush, 400, "The uploaded data is not contiguous or the position query parameter value is not equal to the length of the file after appending the uploaded data."},
     {"UnsatisfiableCondition", 400, "The request includes an unsatisfiable condition for this operation."},
     {"OutOfRangeInput", 400, "One of the request inputs is out of range."},
@@ -122,6 +128,7 @@ constexpr CodeOfAzure kCodes[] = {
     {reason::kInvalidRange, 416, "The range specified is invalid for the current size of the resource."},
     {reason::kInvalidPart, 400, "The specified block list is invalid."},
     {reason::kTooManyBlocks, 409, "The committed block count cannot exceed the maximum limit of 50,000 blocks."},
+    {object::kReasonPathConflict, 409, "The specified path, or an element of the path, exists and its resource type is invalid for this operation."},
     {reason::kHasSnapshots, 409, "This operation is not permitted because the blob has snapshots."},
     {reason::kInGlacier, 409, "This operation is not permitted on an archived blob."},
     {reason::kInDeepArchive, 409, "This operation is not permitted on an archived blob."},
@@ -142,6 +149,7 @@ struct ReasonName {
 constexpr ReasonName kNames[] = {
     {reason::kNoSuchBucket, code::kContainerNotFound},
     {reason::kNoSuchKey, code::kBlobNotFound},
+    {object::kReasonPathConflict, "PathConflict"},
     {reason::kDeleted, code::kBlobNotFound},
     {reason::kNoSuchVersion, code::kBlobNotFound},
     {reason::kIsDeleteMarker, code::kBlobNotFound},

@@ -1,0 +1,126 @@
+// Gives the object store Azure's rules for directories.
+#include "objstore/api/azure/call/directories.h"
+
+#include <utility>
+
+#include "objstore/api/azure/call/blob_headers.h"
+#include "objstore/api/azure/call/permission.h"
+#include "objstore/api/azure/request/errors.h"
+#include "objstore/object/conditions.h"
+
+namespace strata::azure {
+
+namespace {
+
+bool is_stored_directory(const object::ObjectInfo& info) {
+  const Result<BlobState> state = state_of(info);
+  return state.ok() && state->directory;
+}
+
+object::Hierarchy rules_of_parents(const Call& call) {
+  object::Hierarchy rules;
+  rules.is_directory = is_stored_directory;
+  rules.may_make = [&call](std::string_view path) {
+    const Result<access::Decision> decision =
+        api::decide(requester_of(call), {call.rules, "s3:PutObject", path}, nullptr);
+    return decision.ok() && decision->allowed;
+  };
+  rules.new_directory = [&call](const object::ObjectInfo*) -> Result<object::Extras> {
+    BlobState state;
+    state.directory = true;
+    object::Extras extras;
+    extras.owner = owner_of_new(call);
+    extras.azure = encode(state);
+    return extras;
+  };
+  return rules;
+}
+
+async::Task<Status> remove_directory(const Call& call, const BlobConditions& conditions,
+                                     bool recursive) {
+  object::RemoveTreeRequest remove;
+  remove.tree = {call.bucket.name, call.target.blob};
+  remove.owner = call.service.owner_in_record(call.identity.caller.account);
+  remove.cause = call.cause;
+  remove.decide = [&](const object::TreeState& tree) -> Result<object::TreeDepth> {
+    TRY_ASSIGN(const Path path, path_of(tree));
+    // If it is a file now, nothing was there a moment ago.
+    if (!path.directory) return refuse(code::kBlobNotFound);
+    if (tree.has_children && !recursive) {
+      return refuse(call.operation.of_data_lake ? code::kDirectoryNotEmpty : "DirectoryIsNotEmpty");
+    }
+    TRY(check_path(conditions, path, call.now()));
+    if (tree.has_keys) TRY(require_below(call, call.identity, call.target.blob));
+    return object::TreeDepth::kRecursive;
+  };
+  remove.check = [&call](const object::ObjectInfo& info) {
+    return api::require_of(requester_of(call), {call.rules, "s3:DeleteObject", info.key},
+                           &info.extras);
+  };
+  object::Trees trees(call.service.store);
+  Status removed = co_await trees.remove(remove);
+  co_return removed;
+}
+
+}  // namespace
+
+Result<Path> path_of(const object::TreeState& tree) {
+  if (!tree.root) return Path{tree.has_keys, {}, {}};
+  TRY_ASSIGN(const BlobState state, state_of(*tree.root));
+  return Path{state.directory, tree.root, state};
+}
+
+Status check_path(BlobConditions conditions, const Path& path, io::WallTime now, Change change) {
+  if (path.directory && !path.info && conditions.if_match &&
+      object::etag_list_matches(*conditions.if_match, kEtagOfPrefix, false)) {
+    conditions.if_match.reset();
+  }
+  return check_write(conditions, path.info ? &*path.info : nullptr, path.state, now, change);
+}
+
+Status require_below(const Call& call, const Identity& who, const std::string& path) {
+  if (who.sas && who.sas->resource == "b") return refuse(code::kAuthorizationFailure);
+  api::ConditionValues stated;
+  stated.values.set("prefix", path + "/");
+  return api::require_of(requester_of(call), {call.rules, "s3:ListBucket", {}, {}, &stated},
+                         nullptr);
+}
+
+std::shared_ptr<const object::Hierarchy> hierarchy_of(const Call& call) {
+  const bool hierarchical = call.service.account.hierarchical;
+  if (!hierarchical && !call.operation.of_data_lake) return nullptr;
+  auto rules = std::make_shared<object::Hierarchy>(rules_of_parents(call));
+  rules->refuses_conflicts = hierarchical;
+  return rules;
+}
+
+async::Task<Status> store_parents(const Call& call, std::string path) {
+  const object::TreeName name{call.bucket.name, std::move(path)};
+  const object::Hierarchy rules = rules_of_parents(call);
+  object::Trees trees(call.service.store);
+  Status stored = co_await trees.store_implied_parents(name, rules);
+  co_return stored;
+}
+
+async::Task<Status> remove_path(const Call& call, object::RemoveRequest file, bool recursive) {
+  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call));
+  const object::TreeName name{call.bucket.name, call.target.blob};
+  object::Trees trees(call.service.store);
+  CO_TRY_ASSIGN(const object::TreeState tree, co_await trees.state(name));
+  CO_TRY_ASSIGN(const Path path, path_of(tree));
+  if (!path.exists()) co_return refuse(code::kBlobNotFound);
+  if (call.service.account.hierarchical) CO_TRY(co_await store_parents(call, name.path));
+  if (path.directory) {
+    Status removed = co_await remove_directory(call, conditions, recursive);
+    co_return removed;
+  }
+  StateEdit still_a_file = [](const object::ObjectInfo*, BlobState& state) {
+    return state.directory ? refuse(code::kBlobNotFound) : Status();
+  };
+  file.conditions =
+      conditions_of_change(conditions, call.now(), Change::kOfVersion, std::move(still_a_file));
+  CO_TRY(co_await call.service.store.remove(std::move(file)));
+  co_return Status();
+}
+
+}  // namespace strata::azure

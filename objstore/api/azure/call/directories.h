@@ -1,0 +1,42 @@
+// Directories as both APIs change them: the parents of new paths, and deletion.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "objstore/api/azure/call/call.h"
+#include "objstore/api/azure/call/conditions.h"
+#include "objstore/object/trees.h"
+
+namespace strata::azure {
+
+inline constexpr std::string_view kEtagOfPrefix = "0x8";
+
+// A file or a directory. An implied directory has no info or state.
+struct Path {
+  bool directory = false;
+  std::optional<object::ObjectInfo> info;
+  BlobState state;
+
+  [[nodiscard]] bool exists() const noexcept { return directory || info; }
+};
+[[nodiscard]] Result<Path> path_of(const object::TreeState& tree);
+
+// Checks a write's preconditions on the path.
+[[nodiscard]] Status check_path(BlobConditions conditions, const Path& path, io::WallTime now,
+                                Change change = Change::kOfVersion);
+// Authorizes a recursive operation. It needs permission to list; a SAS for one file is not enough.
+[[nodiscard]] Status require_below(const Call& call, const Identity& who, const std::string& path);
+
+// For the conditions of a write that may create the call's path. Null for the Blob API of a flat
+// namespace. The call outlives the result.
+[[nodiscard]] std::shared_ptr<const object::Hierarchy> hierarchy_of(const Call& call);
+// Stores the path's implied parents, so that they outlive it.
+[[nodiscard]] async::Task<Status> store_parents(const Call& call, std::string path);
+
+// Deletes the call's file or directory, the latter atomically. `file` is the request for a file;
+// this adds its conditions. Fails with BlobNotFound, or because the directory is not empty.
+[[nodiscard]] async::Task<Status> remove_path(const Call& call, object::RemoveRequest file,
+                                              bool recursive);
+
+}  // namespace strata::azure
