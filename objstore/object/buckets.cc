@@ -9,7 +9,6 @@
 #include "objstore/object/records/bucket_record.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
-#include "objstore/object/records/tree_intent.h"
 #include "objstore/object/store_impl.h"
 #include "objstore/object/upload_removal.h"
 
@@ -45,11 +44,8 @@ async::Task<Status> commit_alone(store::Store& store, store::Mutation mutation) 
   co_return Status();
 }
 
-// An intent that does not decode freezes everything, and the wait for it reports the damage.
-bool is_frozen(const BucketInfo& bucket, std::string_view prefix) {
-  if (bucket.settings->find(BucketSetting::kTreeIntent) == nullptr) return false;
-  const Result<std::optional<TreeIntent>> intent = tree_intent_of(*bucket.settings);
-  return !intent.ok() || (*intent)->overlaps(bucket.name, prefix);
+bool has_tree_intent(const BucketInfo& bucket) noexcept {
+  return bucket.settings->find(BucketSetting::kTreeIntent) != nullptr;
 }
 
 BucketRecord record_of(const BucketInfo& info) {
@@ -68,6 +64,13 @@ async::Task<Result<std::vector<store::Row>>> bucket_rows(store::Store& store) {
 }
 
 }  // namespace
+
+// An intent that does not decode freezes everything, and the wait for it reports the damage.
+bool is_frozen(const BucketInfo& bucket, KeyRange keys) {
+  if (!has_tree_intent(bucket)) return false;
+  const Result<std::optional<TreeIntent>> intent = tree_intent_of(*bucket.settings);
+  return !intent.ok() || (*intent)->overlaps(bucket.name, keys);
+}
 
 Error no_such_bucket(std::string_view name) {
   return Error(Code::kNotFound, reason::kNoSuchBucket, fmt::format("there is no bucket {}", name));
@@ -108,8 +111,7 @@ std::optional<BucketInfo> Buckets::known(const std::string& name) const {
 bool Buckets::is_known_without_intent(const std::string& name) const {
   const ReaderLock lock(known_mutex_);
   const auto found = known_.find(name);
-  return found != known_.end() &&
-         found->second.settings->find(BucketSetting::kTreeIntent) == nullptr;
+  return found != known_.end() && !has_tree_intent(found->second);
 }
 
 void Buckets::remember(const BucketInfo& info) {
@@ -158,16 +160,16 @@ async::Task<Result<BucketInfo>> Buckets::find(std::string name) {
   co_return std::move(locked.info);
 }
 
-async::Task<Result<Buckets::LockedBucket>> Buckets::lock_bucket(
-    std::string bucket, std::optional<std::string_view> prefix) {
+async::Task<Result<Buckets::LockedBucket>> Buckets::lock_bucket(std::string bucket,
+                                                                std::optional<KeyRange> keys) {
   std::optional<ChangeWait> wait;
   while (true) {
     LockedBucket locked;
     locked.guard = co_await locks_.of(bucket).lock_shared();
     Result<BucketInfo> found = co_await find_locked(bucket);
-    if (found.ok() && prefix && is_frozen(*found, *prefix)) {
+    if (found.ok() && keys && is_frozen(*found, *keys)) {
       locked.guard.release();
-      Result<LockedBucket> later = co_await tree_wait_(std::move(bucket));
+      Result<LockedBucket> later = co_await tree_wait_(std::move(bucket), *keys);
       co_return std::move(later);
     }
     if (found.ok()) {
@@ -252,7 +254,8 @@ async::Task<Result<bool>> Buckets::has_rows(std::string head) {
 
 async::Task<Status> Buckets::remove(std::string name, ObjectStore::Markers markers) {
   CO_TRY(check_bucket_name(name));
-  CO_TRY(co_await lock_bucket(name, ""));  // what a crash left of a removed tree is no content
+  constexpr KeyRange kAll{.is_prefix = true};
+  CO_TRY(co_await lock_bucket(name, kAll));  // what a crash left of a removed tree is no content
   const AsyncSharedMutex::Guard administration = co_await administration_.lock_exclusive();
   CO_TRY_ASSIGN(BucketChange change, co_await BucketChange::begin(store_, name));
   const Status removed = co_await remove_locked(std::move(name), markers, change);
@@ -355,12 +358,18 @@ async::Task<Status> Buckets::change_locked(std::string name, const InfoChange& e
                                            const BucketChange& change) {
   const AsyncSharedMutex::Guard guard = co_await locks_.of(name).lock_exclusive();
   CO_TRY_ASSIGN(BucketInfo info, co_await find_to_change(std::move(name)));
+  const bool had_intent = has_tree_intent(info);
   CO_TRY(edit(info));
   CO_TRY(read_event_rules(info));
   store::Mutation mutation;
   mutation.placement = info.name;
   mutation.puts.push_back({rows::bucket(info.name), encode(record_of(info))});
   change.end_with(mutation);
+  // A full drive takes only commits that delete a row, even a missing one. Removing a tree must
+  // work.
+  if (mutation.deletes.empty() && (had_intent || has_tree_intent(info))) {
+    mutation.deletes.push_back(rows::bucket_change(info.name));
+  }
   // A failed commit may still have been applied, so drop the cached record first.
   forget(info.name);
   CO_TRY(co_await commit_without_event(store_, std::move(mutation)));

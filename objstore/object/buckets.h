@@ -15,6 +15,7 @@
 #include "objstore/object/bucket_locks.h"
 #include "objstore/object/object_store.h"
 #include "objstore/object/outbox.h"
+#include "objstore/object/records/tree_intent.h"
 #include "objstore/object/records/types.h"
 #include "objstore/store/store.h"
 
@@ -28,8 +29,9 @@ class Buckets {
     AsyncSharedMutex::Guard guard;
     BucketInfo info;
   };
-  // Locks a bucket once no tree of it is frozen.
-  using TreeWait = std::function<async::Task<Result<LockedBucket>>(std::string bucket)>;
+  // Locks a bucket once none of the keys is frozen.
+  using TreeWait =
+      std::function<async::Task<Result<LockedBucket>>(std::string bucket, KeyRange keys)>;
 
   // The store and the clock outlive this.
   Buckets(store::Store& store, const io::Clock& clock, TreeWait tree_wait);
@@ -54,21 +56,24 @@ class Buckets {
   [[nodiscard]] async::Task<Result<std::vector<BucketInfo>>> list();
 
   // While it holds the result, a task may read and commit but must not wait for another lock.
-  // With a key or prefix, which outlives the task, this waits for a change of the trees there.
+  // With keys, which outlive the task, this waits while a frozen tree has one of them.
   [[nodiscard]] async::Task<Result<LockedBucket>> lock_bucket(
-      std::string bucket, std::optional<std::string_view> prefix = std::nullopt);
+      std::string bucket, std::optional<KeyRange> keys = std::nullopt);
+  [[nodiscard]] async::Task<Result<LockedBucket>> lock_bucket(std::string bucket,
+                                                              const std::string& key) {
+    return lock_bucket(std::move(bucket), KeyRange{key});
+  }
   // Runs `read`, perhaps twice, so that it sees no unfinished change of a tree. It returns a task
-  // that takes no lock and reads only keys with the prefix. The arguments outlive the task.
+  // that takes no lock and reads only these keys. The arguments outlive the task.
   template <typename Read>
-  auto read_settled(const std::string& bucket, std::string_view prefix, Read read)
-      -> decltype(read()) {
+  auto read_settled(const std::string& bucket, KeyRange keys, Read read) -> decltype(read()) {
     const uint64_t before = forgotten_.load();
     if (is_known_without_intent(bucket)) {
       auto outcome = co_await read();
       if (forgotten_.load() == before) co_return std::move(outcome);
     }
     CO_TRY(check_bucket_name(bucket));
-    CO_TRY_ASSIGN(const LockedBucket locked, co_await lock_bucket(bucket, prefix));
+    CO_TRY_ASSIGN(const LockedBucket locked, co_await lock_bucket(bucket, keys));
     auto settled = co_await read();
     co_return std::move(settled);
   }
@@ -125,6 +130,9 @@ class Buckets {
   std::unordered_map<std::string, BucketInfo> known_ GUARDED_BY(known_mutex_);
   std::atomic<uint64_t> forgotten_{0};  // counts removals from known_, which precede each change
 };
+
+// Whether one of the keys is in a tree that is being changed.
+[[nodiscard]] bool is_frozen(const BucketInfo& bucket, KeyRange keys);
 
 [[nodiscard]] Error no_such_bucket(std::string_view name);
 

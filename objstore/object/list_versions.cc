@@ -196,9 +196,9 @@ async::Task<Result<ListVersionsPage>> ObjectStore::list_versions(ListVersionsReq
   Impl& impl = *impl_;
   CO_TRY_ASSIGN(const BucketInfo bucket, co_await impl.buckets.find(request.bucket));
   const bool has_versions = versioning_of(bucket) != Versioning::kNever;
+  const KeyRange keys{request.prefix, true};
   const auto read = [&] { return impl.list_versions(request, has_versions); };
-  Result<ListVersionsPage> page =
-      co_await impl.buckets.read_settled(request.bucket, request.prefix, read);
+  Result<ListVersionsPage> page = co_await impl.buckets.read_settled(request.bucket, keys, read);
   co_return std::move(page);
 }
 

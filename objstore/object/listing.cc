@@ -49,9 +49,9 @@ void end_before_last(ListPage& page) {
 }  // namespace
 
 async::Task<Result<ListPage>> ObjectStore::list(ListRequest request) {
+  const KeyRange keys{request.prefix, true};
   const auto read = [this, &request] { return impl_->list(request); };
-  Result<ListPage> page =
-      co_await impl_->buckets.read_settled(request.bucket, request.prefix, read);
+  Result<ListPage> page = co_await impl_->buckets.read_settled(request.bucket, keys, read);
   co_return std::move(page);
 }
 

@@ -79,7 +79,10 @@ async::Task<Status> ObjectStore::Impl::retire_version(const BucketInfo& bucket,
 async::Task<Result<ListSoftDeletedPage>> ObjectStore::list_soft_deleted(
     ListSoftDeletedRequest request) {
   Impl& impl = *impl_;
-  CO_TRY(co_await impl.buckets.find(request.bucket));
+  CO_TRY(check_bucket_name(request.bucket));
+  const KeyRange keys{request.prefix, true};
+  CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
+                co_await impl.buckets.lock_bucket(request.bucket, keys));
   const size_t entries_max = std::min(request.versions_max, kListKeysMax);
   ListSoftDeletedPage page;
   if (entries_max == 0) co_return std::move(page);

@@ -80,7 +80,7 @@ struct ObjectStore::Impl {
                                                               const std::string& key);
   // See Buckets::TreeWait.
   [[nodiscard]] async::Task<Result<Buckets::LockedBucket>> lock_after_tree_change(
-      std::string bucket);
+      std::string bucket, KeyRange keys_wanted);
   // The listings, without waiting for changes of trees. The request outlives the task.
   [[nodiscard]] async::Task<Result<ListPage>> list(const ListRequest& request);
   [[nodiscard]] async::Task<Result<ListVersionsPage>> list_versions(

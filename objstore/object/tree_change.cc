@@ -3,6 +3,7 @@
 
 #include <initializer_list>
 
+#include "common/base/log.h"
 #include "objstore/object/tree_walk.h"
 #include "objstore/store/lease_wait.h"
 
@@ -37,6 +38,19 @@ async::Task<Result<bool>> has_twin(ObjectStore::Impl& impl, const TreeName& tree
   co_return is_object(twin) && twin->etag == record.etag;
 }
 
+// An object that can never be removed this way stays, or its tree would be frozen forever.
+async::Task<Status> unless_hopeless(async::Task<Status> removal, std::string key) {
+  const Status removed = co_await std::move(removal);
+  if (removed.ok()) co_return removed;
+  const Error& error = removed.error();
+  if (error.code != Code::kCorrupt && error.code != Code::kTooLarge &&
+      error.reason != reason::kLocked) {
+    co_return removed;
+  }
+  log::warning("directory.object_left", {{"key", key}, {"error", error.to_string()}});
+  co_return Status();
+}
+
 }  // namespace
 
 async::Task<Result<TreeLock>> lock_trees(ObjectStore::Impl& impl,
@@ -49,12 +63,24 @@ async::Task<Result<TreeLock>> lock_trees(ObjectStore::Impl& impl,
   co_return std::move(lock);
 }
 
+// With peers, this does not queue for the lease, which one of them may take again and again for
+// other trees. The lease alone also excludes this server's tasks.
 async::Task<Result<Buckets::LockedBucket>> ObjectStore::Impl::lock_after_tree_change(
-    std::string bucket) {
-  std::vector<std::string> names = {bucket};
-  CO_TRY_ASSIGN(const TreeLock lock, co_await lock_trees(*this, std::move(names)));
-  Result<Buckets::LockedBucket> locked = co_await buckets.lock_bucket(std::move(bucket));
-  co_return std::move(locked);
+    std::string bucket, KeyRange keys_wanted) {
+  async::KeyMutex::Guard guard;
+  if (store.coordinator() == nullptr) guard = co_await trees.lock(kTreeLease);
+  const std::string name(kTreeLease);
+  const Deadline end = Deadline::after(store::kLeaseWaitMax);
+  for (Backoff pauses = store::kLeasePauses; !end.passed(std::chrono::steady_clock::now());) {
+    const Result<std::unique_ptr<store::Lease>> lease = co_await store.peers().lease(name);
+    if (!lease.ok() && lease.error().code != Code::kBusy) co_return lease.error();
+    if (lease.ok()) CO_TRY(co_await TreeChange::recover(*this, bucket));
+    CO_TRY_ASSIGN(Buckets::LockedBucket locked, co_await buckets.lock_bucket(bucket));
+    if (!is_frozen(locked.info, keys_wanted)) co_return std::move(locked);
+    locked.guard.release();
+    co_await async::sleep_until(Deadline::after(pauses.next()));
+  }
+  co_return Error(Code::kBusy, "the directory is being renamed or deleted; try again");
 }
 
 TreeChange::TreeChange(ObjectStore::Impl& impl, TreeIntent intent, const CauseSource* cause)
@@ -138,17 +164,17 @@ async::Task<Status> TreeChange::remove_original(std::string key) {
   // Retention was checked before the commit, and a policy set since then comes too late.
   ignore_settings(locked.info, {BucketSetting::kRetentionPolicy});
   if (intent_.is_move()) ignore_settings(locked.info, {BucketSetting::kSoftDelete});
-  const Result<Removal> removed = co_await impl_.remove_locked(locked, request);
-  // If the clock was set back, a lock can hold again. It must not keep the tree frozen.
-  if (!removed.ok() && removed.error().reason != reason::kLocked) co_return removed.error();
+  CO_TRY(co_await impl_.remove_locked(locked, request));
   co_return Status();
 }
 
 async::Task<Status> TreeChange::remove_source() {
   const TreeName& source = intent_.source;
-  const KeyVisitor remove = std::bind_front(&TreeChange::remove_original, this);
+  const KeyVisitor remove = [this](const std::string& key) {
+    return unless_hopeless(remove_original(key), key);
+  };
   if (intent_.recursive) CO_TRY(co_await visit_below(impl_, source, remove));
-  CO_TRY(co_await remove_original(source.path));
+  CO_TRY(co_await remove(source.path));
   co_return Status();
 }
 
@@ -186,6 +212,8 @@ async::Task<Result<bool>> TreeChange::has_new_root() {
   if (!is_object(root) || root->stamp.value() == intent_.generation) co_return false;
   // A failed commit may be readable without being durable, and the source is about to go.
   mutation.puts.push_back({rows::object(tree.bucket, tree.path), encode(*root)});
+  // This row is never there. Its deletion admits the commit to a full drive.
+  mutation.deletes.push_back(rows::version(tree.bucket, tree.path, root->stamp));
   CO_TRY(co_await impl_.buckets.commit(locked, std::move(mutation), kNoChange));
   co_return true;
 }
@@ -199,7 +227,9 @@ async::Task<Status> TreeChange::finish_or_undo() {
   }
   if (intent_.stage == Stage::kRemoving) CO_TRY(co_await remove_source());
   if (intent_.stage == Stage::kUndoing && intent_.recursive) {
-    const KeyVisitor remove = std::bind_front(&TreeChange::remove_copy, this);
+    const KeyVisitor remove = [this](const std::string& key) {
+      return unless_hopeless(remove_copy(key), key);
+    };
     CO_TRY(co_await visit_below(impl_, intent_.destination, remove));
   }
   co_return Status();

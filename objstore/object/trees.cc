@@ -5,6 +5,7 @@
 #include "objstore/object/moved_bytes.h"
 #include "objstore/object/object_lock.h"
 #include "objstore/object/parents.h"
+#include "objstore/object/records/soft_delete.h"
 #include "objstore/object/records/version_id.h"
 #include "objstore/object/tree_change.h"
 #include "objstore/object/tree_walk.h"
@@ -51,6 +52,14 @@ async::Task<Status> commit_tree_removal(ObjectStore::Impl& impl, TreeChange& cha
   CO_TRY(co_await check_source_tree(impl, intent, check));
   if (intent.recursive) CO_TRY(co_await change.advance(TreeIntent::Stage::kRemoving));
   co_return Status();
+}
+
+// A key's versions and deletions must stay in order, and a retention policy counts from the
+// arrival.
+bool allows_old_identity(const BucketInfo& bucket) {
+  return versioning_of(bucket) == Versioning::kNever &&
+         soft_delete_of(*bucket.settings).count() == 0 &&
+         bucket.settings->find(BucketSetting::kRetentionPolicy) == nullptr;
 }
 
 class TreeMove {
@@ -144,10 +153,7 @@ class TreeMove {
     CO_TRY(apply_lock(locked.info, impl_.clock.wall_now(), record.extras));
     const auto identity = std::tuple(record.stamp, record.marks.metageneration, record.modified);
     CO_TRY(co_await impl_.make_current(locked.info, to.path, current, record, mutation));
-    // A client that lost the response knows its rename by the unchanged entity tag. But a key's
-    // versions must stay in order, and a retention policy counts from the arrival.
-    if (!current && versioning_of(locked.info) == Versioning::kNever &&
-        locked.info.settings->find(BucketSetting::kRetentionPolicy) == nullptr) {
+    if (request_.keeps_identity && !current && allows_old_identity(locked.info)) {
       std::tie(record.stamp, record.marks.metageneration, record.modified) = identity;
       mutation.puts = {{rows::object(to.bucket, to.path), encode(record)}};
     }
@@ -190,8 +196,10 @@ async::Task<Status> run_tree_change(ObjectStore::Impl& impl, TreeChange& change,
 
 async::Task<Result<TreeState>> Trees::state(const TreeName& tree) {
   CO_TRY(check_names(tree.bucket, tree.path));
+  const std::string below = tree.prefix();  // whatever freezes the root freezes these too
+  const KeyRange keys{below, true};
   const auto read = [this, &tree] { return read_tree_state(impl_, tree); };
-  Result<TreeState> found = co_await impl_.buckets.read_settled(tree.bucket, tree.path, read);
+  Result<TreeState> found = co_await impl_.buckets.read_settled(tree.bucket, keys, read);
   co_return std::move(found);
 }
 

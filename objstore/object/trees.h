@@ -48,6 +48,8 @@ struct MoveTreeRequest {
   // For each object, more than once. `moved` has the new key and the old attributes; the callback
   // gives it its extras.
   std::function<Status(const ObjectInfo& object, ObjectInfo& moved)> rewrite{};
+  // Objects keep their generation and time, unless they replace one or the bucket keeps a history.
+  bool keeps_identity = false;
   std::optional<encryption::Choice> encryption{};  // absent: each object keeps its own
   std::string owner{};                             // of delete markers
   const CauseSource* cause = nullptr;

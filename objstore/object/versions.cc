@@ -112,7 +112,7 @@ async::Task<Result<MaybeRecord>> ObjectStore::Impl::read_current(std::string_vie
 
 async::Task<Result<MaybeRecord>> ObjectStore::Impl::read_settled(const std::string& bucket,
                                                                  const std::string& key) {
-  return buckets.read_settled(bucket, key,
+  return buckets.read_settled(bucket, KeyRange{key},
                               [this, &bucket, &key] { return read_current(bucket, key); });
 }
 

@@ -15,6 +15,7 @@ inline async::Task<Status> move_tree(object::ObjectStore& objects, object::TreeN
                                      object::TreeName to) {
   object::MoveTreeRequest request{.source = std::move(from), .destination = std::move(to)};
   request.decide = [](const object::MoveState&) { return object::TreeDepth::kRecursive; };
+  request.keeps_identity = true;
   request.rewrite = [](const object::ObjectInfo&, object::ObjectInfo&) { return Status(); };
   object::Trees trees(objects);
   CO_TRY(co_await trees.move(request));

@@ -8,10 +8,10 @@
 
 namespace strata::object {
 
-bool TreeIntent::overlaps(std::string_view bucket, std::string_view prefix) const {
-  const auto meets = [bucket, prefix](const TreeName& tree) {
-    return tree.bucket == bucket &&
-           (tree.path.starts_with(prefix) || prefix.starts_with(tree.prefix()));
+bool TreeIntent::overlaps(std::string_view bucket, KeyRange keys) const {
+  const auto meets = [bucket, keys](const TreeName& tree) {
+    const bool has_root = keys.is_prefix ? tree.path.starts_with(keys.key) : tree.path == keys.key;
+    return tree.bucket == bucket && (has_root || keys.key.starts_with(tree.prefix()));
   };
   return meets(source) || meets(destination);
 }

@@ -23,6 +23,12 @@ struct TreeName {
   }
 };
 
+// The keys that an operation touches: one, or all with a prefix.
+struct KeyRange {
+  std::string_view key{};
+  bool is_prefix = false;
+};
+
 struct TreeIntent {
   // Numbers on disk.
   enum class Stage : uint8_t {
@@ -43,8 +49,7 @@ struct TreeIntent {
   std::string owner{};  // of delete markers
 
   [[nodiscard]] bool is_move() const noexcept { return !destination.bucket.empty(); }
-  // Whether either tree can hold a key with this prefix. So a tree's parents count too.
-  [[nodiscard]] bool overlaps(std::string_view bucket, std::string_view prefix) const;
+  [[nodiscard]] bool overlaps(std::string_view bucket, KeyRange keys) const;
 };
 
 [[nodiscard]] std::string encode(const TreeIntent& intent);

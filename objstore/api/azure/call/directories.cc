@@ -94,12 +94,12 @@ std::shared_ptr<const object::Hierarchy> hierarchy_of(const Call& call) {
   return rules;
 }
 
-async::Task<Status> store_parents(const Call& call, std::string path) {
+async::Task<void> store_parents(const Call& call, std::string path) {
   const object::TreeName name{call.bucket.name, std::move(path)};
   const object::Hierarchy rules = rules_of_parents(call);
   object::Trees trees(call.service.store);
-  Status stored = co_await trees.store_implied_parents(name, rules);
-  co_return stored;
+  const Status stored = co_await trees.store_implied_parents(name, rules);
+  (void)stored;  // a full disk must not stop a delete
 }
 
 async::Task<Status> remove_path(const Call& call, object::RemoveRequest file, bool recursive) {
@@ -109,7 +109,7 @@ async::Task<Status> remove_path(const Call& call, object::RemoveRequest file, bo
   CO_TRY_ASSIGN(const object::TreeState tree, co_await trees.state(name));
   CO_TRY_ASSIGN(const Path path, path_of(tree));
   if (!path.exists()) co_return refuse(code::kBlobNotFound);
-  if (call.service.account.hierarchical) CO_TRY(co_await store_parents(call, name.path));
+  if (call.service.account.hierarchical) co_await store_parents(call, name.path);
   if (path.directory) {
     Status removed = co_await remove_directory(call, conditions, recursive);
     co_return removed;

@@ -31,8 +31,8 @@ struct Path {
 // For the conditions of a write that may create the call's path. Null for the Blob API of a flat
 // namespace. The call outlives the result.
 [[nodiscard]] std::shared_ptr<const object::Hierarchy> hierarchy_of(const Call& call);
-// Stores the path's implied parents, so that they outlive it.
-[[nodiscard]] async::Task<Status> store_parents(const Call& call, std::string path);
+// Stores the path's implied parents, so that they outlive it. After an error they stay implied.
+[[nodiscard]] async::Task<void> store_parents(const Call& call, std::string path);
 
 // Deletes the call's file or directory, the latter atomically. `file` is the request for a file;
 // this adds its conditions. Fails with BlobNotFound, or because the directory is not empty.

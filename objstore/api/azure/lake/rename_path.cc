@@ -181,14 +181,16 @@ ResponseTask rename_path(const Call& call) {
   move.destination = {call.bucket.name, call.target.blob};
   move.decide = std::bind_front(&PathRename::decide, &rename);
   move.rewrite = std::bind_front(&PathRename::rewrite, &rename);
+  // Hadoop knows a rename whose response it lost by the unchanged entity tag.
+  move.keeps_identity = call.service.account.hierarchical;
   move.owner = call.service.owner_in_record(call.identity.caller.account);
   move.cause = call.cause;
   CO_TRY_ASSIGN(move.encryption, encryption_of_new(call));
   if (has_backslash(from.target.blob)) CO_TRY(co_await pin_name(from, from.target.blob));
-  if (call.service.account.hierarchical) CO_TRY(co_await store_parents(from, from.target.blob));
+  if (call.service.account.hierarchical) co_await store_parents(from, from.target.blob);
   object::Trees trees(call.service.store);
   CO_TRY_ASSIGN(const std::optional<object::ObjectInfo> root, co_await trees.move(move));
-  CO_TRY(co_await store_parents(call, call.target.blob));
+  co_await store_parents(call, call.target.blob);
   if (!root) co_return empty_response(201);
   co_return changed_response(201, *root);
 }
