@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/base/error_values.h"
+#include "objstore/api/s3/call/minio_clients.h"
 #include "objstore/api/s3/call/operations.h"
 #include "objstore/api/s3/call/owner_ids.h"
 #include "objstore/api/s3/call/permission.h"
@@ -155,7 +156,8 @@ ResponseTask delete_bucket(const Call& call) {
   Status deleted = co_await call.service.store.delete_bucket(call.request.bucket());
   if (!deleted.ok() && deleted.error().reason == object::reason::kBucketNotEmpty &&
       call.service.checks == Checks::kLenient &&
-      call.request.headers().get("x-minio-force-delete") == "true") {
+      call.request.headers().get("x-minio-force-delete") == "true" &&
+      !is_added_to_url(call, "x-minio-force-delete")) {
     deleted = co_await force_delete(call);
   }
   if (!deleted.ok()) co_return deleted.error();

@@ -3,6 +3,7 @@
 
 #include "common/base/codec/text.h"
 #include "common/base/strings.h"
+#include "common/gateway/ignored.h"
 #include "objstore/api/s3/call/encryption_headers.h"
 #include "objstore/api/s3/call/permission.h"
 #include "objstore/services/notifications/minio_metadata.h"
@@ -38,7 +39,12 @@ void write_user_metadata(codec::XmlWriter& xml, const object::ObjectInfo& info) 
 }  // namespace
 
 bool asks_for_metadata(const Call& call) {
-  return call.request.query().get("metadata") == "true";
+  const std::string_view value = call.request.query().get("metadata");
+  if (value.empty() || value == "false") return false;
+  // A Version 2 URL does not sign the parameter, so its holder may have added it.
+  if (value == "true" && call.request.mechanism() != Mechanism::kQueryV2) return true;
+  gateway::note_ignored(call.summary, gateway::ParameterLocation::kQuery, "metadata");
+  return false;
 }
 
 void write_listed_metadata(codec::XmlWriter& xml, const Call& call, object::ObjectInfo info) {

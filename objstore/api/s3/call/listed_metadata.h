@@ -6,6 +6,7 @@
 
 namespace strata::s3 {
 
+// Reports the parameter if it is there without effect.
 [[nodiscard]] bool asks_for_metadata(const Call& call);
 
 // Writes UserMetadata if the caller may read the version, and UserTags if it may read the tags.

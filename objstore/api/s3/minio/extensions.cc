@@ -72,13 +72,14 @@ OperationFunction extension_named(const Call& call, std::string_view header) {
   }
   if (header == kForceDeleteHeader) {
     if (own != delete_object) return own;  // DeleteBucket fails if it would need the header
+    if (is_added_to_url(call, header)) return nullptr;
     return checks == Checks::kLenient && !names_one_version(call.request) ? purge_objects : nullptr;
   }
   const bool lists = own == list_objects_v2;
   const std::string_view name =
       lists ? call.request.query().get("prefix") : std::string_view(call.request.key());
   if (name.find(kInsideZip) == std::string_view::npos) return own;
-  if (lists) return list_in_zip;
+  if (lists) return is_added_to_url(call, header) ? nullptr : list_in_zip;
   return own == get_object || own == head_object ? read_in_zip : nullptr;
 }
 
@@ -90,8 +91,8 @@ OperationFunction function_for(const Call& call) {
       return run_with_repeated_encryption;
     }
     if (name != kSnowballHeader && name != kForceDeleteHeader && name != kExtractHeader) continue;
-    if (value != "true") continue;
-    const OperationFunction extension = extension_named(call, name);
+    if (value == "false") continue;
+    const OperationFunction extension = value == "true" ? extension_named(call, name) : nullptr;
     if (extension == nullptr) {
       gateway::note_ignored(call.summary, gateway::ParameterLocation::kHeader, name);
     } else if (extension != call.operation.handler) {
