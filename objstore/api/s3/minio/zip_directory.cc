@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "objstore/api/s3/minio/little_endian.h"
+#include "common/base/field_reader.h"
 
 namespace strata::s3 {
 namespace {
@@ -12,36 +12,36 @@ constexpr size_t kZipEndBytes = 22;
 constexpr size_t kZip64LocatorBytes = 20;
 constexpr uint64_t kInZip64 = 0xffff'ffff;  // the real value is in a zip64 record
 
-void read_zip64_sizes(LittleEndianReader extras, ZipFile& file) {
-  while (!extras.rest.empty()) {
-    const bool is_zip64 = extras.number(2) == 1;
-    LittleEndianReader field{extras.text(extras.number(2))};
+void read_zip64_sizes(FieldReader extras, ZipFile& file) {
+  while (!extras.rest().empty()) {
+    const bool is_zip64 = extras.little<uint16_t>() == 1;
+    FieldReader field{extras.bytes(extras.little<uint16_t>())};
     for (uint64_t* const value : {&file.size_bytes, &file.packed_bytes, &file.header_offset}) {
-      if (is_zip64 && *value == kInZip64) *value = field.number(8);
+      if (is_zip64 && *value == kInZip64) *value = field.little<uint64_t>();
     }
   }
 }
 
-Result<ZipFile> take_zip_entry(LittleEndianReader& in) {
+Result<ZipFile> take_zip_entry(FieldReader& in) {
   ZipFile file;
-  if (!in.text(8).starts_with("PK\1\2")) return bad_zip();
-  const bool encrypted = (in.number(2) & 1) != 0;
-  const uint64_t method = in.number(2);
+  if (!in.bytes(8).starts_with("PK\1\2")) return bad_zip();
+  const bool encrypted = (in.little<uint16_t>() & 1) != 0;
+  const uint64_t method = in.little<uint16_t>();
   if (!encrypted && method == 0) file.method = ZipMethod::kStored;
   if (!encrypted && method == 8) file.method = ZipMethod::kDeflated;
-  in.text(4);  // time and date
-  file.crc32 = static_cast<uint32_t>(in.number(4));
-  file.packed_bytes = in.number(4);
-  file.size_bytes = in.number(4);
-  const uint64_t name_bytes = in.number(2);
-  const uint64_t extra_bytes = in.number(2);
-  const uint64_t comment_bytes = in.number(2);
-  in.text(8);  // disk and attributes
-  file.header_offset = in.number(4);
-  file.name = in.text(name_bytes);
-  read_zip64_sizes({in.text(extra_bytes)}, file);
-  in.text(comment_bytes);
-  if (in.cut_short) return bad_zip();
+  in.bytes(4);  // time and date
+  file.crc32 = in.little<uint32_t>();
+  file.packed_bytes = in.little<uint32_t>();
+  file.size_bytes = in.little<uint32_t>();
+  const uint64_t name_bytes = in.little<uint16_t>();
+  const uint64_t extra_bytes = in.little<uint16_t>();
+  const uint64_t comment_bytes = in.little<uint16_t>();
+  in.bytes(8);  // disk and attributes
+  file.header_offset = in.little<uint32_t>();
+  file.name = in.bytes(name_bytes);
+  read_zip64_sizes(FieldReader(in.bytes(extra_bytes)), file);
+  in.bytes(comment_bytes);
+  if (!in.ok()) return bad_zip();
   return file;
 }
 
@@ -59,12 +59,12 @@ Result<ZipExtent> find_zip_directory(std::string_view tail) {
       end >= kZip64LocatorBytes && tail.substr(end - kZip64LocatorBytes).starts_with("PK\6\7");
   if (zip64) end = tail.rfind("PK\6\6", end);
   if (end == std::string_view::npos) return bad_zip();
-  LittleEndianReader in{tail.substr(end)};
-  in.text(zip64 ? 40 : 12);  // disks and counts
+  FieldReader in{tail.substr(end)};
+  in.bytes(zip64 ? 40 : 12);  // disks and counts
   ZipExtent directory;
-  directory.length = in.number(zip64 ? 8 : 4);
-  directory.offset = in.number(zip64 ? 8 : 4);
-  if (in.cut_short) return bad_zip();
+  directory.length = zip64 ? in.little<uint64_t>() : in.little<uint32_t>();
+  directory.offset = zip64 ? in.little<uint64_t>() : in.little<uint32_t>();
+  if (!in.ok()) return bad_zip();
   if (directory.length > kZipDirectoryBytesMax) {
     return Error(Code::kInvalidArgument, "The directory of the zip archive has more than 16 MiB.");
   }
@@ -73,7 +73,7 @@ Result<ZipExtent> find_zip_directory(std::string_view tail) {
 
 Result<std::vector<ZipFile>> read_zip_directory(std::string_view directory) {
   std::vector<ZipFile> files;
-  for (LittleEndianReader in{directory}; !in.rest.empty();) {
+  for (FieldReader in{directory}; !in.rest().empty();) {
     TRY_ASSIGN(const ZipFile file, take_zip_entry(in));
     if (!file.name.empty() && !file.name.ends_with('/')) files.push_back(file);
   }
@@ -85,9 +85,9 @@ Result<std::vector<ZipFile>> read_zip_directory(std::string_view directory) {
 
 Result<ZipExtent> find_zip_content(const ZipFile& file, std::string_view header) {
   if (header.size() != kZipLocalHeaderBytes || !header.starts_with("PK\3\4")) return bad_zip();
-  LittleEndianReader in{header.substr(kZipLocalHeaderBytes - 4)};
-  const uint64_t name_bytes = in.number(2);
-  return ZipExtent{file.header_offset + kZipLocalHeaderBytes + name_bytes + in.number(2),
+  FieldReader in{header.substr(kZipLocalHeaderBytes - 4)};
+  const uint64_t name_bytes = in.little<uint16_t>();
+  return ZipExtent{file.header_offset + kZipLocalHeaderBytes + name_bytes + in.little<uint16_t>(),
                    file.packed_bytes};
 }
 
