@@ -13,6 +13,7 @@ from unittest import mock
 from urllib.parse import quote
 
 import boto3
+import google_crc32c
 from minio_wire import EXTRACT, PURGE, SNOWBALL, begin, send, tar_of, texts, zip_of
 from plain_http import OWNER, Keys
 from strata_server import StrataServer, wait_for
@@ -192,11 +193,27 @@ class Lenient(Served):
         self.assertEqual([got.body, *map(got.headers.get, ["content-type", "x-amz-meta-a", *SSE, *SNOWBALL])],
                          [b"new", "text/plain", "b", "AES256", None])
 
+    def test_a_snowball_in_s2_with_each_kind_of_copy(self):
+        content = b"ab" * 33024
+        plain = tar_of([("a", content)])[:512 + len(content)]
+        # The size, and a literal of 514 bytes; three copies of 4 bytes; repeats of 9, 261 and 65,764 bytes.
+        block = bytes.fromhex("808804 f40102") + plain[:514] + bytes.fromhex(
+            "0102 0e0200 0f02000000 150001 19000100 1d00e00000")
+        crc = google_crc32c.value(plain)
+        chunk = (((crc >> 15 | crc << 17) + 0xa282ead8) % 2**32).to_bytes(4, "little") + block
+        for sent, status in (chunk[:-1], 400), (chunk, 200):
+            stream = b"\xff\x06\0\0S2sTwO\0" + len(sent).to_bytes(3, "little") + sent
+            self.call("PUT", "t", SNOWBALL, stream, status=status)
+        self.assertEqual(self.call("GET", "a").body, content)
+
     def test_a_refused_snowball_stores_nothing(self):
         files = [(f"a{n}", b"1") for n in range(40)] + [("secret", b"2" * 20000)]
         whole, user = tar_of(files), self.user_without("s3:PutObject", "secret")
         for body in whole[:-15000], gzip.compress(whole)[:-4], tar_of(files, "w:bz2"), tar_of([("k" * 1025, b"")]):
             self.call("PUT", "t", SNOWBALL, body, status=400)
+        too_long = tar_of([("b", b"")], **{"minio.metadata.content-type": "x" * 30000})
+        for second in too_long, tar_of([("b" * 200, b"")])[:1024]:
+            self.call("PUT", "t", SNOWBALL, tarfile.TarInfo("a").tobuf() + second, status=400)
         self.call("PUT", "t", SNOWBALL | {"x-amz-content-sha256": "0" * 64}, whole, status=400)
         self.call("PUT", "t", SNOWBALL | {"content-md5": "A" * 22 + "=="}, whole, status=400)
         self.call("PUT", "t", SNOWBALL, whole, user, status=403)

@@ -145,6 +145,7 @@ async::Task<Status> put_file(const Call& whole, std::string key, TarFile file, b
   put.key = std::move(key);
   put.size_bytes = file.content.size();
   CO_TRY_ASSIGN(put.attributes, parse_attributes(request.headers()));
+  CO_TRY(object::check_attributes(put.attributes));  // a dry run does not reach the store
   CO_TRY_ASSIGN(put.extras, parse_extras(call));
   CO_TRY_ASSIGN(put.conditions, write_conditions(request.headers()));
   CO_TRY(co_await require_match(call, put.conditions, put.key));

@@ -59,6 +59,7 @@ Result<std::optional<TarFile>> take_tar_file(std::string_view& archive) {
     file.is_special = kind != '\0' && !is_one_of(kind, std::string_view("057"));
     return std::optional(std::move(file));
   }
+  if (!file.pax.empty()) return tar::bad_tar("it ends between the headers of a file");
   return std::optional<TarFile>();
 }
 
