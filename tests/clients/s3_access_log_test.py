@@ -53,9 +53,11 @@ class AccessLogs(Deliveries):
     def test_a_presigned_url_cannot_be_taken_from_the_log(self):
         self.enable()
         for version in "s3", "s3v4":
-            call("GET", self.aws("s3", signature_version=version).generate_presigned_url(
-                "get_object", {"Bucket": self.source, "Key": "key"}))
-        self.assertEqual([re.findall("Signature=([^& ]*)", line["uri"]) for line in self.lines()], [["XXXX"]] * 2)
+            url = self.aws("s3", signature_version=version).generate_presigned_url(
+                "get_object", {"Bucket": self.source, "Key": "key"})
+            call("GET", url, headers={"Referer": url})
+        self.assertEqual([re.findall('Signature=([^& "]*)', line["uri"] + line["referer"]) for line in self.lines()],
+                         [["XXXX", "XXXX"]] * 2)
 
     def test_partitions_follow_the_moved_clock(self):
         self.advance("400d")

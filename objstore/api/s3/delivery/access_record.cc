@@ -43,20 +43,32 @@ std::string logged_resource(const LoggedRequest& logged) {
 }
 
 // Whoever reads the log must not be able to use a presigned URL.
-std::string logged_request_line(const http::RequestHead& head) {
+std::string logged_url(std::string_view before_query, std::string_view query) {
   constexpr std::string_view kSecrets =
       "signature x-amz-signature x-amz-security-token x-amz-server-side-encryption-customer-key "
       "x-amz-copy-source-server-side-encryption-customer-key";
-  std::string line = head.method + " " + head.path;
+  std::string url(before_query);
   char separator = '?';
-  for (const std::string_view pair : split(head.query, '&')) {
+  for (const std::string_view pair : split(query, '&')) {
     if (pair.empty()) continue;
     const std::string name(pair.substr(0, pair.find('=')));
-    line += std::exchange(separator, '&');
+    url += std::exchange(separator, '&');
     const bool secret = has_word(kSecrets, ascii_lower(codec::uri_decode(name).value_or(name)));
-    line += secret ? name + "=XXXX" : std::string(pair);
+    url += secret ? name + "=XXXX" : std::string(pair);
   }
-  return fmt::format("{} HTTP/1.{}", line, head.minor_version);
+  return url;
+}
+
+std::string logged_request_line(const http::RequestHead& head) {
+  return fmt::format("{} {} HTTP/1.{}", head.method, logged_url(head.path, head.query),
+                     head.minor_version);
+}
+
+// A page that was opened by a presigned URL is the referrer of its pictures.
+std::string logged_referrer(const http::RequestHead& head) {
+  std::string_view rest = head.headers.get("referer");
+  const std::string_view page = take_until(rest, '?');
+  return logged_url(page, rest);
 }
 
 // "[06/Feb/2019:00:00:38 +0000]"
@@ -139,7 +151,7 @@ std::string access_record(const LoggedRequest& logged, std::string_view owner_id
   fields.plain(std::to_string(response.head.status)).plain(logged.request.summary.error);
   fields.plain(sent == 0 ? "" : std::to_string(sent)).plain(logged_object_size(logged));
   fields.plain(milliseconds).plain(milliseconds);
-  fields.quoted(head.headers.get("referer")).quoted(head.headers.get("user-agent"));
+  fields.quoted(logged_referrer(head)).quoted(head.headers.get("user-agent"));
   fields.plain(of_source ? source->version_id.value_or("")
                          : std::string(logged.parsed.query().get("versionId")));
   fields.plain(logged.host_id);
