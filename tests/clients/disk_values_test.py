@@ -34,6 +34,9 @@ class DiskValues(Emulated):
         many_filters = " ".join(f"Filter.{i}.Name=size Filter.{i}.Value.1=1" for i in range(201))
         for code, call in [
                 ("MissingParameter", "DeleteTags ResourceId.1={grown} Tag.1.Value=1"),
+                ("MissingParameter", "DeleteTags ResourceId.1={grown} Tag.Key=a"),
+                ("MissingParameter", "DeleteTags ResourceId.1={grown} Tag.member.1.Key=a"),
+                ("MissingParameter", "DescribeVolumes Filter.Name=size Filter.Value.1=9"),
                 ("MissingParameter", "DescribeVolumes Filter.1.Value.1=a Filter.2.Name=size Filter.2.Value.1=9"),
                 ("MissingParameter", VOLUME + " TagSpecification.1.Tag.1.Key=a"),
                 ("MissingParameter", IMAGE + " BlockDeviceMapping.2.Ebs.SnapshotId={snapshot}"),

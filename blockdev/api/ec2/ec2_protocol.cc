@@ -66,7 +66,7 @@ constexpr std::pair<std::string_view, std::string_view> kItemKeys[] = {
     {"TagSpecification", ".ResourceType"}};
 
 // Refuses a field that the readers of lists would not reach: they stop at their limit, and at an
-// item without its key.
+// item without its number or its key.
 Status check_list_items(const gateway::Form& parameters, std::string_view field) {
   std::string_view list = take_until(field, '.');
   std::string item(list);
@@ -79,8 +79,11 @@ Status check_list_items(const gateway::Form& parameters, std::string_view field)
                                              " has more than 1000 items.");
     }
     for (const auto& [name, key] : kItemKeys) {
-      if (!number || name != list || parameters.contains(item + std::string(key))) continue;
-      return missing_parameter(item.substr(0, 64).append(key));
+      if (name != list) continue;
+      if (!number) return missing_parameter(std::string(name).append(".1").append(key));
+      if (!parameters.contains(item + std::string(key))) {
+        return missing_parameter(item.substr(0, 64).append(key));
+      }
     }
     list = part;
   }
