@@ -165,8 +165,8 @@ constexpr std::array<OptionSpec, kOptionCount> kTable = {{
              "control lists and without a public access block (open)",
      .apply = apply_new_buckets},
     {.name = "s3-checks", .value_name = "MODE", .default_value = "usual", .default_note = "",
-     .help = "Serve what AWS refuses but local programs rely on (usual), also MinIO's lif"
-             "ecycle elements (lenient), or neither (strict)",
+     .help = "Serve what AWS refuses but local programs rely on (usual), also MinIO's "
+             "extensions (lenient), or neither (strict)",
      .apply = apply_s3_checks},
     {.name = "list-buckets", .value_name = "MODE", .default_value = "all", .default_note = "",
      .help = "Listing buckets takes the right to list all, as on AWS (all), or else shows a user the "
