@@ -26,6 +26,22 @@ bool has_last_chunk(const Channel& channel) noexcept {
   return as_text(channel.buffer.bytes()).find("0\r\n\r\n") != std::string_view::npos;
 }
 
+// Whether "100 Continue" precedes the response although no body follows; RFC 9110 section 10.1.1
+// allows both. S3 sends it, and without it botocore misreads the connection's next response, on
+// Google's XML API too. With it, Azure's C++ SDK misreads an error's body and aborts. The headers
+// decide, since a port serves several APIs and also tells other clouds' clients where to go.
+bool continues_empty_body(const RequestHead& request, const ResponseHead& response) noexcept {
+  if (!request.expect_continue || request.chunked || request.content_length.value_or(0) > 0) {
+    return false;
+  }
+  if (request.headers.find("x-ms-version") != nullptr) return false;
+  const auto is_of_aws = [](const auto& header) {
+    return header.first.starts_with("x-amz") || header.first.starts_with("amz-sdk-");
+  };
+  return std::ranges::any_of(response.headers.all(), is_of_aws) ||
+         std::ranges::any_of(request.headers.all(), is_of_aws);
+}
+
 class HangUpAwaiter final : public async::IoAwaiter {
  public:
   HangUpAwaiter(int fd, Deadline deadline) noexcept : IoAwaiter(deadline), fd_(fd) {}
@@ -69,11 +85,7 @@ void RequestExchange::begin(const ResponseHead& head, std::optional<uint64_t> le
     header = ConnectionHeader::kKeepAlive;
   }
   write_response_head(head, length, header, shard_.date.now(), scratch_, chunked);
-  // Without a body nothing triggers "100 Continue", but botocore then misreads the next response on
-  // the connection.
-  if (head_.expect_continue && !head_.chunked && head_.content_length.value_or(0) == 0) {
-    scratch_.insert(0, "HTTP/1.1 100 Continue\r\n\r\n");
-  }
+  if (continues_empty_body(head_, head)) scratch_.insert(0, "HTTP/1.1 100 Continue\r\n\r\n");
 }
 
 void RequestExchange::undo_begin() noexcept {
