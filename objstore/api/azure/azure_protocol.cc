@@ -60,6 +60,13 @@ ResponseTask list_atomically(const Call& call) {
   co_return std::move(last);
 }
 
+// Azure's rule for names applies only if no bucket has the name, which another API may have chosen.
+Error container_error(std::string_view container, Error lookup) {
+  if (lookup.reason != object::reason::kNoSuchBucket) return lookup;
+  Status named = check_container_name(container);
+  return named.ok() ? std::move(lookup) : std::move(named).error();
+}
+
 constexpr gateway::BatchFormat kBatch = {
     .calls_max = 256,
     .bytes_max = 4 * kMiB,
@@ -110,7 +117,8 @@ class AzureHandler final : public api::ObjectHandler {
   async::Task<Status> authorize() override {
     if (!target_.container.empty() && !row_->is(Trait::kCreatesContainer) &&
         !row_->is(Trait::kAnyLevel)) {
-      CO_TRY(co_await find_bucket(bucket_of_container(target_.container)));
+      Status found = co_await find_bucket(bucket_of_container(target_.container));
+      if (!found.ok()) co_return container_error(target_.container, std::move(found).error());
     }
     const Call call = this_call();
     if (row_->level == Level::kBlob && has_backslash(target_.blob)) {
