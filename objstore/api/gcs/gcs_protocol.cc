@@ -91,6 +91,14 @@ std::string method_of(const http::RequestHead& head) {
   return head.method == "POST" && meant != nullptr ? *meant : head.method;
 }
 
+// "b/BUCKET/o/" is a listing, as gcsfs sent it until 2021. But Google's C++ library lists without
+// the slash, and means an object with an empty name. Arrow asks for that before it empties a
+// bucket, and takes any success for a file.
+bool asks_for_nameless_object(const OperationInfo& row, const http::RequestHead& head) {
+  return row.handler == list_objects && head.path.ends_with('/') &&
+         head.headers.get("x-goog-api-client").find("gl-cpp/") != std::string_view::npos;
+}
+
 // Other operations ignore the parameter, so it must not affect their authorization.
 Result<std::optional<uint64_t>> generation_acted_on(const OperationInfo& row,
                                                     const gateway::Parameters& query) {
@@ -138,6 +146,9 @@ class GcsProtocol::Handler final : public api::ObjectHandler {
     if (surface_ == Surface::kUpload) names_[1] = query_.get("name");
     if (row_->trait == Trait::kForm) CO_TRY(co_await read_form());
     if (names_bucket()) name_resource(names_[0], names_[1]);
+    if (asks_for_nameless_object(*row_, head)) {
+      co_return Error(Code::kNotFound, code::kNotFound, "No such object: " + names_[0] + "/");
+    }
     if (surface_ == Surface::kUpload && names_[1].empty() && request_.fault_plan != nullptr) {
       preview_ = std::make_unique<UploadPreview>(request_.body);
       const std::string name = co_await preview_->find_name(head, query_);
