@@ -135,9 +135,9 @@ TEST_F(GcsObjects, a_change_of_metadata_counts_the_metageneration) {
   EXPECT_EQ(whole["metageneration"], "4");
 }
 
-TEST_F(GcsObjects, metadata_that_no_header_could_carry_is_refused) {
+TEST_F(GcsObjects, malformed_metadata_is_refused) {
   ASSERT_EQ(upload("k", "1").status, 200);
-  for (const char* bad : {R"({"metadata": {"a b": "1"}})", R"({"metadata": {"a": "x\r\ny"}})",
+  for (const char* bad : {R"({"metadata": {"": "1"}})", R"({"metadata": {"a": ["x"]}})",
                           R"({"contentType": "a\nb"})", R"({"metadata": [1]})", R"([])", "{"}) {
     EXPECT_EQ(ask("PATCH", path_of("k"), bad).status, 400) << bad;
   }

@@ -11,6 +11,7 @@
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "common/gateway/url_query.h"
+#include "common/net/http/syntax.h"
 #include "objstore/api/azure/call/customer_key.h"
 #include "objstore/api/azure/call/lease_headers.h"
 #include "objstore/api/azure/call/rehydration.h"
@@ -126,7 +127,7 @@ std::string printable(std::string value) {
 
 void add_metadata(const Metadata& metadata, http::Headers& headers) {
   for (const auto& [name, value] : metadata) {
-    headers.add(std::string(kMeta) + name, printable(value));
+    if (http::syntax::is_token(name)) headers.add(std::string(kMeta) + name, printable(value));
   }
 }
 

@@ -42,6 +42,11 @@ Result<Metadata> parse_properties(std::string_view text) {
 std::string properties_text(const Metadata& properties) {
   std::string out;
   for (const auto& [name, value] : properties) {
+    // Google's names can be any text, which would read as other properties here.
+    if (name.find_first_of(",=") != std::string::npos || has_control_character(name) ||
+        name.find_first_of(" \t") == 0) {
+      continue;
+    }
     out += (out.empty() ? "" : ",") + name + "=" + codec::to_base64(value);
   }
   return out;

@@ -68,7 +68,7 @@ Status apply_metadata(const Json& document, UpdateMode update_mode,
     if (value.is_null()) continue;
     if (!value.is_primitive()) return invalid("The value of the metadata " + name + " is no text.");
     std::string text = value.is_string() ? value.get<std::string>() : value.dump();
-    TRY(check_metadata(name, text));
+    TRY(check_metadata_name(name));
     metadata.emplace_back(name, std::move(text));
   }
   std::sort(metadata.begin(), metadata.end());
@@ -310,14 +310,9 @@ Result<std::string> checksum_in(const Json& document, std::string_view name, siz
   return checksum_from_text(*text, bytes, name);
 }
 
-Status check_metadata(std::string_view name, std::string_view value) {
-  if (name.empty() || !is_alphanumeric_or(name, "!#$%&'*+-.^_`|~")) {
-    return invalid("The metadata name '" + std::string(name.substr(0, 100)) +
-                   "' could not be a header's.");
-  }
-  if (has_control_character(value)) {
-    return invalid("The value of the metadata " + std::string(name) +
-                   " holds a control character.");
+Status check_metadata_name(std::string_view name) {
+  if (name.empty() || !codec::is_utf8(name)) {
+    return invalid("A metadata name is text in UTF-8, of at least one character.");
   }
   return {};
 }

@@ -53,7 +53,7 @@ inline constexpr size_t kMd5Bytes = 16;
 [[nodiscard]] Result<std::string> checksum_from_text(std::string_view text, size_t bytes,
                                                      std::string_view what);
 
-// Checks that the name is valid for metadata and that the value can be sent in an HTTP header.
-[[nodiscard]] Status check_metadata(std::string_view name, std::string_view value);
+// Any text but the empty one is a name, even if no HTTP header could carry it.
+[[nodiscard]] Status check_metadata_name(std::string_view name);
 
 }  // namespace strata::gcs

@@ -2,10 +2,10 @@
 #include <memory>
 #include <utility>
 
-#include "common/base/codec/encoded_word.h"
 #include "common/base/codec/http_date.h"
 #include "common/base/parse.h"
 #include "common/gateway/ignored.h"
+#include "common/net/http/syntax.h"
 #include "objstore/api/gcs/call/customer_key.h"
 #include "objstore/api/gcs/call/gunzip_body.h"
 #include "objstore/api/gcs/call/lazy_crc32c.h"
@@ -138,7 +138,8 @@ void add_xml_headers(const object::ObjectInfo& info, http::Headers& headers) {
   add_media_headers(info, headers);
   headers.add("etag", "\"" + info.etag + "\"");
   for (const auto& [name, value] : info.attributes.user_metadata) {
-    headers.add(std::string(kMetaPrefix) + name, codec::to_header_text(value));
+    // Unlike S3, Google encodes no value. The HTTP layer turns control characters into spaces.
+    if (http::syntax::is_token(name)) headers.add(std::string(kMetaPrefix) + name, value);
   }
 }
 

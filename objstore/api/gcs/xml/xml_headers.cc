@@ -1,7 +1,7 @@
 // Builds a NewObject from content headers and x-goog-* headers.
 #include "objstore/api/gcs/xml/xml_headers.h"
 
-#include <algorithm>
+#include <map>
 #include <utility>
 
 #include "common/base/strings.h"
@@ -54,6 +54,23 @@ Json document_of_headers(const Call& call) {
   return document;
 }
 
+// The values of a repeated name are joined, as in RFC 9110 section 5.3.
+Status apply_metadata_headers(const Call& call, object::Attributes& attributes) {
+  std::map<std::string, std::string> metadata;
+  for (const auto& [header, value] : call.head.headers.all()) {
+    const bool of_s3 = header.starts_with(kS3MetaPrefix);
+    if (!of_s3 && !header.starts_with(kMetaPrefix)) continue;
+    const std::string name = header.substr((of_s3 ? kS3MetaPrefix : kMetaPrefix).size());
+    Status named = check_metadata_name(name);
+    if (of_s3 && !takes_s3_header(call, header, named.ok())) continue;
+    if (!named.ok()) return named;
+    const auto [entry, is_new] = metadata.try_emplace(name, value);
+    if (!is_new) entry->second.append(",").append(value);
+  }
+  attributes.user_metadata.assign(metadata.begin(), metadata.end());
+  return {};
+}
+
 }  // namespace
 
 async::Task<Result<NewObject>> object_of_headers(const Call& call, std::string_view source) {
@@ -70,18 +87,7 @@ async::Task<Result<NewObject>> object_of_headers(const Call& call, std::string_v
   attributes.content_language = headers.get("content-language");
   attributes.content_disposition = headers.get("content-disposition");
   attributes.cache_control = headers.get("cache-control");
-  for (const auto& [name, value] : headers.all()) {
-    if (name.starts_with(kS3MetaPrefix)) {
-      std::string key = name.substr(kS3MetaPrefix.size());
-      if (takes_s3_header(call, name, check_metadata(key, value).ok())) {
-        attributes.user_metadata.emplace_back(std::move(key), value);
-      }
-    }
-    if (!name.starts_with(kMetaPrefix)) continue;
-    CO_TRY(check_metadata(name.substr(kMetaPrefix.size()), value));
-    attributes.user_metadata.emplace_back(name.substr(kMetaPrefix.size()), value);
-  }
-  std::sort(attributes.user_metadata.begin(), attributes.user_metadata.end());
+  CO_TRY(apply_metadata_headers(call, attributes));
   CO_TRY(add_expected_hashes(headers, object.stated));
   CO_TRY_ASSIGN(object.conditions, write_conditions(call));
   object.extras.owner = owner_of_new(call);

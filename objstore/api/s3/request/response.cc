@@ -7,6 +7,7 @@
 #include "common/base/codec/http_date.h"
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
+#include "common/net/http/syntax.h"
 #include "objstore/api/s3/request/claimed_checksum.h"
 
 namespace strata::s3 {
@@ -72,9 +73,15 @@ void add_content_headers(http::Headers& headers, const object::Attributes& attri
   add_if_set("content-disposition", attributes.content_disposition);
   add_if_set("cache-control", attributes.cache_control);
   add_if_set("expires", attributes.expires);
+  size_t missing = 0;  // other APIs take names that no header can have
   for (const auto& [name, value] : attributes.user_metadata) {
-    headers.add("x-amz-meta-" + name, codec::to_header_text(value));
+    if (http::syntax::is_token(name)) {
+      headers.add("x-amz-meta-" + name, codec::to_header_text(value));
+    } else {
+      ++missing;
+    }
   }
+  if (missing > 0) headers.add("x-amz-missing-meta", std::to_string(missing));
 }
 
 void add_checksum_headers(http::Headers& headers,
