@@ -1,4 +1,4 @@
-// Copies a version's blobs, and inserts its record among the versions of another bucket.
+// Copies a version's blobs, and inserts or updates its record among the versions of another bucket.
 #include "objstore/object/bucket_replicas.h"
 
 #include <algorithm>
@@ -111,26 +111,23 @@ async::Task<Status> copy_plaintext(ObjectStore::Impl& impl, const ReplicaRequest
   co_return Status();
 }
 
+// The caller has held a pin since before it read the source.
 async::Task<Status> copy_version(ObjectStore::Impl& impl, const ReplicaRequest& request,
-                                 CopiedVersion& copy) {
-  const VersionName& name = request.source;
-  const std::unique_ptr<store::ReadPin> pin = impl.store.pin();
-  CO_TRY_ASSIGN(const MaybeRecord source,
-                co_await impl.named_version(name.bucket, name.key, name.version_id));
-  copy.record = replica_record(request, *source);
-  if (source->marks.delete_marker) co_return Status();
+                                 const ObjectRecord& source, CopiedVersion& copy) {
+  copy.record = replica_record(request, source);
+  if (source.marks.delete_marker) co_return Status();
   encryption::Envelope envelope;
-  if (!source->extras.encryption.empty()) {
-    CO_TRY_ASSIGN(envelope, encryption::decode_envelope(source->extras.encryption));
+  if (!source.extras.encryption.empty()) {
+    CO_TRY_ASSIGN(envelope, encryption::decode_envelope(source.extras.encryption));
   }
   if (envelope.method != encryption::Method::kCustomer) {
-    CO_TRY(co_await copy_plaintext(impl, request, *source, copy));
+    CO_TRY(co_await copy_plaintext(impl, request, source, copy));
     co_return Status();
   }
-  if (needs_one_blob(*source)) {
+  if (needs_one_blob(source)) {
     co_return Error(Code::kUnsupported, "blocks under a customer's key cannot be replicated");
   }
-  if (envelope.origin_bucket.empty()) envelope.origin_bucket = name.bucket;
+  if (envelope.origin_bucket.empty()) envelope.origin_bucket = request.source.bucket;
   copy.record.extras.encryption = encryption::encode(envelope);
   CO_TRY(co_await copy_ciphertext(impl, request, copy));
   co_return Status();
@@ -186,6 +183,10 @@ async::Task<Status> try_insert_replica(ObjectStore::Impl& impl, const std::strin
   co_return committed;
 }
 
+bool replica_takes_acl(const Extras& wanted, const Extras& replica) {
+  return !wanted.acl.empty() && wanted.owner == replica.owner;
+}
+
 Status update_replica(const ReplicaRequest& request, const BucketInfo& bucket, WallTime now,
                       ObjectRecord& record) {
   const Extras& wanted = request.extras;
@@ -200,12 +201,100 @@ Status update_replica(const ReplicaRequest& request, const BucketInfo& bucket, W
     extras.retention = wanted.retention;
   }
   if (wanted.legal_hold) extras.legal_hold = wanted.legal_hold;
-  if (!wanted.acl.empty() && wanted.owner == extras.owner) extras.acl = wanted.acl;
+  if (replica_takes_acl(wanted, extras)) extras.acl = wanted.acl;
   extras.tags = wanted.tags;
   std::string storage_class = std::move(record.attributes.storage_class);
   record.attributes = request.attributes;
   record.attributes.storage_class = std::move(storage_class);
   return {};
+}
+
+// As update_replica(), but fails if a lock protects the replica's bytes. The source may have lost
+// or gained its own lock around the write, so only a lock that outlasts the update counts.
+Status update_unlocked_replica(const ReplicaRequest& request, const BucketInfo& bucket,
+                               WallTime now, ObjectRecord& record) {
+  const bool was_unlocked = check_removable(bucket, record, now, false).ok();
+  TRY(update_replica(request, bucket, now, record));
+  return was_unlocked ? Status() : check_removable(bucket, record, now, false);
+}
+
+void take_copied_bytes(const ObjectRecord& copy, ObjectRecord& replica) {
+  ObjectRecord before = std::exchange(replica, copy);
+  replica.attributes = std::move(before.attributes);
+  replica.extras = std::move(before.extras);
+  replica.extras.encryption = copy.extras.encryption;
+  replica.marks = before.marks;
+  ++replica.marks.metageneration;
+}
+
+std::string row_of_version(const VersionName& name, const ObjectRecord& version,
+                           const ObjectRecord& current) {
+  return version.version_id == current.version_id ? rows::object(name.bucket, name.key)
+                                                  : row_of_older(name.bucket, name.key, version);
+}
+
+// Bytes and metadata change in one commit, so that no ACL applies to bytes it was not meant for.
+async::Task<Status> try_rewrite_replica(ObjectStore::Impl& impl, const ReplicaRequest& request,
+                                        const VersionName& name, const CopiedVersion& copy) {
+  store::Mutation mutation;
+  mutation.placement = rows::placement(name.bucket, name.key);
+  const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
+  CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await impl.buckets.lock_bucket(name.bucket));
+  CO_TRY_ASSIGN(const MaybeRecord current,
+                co_await impl.read_current(name.bucket, name.key, &mutation));
+  CO_TRY_ASSIGN(
+      MaybeRecord replica,
+      co_await impl.find_version(name.bucket, name.key, *name.version_id, current, &mutation));
+  if (!replica) co_return Status();  // deleted during the copy
+  CO_TRY(update_unlocked_replica(request, locked.info, impl.clock.wall_now(), *replica));
+  for (const store::BlobRef& blob : replica->blobs()) mutation.drops.push_back(blob);
+  take_copied_bytes(copy.record, *replica);
+  mutation.puts.push_back({row_of_version(name, *replica, *current), encode(*replica)});
+  if (replica->marks.shares_blobs) {
+    CO_TRY(co_await keep_shared(impl.store, name.bucket, name.key, mutation));
+  }
+  mutation.adopts = copy.writers;
+  const Change made{{EventKind::kWrite}, name.key, &*replica};
+  Status committed = co_await impl.buckets.commit(locked, std::move(mutation), made);
+  co_return committed;
+}
+
+// name, replica: the version in the destination. The record is used as scratch space.
+async::Task<Status> follow_source(ObjectStore::Impl& impl, const ReplicaRequest& request,
+                                  const ObjectRecord& source, const VersionName& name,
+                                  ObjectRecord& replica) {
+  if (request.only_update || replica.etag == source.etag) {
+    const ObjectStore::Impl::RecordChange update = [&](const BucketInfo& bucket,
+                                                       ObjectRecord& record) {
+      return update_replica(request, bucket, impl.clock.wall_now(), record);
+    };
+    // Without an event, the change is not replicated back.
+    CO_TRY(co_await impl.change_version(name, update, kNoChange.reason));
+    co_return Status();
+  }
+  // The commit checks this again; here it spares a locked replica the copy.
+  CO_TRY_ASSIGN(const BucketInfo destination, co_await impl.buckets.find(name.bucket));
+  CO_TRY(update_unlocked_replica(request, destination, impl.clock.wall_now(), replica));
+  CopiedVersion copy;
+  CO_TRY(co_await copy_version(impl, request, source, copy));
+  const auto attempt = [&] { return try_rewrite_replica(impl, request, name, copy); };
+  Status rewritten = co_await records::retry_on_race(attempt);
+  co_return rewritten;
+}
+
+// A replica that falls behind must lose the access that its source has lost. It gets no new grant:
+// it may hold bytes that the source has overwritten.
+async::Task<Status> restrict_replica(ObjectStore::Impl& impl, const VersionName& name,
+                                     const Extras& wanted) {
+  const ObjectStore::Impl::RecordChange change = [&wanted](const BucketInfo& /*bucket*/,
+                                                           ObjectRecord& replica) {
+    Extras& extras = replica.extras;
+    if (replica_takes_acl(wanted, extras) && extras.acl != wanted.acl) extras.acl.clear();
+    extras.tags = wanted.tags;
+    return Status();
+  };
+  CO_TRY(co_await impl.change_version(name, change, kNoChange.reason));
+  co_return Status();
 }
 
 // Unlike change_version(), this also takes a delete marker.
@@ -227,10 +316,7 @@ async::Task<Status> try_record_outcome(ObjectStore::Impl& impl, const VersionNam
   if (progress == all.end() || progress->metageneration > outcome.metageneration)
     co_return Status();
   progress->stage = outcome.stage;
-  const bool is_current = version->version_id == current->version_id;
-  mutation.puts.push_back({is_current ? rows::object(name.bucket, name.key)
-                                      : row_of_older(name.bucket, name.key, *version),
-                           encode(*version)});
+  mutation.puts.push_back({row_of_version(name, *version, *current), encode(*version)});
   Status committed = co_await impl.buckets.commit(locked, std::move(mutation), kNoChange);
   co_return committed;
 }
@@ -239,22 +325,25 @@ async::Task<Status> try_record_outcome(ObjectStore::Impl& impl, const VersionNam
 
 async::Task<Status> BucketReplicas::write(const ReplicaRequest& request) {
   const VersionName name{request.bucket, request.source.key, request.source.version_id};
+  const std::unique_ptr<store::ReadPin> pin = impl_.store.pin();
   CO_TRY_ASSIGN(const MaybeRecord source,
                 co_await impl_.named_version(request.source.bucket, name.key, name.version_id));
-  const ObjectStore::Impl::RecordChange update = [&](const BucketInfo& bucket,
-                                                     ObjectRecord& replica) -> Status {
-    if (replica.etag != source->etag) {
-      return Error(Code::kUnsupported, "the version's bytes changed after it was replicated");
+  if (source->etag != request.etag) {
+    co_return Error(Code::kBusy, records::kReasonRaced, "the version has changed meanwhile");
+  }
+  Result<MaybeRecord> there = co_await impl_.named_version(name.bucket, name.key, name.version_id);
+  if (there.ok()) {
+    if (source->marks.delete_marker) co_return Status();
+    Status followed = co_await follow_source(impl_, request, *source, name, **there);
+    if (!followed.ok()) {
+      CO_TRY(co_await restrict_replica(impl_, name, request.extras));
     }
-    return update_replica(request, bucket, impl_.clock.wall_now(), replica);
-  };
-  // Without an event, the change is not replicated back.
-  const Result<ObjectInfo> updated = co_await impl_.change_version(name, update, kNoChange.reason);
-  if (updated.ok() || updated.error().reason == reason::kIsDeleteMarker) co_return Status();
-  if (updated.error().reason != reason::kNoSuchVersion) co_return updated.error();
+    co_return followed;
+  }
+  if (there.error().reason != reason::kNoSuchVersion) co_return there.error();
   if (request.only_update) co_return Status();
   CopiedVersion copy;
-  CO_TRY(co_await copy_version(impl_, request, copy));
+  CO_TRY(co_await copy_version(impl_, request, *source, copy));
   const auto attempt = [&] { return try_insert_replica(impl_, name.bucket, name.key, copy); };
   Status inserted = co_await records::retry_on_race(attempt);
   co_return inserted;

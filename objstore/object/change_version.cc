@@ -52,7 +52,9 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_change_version(const Vers
   if (options.if_noncurrent && is_current) co_return current_again(name.key);
   CO_TRY(change(locked.info, *target));
   if (options.counts) ++target->marks.metageneration;
-  if (options.counts) mark_changed_version(locked.info, name.key, why, *target);
+  // Azure sets tags without counting the change.
+  const bool sets_tags = why.kind == EventKind::kTagsPut || why.kind == EventKind::kTagsDelete;
+  if (options.counts || sets_tags) mark_changed_version(locked.info, name.key, why, *target);
   mutation.puts.push_back({is_current ? rows::object(name.bucket, name.key)
                                       : row_of_older(name.bucket, name.key, *target),
                            encode(*target)});

@@ -36,10 +36,6 @@ std::vector<const ReplicationRule*> replicating_rules(const BucketInfo& bucket,
   return rules;
 }
 
-ReplicaProgress pending_for(const ReplicationRule& rule, const ObjectRecord& record) {
-  return {rule.bucket, ReplicaProgress::Stage::kPending, record.marks.metageneration};
-}
-
 }  // namespace
 
 void mark_new_version(const BucketInfo& bucket, std::string_view key, ObjectRecord& record) {
@@ -47,7 +43,7 @@ void mark_new_version(const BucketInfo& bucket, std::string_view key, ObjectReco
   state.reset();
   for (const ReplicationRule* const rule : replicating_rules(bucket, key, record)) {
     if (!state) state.emplace();
-    state->destinations.push_back(pending_for(*rule, record));
+    state->destinations.push_back({.bucket = rule->bucket});
   }
 }
 
@@ -60,9 +56,10 @@ void mark_changed_version(const BucketInfo& bucket, std::string_view key, EventT
     const auto known =
         std::ranges::find(state.destinations, rule->bucket, &ReplicaProgress::bucket);
     if (known != state.destinations.end()) {
-      *known = pending_for(*rule, record);
+      known->stage = ReplicaProgress::Stage::kPending;
+      ++known->metageneration;
     } else if (state.is_replica && state.destinations.size() < kReplicaBucketsMax) {
-      state.destinations.push_back(pending_for(*rule, record));
+      state.destinations.push_back({.bucket = rule->bucket});
     }
   }
 }
@@ -77,9 +74,8 @@ std::vector<Subscription> replication_orders(const BucketInfo& bucket, const Cha
     return orders;
   }
   const ObjectRecord& record = *change.version;
-  const std::vector<ReplicaProgress>& marked = record.extras.replication->destinations;
   for (const ReplicationRule* const rule : replicating_rules(bucket, change.key, record)) {
-    if (std::ranges::find(marked, pending_for(*rule, record)) == marked.end()) continue;
+    if (!awaits_replication(record.extras, rule->bucket)) continue;
     Subscription& order = orders.emplace_back();
     order.id = rule->id;
     order.target = std::string(kReplicationScheme) + ":" + rule->bucket;

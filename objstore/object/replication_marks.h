@@ -26,11 +26,11 @@ struct ReplicationOrder {
 
 // Replaces whatever state the record has from the version that it was made of.
 void mark_new_version(const BucketInfo& bucket, std::string_view key, ObjectRecord& record);
-// For a change in place, after the metageneration was incremented.
+// For a change in place.
 void mark_changed_version(const BucketInfo& bucket, std::string_view key, EventTrigger why,
                           ObjectRecord& record);
 
-// One for each destination for which this change marked its version.
+// One for each destination that the changed version is pending for.
 [[nodiscard]] std::vector<Subscription> replication_orders(const BucketInfo& bucket,
                                                            const Change& change);
 [[nodiscard]] ReplicationOrder replication_order_in(const Subscription& subscription);

@@ -5,7 +5,7 @@ import unittest
 
 from deliveries import ON, contents, new_account, new_bucket
 from google.api_core.exceptions import BadRequest
-from s3_replication_test import TAG, Replicating, rule
+from s3_replication_test import Replicating, rule
 
 
 class Changes(Replicating):
@@ -26,16 +26,6 @@ class Changes(Replicating):
         bucket.versioning_enabled = False
         self.assertRaisesRegex(BadRequest, "replication", bucket.patch)
         self.assertEqual(self.put("key"), "COMPLETED")
-
-    def test_a_version_that_outgrows_its_replica_has_failed(self):
-        self.configure(rule(self.copy))
-        blob = self.azure().get_blob_client(self.source, "key")
-        blob.create_append_blob()
-        self.assertEqual(self.settled("key"), "COMPLETED")
-        blob.append_block(b"more")
-        self.assertEqual(self.settled("key"), "FAILED")
-        self.s3.put_object_tagging(Bucket=self.source, Key="key", Tagging={"TagSet": [TAG]})
-        self.assertEqual(self.settled("key"), "FAILED")
 
     def test_an_account_that_takes_the_name_of_a_destination_gets_nothing(self):
         self.configure(rule(self.copy))

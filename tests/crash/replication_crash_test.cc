@@ -1,18 +1,22 @@
-// Power cuts while versions are written and replicated. After each start, the destination comes to
-// hold exactly the source's versions.
+// Power cuts while versions are written, appended to and replicated. After each start, the
+// destination comes to hold exactly the source's versions.
 #include <gtest/gtest.h>
 
 #include "common/base/log.h"
+#include "common/runtime/records/race_retry.h"
 #include "objstore/object/bucket_replicas.h"
+#include "objstore/object/composed_objects.h"
 #include "objstore/object/replication_marks.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/event_fixture.h"
+#include "tests/support/object_fixture.h"
 #include "tests/support/replica_fixture.h"
 #include "tests/support/seeds.h"
 
 namespace strata::events {
 namespace {
 
+constexpr std::string_view kGrowingKey = "log";
 constexpr std::string_view kReplicateAll =
     "<ReplicationConfiguration><Rule><ID>all</ID><Status>Enabled</Status><Destination>"
     "<Bucket>arn:aws:s3:::copy</Bucket></Destination></Rule></ReplicationConfiguration>";
@@ -20,21 +24,29 @@ constexpr std::string_view kReplicateAll =
 // The two commits of the server's target, without its permissions.
 class CopyingTarget final : public Target {
  public:
-  explicit CopyingTarget(object::ObjectStore& objects) : replicas_(objects) {}
+  explicit CopyingTarget(object::ObjectStore& objects) : objects_(objects), replicas_(objects) {}
 
   async::Task<Delivered> deliver(std::span<const Notice> notices) override {
-    const object::ObjectInfo& version = notices.front().event.object;
-    const object::ReplicaRequest request{.source = {"box", version.key, version.version_id},
-                                         .bucket = "copy"};
-    const object::ReplicaProgress outcome{"copy", object::ReplicaProgress::Stage::kCompleted};
+    const auto attempt = [&] { return replicate(notices.front().event.object); };
     Delivered done;
-    done.failure = co_await replicas_.write(request);
-    if (done.failure.ok()) done.failure = co_await replicas_.record(request.source, outcome);
+    done.failure = co_await records::retry_on_race(attempt);
     if (done.failure.ok()) done.taken = 1;
     co_return std::move(done);
   }
 
  private:
+  async::Task<Status> replicate(const object::ObjectInfo& changed) {
+    const object::VersionName name{"box", changed.key, changed.version_id};
+    CO_TRY_ASSIGN(const object::ObjectInfo version, co_await objects_.describe(name));
+    const object::ReplicaRequest request{.source = name, .etag = version.etag, .bucket = "copy"};
+    object::ReplicaProgress outcome = version.extras.replication->destinations.front();
+    outcome.stage = object::ReplicaProgress::Stage::kCompleted;
+    CO_TRY(co_await replicas_.write(request));
+    CO_TRY(co_await replicas_.record(name, outcome));
+    co_return Status();
+  }
+
+  object::ObjectStore& objects_;
   object::BucketReplicas replicas_;
 };
 
@@ -46,10 +58,10 @@ class ReplicationCrash {
   void run(int cuts) {
     start();
     configure();
-    size_t acknowledged = 0;
+    size_t acknowledged = 1;  // the growing version
     for (int cut = 0; cut < cuts && !::testing::Test::HasFailure(); ++cut) {
       disk_.cut_after(random_.below(300));
-      while (change().ok()) ++acknowledged;
+      while (append().ok() && change().ok()) ++acknowledged;
       server_.reset();
       fixture_.stop();
       disk_.crash(random_, {.survival = static_cast<io::Survival>(random_.below(3))});
@@ -58,6 +70,7 @@ class ReplicationCrash {
       const std::vector<std::string> written = history("box", "COMPLETED");
       EXPECT_GE(written.size(), acknowledged);
       EXPECT_EQ(history("copy", "REPLICA"), written);
+      EXPECT_EQ(appended("copy"), appended("box"));
       acknowledged = written.size();
     }
   }
@@ -82,6 +95,30 @@ class ReplicationCrash {
     const Status set = fixture_.run(objects.set_bucket_setting(
         "box", object::BucketSetting::kReplication, std::string(kReplicateAll)));
     CHECK(set.ok());
+    object::CreateSparseRequest create;
+    create.bucket = "box";
+    create.key = kGrowingKey;
+    object::ComposedObjects composed(objects);
+    CHECK(fixture_.run(composed.create_sparse(create)).ok());
+  }
+
+  Status append() {
+    const std::string text = std::to_string(random_.next_u64());
+    async::MemorySource body(as_bytes(text));
+    object::ChangeBytesRequest request;
+    request.bucket = "box";
+    request.key = kGrowingKey;
+    object::ComposedObjects composed(server_->objects);
+    TRY(fixture_.run(composed.change_bytes(request, &body)));
+    return {};
+  }
+
+  std::string appended(const std::string& bucket) {
+    object::GetRequest request;
+    request.bucket = bucket;
+    request.key = kGrowingKey;
+    const object::OpenObject open = fixture_.run(server_->objects.get(request)).value();
+    return fixture_.run(testing::read_all(*open.body)).value();
   }
 
   Status change() {

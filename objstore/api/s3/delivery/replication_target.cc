@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "common/base/log.h"
+#include "common/runtime/records/race_retry.h"
 #include "objstore/api/s3/delivery/delivery_access.h"
 #include "objstore/object/bucket_replicas.h"
 #include "objstore/object/outbox.h"
@@ -103,6 +104,7 @@ struct ReplicaPlanner {
     }
     TRY(check_reading(envelope && envelope->method == encryption::Method::kKms));
     object::ReplicaRequest request{.source = {source.rules.name, version.key, version.version_id},
+                                   .etag = version.etag,
                                    .bucket = order.bucket,
                                    .attributes = version.attributes,
                                    .only_update = version.extras.replication->is_replica};
@@ -136,7 +138,8 @@ class ReplicationTarget final : public events::Target {
     events::Delivered done{.blame = events::Blame::kUnknown};
     const Deadline turn = Deadline::after(kReplicationTurn);
     for (const events::Notice& notice : notices) {
-      done.failure = co_await replicate(notice);
+      const auto attempt = [&] { return replicate(notice); };
+      done.failure = co_await records::retry_on_race(attempt);
       if (!done.failure.ok()) break;
       ++done.taken;
       if (interrupted_ || turn.passed(std::chrono::steady_clock::now())) break;
@@ -157,8 +160,9 @@ class ReplicationTarget final : public events::Target {
       co_return version.error().code == Code::kNotFound ? Status() : Status(version.error());
     }
     if (!object::awaits_replication(version->extras, order.bucket)) co_return Status();
-    object::ReplicaProgress outcome{order.bucket, object::ReplicaProgress::Stage::kCompleted,
-                                    version->metageneration};
+    object::ReplicaProgress outcome = *std::ranges::find(
+        version->extras.replication->destinations, order.bucket, &object::ReplicaProgress::bucket);
+    outcome.stage = object::ReplicaProgress::Stage::kCompleted;
     const Status written = co_await write(order, name.bucket, *version);
     if (!written.ok()) {
       // Retrying a damaged version would hold up the key's later ones.
