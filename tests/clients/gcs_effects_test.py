@@ -51,6 +51,15 @@ class Effects(Emulated):
         line = self.enterContext(Line(self.listeners["gcs"]))
         return lambda request: line.send(AMAZON.in_header(request, line.host, Keys(metadata.access_id, secret)))
 
+    def test_a_listing_that_mixes_projects_is_reported(self):
+        client, name = self.google(), "of-one-project"
+        client.create_bucket(name, project="one").update()
+        for project, names in ("one", set()), ("1234", set()), ("two", {"query:project"}):
+            self.assertEqual([bucket.name for bucket in client.list_buckets(prefix=name, project=project)], [name])
+            self.assertEqual(self.reported(), names)
+        requests.get(self.address, headers={"x-goog-project-id": "two"}, timeout=60).raise_for_status()
+        self.assertIn("header:x-goog-project-id", self.reported())
+
     def test_composed_sources_are_gone_for_good(self):
         for settings in KEPT, {"versioning": {"enabled": True}}, {"versioning": {"enabled": False}}:
             self.ask("PATCH", "", settings)

@@ -6,6 +6,7 @@
 #include "common/base/codec/text.h"
 #include "common/gateway/parameters.h"
 #include "objstore/api/gcs/call/access_lists.h"
+#include "objstore/api/gcs/call/bucket_project.h"
 #include "objstore/api/gcs/call/bucket_resource.h"
 #include "objstore/api/gcs/call/new_bucket.h"
 #include "objstore/api/gcs/call/operations.h"
@@ -102,6 +103,7 @@ ResponseTask list_buckets(const Call& call) {
     if (bucket.owner != owner || !bucket.name.starts_with(prefix) || bucket.name <= after) continue;
     if (items.size() == most)
       co_return list_response("storage#buckets", items, codec::to_base64(last));
+    note_other_project(call, bucket);
     items.push_back(shown_bucket(call, bucket));
     last = bucket.name;
   }

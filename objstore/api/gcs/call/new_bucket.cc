@@ -1,5 +1,6 @@
 // Builds the store's request for a new bucket.
 #include "objstore/api/gcs/call/new_bucket.h"
+#include "objstore/api/gcs/call/bucket_project.h"
 
 #include <utility>
 
@@ -27,6 +28,7 @@ Result<object::CreateBucketRequest> new_bucket_request(const Call& call, std::st
   }
   TRY(apply_bucket_json(document, BucketUpdateMode::kNew, call.service.clock.wall_now(),
                         create.settings));
+  keep_project(call, create.settings);
   return create;
 }
 

@@ -8,6 +8,7 @@
 #include "common/base/parse.h"
 #include "common/gateway/ignored.h"
 #include "common/runtime/async/take_memory.h"
+#include "objstore/api/gcs/call/bucket_project.h"
 #include "objstore/api/gcs/call/operations.h"
 #include "objstore/api/gcs/call/storage_class.h"
 #include "objstore/api/gcs/request/errors.h"
@@ -54,6 +55,7 @@ ResponseTask xml_list_buckets(const Call& call) {
   xml.open("Buckets");
   for (const object::BucketInfo& bucket : all) {
     if (bucket.owner != owner) continue;
+    note_other_project(call, bucket);
     xml.open("Bucket").element("Name", bucket.name);
     xml.element("CreationDate", codec::format_iso8601(bucket.created)).close();
   }
