@@ -17,8 +17,8 @@ const OperationParameters* parameters_of(const http::Summary& summary) {
 
 // A known feature that the request turns off is not missed.
 bool is_reported(ParameterUse use, std::string_view value) {
-  return use.kind == ParameterUse::kUnknown ||
-         (use.kind == ParameterUse::kIgnored && !ascii_iequals(value, "false"));
+  if (use.kind != ParameterUse::kIgnored) return use.kind == ParameterUse::kUnknown;
+  return !ascii_iequals(value, "false") && !is_one_of(value, {"Disabled", "Suspended"});
 }
 
 // Descends only where the table does, so the table and the parser's limits bound the recursion.

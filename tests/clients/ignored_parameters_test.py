@@ -73,7 +73,7 @@ class Server(Emulated):
                          ["body:versioning.odd"])
         body = b"<MetricsConfiguration><Id>m</Id><Filter><Prefix>a</Prefix></Filter></MetricsConfiguration>"
         self.assertEqual(self.ignored_in(Request("PUT", "/box", {"metrics": "", "id": "m"}, body=body), status=204),
-                         ["body:Filter"])
+                         ["body:Filter", "body:Id"])
 
     def test_made_up_names_are_bounded_and_printable(self):
         self.assertEqual(self.ignored_in(Request("HEAD", "/box", {"a b\n\x1b" + "x" * 500: "1"})),

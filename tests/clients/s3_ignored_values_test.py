@@ -60,11 +60,29 @@ class Default(WithLine):
                 ("GetObject", "header:range", "bytes=0-1,4-5"), ("GetObject", "header:if-unmodified-since", "today"),
                 ("CopyObject", AMZ + "copy-source-if-unmodified-since", "today"),
                 ("PutObject", "header:content-range", "bytes 1-2/3"),
+                ("GetObject", AMZ + "checksum-mode", "ON"), ("HeadObject", AMZ + "checksum-mode", "true"),
+                ("PutObject", AMZ + "checksum-type", "COMPOSITE"), ("PutObject", AMZ + "checksum-type", "WHOLE"),
                 ("PutObject", AMZ + "novel", "1"), ("PutObject", "header:x-minio-novel", "1"),
                 ("PostObject", "body:x-amz-checksum-algorithm", "SHA1"), ("PostObject", "body:if-none-match", "*"),
                 ("ListObjectsV2", "query:marker", "a"), ("PutBucketTagging", "header:if-match", ETAG)]:
             with self.subTest(name), self.reports(name):
                 trial.prepare([(operation, {name: value})])
+
+    def test_a_configuration_without_effect_is_reported_unless_it_is_off(self):
+        with self.reports("body:Id"):
+            self.after([CREATE, ("PutBucketMetricsConfiguration", {})])
+        with self.reports():
+            self.after([CREATE, ("PutBucketAccelerateConfiguration", {"body:Status": "Suspended"})])
+
+    def test_encryption_that_differs_from_the_uploads_is_reported(self):
+        key, context = SSE + "-aws-kms-key-id", SSE + "-context"
+        kms = {SSE: "aws:kms", key: "one", context: base64_text(b'{"a":"1"}')}
+        for first, later, names in [
+                (kms, kms, []), (kms, {key: "alias/one"}, []), (kms, {**kms, key: "two"}, [key]),
+                (kms, {context: base64_text(b'{"a":"2"}')}, [context]), ({}, {key: "one"}, [key]), ({}, kms, kms)]:
+            for steps in [("UploadPart", later)], [PART, ("CompleteMultipartUpload", later)]:
+                with self.subTest(first=first, steps=steps), self.reports(*names):
+                    self.after([CREATE, ("CreateMultipartUpload", first), *steps])
 
     def test_an_element_that_the_parser_skips_is_reported(self):
         with self.reports("body:Owner.Novel"):

@@ -144,9 +144,11 @@ def configurations_with_ids():
         yield Row(put, "query:id", "two", beside={"body:Id": "two"})
         # A real token would take 101 configurations.
         yield Row(page + "s", "query:continuation-token", "made up", error="InvalidArgument")
-        if kind != "Inventory":
+        if kind in ("Analytics", "IntelligentTiering"):
             yield Row(put, "body:Id", "two", error="MalformedXML")
+        if kind != "Inventory":
             yield Row(put, "body:Filter.Prefix", "a")
+    yield Row("PutBucketMetricsConfiguration", "body:Id", "two", beside={"query:id": "two"})
     yield Row("PutBucketAnalyticsConfiguration", "body:StorageClassAnalysis", "")
     yield Row("PutBucketIntelligentTieringConfiguration", "body:Tiering.Days", "91")
     yield Row("PutBucketIntelligentTieringConfiguration PutBucketAccelerateConfiguration", "body:Status", "Enabled")

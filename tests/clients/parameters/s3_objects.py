@@ -110,6 +110,7 @@ def checksums():
     yield Row("CompleteMultipartUpload", AMZ + "checksum-type", "COMPOSITE", "FULL_OBJECT", "InvalidRequest")
     yield Row("CompleteMultipartUpload", AMZ + "checksum-algorithm", "CRC64NVME")
     yield Row(READS, AMZ + "checksum-mode", "ENABLED")
+    yield Row(READS, AMZ + "checksum-crc32", "AAAAAA==")
 
 
 def conditions():

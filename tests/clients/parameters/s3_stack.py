@@ -203,6 +203,9 @@ def replication_probes(stack):
     yield row(to + "Account", STRANGER)
     yield row(to + "StorageClass", "STANDARD_IA")
     yield row(to + "Metrics.Status", "Enabled")
+    yield row(to + "Metrics.EventThreshold.Minutes", "15", None, {
+        to + "Metrics.Status": "Enabled", to + "ReplicationTime.Status": "Enabled",
+        to + "ReplicationTime.Time.Minutes": "15"})
     yield row(to + "ReplicationTime.Status", "Enabled", "Disabled",
               {to + "ReplicationTime.Time.Minutes": "15", to + "Metrics.Status": "Enabled"})
     yield probe("PutBucketReplication", stack.tags_from_replica, criteria + "ReplicaModifications.Status", "Enabled")

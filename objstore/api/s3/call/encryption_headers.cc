@@ -114,6 +114,13 @@ Status compare_customer_key(const VerifiedRequest& request, std::string_view sto
       "The provided encryption parameters did not match the ones used originally.");
 }
 
+// A key has several names: its id, an alias, and their ARNs.
+bool is_same_kms_key(const Service& service, std::string_view one, std::string_view other) {
+  const Result<Choice> first = bucket_config::kms_choice(service.key_context(), one);
+  const Result<Choice> second = bucket_config::kms_choice(service.key_context(), other);
+  return first.ok() && second.ok() && first->key_name == second->key_name;
+}
+
 }  // namespace
 
 bool carries_customer_key(const http::Headers& headers) noexcept {
@@ -211,6 +218,21 @@ Status check_not_blocked(const Call& call) {
 Status check_key_of_upload(const Call& call, const object::UploadInfo& upload) {
   const Status fits = compare_customer_key(call.request, upload.extras.encryption);
   return fits.ok() ? fits : refuse_if_strict(call, kKeyOfObject.key, fits.error());
+}
+
+bool is_repeated_encryption(std::string_view header) noexcept {
+  return header == kEncryptionPrefix || header == kKeyId || header == kContext;
+}
+
+void note_other_encryption(const Call& call, const object::UploadInfo& upload) {
+  http::Headers of_upload;
+  add_encryption_headers(of_upload, upload.extras, true);
+  for (const auto& [name, sent] : call.request.headers().all()) {
+    const std::string_view kept = of_upload.get(name);
+    if (!is_repeated_encryption(name) || sent == kept) continue;
+    if (name == kKeyId && !kept.empty() && is_same_kms_key(call.service, sent, kept)) continue;
+    note_ignored_header(call, name);
+  }
 }
 
 Status check_read_encryption(const http::Headers& headers) {

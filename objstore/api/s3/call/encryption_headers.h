@@ -30,6 +30,11 @@ enum class KeyOf { kObject, kRead, kCopySource };
 // refused with strict checks, and otherwise reported as ignored.
 [[nodiscard]] Status check_key_of_upload(const Call& call, const object::UploadInfo& upload);
 
+// Clients repeat an upload's method, KMS key and context in its later calls, but only its start can
+// set them. note_other_encryption() reports those that differ from the upload's.
+[[nodiscard]] bool is_repeated_encryption(std::string_view header) noexcept;
+void note_other_encryption(const Call& call, const object::UploadInfo& upload);
+
 // InvalidArgument if a read carries encryption headers that are valid only on writes.
 [[nodiscard]] Status check_read_encryption(const http::Headers& headers);
 

@@ -18,6 +18,19 @@ bool lacks_checksum_of(const Call& call, std::string_view algorithm) {
   return call.request.headers().find("x-amz-checksum-" + ascii_lower(algorithm)) == nullptr;
 }
 
+bool is_unusable_header(const Call& call, std::string_view name, std::string_view value) {
+  if (name == "x-amz-checksum-algorithm") return lacks_checksum_of(call, value);
+  if (name == "x-amz-checksum-mode") return !value.empty() && !ascii_iequals(value, "ENABLED");
+  if (name == "x-amz-checksum-type") {
+    // Only an upload in parts can have a checksum of checksums.
+    if (ascii_iequals(value, "COMPOSITE"))
+      return !is_one_of(call.operation.selector, {"uploads", "uploadId"});
+    return !value.empty() && !ascii_iequals(value, "FULL_OBJECT");
+  }
+  return name.ends_with("modified-since") && !name.starts_with("x-amz-meta-") &&
+         !codec::parse_http_date(value);
+}
+
 // Whether a query parameter has an effect only if the request has it as a header too. The checksum
 // of an empty body asks for nothing: SDKs add it when they presign a URL.
 bool needs_its_header(std::string_view name, std::string_view value) {
@@ -42,13 +55,8 @@ Status refuse_if_strict(const Call& call, std::string_view header, Error error) 
 }
 
 void note_unusable_headers(const Call& call) {
-  for (const auto& [text, value] : call.request.headers().all()) {
-    const std::string_view name = text;
-    const bool is_date = name.ends_with("modified-since") && !name.starts_with("x-amz-meta-");
-    if ((is_date && !codec::parse_http_date(value)) ||
-        (name == "x-amz-checksum-algorithm" && lacks_checksum_of(call, value))) {
-      note_ignored_header(call, name);
-    }
+  for (const auto& [name, value] : call.request.headers().all()) {
+    if (is_unusable_header(call, name, value)) note_ignored_header(call, name);
   }
   for (const auto& [name, value] : call.request.query().all()) {
     if (needs_its_header(name, value) && call.request.headers().get(ascii_lower(name)) != value) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "common/gateway/ignored.h"
+#include "objstore/api/s3/call/encryption_headers.h"
 #include "objstore/api/s3/call/minio_clients.h"
 #include "objstore/object/outbox.h"
 #include "objstore/services/notifications/event_names.h"
@@ -14,7 +15,6 @@ namespace {
 constexpr std::string_view kSnowballHeader = "x-amz-meta-snowball-auto-extract";
 constexpr std::string_view kForceDeleteHeader = "x-minio-force-delete";
 constexpr std::string_view kExtractHeader = "x-minio-extract";
-constexpr std::string_view kRepeatedEncryption = "x-amz-server-side-encryption";
 
 // The call has succeeded, and does not fail for want of its event.
 async::Task<Status> raise_call_event(const Call& call, const Response& response) {
@@ -43,13 +43,13 @@ ResponseTask run_with_event(const Call& call) {
   co_return std::move(response);
 }
 
-// Clients repeat an upload's encryption, but only its start can set it.
 ResponseTask run_with_repeated_encryption(const Call& call) {
+  std::string upload_id(call.request.query().get("uploadId"));
+  // Read first, since a completion removes the upload. The handler answers for a missing one.
+  const Result<object::ListPartsPage> page = co_await call.service.store.list_parts(
+      call.request.bucket(), call.request.key(), std::move(upload_id), 0, 0);
   CO_TRY_ASSIGN(Response response, co_await call.operation.handler(call));
-  if (response.head.headers.get(kRepeatedEncryption) !=
-      call.request.headers().get(kRepeatedEncryption)) {
-    gateway::note_ignored(call.summary, gateway::ParameterLocation::kHeader, kRepeatedEncryption);
-  }
+  if (page.ok()) note_other_encryption(call, page->upload);
   co_return std::move(response);
 }
 
@@ -87,7 +87,7 @@ OperationFunction extension_named(const Call& call, std::string_view header) {
 
 OperationFunction function_for(const Call& call) {
   for (const auto& [name, value] : call.request.headers().all()) {
-    if (name == kRepeatedEncryption && call.operation.selector == "uploadId") {
+    if (is_repeated_encryption(name) && call.operation.selector == "uploadId") {
       return run_with_repeated_encryption;
     }
     if (name != kSnowballHeader && name != kForceDeleteHeader && name != kExtractHeader) continue;
