@@ -27,8 +27,10 @@ class Programs(unittest.TestCase):
                        f"AccountKey={KEY};BlobEndpoint={address};")
             run = subprocess.run(COMMANDS[name], cwd=folder, capture_output=True, text=True, timeout=120,
                                  env=os.environ | {"AZURE_STORAGE_CONNECTION_STRING": account})
+            ignored = server.ignored_lines()
         self.assertEqual(run.returncode, 0, run.stderr[-3000:])
         self.assertEqual(run.stdout.strip().splitlines()[-1:], ["done"])
+        self.assertEqual(ignored, [])
 
     def test_node(self):
         self.run_client("azure-js")

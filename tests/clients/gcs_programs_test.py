@@ -37,6 +37,7 @@ class Programs(unittest.TestCase):
         run = subprocess.run(COMMANDS[name], cwd=folder, env=environment, capture_output=True, text=True, timeout=120)
         self.assertEqual(run.returncode, 0, run.stderr[-3000:])
         self.assertEqual(run.stdout.strip().splitlines()[-1:], ["done"])
+        self.assertEqual(self.server.ignored_lines(), [])
 
     def test_node(self):
         self.run_client("google-js")

@@ -21,7 +21,7 @@ class Programs(unittest.TestCase):
                                  text=True, timeout=240)
             self.assertEqual((run.returncode, run.stdout), (0, "done\n"), run.stderr[-5000:])
             self.assertEqual(hook.next().json()["Key"], "events/in/hooked.txt")
-            self.assertEqual([line for line in server.log().splitlines() if "parameter.ignored" in line], [])
+            self.assertEqual(server.ignored_lines(), [])
 
     def test_go(self):
         self.run_client("http")

@@ -24,8 +24,10 @@ class Sdks(unittest.TestCase):
             environment = server.client_environment() | {"AWS_REGION": "us-east-1"}
             run = subprocess.run(COMMANDS[language], cwd=folder, env=environment, capture_output=True, text=True,
                                  timeout=120)
+            ignored = server.ignored_lines()
         self.assertEqual(run.returncode, 0, run.stderr[-3000:])
         self.assertEqual(run.stdout.strip().splitlines()[-1:], ["done"])
+        self.assertEqual(ignored, [])
 
     def test_javascript(self):
         self.run_client("js")

@@ -106,6 +106,10 @@ class StrataServer:
     def log(self):
         return (self.folder / "server.log").read_text(errors="replace")
 
+    def ignored_lines(self):
+        """The log's reports of parameters without effect."""
+        return [line for line in self.log().splitlines() if "parameter.ignored" in line]
+
     def run_verb(self, *arguments, check=True):
         run = subprocess.run([self.binary, *arguments, "--data", str(self.data)], env=self.environment,
                              capture_output=True, text=True, timeout=120)
