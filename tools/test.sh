@@ -35,6 +35,7 @@ scarce=0
 power_cuts=0
 soak=()
 released=()
+lakes=()
 all=0
 without_long=(--batch 30 --leave-out tests/long_tests.toml)
 quick=("${without_long[@]}")
@@ -88,6 +89,10 @@ while [ $# -gt 0 ]; do
       released=(tests/released/run.py "${@:2}")
       break
       ;;
+    --lakes)
+      lakes=(tools/test_lakes.sh "${@:2}")
+      break
+      ;;
     --power-cuts)
       power_cuts=200
       if [[ "${2:-}" =~ ^[0-9]+$ ]]; then
@@ -119,6 +124,7 @@ usage: ./dev test [--asan | --tsan] [--full | --all] [--new-seeds] [--label LABE
        ./dev test [--asan | --tsan] --ceph
        ./dev test [--asan | --tsan] --released-pools
        ./dev test [--asan | --tsan] --guests
+       ./dev test [--asan | --tsan] --lakes [WORD...]
        ./dev test --newest-sdks
        ./dev test [--asan | --tsan] --released [--without-repeats] [COMMIT [FILE...]]
        ./dev test --sanitizers [asan] [tsan] [FOLDER...]
@@ -146,6 +152,8 @@ usage: ./dev test [--asan | --tsan] [--full | --all] [--new-seeds] [--label LABE
   against two servers behind haproxy; about half an hour
   --released-pools builds each released commit that ran on Ceph, has it fill a pool, and uses that pool with today's
   program; about 25 minutes the first time
+  --lakes runs pyarrow, DuckDB, Spark and other data lake libraries on each cloud's API, or only the cells whose names,
+  such as duckdb_gcs, contain a WORD; about ten minutes
   --newest-sdks compares the tables of parameters with the newest SDKs on PyPI, instead of the pinned ones
   --guests starts virtual machines that use volumes over ublk, vhost-user and the kernel's NBD client; about
   ten minutes
@@ -216,6 +224,10 @@ fi
 if [ "$power_cuts" -gt 0 ]; then
   build_preset "$preset" strata
   exec python3 tests/clients/crash_databases.py "$power_cuts"
+fi
+if [ ${#lakes[@]} -gt 0 ]; then
+  build_preset "$preset" strata
+  exec "${lakes[@]}"
 fi
 if [ "$sweeps" -gt 0 ]; then
   targets=$("$python" tools/sweeps.py --targets)

@@ -1,0 +1,28 @@
+#!/usr/bin/env bash
+# ./dev test --lakes [WORD ...]: installs the libraries of tests/lakes into build/lakes, and runs the matrix.
+set -euo pipefail
+cd "$(dirname "$(readlink -f "$0")")/.."
+source tools/packages.sh
+source tools/build.sh
+venv=$PWD/build/lakes
+
+# Each installed list is kept, to notice when its pins change.
+ensure_libraries() {
+  if ! cmp -s tests/lakes/requirements.txt "$venv/requirements.txt"; then
+    echo "Installing the libraries of tests/lakes/requirements.txt into build/lakes"
+    "$python" -m venv --clear "$venv"
+    "$venv/bin/pip" install --quiet --disable-pip-version-check --no-compile --no-deps \
+      --requirement tests/lakes/requirements.txt
+    cp tests/lakes/requirements.txt "$venv"
+  fi
+  if ! cmp -s tests/lakes/pom.xml "$venv/pom.xml"; then
+    echo "Installing the connectors of tests/lakes/pom.xml into build/lakes/jars"
+    rm -rf "$venv/jars" "$venv/pom.xml"
+    mvn -q -B -f tests/lakes/pom.xml -Djars="$venv/jars" dependency:copy-dependencies dependency:copy
+    cp tests/lakes/pom.xml "$venv"
+  fi
+}
+
+command -v mvn >/dev/null || ensure_packages maven
+locked lakes ensure_libraries
+exec "$venv/bin/python3" tests/lakes/matrix_test.py "$@"
