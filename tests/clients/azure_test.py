@@ -376,11 +376,11 @@ class AzureBlobStorage(unittest.TestCase):
         self.assertEqual(self.s3.get_object(Bucket="lake", Key="a/b/data")["Body"].read(), body + b"end")
         self.s3.put_object(Bucket="lake", Key="a/c/other", Body=b"x")
         listed = {p.name: p.is_directory for p in files.get_paths()}
-        self.assertEqual(listed, {"a/b": True, "a/b/data": False, "a/c/other": False})
+        self.assertEqual(listed, {"a": True, "a/b": True, "a/b/data": False, "a/c": True, "a/c/other": False})
         here = [p.name for p in files.get_paths("a", recursive=False)]
         self.assertEqual(here, ["a/b", "a/c"])
         files.get_directory_client("a").rename_directory("lake/z")
-        self.assertEqual([p.name for p in files.get_paths("z")], ["z/b", "z/b/data", "z/c/other"])
+        self.assertEqual([p.name for p in files.get_paths("z")], ["z/b", "z/b/data", "z/c", "z/c/other"])
         self.assertTrue(files.get_directory_client("z/b").exists())
         files.get_directory_client("z").delete_directory()
         self.assertEqual(list(files.get_paths()), [])

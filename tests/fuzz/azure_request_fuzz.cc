@@ -16,6 +16,7 @@
 #include "objstore/api/azure/container/service_document.h"
 #include "objstore/api/azure/operation_table.h"
 #include "objstore/api/azure/request/blob_marker.h"
+#include "objstore/api/azure/request/client_api.h"
 #include "objstore/api/azure/request/shared_access.h"
 #include "objstore/api/azure/request/shared_key.h"
 #include "objstore/api/azure/request/tag_query.h"
@@ -50,6 +51,8 @@ void fuzz_line(std::string_view text) {
     (void)sas_string_to_sign(*grant, *target, *query);
     (void)check_sas(*grant, head, {}).ok();
   }
+  head.headers.add("user-agent", std::string(text));
+  (void)api_of_client(head, *target);
   const Result<const OperationInfo*> found = route(head, *query, *target);
   if (found.ok()) (void)check_nothing_dropped(**found, head.headers).ok();
 }

@@ -13,7 +13,9 @@
 #include "objstore/api/azure/container/cross_origin.h"
 #include "objstore/api/azure/container/service_document.h"
 #include "objstore/api/azure/operation_table.h"
+#include "objstore/api/azure/request/client_api.h"
 #include "objstore/api/azure/request/errors.h"
+#include "objstore/api/azure/request/rename_target.h"
 #include "objstore/api/azure/route.h"
 #include "objstore/api/shared/object_handler.h"
 #include "objstore/object/trees.h"
@@ -31,6 +33,21 @@ bool fits_in_batch(const http::RequestHead& head) {
 // Any date is accepted, even a future one, so that new SDKs work at once.
 bool is_version(std::string_view text) {
   return codec::parse_iso8601(std::string(text) + "T00:00:00Z").has_value();
+}
+
+// Arrow and Hadoop find out the kind of namespace by asking for the root's ACL.
+Status check_namespace_probe(const Call& call) {
+  const bool probes = call.operation.of_data_lake && call.target.blob.empty() &&
+                      ascii_iequals(call.query.get("action"), "getAccessControl");
+  if (!probes || call.service.account.hierarchical) return {};
+  return refuse("HierarchicalNamespaceNotEnabled");
+}
+
+// "HEAD /CONTAINER/", which would otherwise name a blob of the root container.
+bool reads_root_blob(const http::RequestHead& head, const gateway::Parameters& query,
+                     const Target& target) {
+  return head.method == "HEAD" && head.path.ends_with('/') && !target.container.empty() &&
+         target.blob.empty() && !query.has("restype") && !query.has("resource");
 }
 
 // A write that is meant for a snapshot or version must not change the current blob instead.
@@ -94,6 +111,10 @@ class AzureHandler final : public api::ObjectHandler {
     if (head_.method == "OPTIONS") co_return is_public(kPreflightRow);
     // Each subrequest of a batch has its own signature.
     if (ascii_iequals(query_.get("comp"), "batch")) co_return is_public(kBatchRow);
+    CO_TRY_ASSIGN(target_,
+                  complete_rename_target(service_.authenticator, head_, std::move(target_)));
+    if (service_.account.hierarchical && reads_root_blob(head_, query_, target_))
+      target_.blob = kRootBlob;
     CO_TRY_ASSIGN(row_, route(head_, query_, target_));
     request_.set_operation(*row_);
     name_resource(bucket_of_container(target_.container), with_slashes(target_.blob));
@@ -121,7 +142,7 @@ class AzureHandler final : public api::ObjectHandler {
       if (!found.ok()) co_return container_error(target_.container, std::move(found).error());
     }
     const Call call = this_call();
-    if (row_->level == Level::kBlob && has_backslash(target_.blob)) {
+    if (row_->level == Level::kBlob && has_other_spelling(call, target_.blob)) {
       CO_TRY_ASSIGN(target_.blob, co_await key_of_name(call, identity_, target_.blob));
       name_resource(bucket_.info.name, target_.blob);
     }
@@ -170,7 +191,12 @@ class AzureHandler final : public api::ObjectHandler {
     return {};
   }
 
-  [[nodiscard]] bool is_data_lake() const { return row_ != nullptr && row_->of_data_lake; }
+  [[nodiscard]] bool is_data_lake() const {
+    if (row_ == nullptr) return false;
+    const bool reads_path = row_->level == Level::kBlob && row_->reads() && row_->comp.empty();
+    return row_->of_data_lake ||
+           (reads_path && api_of_client(head_, target_) == ClientApi::kDataLake);
+  }
 
   [[nodiscard]] Call this_call() const {
     return {service_,
@@ -194,7 +220,8 @@ class AzureHandler final : public api::ObjectHandler {
     CO_TRY(check_written_version(*row_, query_));
     const Call call = this_call();
     CO_TRY(check_satisfiable(call));
-    if (head_.method == "DELETE" && has_backslash(target_.blob)) {
+    CO_TRY(check_namespace_probe(call));
+    if (head_.method == "DELETE" && has_other_spelling(call, target_.blob)) {
       CO_TRY(co_await pin_name(call, target_.blob));
     }
     const bool lists = row_->kind == gateway::OperationKind::kList && !bucket_.info.name.empty();

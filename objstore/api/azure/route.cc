@@ -6,6 +6,7 @@
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "objstore/api/azure/operation_table.h"
+#include "objstore/api/azure/request/client_api.h"
 #include "objstore/api/azure/request/errors.h"
 
 namespace strata::azure {
@@ -39,13 +40,29 @@ std::string_view meant_method(const http::RequestHead& head) {
   return patches ? std::string_view("PATCH") : head.method;
 }
 
+// The selector that a Data Lake call may leave out, and that would tell it from a Blob call.
+std::string_view implied_selector(const http::RequestHead& head, const gateway::Parameters& query,
+                                  const Target& target) {
+  const bool deletes = head.method == "DELETE";
+  if (!deletes && head.method != "HEAD") return {};
+  if (query.has("snapshot") || query.has("versionid") || query.has("deletetype") ||
+      head.headers.find("x-ms-delete-snapshots") != nullptr) {
+    return {};
+  }
+  const ClientApi client = api_of_client(head, target);
+  if (!deletes) return client == ClientApi::kDataLake ? "?action" : "";
+  return client == ClientApi::kDataLake || client == ClientApi::kDataLakeSdk ? "?recursive" : "";
+}
+
 }  // namespace
 
 Result<const OperationInfo*> route(const http::RequestHead& head, const gateway::Parameters& query,
                                    Target& target) {
   const std::string restype = ascii_lower(query.get("restype"));
   const std::string_view comp = query.get("comp");
-  const bool data_lake = target.data_lake || query.has("resource") || query.has("action");
+  const std::string_view implied = implied_selector(head, query, target);
+  const bool data_lake =
+      target.data_lake || !implied.empty() || query.has("resource") || query.has("action");
   if (level_of(target) == Level::kContainer && restype.empty() && !data_lake) {
     target.blob = std::exchange(target.container, std::string(kRootContainer));
   }
@@ -56,7 +73,8 @@ Result<const OperationInfo*> route(const http::RequestHead& head, const gateway:
     if (row.restype != restype || !ascii_iequals(row.comp, comp)) continue;
     if (row.level != level && !row.is(Trait::kAnyLevel)) continue;
     known = true;
-    if (row.method != method || !is_selected(row.selector, head.headers, query)) continue;
+    if (row.method != method) continue;
+    if (row.selector != implied && !is_selected(row.selector, head.headers, query)) continue;
     if (level != Level::kBlob || !row.of_data_lake) return &row;
     // Signature and authorization must cover the same path that is acted on.
     target.blob = clean_path(target.blob);

@@ -161,13 +161,15 @@ TEST_F(AzureAccess, the_data_lake_is_judged_by_what_it_acts_on) {
   EXPECT_EQ(as(user, "GET /bucket?restype=container&comp=list&prefix=home/").status, 200);
   EXPECT_EQ(as(user, list + "directory=home").status, 200);
   EXPECT_EQ(as(user, list + "directory=secret&prefix=home/").status, 403);
+  allow("ListBucket", equals("prefix", "secret/a/"));
+  EXPECT_EQ(as(user, list + "directory=secret/a").status, 404);  // a file would list as itself
   allow("*", "{}", R"("NotResource":"arn:aws:s3:::bucket/secret/a")");
   for (const char* line :
        {"PUT /bucket//secret/a?resource=file", "DELETE /bucket/secret/a/?recursive=false",
         "HEAD /bucket//secret/a?action=getStatus"}) {
     EXPECT_EQ(as(user, line).status, 403) << line;
   }
-  EXPECT_EQ(as(user, "HEAD /bucket//?action=getAccessControl").status, 200);
+  EXPECT_EQ(as(user, "HEAD /bucket//?action=getStatus").status, 200);
   const std::string of_file = signed_query("home", "sr=b&sp=d&se=2030-01-01");
   EXPECT_EQ(as(nobody, "DELETE /bucket/home?recursive=true&" + of_file).status, 403);
   needs("DeleteObject", {"ListBucket"}, "DELETE /bucket/home?recursive=true");

@@ -1,2 +1,3 @@
 strata_library(objstore_api_azure_blob DEPS objstore_api_azure_call objstore_api_azure_request objstore_object
-  objstore_object_records common_net_http common_base_digest common_base_codec common_base objstore_api_shared)
+  objstore_object_records common_net_http common_base_digest common_base_codec common_base objstore_api_shared
+  objstore_api_azure_lake)

@@ -8,6 +8,7 @@
 #include "common/base/parse.h"
 #include "objstore/api/azure/blob/new_blob.h"
 #include "objstore/api/azure/call/copy_source.h"
+#include "objstore/api/azure/call/directory_mark.h"
 #include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/operations.h"
 #include "objstore/api/azure/call/rehydration.h"
@@ -25,6 +26,7 @@ Result<NewBlob> copied_blob(const Call& call, const Source& source, const std::s
   TRY_ASSIGN(NewBlob blob, new_blob(call, ContentType::kOfBlob));
   Metadata metadata = std::move(blob.attributes.user_metadata);
   blob.attributes = source.info.attributes;
+  show_directory_mark(source.state, blob.attributes);
   if (!metadata.empty()) blob.attributes.user_metadata = std::move(metadata);
   blob.attributes.storage_class.clear();
   blob.attributes.website_redirect_location.clear();

@@ -4,7 +4,9 @@
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
 #include "objstore/api/azure/blob/new_blob.h"
+#include "objstore/api/azure/call/blob_name.h"
 #include "objstore/api/azure/call/copy_source.h"
+#include "objstore/api/azure/call/directory_mark.h"
 #include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/operations.h"
 #include "objstore/api/azure/call/transfer_body.h"
@@ -94,6 +96,10 @@ ResponseTask put_blob(const Call& call) {
   CO_TRY_ASSIGN(const BlobType type, type_header(call.headers()));
   CO_TRY_ASSIGN(NewBlob blob, new_blob(call, ContentType::kOfRequest));
   blob.state.type = type;
+  if (type == BlobType::kBlock && call.head.content_length == 0 && lost_final_slash(call)) {
+    blob.state.directory = true;
+    show_directory_mark(blob.state, blob.attributes);
+  }
   if (type == BlobType::kAppend) note_ignored_headers(call, {"x-ms-access-tier"});
   if (type != BlobType::kPage) note_ignored_headers(call, {"x-ms-blob-sequence-number"});
   ResponseTask put = type == BlobType::kBlock ? put_block_blob(call, std::move(blob))

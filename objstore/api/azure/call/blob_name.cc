@@ -1,8 +1,9 @@
-// Looks for a blob, version, upload or directory whose key has backslashes.
+// Looks for a blob, version, upload or directory whose key is spelled as in the request.
 #include "objstore/api/azure/call/blob_name.h"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "common/base/digest/checksum.h"
@@ -16,6 +17,16 @@ namespace strata::azure {
 namespace {
 
 constexpr size_t kPinnedNamesMax = 1024;
+
+std::string usual_spelling(const Call& call, std::string name) {
+  name = with_slashes(std::move(name));
+  const bool hierarchical = call.service.account.hierarchical;
+  if (hierarchical) {
+    const auto both_slashes = [](char one, char next) { return one == '/' && next == '/'; };
+    name.erase(std::unique(name.begin(), name.end(), both_slashes), name.end());
+  }
+  return hierarchical || call.operation.of_data_lake ? clean_path(name) : name;
+}
 
 // Up to the end of the first segment with a backslash. A directory shares it with its files,
 // because it may vanish with the last of them.
@@ -68,29 +79,45 @@ async::Task<Result<bool>> exists_as_written(const Call& call, const std::string&
 
 }  // namespace
 
+bool has_other_spelling(const Call& call, std::string_view name) noexcept {
+  if (has_backslash(name)) return true;
+  return call.service.account.hierarchical && (name.starts_with('/') || name.ends_with('/') ||
+                                               name.find("//") != std::string_view::npos);
+}
+
+bool lost_final_slash(const Call& call) {
+  if (!call.service.account.hierarchical || call.target.blob.ends_with('/')) return false;
+  const std::string& path = call.head.path;
+  return path.ends_with('/') || path.ends_with("%2F") || path.ends_with("%2f");
+}
+
 async::Task<Result<std::string>> key_of_name(const Call& call, const Identity& who,
                                              std::string name) {
-  if (!has_backslash(name)) co_return std::move(name);
+  if (!has_other_spelling(call, name)) co_return std::move(name);
   if (!who.signed_with_slashes) {
     CO_TRY_ASSIGN(const bool pinned, is_pinned(call, name));
     if (pinned) co_return std::move(name);
     CO_TRY_ASSIGN(const bool exists, co_await exists_as_written(call, name));
     if (exists) co_return std::move(name);
   }
-  std::string key = with_slashes(std::move(name));
-  if (!call.operation.of_data_lake) co_return std::move(key);
-  std::string path = clean_path(key);
-  if (path.empty()) co_return refuse(code::kInvalidUri);
+  const std::string key = with_slashes(std::move(name));
+  std::string path = usual_spelling(call, key);
+  const OperationInfo& row = call.operation;
+  if (path.empty() && row.reads() && !row.of_data_lake) path = kRootBlob;
+  // As on Azure, deleting the blob "a/" is refused and does not delete "a".
+  const bool deletes_folder_key =
+      row.method == "DELETE" && !row.of_data_lake && key.ends_with('/') && path != key;
+  if (path.empty() || deletes_folder_key) co_return refuse(code::kInvalidUri);
   if (who.signed_with_slashes && path != key) co_return refuse(code::kAuthenticationFailed);
   co_return std::move(path);
 }
 
 async::Task<Status> pin_name(const Call& call, const std::string& key) {
+  if (key.ends_with('/') && !has_backslash(key)) co_return Status();  // a repetition is refused
   CO_TRY_ASSIGN(const bool pinned, is_pinned(call, key));
   if (pinned) co_return Status();
   object::VersionName other = call.current();
-  other.key = with_slashes(pinned_part(key));
-  if (call.operation.of_data_lake) other.key = clean_path(other.key);
+  other.key = usual_spelling(call, pinned_part(key));
   if (other.key.empty()) co_return Status();
   const Result<object::ObjectInfo> info = co_await call.service.store.describe(other);
   if (!info.ok() && info.error().code != Code::kNotFound) co_return info.error();

@@ -7,6 +7,7 @@
 
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
+#include "objstore/api/azure/call/directory_mark.h"
 #include "objstore/api/shared/content_md5.h"
 
 namespace strata::azure {
@@ -202,7 +203,15 @@ Result<BlobState> decode_state(std::string_view text) {
   return state;
 }
 
+Result<BlobState> state_of(const object::ObjectInfo& info) {
+  TRY_ASSIGN(BlobState state, decode_state(info.extras.azure));
+  state.directory = info.size_bytes == 0 && state.type == BlobType::kBlock &&
+                    (state.directory || has_directory_mark(info.attributes));
+  return state;
+}
+
 std::string etag_of(const object::ObjectInfo& info) {
+  if (info.metageneration == 0) return "0x8";  // an implied directory
   return fmt::format("0x8{:012X}{:X}", info.generation, info.metageneration);
 }
 

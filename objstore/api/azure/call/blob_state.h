@@ -52,9 +52,8 @@ struct BlobState {
 [[nodiscard]] std::string encode(const BlobState& state);
 // kCorrupt for malformed input.
 [[nodiscard]] Result<BlobState> decode_state(std::string_view text);
-[[nodiscard]] inline Result<BlobState> state_of(const object::ObjectInfo& info) {
-  return decode_state(info.extras.azure);
-}
+// An empty block blob with the mark of directory_mark.h is a directory too. One with data never is.
+[[nodiscard]] Result<BlobState> state_of(const object::ObjectInfo& info);
 
 // Properties as responses report them.
 [[nodiscard]] std::string etag_of(const object::ObjectInfo& info);  // without quotes

@@ -39,7 +39,8 @@ ResponseTask get_account_information(const Call& call) {
   Response response = empty_response(200);
   response.head.headers.add("x-ms-sku-name", "Standard_LRS");
   response.head.headers.add("x-ms-account-kind", "StorageV2");
-  response.head.headers.add("x-ms-is-hns-enabled", "false");
+  response.head.headers.add("x-ms-is-hns-enabled",
+                            call.service.account.hierarchical ? "true" : "false");
   response.length = 0;
   co_return std::move(response);
 }

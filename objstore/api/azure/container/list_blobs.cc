@@ -6,10 +6,11 @@
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
 #include "common/runtime/async/take_memory.h"
+#include "objstore/api/azure/call/blob_page.h"
+#include "objstore/api/azure/call/directory_mark.h"
 #include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/operations.h"
 #include "objstore/api/azure/call/permission.h"
-#include "objstore/api/azure/container/blob_page.h"
 #include "objstore/api/azure/container/listing.h"
 #include "objstore/api/azure/request/errors.h"
 
@@ -52,6 +53,7 @@ Result<BlobSelection> selected_blobs(const Call& call) {
   if (selection.uncommitted) TRY(require_of_container(call, "s3:ListBucketMultipartUploads"));
   selection.prefix = call.query.get("prefix");
   selection.delimiter = call.query.get("delimiter");
+  selection.as_tree = call.service.account.hierarchical && selection.delimiter.empty();
   TRY_ASSIGN(selection.start_from, listing_bound(call, "startFrom"));
   TRY_ASSIGN(selection.end_before, listing_bound(call, "endBefore"));
   TRY_ASSIGN(selection.marker, parse_blob_marker(call.query.get("marker")));
@@ -60,24 +62,39 @@ Result<BlobSelection> selected_blobs(const Call& call) {
 
 Status write_entries(const Call& call, BlobPage& page, codec::XmlWriter& xml) {
   const api::Requester requester = requester_of(call);
+  const bool describes_prefixes =
+      call.service.account.hierarchical && call.query.get("delimiter") == "/";
   for (auto& [position, entry] : page.entries) {
-    if (position.kind == BlobPosition::kPrefix) {
+    const bool is_prefix = position.kind == BlobPosition::kPrefix;
+    if (is_prefix && !describes_prefixes) {
       xml.open("BlobPrefix");
       write_name(xml, position.name);
       xml.close();
       continue;
     }
+    if (is_prefix && entry.info.key.empty()) {
+      entry.info = implied_directory(position.name, call.bucket.created);
+    }
+    TRY_ASSIGN(const BlobState state, state_of(entry.info));
     // Removes attributes that the caller could not read through S3.
-    const bool by_name = position.kind == BlobPosition::kCurrent && !entry.has_versions_only;
+    const bool by_name =
+        is_prefix || (position.kind == BlobPosition::kCurrent && !entry.has_versions_only);
     api::redact_for(requester, call.rules, by_name ? api::Seen::kListed : api::Seen::kListedVersion,
                     entry.info);
+    show_directory_mark(state, entry.info.attributes);
+    if (is_prefix) {
+      write_directory_prefix(call, position.name, {entry.info, state}, xml);
+      continue;
+    }
     const std::string time =
         position.kind == BlobPosition::kSnapshot ? snapshot_time(entry.info.version_id) : "";
-    ListedBlob blob{
-        .info = entry.info, .snapshot = time, .has_versions_only = entry.has_versions_only};
+    ListedBlob blob{.info = entry.info,
+                    .state = state,
+                    .snapshot = time,
+                    .has_versions_only = entry.has_versions_only};
     if (position.kind == BlobPosition::kVersion) blob.current = entry.current;
     if (position.kind == BlobPosition::kDeleted) blob.deleted = entry.info.soft_deleted;
-    TRY(write_blob(call, blob, xml));
+    write_blob(call, blob, xml);
   }
   return {};
 }
@@ -90,7 +107,9 @@ ResponseTask list_blobs(const Call& call) {
                         "copy deleted deletedwithversions immutabilitypolicy legalhold metadata "
                         "permissions snapshots tags uncommittedblobs versions"));
   CO_TRY_ASSIGN(const size_t most, parse_max_results(call.query));
-  if (includes(call.query, "permissions")) note_ignored_query(call, "include");
+  if (includes(call.query, "permissions") && !call.service.account.hierarchical) {
+    note_ignored_query(call, "include");
+  }
   CO_TRY_ASSIGN(MemoryLease memory,
                 co_await async::take_memory(call.service.memory, most * kEntryBytes));
   CO_TRY_ASSIGN(BlobPage page, co_await read_blob_page(call, selection, most));

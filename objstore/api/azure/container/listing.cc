@@ -9,6 +9,7 @@
 #include "common/base/strings.h"
 #include "objstore/api/azure/call/rehydration.h"
 #include "objstore/api/azure/call/tags_xml.h"
+#include "objstore/api/azure/lake/mode.h"
 #include "objstore/api/azure/request/errors.h"
 #include "objstore/object/encryption/vault.h"
 
@@ -38,8 +39,15 @@ void write_deletion(codec::XmlWriter& xml, const object::SoftDeletion& deletion,
   xml.element("RemainingRetentionDays", static_cast<uint64_t>(std::max<int64_t>(left, 0)));
 }
 
-void write_properties(const Call& call, const ListedBlob& blob, const BlobState& state,
-                      codec::XmlWriter& xml) {
+void write_permissions(const BlobState& state, codec::XmlWriter& xml) {
+  http::Headers shown;
+  add_access_headers(state, state.directory, shown);
+  xml.element("Owner", shown.get("x-ms-owner")).element("Group", shown.get("x-ms-group"));
+  xml.element("Permissions", shown.get("x-ms-permissions")).element("Acl", shown.get("x-ms-acl"));
+}
+
+void write_properties(const Call& call, const ListedBlob& blob, codec::XmlWriter& xml) {
+  const BlobState& state = blob.state;
   const object::ObjectInfo& info = blob.info;
   const object::Attributes& attributes = info.attributes;
   const std::string md5 = md5_of(info, state);
@@ -71,8 +79,21 @@ void write_properties(const Call& call, const ListedBlob& blob, const BlobState&
   if (!key_hash.empty()) xml.element("CustomerProvidedKeySha256", key_hash);
   write_protection(xml, info.extras);
   if (blob.deleted) write_deletion(xml, *blob.deleted, call.now());
+  const bool hierarchical = call.service.account.hierarchical;
   if (state.directory) xml.element("ResourceType", "directory");
+  if (hierarchical && !state.directory) xml.element("ResourceType", "file");
+  if (hierarchical && includes(call.query, "permissions")) write_permissions(state, xml);
   xml.close();
+}
+
+void write_included_metadata(const Call& call, const ListedBlob& blob, codec::XmlWriter& xml) {
+  if (!includes(call.query, "metadata")) return;
+  const Metadata& metadata = blob.info.attributes.user_metadata;
+  if (!metadata.empty() && encryption::customer_hash_of(blob.info.extras.encryption)) {
+    xml.open("Metadata").attribute("Encrypted", "true").close();
+  } else {
+    write_metadata(xml, metadata);
+  }
 }
 
 }  // namespace
@@ -135,8 +156,7 @@ void write_name(codec::XmlWriter& xml, std::string_view name) {
   xml.open("Name").attribute("Encoded", "true").text(codec::uri_encode(name, true)).close();
 }
 
-Status write_blob(const Call& call, const ListedBlob& blob, codec::XmlWriter& xml) {
-  TRY_ASSIGN(const BlobState state, state_of(blob.info));
+void write_blob(const Call& call, const ListedBlob& blob, codec::XmlWriter& xml) {
   xml.open("Blob");
   write_name(xml, blob.info.key);
   if (blob.deleted) xml.element("Deleted", true);
@@ -147,22 +167,23 @@ Status write_blob(const Call& call, const ListedBlob& blob, codec::XmlWriter& xm
     xml.element("VersionId", blob.info.version_id);
     if (*blob.current) xml.element("IsCurrentVersion", true);
   }
-  write_properties(call, blob, state, xml);
-  if (includes(call.query, "metadata")) {
-    const Metadata& metadata = blob.info.attributes.user_metadata;
-    if (!metadata.empty() && encryption::customer_hash_of(blob.info.extras.encryption)) {
-      xml.open("Metadata").attribute("Encrypted", "true").close();
-    } else {
-      write_metadata(xml, metadata);
-    }
-  }
+  write_properties(call, blob, xml);
+  write_included_metadata(call, blob, xml);
   if (includes(call.query, "tags") && !blob.info.extras.tags.empty()) {
     xml.open("Tags");
     write_tag_set(xml, blob.info.extras.tags);
     xml.close();
   }
   xml.element("OrMetadata", "").close();
-  return {};
+}
+
+void write_directory_prefix(const Call& call, std::string_view name, const ListedBlob& directory,
+                            codec::XmlWriter& xml) {
+  xml.open("BlobPrefix");
+  write_name(xml, name);
+  write_properties(call, directory, xml);
+  write_included_metadata(call, directory, xml);
+  xml.close();
 }
 
 }  // namespace strata::azure

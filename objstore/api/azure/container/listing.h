@@ -29,12 +29,16 @@ void write_lease(codec::XmlWriter& xml, const Lease& lease, io::WallTime now);
 // One blob in a listing. snapshot: the snapshot's timestamp, or empty.
 struct ListedBlob {
   const object::ObjectInfo& info;
+  const BlobState& state;
   std::string_view snapshot{};
   std::optional<bool> current{};  // set only in version listings
   std::optional<object::SoftDeletion> deleted{};
   bool has_versions_only = false;
 };
-[[nodiscard]] Status write_blob(const Call& call, const ListedBlob& blob, codec::XmlWriter& xml);
+void write_blob(const Call& call, const ListedBlob& blob, codec::XmlWriter& xml);
+// The BlobPrefix of a hierarchical namespace, which has its directory's properties.
+void write_directory_prefix(const Call& call, std::string_view name, const ListedBlob& directory,
+                            codec::XmlWriter& xml);
 
 // A name that XML cannot hold is encoded as in a URL.
 void write_name(codec::XmlWriter& xml, std::string_view name);

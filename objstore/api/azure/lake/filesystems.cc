@@ -52,7 +52,7 @@ ResponseTask get_filesystem_properties(const Call& call) {
   CO_TRY_ASSIGN(const ContainerState state, decode_container(*call.bucket.settings));
   Response response = container_response(200, call.bucket, state);
   http::Headers& headers = response.head.headers;
-  headers.add("x-ms-namespace-enabled", "true");
+  headers.add("x-ms-namespace-enabled", call.service.account.hierarchical ? "true" : "false");
   headers.add("x-ms-properties", properties_text(state.metadata));
   response.length = 0;
   co_return std::move(response);

@@ -1,4 +1,4 @@
-// The continuation markers of List Blobs.
+// The continuation markers of List Blobs and Path List.
 #pragma once
 
 #include <compare>

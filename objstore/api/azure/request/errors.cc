@@ -103,6 +103,7 @@ constexpr CodeOfAzure kCodes[] = {
     {"InvalidSourceOrDestinationResourceType", 409, "The source and destination resource type must be identical."},
     {code::kInvalidFlush, 400, "The uploaded data is not contiguous or the position query parameter value is not equal to the length of the file after appending the uploaded data."},
     {"UnsatisfiableCondition", 400, "The request includes an unsatisfiable condition for this operation."},
+    {"HierarchicalNamespaceNotEnabled", 400, "This operation is only supported on a hierarchical namespace account. Start the server with --azure-hns."},
     {"OutOfRangeInput", 400, "One of the request inputs is out of range."},
     {"ResourceNotFound", 404, "The specified resource does not exist."},
     {"UnauthorizedBlobOverwrite", 403, "This request is not authorized to perform blob overwrites."},

@@ -1,12 +1,15 @@
 // Collects the first entries after a marker from each of the store's listings.
-#include "objstore/api/azure/container/blob_page.h"
+#include "objstore/api/azure/call/blob_collector.h"
 
 #include <algorithm>
+#include <iterator>
+#include <map>
 #include <set>
 #include <utility>
 
 #include "objstore/api/azure/call/blob_state.h"
-#include "objstore/api/shared/listing_faults.h"
+#include "objstore/api/azure/call/directory_mark.h"
+#include "objstore/object/records/names.h"
 #include "objstore/object/records/record_format.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/records/version_id.h"
@@ -42,6 +45,7 @@ class BlobCollector {
 
   async::Task<Status> collect() {
     if (selection_.only != Only::kDeleted) {
+      if (folds_directories()) CO_TRY(co_await add_passed_directories());
       if (selection_.versions || selection_.deleted_with_versions) {
         CO_TRY(co_await add_versions());
       } else {
@@ -54,7 +58,9 @@ class BlobCollector {
     co_return Status();
   }
 
-  [[nodiscard]] std::map<BlobPosition, BlobEntry> take() && { return std::move(entries_); }
+  [[nodiscard]] BlobEntries take() && {
+    return {std::make_move_iterator(entries_.begin()), std::make_move_iterator(entries_.end())};
+  }
 
  private:
   using Only = BlobSelection::Only;
@@ -82,7 +88,60 @@ class BlobCollector {
     if (entries_.size() > capacity_) entries_.erase(std::prev(entries_.end()));
   }
 
+  [[nodiscard]] bool folds_directories() const {
+    return selection_.delimiter == "/" && !selection_.as_tree;
+  }
+
+  // Whether the object is a directory that is listed as the prefix "a/". In a flat namespace, a
+  // blob that its client marked as one is still listed as it was written.
+  [[nodiscard]] Result<bool> is_folded(const object::ObjectInfo& info) const {
+    if (!folds_directories() || info.size_bytes > 0 || info.key.ends_with('/')) return false;
+    if (!call_.service.account.hierarchical && has_directory_mark(info.attributes)) return false;
+    TRY_ASSIGN(const BlobState state, state_of(info));
+    return state.directory;
+  }
+
+  // The entry for the prefix `name` + "/".
+  async::Task<Result<BlobEntry>> find_folded(std::string name) {
+    object::VersionName current{call_.bucket.name, std::move(name), {}};
+    if (!object::check_key(current.key).ok()) co_return BlobEntry();
+    Result<object::ObjectInfo> info = co_await call_.service.store.describe(std::move(current));
+    if (!info.ok() && info.error().code != Code::kNotFound) co_return info.error();
+    if (!info.ok() || info->delete_marker) co_return BlobEntry();
+    CO_TRY_ASSIGN(const bool folded, is_folded(*info));
+    BlobEntry entry;
+    if (folded) entry.info = std::move(*info);
+    co_return std::move(entry);
+  }
+
+  void keep_folded(BlobEntry entry) {
+    BlobPosition position{entry.info.key + "/", BlobPosition::kPrefix};
+    if (position.name >= selection_.start_from) keep(std::move(position), std::move(entry));
+  }
+
+  // A listing that begins after "a.txt", or after "a", has passed the object of the prefix "a/".
+  async::Task<Status> add_passed_directories() {
+    const std::string start = after_.substr(0, after_.find('/', selection_.prefix.size()));
+    const std::string passed = start == after_ ? start + '\x01' : start;
+    const std::vector<std::string_view> stems = stems_of(passed, selection_.prefix);
+    for (const std::string_view stem : stems) {
+      std::string name(stem);
+      CO_TRY_ASSIGN(BlobEntry entry, co_await find_folded(std::move(name)));
+      if (!entry.info.key.empty()) keep_folded(std::move(entry));
+    }
+    co_return Status();
+  }
+
   Status offer(BlobPosition::Kind kind, uint64_t number, BlobEntry entry) {
+    if (entry.current) {
+      const bool hierarchical = call_.service.account.hierarchical;
+      if (hierarchical && folds_directories() && is_folder_key(entry.info)) return {};
+      TRY_ASSIGN(const bool folded, is_folded(entry.info));
+      if (folded) {
+        keep_folded(std::move(entry));
+        return {};
+      }
+    }
     if (entry.info.key < selection_.start_from) return {};
     if (selection_.only == Only::kFiles || selection_.only == Only::kDirectories) {
       TRY_ASSIGN(const BlobState state, state_of(entry.info));
@@ -108,7 +167,13 @@ class BlobCollector {
     if (inside.only == Only::kDirectories) inside.only = Only::kAll;
     BlobCollector first(call_, inside, 1);
     CO_TRY(co_await first.collect());
-    if (!first.entries_.empty()) keep({prefix, BlobPosition::kPrefix}, {});
+    if (first.entries_.empty()) co_return Status();
+    BlobEntry entry;
+    if (folds_directories()) {
+      std::string name = prefix.substr(0, prefix.size() - 1);
+      CO_TRY_ASSIGN(entry, co_await find_folded(std::move(name)));
+    }
+    keep({prefix, BlobPosition::kPrefix}, std::move(entry));
     co_return Status();
   }
 
@@ -238,32 +303,29 @@ class BlobCollector {
 
 }  // namespace
 
-async::Task<Result<BlobPage>> read_blob_page(const Call& call, const BlobSelection& selection,
-                                             size_t most) {
-  const BlobPosition& after = selection.marker.after;
-  const bool may_be_empty =
-      !selection.deleted && !selection.uncommitted && after.kind == BlobPosition::kEndOfName;
-  object::ListRequest asked{call.bucket.name, selection.prefix, selection.delimiter, after.name,
-                            most};
-  CO_TRY_ASSIGN(
-      const api::PagePlan plan,
-      co_await api::plan_page(call.fault_plan, call.service.store, std::move(asked), may_be_empty));
-  BlobPage page;
-  page.next.after.name = plan.gap;
-  if (!plan.gap.empty()) co_return std::move(page);
-
-  BlobCollector collector(call, selection, plan.entries_max + 1);
+async::Task<Result<BlobEntries>> collect_blobs(const Call& call, const BlobSelection& selection,
+                                               size_t capacity) {
+  BlobCollector collector(call, selection, capacity);
   CO_TRY(co_await collector.collect());
-  page.entries = std::move(collector).take();
-  if (page.entries.size() > plan.entries_max) {
-    const auto following = page.entries.extract(std::prev(page.entries.end()));
-    const auto& [last, entry] = *page.entries.rbegin();
-    page.next.after = last;
-    if (last.name != following.key().name) page.next.after.kind = BlobPosition::kEndOfName;
-    if (last.kind == BlobPosition::kVersion) page.next.generation_max = entry.newest_generation;
+  co_return std::move(collector).take();
+}
+
+BlobMarker marker_after(const BlobPosition& position, const BlobEntry& entry) {
+  return {position, position.kind == BlobPosition::kVersion ? entry.newest_generation : UINT64_MAX};
+}
+
+bool is_folder_key(const object::ObjectInfo& info) noexcept {
+  const std::string& key = info.key;
+  return info.size_bytes == 0 && key.size() > 1 && key.ends_with('/') && !key.ends_with("//");
+}
+
+std::vector<std::string_view> stems_of(std::string_view name, std::string_view prefix) {
+  std::vector<std::string_view> stems;
+  if (!name.starts_with(prefix)) return stems;
+  for (size_t end = std::min(name.size(), object::kKeyBytesMax + 1); end > prefix.size();) {
+    if (static_cast<unsigned char>(name[--end]) < '/') stems.push_back(name.substr(0, end));
   }
-  api::note_page(call.fault_plan, page.entries.size());
-  co_return std::move(page);
+  return stems;
 }
 
 }  // namespace strata::azure
