@@ -96,7 +96,7 @@ class TreeCollector {
   // A key that is deleted or not yet committed says nothing about its parents.
   [[nodiscard]] bool implies_directories() const {
     return !selection_.versions && !selection_.deleted && !selection_.deleted_with_versions &&
-           !selection_.uncommitted && selection_.only != Only::kFiles;
+           !selection_.uncommitted;
   }
 
   // An object of a parent's name came earlier in the scan, and keeps its place.
@@ -112,7 +112,7 @@ class TreeCollector {
 
   Status offer(BlobPosition position, BlobEntry entry) {
     if (implies_directories()) {
-      imply_parents(position.name);
+      if (selection_.only != Only::kFiles) imply_parents(position.name);
       if (is_folder_key(entry.info)) return {};
     }
     // No path names a key that ends in a slash.
