@@ -7,6 +7,7 @@
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/records/tags.h"
+#include "objstore/object/records/timed_versions.h"
 #include "objstore/object/replication_marks.h"
 #include "objstore/object/store_impl.h"
 
@@ -146,6 +147,9 @@ async::Task<Result<ObjectInfo>> ObjectStore::describe(VersionName name) {
 }
 
 async::Task<Status> ObjectStore::set_versioning(std::string bucket, Versioning versioning) {
+  CO_TRY_ASSIGN(const BucketInfo before, co_await impl_->buckets.find(bucket));
+  if (versioning == Versioning::kEnabled && has_timed_versions(*before.settings))
+    co_return Status();
   BucketCheck check = [versioning](const BucketInfo& info) -> Status {
     if (versioning == Versioning::kEnabled) return {};
     if (info.settings->find(BucketSetting::kReplication) != nullptr) {
@@ -159,8 +163,10 @@ async::Task<Status> ObjectStore::set_versioning(std::string bucket, Versioning v
                  "An Object Lock configuration is present on this bucket, so the versioning state "
                  "cannot be changed.");
   };
-  return impl_->buckets.set(std::move(bucket), BucketSetting::kVersioning,
-                            std::string(versioning_document(versioning)), std::move(check));
+  std::optional<std::string> document(versioning_document(versioning));
+  Status done = co_await impl_->buckets.set(std::move(bucket), BucketSetting::kVersioning,
+                                            std::move(document), std::move(check));
+  co_return done;
 }
 
 async::Task<Status> ObjectStore::set_object_lock(std::string bucket,

@@ -96,6 +96,9 @@ struct SnapshotRequest {
   const CauseSource* cause = nullptr;
 };
 
+// Here the extras and metadata are those of the new version.
+using ReviseRequest = SnapshotRequest;
+
 class ComposedObjects {
  public:
   // The store outlives this.
@@ -134,6 +137,13 @@ class ComposedObjects {
   // Lists the key's snapshots, oldest first.
   [[nodiscard]] async::Task<Result<std::vector<ObjectInfo>>> snapshots(std::string bucket,
                                                                        std::string key);
+
+  // Makes a new current version that shares the bytes of the present one. Retention and holds stay
+  // with the old version.
+  [[nodiscard]] async::Task<Result<ObjectInfo>> revise(ReviseRequest request);
+  // Returns a soft-deleted version to the key's noncurrent versions, with its id. kConflict if the
+  // key has no newer version, or another with that id.
+  [[nodiscard]] async::Task<Status> reinstate(SoftDeletedName name);
 
  private:
   ObjectStore::Impl& impl_;

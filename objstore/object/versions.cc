@@ -1,6 +1,8 @@
 // Looks up the versions of a key and installs a new current version.
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "common/base/error_values.h"
 #include "objstore/object/conditions.h"
 #include "objstore/object/object_lock.h"
@@ -8,12 +10,28 @@
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/retention_policy.h"
 #include "objstore/object/records/row_keys.h"
+#include "objstore/object/records/timed_versions.h"
 #include "objstore/object/records/version_id.h"
 #include "objstore/object/replication_marks.h"
 #include "objstore/object/store_impl.h"
 #include "objstore/object/upload_removal.h"
 
 namespace strata::object {
+namespace {
+
+// The id for `record`, which has its stamp and time and is to replace `current`.
+std::string next_version_id(ObjectStore::Impl& impl, const BucketInfo& bucket,
+                            const MaybeRecord& current, const ObjectRecord& record) {
+  if (versioning_of(bucket) != Versioning::kEnabled) return std::string(kNullVersion);
+  if (!has_timed_versions(*bucket.settings)) {
+    return make_version_id(record.stamp, impl.random_u64(), impl.random_u64());
+  }
+  uint64_t tick = tick_of_version(kNullVersion, record.modified);
+  if (current) tick = std::max(tick, tick_of_version(current->version_id, current->modified) + 1);
+  return make_timed_version_id(record.stamp, tick, impl.random_u64());
+}
+
+}  // namespace
 
 bool is_object(const MaybeRecord& record) noexcept {
   return record && !record->marks.delete_marker;
@@ -179,9 +197,7 @@ async::Task<Status> ObjectStore::Impl::make_current(const BucketInfo& bucket,
     record.stamp = store::Sequence(current->stamp.value() + 1);
   }
   record.modified = clock.wall_now();
-  record.version_id = versioning == Versioning::kEnabled
-                          ? make_version_id(record.stamp, random_u64(), random_u64())
-                          : std::string(kNullVersion);
+  record.version_id = next_version_id(*this, bucket, current, record);
   record.marks.null_stamp.reset();
   record.marks.metageneration = 1;
   if (!record.marks.delete_marker) mark_new_version(bucket, key, record);

@@ -12,6 +12,8 @@ namespace {
 
 constexpr size_t kRandomBytes = 16;
 constexpr size_t kCheckOffset = 8;
+// XORed with the check value of an id that begins with a time.
+constexpr uint32_t kTimedCheckMask = UINT32_MAX;
 constexpr size_t kRawBytes = kRandomBytes + sizeof(uint64_t);
 constexpr size_t kTextBytes = kRawBytes * 4 / 3;
 // No hyphen: an id that began with one would look like an option of a command.
@@ -60,13 +62,17 @@ bool is_null_marker(std::string_view marker) noexcept {
   return marker.size() < kTextBytes && marker.starts_with(kNullMarker);
 }
 
-}  // namespace
+bool has_check_value(const Raw& raw, uint32_t mask) noexcept {
+  return load_big<uint32_t>(raw.data() + kCheckOffset) ==
+         (check_value_of(raw, stamp_in(raw)) ^ mask);
+}
 
-std::string make_version_id(store::Sequence stamp, uint64_t random_1, uint64_t random_2) {
+std::string encode_version_id(store::Sequence stamp, uint64_t first, uint64_t second,
+                              uint32_t check_mask) {
   Raw raw{};
-  store_big(raw.data(), random_1);
-  store_big(raw.data() + sizeof(uint64_t), random_2);
-  store_big(raw.data() + kCheckOffset, check_value_of(raw, stamp.value()));
+  store_big(raw.data(), first);
+  store_big(raw.data() + sizeof(uint64_t), second);
+  store_big(raw.data() + kCheckOffset, check_value_of(raw, stamp.value()) ^ check_mask);
   store_big(raw.data() + kRandomBytes, stamp.value() ^ cover_of(raw));
   std::string text;
   text.reserve(kTextBytes);
@@ -79,6 +85,22 @@ std::string make_version_id(store::Sequence stamp, uint64_t random_1, uint64_t r
   return text;
 }
 
+}  // namespace
+
+std::string make_version_id(store::Sequence stamp, uint64_t random_1, uint64_t random_2) {
+  return encode_version_id(stamp, random_1, random_2, 0);
+}
+
+std::string make_timed_version_id(store::Sequence stamp, uint64_t tick, uint64_t random) {
+  return encode_version_id(stamp, tick, random, kTimedCheckMask);
+}
+
+std::optional<uint64_t> tick_of_version_id(std::string_view id) noexcept {
+  const std::optional<Raw> raw = raw_version_id(id);
+  if (!raw || !has_check_value(*raw, kTimedCheckMask)) return std::nullopt;
+  return load_big<uint64_t>(raw->data());
+}
+
 std::optional<store::Sequence> stamp_of_version_id(std::string_view id) noexcept {
   const std::optional<Raw> raw = raw_version_id(id);
   if (!raw) return std::nullopt;
@@ -87,8 +109,7 @@ std::optional<store::Sequence> stamp_of_version_id(std::string_view id) noexcept
 
 bool has_version_check(std::string_view id) noexcept {
   const std::optional<Raw> raw = raw_version_id(id);
-  return raw &&
-         load_big<uint32_t>(raw->data() + kCheckOffset) == check_value_of(*raw, stamp_in(*raw));
+  return raw && (has_check_value(*raw, 0) || has_check_value(*raw, kTimedCheckMask));
 }
 
 std::string version_marker(std::string_view id, store::Sequence stamp) {

@@ -18,6 +18,11 @@ inline constexpr std::string_view kNullVersion = "null";
 // by a hash of them.
 [[nodiscard]] std::string make_version_id(store::Sequence stamp, uint64_t random_1,
                                           uint64_t random_2);
+// The same form for timed_versions.h: the time takes the place of 8 random bytes.
+[[nodiscard]] std::string make_timed_version_id(store::Sequence stamp, uint64_t tick,
+                                                uint64_t random);
+// nullopt for every other kind of id.
+[[nodiscard]] std::optional<uint64_t> tick_of_version_id(std::string_view id) noexcept;
 // The stamp that an id of that form would have; nullopt for every other text.
 [[nodiscard]] std::optional<store::Sequence> stamp_of_version_id(std::string_view id) noexcept;
 // Whether the check value is right. It is not in a made-up id, nor in one from an older release.

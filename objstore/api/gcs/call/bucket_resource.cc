@@ -28,6 +28,7 @@
 #include "objstore/object/bucket_config/website.h"
 #include "objstore/object/records/lock_configuration.h"
 #include "objstore/object/records/tags.h"
+#include "objstore/object/records/timed_versions.h"
 #include "objstore/object/records/versioning.h"
 
 namespace strata::gcs {
@@ -92,6 +93,7 @@ Status apply_versioning(const Json& versioning, BucketSettings& settings) {
   const bool enabled = enabled_in(versioning).value_or(false);
   const bool was_set = settings.find(BucketSetting::kVersioning) != nullptr;
   if (!enabled && !was_set) return {};
+  if (enabled && object::has_timed_versions(settings)) return {};
   if (!enabled && settings.find(BucketSetting::kObjectLock) != nullptr) {
     return invalid("Versioning cannot be switched off while objects may have a retention.");
   }
