@@ -36,11 +36,11 @@ constexpr auto kServerOptionGroups = std::to_array<HelpGroup>({
     {"Contents at start", "buckets volumes init init-scripts"},
     {"Emulation and tests",
      "like testing object-profile profile-file region account new-buckets s3-checks list-buckets "
-     "lifecycle-day cloud-state-delay prices azure-hns"},
+     "lifecycle-day cloud-state-delay prices azure-hns azure-versioning"},
     {"TLS", "tls-cert tls-key nbd-tls nbd-tls-cert nbd-tls-key nbd-tls-client-ca nbd-tls-psk"},
     {"Access",
      "root-user-file root-password-file weak-credentials console sigv2 cors gcs-clients "
-     "google-accounts azure-clients azure-token-key"},
+     "google-accounts azure-clients azure-token-key oauth"},
     {"Volumes",
      "volume-cache rbd-pool memory-volumes nbd-connections nbd-export-connections nbd-memory "
      "nbd-export-memory"},

@@ -196,6 +196,10 @@ Status apply_azure_clients(ServeOptions& into, Values values) {
   return choose_clients(into.azure_clients, values);
 }
 
+Status apply_oauth(ServeOptions& into, Values values) {
+  return choose(into.azure_oauth_basic, values, {{"basic", true}, {"off", false}});
+}
+
 Status apply_cors(ServeOptions& into, Values values) {
   if (values.size() > kListItemsMax)
     return bad_value(fmt::format("more than {} origins", kListItemsMax));

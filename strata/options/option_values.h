@@ -33,6 +33,7 @@ using Values = std::span<const std::string>;
 [[nodiscard]] Status apply_cors(ServeOptions& into, Values values);
 [[nodiscard]] Status apply_gcs_clients(ServeOptions& into, Values values);
 [[nodiscard]] Status apply_azure_clients(ServeOptions& into, Values values);
+[[nodiscard]] Status apply_oauth(ServeOptions& into, Values values);
 [[nodiscard]] Status apply_new_buckets(ServeOptions& into, Values values);
 [[nodiscard]] Status apply_s3_checks(ServeOptions& into, Values values);
 [[nodiscard]] Status apply_list_buckets(ServeOptions& into, Values values);

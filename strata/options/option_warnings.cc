@@ -33,7 +33,7 @@ class WarningList {
 void warn_about_closed_ports(const ServeOptions& options, WarningList& list) {
   list.add_if(!options.gcs && !options.gce, "gcs_clients google_accounts",
               "it has no effect while --gcs and --gce are off");
-  list.add_if(!options.azure, "azure_hns azure_clients azure_token_key",
+  list.add_if(!options.azure, "azure_hns azure_versioning azure_clients azure_token_key oauth",
               "it has no effect while --azure is off");
   list.add_if(!options.admin && options.console != ConsoleUse::kOff, "console",
               "it has no effect while --admin is off");
@@ -79,6 +79,8 @@ std::vector<OptionWarning> find_option_warnings(const OptionValues& values,
   warn_about_profiles(options, list);
   list.add_if(options.nbd_tls == nbd::TlsMode::kOff, "nbd_tls_psk nbd_tls_client_ca",
               "with --nbd-tls off, NBD clients over TCP connect without it");
+  list.add_if(options.azure_oauth_basic && options.weak_credentials_anywhere, "oauth",
+              "with --weak-credentials anywhere, whoever reaches Azure's port needs no key");
   list.add_if(options.temporary, "accept_loss", "it has no effect with --temporary");
   for (const char* key : {"scrub_period", "multipart_expiry"}) {
     const std::vector<std::string>& given = values.given(key);

@@ -354,6 +354,10 @@ Result<ServeOptions> OptionValues::resolve() const {
     }
   }
   options.s3_checks_given = !given("s3_checks").empty();
+  if (options.azure_hns && options.azure_versioning) {
+    return bad_value(
+        "--azure-hns and --azure-versioning exclude each other, as on Azure: leave one out");
+  }
   TRY(derive(options));
   if (options.temporary && given("testing").empty() && options.only_loopback()) {
     options.testing = true;

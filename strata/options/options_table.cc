@@ -224,6 +224,9 @@ constexpr std::array<OptionSpec, kOptionCount> kTable = {{
     {.name = "azure-hns", .value_name = "", .default_value = "off", .default_note = "",
      .help = "Azure's accounts have a hierarchical namespace, as in Data Lake Storage Gen2",
      .apply = apply_switch<&ServeOptions::azure_hns>},
+    {.name = "azure-versioning", .value_name = "", .default_value = "off", .default_note = "",
+     .help = "Containers that Azure's clients create or write to keep versions from then on",
+     .apply = apply_switch<&ServeOptions::azure_versioning>},
     {.name = "azure-clients", .value_name = "MODE", .default_value = "",
      .default_note = "`local` with the built-in credentials, else `keys`",
      .help = "Azure's development account is the owner for clients on this machine (local), or there "
@@ -233,6 +236,10 @@ constexpr std::array<OptionSpec, kOptionCount> kTable = {{
      .default_note = "`DIR/azure-token-key.pem`, if it is there",
      .help = "File with the public key that signs tokens of Microsoft Entra",
      .apply = apply_text<&ServeOptions::azure_token_key>},
+    {.name = "oauth", .value_name = "LEVEL", .default_value = "off", .default_note = "",
+     .help = "With `basic`, local Azure clients act for any account with a token whose signature is "
+             "not checked, as on Azurite",
+     .apply = apply_oauth},
     {.name = "gce", .value_name = "HOST:PORT", .default_value = "",
      .default_note = "`127.0.0.1:4445`, if that port is free",
      .help = "Where Compute Engine's API for disks is served; `off` serves none",

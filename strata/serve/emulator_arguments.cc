@@ -44,7 +44,7 @@ constexpr auto kAzuriteFlags = std::to_array<Flag>({
     {"disableTelemetry", false, Otherwise::kHolds},
     {"disableProductStyleUrl", false, Otherwise::kLogged},
     {"loose", false, Otherwise::kLogged, "L"},
-    {"oauth", true, Otherwise::kLogged},
+    {"oauth"},
     {"extentMemoryLimit", true, Otherwise::kLogged},
     {"blobKeepAliveTimeout", true, Otherwise::kLogged},
     {"queueHost", true, Otherwise::kLogged},
@@ -54,6 +54,9 @@ constexpr auto kAzuriteFlags = std::to_array<Flag>({
     {"tablePort", true, Otherwise::kLogged},
     {"tableKeepAliveTimeout", true, Otherwise::kLogged},
     {"pwd", true, Otherwise::kRefused},
+    // Settings of the account, for which Azurite has no flags.
+    {"azure-hns", false},
+    {"azure-versioning", false},
 });
 
 constexpr auto kFakeGcsFlags = std::to_array<Flag>({
@@ -231,6 +234,11 @@ Result<EmulatorCommand> translate_azurite(const std::vector<std::string>& words,
   if (to.has("location")) to.set("data", io::join_path(to.value("location"), "strata-data"));
   to.pass("cert", "tls_cert");
   to.pass("key", "tls_key");
+  to.pass("azure-hns", "azure_hns");
+  to.pass("azure-versioning", "azure_versioning");
+  const bool basic = ascii_lower(to.value("oauth")) == "basic";
+  if (basic) to.set("oauth", "basic");
+  to.warn_if(!basic, "oauth", "it has no effect: the only level is basic");
   if (to.has("silent")) to.set("log_level", "warning");
   if (to.has("debug")) to.set("log_level", "debug");
   to.command.in_memory = to.has("inMemoryPersistence");

@@ -53,7 +53,8 @@ void add_azurite_command(CLI::App& program, CommandAction& chosen) {
                translate_azurite)
       ->footer(
           "Takes --blobHost, --blobPort, --location, --inMemoryPersistence, --cert, --key,\n"
-          "--silent, --debug and AZURITE_ACCOUNTS; docs/guides/coming-from.md has the rest.\n"
+          "--silent, --debug, --oauth and AZURITE_ACCOUNTS, and Strata's --azure-hns and\n"
+          "--azure-versioning; docs/guides/coming-from.md has the rest.\n"
           "The ports of queues and tables respond with errors; azurite-blob leaves them closed.\n"
           "Examples:\n"
           "  strata azurite --blobPort 10000 --location /srv/blobs");

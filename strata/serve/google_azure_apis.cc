@@ -43,6 +43,8 @@ Result<azure::Config> azure_config(const ServeOptions& options, const Credential
                                    io::FileSystem& files) {
   azure::Config config;
   config.account.hierarchical = options.azure_hns;
+  config.account.versioning = options.azure_versioning;
+  config.clients.oauth_basic = options.azure_oauth_basic;
   // The development account's key is public, like the built-in credentials.
   if (credentials.trusts(options.azure_clients)) config.clients.local.key = credentials.user;
   config.clients.local.anywhere = options.weak_credentials_anywhere;

@@ -15,6 +15,7 @@
 #include "objstore/api/azure/call/transfer_body.h"
 #include "objstore/api/azure/container/service_document.h"
 #include "objstore/api/azure/operation_table.h"
+#include "objstore/api/azure/request/bearer_token.h"
 #include "objstore/api/azure/request/blob_marker.h"
 #include "objstore/api/azure/request/client_api.h"
 #include "objstore/api/azure/request/shared_access.h"
@@ -42,6 +43,8 @@ void fuzz_line(std::string_view text) {
   (void)parse_tags_header(head.headers).ok();
   (void)expected_body(head).ok();
   (void)parse_shared_key(text);
+  (void)check_token_claims(text, "account", {}).ok();
+  (void)check_token_claims("e30." + codec::to_base64(text) + ".", "account", {}).ok();
   Result<Target> target = parse_target(text.substr(0, text.size() / 2), text);
   const Result<gateway::Parameters> query = parse_query(text);
   if (!target.ok() || !query.ok()) return;

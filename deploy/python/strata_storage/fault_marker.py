@@ -17,7 +17,7 @@ from strata_storage.server import Server
 
 MARKER = "strata_fault_test"
 MOTO = "strata_storage.moto"
-# Those of function scope come first.
+# Those that are a test's own come first.
 SERVER_FIXTURES = ("strata", "strata_temporary", "_strata_mock_aws", "strata_s3", "_strata_clouds")
 HINT = "If that request is one of the test's own checks, put those in `with strata.no_faults():`.\n"
 

@@ -28,6 +28,7 @@ from strata_storage.refusals import GOOGLE_NO_BACKGROUND_REQUESTS, google_refuse
 from strata_storage.server import Server
 
 EMULATORS_MAX = 4
+AZURE_SWITCHES = ("--azure-hns", "--azure-versioning", "--oauth")
 _numbers = itertools.count(1)
 
 
@@ -119,10 +120,18 @@ def strata_volume(strata_s3: Server) -> Iterator[str]:
 
 
 @pytest.fixture(scope="session")
-def _strata_clouds() -> Iterator[Server]:
+def _strata_session_clouds() -> Iterator[Server]:
     """Not the server of strata_s3: here Google's clients need no credentials."""
     with Server("--replicas", "1", "--gcs-clients", "local") as server:
         yield server
+
+
+@pytest.fixture
+def _strata_clouds(strata_arguments: Sequence[str], request: "pytest.FixtureRequest") -> Server:
+    """The session's server takes no arguments, so with one of Azure's switches this is the server of strata."""
+    switched = any(str(word).partition("=")[0] in AZURE_SWITCHES for word in strata_arguments)
+    server: Server = request.getfixturevalue("strata" if switched else "_strata_session_clouds")
+    return server
 
 
 @pytest.fixture

@@ -9,6 +9,7 @@
 #include "objstore/api/azure/call/blob_name.h"
 #include "objstore/api/azure/call/conditions.h"
 #include "objstore/api/azure/call/permission.h"
+#include "objstore/api/azure/call/versions.h"
 #include "objstore/api/azure/cloud_metadata.h"
 #include "objstore/api/azure/container/cross_origin.h"
 #include "objstore/api/azure/container/service_document.h"
@@ -130,6 +131,12 @@ class AzureHandler final : public api::ObjectHandler {
       request_.hint = service_.authenticator.why_unknown(target_.account, head_);
       return std::move(identity).error();
     }
+    // As on Azurite.
+    if (identity->has_unverified_token() && row_ != nullptr && row_->comp == "acl") {
+      return refuse(code::kAuthorizationFailure,
+                    "Server failed to authenticate the request. With --oauth basic, a container's "
+                    "ACL needs the account's key.");
+    }
     identity_ = std::move(*identity);
     request_.caller = identity_.caller;
     return {};
@@ -141,10 +148,14 @@ class AzureHandler final : public api::ObjectHandler {
       Status found = co_await find_bucket(bucket_of_container(target_.container));
       if (!found.ok()) co_return container_error(target_.container, std::move(found).error());
     }
-    const Call call = this_call();
+    Call call = this_call();
     if (row_->level == Level::kBlob && has_other_spelling(call, target_.blob)) {
       CO_TRY_ASSIGN(target_.blob, co_await key_of_name(call, identity_, target_.blob));
       name_resource(bucket_.info.name, target_.blob);
+    }
+    if (row_->level == Level::kBlob && query_.has("versionid")) {
+      CO_TRY_ASSIGN(version_, co_await find_queried_version(call, target_.blob));
+      call.version = version_;
     }
     Status admitted = co_await admit(call);
     co_return admitted;
@@ -211,7 +222,8 @@ class AzureHandler final : public api::ObjectHandler {
             bucket_.settings(),
             request_.fault_plan,
             this,
-            &request_.summary};
+            &request_.summary,
+            version_};
   }
 
   ResponseTask run_operation() {
@@ -221,6 +233,10 @@ class AzureHandler final : public api::ObjectHandler {
     const Call call = this_call();
     CO_TRY(check_satisfiable(call));
     CO_TRY(check_namespace_probe(call));
+    if (awaits_account_versioning(call)) {
+      CO_TRY_ASSIGN(const object::BucketInfo changed, co_await apply_account_versioning(call));
+      bucket_.info.settings = changed.settings;
+    }
     if (head_.method == "DELETE" && has_other_spelling(call, target_.blob)) {
       CO_TRY(co_await pin_name(call, target_.blob));
     }
@@ -288,6 +304,7 @@ class AzureHandler final : public api::ObjectHandler {
   gateway::Parameters query_;
   const OperationInfo* row_ = nullptr;  // null: the request is public
   Identity identity_;
+  QueriedVersion version_;
   mutable std::optional<ErrorDetail> detail_;  // from map_error(), for render()
 };
 

@@ -33,17 +33,24 @@ std::optional<Json> json_part(std::string_view text) {
   return parsed;
 }
 
-std::optional<io::WallTime> time_in(const Json& claims, const char* name) {
-  const auto found = claims.find(name);
-  if (found == claims.end() || !found->is_number_integer()) return std::nullopt;
-  constexpr int64_t kLatest = 253'402'300'799;  // the end of the year 9999
-  const int64_t seconds = std::clamp<int64_t>(found->get<int64_t>(), 0, kLatest);
+io::WallTime time_in(const Json& number) {
+  constexpr double kLatest = 253'402'300'799.0;  // the end of the year 9999
+  const auto seconds = static_cast<int64_t>(std::clamp(number.get<double>(), 0.0, kLatest));
   return io::WallTime(std::chrono::seconds(seconds));
 }
 
 }  // namespace
 
 std::optional<WebToken> WebToken::parse(std::string_view token) {
+  std::optional<WebToken> out = parse_claims(token);
+  if (!out || !out->names_rs256_) return std::nullopt;
+  std::optional<std::string> signature = decode_part(token.substr(out->text_.size() + 1));
+  if (!signature) return std::nullopt;
+  out->signature_ = std::move(*signature);
+  return out;
+}
+
+std::optional<WebToken> WebToken::parse_claims(std::string_view token) {
   if (token.size() > kTokenBytesMax) return std::nullopt;
   const size_t first = token.find('.');
   if (first == std::string_view::npos) return std::nullopt;
@@ -51,16 +58,14 @@ std::optional<WebToken> WebToken::parse(std::string_view token) {
   if (second == std::string_view::npos) return std::nullopt;
   const std::optional<Json> head = json_part(token.substr(0, first));
   const std::optional<Json> claims = json_part(token.substr(first + 1, second - first - 1));
-  std::optional<std::string> signature = decode_part(token.substr(second + 1));
-  if (!head || !claims || !signature || head->value("alg", Json()) != "RS256") return std::nullopt;
+  if (!head || !claims) return std::nullopt;
   WebToken out;
   out.text_ = token.substr(0, second);
-  out.signature_ = std::move(*signature);
+  out.names_rs256_ = head->value("alg", Json()) == "RS256";
   for (const auto& [name, value] : claims->items()) {
     if (value.is_string()) out.claims_[name] = value.get<std::string>();
+    if (value.is_number()) out.times_[name] = time_in(value);
   }
-  out.begins_ = time_in(*claims, "nbf");
-  out.ends_ = time_in(*claims, "exp");
   return out;
 }
 
@@ -69,7 +74,13 @@ bool WebToken::signed_by(const crypto::RsaKey& key) const {
 }
 
 bool WebToken::is_valid_at(io::WallTime now) const {
-  return ends_ && now < *ends_ && (!begins_ || now >= *begins_);
+  return now >= time("nbf").value_or(now) && now < time("exp").value_or(now);
+}
+
+std::optional<io::WallTime> WebToken::time(std::string_view name) const {
+  const auto found = times_.find(name);
+  if (found == times_.end()) return std::nullopt;
+  return found->second;
 }
 
 std::string_view WebToken::claim(std::string_view name) const {

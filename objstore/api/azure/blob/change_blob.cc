@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/base/parse.h"
+#include "objstore/api/azure/blob/versioned_blob.h"
 #include "objstore/api/azure/call/blob_headers.h"
 #include "objstore/api/azure/call/blob_lease.h"
 #include "objstore/api/azure/call/conditions.h"
@@ -12,6 +13,7 @@
 #include "objstore/api/azure/call/operations.h"
 #include "objstore/api/azure/call/permission.h"
 #include "objstore/api/azure/call/rehydration.h"
+#include "objstore/api/azure/call/versions.h"
 #include "objstore/api/azure/request/errors.h"
 
 namespace strata::azure {
@@ -132,6 +134,10 @@ ResponseTask set_blob_properties(const Call& call) {
 ResponseTask set_blob_metadata(const Call& call) {
   CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call));
   CO_TRY_ASSIGN(const Metadata metadata, parse_metadata(call.head));
+  if (has_azure_versions(call)) {
+    CO_TRY_ASSIGN(const object::ObjectInfo made, co_await revise_blob(call, conditions, &metadata));
+    co_return changed_response(200, made);
+  }
   const io::WallTime now = call.now();
   StateEdit edit = [&call, now](const object::ObjectInfo* before, BlobState& state) -> Status {
     TRY(check_customer_key(call, *before));

@@ -2,12 +2,14 @@
 #include <utility>
 
 #include "common/base/parse.h"
+#include "objstore/api/azure/blob/versioned_blob.h"
 #include "objstore/api/azure/call/blob_headers.h"
 #include "objstore/api/azure/call/conditions.h"
 #include "objstore/api/azure/call/customer_key.h"
 #include "objstore/api/azure/call/directories.h"
 #include "objstore/api/azure/call/operations.h"
 #include "objstore/api/azure/call/permission.h"
+#include "objstore/api/azure/call/versions.h"
 #include "objstore/api/azure/request/errors.h"
 #include "objstore/object/records/soft_delete.h"
 
@@ -18,9 +20,10 @@ namespace {
 Result<object::Snapshots> snapshots_header(const Call& call) {
   const std::string* const text = call.headers().find("x-ms-delete-snapshots");
   if (text == nullptr || text->empty()) return object::Snapshots::kForbid;
-  const bool of_version = call.query.has("snapshot") || call.query.has("versionid");
-  if (!of_version && ascii_iequals(*text, "include")) return object::Snapshots::kRemove;
-  if (!of_version && ascii_iequals(*text, "only")) return object::Snapshots::kOnly;
+  if (call.version.id) return bad_parameter("versionid");
+  const bool of_snapshot = call.query.has("snapshot");
+  if (!of_snapshot && ascii_iequals(*text, "include")) return object::Snapshots::kRemove;
+  if (!of_snapshot && ascii_iequals(*text, "only")) return object::Snapshots::kOnly;
   return bad_header("x-ms-delete-snapshots");
 }
 
@@ -50,6 +53,11 @@ ResponseTask snapshot_blob(const Call& call) {
   CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call));
   conditions.needs_lease = false;
   CO_TRY_ASSIGN(Metadata metadata, parse_metadata(call.head));
+  std::string version;
+  if (has_azure_versions(call)) {
+    CO_TRY_ASSIGN(const object::ObjectInfo made, co_await revise_blob(call, conditions, nullptr));
+    version = version_id_of(made);
+  }
   auto request = call.to_blob<object::SnapshotRequest>();
   if (!metadata.empty()) request.metadata = std::move(metadata);
   StateEdit edit = [&call](const object::ObjectInfo* before, BlobState& state) -> Status {
@@ -58,10 +66,11 @@ ResponseTask snapshot_blob(const Call& call) {
     return {};
   };
   request.conditions =
-      conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion, std::move(edit));
+      conditions_of_change(std::move(conditions), call.now(), Change::kOfState, std::move(edit));
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.composed.snapshot(std::move(request)));
   CO_TRY_ASSIGN(Response response, changed_response(201, info));
+  if (!version.empty()) response.head.headers.add("x-ms-version-id", version);
   response.head.headers.add("x-ms-snapshot", snapshot_time(info.version_id));
   co_return std::move(response);
 }
@@ -73,6 +82,9 @@ ResponseTask delete_blob(const Call& call) {
   remove.version_id = name.version_id;
   remove.owner = call.service.owner_in_record(call.identity.caller.account);
   CO_TRY_ASSIGN(remove.snapshots, snapshots_header(call));
+  remove.if_noncurrent = call.version.id && has_azure_versions(call);
+  if (remove.if_noncurrent && call.version.current)
+    co_return refuse("OperationNotAllowedOnRootBlob");
   if (remove.snapshots != object::Snapshots::kForbid) {
     CO_TRY_ASSIGN(const std::vector<object::ObjectInfo> snapshots,
                   co_await call.service.composed.snapshots(name.bucket, name.key));
@@ -98,6 +110,10 @@ ResponseTask undelete_blob(const Call& call) {
   object::VersionName name = call.current();
   const Result<object::ObjectInfo> there = co_await call.service.store.describe(std::move(name));
   if (!there.ok() && there.error().code != Code::kNotFound) co_return there.error();
+  if (there.ok() && has_azure_versions(call) &&
+      call.headers().get("x-ms-undelete-source").empty()) {
+    co_return co_await undelete_versions(call);
+  }
   const bool exists = there.ok() && !there->delete_marker;
   // Undeleting a live blob does nothing, but a named deletion cannot be restored over it.
   if (exists && call.headers().get("x-ms-undelete-source").empty()) co_return empty_response(200);

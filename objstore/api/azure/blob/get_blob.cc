@@ -18,6 +18,7 @@
 #include "objstore/api/azure/lake/directory.h"
 #include "objstore/api/azure/lake/mode.h"
 #include "objstore/api/azure/request/client_api.h"
+#include "objstore/api/azure/call/versions.h"
 #include "objstore/api/azure/request/errors.h"
 #include "objstore/api/shared/ranges.h"
 #include "objstore/object/ranges.h"
@@ -33,6 +34,13 @@ constexpr uint64_t kCheckedRangeMax = 4 * kMiB;
 void apply_overrides(const Call& call, http::Headers& headers) {
   if (!call.identity.sas) return;
   for (const auto& [name, value] : call.identity.sas->headers) headers.set(name, value);
+}
+
+// Only the current version can be leased.
+Result<BlobState> state_of_read(const Call& call, const object::ObjectInfo& info) {
+  TRY_ASSIGN(BlobState state, state_of(info));
+  if (!call.version.current && call.headers().get("x-ms-lease-id").empty()) state.lease = Lease();
+  return state;
 }
 
 Status check_readable(const Call& call, const object::ObjectInfo& info, const BlobState& state) {
@@ -136,7 +144,7 @@ ResponseTask read_unstored(const Call& call, bool structured, Error missing) {
 
 ResponseTask described(const Call& call, bool with_metadata_only) {
   CO_TRY_ASSIGN(object::ObjectInfo info, co_await find_described(call));
-  CO_TRY_ASSIGN(const BlobState state, state_of(info));
+  CO_TRY_ASSIGN(const BlobState state, state_of_read(call, info));
   CO_TRY(check_customer_key(call, info));
   CO_TRY(check_readable(call, info, state));
   Response response = empty_response(200);
@@ -149,6 +157,7 @@ ResponseTask described(const Call& call, bool with_metadata_only) {
   }
   api::redact_for(requester_of(call), call.rules, api::Seen::kRead, info);
   add_read_headers(call, info, state, false, response.head.headers);
+  add_read_version_headers(call, info, response.head.headers);
   response.length = info.size_bytes;
   co_return std::move(response);
 }
@@ -174,13 +183,14 @@ ResponseTask get_blob(const Call& call) {
     co_return std::move(refused);
   }
   object::OpenObject& open = *opened;
-  CO_TRY_ASSIGN(const BlobState state, state_of(open.info));
+  CO_TRY_ASSIGN(const BlobState state, state_of_read(call, open.info));
   CO_TRY(check_readable(call, open.info, state));
   if (state.tier == "Archive") co_return refuse(code::kBlobArchived);
   api::redact_for(requester_of(call), call.rules, api::Seen::kRead, open.info);
   Response response = api::ranged_response(open);
   // Content-MD5 must match the body as sent, so a structured body is treated like a range.
   add_read_headers(call, open.info, state, open.partial || structured, response.head.headers);
+  add_read_version_headers(call, open.info, response.head.headers);
   CO_TRY(co_await add_checksum(call, open, structured, response));
   if (structured) make_structured(response);
   co_return std::move(response);

@@ -9,6 +9,7 @@
 
 #include "objstore/api/azure/call/blob_state.h"
 #include "objstore/api/azure/call/directory_mark.h"
+#include "objstore/api/azure/call/versions.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/record_format.h"
 #include "objstore/object/records/row_keys.h"
@@ -250,6 +251,16 @@ class BlobCollector {
   }
 
   // If a name was deleted several times, the latest takes its position: Undelete restores that one.
+  // With Azure's rules for versions, each stands among the name's versions.
+  Status offer_deleted(object::ObjectInfo info) {
+    if (!has_azure_versions(call_) || (!selection_.versions && version_id_of(info).empty())) {
+      return offer(BlobPosition::kDeleted, 0, {std::move(info)});
+    }
+    if (!selection_.versions) return {};
+    const uint64_t generation = info.generation;
+    return offer(BlobPosition::kVersion, generation, {std::move(info), false, UINT64_MAX});
+  }
+
   async::Task<Status> add_deleted() {
     object::ListSoftDeletedRequest list{
         call_.bucket.name, selection_.prefix, selection_.delimiter, after_, 0, scan_size()};
@@ -257,11 +268,12 @@ class BlobCollector {
       CO_TRY_ASSIGN(object::ListSoftDeletedPage page,
                     co_await call_.service.store.list_soft_deleted(list));
       for (object::ObjectInfo& info : page.versions) {
-        CO_TRY(offer(BlobPosition::kDeleted, 0, {std::move(info)}));
+        CO_TRY(offer_deleted(std::move(info)));
       }
       offer_prefixes(page.common_prefixes);
       if (!page.truncated || is_beyond(page.next_key)) co_return Status();
       list.after_key = page.next_key;
+      if (has_azure_versions(call_)) list.after_generation = page.next_generation;
     }
   }
 

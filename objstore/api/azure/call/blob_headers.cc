@@ -15,6 +15,7 @@
 #include "objstore/api/azure/call/customer_key.h"
 #include "objstore/api/azure/call/lease_headers.h"
 #include "objstore/api/azure/call/rehydration.h"
+#include "objstore/api/azure/call/versions.h"
 #include "objstore/api/azure/request/errors.h"
 #include "objstore/api/azure/request/tag_query.h"
 #include "objstore/object/bucket_config/cache/encryption_choice.h"
@@ -225,10 +226,8 @@ void add_version_headers(const object::ObjectInfo& info, const BlobState& state,
                          http::Headers& headers) {
   headers.add("etag", "\"" + etag_of(info) + "\"");
   headers.add("last-modified", codec::format_http_date(modified_of(info, state)));
-  const bool snapshot = object::tick_of_snapshot(info.version_id).has_value();
-  if (info.version_id != object::kNullVersion && !snapshot) {
-    headers.add("x-ms-version-id", info.version_id);
-  }
+  std::string version = version_id_of(info);
+  if (!version.empty()) headers.add("x-ms-version-id", std::move(version));
 }
 
 void add_retention_headers(const object::Retention& retention, http::Headers& headers) {
@@ -316,9 +315,10 @@ std::optional<std::string> snapshot_of_time(std::string_view text) {
 Result<object::VersionName> named_version(const Call& call) {
   object::VersionName name = call.current();
   const std::string* const snapshot = call.query.find("snapshot");
-  const std::string* const version = call.query.find("versionid");
-  if (snapshot != nullptr && version != nullptr) return bad_parameter("versionid");
-  if (version != nullptr) name.version_id = *version;
+  if (snapshot != nullptr && call.query.has("versionid")) {
+    return refuse("MutuallyExclusiveQueryParameters");
+  }
+  name.version_id = call.version.id;
   if (snapshot != nullptr) {
     name.version_id = snapshot_of_time(*snapshot);
     if (!name.version_id) return bad_parameter("snapshot");

@@ -67,7 +67,7 @@ void add_blob_headers(const object::ObjectInfo& info, const BlobState& state, io
 [[nodiscard]] std::optional<std::string> snapshot_of_time(std::string_view text);
 
 // The version that a request names by "snapshot" or "versionid"; without either the current one.
-// InvalidQueryParameterValue if both are given or the value is not a timestamp.
+// Fails if both are given or the snapshot is not a timestamp.
 [[nodiscard]] Result<object::VersionName> named_version(const Call& call);
 
 }  // namespace strata::azure

@@ -10,6 +10,7 @@
 #include "common/base/strings.h"
 #include "objstore/api/azure/call/blob_headers.h"
 #include "objstore/api/azure/call/container_state.h"
+#include "objstore/api/azure/call/versions.h"
 #include "objstore/api/azure/request/errors.h"
 
 namespace strata::azure {
@@ -56,6 +57,8 @@ async::Task<Result<bool>> exists_as_written(const Call& call, const std::string&
   const OperationInfo& row = call.operation;
   CO_TRY_ASSIGN(object::VersionName name, row.of_version() ? named_version(call) : call.current());
   name.key = key;
+  CO_TRY_ASSIGN(const QueriedVersion version, co_await find_queried_version(call, key));
+  if (version.id) name.version_id = version.id;
   const Result<object::ObjectInfo> info = co_await call.service.store.describe(name);
   if (!info.ok() && info.error().code != Code::kNotFound) co_return info.error();
   if (info.ok() && (name.version_id || !info->delete_marker)) co_return true;

@@ -8,7 +8,9 @@
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
 #include "objstore/api/azure/call/directory_mark.h"
+#include "common/base/strings.h"
 #include "objstore/api/shared/content_md5.h"
+#include "objstore/object/records/version_id.h"
 
 namespace strata::azure {
 
@@ -24,6 +26,7 @@ constexpr char kSealed = 's';
 constexpr char kMd5 = 'h';
 constexpr char kTier = 'r';
 constexpr char kTierChanged = 'R';
+constexpr char kKeptValidators = 'V';
 constexpr char kLeaseId = 'l';
 constexpr char kLeaseSeconds = 'd';
 constexpr char kLeaseExpires = 'e';
@@ -95,6 +98,17 @@ bool take_number(char letter, int64_t value, BlobState& state) {
   }
 }
 
+bool take_validators(std::string_view value, BlobState& state) {
+  const std::string_view etag = take_until(value, ' ');
+  const std::optional<int64_t> time = parse_i64(value);
+  if (time) state.kept = {std::string(etag), io::WallTime(std::chrono::milliseconds(*time))};
+  return time.has_value();
+}
+
+bool may_keep_validators(const object::ObjectInfo& info) {
+  return info.metageneration == 1 && info.version_id != object::kNullVersion;
+}
+
 bool take_line(char letter, std::string_view value, BlobState& state) {
   switch (letter) {
     case kSealed:
@@ -106,6 +120,8 @@ bool take_line(char letter, std::string_view value, BlobState& state) {
     case kUntyped:
       state.untyped = true;
       return value.empty();
+    case kKeptValidators:
+      return take_validators(value, state);
     case kMd5:
       state.md5 = codec::from_hex(value);
       return state.md5.has_value();
@@ -176,6 +192,10 @@ std::string encode(const BlobState& state) {
     out.line(kTier, state.tier);
     out.line(kTierChanged, state.tier_changed);
   }
+  if (state.kept) {
+    out.line(kKeptValidators, fmt::format("{} {}", state.kept->etag,
+                                          state.kept->modified.time_since_epoch().count()));
+  }
   write_lease(state.lease, out);
   if (state.copy) {
     out.line(kCopyId, state.copy->id);
@@ -212,10 +232,15 @@ Result<BlobState> state_of(const object::ObjectInfo& info) {
 
 std::string etag_of(const object::ObjectInfo& info) {
   if (info.metageneration == 0) return "0x8";  // an implied directory
+  if (may_keep_validators(info)) {
+    const Result<BlobState> state = state_of(info);
+    if (state.ok() && state->kept) return state->kept->etag;
+  }
   return fmt::format("0x8{:012X}{:X}", info.generation, info.metageneration);
 }
 
 io::WallTime modified_of(const object::ObjectInfo& info, const BlobState& state) {
+  if (state.kept && may_keep_validators(info)) return state.kept->modified;
   return std::max(info.modified, state.changed.value_or(info.modified));
 }
 

@@ -28,6 +28,12 @@ struct CopyInfo {
   io::WallTime completed{};
 };
 
+// What a version that Snapshot Blob made reports until its first change, for the blob is unchanged.
+struct KeptValidators {
+  std::string etag{};
+  io::WallTime modified{};
+};
+
 struct BlobState {
   BlobType type = BlobType::kBlock;
   std::optional<io::WallTime> created;  // absent: when it was last written
@@ -38,6 +44,7 @@ struct BlobState {
   std::optional<std::string> md5;       // raw, as set by a client; empty: explicitly none
   std::string tier;                     // last set, e.g. "P10"; empty: from the storage class
   io::WallTime tier_changed{};
+  std::optional<KeptValidators> kept{};
   Lease lease;
   std::optional<CopyInfo> copy;
   bool directory = false;        // of the Data Lake API

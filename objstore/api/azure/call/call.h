@@ -3,6 +3,7 @@
 // Thread rule: on the event loop of the request's connection; everything passed outlives the task.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "common/base/random.h"
@@ -40,6 +41,12 @@ struct Service : api::Service {
   AccountSettings account;
 };
 
+// What the parameter "versionid" names.
+struct QueriedVersion {
+  std::optional<std::string> id{};  // the store's; absent without the parameter
+  bool current = true;              // when the request began
+};
+
 struct Call {
   Service& service;
   const OperationInfo& operation;
@@ -55,6 +62,7 @@ struct Call {
   gateway::FaultPlan* fault_plan = nullptr;    // injected faults; null: none
   const object::CauseSource* cause = nullptr;  // origin of the events that the request raises
   http::Summary* summary = nullptr;  // takes the names of ignored parameters; null: nobody does
+  QueriedVersion version{};
 
   [[nodiscard]] io::WallTime now() const { return service.clock.wall_now(); }
   [[nodiscard]] const http::Headers& headers() const noexcept { return head.headers; }

@@ -89,6 +89,8 @@ Result<BlobConditions> parse_conditions(const http::Headers& headers, std::strin
 Result<BlobConditions> parse_conditions(const Call& call) {
   const http::Headers& headers = call.headers();
   TRY_ASSIGN(BlobConditions conditions, parse_conditions(headers));
+  // A previous version's record still holds the lease that the blob had then.
+  if (!call.version.current) conditions.needs_lease = false;
   if (conditions.if_none_match == "*" && call.operation.is(Trait::kIgnoresNoneMatchAny)) {
     conditions.if_none_match.reset();
   }
@@ -139,7 +141,7 @@ object::Conditions conditions_of_change(BlobConditions conditions, io::WallTime 
   object::Conditions out;
   out.decide = [conditions = std::move(conditions), now, change, edit = std::move(edit)](
                    const object::ObjectInfo* info, object::Extras& next) -> Status {
-    if (info == nullptr && change == Change::kOfVersion) return refuse(code::kBlobNotFound);
+    if (info == nullptr && change != Change::kNewVersion) return refuse(code::kBlobNotFound);
     BlobState before;
     if (info != nullptr) {
       TRY_ASSIGN(before, state_of(*info));
@@ -150,6 +152,7 @@ object::Conditions conditions_of_change(BlobConditions conditions, io::WallTime 
     // Save the creation time, because appends and page writes advance `modified`.
     if (info != nullptr && !before.created) before.created = info->modified;
     BlobState state = change == Change::kNewVersion ? successor_of(before) : before;
+    if (change != Change::kOfState) state.kept.reset();
     if (edit) TRY(edit(info, state));
     next.azure = encode(state);
     return {};
@@ -163,7 +166,7 @@ object::UpdateRequest update_request(const Call& call, object::VersionName name,
   update.cause = call.cause;
   update.name = std::move(name);
   update.conditions =
-      conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion, std::move(edit));
+      conditions_of_change(std::move(conditions), call.now(), Change::kOfState, std::move(edit));
   update.edit = [](object::Attributes&, object::Extras&) { return Status(); };
   return update;
 }

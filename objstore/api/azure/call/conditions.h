@@ -47,6 +47,7 @@ struct BlobConditions {
 enum class Change : uint8_t {
   kNewVersion,  // resets the state, except for lease and creation time
   kOfVersion,   // modifies an existing version, which keeps its state
+  kOfState,     // likewise, but not its bytes, so it keeps its KeptValidators too
 };
 
 // Checks a write. info: null if the blob does not exist.

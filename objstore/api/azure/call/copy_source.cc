@@ -11,6 +11,7 @@
 #include "objstore/api/azure/call/customer_key.h"
 #include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/permission.h"
+#include "objstore/api/azure/call/versions.h"
 #include "objstore/api/azure/request/errors.h"
 #include "objstore/object/encryption/vault.h"
 #include "objstore/object/ranges.h"
@@ -149,11 +150,13 @@ async::Task<Result<Source>> open_source(const Call& call, const SourceUrl& url, 
   CO_TRY_ASSIGN(const Identity reader, reader_of(call, url));
   CO_TRY_ASSIGN(const api::Bucket found,
                 co_await call.service.find_bucket(bucket_of_container(url.target.container)));
-  const Call read{call.service, kReadSource, call.head,  url.target,  url.query,
-                  reader,       call.body,   found.info, found.rules, found.settings()};
+  Call read{call.service, kReadSource, call.head,  url.target,  url.query,
+            reader,       call.body,   found.info, found.rules, found.settings()};
   CO_TRY(authorize_sas(read));
+  CO_TRY_ASSIGN(const std::string key, co_await key_of_name(read, reader, url.target.blob));
+  CO_TRY_ASSIGN(read.version, co_await find_queried_version(read, key));
   CO_TRY_ASSIGN(object::VersionName name, named_version(read));
-  CO_TRY_ASSIGN(name.key, co_await key_of_name(read, reader, url.target.blob));
+  name.key = key;
   CO_TRY(co_await require(read, "s3:GetObject", name));
   if (!call.headers().get("x-ms-source-if-tags").empty()) {
     CO_TRY(co_await require(read, "s3:GetObjectTagging", name));

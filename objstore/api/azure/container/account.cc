@@ -65,13 +65,15 @@ ResponseTask get_user_delegation_key(const Call& call) {
   const io::WallTime now = io::real_now(call.service.clock);
   const auto start = start_text.empty() ? now : parse_sas_time(start_text);
   const auto expiry = parse_sas_time(info.child_text("Expiry"));
-  if (!start || !expiry || *expiry <= now || *expiry - now > kKeyLifeMax) {
-    co_return refuse(code::kInvalidXml);
-  }
+  if (!start || !expiry || *expiry - now > kKeyLifeMax) co_return refuse(code::kInvalidXml);
+  // Azurite gives out expired keys, with which tests provoke a refusal.
+  if (*expiry <= now && !call.identity.has_unverified_token()) co_return refuse(code::kInvalidXml);
   const auto account = call.service.authenticator.find_account(call.target.account, call.head);
   if (!account) co_return refuse(code::kAuthenticationFailed);
-  const std::string oid = uuid_of(call.target.account);
-  const std::string tid = uuid_of("tenant");
+  const TokenHolder holder = call.identity.token.value_or(TokenHolder());
+  const std::string oid =
+      !holder.object_id.empty() ? holder.object_id : uuid_of(call.target.account);
+  const std::string tid = !holder.tenant_id.empty() ? holder.tenant_id : uuid_of("tenant");
   std::string version(call.headers().get("x-ms-version"));
   if (version.empty()) version = "2020-02-10";
   const std::string from = iso8601_seconds(*start);

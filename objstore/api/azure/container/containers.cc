@@ -13,6 +13,7 @@
 #include "objstore/api/azure/container/service_document.h"
 #include "objstore/api/azure/request/errors.h"
 #include "objstore/object/records/soft_delete.h"
+#include "objstore/object/records/timed_versions.h"
 #include "objstore/object/records/versioning.h"
 
 namespace strata::azure {
@@ -103,6 +104,7 @@ ResponseTask create_container(const Call& call) {
   CO_TRY(set_public_access(create.name, state.public_access, create.settings));
   CO_TRY_ASSIGN(const ServiceDocument service, co_await read_service_document(call.service.store));
   CO_TRY(object::set_soft_delete(create.settings, service.keep_deleted));
+  if (call.service.account.versioning) object::enable_timed_versions(create.settings);
   const std::string name = create.name;
   CO_TRY(co_await call.service.store.create_bucket(std::move(create)));
   CO_TRY_ASSIGN(const object::BucketInfo bucket, co_await call.service.store.bucket(name));

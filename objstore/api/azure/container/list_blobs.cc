@@ -93,7 +93,7 @@ Status write_entries(const Call& call, BlobPage& page, codec::XmlWriter& xml) {
                     .snapshot = time,
                     .has_versions_only = entry.has_versions_only};
     if (position.kind == BlobPosition::kVersion) blob.current = entry.current;
-    if (position.kind == BlobPosition::kDeleted) blob.deleted = entry.info.soft_deleted;
+    blob.deleted = entry.info.soft_deleted;
     write_blob(call, blob, xml);
   }
   return {};

@@ -10,6 +10,7 @@
 #include "objstore/api/azure/call/rehydration.h"
 #include "objstore/api/azure/call/tags_xml.h"
 #include "objstore/api/azure/lake/mode.h"
+#include "objstore/api/azure/call/versions.h"
 #include "objstore/api/azure/request/errors.h"
 #include "objstore/object/encryption/vault.h"
 
@@ -31,6 +32,17 @@ void write_protection(codec::XmlWriter& xml, const object::Extras& extras) {
     xml.element("ImmutabilityPolicyMode", locked ? "locked" : "unlocked");
   }
   if (extras.legal_hold) xml.element("LegalHold", *extras.legal_hold);
+}
+
+// With Azure's rules, a plain listing names the current versions too.
+void write_version(const Call& call, const ListedBlob& blob, codec::XmlWriter& xml) {
+  if (!blob.current && (!has_azure_versions(call) || blob.deleted || blob.has_versions_only))
+    return;
+  const bool current = blob.current.value_or(true);
+  const std::string id = listed_version_id(call, blob.info, current);
+  if (id.empty()) return;
+  xml.element("VersionId", id);
+  if (current) xml.element("IsCurrentVersion", true);
 }
 
 void write_deletion(codec::XmlWriter& xml, const object::SoftDeletion& deletion, io::WallTime now) {
@@ -70,7 +82,7 @@ void write_properties(const Call& call, const ListedBlob& blob, codec::XmlWriter
   } else if (state.type == BlobType::kPage && !state.tier.empty()) {
     xml.element("AccessTier", state.tier);
   }
-  write_lease(xml, state.lease, call.now());
+  write_lease(xml, blob.current == false ? Lease() : state.lease, call.now());
   if (state.copy && includes(call.query, "copy")) write_copy(xml, *state.copy, info.size_bytes);
   if (!info.extras.tags.empty()) xml.element("TagCount", info.extras.tags.size());
   if (state.sealed) xml.element("Sealed", true);
@@ -163,10 +175,7 @@ void write_blob(const Call& call, const ListedBlob& blob, codec::XmlWriter& xml)
   if (blob.deleted && call.query.has("showonly")) xml.element("DeletionId", blob.info.generation);
   if (blob.has_versions_only) xml.element("HasVersionsOnly", true);
   if (!blob.snapshot.empty()) xml.element("Snapshot", blob.snapshot);
-  if (blob.current) {
-    xml.element("VersionId", blob.info.version_id);
-    if (*blob.current) xml.element("IsCurrentVersion", true);
-  }
+  write_version(call, blob, xml);
   write_properties(call, blob, xml);
   write_included_metadata(call, blob, xml);
   if (includes(call.query, "tags") && !blob.info.extras.tags.empty()) {

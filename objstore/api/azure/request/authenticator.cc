@@ -104,21 +104,45 @@ std::string Authenticator::why_unknown(const std::string& name,
   return "The development account counts only on a server with --azure-clients local.";
 }
 
+bool Authenticator::trusts_claims(const http::RequestHead& head) const {
+  return options_.oauth_basic && api::why_not_local(options_.local, head).empty();
+}
+
+Result<Identity> Authenticator::identify_token(const http::RequestHead& head, const Target& target,
+                                               std::string_view token) const {
+  const std::optional<Account> account = find_account(target.account, head);
+  const bool by_claims = trusts_claims(head);
+  if (!account || (options_.tokens == nullptr && !by_claims)) {
+    std::string message = "This server cannot check a token: use an account's key or a SAS.";
+    if (!by_claims) message += " With --oauth basic, it takes the tokens of local clients only.";
+    return refuse(code::kInvalidAuthentication, std::move(message))
+        .with(error_value::kVariant, gateway::variant::kUnverifiableToken);
+  }
+  const io::WallTime now = io::real_now(clock_);
+  if (options_.tokens != nullptr) {
+    Result<TokenHolder> genuine = options_.tokens->check(token, now);
+    if (genuine.ok()) return Identity{account->caller, {}, false, std::move(*genuine)};
+    if (!by_claims) return std::move(genuine).error();
+  }
+  TRY_ASSIGN(TokenHolder holder, check_token_claims(token, target.account, now));
+  return Identity{account->caller, {}, false, std::move(holder)};
+}
+
 Result<Identity> Authenticator::identify(const http::RequestHead& head, const Target& target,
                                          const gateway::Parameters& query) const {
   const std::string_view authorization = trim(head.headers.get("authorization"));
   if (head.headers.count("authorization") > 1) return refuse(code::kInvalidAuthentication);
-  if (authorization.empty()) return has_sas(query) ? identify_url(head, target, query) : Identity();
-  const std::optional<Account> account = find_account(target.account, head);
-  if (ascii_iequals(authorization.substr(0, 7), "bearer ")) {
-    if (options_.tokens == nullptr || !account) {
-      return refuse(code::kInvalidAuthentication,
-                    "This server cannot check a token: use an account's key or a SAS.")
-          .with(error_value::kVariant, gateway::variant::kUnverifiableToken);
-    }
-    TRY(options_.tokens->check(trim(authorization.substr(7)), io::real_now(clock_)));
-    return Identity{account->caller, {}};
+  if (authorization.empty() && !has_sas(query)) return Identity();
+  // As on Azurite. Other clients must not learn which access keys exist.
+  if (trusts_claims(head) && target.account != kDevelopmentAccount &&
+      !find_account(target.account, head)) {
+    return refuse("ResourceNotFound");
   }
+  if (authorization.empty()) return identify_url(head, target, query);
+  if (ascii_iequals(authorization.substr(0, 7), "bearer ")) {
+    return identify_token(head, target, trim(authorization.substr(7)));
+  }
+  const std::optional<Account> account = find_account(target.account, head);
   const std::optional<SharedKeyClaim> claim = parse_shared_key(authorization);
   if (!claim) return refuse(code::kInvalidAuthentication);
   if (!account || claim->account != target.account ||

@@ -30,14 +30,18 @@ inline constexpr std::string_view kDevelopmentAccount = "devstoreaccount1";
 
 struct AuthenticatorOptions {
   api::LocalPrograms local{};  // the development account's identity and allowed clients
-  // Verifies bearer tokens; null: none is accepted.
+  // Verifies bearer tokens; may be null.
   std::shared_ptr<const TokenVerifier> tokens{};
+  bool oauth_basic = false;  // the tokens of local clients need no signature
 };
 
 struct Identity {
   access::Caller caller;
   std::optional<SasToken> sas;       // the limits of a SAS; absent: the caller's full permissions
   bool signed_with_slashes = false;  // the SAS covers only with_slashes() of the name
+  std::optional<TokenHolder> token{};
+
+  [[nodiscard]] bool has_unverified_token() const noexcept { return token && !token->verified; }
 };
 
 class Authenticator {
@@ -56,7 +60,9 @@ class Authenticator {
   // Authenticates by the SAS in `query` alone, which may come from the URL of a source.
   [[nodiscard]] Result<Identity> identify_url(const http::RequestHead& head, const Target& target,
                                               const gateway::Parameters& query) const;
-  [[nodiscard]] bool checks_tokens() const noexcept { return options_.tokens != nullptr; }
+  [[nodiscard]] bool checks_tokens() const noexcept {
+    return options_.tokens != nullptr || options_.oauth_basic;
+  }
   // Why this client may not use the development account; empty for other accounts.
   [[nodiscard]] std::string why_unknown(const std::string& name,
                                         const http::RequestHead& head) const;
@@ -71,6 +77,10 @@ class Authenticator {
                                                     const http::RequestHead& head) const;
 
  private:
+  [[nodiscard]] bool trusts_claims(const http::RequestHead& head) const;
+  [[nodiscard]] Result<Identity> identify_token(const http::RequestHead& head, const Target& target,
+                                                std::string_view token) const;
+
   const access::CredentialSource& credentials_;
   const io::Clock& clock_;
   const AuthenticatorOptions options_;

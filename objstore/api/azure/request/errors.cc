@@ -105,6 +105,8 @@ constexpr CodeOfAzure kCodes[] = {
     {"UnsatisfiableCondition", 400, "The request includes an unsatisfiable condition for this operation."},
     {"HierarchicalNamespaceNotEnabled", 400, "This operation is only supported on a hierarchical namespace account. Start the server with --azure-hns."},
     {"OutOfRangeInput", 400, "One of the request inputs is out of range."},
+    {"MutuallyExclusiveQueryParameters", 400, "The parameters snapshot and versionid exclude each other."},
+    {"OperationNotAllowedOnRootBlob", 403, "The specified operation is not allowed on root blob."},
     {"ResourceNotFound", 404, "The specified resource does not exist."},
     {"UnauthorizedBlobOverwrite", 403, "This request is not authorized to perform blob overwrites."},
     {"WriteOperationNotAllowed", 403, "Write operations are not allowed on the secondary location."},
