@@ -3,6 +3,7 @@
 import base64
 import datetime
 import hashlib
+import json
 import os
 import unittest
 import uuid
@@ -144,6 +145,18 @@ class Versions(WithVersions):
         self.assertEqual(self.content(old), b"old")
         with self.refused("AuthenticationFailed"):
             self.content(new)
+
+    def test_a_policy_on_s3s_id_holds_for_the_time(self):
+        old, new = self.write(b"old"), self.write(b"new")
+        of_s3 = self.s3.head_object(Bucket=self.name, Key="k")["VersionId"]
+        self.s3.put_bucket_policy(Bucket=self.name, Policy=json.dumps({"Version": "2012-10-17", "Statement": [{
+            "Effect": "Deny", "Principal": "*", "Action": "s3:GetObjectVersion",
+            "Resource": f"arn:aws:s3:::{self.name}/*", "Condition": {"StringEquals": {"s3:VersionId": of_s3}}}]}))
+        self.assertEqual(self.content(old), b"old")
+        with self.refused("AuthorizationFailure"):
+            self.content(new)
+        with self.refused("CannotVerifyCopySource"):
+            self.blob.start_copy_from_url(f"{self.blob.url}?versionid={new}")
 
     def test_a_new_version_needs_and_keeps_the_customers_key(self):
         key = os.urandom(32)
