@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/codec/text.h"
+#include "common/base/parse.h"
 #include "common/runtime/records/race_retry.h"
 #include "objstore/object/body_ingest.h"
 #include "objstore/object/checksums.h"
@@ -16,6 +17,7 @@
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/store_impl.h"
+#include "objstore/object/upload_removal.h"
 
 namespace strata::object {
 
@@ -25,9 +27,24 @@ Error invalid_block(std::string_view why) {
   return Error(Code::kInvalidArgument, reason::kInvalidPart, std::string(why));
 }
 
+// The upload of a key's blocks names the generation that they extend, if any, in its Azure-only
+// extra. So no other write has to look for blocks to discard.
+std::optional<uint64_t> extended_by(const UploadRecord& upload) {
+  return parse_u64(upload.extras.azure);
+}
+
+void set_extended(UploadRecord& upload, const ObjectRecord& version) {
+  upload.extras.azure = std::to_string(version.stamp.value());
+}
+
+bool is_void(const std::optional<UploadRecord>& upload, const MaybeRecord& current) {
+  const std::optional<uint64_t> extended = upload ? extended_by(*upload) : std::nullopt;
+  return extended && (!is_object(current) || current->stamp.value() != *extended);
+}
+
 // A key's uncommitted blocks: their rows and their encryption.
 struct UncommittedBlocks {
-  bool begun = false;
+  std::optional<UploadRecord> begun;
   std::string encryption;
   std::map<std::string, PartRecord, std::less<>> blocks;
   std::vector<std::string> rows;
@@ -47,11 +64,37 @@ struct BlockOps {
     co_return std::optional<UploadRecord>(std::move(record));
   }
 
+  async::Task<Status> discard_extension(const std::string& bucket, const std::string& key,
+                                        uint64_t generation) {
+    store::Mutation mutation;
+    mutation.placement = rows::placement(bucket, key);
+    const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
+    CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await impl.buckets.lock_bucket(bucket));
+    CO_TRY_ASSIGN(const std::optional<UploadRecord> begun,
+                  co_await read_begun(bucket, key, &mutation));
+    if (!begun || extended_by(*begun).value_or(generation) != generation) co_return Status();
+    const UploadId id = UploadId::of_blocks();
+    CO_TRY_ASSIGN(store::Mutation removal,
+                  co_await upload_removal(impl.store, bucket, key, id, std::move(mutation.seen)));
+    co_return co_await impl.buckets.commit(locked, std::move(removal), kNoChange);
+  }
+
+  // Like read_begun, but first discards blocks that are void.
+  async::Task<Result<std::optional<UploadRecord>>> read_valid(const std::string& bucket,
+                                                              const std::string& key) {
+    CO_TRY_ASSIGN(std::optional<UploadRecord> begun, co_await read_begun(bucket, key, nullptr));
+    if (!begun || !extended_by(*begun)) co_return std::move(begun);
+    CO_TRY_ASSIGN(const MaybeRecord current, co_await impl.read_current(bucket, key));
+    if (!is_void(begun, current)) co_return std::move(begun);
+    CO_TRY(co_await discard_extension(bucket, key, *extended_by(*begun)));
+    co_return co_await read_begun(bucket, key, nullptr);
+  }
+
   // Returns the encryption of the key's staged blocks, or the requested one. The first block
   // records it before its data arrives, so that concurrent blocks are encrypted alike.
   async::Task<Result<std::string>> encryption_of(const PutBlockRequest& request) {
     CO_TRY_ASSIGN(const std::optional<UploadRecord> begun,
-                  co_await read_begun(request.bucket, request.key, nullptr));
+                  co_await read_valid(request.bucket, request.key));
     if (begun) co_return begun->extras.encryption;
     if (!request.encryption) co_return std::string();
     store::Mutation mutation;
@@ -94,20 +137,21 @@ struct BlockOps {
     const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
     CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
                   co_await impl.buckets.lock_bucket(request.bucket, request.key));
-    if (!request.conditions.empty()) {
-      CO_TRY_ASSIGN(const MaybeRecord current,
-                    co_await impl.read_current(request.bucket, request.key, &mutation));
-      Extras nobodys;
-      CO_TRY(check_replacement(request.conditions, current, request.key, nobodys));
-    }
+    CO_TRY_ASSIGN(const MaybeRecord current,
+                  co_await impl.read_current(request.bucket, request.key, &mutation));
+    Extras nobodys;
+    CO_TRY(check_replacement(request.conditions, current, request.key, nobodys));
+    if (request.extends_current && !is_object(current)) co_return no_such_key(request.key);
     CO_TRY_ASSIGN(std::optional<UploadRecord> begun,
                   co_await read_begun(request.bucket, request.key, &mutation));
-    if (begun && begun->extras.encryption != encryption) {
+    if (begun && (begun->extras.encryption != encryption || is_void(begun, current))) {
+      CO_TRY(co_await impl.check_seen(mutation));
       co_return Error(Code::kBusy, "the object was committed while the block came; send it again");
     }
-    if (!begun) {
+    if (!begun || (request.extends_current && !extended_by(*begun))) {
       begun.emplace();
       begun->started = impl.clock.wall_now();
+      if (request.extends_current) set_extended(*begun, *current);
       begun->extras.encryption = encryption;
       mutation.puts.push_back(
           {rows::upload(request.bucket, request.key, UploadId::of_blocks()), encode(*begun)});
@@ -149,7 +193,7 @@ struct BlockOps {
     CO_TRY_ASSIGN(const std::optional<UploadRecord> begun,
                   co_await read_begun(bucket, key, change));
     if (!begun) co_return std::move(uncommitted);
-    uncommitted.begun = true;
+    uncommitted.begun = begun;
     uncommitted.encryption = begun->extras.encryption;
     if (change != nullptr && impl.store.coordinator() != nullptr) {
       std::string mark = rows::upload_parts_mark(bucket, key, UploadId::of_blocks());
@@ -234,11 +278,12 @@ struct Choice {
       }
     }
     record.segments.reserve(record.segments.size() + request.blocks.size());
+    const bool usable = !is_void(uncommitted.begun, current);
     for (const BlockChoice& block : request.blocks) {
       const auto found = uncommitted.blocks.find(block.name);
       const auto older = committed.find(block.name);
       const bool is_new =
-          found != uncommitted.blocks.end() && block.source != BlockSource::kCommitted;
+          usable && found != uncommitted.blocks.end() && block.source != BlockSource::kCommitted;
       const bool is_old = older != committed.end() && block.source != BlockSource::kUncommitted;
       if (!is_new && !is_old) return invalid_block("The specified block list is invalid.");
       if (is_new) {
@@ -293,7 +338,8 @@ async::Task<Result<ObjectInfo>> BlockOps::commit(const CommitBlocksRequest& requ
   }
   std::sort(choice.used.begin(), choice.used.end());
   choice.used.erase(std::unique(choice.used.begin(), choice.used.end()), choice.used.end());
-  const bool keeps = request.keeps_unlisted && choice.used.size() < uncommitted.blocks.size();
+  const bool keeps = request.keeps_unlisted && !is_void(uncommitted.begun, current) &&
+                     choice.used.size() < uncommitted.blocks.size();
   std::vector<std::string> spent_rows;
   for (const auto& [name, part] : uncommitted.blocks) {
     const bool used = std::binary_search(choice.used.begin(), choice.used.end(), &part);
@@ -302,6 +348,11 @@ async::Task<Result<ObjectInfo>> BlockOps::commit(const CommitBlocksRequest& requ
   }
   CO_TRY(co_await impl.make_current(locked.info, request.key, current, record, mutation));
   if (keeps) {
+    if (extended_by(*uncommitted.begun)) {
+      set_extended(*uncommitted.begun, record);
+      mutation.puts.push_back({rows::upload(request.bucket, request.key, UploadId::of_blocks()),
+                               encode(*uncommitted.begun)});
+    }
     mark_changed(request.bucket, request.key, mutation);
   } else if (uncommitted.begun) {
     spent_rows = std::move(uncommitted.rows);
@@ -369,13 +420,23 @@ async::Task<Result<ObjectInfo>> ComposedObjects::commit_blocks(CommitBlocksReque
   co_return std::move(done);
 }
 
+async::Task<Status> ComposedObjects::discard_extension(std::string bucket, std::string key,
+                                                       uint64_t generation) {
+  CO_TRY(check_names(bucket, key));
+  BlockOps ops{impl_};
+  const auto attempt = [&] { return ops.discard_extension(bucket, key, generation); };
+  co_return co_await records::retry_on_race(attempt);
+}
+
 async::Task<Result<BlockLists>> ComposedObjects::list_blocks(VersionName name) {
   BlockOps ops{impl_};
   BlockLists lists;
+  std::optional<UploadRecord> begun;
   CO_TRY(check_names(name.bucket, name.key));
   if (!name.version_id) {
     CO_TRY_ASSIGN(const UncommittedBlocks uncommitted,
                   co_await ops.read_uncommitted(name.bucket, name.key, nullptr));
+    begun = uncommitted.begun;
     lists.uncommitted.reserve(uncommitted.blocks.size());
     for (const auto& [block, part] : uncommitted.blocks) {
       lists.uncommitted.push_back({block, part.size_bytes});
@@ -385,9 +446,10 @@ async::Task<Result<BlockLists>> ComposedObjects::list_blocks(VersionName name) {
   const bool there = found.ok() && is_object(*found);
   if (!there) {
     if (!found.ok() && found.error().reason != reason::kNoSuchKey) co_return found.error();
-    if (lists.uncommitted.empty()) co_return no_such_key(name.key);
+    if (lists.uncommitted.empty() || is_void(begun, std::nullopt)) co_return no_such_key(name.key);
     co_return std::move(lists);
   }
+  if (is_void(begun, *found)) lists.uncommitted.clear();
   ObjectRecord& record = **found;
   for (const Segment& extent : record.segments) {
     if (!extent.name.empty()) lists.committed.push_back({extent.name, extent.size_bytes});

@@ -29,6 +29,9 @@ struct PutBlockRequest {
   Conditions conditions;  // on the current version
   std::optional<uint64_t> size_bytes;
   std::optional<encryption::Choice> encryption;  // of the object that the blocks will make
+  // The key's uncommitted blocks are meant for the end of the current version. They are void once
+  // that is removed or replaced, except by a commit that keeps them.
+  bool extends_current = false;
 };
 
 enum class BlockSource : uint8_t {
@@ -110,6 +113,9 @@ class ComposedObjects {
   // kInvalidArgument/invalid_part if a block is not in its BlockSource. Discards the key's unlisted
   // blocks, unless the request keeps them.
   [[nodiscard]] async::Task<Result<ObjectInfo>> commit_blocks(CommitBlocksRequest request);
+  // Discards the key's uncommitted blocks, unless they extend another generation than this one.
+  [[nodiscard]] async::Task<Status> discard_extension(std::string bucket, std::string key,
+                                                      uint64_t generation);
   // kNotFound/no_such_key if there is neither an object nor a block.
   [[nodiscard]] async::Task<Result<BlockLists>> list_blocks(VersionName name);
 

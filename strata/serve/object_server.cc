@@ -7,6 +7,7 @@
 #include "blockdev/volume/snapshot/repository/claims.h"
 #include "common/base/error_values.h"
 #include "common/base/log.h"
+#include "objstore/api/azure/lake/expiry_worker.h"
 #include "objstore/api/s3/delivery/access_log.h"
 #include "objstore/api/s3/delivery/inventory_worker.h"
 #include "objstore/api/s3/delivery/replication_target.h"
@@ -182,7 +183,9 @@ void ObjectServer::open_deliveries(RandomSource& random) {
   access_log_ = std::make_unique<s3::AccessLog>(s3_->service(), random, advance_->run);
   s3_->set_access_log(*access_log_);
   inventories_ = std::make_unique<s3::InventoryWorker>(s3_->service(), random, advance_->run);
-  advance_->others = {access_log_.get(), inventories_.get()};
+  file_expiry_ = std::make_unique<azure::ExpiryWorker>(*objects_, clock_, advance_->run);
+  file_expiry_in_advance_ = std::make_unique<azure::ExpiryWorker>(*objects_, clock_, advance_->run);
+  advance_->others = {file_expiry_in_advance_.get(), access_log_.get(), inventories_.get()};
 }
 
 Status ObjectServer::open_layers(const ServeOptions& options, const Credentials& credentials,
@@ -234,9 +237,10 @@ Status ObjectServer::open_layers(const ServeOptions& options, const Credentials&
   website_ = std::make_unique<website::WebsiteProtocol>(served, options.domains, deps.random);
   peers_ = ceph_store::make_peers(store().coordinator(), deps.loops);
   if (store::Coordinator* const others = store().coordinator()) {
-    for (worker::Worker* const worker : {static_cast<worker::Worker*>(expiry_.get()),
-                                         static_cast<worker::Worker*>(lifecycle_.get()),
-                                         static_cast<worker::Worker*>(inventories_.get())}) {
+    for (worker::Worker* const worker :
+         {static_cast<worker::Worker*>(expiry_.get()),
+          static_cast<worker::Worker*>(lifecycle_.get()),
+          static_cast<worker::Worker*>(inventories_.get()), file_expiry_.get()}) {
       if (worker == nullptr) continue;
       leased_.push_back(std::make_unique<ceph_store::LeasedWorker>(*worker, *others, deps.loops));
     }
@@ -305,6 +309,7 @@ std::vector<worker::Job> ObjectServer::workers() {
   std::vector<worker::Job> jobs = replicas_->workers();
   if (expiry_) jobs.push_back({expiry_.get(), 0});
   jobs.push_back({lifecycle_.get(), 0});
+  jobs.push_back({file_expiry_.get(), 0});
   jobs.push_back({inventories_.get(), 0});
   jobs.push_back({access_log_.get(), 0});
   return jobs;

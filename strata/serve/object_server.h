@@ -126,6 +126,8 @@ class ObjectServer {
   std::unique_ptr<s3::S3Protocol> s3_;
   std::unique_ptr<s3::AccessLog> access_log_;
   std::unique_ptr<s3::InventoryWorker> inventories_;
+  std::unique_ptr<worker::Worker> file_expiry_;
+  std::unique_ptr<worker::Worker> file_expiry_in_advance_;  // never in the middle of a timed pass
   std::unique_ptr<website::WebsiteProtocol> website_;
   std::vector<std::unique_ptr<ceph_store::LeasedWorker>> leased_;
 };

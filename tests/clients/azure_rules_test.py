@@ -159,7 +159,7 @@ class AzureRules(unittest.TestCase):
         large = "a=" + base64.b64encode(b"x" * 8192).decode()
         for method, target, headers, code in (
                 ("POST", "/page?comp=query", {}, "FeatureNotSupported"),
-                ("PATCH", "/page?action=setAccessControl", {}, "FeatureNotSupported"),
+                ("PATCH", "/page?action=setAccessControl", {}, "MissingRequiredHeader"),
                 ("PUT", "/page?comp=properties", {"x-ms-blob-content-length": "513"}, "InvalidHeaderValue"),
                 ("PUT", "/f?resource=file", {"x-ms-acl": "world::rwx"}, "InvalidHeaderValue"),
                 ("PUT", "/f?resource=file", {"x-ms-properties": large}, "MetadataTooLarge")):

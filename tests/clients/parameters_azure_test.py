@@ -1,18 +1,13 @@
 """Azure's table of parameters, against the generated code of its SDKs and against a running server."""
 
-import base64
 import datetime
 import functools
-import json
 import pathlib
 import tempfile
-import time
 import unittest
 
-from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import padding, rsa
-
 from emulated import Emulated
+from entra_tokens import entra_token, new_signer
 from parameters import azure_model
 from parameters.azure_cases import case_of
 from parameters.azure_run import Run
@@ -21,25 +16,17 @@ from parameters.check import ALL, Probe, TableCheck
 from plain_http import Line
 
 
-def entra_token(key):
-    def encoded(raw):
-        return base64.urlsafe_b64encode(raw).rstrip(b"=")
-    claims = {"aud": "https://storage.azure.com", "exp": int(time.time()) + 3600}
-    text = b".".join(encoded(json.dumps(part).encode()) for part in ({"alg": "RS256"}, claims))
-    return (text + b"." + encoded(key.sign(text, padding.PKCS1v15(), hashes.SHA256()))).decode()
-
-
 class AzureParameters(TableCheck, Emulated):
     api = "azure"
     unprobed = {(operation, "header:x-ms-rehydrate-priority"): "It needs delayed restores; see time_test.py."
                 for operation in ("Set Blob Tier", "Copy Blob")}
+    unprobed["Path Get Properties", "query:fsAction"] = "It needs a signature with an agent; see azure_acl_test.py."
+    unprobed["Path Update", "query:forceFlag"] = "It needs a path that a policy protects; see azure_acl_test.py."
 
     @classmethod
     def setUpClass(cls):
-        key = rsa.generate_private_key(65537, 2048)
         key_file = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory())) / "key.pem"
-        key_file.write_bytes(key.public_key().public_bytes(serialization.Encoding.PEM,
-                                                           serialization.PublicFormat.SubjectPublicKeyInfo))
+        key = new_signer(key_file)
         cls.arguments = ("--azure-token-key", str(key_file))
         super().setUpClass()
         cls.model = azure_model.described()

@@ -25,10 +25,15 @@ constexpr OperationInfo kOperations[] = {
     {{"Filesystem Set Properties", kSetsSetting, "s3:PutBucketTagging"}, kContainer, "PATCH", "", "", "?resource=filesystem", set_filesystem_properties, "w", kNone, kLakeApi},
     {{"Filesystem Delete", kRemovesBucket, "s3:DeleteBucket"}, kContainer, "DELETE", "", "", "?resource=filesystem", delete_container, "d", kNone, kLakeApi},
     {{"Path List", kListsObjects, "s3:ListBucket"}, kContainer, "GET", "", "", "?resource=filesystem", list_paths, "l", kNone, kLakeApi},
-    {{"Path Get Properties", kDescribes, "s3:ListBucket"}, kContainer, "HEAD", "", "", "?action", get_path_properties, "r", kNone, kLakeApi},
+    {{"Path Get Properties", kDescribes, "s3:ListBucket"}, kContainer, "HEAD", "", "", "?action", get_path_properties, "re", kChecksAgent, kLakeApi},
     {{"Path Create", kWritesObject, "s3:PutObject"}, kBlob, "PUT", "", "", "x-ms-rename-source", rename_path, "wcm", kNone, kLakeApi},
     {{"Path Create", kWritesObject, "s3:PutObject"}, kBlob, "PUT", "", "", "?resource", create_path, "wc", kNone, kLakeApi},
-    {{"Path Get Properties", kDescribes, "s3:GetObject"}, kBlob, "HEAD", "", "", "?action", get_path_properties, "r", kNone, kLakeApi},
+    {{"Path Get Properties", kDescribes, "s3:GetObject"}, kBlob, "HEAD", "", "", "?action", get_path_properties, "re", kChecksAgent, kLakeApi},
+    {{"Path Update", kWritesPart, "s3:PutObjectAcl"}, kBlob, "PATCH", "", "", "?action=setAccessControl", set_access_control, "op", kChecksAgent, kLakeApi},
+    {{"Path Update", kWritesPart, "s3:PutObjectAcl"}, kBlob, "PATCH", "", "", "?action=setAccessControlRecursive", set_access_control_recursive, "p", kChecksAgent, kLakeApi},
+    {{"Path Update", kWritesPart, "s3:PutBucketAcl"}, kContainer, "PATCH", "", "", "?action=setAccessControl", set_access_control, "op", kChecksAgent, kLakeApi},
+    {{"Path Update", kWritesPart, "s3:PutBucketAcl"}, kContainer, "PATCH", "", "", "?action=setAccessControlRecursive", set_access_control_recursive, "p", kChecksAgent, kLakeApi},
+    {{"Path Update", kWritesPart, "s3:PutObject"}, kBlob, "PATCH", "", "", "?action=setProperties", update_path, "w", kNone, kLakeApi},
     {{"Path Update", kWritesPart, "s3:PutObject"}, kBlob, "PATCH", "", "", "?action", update_path, "wa", kNone, kLakeApi},
     {{"Path Delete", kDeletes, "s3:DeleteObject"}, kBlob, "DELETE", "", "", "?recursive", delete_path, "d", kNone, kLakeApi},
     {{"Path Lease", kChangesObject, "s3:PutObject"}, kBlob, "POST", "", "", "x-ms-lease-action", lease_blob, "wd", kNone, kLakeApi},
@@ -80,7 +85,7 @@ constexpr OperationInfo kOperations[] = {
     {{"Delete Immutability Policy", kChangesObject, "s3:PutObjectRetention"}, kBlob, "DELETE", "", "immutabilityPolicies", "", delete_immutability, "i", kOfVersion},
     {{"Set Blob Legal Hold", kChangesObject, "s3:PutObjectLegalHold"}, kBlob, "PUT", "", "legalhold", "", set_legal_hold, "i", kOfVersion},
     {{"Query Blob Contents", kReadsObject, "s3:GetObject"}, kBlob, "POST", "", "query", "", nullptr, "r"},
-    {{"Set Blob Expiry", kChangesObject, "s3:PutObject"}, kBlob, "PUT", "", "expiry", "", nullptr, "w"},
+    {{"Set Blob Expiry", kChangesObject, "s3:PutObject"}, kBlob, "PUT", "", "expiry", "", set_blob_expiry, "w"},
     {{"Put Block From URL", kWritesPart, "s3:PutObject"}, kBlob, "PUT", "", "block", "x-ms-copy-source", put_block_from_url, "wc"},
     {{"Put Block", kWritesPart, "s3:PutObject"}, kBlob, "PUT", "", "block", "", put_block, "wc"},
     {{"Put Block List", kWritesObject, "s3:PutObject"}, kBlob, "PUT", "", "blocklist", "", put_block_list, "wc"},
@@ -100,12 +105,12 @@ constexpr std::string_view kByDates = "|Delete Container|Set Container Metadata|
 
 constexpr api::GuardedHeader kGuarded[] = {
     {"x-ms-deny-encryption-scope-override"},
-    {"x-ms-encryption-context"},
+    {"x-ms-encryption-context", "|Path Create|"},
     {"x-ms-immutable-storage-with-versioning-enabled"},
-    {"x-ms-acl", "|Path Create|"},
-    {"x-ms-owner", "|Path Create|"},
-    {"x-ms-group", "|Path Create|"},
-    {"x-ms-expiry-time"},
+    {"x-ms-acl", "|Path Create|Path Update|"},
+    {"x-ms-owner", "|Path Create|Path Update|"},
+    {"x-ms-group", "|Path Create|Path Update|"},
+    {"x-ms-expiry-time", "|Path Create|Set Blob Expiry|"},
     {"x-ms-blob-if-", "|Get Blob Tags|Set Blob Tags|"},
     {"x-ms-access-tier-if-", "|Delete Blob|"},
     {"x-ms-tags", kNewBlobs},
@@ -119,7 +124,8 @@ constexpr api::GuardedHeader kGuarded[] = {
     {"x-ms-blob-condition-", "|Append Block|Append Block From URL|Seal Append Blob|"},
 };
 // A rename is a Path Create too, but does not apply these.
-constexpr api::GuardedHeader kOfNewPaths[] = {{"x-ms-acl"}, {"x-ms-owner"}, {"x-ms-group"}, {"x-ms-proposed-lease-id"}};
+constexpr api::GuardedHeader kOfNewPaths[] = {{"x-ms-acl"}, {"x-ms-owner"}, {"x-ms-group"}, {"x-ms-proposed-lease-id"},
+    {"x-ms-expiry-time"}, {"x-ms-encryption-context"}};
 // Blob preconditions, for writes that have no blob to evaluate them on.
 constexpr api::GuardedHeader kOfBlobs[] = {{"if-match"}, {"if-unmodified-since", kByDates}, {"x-ms-if-tags"},
     {"if-none-match", "|Create Container|Filesystem Create|"}, {"if-modified-since", kByDates}};
@@ -143,6 +149,7 @@ std::string_view first_dropped(const OperationInfo& row, const http::Headers& he
     return api::ignored_header(kOfNewPaths, headers, row.name);
   }
   if (!name.empty() || (row.level == kBlob && row.comp != "undelete")) return name;
+  if (row.handler == set_access_control) return {};  // the root directory has an entity tag
   return api::ignored_header(kOfBlobs, headers, row.name);
 }
 

@@ -79,7 +79,8 @@ Result<const OperationInfo*> route(const http::RequestHead& head, const gateway:
     // Signature and authorization must cover the same path that is acted on.
     target.blob = clean_path(target.blob);
     if (!target.blob.empty()) return &row;
-    if (row.reads()) return route(head, query, target);
+    const bool root_has_it = row.reads() || row.selector.starts_with("?action=setAccessControl");
+    if (root_has_it) return route(head, query, target);
     return refuse(row.method == "PUT" ? code::kPathExists : code::kInvalidUri);
   }
   // Probes of Azurite wait for this 400.

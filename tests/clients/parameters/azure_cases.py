@@ -7,7 +7,8 @@ import hashlib
 from azure.storage.blob import generate_account_sas
 
 from parameters.azure_scenes import (APPEND_BLOB, BLOB, BLOCK, COMMIT, FILE, FUTURE, LATER, LEASE, OTHER_LEASE, PAGE,
-                                     PAGE_BLOB, PAST, READ, RETAIN, SNAPSHOT, append, ms, on_blob, put, put_page, step)
+                                     PAGE_BLOB, PAST, READ, RETAIN, SNAPSHOT, STATUS, append, ms, on_blob, put,
+                                     put_page, step)
 from plain_http import DEVELOPMENT, Request
 
 
@@ -53,6 +54,9 @@ KEYED_SOURCE = [put("/box/$n", **KEYED)]
 SECOND = put("/locked/$n", "the second", meta_a="b", tags="a=b")
 RENAME = {"before": [put("/locked/$n-old")], "call": on_blob("PUT", rename_source="/locked/$n-old")}
 APPEND = {"before": [FILE], "call": append(0)}
+SET_ACCESS = {"call": on_blob("PATCH", "action=setAccessControl", owner="bob"), "after": [STATUS]}
+TREE = [on_blob("PUT", "resource=directory", acl="user:bob:r--"), put("/locked/$n/file")]
+MODIFY_TREE = on_blob("PATCH", "action=setAccessControlRecursive&mode=modify", acl="user:ann:r--")
 PAGE_HISTORY = [PAGE_BLOB, put_page(0), SNAPSHOT, put_page(1024)]
 
 BY_NAME = {
@@ -111,6 +115,8 @@ BY_NAME = {
         blob_condition_maxsize=Case("1", "MaxBlobSizeConditionNotMet",
                                     before=[APPEND_BLOB, on_blob("PUT", "comp=appendblock", "ab")]),
         previous_snapshot_url=Case("$url/locked/$n?snapshot=$snapshot", before=PAGE_HISTORY),
+        expiry_time=Case(LATER, headers=ms(expiry_option="Absolute", expiry_time=FUTURE)),
+        expiry_option=Case("NeverExpire", "InvalidHeaderValue", ms(expiry_option="Absolute", expiry_time=FUTURE)),
         delete_snapshots=Case("only"),
         access_tier_if_modified_since=Case(FUTURE, "ConditionNotMet"),
         access_tier_if_unmodified_since=Case(PAST, "ConditionNotMet"),
@@ -139,6 +145,12 @@ BY_OPERATION = {
     "Path Get Properties": {"header:x-ms-encryption-key-sha256": Case(
         KEY, headers=ms(**KEYED), before=[KEYED_BLOB])},
     "Path Update": {
+        **{name: dataclasses.replace(BY_NAME[name], **SET_ACCESS)
+           for name in ("header:x-ms-owner", "header:x-ms-group", "header:x-ms-permissions", "header:x-ms-acl")},
+        "query:mode": Case("set", before=TREE, call=MODIFY_TREE, after=[STATUS]),
+        "query:maxRecords": Case("1", before=TREE, call=MODIFY_TREE),
+        "query:continuation": Case("$marker", before=[*TREE, MODIFY_TREE.having({"maxRecords": "1"})],
+                                   call=MODIFY_TREE),
         "header:content-md5": Case(WRONG_MD5, "Md5Mismatch", **APPEND),
         "header:x-ms-content-crc64": Case(WRONG_CRC, "Crc64Mismatch", **APPEND),
         "header:x-ms-properties": Case("a=Yg==", call=on_blob("PATCH", "action=setProperties")),
@@ -175,6 +187,6 @@ def case_of(operation, scene, name, use):
     case = BY_NAME.get(name, Case("true"))
     if use == "served":
         return (derived_from(scene) | BY_OPERATION.get(operation, {})).get(name, case)
-    if name.removeprefix("query:") in ("ses", "suoid", "sduoid", "skdutid", "srh", "srq"):
+    if name == "query:ses":
         return Case("a", headers={"authorization": None}, call=step(f"GET /box/source?{SAS}"))
     return Case("true" if use == "refused" else case.value)

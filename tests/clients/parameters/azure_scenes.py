@@ -123,6 +123,7 @@ SCENES = {operation: Scene(*parts) for operation, parts in {
     "Set Blob Tags": ([BLOB], on_blob("PUT", "comp=tags", "<Tags><TagSet><Tag><Key>k</Key></Tag></TagSet></Tags>"),
                       [on_blob("GET", "comp=tags")]),
     "Set Blob Tier": ([BLOB], on_blob("PUT", "comp=tier", access_tier="Cold"), [READ]),
+    "Set Blob Expiry": ([BLOB], on_blob("PUT", "comp=expiry", expiry_option="Absolute", expiry_time=FUTURE), [READ]),
     "Lease Blob": ([BLOB], on_blob("PUT", "comp=lease", **ACQUIRE), [READ]),
     "Snapshot Blob": ([BLOB], SNAPSHOT, [on_blob("GET", "snapshot=$snapshot")]),
     "Delete Blob": ([BLOB], on_blob("DELETE"), [READ]),

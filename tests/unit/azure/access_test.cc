@@ -184,7 +184,7 @@ TEST_F(AzureAccess, a_signature_ends_with_its_key_and_holds_for_its_addresses) {
   EXPECT_EQ(status("skoid=o&skt=2023-11-14&ske=2023-11-15"), 200);
   EXPECT_EQ(status("skoid=o&skt=2023-11-13&ske=2023-11-14"), 403);
   EXPECT_EQ(status("skoid=o&skt=2023-11-15&ske=2023-11-16"), 403);
-  EXPECT_EQ(status("skoid=o&skt=2023-11-14&ske=2023-11-15&sduoid=u"), 400);
+  EXPECT_EQ(status("skoid=o&skt=2023-11-14&ske=2023-11-15&sduoid=u"), 403);
   EXPECT_EQ(status("ses=scope"), 400);
   EXPECT_EQ(status("spr=https"), 403);
   EXPECT_EQ(status("sip=10.0.0.1-10.0.0.9"), 403);

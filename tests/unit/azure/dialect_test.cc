@@ -17,7 +17,7 @@ TEST_F(AzureApi, refuses_settings_that_it_would_not_keep) {
       {"PUT /bucket/k?comp=blocklist", "x-ms-encryption-key", "a2V5"},
       {"PUT /bucket/k?comp=block&blockid=YQ", "x-ms-encryption-key", "a2V5"},
       {"PUT /bucket/k?comp=blocklist", "x-ms-acl", "user::rwx"},
-      {"PUT /bucket/k?resource=file", "x-ms-expiry-time", "1000"},
+      {"PUT /bucket/k?comp=blocklist", "x-ms-expiry-time", "1000"},
       {"PUT /bucket/k?comp=blocklist", "x-ms-proposed-lease-id", "1"},
       {"PUT /bucket/k?resource=file", "x-ms-legal-hold", "true"},
       {"PUT /bucket/k?comp=undelete", "if-match", "*"},

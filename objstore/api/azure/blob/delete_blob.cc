@@ -8,6 +8,7 @@
 #include "objstore/api/azure/call/customer_key.h"
 #include "objstore/api/azure/call/directories.h"
 #include "objstore/api/azure/call/operations.h"
+#include "objstore/api/azure/call/path_headers.h"
 #include "objstore/api/azure/call/permission.h"
 #include "objstore/api/azure/call/versions.h"
 #include "objstore/api/azure/request/errors.h"
@@ -92,7 +93,14 @@ ResponseTask delete_blob(const Call& call) {
       CO_TRY(require_of_version(call, "s3:DeleteObject", snapshot));
     }
   }
-  remove.conditions = conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion);
+  const bool of_path = !name.version_id && remove.snapshots != object::Snapshots::kOnly;
+  uint64_t generation = 0;
+  StateEdit look = [&generation](const object::ObjectInfo* before, BlobState&) {
+    generation = before->generation;
+    return Status();
+  };
+  remove.conditions =
+      conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion, std::move(look));
   remove.discards_blocks = true;
   if (call.service.account.hierarchical && !name.version_id &&
       remove.snapshots != object::Snapshots::kOnly) {
@@ -103,6 +111,7 @@ ResponseTask delete_blob(const Call& call) {
   Response response = empty_response(202);
   const bool kept = object::soft_delete_of(*call.bucket.settings).count() > 0;
   response.head.headers.add("x-ms-delete-type-permanent", kept ? "false" : "true");
+  if (of_path) add_deletion_id(call, generation, response.head.headers);
   co_return std::move(response);
 }
 
@@ -120,11 +129,16 @@ ResponseTask undelete_blob(const Call& call) {
   if (exists) co_return refuse(code::kBlobExists);
   CO_TRY_ASSIGN(const object::ObjectInfo deleted, co_await find_undeleted(call));
   CO_TRY(require_of_version(call, "s3:GetObject", deleted));
-  CO_TRY_ASSIGN(const BlobState state, state_of(deleted));
+  CO_TRY_ASSIGN(BlobState state, state_of(deleted));
   object::RestoreRequest restore;
   restore.cause = call.cause;
   restore.conditions.if_generation = 0;  // not over a blob that was written meanwhile
   restore.conditions.hierarchy = hierarchy_of(call);
+  if (state.expires && *state.expires <= call.now()) state.expires.reset();  // or it would go again
+  restore.conditions.decide = [&state](const object::ObjectInfo*, object::Extras& next) {
+    next.azure = encode(state);
+    return Status();
+  };
   restore.name = {call.bucket.name, call.target.blob, deleted.generation};
   CO_TRY(co_await call.service.store.restore(std::move(restore)));
   Response response = empty_response(200);

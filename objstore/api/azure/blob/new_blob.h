@@ -6,6 +6,7 @@
 #include "objstore/api/azure/call/blob_state.h"
 #include "objstore/api/azure/call/call.h"
 #include "objstore/api/azure/call/conditions.h"
+#include "objstore/api/azure/call/path_access.h"
 
 namespace strata::azure {
 

@@ -100,6 +100,7 @@ ResponseTask put_blob(const Call& call) {
     blob.state.directory = true;
     show_directory_mark(blob.state, blob.attributes);
   }
+  CO_TRY(co_await inherit_as_blob(call, blob.state));
   if (type == BlobType::kAppend) note_ignored_headers(call, {"x-ms-access-tier"});
   if (type != BlobType::kPage) note_ignored_headers(call, {"x-ms-blob-sequence-number"});
   ResponseTask put = type == BlobType::kBlock ? put_block_blob(call, std::move(blob))
@@ -123,6 +124,7 @@ ResponseTask put_blob_from_url(const Call& call) {
     blob.attributes = std::move(attributes);
     CO_TRY(apply_content_headers(call.headers(), false, blob.attributes, blob.state));
   }
+  CO_TRY(co_await inherit_as_blob(call, blob.state));
   if (blob.state.md5 == "") blob.state.md5.reset();
   if (!source.tags.empty()) blob.extras.tags = source.tags;
   CO_TRY(

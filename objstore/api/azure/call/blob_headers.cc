@@ -256,6 +256,10 @@ void add_blob_headers(const object::ObjectInfo& info, const BlobState& state, io
   add_type_headers(info, state, headers);
   add_rehydration_headers(info, state, now, headers);
   add_lease_headers(state.lease, now, headers);
+  if (state.expires) headers.add("x-ms-expiry-time", codec::format_http_date(*state.expires));
+  if (!state.encryption_context.empty()) {
+    headers.add("x-ms-encryption-context", state.encryption_context);
+  }
   if (state.copy) add_copy_headers(*state.copy, info.size_bytes, headers);
   if (!info.extras.tags.empty()) {
     headers.add("x-ms-tag-count", std::to_string(info.extras.tags.size()));

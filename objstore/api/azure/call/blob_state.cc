@@ -40,6 +40,8 @@ constexpr char kUntyped = 'y';
 constexpr char kPathOwner = 'w';
 constexpr char kPathGroup = 'g';
 constexpr char kPathAcl = 'a';
+constexpr char kFileExpires = 'x';
+constexpr char kEncryptionContext = 'k';
 
 class StateText {
  public:
@@ -77,6 +79,9 @@ bool take_number(char letter, int64_t value, BlobState& state) {
     case kMode:
       state.mode = static_cast<uint16_t>(value);
       return count <= 01777;
+    case kFileExpires:
+      state.expires = time;
+      return true;
     case kTierChanged:
       state.tier_changed = time;
       return true;
@@ -136,6 +141,9 @@ bool take_line(char letter, std::string_view value, BlobState& state) {
       return !value.empty();
     case kPathAcl:
       state.acl = value;
+      return !value.empty();
+    case kEncryptionContext:
+      state.encryption_context = value;
       return !value.empty();
     case kLeaseId:
       state.lease.id = value;
@@ -208,6 +216,8 @@ std::string encode(const BlobState& state) {
   if (!state.owner.empty()) out.line(kPathOwner, state.owner);
   if (!state.group.empty()) out.line(kPathGroup, state.group);
   if (!state.acl.empty()) out.line(kPathAcl, state.acl);
+  if (state.expires) out.line(kFileExpires, *state.expires);
+  if (!state.encryption_context.empty()) out.line(kEncryptionContext, state.encryption_context);
   return std::move(out).take();
 }
 

@@ -53,6 +53,9 @@ struct BlobState {
   std::string owner;             // of a Data Lake path; empty: the superuser
   std::string group;             // likewise
   std::string acl;               // empty if `mode` says it all
+
+  std::optional<io::WallTime> expires;  // when a Data Lake file is deleted
+  std::string encryption_context;       // a client's text, returned with the file
 };
 
 // Empty for the default state.

@@ -23,6 +23,8 @@ constexpr char kPublicLine = 'a';  // access, pinned names (which older releases
 constexpr char kPolicyLine = 'p';
 constexpr char kLeaseLine = 'l';  // id, duration, expiry time, break time
 constexpr char kChangedLine = 'c';
+constexpr char kRootLine = 'r';
+constexpr char kFilesExpireLine = 'x';
 
 constexpr size_t kWordsMax = 4;
 using Words = std::array<std::string, kWordsMax>;
@@ -85,6 +87,12 @@ bool take_container_line(char letter, Words words, ContainerState& state) {
       return true;
     case kLeaseLine:
       return take_lease(words, state.lease);
+    case kRootLine:
+      state.root = std::move(words[0]);
+      return true;
+    case kFilesExpireLine:
+      state.files_expire = true;
+      return true;
     case kChangedLine:
       state.changed = parse_time(words[0]);
       return state.changed.has_value();
@@ -113,6 +121,8 @@ std::string encode(const ContainerState& state) {
                 lease.breaks ? time_text(*lease.breaks) : std::string()});
   }
   if (state.changed) write_line(out, kChangedLine, {time_text(*state.changed)});
+  if (!state.root.empty()) write_line(out, kRootLine, {state.root});
+  if (state.files_expire) write_line(out, kFilesExpireLine, {std::string()});
   return out;
 }
 

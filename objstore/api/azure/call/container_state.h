@@ -32,6 +32,8 @@ struct ContainerState {
   Lease lease;
   std::optional<io::WallTime> changed;
   std::string pinned_names{};  // their hashes as words, oldest first; see pin_name()
+  std::string root{};          // the root directory's BlobState, encoded
+  bool files_expire = false;   // some file has or had an expiry time
 };
 
 [[nodiscard]] std::string encode(const ContainerState& state);

@@ -21,6 +21,14 @@ void note_ignored_query(const Call& call, std::string_view name) {
   gateway::note_ignored(*call.summary, gateway::ParameterLocation::kQuery, name);
 }
 
+Status refuse_headers(const Call& call, std::initializer_list<std::string_view> names) {
+  for (const std::string_view name : names) {
+    if (call.headers().get(name).empty()) continue;
+    return not_supported(std::string("This action with the header ").append(name));
+  }
+  return {};
+}
+
 Result<codec::XmlElement> parse_body(const Call& call, std::string_view text,
                                      std::string_view root_name) {
   Result<codec::XmlElement> root = codec::parse_xml(text);

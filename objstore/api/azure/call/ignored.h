@@ -13,6 +13,9 @@ namespace strata::azure {
 // Reports the request's headers that have a value and whose names begin with one of these.
 void note_ignored_headers(const Call& call, std::initializer_list<std::string_view> prefixes);
 void note_ignored_query(const Call& call, std::string_view name);
+// For conditions and protective settings: FeatureNotSupported if one of these headers has a value.
+[[nodiscard]] Status refuse_headers(const Call& call,
+                                    std::initializer_list<std::string_view> names);
 
 // Parses a request's body, and reports the members that the table lacks or lists as ignored.
 // InvalidXmlDocument if it is malformed or has another root.

@@ -23,6 +23,7 @@ enum class Trait : uint8_t {
   kAnyLevel = 4,              // the same for an account, a container and a blob
   kOfVersion = 8,             // acts on the version or snapshot in the query
   kIgnoresNoneMatchAny = 16,  // Azure ignores its "If-None-Match: *", against the reference
+  kChecksAgent = 32,          // applies ACLs to the agent of a SAS
 };
 [[nodiscard]] constexpr Trait operator|(Trait one, Trait other) noexcept {
   return static_cast<Trait>(static_cast<uint8_t>(one) | static_cast<uint8_t>(other));

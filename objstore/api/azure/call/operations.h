@@ -82,6 +82,13 @@ namespace strata::azure {
 [[nodiscard]] ResponseTask get_service_properties(const Call& call);
 [[nodiscard]] ResponseTask set_service_properties(const Call& call);
 
+// lake/access_control.cc
+[[nodiscard]] ResponseTask set_access_control(const Call& call);
+[[nodiscard]] ResponseTask set_access_control_recursive(const Call& call);
+
+// lake/expiry.cc
+[[nodiscard]] ResponseTask set_blob_expiry(const Call& call);
+
 // lake/filesystems.cc
 [[nodiscard]] ResponseTask list_filesystems(const Call& call);
 [[nodiscard]] ResponseTask get_filesystem_properties(const Call& call);

@@ -8,9 +8,12 @@
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "objstore/api/azure/request/errors.h"
+#include "objstore/object/records/soft_delete.h"
 
 namespace strata::azure {
 namespace {
+
+constexpr size_t kEncryptionContextBytesMax = kKiB;
 
 http::Headers as_blob_content(const http::Headers& headers) {
   http::Headers content;
@@ -59,6 +62,21 @@ bool has_path_content(const http::Headers& headers) {
 Status apply_path_content(const http::Headers& headers, object::Attributes& attributes,
                           BlobState& state) {
   return apply_content_headers(as_blob_content(headers), false, attributes, state);
+}
+
+Status apply_encryption_context(const http::Headers& headers, BlobState& state) {
+  const std::string_view text = headers.get("x-ms-encryption-context");
+  if (text.size() > kEncryptionContextBytesMax || has_control_character(text)) {
+    return bad_header("x-ms-encryption-context");
+  }
+  state.encryption_context = text;
+  return {};
+}
+
+void add_deletion_id(const Call& call, uint64_t generation, http::Headers& headers) {
+  const bool kept = object::soft_delete_of(*call.bucket.settings).count() > 0 &&
+                    object::versioning_of(call.bucket) == object::Versioning::kNever;
+  if (kept) headers.add("x-ms-deletion-id", std::to_string(generation));
 }
 
 }  // namespace strata::azure

@@ -18,4 +18,10 @@ namespace strata::azure {
 [[nodiscard]] Status apply_path_content(const http::Headers& headers,
                                         object::Attributes& attributes, BlobState& state);
 
+// Keeps x-ms-encryption-context with a new path. InvalidHeaderValue beyond 1 KiB.
+[[nodiscard]] Status apply_encryption_context(const http::Headers& headers, BlobState& state);
+
+// Adds the id by which Undelete Blob finds the deleted version, if soft delete has kept it.
+void add_deletion_id(const Call& call, uint64_t generation, http::Headers& headers);
+
 }  // namespace strata::azure

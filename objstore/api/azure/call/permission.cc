@@ -22,11 +22,15 @@ char type_of(Level level) noexcept {
   return level == Level::kContainer ? 'c' : 'o';
 }
 
-// The only container operations that a container SAS allows: listing, finding by tags, and reading
-// the root directory's properties.
+bool is_about_root(const OperationInfo& operation) noexcept {
+  return operation.level == Level::kContainer && operation.selector.starts_with("?action");
+}
+
+// The only container operations that a container SAS allows: listing, finding by tags, and those
+// on the root directory.
 bool is_about_contents(const OperationInfo& operation) noexcept {
   return operation.sas_permissions == "l" || operation.sas_permissions == "f" ||
-         operation.selector == "?action";
+         is_about_root(operation);
 }
 
 // Checks that the scope of the SAS covers the request's resource.
@@ -43,7 +47,9 @@ Status check_resource(const Call& call, const SasToken& sas) {
   }
   if (call.operation.level == Level::kService) return refuse(code::kPermissionMismatch);
   const bool of_blob = sas.resource.starts_with('b');
-  if (of_blob && call.operation.level != Level::kBlob) return refuse(code::kAuthorizationFailure);
+  if (of_blob && call.operation.level != Level::kBlob && !is_about_root(call.operation)) {
+    return refuse(code::kAuthorizationFailure);
+  }
   if (call.operation.level == Level::kContainer && !is_about_contents(call.operation)) {
     return refuse(code::kAuthorizationFailure);
   }
@@ -178,15 +184,21 @@ Status authorize_sas(const Call& call) {
   const bool allowed =
       sas.permissions.find_first_of(call.operation.sas_permissions) != std::string::npos;
   if (!allowed) return refuse(code::kPermissionMismatch);
+  if (!sas.agent.empty() && !call.operation.is(Trait::kChecksAgent)) {
+    return not_supported(std::string(call.operation.name) + " by a signature with suoid");
+  }
   return {};
 }
 
-Status authorize_overwrite(const Call& call) {
-  if (!call.identity.sas) return {};
+bool sas_allows(const Call& call, char letter) {
+  if (!call.identity.sas) return true;
   SasToken sas = *call.identity.sas;
-  if (!sas.identifier.empty()) TRY(apply_stored_policy(call.bucket, sas));
-  if (sas.permissions.find('w') == std::string::npos) return refuse("UnauthorizedBlobOverwrite");
-  return {};
+  if (!sas.identifier.empty() && !apply_stored_policy(call.bucket, sas).ok()) return false;
+  return sas.permissions.find(letter) != std::string::npos;
+}
+
+Status authorize_overwrite(const Call& call) {
+  return sas_allows(call, 'w') ? Status() : refuse("UnauthorizedBlobOverwrite");
 }
 
 async::Task<Status> require(const Call& call, std::string_view action,

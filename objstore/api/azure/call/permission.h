@@ -20,6 +20,8 @@ namespace strata::azure {
 // Checks that the request's SAS allows the operation. A stored policy that it names is looked up in
 // the container.
 [[nodiscard]] Status authorize_sas(const Call& call);
+// Whether the request's SAS has this letter of permission. True without a SAS.
+[[nodiscard]] bool sas_allows(const Call& call, char letter);
 // A SAS may allow creating blobs but not replacing them. UnauthorizedBlobOverwrite.
 [[nodiscard]] Status authorize_overwrite(const Call& call);
 

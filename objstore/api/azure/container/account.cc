@@ -60,7 +60,7 @@ ResponseTask get_user_delegation_key(const Call& call) {
   }
   CO_TRY_ASSIGN(const gateway::Document body, co_await read_document(call, kKeyInfoBytesMax));
   CO_TRY_ASSIGN(const codec::XmlElement info, parse_body(call, body.text, "KeyInfo"));
-  if (!info.child_text("DelegatedUserTid").empty()) co_return not_supported("DelegatedUserTid");
+  const std::string_view user_tenant = info.child_text("DelegatedUserTid");
   const std::string_view start_text = info.child_text("Start");
   const io::WallTime now = io::real_now(call.service.clock);
   const auto start = start_text.empty() ? now : parse_sas_time(start_text);
@@ -78,14 +78,16 @@ ResponseTask get_user_delegation_key(const Call& call) {
   if (version.empty()) version = "2020-02-10";
   const std::string from = iso8601_seconds(*start);
   const std::string until = iso8601_seconds(*expiry);
-  const std::string signed_fields = fmt::format(
-      "skoid={}&sktid={}&skt={}&ske={}&sks=b&skv={}", oid, tid, codec::uri_encode(from, true),
-      codec::uri_encode(until, true), codec::uri_encode(version, true));
+  const std::string signed_fields =
+      fmt::format("skoid={}&sktid={}&skt={}&ske={}&sks=b&skv={}&skdutid={}", oid, tid,
+                  codec::uri_encode(from, true), codec::uri_encode(until, true),
+                  codec::uri_encode(version, true), codec::uri_encode(user_tenant, true));
   CO_TRY_ASSIGN(const gateway::Parameters parameters, gateway::Parameters::parse(signed_fields));
   codec::XmlWriter xml("UserDelegationKey", "");
   xml.element("SignedOid", oid).element("SignedTid", tid).element("SignedStart", from);
   xml.element("SignedExpiry", until).element("SignedService", "b");
   xml.element("SignedVersion", version);
+  if (!user_tenant.empty()) xml.element("SignedDelegatedUserTid", user_tenant);
   xml.element("Value", codec::to_base64(delegation_key(account->keys.front(), parameters)));
   co_return xml_response(xml.finish());
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "objstore/api/azure/call/path_access.h"
 #include "objstore/api/azure/request/errors.h"
 
 namespace strata::azure {
@@ -22,6 +23,7 @@ async::Task<Result<Path>> find_path(const Call& call, std::string path) {
   Path found;
   if (path.empty()) {
     found.directory = true;
+    CO_TRY_ASSIGN(found.state, root_state(call.bucket));
     co_return std::move(found);
   }
   object::VersionName name{call.bucket.name, path, {}};

@@ -1,27 +1,33 @@
-// The POSIX permissions of Data Lake paths. They are stored and reported but, as for Azure's
-// superuser, not enforced: policies decide access.
+// The request headers that set a path's owner, group, mode and ACL.
 #pragma once
 
+#include <optional>
 #include <string>
-#include <string_view>
 
 #include "common/base/result.h"
 #include "common/net/http/message.h"
-#include "objstore/api/azure/call/blob_state.h"
+#include "objstore/api/azure/call/path_access.h"
 
 namespace strata::azure {
 
-// Sets a new path's mode, owner, group and ACL from the headers. Fails with InvalidHeaderValue.
-[[nodiscard]] Status apply_access_headers(const http::Headers& headers, BlobState& state);
+// What is empty or absent stays as it is.
+struct AccessChange {
+  std::string owner{};
+  std::string group{};
+  std::optional<unsigned> mode{};
+  PosixAcl entries{};
+  AclEdit edit = AclEdit::kSet;
+  bool recursive = false;  // files then pass over the default entries
+};
 
-[[nodiscard]] inline std::string_view or_superuser(std::string_view name) noexcept {
-  return name.empty() ? "$superuser" : name;
-}
+// InvalidHeaderValue.
+[[nodiscard]] Result<AccessChange> parse_access_change(const http::Headers& headers,
+                                                       AclEdit edit = AclEdit::kSet);
+// DefaultAclOnFileNotAllowed; InvalidHeaderValue if the ACL would grow too long.
+[[nodiscard]] Status apply_access_change(const AccessChange& change, BlobState& state);
 
-// "rwxr-x---", with a "+" if the ACL has further entries.
-[[nodiscard]] std::string mode_text(const BlobState& state, bool directory);
-
-// Adds the owner, group, permissions and ACL headers.
-void add_access_headers(const BlobState& state, bool directory, http::Headers& headers);
+// Sets what a new path inherits from its parent, and then what the headers say.
+[[nodiscard]] Status apply_access_headers(const Call& call, const BlobState& parent,
+                                          BlobState& state);
 
 }  // namespace strata::azure

@@ -11,7 +11,9 @@
 #include "objstore/api/azure/call/operations.h"
 #include "objstore/api/azure/call/path_headers.h"
 #include "objstore/api/azure/call/permission.h"
+#include "objstore/api/azure/lake/agent.h"
 #include "objstore/api/azure/lake/directory.h"
+#include "objstore/api/azure/lake/expiry.h"
 #include "objstore/api/azure/lake/mode.h"
 #include "objstore/api/azure/request/errors.h"
 
@@ -33,6 +35,8 @@ ResponseTask create_path(const Call& call) {
   CO_TRY_ASSIGN(create.attributes.user_metadata,
                 parse_properties(call.headers().get("x-ms-properties")));
   CO_TRY_ASSIGN(create.encryption, encryption_of_new(call));
+  CO_TRY(co_await prepare_expiry(call));
+  CO_TRY_ASSIGN(const BlobState parent, co_await parent_state(call));
   StateEdit edit = [&](const object::ObjectInfo* before, BlobState& state) -> Status {
     if (before != nullptr) {
       TRY_ASSIGN(const BlobState older, state_of(*before));
@@ -42,7 +46,9 @@ ResponseTask create_path(const Call& call) {
     }
     state.directory = directory;
     if (!lease.proposed.empty()) TRY(act_on_lease(lease, call.now(), {}, state.lease));
-    return apply_access_headers(call.headers(), state);
+    TRY(apply_expiry_headers(call, state));
+    TRY(apply_encryption_context(call.headers(), state));
+    return apply_access_headers(call, parent, state);
   };
   create.conditions =
       conditions_of_change(std::move(conditions), call.now(), Change::kNewVersion, std::move(edit));
@@ -53,15 +59,19 @@ ResponseTask create_path(const Call& call) {
 }
 
 ResponseTask get_path_properties(const Call& call) {
+  CO_TRY(co_await check_agent_reaches(call));
   CO_TRY_ASSIGN(Path path, co_await find_path(call, call.target.blob));
+  CO_TRY(check_agent_action(call, path.state));
   CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call));
   Response response = empty_response(200);
   http::Headers& headers = response.head.headers;
   if (path.info) {
     CO_TRY(check_read(conditions, *path.info, path.state, call.now()));
     api::redact_for(requester_of(call), call.rules, api::Seen::kRead, *path.info);
-    // Status and permissions need no key; the metadata does.
-    if (!check_customer_key(call, *path.info).ok()) path.info->attributes.user_metadata.clear();
+    // Status and permissions need neither the key nor the right to read; the metadata does.
+    if (!check_customer_key(call, *path.info).ok() || !may_read_path(call, path.state)) {
+      path.info->attributes.user_metadata.clear();
+    }
     add_blob_headers(*path.info, path.state, call.now(), false, headers);
     headers.add("x-ms-properties", properties_text(path.info->attributes.user_metadata));
   } else {
@@ -81,7 +91,9 @@ ResponseTask delete_path(const Call& call) {
   remove.owner = call.service.owner_in_record(call.identity.caller.account);
   remove.discards_blocks = true;
   CO_TRY(co_await remove_path(call, std::move(remove), recursive));
-  co_return empty_response(200);
+  Response response = empty_response(200);
+  if (path.info) add_deletion_id(call, path.info->generation, response.head.headers);
+  co_return std::move(response);
 }
 
 }  // namespace strata::azure

@@ -69,6 +69,17 @@ ResponseTask describe_path(const Call& call, BlobConditions conditions,
   co_return changed_response(200, info);
 }
 
+// A flush without data still has its conditions and content headers.
+ResponseTask flush_nothing(const Call& call, BlobConditions conditions,
+                           const object::ObjectInfo& file) {
+  if (has_path_content(call.headers())) {
+    co_return co_await describe_path(call, std::move(conditions), nullptr);
+  }
+  CO_TRY_ASSIGN(const BlobState state, state_of(file));
+  CO_TRY(check_write(conditions, &file, state, call.now()));
+  co_return changed_response(200, file);
+}
+
 // Extends the file to `position`. appended: where this request's own piece begins, if it has one.
 ResponseTask flush_until(const Call& call, BlobConditions conditions, uint64_t position,
                          std::optional<uint64_t> appended) {
@@ -83,12 +94,13 @@ ResponseTask flush_until(const Call& call, BlobConditions conditions, uint64_t p
     co_return refuse(code::kInvalidFlush);
   }
   if (commit.blocks.empty()) {
-    if (has_path_content(call.headers())) {
-      co_return co_await describe_path(call, std::move(conditions), nullptr);
+    CO_TRY_ASSIGN(Response response,
+                  co_await flush_nothing(call, std::move(conditions), *lists.object));
+    if (!commit.keeps_unlisted && !lists.uncommitted.empty()) {
+      CO_TRY(co_await call.service.composed.discard_extension(commit.bucket, commit.key,
+                                                              lists.object->generation));
     }
-    CO_TRY_ASSIGN(const BlobState state, state_of(*lists.object));
-    CO_TRY(check_write(conditions, &*lists.object, state, call.now()));
-    co_return changed_response(200, *lists.object);
+    co_return std::move(response);
   }
   commit.append_to_current = true;
   commit.attributes = lists.object->attributes;
@@ -127,10 +139,12 @@ ResponseTask append_piece(const Call& call, BlobConditions conditions) {
   put.key = call.target.blob;
   put.name = piece_name(position);
   put.size_bytes = stated.bytes;
+  put.extends_current = true;
   bool within_file = false;
-  StateEdit look = [&within_file, position](const object::ObjectInfo* before, BlobState&) {
+  StateEdit look = [&within_file, position](const object::ObjectInfo* before, BlobState& state) {
     within_file = position < before->size_bytes;
-    return Status();
+    return state.directory ? refuse(code::kInvalidBlobType, "A directory holds no data.")
+                           : Status();
   };
   put.conditions =
       conditions_of_change(conditions, call.now(), Change::kOfVersion, std::move(look));
@@ -205,6 +219,8 @@ ResponseTask update_path(const Call& call) {
   const std::string_view action = call.query.get("action");
   const PathUpdate update = update_named(action);
   if (update == nullptr) co_return not_supported("The action " + std::string(action));
+  CO_TRY(refuse_headers(call, {"x-ms-owner", "x-ms-group", "x-ms-acl"}));
+  note_ignored_headers(call, {"x-ms-permissions"});
   CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call));
   if (call.headers().get("x-ms-lease-action").empty()) {
     co_return co_await update(call, std::move(conditions));

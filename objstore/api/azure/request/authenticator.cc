@@ -130,6 +130,7 @@ Result<Identity> Authenticator::identify_token(const http::RequestHead& head, co
 
 Result<Identity> Authenticator::identify(const http::RequestHead& head, const Target& target,
                                          const gateway::Parameters& query) const {
+  if (has_sas(query) && !query.get("sduoid").empty()) return identify_url(head, target, query);
   const std::string_view authorization = trim(head.headers.get("authorization"));
   if (head.headers.count("authorization") > 1) return refuse(code::kInvalidAuthentication);
   if (authorization.empty() && !has_sas(query)) return Identity();
@@ -153,11 +154,23 @@ Result<Identity> Authenticator::identify(const http::RequestHead& head, const Ta
   return Identity{account->caller, {}};
 }
 
+Status Authenticator::check_delegated_user(const http::RequestHead& head, const Target& target,
+                                           const gateway::Parameters& query) const {
+  if (query.get("sduoid").empty()) return {};
+  TRY_ASSIGN(const Identity bearer, identify(head, target, {}));
+  const std::string_view tenant = query.get("skdutid");
+  const TokenHolder holder = bearer.token.value_or(TokenHolder());
+  if (holder.object_id == query.get("sduoid") && (tenant.empty() || holder.tenant_id == tenant))
+    return {};
+  return refuse(code::kAuthenticationFailed, "The signature needs a token of the user in sduoid.");
+}
+
 Result<Identity> Authenticator::identify_url(const http::RequestHead& head, const Target& target,
                                              const gateway::Parameters& query) const {
   const std::optional<Account> account = find_account(target.account, head);
   if (!account) return refuse(code::kAuthenticationFailed);
   TRY_ASSIGN(SasToken sas, parse_sas(query));
+  TRY(check_delegated_user(head, target, query));
   std::vector<std::string> keys = account->keys;
   if (sas.kind == SasToken::Kind::kDelegation) {
     for (std::string& key : keys) key = delegation_key(key, query);
@@ -166,15 +179,21 @@ Result<Identity> Authenticator::identify_url(const http::RequestHead& head, cons
   std::replace(signature.begin(), signature.end(), ' ', '+');  // some clients do not escape '+'
   const std::optional<std::string> raw = codec::from_base64(signature);
   const auto covers = [&](const Target& named) {
-    return raw && signed_by(keys, sas_string_to_sign(sas, named, query), *raw);
+    return raw && signed_by(keys, sas_string_to_sign(sas, named, query, head.headers), *raw);
   };
-  if (covers(target)) return Identity{account->caller, std::move(sas)};
+  Identity identity{account->caller, sas};
+  if (covers(target)) return identity;
+  // Hadoop signs the root directory with its slash.
+  Target root = target;
+  root.container += '/';
+  if (target.blob.empty() && sas.resource != "c" && covers(root)) return identity;
   Target slashed = target;
   slashed.blob = with_slashes(target.blob);
   if (slashed.blob == target.blob || !covers(slashed)) {
     return refuse(code::kAuthenticationFailed, "Signature did not match.");
   }
-  return Identity{account->caller, std::move(sas), true};
+  identity.signed_with_slashes = true;
+  return identity;
 }
 
 }  // namespace strata::azure

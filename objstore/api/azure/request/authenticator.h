@@ -81,6 +81,10 @@ class Authenticator {
   [[nodiscard]] Result<Identity> identify_token(const http::RequestHead& head, const Target& target,
                                                 std::string_view token) const;
 
+  // A SAS with `sduoid` holds only together with that user's token.
+  [[nodiscard]] Status check_delegated_user(const http::RequestHead& head, const Target& target,
+                                            const gateway::Parameters& query) const;
+
   const access::CredentialSource& credentials_;
   const io::Clock& clock_;
   const AuthenticatorOptions options_;

@@ -104,6 +104,7 @@ constexpr CodeOfAzure kCodes[] = {
     {code::kInvalidFlush, 400, "The uploaded data is not contiguous or the position query parameter value is not equal to the length of the file after appending the uploaded data."},
     {"UnsatisfiableCondition", 400, "The request includes an unsatisfiable condition for this operation."},
     {"HierarchicalNamespaceNotEnabled", 400, "This operation is only supported on a hierarchical namespace account. Start the server with --azure-hns."},
+    {"DefaultAclOnFileNotAllowed", 400, "Only a directory can have a default ACL."},
     {"OutOfRangeInput", 400, "One of the request inputs is out of range."},
     {"MutuallyExclusiveQueryParameters", 400, "The parameters snapshot and versionid exclude each other."},
     {"OperationNotAllowedOnRootBlob", 403, "The specified operation is not allowed on root blob."},

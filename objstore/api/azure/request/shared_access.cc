@@ -6,7 +6,9 @@
 #include <algorithm>
 
 #include "common/base/codec/http_date.h"
+#include "common/base/codec/text.h"
 #include "common/base/digest/checksum.h"
+#include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "objstore/api/azure/request/errors.h"
 
@@ -21,6 +23,9 @@ constexpr std::string_view kWithOwners = "2020-02-10";
 constexpr std::string_view kWithScope = "2020-12-06";
 constexpr std::string_view kWithTenant = "2025-07-05";
 constexpr std::string_view kWithHeaders = "2026-04-06";
+
+constexpr size_t kPrincipalBytesMax = 256;
+constexpr size_t kBoundNamesMax = 32;  // in srh, and in srq
 
 struct Override {
   std::string_view parameter;
@@ -60,18 +65,72 @@ class Lines {
   std::string out_;
 };
 
+// The path that a request names. For a listing, the directory that holds all it can return.
+std::string reached_path(const Target& target, const gateway::Parameters& query) {
+  if (!target.blob.empty() || query.has("action")) return target.blob;
+  if (!query.has("comp") && ascii_iequals(query.get("resource"), "filesystem"))
+    return clean_path(query.get("directory"));
+  const std::string_view prefix = query.get("prefix");
+  const size_t slash = prefix.rfind('/');
+  if (!ascii_iequals(query.get("comp"), "list") || slash == std::string_view::npos) return {};
+  return std::string(prefix.substr(0, slash));
+}
+
 // The canonicalized resource that the SAS covers. For a directory SAS, the path up to its depth.
 std::string canonical_name(const SasToken& sas, const Target& target,
                            const gateway::Parameters& query) {
   std::string name = "/blob/" + target.account + "/" + target.container;
-  if (sas.resource == "c" || target.blob.empty()) return name;
-  if (sas.resource != "d") return name + "/" + target.blob;
+  const std::string path = sas.resource == "d" ? reached_path(target, query) : target.blob;
+  if (sas.resource == "c" || path.empty()) return name;
+  if (sas.resource != "d") return name + "/" + path;
   size_t end = 0;
   const uint64_t depth = query.number("sdd").ok() ? query.number("sdd")->value_or(0) : 0;
   for (uint64_t i = 0; i < depth && end != std::string::npos; ++i) {
-    end = target.blob.find('/', i == 0 ? 0 : end + 1);
+    end = path.find('/', i == 0 ? 0 : end + 1);
   }
-  return depth == 0 ? name : name + "/" + target.blob.substr(0, end);
+  return depth == 0 ? name : name + "/" + path.substr(0, end);
+}
+
+// Adds the headers that `srh` names, and the parameters that `srq` names.
+void add_bound_values(const gateway::Parameters& query, const http::Headers& headers,
+                      Lines& lines) {
+  for (std::string_view names = query.get("srh"); !names.empty();) {
+    std::string name(take_until(names, ','));
+    const std::string_view value = headers.get(ascii_lower(name));
+    lines.text(name.append(":").append(value));
+  }
+  lines.text("").text("");
+  for (std::string_view names = query.get("srq"); !names.empty();) {
+    std::string name(take_until(names, ','));
+    const std::string_view value = query.get(ascii_lower(name));
+    lines.text(name.append(":").append(value));
+  }
+}
+
+// A line feed or colon could make one signed line pass for another.
+Status check_bound_names(const gateway::Parameters& query, std::string_view field) {
+  const std::vector<std::string_view> names = split(query.get(field), ',');
+  const bool ambiguous = std::ranges::any_of(names, [&](std::string_view name) {
+    return name.find_first_of(":\n") != std::string_view::npos ||
+           (field == "srq" && has_control_character(query.get(ascii_lower(name))));
+  });
+  return ambiguous || names.size() > kBoundNamesMax ? malformed(field) : Status();
+}
+
+// These fields count only where the signature covers them.
+Status check_delegation_fields(const gateway::Parameters& query, const SasToken& sas) {
+  constexpr std::pair<std::string_view, std::string_view> kSignedSince[] = {
+      {"suoid", kWithOwners},
+      {"sduoid", kWithTenant},
+      {"skdutid", kWithTenant},
+      {"srh", kWithHeaders},
+      {"srq", kWithHeaders}};
+  for (const auto& [field, since] : kSignedSince) {
+    const bool is_signed = sas.kind == SasToken::Kind::kDelegation && query.get("sv") >= since;
+    if (!is_signed && !query.get(field).empty()) return malformed(field);
+  }
+  TRY(check_bound_names(query, "srh"));
+  return check_bound_names(query, "srq");
 }
 
 bool in_range(std::string_view range, std::string_view client) {
@@ -98,6 +157,10 @@ Status limit_to_key(const gateway::Parameters& query, SasToken& sas) {
 }
 
 }  // namespace
+
+bool is_principal(std::string_view text) {
+  return text.size() <= kPrincipalBytesMax && !has_control_character(text) && codec::is_utf8(text);
+}
 
 bool has_sas(const gateway::Parameters& query) noexcept {
   return query.has("sig") && query.has("sv");
@@ -146,8 +209,12 @@ Result<SasToken> parse_sas(const gateway::Parameters& query) {
   // Only a service SAS signs the stored policy's identifier.
   if (!sas.identifier.empty() && sas.kind != SasToken::Kind::kService) return malformed("si");
   if (sas.kind == SasToken::Kind::kDelegation) TRY(limit_to_key(query, sas));
-  for (const std::string name : {"ses", "suoid", "sduoid", "skdutid", "srh", "srq"}) {
-    if (!query.get(name).empty()) return not_supported("A shared access signature with " + name);
+  if (!query.get("ses").empty()) return not_supported("A shared access signature with ses");
+  TRY(check_delegation_fields(query, sas));
+  sas.agent = query.get("suoid");
+  if (sas.kind == SasToken::Kind::kDelegation && query.get("sv") >= kWithOwners &&
+      is_principal(query.get("saoid"))) {
+    sas.creator = query.get("saoid");
   }
   for (const Override& row : kOverrides) {
     if (const std::string* value = query.find(row.parameter)) {
@@ -158,7 +225,7 @@ Result<SasToken> parse_sas(const gateway::Parameters& query) {
 }
 
 std::string sas_string_to_sign(const SasToken& sas, const Target& target,
-                               const gateway::Parameters& query) {
+                               const gateway::Parameters& query, const http::Headers& headers) {
   const std::string_view version = query.get("sv");
   Lines lines(query);
   if (sas.kind == SasToken::Kind::kAccount) {
@@ -180,7 +247,9 @@ std::string sas_string_to_sign(const SasToken& sas, const Target& target,
     lines.of({"sr"}).text(query.get(sas.resource == "bv" ? "versionid" : "snapshot"));
   }
   if (version >= kWithScope) lines.of({"ses"});
-  if (sas.kind == SasToken::Kind::kDelegation && version >= kWithHeaders) lines.of({"srh", "srq"});
+  if (sas.kind == SasToken::Kind::kDelegation && version >= kWithHeaders) {
+    add_bound_values(query, headers, lines);
+  }
   for (const Override& row : kOverrides) lines.of({row.parameter});
   return std::move(lines).finish();
 }
@@ -189,6 +258,9 @@ std::string delegation_key(std::string_view account_key, const gateway::Paramete
   std::string text = "strata user delegation key 1";
   for (const char* name : {"skoid", "sktid", "skt", "ske", "sks", "skv"}) {
     text.append("\n").append(signed_key.get(name));
+  }
+  if (const std::string_view tenant = signed_key.get("skdutid"); !tenant.empty()) {
+    text.append("\n").append(tenant);
   }
   return digest::hmac_sha256(as_bytes(account_key), as_bytes(text));
 }

@@ -30,16 +30,22 @@ struct SasToken {
   std::string protocols;  // empty: any
   // Response header overrides for reads, as name and value.
   std::vector<std::pair<std::string, std::string>> headers;
+  std::string agent;    // suoid: a user whom the ACLs of paths must allow as well
+  std::string creator;  // saoid: the owner of new paths
 };
+
+// Whether the text may name a user or group: at most 256 bytes of printable UTF-8.
+[[nodiscard]] bool is_principal(std::string_view text);
 
 // Whether the query carries a SAS.
 [[nodiscard]] bool has_sas(const gateway::Parameters& query) noexcept;
 // Does not verify the signature. AuthenticationFailed if the SAS is malformed, FeatureNotSupported
 // for a restriction that this server cannot enforce.
 [[nodiscard]] Result<SasToken> parse_sas(const gateway::Parameters& query);
-// The text that the signature covers.
+// The text that the signature covers. headers: the request's, of which `srh` may name some.
 [[nodiscard]] std::string sas_string_to_sign(const SasToken& sas, const Target& target,
-                                             const gateway::Parameters& query);
+                                             const gateway::Parameters& query,
+                                             const http::Headers& headers = {});
 // Derives a user delegation key from the account key.
 [[nodiscard]] std::string delegation_key(std::string_view account_key,
                                          const gateway::Parameters& signed_key);
