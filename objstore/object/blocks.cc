@@ -69,7 +69,8 @@ struct BlockOps {
     store::Mutation mutation;
     mutation.placement = rows::placement(bucket, key);
     const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
-    CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await impl.buckets.lock_bucket(bucket));
+    CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
+                  co_await impl.buckets.lock_bucket(bucket, key));
     CO_TRY_ASSIGN(const std::optional<UploadRecord> begun,
                   co_await read_begun(bucket, key, &mutation));
     if (!begun || extended_by(*begun).value_or(generation) != generation) co_return Status();
@@ -446,7 +447,7 @@ async::Task<Result<BlockLists>> ComposedObjects::list_blocks(VersionName name) {
   const bool there = found.ok() && is_object(*found);
   if (!there) {
     if (!found.ok() && found.error().reason != reason::kNoSuchKey) co_return found.error();
-    if (lists.uncommitted.empty() || is_void(begun, std::nullopt)) co_return no_such_key(name.key);
+    if (lists.uncommitted.empty() || is_void(begun, MaybeRecord())) co_return no_such_key(name.key);
     co_return std::move(lists);
   }
   if (is_void(begun, *found)) lists.uncommitted.clear();

@@ -239,7 +239,8 @@ async::Task<Status> try_rewrite_replica(ObjectStore::Impl& impl, const ReplicaRe
   store::Mutation mutation;
   mutation.placement = rows::placement(name.bucket, name.key);
   const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
-  CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await impl.buckets.lock_bucket(name.bucket));
+  CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
+                co_await impl.buckets.lock_bucket(name.bucket, name.key));
   CO_TRY_ASSIGN(const MaybeRecord current,
                 co_await impl.read_current(name.bucket, name.key, &mutation));
   CO_TRY_ASSIGN(

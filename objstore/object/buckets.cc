@@ -156,7 +156,7 @@ async::Task<Result<BucketInfo>> Buckets::find_to_change(std::string name) {
 async::Task<Result<BucketInfo>> Buckets::find(std::string name) {
   CO_TRY(check_bucket_name(name));
   if (std::optional<BucketInfo> info = known(name)) co_return std::move(*info);
-  CO_TRY_ASSIGN(LockedBucket locked, co_await this->lock_bucket(std::move(name)));
+  CO_TRY_ASSIGN(LockedBucket locked, co_await this->lock_bucket(std::move(name), std::nullopt));
   co_return std::move(locked.info);
 }
 

@@ -57,8 +57,8 @@ class Buckets {
 
   // While it holds the result, a task may read and commit but must not wait for another lock.
   // With keys, which outlive the task, this waits while a frozen tree has one of them.
-  [[nodiscard]] async::Task<Result<LockedBucket>> lock_bucket(
-      std::string bucket, std::optional<KeyRange> keys = std::nullopt);
+  [[nodiscard]] async::Task<Result<LockedBucket>> lock_bucket(std::string bucket,
+                                                              std::optional<KeyRange> keys);
   [[nodiscard]] async::Task<Result<LockedBucket>> lock_bucket(std::string bucket,
                                                               const std::string& key) {
     return lock_bucket(std::move(bucket), KeyRange{key});

@@ -97,7 +97,8 @@ async::Task<Result<PartInfo>> ObjectStore::Impl::try_store_part(
   const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
   // Reread the upload: it may have been completed, aborted or deleted with its bucket while the
   // body arrived. The lock now keeps the bucket from being deleted.
-  CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(target.bucket));
+  CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
+                co_await buckets.lock_bucket(target.bucket, target.key));
   CO_TRY_ASSIGN(UploadRecord upload,
                 co_await read_upload(target.bucket, target.key, target.upload_id, &mutation));
   const UploadId id = *UploadId::parse(target.upload_id);

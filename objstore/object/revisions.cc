@@ -18,7 +18,7 @@ async::Task<Result<ObjectInfo>> try_revise(ObjectStore::Impl& impl, const Revise
   mutation.placement = rows::placement(request.bucket, request.key);
   const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
   CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
-                co_await impl.buckets.lock_bucket(request.bucket));
+                co_await impl.buckets.lock_bucket(request.bucket, request.key));
   CO_TRY_ASSIGN(const MaybeRecord current,
                 co_await impl.read_current(request.bucket, request.key, &mutation));
   if (!is_object(current)) co_return no_such_key(request.key);
@@ -48,7 +48,8 @@ async::Task<Status> try_reinstate(ObjectStore::Impl& impl, const SoftDeletedName
   store::Mutation mutation;
   mutation.placement = rows::placement(name.bucket, name.key);
   const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
-  CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await impl.buckets.lock_bucket(name.bucket));
+  CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
+                co_await impl.buckets.lock_bucket(name.bucket, name.key));
   CO_TRY_ASSIGN(MaybeRecord current, co_await impl.read_current(name.bucket, name.key, &mutation));
   CO_TRY_ASSIGN(MaybeRecord older, co_await impl.find_soft_deleted(name, &mutation));
   std::string row = rows::version(name.bucket, name.key, older->stamp);

@@ -75,7 +75,7 @@ async::Task<Result<Buckets::LockedBucket>> ObjectStore::Impl::lock_after_tree_ch
     const Result<std::unique_ptr<store::Lease>> lease = co_await store.peers().lease(name);
     if (!lease.ok() && lease.error().code != Code::kBusy) co_return lease.error();
     if (lease.ok()) CO_TRY(co_await TreeChange::recover(*this, bucket));
-    CO_TRY_ASSIGN(Buckets::LockedBucket locked, co_await buckets.lock_bucket(bucket));
+    CO_TRY_ASSIGN(Buckets::LockedBucket locked, co_await buckets.lock_bucket(bucket, std::nullopt));
     if (!is_frozen(locked.info, keys_wanted)) co_return std::move(locked);
     locked.guard.release();
     co_await async::sleep_until(Deadline::after(pauses.next()));
@@ -139,7 +139,8 @@ async::Task<Status> TreeChange::end() {
 }
 
 async::Task<Result<Buckets::LockedBucket>> TreeChange::lock_bucket(const std::string& bucket) {
-  CO_TRY_ASSIGN(Buckets::LockedBucket locked, co_await impl_.buckets.lock_bucket(bucket));
+  CO_TRY_ASSIGN(Buckets::LockedBucket locked,
+                co_await impl_.buckets.lock_bucket(bucket, std::nullopt));
   CO_TRY(check_holder(*locked.info.settings, Step::kUpdate));
   co_return std::move(locked);
 }

@@ -121,7 +121,7 @@ async::Task<Result<UploadInfo>> ObjectStore::create_upload(CreateUploadRequest r
   mutation.placement = rows::placement(request.bucket, request.key);
   mutation.puts.push_back({rows::upload(request.bucket, request.key, id), encode(record)});
   CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
-                co_await impl.buckets.lock_bucket(request.bucket));
+                co_await impl.buckets.lock_bucket(request.bucket, request.key));
   CO_TRY(co_await impl.buckets.commit(locked, std::move(mutation), kNoChange));
   co_return upload_info(std::move(request.key), id, std::move(record));
 }

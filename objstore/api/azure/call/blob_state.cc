@@ -7,8 +7,8 @@
 
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
-#include "objstore/api/azure/call/directory_mark.h"
 #include "common/base/strings.h"
+#include "objstore/api/azure/call/directory_mark.h"
 #include "objstore/api/shared/content_md5.h"
 #include "objstore/object/records/version_id.h"
 

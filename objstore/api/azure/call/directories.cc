@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "objstore/api/azure/call/blob_headers.h"
+#include "objstore/api/azure/call/path_access.h"
 #include "objstore/api/azure/call/permission.h"
 #include "objstore/api/azure/request/errors.h"
 #include "objstore/object/conditions.h"
@@ -17,6 +18,13 @@ bool is_stored_directory(const object::ObjectInfo& info) {
   return state.ok() && state->directory;
 }
 
+object::Extras directory_extras(const Call& call, const BlobState& state) {
+  object::Extras extras;
+  extras.owner = owner_of_new(call);
+  extras.azure = encode(state);
+  return extras;
+}
+
 object::Hierarchy rules_of_parents(const Call& call) {
   object::Hierarchy rules;
   rules.is_directory = is_stored_directory;
@@ -25,23 +33,16 @@ object::Hierarchy rules_of_parents(const Call& call) {
         api::decide(requester_of(call), {call.rules, "s3:PutObject", path}, nullptr);
     return decision.ok() && decision->allowed;
   };
-  rules.new_directory = [&call](const object::ObjectInfo*) -> Result<object::Extras> {
-    BlobState state;
-    state.directory = true;
-    object::Extras extras;
-    extras.owner = owner_of_new(call);
-    extras.azure = encode(state);
-    return extras;
-  };
   return rules;
 }
 
-async::Task<Status> remove_directory(const Call& call, const BlobConditions& conditions,
-                                     bool recursive) {
+async::Task<Result<uint64_t>> remove_directory(const Call& call, const BlobConditions& conditions,
+                                               bool recursive) {
   object::RemoveTreeRequest remove;
   remove.tree = {call.bucket.name, call.target.blob};
   remove.owner = call.service.owner_in_record(call.identity.caller.account);
   remove.cause = call.cause;
+  uint64_t generation = 0;
   remove.decide = [&](const object::TreeState& tree) -> Result<object::TreeDepth> {
     TRY_ASSIGN(const Path path, path_of(tree));
     // If it is a file now, nothing was there a moment ago.
@@ -51,6 +52,7 @@ async::Task<Status> remove_directory(const Call& call, const BlobConditions& con
     }
     TRY(check_path(conditions, path, call.now()));
     if (tree.has_keys) TRY(require_below(call, call.identity, call.target.blob));
+    if (path.info) generation = path.info->generation;
     return object::TreeDepth::kRecursive;
   };
   remove.check = [&call](const object::ObjectInfo& info) {
@@ -58,8 +60,8 @@ async::Task<Status> remove_directory(const Call& call, const BlobConditions& con
                            &info.extras);
   };
   object::Trees trees(call.service.store);
-  Status removed = co_await trees.remove(remove);
-  co_return removed;
+  CO_TRY(co_await trees.remove(remove));
+  co_return generation;
 }
 
 }  // namespace
@@ -91,18 +93,32 @@ std::shared_ptr<const object::Hierarchy> hierarchy_of(const Call& call) {
   if (!hierarchical && !call.operation.of_data_lake) return nullptr;
   auto rules = std::make_shared<object::Hierarchy>(rules_of_parents(call));
   rules->refuses_conflicts = hierarchical;
+  rules->new_directory = [&call](const object::ObjectInfo* above) -> Result<object::Extras> {
+    TRY_ASSIGN(const BlobState parent,
+               above != nullptr ? state_of(*above) : root_state(call.bucket));
+    const unsigned umask = parse_octal_mode(call.headers().get("x-ms-umask")).value_or(kUsualUmask);
+    return directory_extras(call,
+                            new_directory_state(parent, {creator_of(call.identity), {}, umask}));
+  };
   return rules;
 }
 
 async::Task<void> store_parents(const Call& call, std::string path) {
   const object::TreeName name{call.bucket.name, std::move(path)};
-  const object::Hierarchy rules = rules_of_parents(call);
+  object::Hierarchy rules = rules_of_parents(call);
+  // They keep the permissions that they showed while implied.
+  rules.new_directory = [&call](const object::ObjectInfo*) {
+    BlobState state;
+    state.directory = true;
+    return directory_extras(call, state);
+  };
   object::Trees trees(call.service.store);
   const Status stored = co_await trees.store_implied_parents(name, rules);
   (void)stored;  // a full disk must not stop a delete
 }
 
-async::Task<Status> remove_path(const Call& call, object::RemoveRequest file, bool recursive) {
+async::Task<Result<uint64_t>> remove_path(const Call& call, object::RemoveRequest file,
+                                          bool recursive) {
   CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call));
   const object::TreeName name{call.bucket.name, call.target.blob};
   object::Trees trees(call.service.store);
@@ -111,16 +127,18 @@ async::Task<Status> remove_path(const Call& call, object::RemoveRequest file, bo
   if (!path.exists()) co_return refuse(code::kBlobNotFound);
   if (call.service.account.hierarchical) co_await store_parents(call, name.path);
   if (path.directory) {
-    Status removed = co_await remove_directory(call, conditions, recursive);
+    Result<uint64_t> removed = co_await remove_directory(call, conditions, recursive);
     co_return removed;
   }
-  StateEdit still_a_file = [](const object::ObjectInfo*, BlobState& state) {
+  uint64_t generation = 0;
+  StateEdit still_a_file = [&generation](const object::ObjectInfo* info, BlobState& state) {
+    generation = info->generation;
     return state.directory ? refuse(code::kBlobNotFound) : Status();
   };
   file.conditions =
       conditions_of_change(conditions, call.now(), Change::kOfVersion, std::move(still_a_file));
   CO_TRY(co_await call.service.store.remove(std::move(file)));
-  co_return Status();
+  co_return generation;
 }
 
 }  // namespace strata::azure

@@ -35,8 +35,9 @@ struct Path {
 [[nodiscard]] async::Task<void> store_parents(const Call& call, std::string path);
 
 // Deletes the call's file or directory, the latter atomically. `file` is the request for a file;
-// this adds its conditions. Fails with BlobNotFound, or because the directory is not empty.
-[[nodiscard]] async::Task<Status> remove_path(const Call& call, object::RemoveRequest file,
-                                              bool recursive);
+// this adds its conditions. Returns the generation, 0 for an implied directory. Fails with
+// BlobNotFound, or because the directory is not empty.
+[[nodiscard]] async::Task<Result<uint64_t>> remove_path(const Call& call,
+                                                        object::RemoveRequest file, bool recursive);
 
 }  // namespace strata::azure

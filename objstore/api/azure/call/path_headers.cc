@@ -76,7 +76,7 @@ Status apply_encryption_context(const http::Headers& headers, BlobState& state) 
 void add_deletion_id(const Call& call, uint64_t generation, http::Headers& headers) {
   const bool kept = object::soft_delete_of(*call.bucket.settings).count() > 0 &&
                     object::versioning_of(call.bucket) == object::Versioning::kNever;
-  if (kept) headers.add("x-ms-deletion-id", std::to_string(generation));
+  if (kept && generation != 0) headers.add("x-ms-deletion-id", std::to_string(generation));
 }
 
 }  // namespace strata::azure

@@ -9,8 +9,8 @@
 #include "common/base/strings.h"
 #include "objstore/api/azure/call/rehydration.h"
 #include "objstore/api/azure/call/tags_xml.h"
-#include "objstore/api/azure/lake/mode.h"
 #include "objstore/api/azure/call/versions.h"
+#include "objstore/api/azure/lake/mode.h"
 #include "objstore/api/azure/request/errors.h"
 #include "objstore/object/encryption/vault.h"
 
@@ -89,6 +89,8 @@ void write_properties(const Call& call, const ListedBlob& blob, codec::XmlWriter
   xml.element("ServerEncrypted", true);
   const std::string key_hash = encryption::customer_hash_of(info.extras.encryption).value_or("");
   if (!key_hash.empty()) xml.element("CustomerProvidedKeySha256", key_hash);
+  if (!state.encryption_context.empty()) xml.element("EncryptionContext", state.encryption_context);
+  if (state.expires) xml.element("Expiry-Time", codec::format_http_date(*state.expires));
   write_protection(xml, info.extras);
   if (blob.deleted) write_deletion(xml, *blob.deleted, call.now());
   const bool hierarchical = call.service.account.hierarchical;

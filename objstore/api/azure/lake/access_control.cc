@@ -61,6 +61,7 @@ struct AccessWriter {
     create.extras.owner = owner_of_new(call);
     create.extras.azure = encode(state);
     create.conditions.if_generation = 0;
+    create.conditions.hierarchy = hierarchy_of(call);
     CO_TRY_ASSIGN(create.encryption, encryption_of_new(call));
     CO_TRY_ASSIGN(const object::ObjectInfo info,
                   co_await call.service.composed.create_sparse(std::move(create)));

@@ -37,7 +37,8 @@ Status write_path(api::JsonWriter& list, const object::ObjectInfo& info) {
   list.text("etag", etag_of(info));  // Azure's reference has "eTag", but its servers do not
   list.text("lastModified", codec::format_http_date(modified_of(info, state)));
   list.text("creationTime", file_time_text(state.created.value_or(info.modified)));
-  list.text("expiryTime", "0");
+  list.text("expiryTime", state.expires ? file_time_text(*state.expires) : "0");
+  list.text_if_any("EncryptionContext", state.encryption_context);
   list.text("owner", or_superuser(state.owner))
       .text("group", or_superuser(state.group))
       .text("permissions", mode_text(state, state.directory));

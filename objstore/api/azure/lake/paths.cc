@@ -90,9 +90,10 @@ ResponseTask delete_path(const Call& call) {
   auto remove = call.to_blob<object::RemoveRequest>();
   remove.owner = call.service.owner_in_record(call.identity.caller.account);
   remove.discards_blocks = true;
-  CO_TRY(co_await remove_path(call, std::move(remove), recursive));
+  CO_TRY_ASSIGN(const uint64_t generation,
+                co_await remove_path(call, std::move(remove), recursive));
   Response response = empty_response(200);
-  if (path.info) add_deletion_id(call, path.info->generation, response.head.headers);
+  add_deletion_id(call, generation, response.head.headers);
   co_return std::move(response);
 }
 

@@ -6,11 +6,13 @@
 #include "common/base/strings.h"
 #include "objstore/api/azure/call/blob_headers.h"
 #include "objstore/api/azure/call/blob_name.h"
+#include "objstore/api/azure/call/container_state.h"
 #include "objstore/api/azure/call/directories.h"
 #include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/operations.h"
 #include "objstore/api/azure/call/path_headers.h"
 #include "objstore/api/azure/call/permission.h"
+#include "objstore/api/azure/lake/expiry.h"
 #include "objstore/api/azure/request/errors.h"
 
 namespace strata::azure {
@@ -118,6 +120,7 @@ class PathRename {
     TRY(authorize(info, moved.key));
     TRY_ASSIGN(BlobState state, state_of(info));
     state.lease = Lease();
+    state.kept.reset();
     moved.extras.azure = encode(state);
     moved.extras.owner = owner_of_new(to_);
     moved.extras.tags = info.extras.tags;
@@ -186,6 +189,8 @@ ResponseTask rename_path(const Call& call) {
   move.owner = call.service.owner_in_record(call.identity.caller.account);
   move.cause = call.cause;
   CO_TRY_ASSIGN(move.encryption, encryption_of_new(call));
+  CO_TRY_ASSIGN(const ContainerState container, decode_container(*from.bucket.settings));
+  if (container.files_expire) CO_TRY(co_await watch_expiry(call));
   if (has_backslash(from.target.blob)) CO_TRY(co_await pin_name(from, from.target.blob));
   if (call.service.account.hierarchical) co_await store_parents(from, from.target.blob);
   object::Trees trees(call.service.store);
