@@ -45,6 +45,8 @@ constexpr ErrorRow<std::string_view> kReasons[] = {
     {reason::kInvalidBucketName, 400, code::kInvalid, "InvalidBucketName", ""},
     {reason::kInvalidRange, 416, "requestedRangeNotSatisfiable", "InvalidRange",
      "Request range not satisfiable"},
+    {reason::kInvalidPart, 400, code::kInvalid, "InvalidPart", ""},
+    {reason::kInvalidPartOrder, 400, code::kInvalid, "InvalidPartOrder", ""},
     {reason::kBadDigest, 400, code::kInvalid, "BadDigest", ""},
     {reason::kMetadataTooLarge, 400, code::kInvalid, "MetadataTooLarge", ""},
     {reason::kEntityTooLarge, 413, "uploadTooLarge", "EntityTooLarge", ""},

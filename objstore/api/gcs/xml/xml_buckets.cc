@@ -21,6 +21,8 @@ namespace strata::gcs {
 namespace {
 
 constexpr uint64_t kXmlEntryBytes = 2 * kKiB;
+// Google's listings have this namespace, and its multipart uploads S3's.
+constexpr std::string_view kListingNamespace = "http://doc.s3.amazonaws.com/2006-03-01";
 
 bool encodes_names(const Call& call) {
   return call.query.get("encoding-type") == "url";
@@ -51,7 +53,7 @@ ResponseTask xml_list_buckets(const Call& call) {
   CO_TRY_ASSIGN(const std::vector<object::BucketInfo> all,
                 co_await call.service.store.list_buckets());
   const std::string owner = call.service.owner_in_record(call.caller.account);
-  codec::XmlWriter xml("ListAllMyBucketsResult", kXmlNamespace);
+  codec::XmlWriter xml("ListAllMyBucketsResult", kListingNamespace);
   xml.open("Buckets");
   for (const object::BucketInfo& bucket : all) {
     if (bucket.owner != owner) continue;
@@ -83,7 +85,7 @@ ResponseTask xml_list_objects(const Call& call) {
   request.keys_max = std::min<uint64_t>(most.value_or(object::kListKeysMax), object::kListKeysMax);
   CO_TRY_ASSIGN(MemoryLease memory, co_await async::take_memory(call.service.memory,
                                                                 request.keys_max * kXmlEntryBytes));
-  codec::XmlWriter xml("ListBucketResult", kXmlNamespace);
+  codec::XmlWriter xml("ListBucketResult", kListingNamespace);
   xml.element("Name", call.bucket_name).element("Prefix", listed_name(call, request.prefix));
   if (encodes_names(call)) xml.element("EncodingType", "url");
   if (!request.delimiter.empty()) xml.element("Delimiter", listed_name(call, request.delimiter));
