@@ -123,6 +123,8 @@ struct RemoveRequest {
   std::optional<std::pair<uint64_t, uint64_t>> if_current{};
   bool if_noncurrent = false;    // kConflict if the version is the current one
   bool discards_blocks = false;  // as in PutRequest, unless only a version or snapshots go
+  // If the version is the current one, the next becomes current; false: a delete marker does.
+  bool promotes_older = true;
 };
 struct Removal {
   std::string version_id;      // of the version removed, or of the marker made; empty: neither

@@ -78,6 +78,28 @@ Status end_current(const RemoveRequest& request, const ObjectRecord& current,
   return {};
 }
 
+// Removes the current version and puts a delete marker in its place, unless no older object would
+// become current. The marker has its time, which tells since when the next version is noncurrent.
+// Its id is never "null", which an older version may have.
+Status end_without_promotion(const RemoveRequest& request, const ObjectRecord& current,
+                             const std::vector<store::Row>& next, std::string marker_id,
+                             store::Mutation& mutation) {
+  if (next.empty()) return end_current(request, current, next, mutation);
+  TRY_ASSIGN(const ObjectRecord older, decode_object(next.front().value));
+  if (older.marks.delete_marker) return end_current(request, current, next, mutation);
+  ObjectRecord marker;
+  marker.stamp = current.stamp;
+  marker.modified = current.modified;
+  marker.version_id = std::move(marker_id);
+  marker.extras.owner = request.owner;
+  marker.marks.delete_marker = true;
+  marker.marks.metageneration = current.marks.metageneration + 1;  // so that if_current fails
+  marker.marks.null_stamp = current.marks.null_stamp;
+  marker.marks.snapshots = current.marks.snapshots;
+  mutation.puts.push_back({rows::object(request.bucket, request.key), encode(marker)});
+  return {};
+}
+
 // Removes a noncurrent version.
 void end_older(const RemoveRequest& request, const MaybeRecord& current, const ObjectRecord& older,
                store::Mutation& mutation) {
@@ -144,7 +166,12 @@ async::Task<Result<Removal>> ObjectStore::Impl::remove_version(const Buckets::Lo
     CO_TRY_ASSIGN(next, co_await store.scan(std::move(scan)));
     for (const store::Row& row : next) mutation.seen.push_back({row.key, row});
   }
-  CO_TRY(end_current(request, *current, next, mutation));
+  if (request.promotes_older) {
+    CO_TRY(end_current(request, *current, next, mutation));
+  } else {
+    std::string marker_id = make_version_id(current->stamp, random_u64(), random_u64());
+    CO_TRY(end_without_promotion(request, *current, next, std::move(marker_id), mutation));
+  }
   if (next.empty() && current->marks.snapshots) {
     CO_TRY(co_await remove_snapshots(request.bucket, request.key, mutation));
   } else if (current->marks.shares_blobs) {

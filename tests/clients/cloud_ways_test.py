@@ -164,6 +164,60 @@ class Names(Clouds):
         self.assertEqual(self.json_api("GET", "/o", headers=cpp).json()["kind"], "storage#objects")
         self.assertEqual(self.json_api("GET", "/o/").json()["kind"], "storage#objects")
 
+    def test_the_xml_api_has_googles_namespace_and_codes(self) -> None:
+        for path in ("/", f"/{self.name}", f"/{self.name}?list-type=2"):
+            self.assertIn('xmlns="http://doc.s3.amazonaws.com/2006-03-01"', self.google("GET", path).text)
+        upload = ElementTree.fromstring(self.google("POST", f"/{self.name}/k?uploads").content).findtext("{*}UploadId")
+        part = "<Part><PartNumber>1</PartNumber><ETag>none</ETag></Part>"
+        refused = self.google("POST", f"/{self.name}/k?uploadId={upload}",
+                              data=f"<CompleteMultipartUpload>{part}</CompleteMultipartUpload>")
+        self.assertIn("<Code>InvalidPart</Code>", refused.text)
+
+
+class Generations(Clouds):
+    def setUp(self) -> None:
+        super().setUp()
+        self.old = self.write("k", b"old")
+        self.json_api("PATCH", "", {"versioning": {"enabled": True}}).raise_for_status()
+        self.live = self.write("k", b"live")
+
+    def write(self, key: str, body: bytes) -> str:
+        """Returns the path of the new generation."""
+        written = self.google("PUT", f"/{self.name}/{key}", data=body)
+        return f"/o/{key}?generation={written.headers['x-goog-generation']}"
+
+    def generations(self) -> Any:
+        return self.json_api("GET", "/o?versions=true&fields=items(generation,timeDeleted)").json()["items"]
+
+    def test_deleting_the_live_generation_revives_no_older_one(self) -> None:
+        before = self.generations()
+        self.assertEqual(self.json_api("DELETE", self.live).status_code, 204)
+        self.server.kill()
+        self.server.start()
+        type(self).listeners, type(self).s3 = self.server.status()["listeners"], self.server.boto3()
+        self.assertEqual([self.json_api("GET", path).status_code for path in ("/o/k", self.live)], [404, 404])
+        self.assertEqual(self.json_api("DELETE", self.live).status_code, 404)
+        self.assertEqual(self.generations(), before[1:])
+        self.assertEqual(self.json_api("GET", self.old + "&alt=media").content, b"old")
+        for path in (self.write("k", b"again"), self.old):
+            self.assertEqual(self.json_api("DELETE", path).status_code, 204)
+        self.assertEqual(self.json_api("DELETE", "").status_code, 204)
+
+    def test_s3_sees_a_marker_only_where_one_is_needed(self) -> None:
+        self.json_api("DELETE", self.live)
+        for key in ("k", "only"):
+            self.json_api("DELETE", self.write(key, b""))
+        (marker,) = self.s3.list_object_versions(Bucket=self.name)["DeleteMarkers"]
+        self.s3.delete_object(Bucket=self.name, Key="k", VersionId=marker["VersionId"])
+        self.assertEqual(self.google("GET", f"/{self.name}/k").content, b"old")
+
+    def test_soft_delete_restores_the_live_generation(self) -> None:
+        self.json_api("PATCH", "", {"softDeletePolicy": {"retentionDurationSeconds": "604800"}})
+        self.json_api("DELETE", self.live)
+        self.json_api("POST", self.live.replace("?", "/restore?ifGenerationMatch=0&")).raise_for_status()
+        self.assertEqual(self.google("GET", f"/{self.name}/k").content, b"live")
+        self.assertEqual(len(self.generations()), 2)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -79,6 +79,7 @@ ResponseTask delete_object(const Call& call) {
   };
   if (names_generation(call.query)) {
     remove.version_id = named.version_id;
+    remove.promotes_older = false;
     if (!remove.conditions.if_generation) remove.conditions.if_generation = named.generation;
   }
   CO_TRY(co_await call.service.store.remove(std::move(remove)));
