@@ -314,8 +314,7 @@ async::Task<Status> try_record_outcome(ObjectStore::Impl& impl, const VersionNam
   if (!version || !version->extras.replication) co_return Status();
   std::vector<ReplicaProgress>& all = version->extras.replication->destinations;
   const auto progress = std::ranges::find(all, outcome.bucket, &ReplicaProgress::bucket);
-  if (progress == all.end() || progress->metageneration > outcome.metageneration)
-    co_return Status();
+  if (progress == all.end() || progress->round > outcome.round) co_return Status();
   progress->stage = outcome.stage;
   mutation.puts.push_back({row_of_version(name, *version, *current), encode(*version)});
   Status committed = co_await impl.buckets.commit(locked, std::move(mutation), kNoChange);

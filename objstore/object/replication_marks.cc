@@ -57,7 +57,7 @@ void mark_changed_version(const BucketInfo& bucket, std::string_view key, EventT
         std::ranges::find(state.destinations, rule->bucket, &ReplicaProgress::bucket);
     if (known != state.destinations.end()) {
       known->stage = ReplicaProgress::Stage::kPending;
-      ++known->metageneration;
+      ++known->round;
     } else if (state.is_replica && state.destinations.size() < kReplicaBucketsMax) {
       state.destinations.push_back({.bucket = rule->bucket});
     }

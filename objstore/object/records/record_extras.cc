@@ -151,7 +151,7 @@ std::string encode_replication(const ReplicationState& state) {
   for (const ReplicaProgress& progress : state.destinations) {
     out.text(progress.bucket);
     out.u8(static_cast<uint8_t>(progress.stage));
-    out.varint(progress.metageneration);
+    out.varint(progress.round);
   }
   return std::move(out).take();
 }
@@ -165,7 +165,7 @@ bool decode_replication(std::string_view bytes, ReplicationState& into) {
     const uint8_t stage = in.u8();
     if (stage < 1 || stage > 3) return false;
     progress.stage = static_cast<ReplicaProgress::Stage>(stage);
-    progress.metageneration = in.varint();
+    progress.round = in.varint();
   }
   return in.ok() && in.at_end();
 }

@@ -155,7 +155,7 @@ struct ReplicaProgress {
   enum class Stage : uint8_t { kPending = 1, kCompleted = 2, kFailed = 3 };  // numbers on disk
   std::string bucket{};
   Stage stage = Stage::kPending;
-  uint64_t metageneration = 1;  // of the version, when it last became pending
+  uint64_t round = 1;  // grows with each change that is to be replicated
   friend bool operator==(const ReplicaProgress&, const ReplicaProgress&) = default;
 };
 inline constexpr size_t kReplicaBucketsMax = 64;  // of one version
