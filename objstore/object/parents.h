@@ -4,7 +4,7 @@
 #include <string>
 
 #include "common/runtime/records/race_retry.h"
-#include "objstore/object/hierarchy.h"
+#include "objstore/object/records/hierarchy.h"
 #include "objstore/object/store_impl.h"
 
 namespace strata::object {

@@ -10,8 +10,8 @@
 #include <string>
 
 #include "common/runtime/async/key_mutex.h"
-#include "objstore/object/hierarchy.h"
 #include "objstore/object/object_store.h"
+#include "objstore/object/records/hierarchy.h"
 #include "objstore/object/records/tree_intent.h"
 
 namespace strata::object {

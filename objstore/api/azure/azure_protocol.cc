@@ -8,6 +8,7 @@
 #include "common/gateway/batch.h"
 #include "objstore/api/azure/call/blob_name.h"
 #include "objstore/api/azure/call/conditions.h"
+#include "objstore/api/azure/call/directories.h"
 #include "objstore/api/azure/call/permission.h"
 #include "objstore/api/azure/call/versions.h"
 #include "objstore/api/azure/cloud_metadata.h"
@@ -19,7 +20,6 @@
 #include "objstore/api/azure/request/rename_target.h"
 #include "objstore/api/azure/route.h"
 #include "objstore/api/shared/object_handler.h"
-#include "objstore/object/trees.h"
 
 namespace strata::azure {
 
@@ -60,22 +60,6 @@ Status check_written_version(const OperationInfo& row, const gateway::Parameters
     if (!query.get(name).empty()) return bad_parameter(name);
   }
   return {};
-}
-
-// A page takes several reads, and no directory may move between them. A move changes the bucket's
-// settings, so the lock is needed only if that happens again and again.
-ResponseTask list_atomically(const Call& call) {
-  std::shared_ptr<const object::BucketSettings> before = call.bucket.settings;
-  for (int attempt = 0; attempt < 2; ++attempt) {
-    Result<Response> page = co_await call.operation.handler(call);
-    CO_TRY_ASSIGN(const object::BucketInfo after,
-                  co_await call.service.store.bucket(call.bucket.name));
-    if (std::exchange(before, after.settings) == after.settings) co_return std::move(page);
-  }
-  object::Trees trees(call.service.store);
-  CO_TRY_ASSIGN(const object::TreeLock lock, co_await trees.lock(call.bucket.name));
-  Result<Response> last = co_await call.operation.handler(call);
-  co_return std::move(last);
 }
 
 // Azure's rule for names applies only if no bucket has the name, which another API may have chosen.

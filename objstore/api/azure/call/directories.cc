@@ -141,4 +141,19 @@ async::Task<Result<uint64_t>> remove_path(const Call& call, object::RemoveReques
   co_return generation;
 }
 
+// A move changes the bucket's settings, so the lock is needed only if that happens again and again.
+ResponseTask list_atomically(const Call& call) {
+  std::shared_ptr<const object::BucketSettings> before = call.bucket.settings;
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    Result<Response> page = co_await call.operation.handler(call);
+    CO_TRY_ASSIGN(const object::BucketInfo after,
+                  co_await call.service.store.bucket(call.bucket.name));
+    if (std::exchange(before, after.settings) == after.settings) co_return std::move(page);
+  }
+  object::Trees trees(call.service.store);
+  CO_TRY_ASSIGN(const object::TreeLock lock, co_await trees.lock(call.bucket.name));
+  Result<Response> last = co_await call.operation.handler(call);
+  co_return std::move(last);
+}
+
 }  // namespace strata::azure

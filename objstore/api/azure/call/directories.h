@@ -1,4 +1,4 @@
-// Directories as both APIs change them: the parents of new paths, and deletion.
+// Directories for both APIs: the parents of new paths, deletion, and consistent listings.
 #pragma once
 
 #include <memory>
@@ -39,5 +39,8 @@ struct Path {
 // BlobNotFound, or because the directory is not empty.
 [[nodiscard]] async::Task<Result<uint64_t>> remove_path(const Call& call,
                                                         object::RemoveRequest file, bool recursive);
+
+// Runs the call's listing, whose page takes several reads, so that no directory moves between them.
+[[nodiscard]] ResponseTask list_atomically(const Call& call);
 
 }  // namespace strata::azure

@@ -6,7 +6,7 @@
 
 #include "common/base/codec/xml.h"
 #include "objstore/object/encryption/vault.h"
-#include "objstore/object/hierarchy.h"
+#include "objstore/object/records/hierarchy.h"
 #include "objstore/object/records/types.h"
 
 namespace strata::azure {
