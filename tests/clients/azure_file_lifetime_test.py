@@ -46,7 +46,7 @@ class Expiry(LakeCase):
         self.blobs.set_service_properties(delete_retention_policy=RetentionPolicy(True, 1))
         self.addCleanup(self.blobs.set_service_properties, delete_retention_policy=RetentionPolicy())
         file = self.lake.create_file("f", expires_on=HOUR_MS, encryption_context="mine")
-        deletion = file.delete_file()["deletion_id"]
+        deletion = file.delete_file(params={"recursive": "false"})["deletion_id"]
         self.assertEqual([path.deletion_id for path in self.lake.list_deleted_paths()], [deletion])
         self.advance("2h")
         self.lake._undelete_path("f", deletion)
@@ -108,6 +108,13 @@ class Appends(LakeCase):
         file.set_access_control("ann")
         file.flush_data(2)
         self.assertEqual((file.download_file().readall(), file.get_access_control()["owner"]), (b"ab", "ann"))
+
+    def test_one_that_flushes_may_be_repeated_with_the_same_bytes(self):
+        file = self.lake.create_file("f")
+        for data, position in (b"ab", 0), (b"cd", 2), (b"cd", 2):
+            file.append_data(data, position, flush=True)
+        self.refused("InvalidFlushPosition", file.append_data, b"xy", 2, flush=True)
+        self.assertEqual(file.download_file().readall(), b"abcd")
 
     def test_a_directory_takes_none(self):
         self.lake.create_directory("d")

@@ -8,7 +8,6 @@
 #include "objstore/api/azure/call/customer_key.h"
 #include "objstore/api/azure/call/directories.h"
 #include "objstore/api/azure/call/operations.h"
-#include "objstore/api/azure/call/path_headers.h"
 #include "objstore/api/azure/call/permission.h"
 #include "objstore/api/azure/call/versions.h"
 #include "objstore/api/azure/request/errors.h"
@@ -93,14 +92,7 @@ ResponseTask delete_blob(const Call& call) {
       CO_TRY(require_of_version(call, "s3:DeleteObject", snapshot));
     }
   }
-  const bool of_path = !name.version_id && remove.snapshots != object::Snapshots::kOnly;
-  uint64_t generation = 0;
-  StateEdit look = [&generation](const object::ObjectInfo* before, BlobState&) {
-    generation = before->generation;
-    return Status();
-  };
-  remove.conditions =
-      conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion, std::move(look));
+  remove.conditions = conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion);
   remove.discards_blocks = true;
   if (call.service.account.hierarchical && of_path) {
     CO_TRY_ASSIGN(generation, co_await remove_path(call, std::move(remove), false));
@@ -110,7 +102,6 @@ ResponseTask delete_blob(const Call& call) {
   Response response = empty_response(202);
   const bool kept = object::soft_delete_of(*call.bucket.settings).count() > 0;
   response.head.headers.add("x-ms-delete-type-permanent", kept ? "false" : "true");
-  if (of_path) add_deletion_id(call, generation, response.head.headers);
   co_return std::move(response);
 }
 

@@ -1,3 +1,3 @@
 strata_library(objstore_api_azure_lake DEPS objstore_api_azure_call objstore_api_azure_request objstore_object_records
   common_base_codec common_net_http common_runtime_async common_base objstore_object objstore_api_shared
-  common_runtime_worker)
+  common_runtime_worker common_base_digest)

@@ -1,6 +1,8 @@
 // Path Update: append stages a piece of data, flush commits the staged pieces to the file.
 #include <utility>
 
+#include "common/base/codec/text.h"
+#include "common/base/digest/checksum.h"
 #include "common/base/parse.h"
 #include "objstore/api/azure/call/blob_headers.h"
 #include "objstore/api/azure/call/blob_lease.h"
@@ -69,6 +71,30 @@ ResponseTask describe_path(const Call& call, BlobConditions conditions,
   co_return changed_response(200, info);
 }
 
+// An append that flushes comes again if its response was lost. It then equals the file's last
+// piece.
+async::Task<Status> check_repeated(const Call& call, const object::BlockLists& lists,
+                                   const std::string& name, const object::PartInfo& piece) {
+  if (lists.committed.empty() || lists.committed.back().name != name) {
+    co_return refuse(code::kInvalidFlush);
+  }
+  object::GetRequest get;
+  get.bucket = call.bucket.name;
+  get.key = call.target.blob;
+  get.conditions.if_generation = lists.object->generation;
+  get.range.emplace().suffix = piece.size_bytes;
+  CO_TRY_ASSIGN(const object::OpenObject open, co_await call.service.store.get(std::move(get)));
+  async::ByteSource& tail = *open.body;
+  const std::unique_ptr<digest::Hasher> md5 = digest::make_md5();
+  for (;;) {
+    CO_TRY_ASSIGN(const Bytes bytes, co_await tail.next());
+    if (bytes.empty()) break;
+    md5->update(bytes);
+  }
+  const bool same = codec::to_hex(std::string_view(md5->finish())) == piece.etag;
+  co_return same ? Status() : refuse(code::kInvalidFlush);
+}
+
 // A flush without data still has its conditions and content headers.
 ResponseTask flush_nothing(const Call& call, BlobConditions conditions,
                            const object::ObjectInfo& file) {
@@ -80,9 +106,9 @@ ResponseTask flush_nothing(const Call& call, BlobConditions conditions,
   co_return changed_response(200, file);
 }
 
-// Extends the file to `position`. appended: where this request's own piece begins, if it has one.
+// Extends the file to `position`. appended: this request's own piece, which ends there; or null.
 ResponseTask flush_until(const Call& call, BlobConditions conditions, uint64_t position,
-                         std::optional<uint64_t> appended) {
+                         const object::PartInfo* appended) {
   auto commit = call.to_blob<object::CommitBlocksRequest>();
   CO_TRY_ASSIGN(commit.keeps_unlisted, call.query.flag("retainuncommitteddata"));
   object::VersionName name = call.current();
@@ -90,8 +116,13 @@ ResponseTask flush_until(const Call& call, BlobConditions conditions, uint64_t p
                 co_await call.service.composed.list_blocks(std::move(name)));
   if (!lists.object) co_return refuse(code::kPathNotFound);
   CO_TRY_ASSIGN(commit.blocks, pieces_until(lists, position));
-  if (appended && (commit.blocks.empty() || commit.blocks.back().name != piece_name(*appended))) {
-    co_return refuse(code::kInvalidFlush);
+  if (appended != nullptr) {
+    const std::string own = piece_name(position - appended->size_bytes);
+    if (commit.blocks.empty()) {
+      CO_TRY(co_await check_repeated(call, lists, own, *appended));
+    } else if (commit.blocks.back().name != own) {
+      co_return refuse(code::kInvalidFlush);
+    }
   }
   if (commit.blocks.empty()) {
     CO_TRY_ASSIGN(Response response,
@@ -126,7 +157,7 @@ ResponseTask flush_until(const Call& call, BlobConditions conditions, uint64_t p
 ResponseTask flush(const Call& call, BlobConditions conditions) {
   CO_TRY_ASSIGN(const uint64_t position, position_of(call.query));
   note_ignored_headers(call, {"x-ms-properties"});
-  co_return co_await flush_until(call, std::move(conditions), position, std::nullopt);
+  co_return co_await flush_until(call, std::move(conditions), position, nullptr);
 }
 
 ResponseTask append_piece(const Call& call, BlobConditions conditions) {
@@ -155,7 +186,7 @@ ResponseTask append_piece(const Call& call, BlobConditions conditions) {
   Response response = empty_response(202);
   if (also_flush) {
     CO_TRY_ASSIGN(Response flushed, co_await flush_until(call, std::move(conditions),
-                                                         position + piece.size_bytes, position));
+                                                         position + piece.size_bytes, &piece));
     response.head.headers = std::move(flushed.head.headers);
   } else {
     if (within_file) note_ignored_query(call, "position");  // no flush will take this piece
