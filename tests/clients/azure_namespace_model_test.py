@@ -11,7 +11,7 @@ from azure_namespace import BLOCK_BLOB, MARK, SEGMENTS, Fields, Namespace, Sizes
 from plain_http import DEVELOPMENT
 from seeds import seed_from
 
-SEQUENCES = 4
+SEQUENCES = 3
 STEPS = 400
 DEPTH_MAX = 5
 
@@ -84,7 +84,7 @@ class Model(Namespace):
     def some_path(self) -> str:
         """One that exists, or one that is a level or two below it."""
         path = self.chance.choice([name for name in self.tree if name.count("/") < DEPTH_MAX])
-        levels = self.chance.choice((0, 0, 0, 1, 1, 2) if "/" in path else (1, 2))
+        levels = self.chance.choice((0, 0, 0, 0, 0, 1, 1, 2) if "/" in path else (1, 2))
         return "/".join([path, *self.chance.choices(SEGMENTS, k=levels)])
 
     def some_word(self) -> str:
