@@ -118,6 +118,20 @@ class Changes(WithPaths):
             self.assertEqual([(one.name, one.is_directory) for one in batches[0].batch_failures], [("d/b", False)])
             self.assertEqual([self.access(name)[1] == BASE for name in ("d/b", "d/c")], [False, force])
 
+    def test_a_policy_sees_the_root_as_the_empty_prefix(self):
+        self.put("d/f")
+        self.s3.put_bucket_policy(Bucket=self.name, Policy=json.dumps({"Version": "2012-10-17", "Statement": [
+            {"Effect": "Deny", "Principal": "*", "Action": "s3:ListBucket", "Resource": f"arn:aws:s3:::{self.name}",
+             "Condition": {"StringEquals": {"s3:prefix": ""}}}]}))
+        self.path("d").set_access_control_recursive(BASE)
+        self.refused("AuthorizationFailure", self.path("/").set_access_control_recursive, BASE)
+
+    def test_a_change_leaves_implied_parents_as_they_were(self):
+        self.put("a/b/f")
+        self.path("/").set_access_control(acl=as_default(WITH_ANN))
+        self.path("a/b").set_access_control("ann")
+        self.assertEqual(self.access("a"), ["rwxr-x---", BASE])
+
 
 class Killed(WithPaths):
     def test_the_root_an_implied_directory_and_a_file_keep_their_changes(self):
@@ -190,6 +204,18 @@ class Signatures(WithPaths):
         self.path("d/f").set_access_control(acl="user:ann:rw-,mask::r-x")
         for rights, status in ("r--", 200), ("rw-", 403), ("--x", 403), ("read", 400):
             self.assertEqual(self.send("HEAD", f"/d/f?action=checkAccess&fsAction={rights}", sas).status, status)
+
+    def test_an_agent_changes_nothing_in_a_closed_directory(self):
+        self.path("/").set_access_control("ann")
+        self.path("d/f").set_access_control("ann")
+        root = self.lake_as(self.sas("p", agent_object_id="ann")).get_directory_client("/")
+        for rights, expected in ("---", (1, 0, 2)), ("--x", (1, 1, 1)):
+            self.path("d").set_access_control(acl="user:ann:" + rights)
+            self.assertEqual(counts(root.set_access_control_recursive(BASE, continue_on_failure=True)), expected)
+
+    def test_the_right_to_create_takes_over_no_directory(self):
+        self.refused("UnauthorizedBlobOverwrite", self.lake_as(self.sas("c")).create_directory, "d", owner="ann")
+        self.assertEqual(self.access("d", "owner"), ["$superuser"])
 
     def test_a_signature_for_one_user_needs_that_users_token(self):
         sas = self.sas("r", "home", user_delegation_oid="ann")

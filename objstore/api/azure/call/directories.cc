@@ -83,7 +83,7 @@ Status check_path(BlobConditions conditions, const Path& path, io::WallTime now,
 Status require_below(const Call& call, const Identity& who, const std::string& path) {
   if (who.sas && who.sas->resource == "b") return refuse(code::kAuthorizationFailure);
   api::ConditionValues stated;
-  stated.values.set("prefix", path + "/");
+  stated.values.set("prefix", path.empty() ? path : path + "/");
   return api::require_of(requester_of(call), {call.rules, "s3:ListBucket", {}, {}, &stated},
                          nullptr);
 }

@@ -56,6 +56,7 @@ struct AccessWriter {
     BlobState state;
     state.directory = true;
     CO_TRY(apply(state));
+    co_await store_parents(call, name.key);  // or they would inherit, as new directories do
     auto create = call.to_blob<object::CreateSparseRequest>();
     create.key = name.key;
     create.extras.owner = owner_of_new(call);
@@ -146,6 +147,11 @@ class AclBatch {
     co_return Status();
   }
 
+  [[nodiscard]] ResponseTask write_if_reached(const std::string& name, const Path& path) const {
+    CO_TRY(co_await check_agent_reaches(writer_.call, name));
+    co_return co_await writer_.write(name, path);
+  }
+
   async::Task<Status> visit(std::string_view position) {
     const bool is_prefix = position.ends_with('/');
     const std::string name(position.substr(0, position.size() - (is_prefix ? 1 : 0)));
@@ -155,7 +161,7 @@ class AclBatch {
     if (is_prefix && path->info) co_return Status();
     has_more_ = directories_ + files_ + failed_.size() == most_;
     if (has_more_) co_return Status();
-    const Result<Response> done = co_await writer_.write(name, *path);
+    const Result<Response> done = co_await write_if_reached(name, *path);
     if (done.ok()) {
       count(*path);
     } else if (done.error().code != Code::kNotFound) {
@@ -208,7 +214,7 @@ Result<std::string> position_in_token(std::string_view token, const std::string&
 ResponseTask set_access_control(const Call& call) {
   CO_TRY_ASSIGN(const AccessChange change, requested_access(call, AclEdit::kSet));
   CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call));
-  CO_TRY(co_await check_agent_reaches(call));
+  CO_TRY(co_await check_agent_reaches(call, call.target.blob));
   CO_TRY_ASSIGN(const Path path, co_await find_path(call, call.target.blob));
   const AccessWriter writer{call, change, conditions};
   co_return co_await writer.write(call.target.blob, path);
@@ -231,7 +237,7 @@ ResponseTask set_access_control_recursive(const Call& call) {
   const std::string_view token = call.query.get("continuation");
   CO_TRY_ASSIGN(std::string after, position_in_token(token, prefix));
 
-  CO_TRY(co_await check_agent_reaches(call));
+  CO_TRY(co_await check_agent_reaches(call, name));
   CO_TRY_ASSIGN(const Path path, co_await find_path(call, name));
   if (path.directory) CO_TRY(require_below(call, call.identity, name));
   BlobConditions none;

@@ -35,8 +35,7 @@ Status check_agent_rights(const Call& call, unsigned wanted, const BlobState& st
 
 }  // namespace
 
-async::Task<Status> check_agent_reaches(const Call& call) {
-  const std::string& name = call.target.blob;
+async::Task<Status> check_agent_reaches(const Call& call, const std::string& name) {
   if (!has_agent(call) || name.empty()) co_return Status();
   for (size_t end = 0; end != std::string::npos; end = name.find('/', end + 1)) {
     std::string directory = name.substr(0, end);

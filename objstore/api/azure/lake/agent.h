@@ -4,13 +4,15 @@
 // Each fails with AuthorizationPermissionMismatch.
 #pragma once
 
+#include <string>
+
 #include "objstore/api/azure/call/call.h"
 #include "objstore/api/azure/lake/mode.h"
 
 namespace strata::azure {
 
-// The agent must be allowed to execute each directory above the call's path.
-[[nodiscard]] async::Task<Status> check_agent_reaches(const Call& call);
+// The agent must be allowed to execute each directory above the path.
+[[nodiscard]] async::Task<Status> check_agent_reaches(const Call& call, const std::string& name);
 // The agent must own the path, and cannot give it away.
 [[nodiscard]] Status check_agent_changes(const Call& call, const AccessChange& change,
                                          const BlobState& state);

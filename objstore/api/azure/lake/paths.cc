@@ -42,7 +42,7 @@ ResponseTask create_path(const Call& call) {
       TRY_ASSIGN(const BlobState older, state_of(*before));
       // An existing directory may be created again, but a path cannot change its kind.
       if (older.directory != directory) return refuse(object::kReasonPathConflict);
-      if (!directory) TRY(authorize_overwrite(call));
+      if (!directory || call.service.account.hierarchical) TRY(authorize_overwrite(call));
     }
     state.directory = directory;
     if (!lease.proposed.empty()) TRY(act_on_lease(lease, call.now(), {}, state.lease));
@@ -59,7 +59,7 @@ ResponseTask create_path(const Call& call) {
 }
 
 ResponseTask get_path_properties(const Call& call) {
-  CO_TRY(co_await check_agent_reaches(call));
+  CO_TRY(co_await check_agent_reaches(call, call.target.blob));
   CO_TRY_ASSIGN(Path path, co_await find_path(call, call.target.blob));
   CO_TRY(check_agent_action(call, path.state));
   CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call));
