@@ -16,6 +16,7 @@
 #include "objstore/object/parts.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
+#include "objstore/object/records/soft_delete.h"
 #include "objstore/object/store_impl.h"
 #include "objstore/object/upload_removal.h"
 
@@ -301,6 +302,17 @@ struct Choice {
   }
 };
 
+// A version that only grows is not deleted, so soft delete keeps no shorter one.
+BucketInfo bucket_for_commit(const CommitBlocksRequest& request, BucketInfo bucket) {
+  if (request.append_to_current && versioning_of(bucket) == Versioning::kNever &&
+      soft_delete_of(*bucket.settings).count() > 0) {
+    auto settings = std::make_shared<BucketSettings>(*bucket.settings);
+    settings->set(BucketSetting::kSoftDelete, std::nullopt);
+    bucket.settings = std::move(settings);
+  }
+  return bucket;
+}
+
 async::Task<Result<ObjectInfo>> BlockOps::commit(const CommitBlocksRequest& request) {
   store::Mutation mutation;
   mutation.placement = rows::placement(request.bucket, request.key);
@@ -347,7 +359,8 @@ async::Task<Result<ObjectInfo>> BlockOps::commit(const CommitBlocksRequest& requ
     if (keeps && used) spent_rows.push_back(rows::block(request.bucket, request.key, name));
     if (!keeps && !used && part.blob) mutation.drops.push_back(*part.blob);
   }
-  CO_TRY(co_await impl.make_current(locked.info, request.key, current, record, mutation));
+  const BucketInfo bucket = bucket_for_commit(request, locked.info);
+  CO_TRY(co_await impl.make_current(bucket, request.key, current, record, mutation));
   if (keeps) {
     if (extended_by(*uncommitted.begun)) {
       set_extended(*uncommitted.begun, record);

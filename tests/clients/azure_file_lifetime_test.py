@@ -53,6 +53,12 @@ class Expiry(LakeCase):
         self.advance("1s")
         self.assertEqual(file.get_file_properties().encryption_context, "mine")
 
+    def test_an_implied_directory_outlives_its_file(self):
+        self.put("d/f")
+        self.lake.get_file_client("d/f").set_file_expiry("RelativeToNow", HOUR_MS)
+        self.advance("2h")
+        self.assertEqual(self.stored(), ["d"])
+
     def test_a_legal_hold_delays_the_deletion(self):
         for name in "a-held", "free":
             self.lake.create_file(name, expires_on=HOUR_MS)
@@ -62,6 +68,52 @@ class Expiry(LakeCase):
             held.patch()
             self.advance("2h")
             self.assertEqual(self.stored(), left)
+
+
+class DeletedPaths(LakeCase):
+    def setUp(self):
+        super().setUp()
+        self.blobs.set_service_properties(delete_retention_policy=RetentionPolicy(True, 1))
+
+    def tearDown(self):
+        self.blobs.set_service_properties(delete_retention_policy=RetentionPolicy())
+
+    def undelete(self, name, source=None):
+        headers = {"x-ms-undelete-source": source} if source else {}
+        self.blobs.get_blob_client(self.name, name).undelete_blob(headers=headers)
+
+    def test_a_flush_deletes_nothing(self):
+        self.s3.put_object(Bucket=self.name, Key="f", Body=b"a")
+        file = self.lake.get_file_client("f")
+        for position in 1, 2:
+            file.append_data(b"b", position, flush=True)
+        self.assertEqual([path.name for path in self.lake.list_deleted_paths()], [])
+        file.delete_file()
+        self.crash()
+        self.undelete("f")
+        self.assertEqual(self.lake.get_file_client("f").download_file().readall(), b"abb")
+
+    def test_the_source_names_the_same_path_or_none(self):
+        file = self.lake.create_file("d/a b")
+        for path in "d/a%20b", "":
+            query = "?deletionid=" + file.delete_file()["deletion_id"]
+            self.refused("FeatureNotSupported", self.undelete, "d/a b", "other" + query)
+            self.refused("FeatureNotSupported", self.undelete, "other", "d/a%20b" + query)
+            self.refused("InvalidHeaderValue", self.undelete, "d/a b", query.replace("deletion", "version"))
+            self.undelete("d/a b", path + query)
+
+    def test_contents_that_stay_deleted_are_reported(self):
+        directory = self.lake.create_directory("d")
+        directory.create_sub_directory("empty")
+        source = "?deletionid=" + directory.delete_directory()["deletion_id"]
+        self.undelete("d", source)
+        directory.delete_directory()
+        self.undelete("d")
+        self.undelete("d/empty")
+        self.assertEqual(self.stored(), ["d", "d/empty"])
+        calls = self.control("POST", "requests/find", {"api": "azure", "bucket": self.name})["requests"]
+        self.assertCountEqual([call.get("ignored", []) for call in calls if call["operation"] == "Undelete Blob"],
+                              [["header:x-ms-undelete-source"], ["query:comp"], []])
 
 
 class Appends(LakeCase):
@@ -119,6 +171,27 @@ class Appends(LakeCase):
     def test_a_directory_takes_none(self):
         self.lake.create_directory("d")
         self.refused("InvalidBlobType", self.lake.get_file_client("d").append_data, b"x", 0)
+
+
+class AppendsWithVersions(LakeCase):
+    arguments = ("--azure-versioning",)
+
+    def test_they_outlast_versions_of_the_same_bytes(self):
+        file = self.lake.create_file("f")
+        file.append_data(b"ab", 0)
+        file.set_metadata({"a": "b"})
+        self.blobs.get_blob_client(self.name, "f").create_snapshot()
+        self.crash()
+        file = self.lake.get_file_client("f")
+        file.flush_data(2)
+        self.assertEqual(file.download_file().readall(), b"ab")
+
+    def test_such_a_version_revives_none(self):
+        file = self.lake.create_file("f")
+        file.append_data(b"ab", 0)
+        self.put("f")
+        file.set_metadata({"a": "b"})
+        self.refused("InvalidFlushPosition", file.flush_data, 2)
 
 
 if __name__ == "__main__":

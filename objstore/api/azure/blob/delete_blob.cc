@@ -1,12 +1,15 @@
 // Snapshot Blob, Delete Blob and Undelete Blob.
 #include <utility>
 
+#include "common/base/codec/text.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "objstore/api/azure/blob/versioned_blob.h"
 #include "objstore/api/azure/call/blob_headers.h"
 #include "objstore/api/azure/call/conditions.h"
 #include "objstore/api/azure/call/customer_key.h"
 #include "objstore/api/azure/call/directories.h"
+#include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/operations.h"
 #include "objstore/api/azure/call/permission.h"
 #include "objstore/api/azure/call/versions.h"
@@ -16,6 +19,8 @@
 namespace strata::azure {
 
 namespace {
+
+constexpr std::string_view kUndeleteSource = "x-ms-undelete-source";
 
 Result<object::Snapshots> snapshots_header(const Call& call) {
   const std::string* const text = call.headers().find("x-ms-delete-snapshots");
@@ -27,24 +32,52 @@ Result<object::Snapshots> snapshots_header(const Call& call) {
   return bad_header("x-ms-delete-snapshots");
 }
 
-// The version in x-ms-undelete-source, "PATH?deletionid=N", or else the one deleted last.
-async::Task<Result<object::ObjectInfo>> find_undeleted(const Call& call) {
-  if (const std::string_view source = call.headers().get("x-ms-undelete-source"); !source.empty()) {
-    const std::optional<uint64_t> id = parse_u64(source.substr(source.rfind('=') + 1));
-    if (!id) co_return bad_header("x-ms-undelete-source");
-    object::SoftDeletedName name{call.bucket.name, call.target.blob, *id};
-    co_return co_await call.service.store.find_soft_deleted(std::move(name));
+// The header is "PATH?deletionid=N", with the path encoded or left out.
+Result<uint64_t> deletion_in(std::string_view source, const std::string& target) {
+  const std::optional<std::string> path = codec::uri_decode(take_until(source, '?'));
+  const bool has_id = ascii_iequals(take_until(source, '='), "deletionid");
+  const std::optional<uint64_t> id = parse_u64(source);
+  if (!path || !has_id || !id) return bad_header(kUndeleteSource);
+  if (!path->empty() && clean_path(with_slashes(*path)) != clean_path(with_slashes(target))) {
+    return not_supported("Another path in x-ms-undelete-source");
   }
+  return *id;
+}
+
+async::Task<Result<object::ListSoftDeletedPage>> first_deleted(const Call& call,
+                                                               std::string_view suffix) {
   object::ListSoftDeletedRequest list;
   list.bucket = call.bucket.name;
-  list.prefix = call.target.blob;
+  list.prefix = call.target.blob + std::string(suffix);
   list.versions_max = 1;
-  CO_TRY_ASSIGN(object::ListSoftDeletedPage page,
-                co_await call.service.store.list_soft_deleted(std::move(list)));
+  return call.service.store.list_soft_deleted(std::move(list));
+}
+
+// The version in x-ms-undelete-source, or else the one deleted last.
+async::Task<Result<object::ObjectInfo>> find_undeleted(const Call& call) {
+  if (const std::string_view source = call.headers().get(kUndeleteSource); !source.empty()) {
+    CO_TRY_ASSIGN(const uint64_t id, deletion_in(source, call.target.blob));
+    object::SoftDeletedName name{call.bucket.name, call.target.blob, id};
+    co_return co_await call.service.store.find_soft_deleted(std::move(name));
+  }
+  CO_TRY_ASSIGN(object::ListSoftDeletedPage page, co_await first_deleted(call, ""));
   if (page.versions.empty() || page.versions.front().key != call.target.blob) {
     co_return refuse(code::kBlobNotFound);
   }
   co_return std::move(page.versions.front());
+}
+
+// Azure restores a directory with its contents. No record says which paths went with it, so each
+// stays a deletion of its own. A refusal would stop a client that restores all that is listed.
+async::Task<Status> report_contents_left(const Call& call) {
+  CO_TRY_ASSIGN(const object::ListSoftDeletedPage below, co_await first_deleted(call, "/"));
+  if (below.versions.empty()) co_return Status();
+  if (!call.headers().get(kUndeleteSource).empty()) {
+    note_ignored_headers(call, {kUndeleteSource});
+  } else if (call.service.account.hierarchical) {
+    note_ignored_query(call, "comp");
+  }
+  co_return Status();
 }
 
 }  // namespace
@@ -109,17 +142,17 @@ ResponseTask undelete_blob(const Call& call) {
   object::VersionName name = call.current();
   const Result<object::ObjectInfo> there = co_await call.service.store.describe(std::move(name));
   if (!there.ok() && there.error().code != Code::kNotFound) co_return there.error();
-  if (there.ok() && has_azure_versions(call) &&
-      call.headers().get("x-ms-undelete-source").empty()) {
+  if (there.ok() && has_azure_versions(call) && call.headers().get(kUndeleteSource).empty()) {
     co_return co_await undelete_versions(call);
   }
   const bool exists = there.ok() && !there->delete_marker;
   // Undeleting a live blob does nothing, but a named deletion cannot be restored over it.
-  if (exists && call.headers().get("x-ms-undelete-source").empty()) co_return empty_response(200);
+  if (exists && call.headers().get(kUndeleteSource).empty()) co_return empty_response(200);
   if (exists) co_return refuse(code::kBlobExists);
   CO_TRY_ASSIGN(const object::ObjectInfo deleted, co_await find_undeleted(call));
   CO_TRY(require_of_version(call, "s3:GetObject", deleted));
   CO_TRY_ASSIGN(BlobState state, state_of(deleted));
+  if (state.directory) CO_TRY(co_await report_contents_left(call));
   object::RestoreRequest restore;
   restore.cause = call.cause;
   restore.conditions.if_generation = 0;  // not over a blob that was written meanwhile

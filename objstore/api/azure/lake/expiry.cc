@@ -8,6 +8,7 @@
 #include "common/base/strings.h"
 #include "objstore/api/azure/call/conditions.h"
 #include "objstore/api/azure/call/container_state.h"
+#include "objstore/api/azure/call/directories.h"
 #include "objstore/api/azure/call/operations.h"
 #include "objstore/api/azure/call/permission.h"
 #include "objstore/api/azure/request/errors.h"
@@ -69,6 +70,7 @@ ResponseTask set_blob_expiry(const Call& call) {
   if (call.headers().get(kExpiryOption).empty()) co_return missing_header(kExpiryOption);
   CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call));
   CO_TRY(co_await prepare_expiry(call));
+  if (call.service.account.hierarchical) co_await store_parents(call, call.target.blob);
   StateEdit edit = [&call](const object::ObjectInfo*, BlobState& state) {
     return apply_expiry_headers(call, state);
   };
