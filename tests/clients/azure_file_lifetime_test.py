@@ -77,6 +77,7 @@ class DeletedPaths(LakeCase):
 
     def tearDown(self):
         self.blobs.set_service_properties(delete_retention_policy=RetentionPolicy())
+        super().tearDown()
 
     def undelete(self, name, source=None):
         headers = {"x-ms-undelete-source": source} if source else {}
