@@ -127,8 +127,9 @@ ResponseTask delete_blob(const Call& call) {
   }
   remove.conditions = conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion);
   remove.discards_blocks = true;
-  if (call.service.account.hierarchical && of_path) {
-    CO_TRY_ASSIGN(generation, co_await remove_path(call, std::move(remove), false));
+  if (call.service.account.hierarchical && !name.version_id &&
+      remove.snapshots != object::Snapshots::kOnly) {
+    CO_TRY(co_await remove_path(call, std::move(remove), false));
   } else {
     CO_TRY(co_await call.service.store.remove(std::move(remove)));
   }
