@@ -34,7 +34,8 @@ Status write_path(api::JsonWriter& list, const object::ObjectInfo& info) {
   list.open().text("name", info.key);
   if (state.directory) list.text("isDirectory", "true");
   list.text("contentLength", std::to_string(info.size_bytes));
-  list.text("etag", etag_of(info));  // Azure's reference has "eTag", but its servers do not
+  // Azure's servers send the first name. Its reference has the second, as Strata 0.2.0 did.
+  list.text("etag", etag_of(info)).text("eTag", etag_of(info));
   list.text("lastModified", codec::format_http_date(modified_of(info, state)));
   list.text("creationTime", file_time_text(state.created.value_or(info.modified)));
   list.text("expiryTime", state.expires ? file_time_text(*state.expires) : "0");
