@@ -1,4 +1,6 @@
 // Block lists: stages named blocks and commits a list of them as an object.
+#include "objstore/object/blocks.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -380,6 +382,17 @@ async::Task<Result<ObjectInfo>> BlockOps::commit(const CommitBlocksRequest& requ
 }
 
 }  // namespace
+
+async::Task<Status> carry_extension(ObjectStore::Impl& impl, const std::string& bucket,
+                                    const std::string& key, const ObjectRecord& current,
+                                    const ObjectRecord& next, store::Mutation& mutation) {
+  BlockOps ops{impl};
+  CO_TRY_ASSIGN(std::optional<UploadRecord> begun, co_await ops.read_begun(bucket, key, &mutation));
+  if (!begun || extended_by(*begun) != current.stamp.value()) co_return Status();
+  set_extended(*begun, next);
+  mutation.puts.push_back({rows::upload(bucket, key, UploadId::of_blocks()), encode(*begun)});
+  co_return Status();
+}
 
 ComposedObjects::ComposedObjects(ObjectStore& store) : impl_(*store.impl_) {}
 

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/runtime/records/race_retry.h"
+#include "objstore/object/blocks.h"
 #include "objstore/object/composed_objects.h"
 #include "objstore/object/object_lock.h"
 #include "objstore/object/records/names.h"
@@ -12,21 +13,6 @@
 
 namespace strata::object {
 namespace {
-
-// Blocks that were appended to the current version (see blocks.cc) extend its revision as well.
-async::Task<Status> pass_on_appends(ObjectStore::Impl& impl, const ReviseRequest& request,
-                                    const ObjectRecord& current, const ObjectRecord& revision,
-                                    store::Mutation& mutation) {
-  std::string row_key = rows::upload(request.bucket, request.key, UploadId::of_blocks());
-  CO_TRY_ASSIGN(const std::optional<store::Row> row,
-                co_await impl.read_row(mutation.placement, row_key, &mutation));
-  if (!row) co_return Status();
-  CO_TRY_ASSIGN(UploadRecord upload, decode_upload(row->value));
-  if (upload.extras.azure != std::to_string(current.stamp.value())) co_return Status();
-  upload.extras.azure = std::to_string(revision.stamp.value());
-  mutation.puts.push_back({std::move(row_key), encode(upload)});
-  co_return Status();
-}
 
 async::Task<Result<ObjectInfo>> try_revise(ObjectStore::Impl& impl, const ReviseRequest& request) {
   store::Mutation mutation;
@@ -48,7 +34,7 @@ async::Task<Result<ObjectInfo>> try_revise(ObjectStore::Impl& impl, const Revise
   CO_TRY(check_extras(record.extras));
   CO_TRY(apply_lock(locked.info, impl.clock.wall_now(), record.extras));
   CO_TRY(co_await impl.make_current(locked.info, request.key, current, record, mutation));
-  CO_TRY(co_await pass_on_appends(impl, request, *current, record, mutation));
+  CO_TRY(co_await carry_extension(impl, request.bucket, request.key, *current, record, mutation));
   const Change made{{EventKind::kMetadata, request.cause}, request.key, &record, &current};
   CO_TRY(co_await impl.buckets.commit(locked, std::move(mutation), made));
   co_return record.take_info(request.key);

@@ -34,6 +34,10 @@ class WithVersions(Emulated):
         self.container = self.azure().get_container_client(name)
         self.blob = self.container.get_blob_client("k")
 
+    def file(self):
+        key = {"account_name": DEVELOPMENT.name, "account_key": DEVELOPMENT.for_azure()}
+        return DataLakeFileClient(self.azure().url, self.name, "k", key)
+
     def write(self, data, **options):
         return self.blob.upload_blob(data, overwrite=True, **options)["version_id"]
 
@@ -97,14 +101,28 @@ class Versions(WithVersions):
             self.assertNotEqual(change(**unchanged)["etag"], unchanged["etag"])
 
     def test_a_flush_after_a_snapshot_changes_the_entity_tag_but_a_lease_does_not(self):
-        key = {"account_name": DEVELOPMENT.name, "account_key": DEVELOPMENT.for_azure()}
-        file = DataLakeFileClient(self.azure().url, self.name, "k", key)
+        file = self.file()
         etag = file.create_file()["etag"]
         self.blob.create_snapshot()
         self.blob.acquire_lease().release()
         self.assertEqual(self.blob.get_blob_properties().etag, etag)
         file.append_data(b"x", 0)
         self.assertNotEqual(file.flush_data(1)["etag"], etag)
+
+    def test_unflushed_appends_outlive_metadata_and_snapshots_but_no_replacement(self):
+        file = self.file()
+        file.create_file()
+        file.append_data(b"a", 0)
+        self.blob.set_blob_metadata({"n": "1"})
+        file.append_data(b"b", 1)
+        self.blob.create_snapshot()
+        file.flush_data(2)
+        self.assertEqual(self.content(), b"ab")
+        file.append_data(b"c", 2)
+        self.s3.put_object(Bucket=self.name, Key="k", Body=b"xy")
+        self.blob.set_blob_metadata({"n": "2"})
+        with self.refused("InvalidFlushPosition"):
+            file.flush_data(3)
 
     def test_appends_change_only_the_current_version_and_keep_its_id(self):
         first = self.blob.create_append_blob()["version_id"]
