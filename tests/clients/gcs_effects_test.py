@@ -125,6 +125,13 @@ class Effects(Emulated):
             whole.compose([whole, piece])
             self.assertEqual(self.reported(), reported)
 
+    def test_a_sources_checksum_is_reported_unless_it_fits_the_whole(self):
+        destination = {"crc32c": self.put("piece").crc32c}
+        for count, reported in (1, set()), (2, {"body:destination.crc32c"}):
+            self.ask("POST", "/o/whole/compose",
+                     {"sourceObjects": [{"name": "piece"}] * count, "destination": destination})
+            self.assertEqual(self.reported(), reported)
+
     def test_right_checksums_of_assembled_objects_pass(self):
         # gcloud sends the checksum of the first source.
         for blob in self.put("piece", "a"), self.put("expected", "aa"):

@@ -144,11 +144,11 @@ Result<object::CompleteRequest> compose_request(const Call& call, const Json& de
   return complete;
 }
 
-// The checksum of a destination that was sent back, if it differs from the stored object's, so that
-// the client may have set it on purpose. The references outlive the task.
-async::Task<std::string> unchecked_crc32c(const Call& call, const Json& destination) {
-  if (!is_sent_back(destination)) co_return std::string();
+// The destination's checksum, unless it was only sent back with the stored object. The references
+// outlive the task.
+async::Task<std::string> intended_crc32c(const Call& call, const Json& destination) {
   std::string stated = text_in(destination, "crc32c");
+  if (!is_sent_back(destination)) co_return std::move(stated);
   const Result<object::ObjectInfo> replaced =
       co_await find_object(call, call.object_name, std::nullopt);
   if (replaced.ok() && crc32c_of(*replaced) == stated) stated.clear();
@@ -222,7 +222,7 @@ ResponseTask compose_object(const Call& call) {
   create.kms_key = text_in(destination, "kmsKeyName");
   CO_TRY(apply_new_acl(call, predefined, destination, create.extras));
   CO_TRY_ASSIGN(object::CompleteRequest complete, compose_request(call, destination));
-  const std::string unchecked = co_await unchecked_crc32c(call, destination);
+  const std::string intended = co_await intended_crc32c(call, destination);
   CO_TRY_ASSIGN(const object::UploadInfo upload, co_await begin_parts(call, std::move(create)));
   complete.upload_id = upload.upload_id;
   const Result<object::ObjectInfo> done =
@@ -233,7 +233,7 @@ ResponseTask compose_object(const Call& call) {
     (void)aborted;  // if the abort fails, the upload expires later
     co_return done.error();
   }
-  if (!unchecked.empty() && unchecked != crc32c_of(*done)) {
+  if (!intended.empty() && intended != crc32c_of(*done)) {
     gateway::note_ignored(call.summary, gateway::ParameterLocation::kBody, "destination.crc32c");
   }
   if (deletes.value_or(false)) {
