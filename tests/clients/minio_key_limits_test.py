@@ -8,6 +8,7 @@ from botocore.exceptions import ClientError
 from emulated import LISTENERS
 from minio import MinioAdmin
 from minio.credentials import StaticProvider
+from minio.error import MinioAdminException
 from plain_http import AMAZON, GOOGLE, OWNER, Keys, Line, Request, shared_key
 from strata_server import StrataServer
 
@@ -74,6 +75,18 @@ class Limits(unittest.TestCase):
         self.assertRaises(ClientError, self.aws("sts", self.keys).get_session_token)
         for answer in self.send("admin", session), self.sign_in(), self.sign_in(session_token="expired"):
             self.assertIn(answer.status, [400, 401, 403])
+
+    def test_only_another_key_postpones_an_expiry(self):
+        now = datetime.datetime.now(datetime.timezone.utc)
+        sooner, soon, later = ((now + datetime.timedelta(hours=hours)).isoformat() for hours in (1, 2, 3))
+        job = {"access_key": "job", "secret_key": "secret-0123"}
+        self.admin.add_service_account(**job, expiration=soon)
+        itself = MinioAdmin(endpoint=self.server.s3_address, secure=False, credentials=StaticProvider(**job))
+        for expiration in later, "1970-01-01T00:00:00Z":
+            with self.assertRaisesRegex(MinioAdminException, "its own expiry"):
+                itself.update_service_account(**job, expiration=expiration)
+        itself.update_service_account(**job, expiration=sooner)
+        self.admin.update_service_account(**job, expiration=later)
 
 
 class WhereAnyKeyIsTheOwners(Limits):

@@ -276,7 +276,13 @@ Result<Json> add_service_account(const Call& call) {
 Result<Json> update_service_account(const Call& call) {
   TRY_ASSIGN(ServiceAccount account, need_account(call));
   TRY_ASSIGN(const KeySettings settings, call.read_body<KeySettings>());
+  const int64_t expires_ms = account.key.expires_ms;
   TRY(apply_settings(call, settings, account));
+  const bool postponed =
+      expires_ms != 0 && (account.key.expires_ms == 0 || account.key.expires_ms > expires_ms);
+  if (postponed && account.key.id == call.caller.access_key) {
+    return bad_request(code::kServiceAccountNotAllowed, "A key cannot postpone its own expiry.");
+  }
   erase_account(call, account);
   TRY(store_account(call, account));
   return Json();
