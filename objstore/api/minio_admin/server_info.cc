@@ -5,7 +5,7 @@
 namespace strata::minio_admin {
 namespace {
 
-// The store keeps no totals, and scripts poll this call.
+// The store keeps no totals, and scripts poll `info`.
 constexpr uint64_t kCountedObjectsMax = 100'000;
 
 struct Usage {
@@ -15,12 +15,13 @@ struct Usage {
 };
 
 // The references outlive the task.
-async::Task<Status> count_bucket(const api::Service& objects, std::string bucket, Usage& usage) {
+async::Task<Status> count_bucket(const api::Service& objects, std::string bucket,
+                                 uint64_t objects_max, Usage& usage) {
   object::ListRequest request;
   request.bucket = bucket;
   const uint64_t objects_before = usage.objects;
   const uint64_t bytes_before = usage.bytes;
-  for (bool more = true; more && usage.objects < kCountedObjectsMax;) {
+  for (bool more = true; more && usage.objects < objects_max;) {
     CO_TRY_ASSIGN(const object::ListPage page, co_await objects.store.list(request));
     usage.objects += page.objects.size();
     for (const object::ListedObject& one : page.objects) usage.bytes += one.size_bytes;
@@ -66,13 +67,13 @@ Json describe_info(const ServerState& state, const std::string& endpoint, const 
   return out;
 }
 
-async::Task<Result<Usage>> count_usage(const api::Service& objects) {
+async::Task<Result<Usage>> count_usage(const api::Service& objects, uint64_t objects_max) {
   CO_TRY_ASSIGN(const std::vector<object::BucketInfo> buckets,
                 co_await objects.store.list_buckets());
   Usage usage;
   for (const object::BucketInfo& bucket : buckets) {
     if (!bucket.owner.empty()) continue;
-    const Status counted = co_await count_bucket(objects, bucket.name, usage);
+    const Status counted = co_await count_bucket(objects, bucket.name, objects_max, usage);
     // The bucket may have been deleted meanwhile.
     if (!counted.ok() && counted.error().code != Code::kNotFound) co_return counted.error();
   }
@@ -85,7 +86,7 @@ gateway::ResponseTask server_info(const ServerCall& call) {
   const ServerDeps& server = call.server;
   auto read_state = [&server] { return server.server_state(); };
   const ServerState state = co_await server.pool.run(read_state);
-  CO_TRY_ASSIGN(const Usage usage, co_await count_usage(server.objects));
+  CO_TRY_ASSIGN(const Usage usage, co_await count_usage(server.objects, kCountedObjectsMax));
   Json out = describe_info(state, call.endpoint, server.objects.region, usage);
   for (const std::string& id : server.webhooks.ids()) {
     out["sqsARN"].push_back("arn:minio:sqs::" + id + ":webhook");
@@ -94,7 +95,8 @@ gateway::ResponseTask server_info(const ServerCall& call) {
 }
 
 gateway::ResponseTask data_usage(const ServerCall& call) {
-  CO_TRY_ASSIGN(const Usage usage, co_await count_usage(call.server.objects));
+  // Unlike `info`, this response cannot say that counting stopped.
+  CO_TRY_ASSIGN(const Usage usage, co_await count_usage(call.server.objects, UINT64_MAX));
   Json out;
   out["lastUpdate"] =
       iam::iso_time(call.server.objects.clock.wall_now().time_since_epoch().count());
