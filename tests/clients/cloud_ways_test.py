@@ -104,12 +104,17 @@ class Metadata(Clouds):
         for name in ("", "/" * 8192):
             self.assertEqual(self.json_api("PATCH", "/o/k", {"metadata": {name: "v"}}).status_code, 400)
 
-    def test_google_and_azure_send_values_unencoded(self) -> None:
-        for response, prefix in ((self.google("GET", f"/{self.name}/k"), "x-goog-meta-"),
-                                 (self.azure("GET", f"{self.name}/k"), "x-ms-meta-")):
-            self.assertEqual(metadata_headers(response, prefix),
-                             {"case": "upper, lower", "city": "Köln", "lines": "a  x-injected: 1"})
-            self.assertEqual(response.content, b"text")
+    def test_azure_sends_values_unencoded(self) -> None:
+        response = self.azure("GET", f"{self.name}/k")
+        self.assertEqual(metadata_headers(response, "x-ms-meta-"),
+                         {"case": "upper, lower", "city": "Köln", "lines": "a  x-injected: 1"})
+        self.assertEqual(response.content, b"text")
+
+    def test_googles_headers_are_ascii_as_object_store_needs(self) -> None:
+        shown = metadata_headers(self.google("GET", f"/{self.name}/k"), "x-goog-meta-")
+        self.assertEqual(set(shown), {"case", "city", "lines"})
+        for name in ("city", "lines"):
+            self.assertEqual(email.header.decode_header(shown[name]), [(METADATA[name].encode(), "utf-8")])
 
     def test_s3_encodes_values_and_counts_the_names_that_it_omits(self) -> None:
         head = self.s3.head_object(Bucket=self.name, Key="k")

@@ -2,6 +2,7 @@
 #include <memory>
 #include <utility>
 
+#include "common/base/codec/encoded_word.h"
 #include "common/base/codec/http_date.h"
 #include "common/base/parse.h"
 #include "common/gateway/ignored.h"
@@ -138,8 +139,9 @@ void add_xml_headers(const object::ObjectInfo& info, http::Headers& headers) {
   add_media_headers(info, headers);
   headers.add("etag", "\"" + info.etag + "\"");
   for (const auto& [name, value] : info.attributes.user_metadata) {
-    // Unlike S3, Google encodes no value. The HTTP layer turns control characters into spaces.
-    if (http::syntax::is_token(name)) headers.add(std::string(kMetaPrefix) + name, value);
+    if (!http::syntax::is_token(name)) continue;
+    // Rust's object_store fails the whole download if a value is not ASCII.
+    headers.add(std::string(kMetaPrefix) + name, codec::to_header_text(value));
   }
 }
 
