@@ -13,12 +13,12 @@
 #include "objstore/object/body_ingest.h"
 #include "objstore/object/checksums.h"
 #include "objstore/object/composed_objects.h"
+#include "objstore/object/ignore_settings.h"
 #include "objstore/object/object_lock.h"
 #include "objstore/object/parents.h"
 #include "objstore/object/parts.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
-#include "objstore/object/records/soft_delete.h"
 #include "objstore/object/store_impl.h"
 #include "objstore/object/upload_removal.h"
 
@@ -306,11 +306,8 @@ struct Choice {
 
 // A version that only grows is not deleted, so soft delete keeps no shorter one.
 BucketInfo bucket_for_commit(const CommitBlocksRequest& request, BucketInfo bucket) {
-  if (request.append_to_current && versioning_of(bucket) == Versioning::kNever &&
-      soft_delete_of(*bucket.settings).count() > 0) {
-    auto settings = std::make_shared<BucketSettings>(*bucket.settings);
-    settings->set(BucketSetting::kSoftDelete, std::nullopt);
-    bucket.settings = std::move(settings);
+  if (request.append_to_current && versioning_of(bucket) == Versioning::kNever) {
+    ignore_settings(bucket, {BucketSetting::kSoftDelete});
   }
   return bucket;
 }

@@ -1,9 +1,8 @@
 // Stores, takes over and ends the intent of a change of trees.
 #include "objstore/object/tree_change.h"
 
-#include <initializer_list>
-
 #include "common/base/log.h"
+#include "objstore/object/ignore_settings.h"
 #include "objstore/object/tree_walk.h"
 #include "objstore/store/lease_wait.h"
 
@@ -11,16 +10,6 @@ namespace strata::object {
 namespace {
 
 constexpr std::string_view kTreeLease = "directories";
-
-// Changes only the caller's copy.
-void ignore_settings(BucketInfo& bucket, std::initializer_list<BucketSetting> kinds) {
-  for (const BucketSetting kind : kinds) {
-    if (bucket.settings->find(kind) == nullptr) continue;
-    auto settings = std::make_shared<BucketSettings>(*bucket.settings);
-    settings->set(kind, std::nullopt);
-    bucket.settings = std::move(settings);
-  }
-}
 
 async::Task<Result<std::optional<TreeIntent>>> read_intent(Buckets& buckets, std::string name) {
   const Result<BucketInfo> bucket = co_await buckets.find(std::move(name));
