@@ -69,12 +69,23 @@ class Both(Namespace):
                     {"x-ms-copy-source": f"http://{self.address}/{DEVELOPMENT.name}/{self.box}/made"})
         for name, metadata in itertools.product(("copy", "made", "marked"), ({}, {"x-ms-meta-hdi_isfolder": "no"})):
             path = f"{self.box}/{name}"
-            self.expect("200", "PUT", path, metadata, comp="metadata")
+            self.expect("200", "PUT", path, metadata | ({} if self.arguments else CPP_SDK), comp="metadata")
             for answer in self.send("GET", path), self.send("HEAD", path), self.send("GET", path, comp="metadata"):
                 self.assertEqual(answer.headers.get_all("x-ms-meta-hdi_isfolder"), ["true"])
         self.assertEqual([blob.findtext("*/hdi_isfolder") for blob in self.blobs(self.box, include="metadata")],
                          ["true"] * 4)
         self.assertEqual([path.is_directory for path in self.lake().get_paths()], [True, True, True, False])
+
+    def test_a_flush_gives_a_directory_no_data(self) -> None:
+        self.make_directories("d")
+        self.expect("201", "PUT", f"{self.box}/d", {}, b"x", comp="block", blockid="AAAAAAAAAAA=")
+        self.expect("409 InvalidBlobType", "PATCH", f"{self.box}/d", action="flush", position="1")
+
+    def test_a_snapshot_keeps_its_directory_from_deletion(self) -> None:
+        self.make_directories("d")
+        self.expect("201", "PUT", f"{self.box}/d", comp="snapshot")
+        self.expect("409 SnapshotsPresent", "DELETE", f"{self.box}/d")
+        self.expect("202", "DELETE", f"{self.box}/d", {"x-ms-delete-snapshots": "include"})
 
     def test_listed_paths_have_the_times_and_tags_of_their_properties(self) -> None:
         self.store({"folder/": b"", "implied/file": b"x"})
@@ -153,6 +164,12 @@ class Both(Namespace):
                 self.assertEqual([head.headers["x-ms-" + name] for name in ("resource-type", "properties")],
                                  ["file", "a=Yg=="])
 
+    def test_a_delete_of_node_is_known_by_its_parameter(self) -> None:
+        node = {"User-Agent": "azsdk-js-azure-storage-blob/12.32.0"}
+        self.make_directories("d/e")
+        for wanted, path in ("409 DirectoryNotEmpty", "d"), ("200", "d/e"), ("404 PathNotFound", "d/e"):
+            self.expect(wanted, "DELETE", f"{self.box}/{path}", node, paginated="false")
+
     def test_a_rename_whose_url_lacks_a_segment(self) -> None:
         self.store({"0": b"x"})
         for number, (first, client) in enumerate(((self.box, CPP_SDK), (DEVELOPMENT.name, CPP_SDK), (self.box, {}))):
@@ -174,8 +191,44 @@ class Flat(Both):
         self.assertEqual(self.names(delimiter="/"), ["a", "a/", "c.d", "c/"])
         self.expect("404 BlobNotFound", "HEAD", f"{self.box}/c")
 
+    def test_a_blob_client_can_take_back_only_its_own_mark(self) -> None:
+        self.make_directories("made")
+        self.expect("201", "PUT", f"{self.box}/marked", BLOCK_BLOB | MARK)
+        for name, mark in ("made", "true"), ("marked", None):
+            for metadata in MARK, {}:
+                self.expect("200", "PUT", f"{self.box}/{name}", metadata, comp="metadata")
+            self.assertEqual(self.send("HEAD", f"{self.box}/{name}").headers["x-ms-meta-hdi_isfolder"], mark)
+        self.assertEqual(self.names(delimiter="/"), ["made/", "marked"])
+
 
 class Hierarchical(Both):
+    def test_a_marked_blob_inherits_as_a_directory(self) -> None:
+        acl = "user::rwx,group::rwx,other::r-x,default:user::rwx,default:group::rwx,default:other::r-x"
+        self.lake().create_directory("d", acl=acl)
+        self.expect("201", "PUT", f"{self.box}/d/put", BLOCK_BLOB | MARK)
+        self.expect("201", "PUT", f"{self.box}/d/blocks", MARK, b"<BlockList/>", comp="blocklist")
+        source = {"x-ms-copy-source": f"http://{self.address}/{DEVELOPMENT.name}/{self.box}/d/put"}
+        self.expect("202", "PUT", f"{self.box}/d/copy", source)
+        self.expect("201", "PUT", f"{self.box}/d/url", source | BLOCK_BLOB | MARK)
+        for name in "put", "blocks", "copy", "url":
+            self.assertEqual(self.send("HEAD", f"{self.box}/d/{name}").headers["x-ms-acl"], acl, name)
+
+    def test_an_implied_directory_can_be_changed(self) -> None:
+        lease = {"x-ms-lease-action": "acquire", "x-ms-lease-duration": "-1"}
+        for number, (status, method, headers, query, shown) in enumerate((
+                ("200", "PUT", {"x-ms-meta-a": "b"}, {"comp": "metadata"}, "x-ms-meta-a"),
+                ("200", "PUT", {"x-ms-blob-cache-control": "private"}, {"comp": "properties"}, "cache-control"),
+                ("200", "PATCH", {"x-ms-properties": "a=Yg=="}, {"action": "setProperties"}, "x-ms-meta-a"),
+                ("201", "PUT", lease, {"comp": "lease"}, "x-ms-lease-duration"),
+                ("201", "POST", lease, {}, "x-ms-lease-duration"))):
+            path = f"{self.box}/{number}/d"
+            self.assertEqual(self.send(method, path, headers, **query).status, 404)
+            self.store({f"{number}/d/f": b"x"})
+            self.expect(status, method, path, headers, **query)
+            found = self.send("HEAD", path).headers
+            self.assertIn(shown, found)
+            self.assertEqual(found["x-ms-resource-type"], "directory")
+
     def test_a_prefix_has_the_properties_of_its_directory(self) -> None:
         made = self.lake().create_directory("d", {"a": "b"}, owner="ann", permissions="0700").get_directory_properties()
         self.store({"d.txt": b"x", "d/f": b"x"})

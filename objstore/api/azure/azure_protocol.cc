@@ -69,6 +69,13 @@ Error container_error(std::string_view container, Error lookup) {
   return named.ok() ? std::move(lookup) : std::move(named).error();
 }
 
+ResponseTask run_handler_of(const Call& call) {
+  const OperationInfo& row = call.operation;
+  if (row.is(Trait::kChangesDirectory)) return change_path(call);
+  const bool lists = row.kind == gateway::OperationKind::kList && !call.bucket.name.empty();
+  return lists ? list_atomically(call) : row.handler(call);
+}
+
 constexpr gateway::BatchFormat kBatch = {
     .calls_max = 256,
     .bytes_max = 4 * kMiB,
@@ -224,9 +231,7 @@ class AzureHandler final : public api::ObjectHandler {
     if (head_.method == "DELETE" && has_other_spelling(call, target_.blob)) {
       CO_TRY(co_await pin_name(call, target_.blob));
     }
-    const bool lists = row_->kind == gateway::OperationKind::kList && !bucket_.info.name.empty();
-    ResponseTask running = lists ? list_atomically(call) : row_->handler(call);
-    Result<Response> done = co_await std::move(running);
+    Result<Response> done = co_await run_handler_of(call);
     if (!done.ok() && row_->reads()) co_return hide_missing(call, std::move(done).error());
     // Echo the key's hash, which clients compare with the one they sent.
     const std::string* const key_hash = head_.headers.find("x-ms-encryption-key-sha256");

@@ -49,6 +49,8 @@ std::string_view implied_selector(const http::RequestHead& head, const gateway::
       head.headers.find("x-ms-delete-snapshots") != nullptr) {
     return {};
   }
+  // Node's Data Lake library sends the Blob library's User-Agent.
+  if (deletes && query.has("paginated")) return "?recursive";
   const ClientApi client = api_of_client(head, target);
   if (!deletes) return client == ClientApi::kDataLake ? "?action" : "";
   return client == ClientApi::kDataLake || client == ClientApi::kDataLakeSdk ? "?recursive" : "";

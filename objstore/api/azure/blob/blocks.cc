@@ -110,10 +110,10 @@ ResponseTask put_block_list(const Call& call) {
   CO_TRY_ASSIGN(NewBlob blob, new_blob(call, ContentType::kOfBlob));
   CO_TRY(
       apply_tier(call.headers().get("x-ms-access-tier"), call.now(), blob.attributes, blob.state));
-  CO_TRY(co_await inherit_as_blob(call, blob.state));
   auto commit = write_request<object::CommitBlocksRequest>(call, blob);
   CO_TRY_ASSIGN(commit.blocks, parse_block_list(list.text));
   list.parsed_into(0);  // releases the parse tree's memory reservation
+  CO_TRY(co_await inherit_as_blob(call, blob, commit.blocks.empty()));
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.composed.commit_blocks(std::move(commit)));
   CO_TRY_ASSIGN(Response response, changed_response(201, info));

@@ -8,6 +8,7 @@
 #include "objstore/api/azure/call/blob_lease.h"
 #include "objstore/api/azure/call/conditions.h"
 #include "objstore/api/azure/call/customer_key.h"
+#include "objstore/api/azure/call/directory_mark.h"
 #include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/lease_headers.h"
 #include "objstore/api/azure/call/operations.h"
@@ -141,6 +142,7 @@ ResponseTask set_blob_metadata(const Call& call) {
   const io::WallTime now = call.now();
   StateEdit edit = [&call, now](const object::ObjectInfo* before, BlobState& state) -> Status {
     TRY(check_customer_key(call, *before));
+    keep_directory(call, state);
     state.changed = now;
     return {};
   };

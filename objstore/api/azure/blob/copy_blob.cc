@@ -145,7 +145,7 @@ ResponseTask copy_blob(const Call& call) {
   CO_TRY_ASSIGN(const http::Headers confirmed, co_await verify_source(call, source));
   const std::string copy_id = codec::make_uuid(call.service.random);
   CO_TRY_ASSIGN(NewBlob blob, copied_blob(call, source, copy_id));
-  CO_TRY(co_await inherit_as_blob(call, blob.state));
+  CO_TRY(co_await inherit_as_blob(call, blob, source.info.size_bytes == 0));
   auto* copy = source.info.size_bytes > kBytesAtOnce ? copy_in_blocks : copy_at_once;
   if (source.state.type != BlobType::kBlock) copy = copy_sparse;
   CO_TRY_ASSIGN(const object::ObjectInfo info, co_await copy(call, source, blob));

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "objstore/api/azure/call/directories.h"
+#include "objstore/api/azure/call/directory_mark.h"
+#include "objstore/api/azure/call/path_access.h"
 #include "objstore/api/azure/call/permission.h"
 
 namespace strata::azure {
@@ -18,6 +20,15 @@ Result<NewBlob> new_blob(const Call& call, ContentType type) {
   blob.extras.owner = owner_of_new(call);
   TRY_ASSIGN(blob.conditions, parse_conditions(headers));
   return blob;
+}
+
+async::Task<Status> inherit_as_blob(const Call& call, NewBlob& blob, bool is_empty) {
+  if (!call.service.account.hierarchical) co_return Status();
+  blob.state.directory =
+      is_empty && blob.state.type == BlobType::kBlock && has_directory_mark(blob.attributes);
+  CO_TRY_ASSIGN(const BlobState parent, co_await parent_state(call));
+  inherit_access(parent, {.owner = creator_of(call.identity)}, blob.state);
+  co_return Status();
 }
 
 object::Conditions conditions_of(const Call& call, const NewBlob& blob) {

@@ -6,7 +6,6 @@
 #include "objstore/api/azure/call/blob_state.h"
 #include "objstore/api/azure/call/call.h"
 #include "objstore/api/azure/call/conditions.h"
-#include "objstore/api/azure/call/path_access.h"
 
 namespace strata::azure {
 
@@ -24,6 +23,9 @@ enum class ContentType : uint8_t {
 };
 // Builds it from the request's headers.
 [[nodiscard]] Result<NewBlob> new_blob(const Call& call, ContentType type);
+
+// In a hierarchical namespace, makes it a file or a directory with its parent's permissions.
+[[nodiscard]] async::Task<Status> inherit_as_blob(const Call& call, NewBlob& blob, bool is_empty);
 
 // The store's conditions for it. Both arguments outlive the store's call.
 [[nodiscard]] object::Conditions conditions_of(const Call& call, const NewBlob& blob);

@@ -96,11 +96,12 @@ ResponseTask put_blob(const Call& call) {
   CO_TRY_ASSIGN(const BlobType type, type_header(call.headers()));
   CO_TRY_ASSIGN(NewBlob blob, new_blob(call, ContentType::kOfRequest));
   blob.state.type = type;
-  if (type == BlobType::kBlock && call.head.content_length == 0 && lost_final_slash(call)) {
+  const bool is_empty = call.head.content_length == 0;
+  if (type == BlobType::kBlock && is_empty && lost_final_slash(call)) {
     blob.state.directory = true;
     show_directory_mark(blob.state, blob.attributes);
   }
-  CO_TRY(co_await inherit_as_blob(call, blob.state));
+  CO_TRY(co_await inherit_as_blob(call, blob, is_empty));
   if (type == BlobType::kAppend) note_ignored_headers(call, {"x-ms-access-tier"});
   if (type != BlobType::kPage) note_ignored_headers(call, {"x-ms-blob-sequence-number"});
   ResponseTask put = type == BlobType::kBlock ? put_block_blob(call, std::move(blob))
@@ -124,7 +125,7 @@ ResponseTask put_blob_from_url(const Call& call) {
     blob.attributes = std::move(attributes);
     CO_TRY(apply_content_headers(call.headers(), false, blob.attributes, blob.state));
   }
-  CO_TRY(co_await inherit_as_blob(call, blob.state));
+  CO_TRY(co_await inherit_as_blob(call, blob, source.info.size_bytes == 0));
   if (blob.state.md5 == "") blob.state.md5.reset();
   if (!source.tags.empty()) blob.extras.tags = source.tags;
   CO_TRY(

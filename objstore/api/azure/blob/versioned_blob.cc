@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "objstore/api/azure/call/customer_key.h"
+#include "objstore/api/azure/call/directory_mark.h"
 #include "objstore/api/azure/call/permission.h"
 
 namespace strata::azure {
@@ -13,6 +14,7 @@ async::Task<Result<object::ObjectInfo>> revise_blob(const Call& call,
                                                     const Metadata* metadata) {
   StateEdit edit = [&call, metadata](const object::ObjectInfo* before, BlobState& state) -> Status {
     TRY(check_customer_key(call, *before));
+    keep_directory(call, state);
     if (metadata == nullptr) {
       state.kept = {etag_of(*before), modified_of(*before, state)};
     } else {

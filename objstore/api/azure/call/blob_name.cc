@@ -10,6 +10,7 @@
 #include "common/base/strings.h"
 #include "objstore/api/azure/call/blob_headers.h"
 #include "objstore/api/azure/call/container_state.h"
+#include "objstore/api/azure/call/directories.h"
 #include "objstore/api/azure/call/versions.h"
 #include "objstore/api/azure/request/errors.h"
 
@@ -43,13 +44,6 @@ Result<bool> is_pinned(const Call& call, const std::string& key) {
   if (call.bucket.name.empty()) return false;
   TRY_ASSIGN(const ContainerState state, decode_container(*call.bucket.settings));
   return has_word(state.pinned_names, pin_of(key));
-}
-
-async::Task<Result<bool>> has_keys_below(const Call& call, const std::string& key) {
-  object::ListRequest below{call.bucket.name, key + "/", "", "", 1};
-  CO_TRY_ASSIGN(const object::ListPage children,
-                co_await call.service.store.list(std::move(below)));
-  co_return !children.objects.empty();
 }
 
 // Whether the key has anything that the call's operation acts on.

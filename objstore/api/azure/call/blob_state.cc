@@ -210,7 +210,7 @@ std::string encode(const BlobState& state) {
     out.line(kCopySource, state.copy->source);
     out.line(kCopyCompleted, state.copy->completed);
   }
-  if (state.directory) out.line(kDirectory, "");
+  if (state.directory && !state.only_marked) out.line(kDirectory, "");
   if (state.mode) out.line(kMode, int64_t{*state.mode});
   if (state.untyped) out.line(kUntyped, "");
   if (!state.owner.empty()) out.line(kPathOwner, state.owner);
@@ -235,8 +235,9 @@ Result<BlobState> decode_state(std::string_view text) {
 
 Result<BlobState> state_of(const object::ObjectInfo& info) {
   TRY_ASSIGN(BlobState state, decode_state(info.extras.azure));
+  state.only_marked = !state.directory && has_directory_mark(info.attributes);
   state.directory = info.size_bytes == 0 && state.type == BlobType::kBlock &&
-                    (state.directory || has_directory_mark(info.attributes));
+                    (state.directory || state.only_marked);
   return state;
 }
 

@@ -48,6 +48,7 @@ struct BlobState {
   Lease lease;
   std::optional<CopyInfo> copy;
   bool directory = false;        // of the Data Lake API
+  bool only_marked = false;      // `directory` comes from the metadata alone, and is not stored
   std::optional<uint16_t> mode;  // Data Lake permissions; absent: the default
   bool untyped = false;          // Content-Type was removed; no default applies
   std::string owner;             // of a Data Lake path; empty: the superuser

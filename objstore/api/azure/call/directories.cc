@@ -72,6 +72,13 @@ Result<Path> path_of(const object::TreeState& tree) {
   return Path{state.directory, tree.root, state};
 }
 
+async::Task<Result<bool>> has_keys_below(const Call& call, const std::string& key) {
+  object::ListRequest below{call.bucket.name, key + "/", "", "", 1};
+  CO_TRY_ASSIGN(const object::ListPage children,
+                co_await call.service.store.list(std::move(below)));
+  co_return !children.objects.empty();
+}
+
 Status check_path(BlobConditions conditions, const Path& path, io::WallTime now, Change change) {
   if (path.directory && !path.info && conditions.if_match &&
       object::etag_list_matches(*conditions.if_match, kEtagOfPrefix, false)) {
@@ -127,6 +134,11 @@ async::Task<Result<uint64_t>> remove_path(const Call& call, object::RemoveReques
   if (!path.exists()) co_return refuse(code::kBlobNotFound);
   if (call.service.account.hierarchical) co_await store_parents(call, name.path);
   if (path.directory) {
+    if (path.info && file.snapshots == object::Snapshots::kForbid) {
+      CO_TRY_ASSIGN(const std::vector<object::ObjectInfo> snapshots,
+                    co_await call.service.composed.snapshots(name.bucket, name.path));
+      if (!snapshots.empty()) co_return refuse(object::reason::kHasSnapshots);
+    }
     Result<uint64_t> removed = co_await remove_directory(call, conditions, recursive);
     co_return removed;
   }
@@ -139,6 +151,18 @@ async::Task<Result<uint64_t>> remove_path(const Call& call, object::RemoveReques
       conditions_of_change(conditions, call.now(), Change::kOfVersion, std::move(still_a_file));
   CO_TRY(co_await call.service.store.remove(std::move(file)));
   co_return generation;
+}
+
+ResponseTask change_path(const Call& call) {
+  if (call.service.account.hierarchical) {
+    const object::TreeName name{call.bucket.name, call.target.blob};
+    object::Trees trees(call.service.store);
+    CO_TRY_ASSIGN(const object::TreeState tree, co_await trees.state(name));
+    std::string below = name.prefix();
+    if (!tree.root && tree.has_keys) co_await store_parents(call, std::move(below));
+  }
+  Result<Response> changed = co_await call.operation.handler(call);
+  co_return std::move(changed);
 }
 
 // A move changes the bucket's settings, so the lock is needed only if that happens again and again.

@@ -21,6 +21,7 @@ struct Path {
   [[nodiscard]] bool exists() const noexcept { return directory || info; }
 };
 [[nodiscard]] Result<Path> path_of(const object::TreeState& tree);
+[[nodiscard]] async::Task<Result<bool>> has_keys_below(const Call& call, const std::string& key);
 
 // Checks a write's preconditions on the path.
 [[nodiscard]] Status check_path(BlobConditions conditions, const Path& path, io::WallTime now,
@@ -39,6 +40,10 @@ struct Path {
 // BlobNotFound, or because the directory is not empty.
 [[nodiscard]] async::Task<Result<uint64_t>> remove_path(const Call& call,
                                                         object::RemoveRequest file, bool recursive);
+
+// Runs the call's operation. In a hierarchical namespace, an implied directory is stored for it,
+// and so gets a new entity tag.
+[[nodiscard]] ResponseTask change_path(const Call& call);
 
 // Runs the call's listing, whose page takes several reads, so that no directory moves between them.
 [[nodiscard]] ResponseTask list_atomically(const Call& call);

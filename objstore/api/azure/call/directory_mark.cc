@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "common/base/parse.h"
+#include "objstore/api/azure/call/call.h"
+#include "objstore/api/azure/request/client_api.h"
 
 namespace strata::azure {
 
@@ -26,6 +28,13 @@ void show_directory_mark(const BlobState& state, object::Attributes& attributes)
   std::erase_if(metadata,
                 [](const auto& item) { return ascii_iequals(item.first, kFolderMarkName); });
   metadata.emplace_back(kFolderMarkName, "true");
+}
+
+void keep_directory(const Call& call, BlobState& state) {
+  if (call.service.account.hierarchical || call.operation.of_data_lake ||
+      api_of_client(call.head, call.target) == ClientApi::kDataLakeSdk) {
+    state.only_marked = false;
+  }
 }
 
 object::ObjectInfo implied_directory(std::string path, io::WallTime bucket_created) {

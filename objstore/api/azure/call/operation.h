@@ -24,6 +24,7 @@ enum class Trait : uint8_t {
   kOfVersion = 8,             // acts on the version or snapshot in the query
   kIgnoresNoneMatchAny = 16,  // Azure ignores its "If-None-Match: *", against the reference
   kChecksAgent = 32,          // applies ACLs to the agent of a SAS
+  kChangesDirectory = 64,     // also an implied one, which must be stored first
 };
 [[nodiscard]] constexpr Trait operator|(Trait one, Trait other) noexcept {
   return static_cast<Trait>(static_cast<uint8_t>(one) | static_cast<uint8_t>(other));

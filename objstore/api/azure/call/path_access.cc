@@ -109,11 +109,4 @@ async::Task<Result<BlobState>> parent_state(const Call& call) {
   co_return root_state(call.bucket);
 }
 
-async::Task<Status> inherit_as_blob(const Call& call, BlobState& state) {
-  if (!call.service.account.hierarchical) co_return Status();
-  CO_TRY_ASSIGN(const BlobState parent, co_await parent_state(call));
-  inherit_access(parent, {.owner = creator_of(call.identity)}, state);
-  co_return Status();
-}
-
 }  // namespace strata::azure

@@ -49,7 +49,5 @@ void inherit_access(const BlobState& parent, const Creation& creation, BlobState
 [[nodiscard]] Result<BlobState> root_state(const object::BucketInfo& bucket);
 // The state of the nearest real directory above the call's path, or else of the root.
 [[nodiscard]] async::Task<Result<BlobState>> parent_state(const Call& call);
-// inherit_access() for a write of the Blob API. Does nothing in a flat namespace.
-[[nodiscard]] async::Task<Status> inherit_as_blob(const Call& call, BlobState& state);
 
 }  // namespace strata::azure

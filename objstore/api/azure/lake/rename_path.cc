@@ -8,6 +8,7 @@
 #include "objstore/api/azure/call/blob_name.h"
 #include "objstore/api/azure/call/container_state.h"
 #include "objstore/api/azure/call/directories.h"
+#include "objstore/api/azure/call/directory_mark.h"
 #include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/operations.h"
 #include "objstore/api/azure/call/path_headers.h"
@@ -121,6 +122,7 @@ class PathRename {
     TRY_ASSIGN(BlobState state, state_of(info));
     state.lease = Lease();
     state.kept.reset();
+    keep_directory(to_, state);
     moved.extras.azure = encode(state);
     moved.extras.owner = owner_of_new(to_);
     moved.extras.tags = info.extras.tags;

@@ -8,6 +8,7 @@
 #include "objstore/api/azure/call/blob_lease.h"
 #include "objstore/api/azure/call/conditions.h"
 #include "objstore/api/azure/call/customer_key.h"
+#include "objstore/api/azure/call/directory_mark.h"
 #include "objstore/api/azure/call/ignored.h"
 #include "objstore/api/azure/call/lease_headers.h"
 #include "objstore/api/azure/call/operations.h"
@@ -30,6 +31,10 @@ Result<uint64_t> position_of(const gateway::Parameters& query) {
   TRY_ASSIGN(const std::optional<uint64_t> position, query.number("position"));
   if (!position) return refuse(code::kMissingQuery);
   return *position;
+}
+
+Status check_takes_data(const BlobState& state) {
+  return state.directory ? refuse(code::kInvalidBlobType, "A directory holds no data.") : Status();
 }
 
 // The staged blocks that extend the file to exactly `position`. Fails if they leave a gap.
@@ -56,6 +61,7 @@ ResponseTask describe_path(const Call& call, BlobConditions conditions,
   object::Attributes wanted;
   StateEdit edit = [&](const object::ObjectInfo* before, BlobState& state) -> Status {
     TRY(check_customer_key(call, *before));
+    keep_directory(call, state);
     state.changed = call.now();
     wanted = before->attributes;
     if (properties != nullptr) wanted.user_metadata = *properties;
@@ -139,6 +145,7 @@ ResponseTask flush_until(const Call& call, BlobConditions conditions, uint64_t p
   BlobState requested;
   CO_TRY(apply_path_content(call.headers(), commit.attributes, requested));
   StateEdit edit = [&](const object::ObjectInfo* before, BlobState& state) -> Status {
+    TRY(check_takes_data(state));
     if (before->generation != lists.object->generation ||
         before->metageneration != lists.object->metageneration) {
       return refuse(code::kInvalidFlush);
@@ -174,8 +181,7 @@ ResponseTask append_piece(const Call& call, BlobConditions conditions) {
   bool within_file = false;
   StateEdit look = [&within_file, position](const object::ObjectInfo* before, BlobState& state) {
     within_file = position < before->size_bytes;
-    return state.directory ? refuse(code::kInvalidBlobType, "A directory holds no data.")
-                           : Status();
+    return check_takes_data(state);
   };
   put.conditions =
       conditions_of_change(conditions, call.now(), Change::kOfVersion, std::move(look));
