@@ -1,5 +1,4 @@
 strata_library(objstore_api_azure_container DEPS objstore_api_azure_call objstore_api_azure_request
   objstore_object_bucket_config objstore_object objstore_object_records common_auth_access common_net_http
   common_base_digest common_base_codec common_runtime_async common_runtime_io common_base objstore_api_shared
-  common_runtime_records objstore_object_encryption
-  objstore_api_azure_lake)
+  common_runtime_records objstore_object_encryption)

@@ -7,10 +7,10 @@
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
+#include "objstore/api/azure/call/path_access.h"
 #include "objstore/api/azure/call/rehydration.h"
 #include "objstore/api/azure/call/tags_xml.h"
 #include "objstore/api/azure/call/versions.h"
-#include "objstore/api/azure/lake/mode.h"
 #include "objstore/api/azure/request/errors.h"
 #include "objstore/object/encryption/vault.h"
 

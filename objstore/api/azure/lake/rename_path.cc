@@ -193,7 +193,7 @@ ResponseTask rename_path(const Call& call) {
   CO_TRY_ASSIGN(move.encryption, encryption_of_new(call));
   CO_TRY_ASSIGN(const ContainerState container, decode_container(*from.bucket.settings));
   if (container.files_expire) CO_TRY(co_await watch_expiry(call));
-  if (has_backslash(from.target.blob)) CO_TRY(co_await pin_name(from, from.target.blob));
+  if (has_other_spelling(from, from.target.blob)) CO_TRY(co_await pin_name(from, from.target.blob));
   if (call.service.account.hierarchical) co_await store_parents(from, from.target.blob);
   object::Trees trees(call.service.store);
   CO_TRY_ASSIGN(const std::optional<object::ObjectInfo> root, co_await trees.move(move));
