@@ -42,6 +42,7 @@ constexpr char kPathGroup = 'g';
 constexpr char kPathAcl = 'a';
 constexpr char kFileExpires = 'x';
 constexpr char kEncryptionContext = 'k';
+constexpr char kTransactionId = 'T';
 
 class StateText {
  public:
@@ -145,6 +146,9 @@ bool take_line(char letter, std::string_view value, BlobState& state) {
     case kEncryptionContext:
       state.encryption_context = value;
       return !value.empty();
+    case kTransactionId:
+      state.transaction_id = value;
+      return !value.empty();
     case kLeaseId:
       state.lease.id = value;
       return true;
@@ -218,6 +222,7 @@ std::string encode(const BlobState& state) {
   if (!state.acl.empty()) out.line(kPathAcl, state.acl);
   if (state.expires) out.line(kFileExpires, *state.expires);
   if (!state.encryption_context.empty()) out.line(kEncryptionContext, state.encryption_context);
+  if (!state.transaction_id.empty()) out.line(kTransactionId, state.transaction_id);
   return std::move(out).take();
 }
 

@@ -57,6 +57,7 @@ struct BlobState {
 
   std::optional<io::WallTime> expires;  // when a Data Lake file is deleted
   std::string encryption_context;       // a client's text, returned with the file
+  std::string transaction_id;           // of the request that created or renamed the path
 };
 
 // Empty for the default state.

@@ -14,6 +14,15 @@ namespace strata::azure {
 namespace {
 
 constexpr size_t kEncryptionContextBytesMax = kKiB;
+constexpr size_t kTransactionIdBytesMax = 128;
+
+Status keep_header(const http::Headers& headers, std::string_view name, size_t bytes_max,
+                   std::string& kept) {
+  const std::string_view text = headers.get(name);
+  if (text.size() > bytes_max || has_control_character(text)) return bad_header(name);
+  kept = text;
+  return {};
+}
 
 http::Headers as_blob_content(const http::Headers& headers) {
   http::Headers content;
@@ -65,12 +74,17 @@ Status apply_path_content(const http::Headers& headers, object::Attributes& attr
 }
 
 Status apply_encryption_context(const http::Headers& headers, BlobState& state) {
-  const std::string_view text = headers.get("x-ms-encryption-context");
-  if (text.size() > kEncryptionContextBytesMax || has_control_character(text)) {
-    return bad_header("x-ms-encryption-context");
-  }
-  state.encryption_context = text;
-  return {};
+  return keep_header(headers, "x-ms-encryption-context", kEncryptionContextBytesMax,
+                     state.encryption_context);
+}
+
+Status apply_transaction_id(const http::Headers& headers, BlobState& state) {
+  return keep_header(headers, kTransactionIdHeader, kTransactionIdBytesMax, state.transaction_id);
+}
+
+void add_transaction_id(const BlobState& state, http::Headers& headers) {
+  if (state.transaction_id.empty()) return;
+  headers.add(std::string(kTransactionIdHeader), state.transaction_id);
 }
 
 void add_deletion_id(const Call& call, uint64_t generation, http::Headers& headers) {

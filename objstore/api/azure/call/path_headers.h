@@ -21,6 +21,12 @@ namespace strata::azure {
 // Keeps x-ms-encryption-context with a new path. InvalidHeaderValue beyond 1 KiB.
 [[nodiscard]] Status apply_encryption_context(const http::Headers& headers, BlobState& state);
 
+// By this header Hadoop recognizes a create or rename whose response it lost.
+inline constexpr std::string_view kTransactionIdHeader = "x-ms-client-transaction-id";
+// Keeps it with a new or renamed path. InvalidHeaderValue beyond 128 bytes.
+[[nodiscard]] Status apply_transaction_id(const http::Headers& headers, BlobState& state);
+void add_transaction_id(const BlobState& state, http::Headers& headers);
+
 // Adds the id by which Undelete Blob finds the deleted version, if soft delete has kept it.
 void add_deletion_id(const Call& call, uint64_t generation, http::Headers& headers);
 

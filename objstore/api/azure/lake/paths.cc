@@ -47,6 +47,7 @@ ResponseTask create_path(const Call& call) {
     state.directory = directory;
     if (!lease.proposed.empty()) TRY(act_on_lease(lease, call.now(), {}, state.lease));
     TRY(apply_expiry_headers(call, state));
+    TRY(apply_transaction_id(call.headers(), state));
     TRY(apply_encryption_context(call.headers(), state));
     return apply_access_headers(call, parent, state);
   };
@@ -81,6 +82,7 @@ ResponseTask get_path_properties(const Call& call) {
   }
   headers.add("x-ms-resource-type", path.directory ? "directory" : "file");
   add_access_headers(path.state, path.directory, headers);
+  add_transaction_id(path.state, headers);
   response.length = path.info ? path.info->size_bytes : 0;
   co_return std::move(response);
 }

@@ -110,7 +110,8 @@ class PathRename {
     TRY(check_destination(source, state.destination));
     if (!source.directory) return object::TreeDepth::kRootOnly;
     if (!source.info) {
-      note_ignored_headers(to_, {"x-ms-properties", "x-ms-content-", "x-ms-cache-control"});
+      note_ignored_headers(
+          to_, {"x-ms-properties", "x-ms-content-", "x-ms-cache-control", kTransactionIdHeader});
     }
     TRY(require_below(from_, from_.identity, from_.target.blob));
     TRY(require_below(from_, to_.identity, from_.target.blob));
@@ -123,6 +124,7 @@ class PathRename {
     state.lease = Lease();
     state.kept.reset();
     keep_directory(to_, state);
+    if (moved.key == to_.target.blob) TRY(apply_transaction_id(to_.headers(), state));
     moved.extras.azure = encode(state);
     moved.extras.owner = owner_of_new(to_);
     moved.extras.tags = info.extras.tags;
