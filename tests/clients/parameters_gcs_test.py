@@ -30,6 +30,7 @@ class Gcs(TableCheck, Emulated):
     api = "gcs"
     unprobed = {
         ("storage.buckets.getStorageLayout", "query:prefix"): "Only a policy sees it: gcs_effects_test.py has one.",
+        ("storage.objects.move", "header:x-goog-gcs-idempotency-token"): "Only a repeat shows it: lake_calls_test.py.",
     }
 
     @classmethod

@@ -114,6 +114,7 @@ constexpr OperationInfo kOperations[] = {
     {{"GET Bucket (List Objects)", kListsObjects, "s3:ListBucket"}, kXml, "GET", "*", "", xml_list_objects},
     {{"PUT Bucket", kAddsBucket, "s3:CreateBucket"}, kXml, "PUT", "*", "", xml_put_bucket, kCreatesBucket},
     {{"DELETE Bucket", kRemovesBucket, "s3:DeleteBucket"}, kXml, "DELETE", "*", "", xml_delete_bucket},
+    {{"Delete multiple objects", kDeletes.with(gateway::kKeyErrors), "s3:DeleteObject"}, kXml, "POST", "*", "delete", xml_delete_objects, kAuthorizesItself},
     {{"POST Object", kWritesObject, "s3:PutObject"}, kXml, "POST", "*", "", xml_post_form, kForm},
     {{"Initiate a multipart upload", kWritesObject.not_idempotent(), "s3:PutObject"}, kXml, "POST", "*/*", "uploads", xml_begin_parts, kAuthorizesItself},
     {{"Upload a part", kWritesPart, "s3:PutObject"}, kXml, "PUT", "*/*", "uploadId", xml_put_part},

@@ -244,6 +244,9 @@ class Scene:
         path, verb = f"/{self.home}/{self.name}", operation.split()[0]
         if self.parameters.get("how") == "form":
             answer = self.post_form()
+        elif operation == "Delete multiple objects":
+            answer = self.call("POST", f"/{self.home}", {"query:delete": "", "body:Object.Key": self.name},
+                               lambda document: xml_of("Delete", document).encode())
         elif verb == "POST":
             answer = self.resume(self.call("POST", path, {"header:x-goog-resumable": "start"}))
         elif operation.endswith("Object"):

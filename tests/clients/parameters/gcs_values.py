@@ -179,6 +179,8 @@ ACCESS = {
 }
 CASES = CONDITIONS | LISTINGS | BUCKETS | OBJECTS | ACCESS
 OF_ONE_OPERATION = {
+    ("Delete multiple objects", "body:Object.VersionId"): Case(1),
+    ("Delete multiple objects", "body:Quiet"): Case("true"),
     ("storage.buckets.get", "query:softDeleted"): Case("true", error="404"),
     ("storage.objects.get", "query:softDeleted"): Case("true", {
         "before": Scene.put, "query:generation": lambda scene: scene.generation}),

@@ -21,6 +21,7 @@
 #include "common/runtime/async/task.h"
 #include "objstore/api/gcs/call/crc_cache.h"
 #include "objstore/api/gcs/call/operation.h"
+#include "objstore/api/gcs/call/recent_responses.h"
 #include "objstore/api/gcs/call/upload_sessions.h"
 #include "objstore/api/gcs/request/authenticator.h"
 #include "objstore/api/shared/service.h"
@@ -37,6 +38,7 @@ struct Service : api::Service {
   RandomSource* secrets = nullptr;  // secure source for access keys; null: none are created
   UploadSessions sessions;
   std::shared_ptr<CrcCache> crcs = std::make_shared<CrcCache>();
+  std::shared_ptr<RecentResponses> responses = std::make_shared<RecentResponses>();
 };
 
 struct Call {

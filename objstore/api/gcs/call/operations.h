@@ -66,6 +66,9 @@ namespace strata::gcs {
 [[nodiscard]] ResponseTask xml_complete_parts(const Call& call);
 [[nodiscard]] ResponseTask xml_abort_parts(const Call& call);
 
+// xml/xml_delete.cc
+[[nodiscard]] ResponseTask xml_delete_objects(const Call& call);
+
 // xml/xml_buckets.cc
 [[nodiscard]] ResponseTask xml_list_buckets(const Call& call);
 [[nodiscard]] ResponseTask xml_list_objects(const Call& call);

@@ -52,7 +52,8 @@ void add_precondition_terms(const Call& call, api::ConditionValues& terms) {
 // Libraries repeat an upload's settings in each of its requests, so they count for an abort too.
 void add_encryption_terms(const Call& call, api::ConditionValues& terms) {
   const OperationInfo& row = call.operation;
-  const bool deletes = row.method == "DELETE" && row.action == "s3:DeleteObject";
+  const bool deletes =
+      (row.method == "DELETE" || row.selector == "delete") && row.action == "s3:DeleteObject";
   if (deletes || row.action.ends_with("Acl")) return;
   terms.add("x-amz-server-side-encryption-customer-algorithm",
             call.head.headers.find("x-goog-encryption-algorithm"));

@@ -63,26 +63,35 @@ ResponseTask update_object(const Call& call) {
   return change_object(call, UpdateMode::kWhole);
 }
 
-ResponseTask delete_object(const Call& call) {
-  CO_TRY_ASSIGN(object::Conditions conditions, write_conditions(call));
-  // Unlike S3, Google reports an error for deleting a missing object.
-  CO_TRY_ASSIGN(const object::ObjectInfo named, co_await named_object(call));
+async::Task<Status> remove_object(const Call& call, const std::string& key,
+                                  const object::ObjectInfo* version,
+                                  const object::Conditions& conditions) {
   object::RemoveRequest remove;
   remove.cause = call.cause;
   remove.bucket = call.bucket_name;
-  remove.key = call.object_name;
+  remove.key = key;
   remove.owner = call.service.owner_in_record(call.caller.account);
-  remove.conditions = std::move(conditions);
-  remove.conditions.decide = [&call](const object::ObjectInfo* current, object::Extras&) -> Status {
+  remove.conditions = conditions;
+  remove.conditions.decide = [](const object::ObjectInfo* current, object::Extras&) -> Status {
     if (current != nullptr) return {};
-    return missing_error(call, call.object_name, Error(Code::kNotFound, "just deleted"));
+    return Error(Code::kNotFound, "nothing to delete");
   };
-  if (names_generation(call.query)) {
-    remove.version_id = named.version_id;
+  if (version != nullptr) {
+    remove.version_id = version->version_id;
     remove.promotes_older = false;
-    if (!remove.conditions.if_generation) remove.conditions.if_generation = named.generation;
+    if (!remove.conditions.if_generation) remove.conditions.if_generation = version->generation;
   }
   CO_TRY(co_await call.service.store.remove(std::move(remove)));
+  co_return Status();
+}
+
+ResponseTask delete_object(const Call& call) {
+  CO_TRY_ASSIGN(const object::Conditions conditions, write_conditions(call));
+  // Unlike S3, Google reports an error for deleting a missing object.
+  CO_TRY_ASSIGN(const object::ObjectInfo named, co_await named_object(call));
+  const object::ObjectInfo* const version = names_generation(call.query) ? &named : nullptr;
+  const Status removed = co_await remove_object(call, call.object_name, version, conditions);
+  if (!removed.ok()) co_return missing_error(call, call.object_name, removed.error());
   // No body: some of Google's tools fail on one.
   co_return empty_response(204);
 }

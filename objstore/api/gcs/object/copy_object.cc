@@ -192,6 +192,24 @@ std::string rewrite_json(const RewriteProgress& rewriting, uint64_t size, const 
   return std::move(out).take();
 }
 
+ResponseTask move_now(const Call& call) {
+  CO_TRY_ASSIGN(const api::Bucket same, co_await call.service.find_bucket(call.bucket_name));
+  const Call to = call.at(same, call.third_name);
+  if (call.third_name == call.object_name) co_return invalid("An object moves to another name.");
+  CO_TRY_ASSIGN(CopyPlan copying, co_await plan_copy(call, to));
+  CO_TRY_ASSIGN(object::CopyRequest copy, co_await copy_request(call, to, copying));
+  object::RemoveRequest remove;
+  remove.cause = call.cause;
+  remove.bucket = call.bucket_name;
+  remove.key = call.object_name;
+  remove.conditions.if_generation = copying.source.generation;
+  remove.owner = call.service.owner_in_record(call.caller.account);
+  CO_TRY_ASSIGN(
+      const object::ObjectInfo info,
+      co_await object::rename_object(call.service.store, std::move(copy), std::move(remove)));
+  co_return object_response(call, info);
+}
+
 }  // namespace
 
 async::Task<Result<object::ObjectInfo>> copy_at_once(const Call& from, const Call& to,
@@ -213,21 +231,7 @@ ResponseTask copy_object(const Call& call) {
 }
 
 ResponseTask move_object(const Call& call) {
-  CO_TRY_ASSIGN(const api::Bucket same, co_await call.service.find_bucket(call.bucket_name));
-  const Call to = call.at(same, call.third_name);
-  if (call.third_name == call.object_name) co_return invalid("An object moves to another name.");
-  CO_TRY_ASSIGN(CopyPlan copying, co_await plan_copy(call, to));
-  CO_TRY_ASSIGN(object::CopyRequest copy, co_await copy_request(call, to, copying));
-  object::RemoveRequest remove;
-  remove.cause = call.cause;
-  remove.bucket = call.bucket_name;
-  remove.key = call.object_name;
-  remove.conditions.if_generation = copying.source.generation;
-  remove.owner = call.service.owner_in_record(call.caller.account);
-  CO_TRY_ASSIGN(
-      const object::ObjectInfo info,
-      co_await object::rename_object(call.service.store, std::move(copy), std::move(remove)));
-  co_return object_response(call, info);
+  return call.service.responses->run_once(call, move_now);
 }
 
 ResponseTask rewrite_object(const Call& call) {

@@ -25,6 +25,12 @@ struct CopyPlan {
 [[nodiscard]] async::Task<Result<object::ObjectInfo>> copy_at_once(const Call& from, const Call& to,
                                                                    CopyPlan& copying);
 
+// In change_object.cc: deletes that version of the key, or the current one if it is null.
+// kNotFound if there is none. All arguments outlive the task.
+[[nodiscard]] async::Task<Status> remove_object(const Call& call, const std::string& key,
+                                                const object::ObjectInfo* version,
+                                                const object::Conditions& conditions);
+
 // In restore_object.cc: finds a soft-deleted object.
 [[nodiscard]] async::Task<Result<object::ObjectInfo>> soft_deleted_object(const Call& call);
 

@@ -1,3 +1,3 @@
 strata_library(objstore_api_gcs_xml DEPS objstore_api_shared objstore_api_gcs_object objstore_api_gcs_call
   objstore_api_gcs_request objstore_api_form_upload objstore_object objstore_object_records common_auth_access
-  common_net_http common_base_codec common_runtime_async common_base common_gateway)
+  common_net_http common_base_codec common_runtime_async common_base common_gateway objstore_object_bucket_config)
