@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import socket
 import sys
 import tempfile
 
@@ -12,12 +13,14 @@ from pyspark.sql import SparkSession
 from tables.base import BaseTable
 
 CONNECTORS = pathlib.Path(sys.prefix, "jars")
+HOSTS = pathlib.Path(tempfile.gettempdir(), "hosts")  # not every system resolves the names below localhost
 # The jobs are tiny, so optimizing their code takes longer than it saves.
 SESSION = {
     "spark.master": "local[1]",
     "spark.driver.host": "127.0.0.1",
     "spark.driver.extraJavaOptions":
-        f"-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms512m -Djava.io.tmpdir={tempfile.gettempdir()}",
+        f"-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms512m -Djava.io.tmpdir={tempfile.gettempdir()}"
+        f" -Djdk.net.hosts.file={HOSTS}",
     "spark.hadoop.hadoop.tmp.dir": tempfile.gettempdir(),
     "spark.sql.codegen.wholeStage": "false",
     "spark.ui.enabled": "false",
@@ -32,6 +35,7 @@ class Table(BaseTable):
         super().__init__(cell)
         if not (CONNECTORS / cell.jars).is_dir():
             raise FileNotFoundError(f"{CONNECTORS / cell.jars} is missing: run ./dev test --lakes")
+        HOSTS.write_text(f"127.0.0.1 localhost {socket.gethostname()} strata.blob.localhost strata.dfs.localhost\n")
         os.environ.update(SPARK_LOCAL_IP="127.0.0.1", PYSPARK_PYTHON=sys.executable,
                           SPARK_DIST_CLASSPATH=f"{CONNECTORS / cell.jars}/*:{CONNECTORS}/*")
         hadoop = {f"spark.hadoop.{name}": value for name, value in cell.settings.items()}
