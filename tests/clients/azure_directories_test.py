@@ -133,7 +133,7 @@ class Flat(Directories, Emulated):
             self.blobs.upload_blob(name, b"")
         self.assertEqual(self.stored(), ["a", "a/b/c"])
         self.assertEqual(self.rename("a", "x/y"), "ok")
-        self.assertEqual(self.stored(), ["a/b/c", "x", "x/y"])
+        self.assertEqual(self.stored(), ["a/b/c", "x/y"])
 
 
 class Hierarchical(Directories, Emulated):

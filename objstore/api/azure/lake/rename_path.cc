@@ -199,7 +199,6 @@ ResponseTask rename_path(const Call& call) {
   if (call.service.account.hierarchical) co_await store_parents(from, from.target.blob);
   object::Trees trees(call.service.store);
   CO_TRY_ASSIGN(const std::optional<object::ObjectInfo> root, co_await trees.move(move));
-  co_await store_parents(call, call.target.blob);
   if (!root) co_return empty_response(201);
   co_return changed_response(201, *root);
 }
