@@ -5,6 +5,7 @@
 
 #include "common/base/codec/text.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "common/gateway/ignored.h"
 #include "objstore/api/gcs/call/bucket_resource.h"
 
