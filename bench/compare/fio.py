@@ -16,6 +16,7 @@ import subprocess
 
 from bench.common.documents import BadDocument, parse_json
 from bench.common.processes import BenchError, Child, Meter
+from bench.compare import responses
 from bench.compare.model import Measurement
 from bench.compare.watch import disk_bytes
 
@@ -38,6 +39,9 @@ class Job:
     pieces: int = 1  # of fio's requests that make one operation
     environment: dict = dataclasses.field(default_factory=dict)  # what fio needs beside its options
     program: str | None = None  # that runs the job in place of fio, with the same files
+
+    def reads_objects(self):
+        return self.options.get("ioengine") == "http" and not self.options["rw"].endswith("write")
 
 
 def load_options(load, concurrency, seconds):
@@ -92,6 +96,17 @@ def document(text):
         raise BenchError(f"fio's JSON is broken: {error}") from None
 
 
+def checked_jobs(text):
+    """The jobs of fio's JSON, if none met an error. With continue_on_error, fio only counts them."""
+    jobs = document(text).get("jobs")
+    if not jobs:
+        raise BenchError("fio ran no job")
+    for job in jobs:
+        if job["error"] or job.get("total_err"):
+            raise BenchError(f"fio's job met error {job['error'] or job.get('first_error')}")
+    return jobs
+
+
 def _percentiles(part):
     found = part.get("lat_ns", {}).get("percentile") or part.get("clat_ns", {}).get("percentile", {})
     return {f"{float(name):g}": value / 1000 for name, value in found.items()}
@@ -99,9 +114,7 @@ def _percentiles(part):
 
 def parse(text, durable=False, pieces=1):
     """A Measurement of fio's JSON: of all its processes together."""
-    job = document(text)["jobs"][0]
-    if job["error"] != 0:
-        raise BenchError(f"fio's job ended with error {job['error']}")
+    job = checked_jobs(text)[0]
     sides = [job[name] for name in ("read", "write") if job[name]["total_ios"]]
     if not sides:
         raise BenchError("fio completed no operation")
@@ -130,46 +143,82 @@ def parse(text, durable=False, pieces=1):
     return out
 
 
-def write_job_file(path, name, job):
-    lines = [*(f"; run with {key}={value}" for key, value in job.environment.items()),
-             f"[{name}]", *(f"{key}={value}" for key, value in job.options.items())]
+def _section(name, options, secrets):
     # fio reads ${NAME} from its environment.
-    lines += [f"{key}=${{{key}}}" for key in job.secrets]
-    path.write_text("\n".join(lines) + "\n")
+    return [f"[{name}]", *(f"{key}={value}" for key, value in options.items()),
+            *(f"{key}=${{{key}}}" for key in secrets)]
 
 
-def execute(program, job, files, seconds, environment):
+def _fill_options(options):
+    """Of the job that writes each object which a job with these options may read."""
+    kept = ("ioengine", "filename", "bs", "size", "offset", "refill_buffers", "group_reporting",
+            *(("offset_increment", "numjobs") if "offset_increment" in options else ()))
+    return {key: value for key, value in options.items() if key in kept or key.startswith("http")} | {"rw": "write"}
+
+
+def write_job_file(path, name, job):
+    """The section `name` is the job. One that reads objects follows a section that writes them, for whoever repeats
+    the file on another server."""
+    lines, options = [f"; run with {key}={value}" for key, value in job.environment.items()], job.options
+    if job.reads_objects():
+        lines.append("; fio counts a 404 as a read, so the objects must be there first.")
+        if job.secrets:
+            lines += _section("fill", _fill_options(options), job.secrets)
+            options = options | {"stonewall": 1}
+    path.write_text("\n".join(lines + _section(name, options, job.secrets)) + "\n")
+
+
+def _run(command, log, seconds, environment):
+    """The exit status; None if it did not end in time."""
+    with Child(command, log, environment) as child:
+        try:
+            return child.process.wait(seconds)
+        except subprocess.TimeoutExpired:
+            return None
+
+
+def execute(program, job, files, seconds, environment, logged=False):
     """Runs a job to its end. files: a path without its suffix; the job, its JSON and its messages
-    stay there."""
+    stay there. logged: the status of each HTTP response is checked, at some cost to the client."""
     json_path, job_path = files.with_suffix(".fio.json"), files.with_suffix(".fio")
     log = files.with_suffix(".log")
     log.unlink(missing_ok=True)
     json_path.unlink(missing_ok=True)
-    write_job_file(job_path, files.name, job)
+    write_job_file(job_path, files.name,
+                   dataclasses.replace(job, options=job.options | responses.LOGGED) if logged else job)
     name = pathlib.Path(job.program or "fio").name
-    with Child([job.program or program, "--output-format=json", f"--output={json_path}", job_path], log,
-               environment | job.environment | {key: str(value) for key, value in job.secrets.items()}) as child:
-        try:
-            status = child.process.wait(seconds + GRACE_SECONDS)
-        except subprocess.TimeoutExpired:
-            raise BenchError(f"{name} did not end within {seconds + GRACE_SECONDS:.0f} s") from None
+    command = [*(responses.buffered() if logged else ()), job.program or program, "--output-format=json",
+               f"--output={json_path}", *[f"--section={files.name}"] * job.reads_objects(), job_path]
+    try:
+        status = _run(command, log, seconds + GRACE_SECONDS,
+                      environment | job.environment | {key: str(value) for key, value in job.secrets.items()})
+    finally:
+        statuses = responses.take_from_log(log) if logged and log.exists() else {}
     text = json_path.read_text(errors="replace") if json_path.exists() else ""
     for secret in map(str, job.secrets.values()):  # fio tells the options it was given
         text = text.replace(secret, "(secret)")
     if text:
         json_path.write_text(text)
+    if status is None:
+        raise BenchError(f"{name} did not end within {seconds + GRACE_SECONDS:.0f} s")
+    messages = list(dict.fromkeys(log.read_text(errors="replace").splitlines()))
     if status != 0:
-        raise BenchError(f"{name} ended with status {status}: {child.tail(400)}{text[-200:]}".strip())
-    if not child.tail(1):
-        log.unlink(missing_ok=True)
+        told = "; ".join(messages + text.partition("{")[0].splitlines())
+        raise BenchError(f"{name} ended with status {status}: {told[:400]}")
+    if not messages:
+        log.unlink()
+    jobs = checked_jobs(text)
+    if logged:
+        responses.check(statuses, sum(one["read"]["total_ios"] for one in jobs))
     return text
 
 
 def measure(stage, job, files, durable=False, pids=()):
-    """Runs a job beside a Meter: fio's numbers, and what the servers (pids) spent meanwhile."""
+    """Runs a job beside a Meter: fio's numbers, and what the servers (pids) spent meanwhile. A run that met an
+    error gives no numbers, but BenchError."""
     before, disk = stage.requests(), disk_bytes(stage.folder)
     meter = Meter(pids).start()
-    text = execute(stage.fio, job, files, stage.seconds, stage.environment)
+    text = execute(stage.fio, job, files, stage.seconds, stage.environment, job.reads_objects() and not pids)
     meter.stop()
     out = parse(text, durable, job.pieces)
     out.seconds = meter.seconds
@@ -182,4 +231,6 @@ def measure(stage, job, files, durable=False, pids=()):
         if written:
             out.storage_written_bytes = meter.written / written
         out.requests = stage.requests_since(before)
+        if job.options.get("ioengine") == "http":  # a mounted bucket asks for names that are not there
+            responses.check(responses.counted(out.requests))
     return out

@@ -1,9 +1,10 @@
 """nginx as people put it in front of their assets: serving a folder, and as a cache before a bucket."""
 
+import collections
 import os
 
 from bench.common.processes import BenchError, Child
-from bench.compare import fio
+from bench.compare import fio, responses
 from bench.compare.model import UNTRIED
 from bench.object.nginx import find_nginx, free_port
 from bench.object.presign import Presigner
@@ -19,7 +20,9 @@ error_log {folder}/error.log warn;
 events {{ worker_connections 1024; }}
 http {{
   sendfile on;
-  access_log off;
+  map $status $failed {{ 200 0; default 1; }}
+  log_format status $status;
+  access_log {folder}/failed.log status if=$failed;
   default_type application/octet-stream;
   keepalive_requests 1000000000;
   client_body_temp_path {folder}/body;
@@ -83,7 +86,12 @@ class Nginx:
         return unsigned_job(stage, self.host, "", load, concurrency, count)
 
     def measure(self, stage, job, files, more_pids):
-        return fio.measure(stage, job, files, pids=self.pids() + more_pids)
+        log = self.folder / "failed.log"
+        log.write_text("")
+        made = fio.measure(stage, job, files, pids=self.pids() + more_pids)
+        failed = collections.Counter(map(int, log.read_text().split()))
+        responses.check({**failed, 200: made.operations - failed.total()})
+        return made
 
 
 def serving_folder(stage, folder, load, count):
