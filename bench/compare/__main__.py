@@ -2,7 +2,12 @@
 
 import sys
 
-from bench.compare import command
+from bench.common.processes import BenchError
 
 if __name__ == "__main__":
+    try:
+        from bench.compare import command  # this reads the files of bench/jobs
+    except BenchError as error:
+        print(f"strata compare: {error}", file=sys.stderr)
+        sys.exit(2)
     sys.exit(command.main(sys.argv[1:]))

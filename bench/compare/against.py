@@ -47,6 +47,8 @@ def _unlike(ours, other):
     named = {"quick": "--quick", "job": "--job", "volume_profile": "--profile", "s3_profile": "--s3-profile",
              "s3_endpoint": "--s3-endpoint", "block_device": "--block-device"}
     unlike = [name for key, name in named.items() if ours["settings"].get(key) != other["settings"].get(key)]
+    unlike += [f"{name}.fio" for name, text in ours["settings"].get("job_files", {}).items()
+               if other["settings"].get("job_files", {}).get(name, text) != text]
     if ours["stage"].get("raw_disk") != other["stage"].get("raw_disk"):
         unlike.append("how the raw disk was measured")
     then, now = load_tools.of_volume(other["settings"]), load_tools.of_volume(ours["settings"])

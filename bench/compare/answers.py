@@ -3,14 +3,16 @@ the Markdown and the terminal all say it through this file."""
 
 from typing import Any
 
-from bench.compare import evidence, load_tools, rates
+from bench.compare import evidence, load_tools, rates, words
 from bench.compare.evidence import FIELDS
-from bench.compare.model import FOREIGN, MACHINE, OBJECT, UNTRIED, VIEWS, VOLUME
+from bench.compare.model import CLOUD, FOREIGN, MACHINE, OBJECT, UNTRIED, VIEWS, VOLUME
 from bench.compare.numbers import Pen
 from bench.compare.verdict import NEITHER, THEM, TIE, UNKNOWN
 
 Data = dict[str, Any]
 PLAIN = {OBJECT: "objects", VOLUME: "a volume", TIE: "either", NEITHER: "neither", UNKNOWN: "no answer"}
+ADVICE_HEADS = ("job", "use", "why")
+RATE_HEADS = ("job", "operations a second", "objects", "volume", "objects : volume")
 
 
 def views(report: Data) -> tuple[str, ...]:
@@ -26,8 +28,7 @@ def title(report: Data, view: str) -> str:
 def plain(verdict: Data) -> str:
     """The winner as people say it."""
     near = verdict["nearer"]
-    return (PLAIN[verdict["winner"]] + (f" (nearer: {PLAIN[near]})" if near else "")
-            + (" (close)" if verdict["close"] else ""))
+    return PLAIN[verdict["winner"]] + (f" (nearer: {PLAIN[near]})" if near else "")
 
 
 def usual(report: Data, row: Data) -> str:
@@ -35,25 +36,58 @@ def usual(report: Data, row: Data) -> str:
     return "" if report["settings"].get("job") else PLAIN[row["conventional"]]
 
 
-def _extras(report: Data, view: str) -> tuple[bool, bool]:
-    """Whether a view's table has ratios, and the usual choices."""
-    return (view == MACHINE or any(row["ceilings"][view] or row["cloud_ratios"] for row in report["rows"]),
-            view == views(report)[-1] and bool(usual(report, report["rows"][0])))
+def leading(report: Data) -> str:
+    """The view of the first table: the cloud's, as in a course, unless the user named the storage or its speed."""
+    named = set(report["views"][MACHINE]["services"].values()) != {"Strata"} or report["settings"].get("volume_profile")
+    return MACHINE if named else views(report)[-1]
+
+
+def advice_title(report: Data) -> str:
+    services = report["views"][CLOUD]["services"]
+    return ("What to use on this machine" if leading(report) == MACHINE else
+            f"What to use in a cloud (modelled on {services[OBJECT]} and {services[VOLUME]})")
+
+
+def advice(report: Data) -> list[list[str]]:
+    """The first table: the cells below ADVICE_HEADS."""
+    field = FIELDS[leading(report)]
+    return [[row["title"], PLAIN[row[field]["winner"]], row[field]["why"]] for row in report["rows"]]
+
+
+def rate_table(pen: Pen, *shown: str) -> list[list[str]]:
+    """The second table: the cells below RATE_HEADS, for these views."""
+    return [["" if n else pen.text(row["title"]) + " (cloud)" * (view != shown[0]), *told.cells()]
+            for view in shown for number, row in enumerate(pen.report["rows"])
+            for n, told in enumerate(rates.of_view(pen, number, view))]
+
+
+def _has_usual(report: Data, view: str) -> bool:
+    return view == views(report)[-1] and bool(usual(report, report["rows"][0]))
 
 
 def heads(report: Data, view: str) -> list[str]:
-    ratios, choices = _extras(report, view)
-    return ["job", "answer", "measure", "objects", "volume", *["ratio"] * ratios, *["usual"] * choices]
+    return ["job", "answer", "what decided", "objects", "volume", *["usual"] * _has_usual(report, view)]
 
 
 def table(pen: Pen, view: str) -> list[list[str]]:
-    """The cells below heads(). A row's first line has its answer and what decided; its rates follow."""
-    (ratios, choices), out = _extras(pen.report, view), []
+    """The figures behind a view's answers: the cells below heads()."""
+    out = []
     for number, row in enumerate(pen.report["rows"]):
         first = [pen.text(row["title"]), plain(row[FIELDS[view]]), usual(pen.report, row)]
-        for told in (*evidence.decided(pen, number, view), *rates.of_view(pen, number, view)):
-            out.append([*first[:2], *told.cells()[:None if ratios else -1], *first[2:] * choices])
+        for told in evidence.decided(pen, number, view):
+            out.append([*first[:2], *told.cells()[:-1], *first[2:] * _has_usual(pen.report, view)])
             first = ["", "", ""]
+    return out
+
+
+def failures(report: Data) -> list[str]:
+    """A sentence for each side of a row on which runs met errors."""
+    out = []
+    for row in report["rows"]:
+        for side, name in words.SIDE_NAMES.items():
+            if found := [one["failed"] for one in row["failures"] if one["side"] == side]:
+                runs = "1 run failed and gives" if len(found) == 1 else f"{len(found)} runs failed and give"
+                out.append(f"{row['title']}, {name}: {runs} no rate: {found[0].strip().rstrip('.')}.")
     return out
 
 
@@ -82,7 +116,7 @@ def untried(report: Data) -> list[str]:
 
 def warnings(report: Data) -> list[str]:
     """What must be said beside the answers."""
-    rows, out = report["rows"], []
+    rows, out = report["rows"], failures(report)
     busy = [row for row in rows if any(row[field]["busy"] for field in FIELDS.values())]
     if busy:
         only = "" if len(busy) == len(rows) else (
@@ -93,6 +127,9 @@ def warnings(report: Data) -> list[str]:
     if slowed:
         out.append(f"Other programs disturbed {', '.join(slowed)}. A limit that was kept all the same still counts, "
                    "but the figures may be too slow.")
+    if narrow := [row["title"] for row in rows if any(row[field]["close"] for field in FIELDS.values())]:
+        out.append(f"In {', '.join(narrow)}, a limit was kept narrowly, in few samples, or not in every run. A larger "
+                   "--seconds makes that more certain.")
     if not report["settings"].get("finished", True):
         out.append("This run was interrupted: rows or runs are missing.")
     return out + untried(report) + above_raw(report) + load_tools.notes(report["settings"])

@@ -11,11 +11,11 @@ from bench.common.documents import read_json
 from bench.common.mount_table import remove_folder
 from bench.common.processes import BenchError
 from bench.common.setting import FREE_RESERVE_BYTES, GIB, make_scratch
-from bench.compare import against, load_tools, markdown, mounts, page, results, schedule, terminal
+from bench.compare import against, jobs, load_tools, markdown, mounts, page, results, schedule, terminal
 from bench.compare.model import METHOD
 from bench.compare.options import parse
 from bench.compare.progress import Progress
-from bench.compare.rows import chosen
+from bench.compare.rows import TEXTS, chosen
 from bench.compare.stage import Stage
 from bench.compare.store import Store, write_json
 
@@ -37,12 +37,15 @@ def render(store, out):
     report = read_json(out / "report.json")
     (out / "report.md").write_text(markdown.render(report), encoding="utf-8")
     (out / "report.html").write_text(page.render(report), encoding="utf-8")
+    jobs.put_beside_report({row["name"]: report["settings"]["job_files"][row["name"]] for row in report["rows"]
+                            if row["job_file"]}, out)
     return report
 
 
 def _settings(options):
     return {"method": METHOD, "flips": options.flips, "job": options.job,
             "quick": options.quick, "rows": options.names, "runs": options.runs,
+            "job_files": {name: text for name, text in TEXTS.items() if name in options.names},
             "seconds": options.seconds, "volume_profile": options.volume_profile,
             "s3_profile": options.s3_profile,
             "s3_endpoint": options.s3_endpoint, "block_device": options.block_device}

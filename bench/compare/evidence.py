@@ -34,12 +34,16 @@ class Evidence:
         return [self.what, *(self.figures[side].words if self.figures else "-" for side in BOTH), self.ratio]
 
 
-def _statistic(trials: list[Data], asked: str) -> str | None:
-    """The percentile of the limit if all have enough samples for it. Else the median if that is too slow on a side;
-    else None, for the slowest operation."""
+def _statistic(trials: list[Data], asked: str, limit_us: float) -> str | None:
+    """The percentile of the limit if all have enough samples for it. Else the median or, as None, the slowest
+    operation, provided that it lies on the same side of the limit as that percentile does."""
+    def agrees(field: str) -> bool:
+        return all((trial[field] > limit_us) == (trial["judged_us"] > limit_us) for trial in trials)
     if all(asked in trial["percentiles"] for trial in trials):
         return asked
-    return "50" if any(trial["median_state"] == MISSES for trial in trials) else None
+    if any(trial["median_state"] == MISSES for trial in trials) and agrees("median_us"):
+        return "50"
+    return None if agrees("slowest_us") else asked
 
 
 def _waited(pen: Pen, at: str, name: str | None) -> Figure:
@@ -47,14 +51,14 @@ def _waited(pen: Pen, at: str, name: str | None) -> Figure:
     if found := trial["percentiles"].get(name):
         return Figure(f"p{name} {pen.number(f'{at}/percentiles/{name}/us', 'ms')}", found["us"],
                       (found["low_us"], found["high_us"]))
-    label, field = ("p50", "median_us") if name else ("max", "slowest_us")
+    label, field = {"50": ("p50", "median_us"), None: ("max", "slowest_us")}.get(name, (f"~p{name}", "judged_us"))
     return Figure(f"{label} {pen.number(f'{at}/{field}', 'ms')}", trial[field])
 
 
 def _by_latency(pen: Pen, at: str, unable: list[str]) -> Evidence:
     need = pen.at(at)
     sides = [side for side in BOTH if side in need["sides"] and side not in unable]
-    name = _statistic([need["sides"][side] for side in sides], need["percentile"])
+    name = _statistic([need["sides"][side] for side in sides], need["percentile"], need["limit_ms"] * 1000)
     return Evidence(f"{pen.text(need['short'])}, limit {pen.number(f'{at}/limit_ms', 'limit')}",
                     {side: _waited(pen, f"{at}/sides/{side}", name) if side in sides
                      else Figure(CANNOT if side in unable else NOT_MEASURED) for side in BOTH},

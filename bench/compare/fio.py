@@ -56,6 +56,25 @@ def load_options(load, concurrency, seconds):
                       "percentile_list": ":".join(PERCENTILES), "numjobs": concurrency}
 
 
+def as_written(job, load, concurrency, span_bytes=None):
+    """A target's job with the options of the load's section, if it has one. For another number of operations at once,
+    its queue or its processes change, and these divide the same range among them."""
+    if load.section is None:
+        return job
+    options = {name: value for name, value in job.options.items() if name not in ("fsync", "offset_increment")}
+    options |= {"numjobs": 1} | ({"iodepth": 1, "size": span_bytes} if span_bytes else {}) | load.section
+    processes, depth = options["numjobs"], options.get("iodepth", 1)
+    extent = options["size"] + options.get("offset_increment", 0) * (processes - 1)
+    if span_bytes and extent > span_bytes:
+        raise BenchError(f"the job's size and offset_increment reach beyond the volume's {span_bytes} bytes")
+    if processes * depth != concurrency:
+        options |= {"numjobs": 1, "iodepth": concurrency} if depth > 1 else {"numjobs": concurrency}
+        if options.get("offset_increment"):
+            each = max(1, extent // options["numjobs"] // load.bytes) * load.bytes
+            options |= {"size": each, "offset_increment": each}
+    return dataclasses.replace(job, options=options, pieces=1)
+
+
 @functools.lru_cache(maxsize=None)
 def disk_engine() -> str:
     """For files and devices: io_uring, or libaio where that is refused, as in most containers."""

@@ -59,6 +59,7 @@ def _of_full_speed(point: Data, need: Need) -> Data:
     return {"state": states["99"], "median_state": states["50"], "samples": point["operations"], "over_limit": None,
             "runs": len(point["runs"]), "disturbed_runs": sum(map(watch.disturbed, point["runs"])),
             "percentiles": known, "shown": "99", "median_us": known["50"]["us"], "done_per_second": None,
+            "judged_us": known["99"]["us"], "outvoted_runs": 0,
             "slowest_us": max(one["max"] for one in point["latency_us"].values()),
             "raw": [one["raw"] for one in point["runs"]]}
 
@@ -105,6 +106,8 @@ def met(need: Data, side: str) -> Met:
         value, figure = one["percentiles"][need["percentile"]]["us"], f"at p{need['percentile']}"
     elif one["median_state"] == trial.MISSES:
         value, figure = one["median_us"], "at the median"
+    elif value > need["limit_ms"] * 1000:
+        value, figure = one["judged_us"], f"at p{need['percentile']} of only {one['samples']} operations"
     if need["percentile"] != "99":
         figure += " (p99 behind the cache)" if figure.startswith("at p") else ""
     if one["done_per_second"] and one["done_per_second"] < need["rate_per_second"] / 2:

@@ -14,10 +14,10 @@ from collections.abc import Callable
 from typing import Any
 
 from bench.common.processes import BenchError
-from bench.compare import answers, charts, evidence, load_tools, markdown, rates, results, tables, words
-from bench.compare.model import BOTH, CLOUD, MACHINE, METHOD, OBJECT, VIEWS, VOLUME
+from bench.compare import answers, charts, load_tools, markdown, rates, results, tables, words
+from bench.compare.model import BOTH, CLOUD, MACHINE, METHOD, VIEWS
 from bench.compare.numbers import Pen
-from bench.compare.rows import ROWS
+from bench.compare.rows import ROWS, TEXTS
 from bench.compare.stage import ROOT
 from bench.compare.store import Store
 from bench.compare.verdict import UNKNOWN
@@ -51,6 +51,7 @@ def objections(report: Report) -> list[str]:
     named = {
         "missing": [row.name for row in ROWS if row.name not in {one["name"] for one in rows}],
         "no answer": [row["name"] for row in rows if UNKNOWN in (row["verdict"]["winner"], row["cloud"]["winner"])],
+        "another job file": [name for name, text in settings.get("job_files", {}).items() if text != TEXTS.get(name)],
         "disturbed": [row["name"] for row in rows if not row["trusted"]]}
     return [*(why for why, holds in found.items() if holds),
             *(f"{why}: {', '.join(names)}" for why, names in named.items() if names)]
@@ -83,29 +84,25 @@ def _break_even(report: Report) -> list[str]:
                              for number, row in enumerate(report["rows"]))]
 
 
-def _pair(told: evidence.Evidence) -> str:
-    return f"{told.figures[OBJECT].words} / {told.figures[VOLUME].words}"
+def _advice(report: Report, root: str) -> list[str]:
+    """root: the way from the page to the checkout."""
+    return markdown.advice(report, lambda row: f"{root}bench/jobs/{row['name']}.fio")
 
 
 def short_table(report: Report) -> list[str]:
-    """For the README: both answers, one rate of each row, and what decided in the cloud."""
-    pen, rows, below = Pen(report), [], []
-    for number, row in enumerate(report["rows"]):
-        rate = rates.headline(pen, number)
-        why = "; ".join(f"{told.what}: {_pair(told)}" for told in evidence.decided(pen, number, CLOUD))
-        rows.append([row["title"], f"**{answers.plain(row['verdict'])}**",
-                     f"{_pair(rate)} {rate.what.partition(',')[0]}", rate.ratio, f"**{answers.plain(row['cloud'])}**",
-                     why])
-        if ceilings := rates.within_limits(pen, number, MACHINE):
-            kept = " and ".join(f"{_pair(told)} {told.what}" for told in ceilings)
-            below += [f"{row['title']} keeps its p99 limits on this machine up to {kept}.", ""]
-    heads = ["Job", answers.title(report, MACHINE), "Objects / volume", "Ratio", answers.title(report, CLOUD), "Why"]
-    return [*markdown.table(heads, rows), *below, f"![{FLIP_WORDS}]({PICTURES}/{FLIP_FILES[CLOUD]})", ""]
+    """For the README: what to use and why, then one rate of each row."""
+    rows = [[row["title"], *rates.headline(Pen(report), number).cells()] for number, row in enumerate(report["rows"])]
+    return [*_advice(report, ""), "The rates on one machine, without a cloud's delays:", "",
+            *markdown.table(answers.RATE_HEADS, rows), f"![{FLIP_WORDS}]({PICTURES}/{FLIP_FILES[CLOUD]})", ""]
+
+
+def _view(report: Report, view: str) -> list[str]:
+    return [*markdown.rates(report, view), *markdown.summary(report, view)]
 
 
 PARTS: dict[str, Callable[[Report], list[str]]] = {
-    MACHINE: lambda report: markdown.summary(report, MACHINE), "ratios": _ratios,
-    CLOUD: lambda report: markdown.summary(report, CLOUD), "flips": _flips, "break-even": _break_even,
+    "advice": lambda report: _advice(report, "../"), MACHINE: lambda report: _view(report, MACHINE), "ratios": _ratios,
+    CLOUD: lambda report: _view(report, CLOUD), "flips": _flips, "break-even": _break_even,
     "conditions": lambda report: markdown.listed(words.conditions(report))}
 
 

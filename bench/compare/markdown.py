@@ -1,6 +1,6 @@
 """report.md: the same as the page, for a README."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
 from bench.compare import answers, tables, words
@@ -20,6 +20,16 @@ def table(heads: Sequence[str], rows: Iterable[Sequence[str]]) -> list[str]:
 
 def listed(sentences: Iterable[str]) -> list[str]:
     return [*(f"- {one}" for one in sentences), ""]
+
+
+def advice(report: Report, link: Callable[[Report], str | None]) -> list[str]:
+    """The first table, as lines. link: gives the address of a row's fio job, if it has one."""
+    return table(answers.ADVICE_HEADS, ([f"[{job}]({link(row)})" if link(row) else job, f"**{use}**", why]
+                                        for row, (job, use, why) in zip(report["rows"], answers.advice(report))))
+
+
+def rates(report: Report, *views: str) -> list[str]:
+    return table(answers.RATE_HEADS, answers.rate_table(Pen(report), *views))
 
 
 def summary(report: Report, view: str) -> list[str]:
@@ -57,6 +67,7 @@ def _view(pen: Pen, at: str, view: str) -> list[str]:
 def _section(pen: Pen, at: str) -> list[str]:
     row = pen.at(at)
     lines = [f"## {row['title']}", "", row["question"], "",
+             *[f"The fio job: [{row['name']}.fio]({row['job_file']}).", ""] * bool(row["job_file"]),
              *listed([*row["what"], f"Held equal: {', '.join(row['held_equal'])}.",
                       *(f"{fact['name']}: {fact['words']}" for fact in row["facts"])])]
     for view in answers.views(pen.report):
@@ -66,7 +77,9 @@ def _section(pen: Pen, at: str) -> list[str]:
 
 
 def render(report: Report) -> str:
-    lines = ["# Object or block?", ""]
+    lines = ["# Object or block?", "", f"## {answers.advice_title(report)}", "",
+             *advice(report, lambda row: row["job_file"]), f"## {words.RATES}", "",
+             *rates(report, *answers.views(report))]
     for view in answers.views(report):
         lines += [f"## {answers.title(report, view)}", "", words.view(report, view), "", *summary(report, view)]
     lines += listed([*answers.warnings(report), words.legend(report), *words.READING])

@@ -40,6 +40,11 @@ def winner(verdict: dict[str, Any]) -> str:
     return f'<b class="answer {verdict["winner"].replace(" ", "-")}">{text(answers.plain(verdict))}</b>'
 
 
+def job_link(row: dict[str, Any]) -> str:
+    """To the copy of a row's fio job beside the report; empty if the run kept none."""
+    return f'<a href="{text(row["job_file"])}">{text(row["name"])}.fio</a>' if row["job_file"] else ""
+
+
 def figure(draw: Callable[[], charts.Chart], caption: str = "") -> str:
     """A chart above its caption, which is HTML. Without matplotlib the caption stands alone."""
     if not charts.available():

@@ -29,6 +29,7 @@ class Load:
     read_percent: int | None = None  # of a mixed load
     durable: bool = False  # on blocks each write is followed by a flush; a PUT always is durable
     short: str = ""  # the title in two or three words; what a row needs has one
+    section: dict | None = dataclasses.field(default=None, compare=False)  # its options in a file of bench/jobs
 
     def reads_of_100(self):
         return self.read_percent if self.read_percent is not None else 100 * self.rw.endswith("read")
@@ -107,6 +108,7 @@ class Row:
     prepare: Any = None  # a function of the stage, once, before the first point
     facts: Any = None  # a function of the stage: what else was seen; a list of Fact
     ceilings: bool = False  # whether the report says up to which rate each side keeps the limits
+    reason: str = ""  # for the conventional choice, as a course gives it
 
     def decides(self, point):
         """Whether the row's ratios are made of this point."""

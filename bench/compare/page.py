@@ -4,7 +4,7 @@ import pathlib
 from typing import Any
 
 from bench.compare import answers, bars, charts, costs, evidence, rates, tables, words
-from bench.compare.markup import figure, folded, items, table, text, winner
+from bench.compare.markup import figure, folded, items, job_link, table, text, winner
 from bench.compare.model import BOTH, CLOUD, MACHINE, OBJECT, VOLUME
 from bench.compare.numbers import Pen
 from bench.compare.section import Section
@@ -14,6 +14,20 @@ _TITLE = "Object or block?"
 _KEY = ('<p class="key"><span class="object">objects</span> <span class="volume">volume</span> '
         '<span class="raw">raw disk</span> <span class="limit">the job\'s limit</span> '
         '<span class="interval">95% interval</span> <span class="note">max: too few samples for p99</span></p>')
+
+
+def _advice(report: Report) -> str:
+    field = answers.FIELDS[answers.leading(report)]
+    rows = [[f"{text(job)} <small>{job_link(row)}</small>", winner(row[field] | {"nearer": None}), text(why)]
+            for row, (job, _, why) in zip(report["rows"], answers.advice(report))]
+    return f"<h3>{text(answers.advice_title(report))}</h3>{table(answers.ADVICE_HEADS, rows, 'advice')}"
+
+
+def _summary(pen: Pen) -> str:
+    """The answers in words, the rates, and what decided. A phone begins with the last, which fits its screen."""
+    rates_table = table(answers.RATE_HEADS, answers.rate_table(pen, *answers.views(pen.report)), "rates")
+    return (f'<div class="summary"><div>{_advice(pen.report)}{_warnings(pen.report)}<h3>{words.RATES}</h3>{rates_table}'
+            f'</div><div class="decided"><h3>What decided</h3>{_answers(pen)}</div></div>')
 
 
 def _rate(told: evidence.Evidence) -> str:
@@ -36,7 +50,7 @@ def _view(pen: Pen, number: int, view: str) -> str:
 
 
 def _answer(pen: Pen, number: int) -> str:
-    """One row of the first table."""
+    """One row of the table of what decided."""
     row = pen.report["rows"][number]
     usual = answers.usual(pen.report, row)
     other = any(row[field]["winner"] in BOTH and not row[field]["agrees"] for field in answers.FIELDS.values())
@@ -112,5 +126,5 @@ def render(report: Report) -> str:
             '<meta name="viewport" content="width=device-width, initial-scale=1">'
             f"<title>{_TITLE}</title><style>{style}</style></head><body>"
             f'<header><h1>{_TITLE}</h1><p class="lead">The same job on a bucket and on a volume.</p></header>'
-            f"{_answers(pen)}{_warnings(report)}{_flips(pen)}<h2>Reasons and measurements</h2>{sections}"
+            f"{_summary(pen)}{_flips(pen)}<h2>Reasons and measurements</h2>{sections}"
             f"{_about(report)}</body></html>\n")

@@ -6,6 +6,7 @@ from bench.compare import ceilings
 from bench.compare.evidence import CANNOT, NOT_MEASURED, Evidence, Figure
 from bench.compare.model import BOTH, CLOUD, MACHINE, RAW, UNTRIED
 from bench.compare.numbers import Pen
+from bench.compare.trial import CLOSE, MEETS
 
 Data = dict[str, Any]
 FIELDS = {MACHINE: "ratios", CLOUD: "cloud_ratios"}  # where a row has its rates
@@ -42,12 +43,20 @@ def headline(pen: Pen, number: int, view: str = MACHINE) -> Evidence:
                                                   if ratio["operation"] in durable), 0)]
 
 
-def _ceiling(pen: Pen, at: str) -> Figure:
+def _kept_at_rate(pen: Pen, at: str, operation: str, side: str) -> Figure:
+    """Of a side that keeps a limit in no run without pauses: the job's own rate, if it keeps the limit there."""
+    for n, need in enumerate(pen.at(at)):
+        if need["operation"] == operation and need["sides"].get(side, {}).get("state") in (MEETS, CLOSE):
+            return Figure(pen.number(f"{at}/{n}/rate_per_second", "rate"), need["rate_per_second"])
+    return Figure("at no rate", 0)
+
+
+def _ceiling(pen: Pen, at: str, otherwise: Figure) -> Figure:
     found = pen.at(at)
     if not found:
         return Figure(NOT_MEASURED)
     if found["bound"] == ceilings.NEVER:
-        return Figure("at no rate", 0)
+        return otherwise
     return Figure(pen.number(f"{at}/operations_per_second", "rate") + "+" * (found["bound"] == ceilings.AT_LEAST),
                   found["operations_per_second"])
 
@@ -56,8 +65,9 @@ def within_limits(pen: Pen, number: int, view: str) -> list[Evidence]:
     out = []
     for n, one in enumerate(pen.report["rows"][number]["ceilings"][view]):
         at = f"rows/{number}/ceilings/{view}/{n}"
+        paced = {side: _kept_at_rate(pen, f"rows/{number}/latency/{view}", one["operation"], side) for side in BOTH}
         out.append(Evidence(f"{pen.text(one['short'])}/s within {pen.number(f'{at}/limit_ms', 'limit')}",
-                            {side: _ceiling(pen, f"{at}/{side}") for side in BOTH},
+                            {side: _ceiling(pen, f"{at}/{side}", paced[side]) for side in BOTH},
                             ratio=pen.number(f"{at}/object_to_volume", "ratio")))
     return out
 

@@ -5,7 +5,7 @@ import datetime
 import statistics
 
 from bench.common.stats import BUSY_SHARE_MAX
-from bench.compare import ceilings, costs, flips, latency, ratios, rows, spread, trial, verdict, watch
+from bench.compare import advice, ceilings, costs, flips, jobs, latency, ratios, rows, spread, trial, verdict, watch
 from bench.compare.model import BOTH, CLOUD, FOREIGN, MACHINE, OBJECT, RAW, SIDES, UNTRIED, VIEWS, VOLUME
 from bench.compare.spread import summary
 from bench.compare.verdict import Half
@@ -75,7 +75,7 @@ def _requests_of_a_write(row, points):
     return costs.priced_requests(min(mine, key=lambda point: point["concurrency"])["requests_per_operation"])
 
 
-def _judged(halves, conventional):
+def _judged(row, halves, facts):
     """What the rule says of them, as data."""
     made = verdict.decide(*halves)
     close = made.decided_by in (verdict.LATENCY, verdict.COST) and any(
@@ -83,7 +83,8 @@ def _judged(halves, conventional):
     return {"winner": made.winner, "nearer": made.nearer, "steps": list(made.steps), "busy": made.busy,
             "decided_by": made.decided_by, "operations": made.operations, "margin": made.margin, "close": close,
             "unable": [half.side for half in halves if half.excluded],
-            "conventional": conventional, "agrees": made.agrees(conventional)}
+            "why": advice.why(row, halves, made, {fact["excludes"]: fact["name"] for fact in facts}),
+            "conventional": row.conventional, "agrees": made.agrees(row.conventional)}
 
 
 def _measured_in(settings, view):
@@ -116,7 +117,7 @@ def _view(row, view, settings, records, points, facts, per_month):
         needs = latency.describe_old(row, list(points.values())) if view == MACHINE else []
     halves = [_half(side, needs, [one for one in records if (one["side"], one["view"]) == (side, measured_in[side])],
                     facts, per_month[side] if view == CLOUD else None) for side in BOTH]
-    return needs, _judged(halves, row.conventional)
+    return needs, _judged(row, halves, facts)
 
 
 def _services(settings, prices, view):
@@ -126,6 +127,11 @@ def _services(settings, prices, view):
         own = {side: prices["rules"][side] for side in BOTH}
     return {side: settings.get(FOREIGN[side]) or (prices[own[side]]["name"] if own[side] in prices else "Strata")
             for side in BOTH}
+
+
+def _failures(records):
+    return [{name: one[name] for name in ("side", "failed", "raw")} for one in records
+            if one["failed"] and not one["failed"].startswith(UNTRIED)]
 
 
 def row_of(row, store, prices):
@@ -150,7 +156,8 @@ def row_of(row, store, prices):
             "ceilings": {view: ceilings.describe(row, records, _measured_in(settings, view)) for view in VIEWS},
             "ratios": rates[MACHINE],
             "cloud_ratios": [one for one in rates[CLOUD] if one["operations_per_second"]["object_to_volume"]],
-            "facts": facts, "costs": money,
+            "facts": facts, "costs": money, "failures": _failures(records),
+            "job_file": jobs.kept_name(row.name) if row.name in settings.get("job_files", ()) else None,
             "verdict": views[MACHINE][1],
             "cloud": {**views[CLOUD][1], "added_ms": estimated, "services": _services(settings, prices, CLOUD)},
             "busy_share": max(map(_busy_share, halves)),

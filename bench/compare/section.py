@@ -1,7 +1,7 @@
 """The part of report.html about one row: why it has its answers, and all that was measured for it."""
 
 from bench.compare import answers, charts, tables, words
-from bench.compare.markup import figure, folded, items, table, text, winner
+from bench.compare.markup import figure, folded, items, job_link, table, text, winner
 from bench.compare.model import CLOUD, MACHINE
 from bench.compare.numbers import Pen
 
@@ -72,5 +72,5 @@ class Section:
         told = ", ".join(f"{'here' if view == MACHINE else 'cloud'}: {winner(row[answers.FIELDS[view]])}"
                          for view in views)
         return folded(f'<h3>{text(row["title"])}</h3> <span class="small">{told}</span>',
-                      f"<p>{text(row['question'])}</p>{self._method()}{''.join(map(self._view, views))}"
-                      f"{self._money()}", row["name"])
+                      f"<p>{text(row['question'])} {job_link(row)}</p>{self._method()}"
+                      f"{''.join(map(self._view, views))}{self._money()}", row["name"])

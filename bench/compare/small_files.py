@@ -1,7 +1,7 @@
 """What package managers, mail servers and editors do to a filesystem: write a new file beside the old one,
 flush it, rename it into place; now and then list the folder and delete the oldest.
 
-    python3 -m bench.compare.small_files FOLDER SECONDS PROCESSES OUTPUT
+    python3 -m bench.compare.small_files FOLDER SECONDS PROCESSES FILE-BYTES OUTPUT
 
 A program of its own, so that a filesystem that hangs can be left behind. OUTPUT gets JSON: every latency.
 """
@@ -13,7 +13,6 @@ import time
 
 from bench.compare import workers
 
-FILE_BYTES = 4096
 KEPT_FILES = 64  # each process keeps so many and deletes older ones
 LATENCIES_MAX = 1_000_000
 
@@ -37,14 +36,14 @@ def one(folder, number, content):
         (folder / f"{number - KEPT_FILES}.txt").unlink()
 
 
-def work(folder, seconds, results):
+def work(folder, seconds, file_bytes, results):
     folder.mkdir(exist_ok=True)
     latencies, number, error = [], 0, None
     started = time.monotonic()
     try:
         while time.monotonic() - started < seconds and number < LATENCIES_MAX:
             begin = time.perf_counter_ns()
-            one(folder, number, os.urandom(FILE_BYTES))
+            one(folder, number, os.urandom(file_bytes))
             latencies.append((time.perf_counter_ns() - begin) / 1000)
             number += 1
     except OSError as failure:
@@ -52,10 +51,10 @@ def work(folder, seconds, results):
     results.put(workers.told(latencies, started, error))
 
 
-def main(folder, seconds, processes, output):
-    return workers.run(work, [(pathlib.Path(folder) / f"w{number}", float(seconds))
-                              for number in range(int(processes))], output, file_bytes=FILE_BYTES)
+def main(folder, seconds, processes, file_bytes, output):
+    return workers.run(work, [(pathlib.Path(folder) / f"w{number}", float(seconds), int(file_bytes))
+                              for number in range(int(processes))], output, file_bytes=int(file_bytes))
 
 
 if __name__ == "__main__":
-    sys.exit(main(*sys.argv[1:5]))
+    sys.exit(main(*sys.argv[1:6]))

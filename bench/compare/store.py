@@ -40,6 +40,12 @@ class Store:
         # Without a measurement there is nothing that could be lost.
         kept = path.exists() and next(self.raw.glob("*/*" + RUN_SUFFIX), None)
         found = read_json(path) if kept else None
+        if found and "job_files" in settings:
+            then = found["settings"].setdefault("job_files", settings["job_files"])  # earlier versions kept none
+            edited = [name for name, text in settings["job_files"].items() if then.get(name, text) != text]
+            if edited and not found["finished"] and not fresh:
+                raise BenchError(f"{self.folder} holds an interrupted run, and {edited[0]}.fio has changed since; "
+                                 "give --fresh to discard the run, or another --out")
         same = found and found["settings"] == parse_json(json.dumps(settings, default=str))
         if found and not found["finished"] and not same and not fresh:
             then, now = load_tools.of_volume(found["settings"]), load_tools.of_volume(settings)

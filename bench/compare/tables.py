@@ -9,7 +9,7 @@ from bench.compare.numbers import Pen
 from bench.compare.words import SIDE_NAMES
 
 Table = tuple[list[str], list[list[str]]]  # (heads, rows)
-STATES = {trial.MEETS: "kept", trial.CLOSE: "close", trial.MISSES: "missed", trial.DISTURBED: "not confirmed"}
+STATES = {trial.MEETS: "kept", trial.CLOSE: "likely kept", trial.MISSES: "missed", trial.DISTURBED: "not confirmed"}
 MEASURES = (("operations_per_second", "operations a second", "rate"), ("latency_us", "median latency", "ms"),
             ("cpu_us", "CPU for one operation", "us"), ("written_bytes", "bytes to disk per byte changed", "times"))
 RATIOS = {"object_to_volume": "objects / volume", "object_to_raw": "objects / raw", "volume_to_raw": "volume / raw"}
@@ -43,7 +43,8 @@ def latency(pen: Pen, at: str) -> Table:
                        if name in one["percentiles"] else "-" for name in names),
                      pen.number(f"{here}/slowest_us", "ms"), pen.number(f"{here}/samples", "count"),
                      pen.number(f"{here}/over_limit", "count"),
-                     str(one["runs"]) + (f" ({one['disturbed_runs']} disturbed)" if one["disturbed_runs"] else "")])
+                     str(one["runs"]) + (f" ({one['disturbed_runs']} disturbed)" if one["disturbed_runs"] else "")
+                     + (f" ({one['outvoted_runs']} outvoted, and left out)" if one["outvoted_runs"] else "")])
     return ["", "limit", *(f"p{name}" for name in names), "max", "samples", "over the limit", "runs"], rows
 
 

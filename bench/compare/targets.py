@@ -77,7 +77,7 @@ class Bucket:
             options["size"] = count * load.bytes
         else:  # each process walks its own part
             options["size"] = options["offset_increment"] = max(1, count // concurrency) * load.bytes
-        return fio.Job(options, {"http_s3_key": self.secret})
+        return fio.as_written(fio.Job(options, {"http_s3_key": self.secret}), load, concurrency)
 
 
 class Blocks:
@@ -98,7 +98,7 @@ class Blocks:
         if not load.rw.startswith("rand"):
             each = span_bytes // processes // load.bytes * load.bytes
             options["size"] = options["offset_increment"] = each
-        return fio.Job(options, pieces=pieces, program=self.program)
+        return fio.as_written(fio.Job(options, pieces=pieces, program=self.program), load, concurrency, span_bytes)
 
 
 @dataclasses.dataclass
@@ -187,11 +187,11 @@ def block_point(load, side, concurrency, note="", share=1, **more):
     return Point(load, side, concurrency, measure, note, **more)
 
 
-def sweep(stage, load, count, decisive):
-    """A load on both sides over the levels, the sides in turn; on the raw file where it decides."""
+def sweep(stage, one):
+    """An operation of jobs.py on both sides over the levels, the sides in turn; on the raw file where it decides."""
     points = []
-    for level in stage.levels(decisive):
-        points += [object_point(load, level, count), block_point(load, VOLUME, level)]
-        if level == decisive:
-            points.append(baseline.point(load, level))
+    for level in stage.levels(one.at_once):
+        points += [object_point(one.objects, level, one.count), block_point(one.volume, VOLUME, level)]
+        if level == one.at_once:
+            points.append(baseline.point(one.volume, level))
     return points

@@ -1,5 +1,6 @@
-"""The table for a terminal: within 100 columns, and in colour where that is wanted."""
+"""The tables for a terminal: within 100 columns, and in colour where that is wanted."""
 
+import dataclasses
 import itertools
 import os
 import textwrap
@@ -12,17 +13,26 @@ from bench.compare.numbers import Pen
 from bench.compare.verdict import TIE
 
 COLUMNS, GAP = 100, "  "
-# (column, width): while a table is too wide, answer, job and measure are wrapped in this order, to no less.
-WRAPPED = ((1, 10), (0, 14), (2, 28), (2, 14))
-FIGURES = range(3, 6)  # the columns that are aligned right
 # Select Graphic Rendition, ECMA-48.
 BOLD, FAINT, WARNING, NO_CHOICE = "1", "2", "33", "1;31"
 ANSWERS = {answers.PLAIN[OBJECT]: "1;34", answers.PLAIN[VOLUME]: "1;35", answers.PLAIN[TIE]: "1;32"}
 
 
-def _widths(rows: Sequence[Sequence[str]]) -> list[int]:
+@dataclasses.dataclass(frozen=True)
+class _Layout:
+    wrapped: Sequence[tuple[int, int]]  # (column, least width): while a table is too wide, these wrap, in this order
+    figures: Sequence[int] = ()  # the columns that are aligned right
+    answered: bool = True  # whether the second column is an answer
+
+
+ADVICE = _Layout(((2, 60), (0, 14)))
+RATES = _Layout(((0, 14), (1, 14)), (2, 3, 4), answered=False)
+DECIDED = _Layout(((1, 10), (0, 14), (2, 14)), (3, 4))
+
+
+def _widths(rows: Sequence[Sequence[str]], layout: _Layout) -> list[int]:
     widths = [max(map(len, column)) for column in zip(*rows)]
-    for column, least in WRAPPED:
+    for column, least in layout.wrapped:
         over = sum(widths) + len(GAP) * (len(widths) - 1) - COLUMNS
         if over > 0:
             widths[column] = min(widths[column], max(least, widths[column] - over))
@@ -40,29 +50,33 @@ class _Writer:
     def paragraph(self, text: str, style: str = "") -> None:
         self.lines += [self._paint(line, style) for line in textwrap.wrap(text, COLUMNS, break_on_hyphens=False)]
 
-    def _row(self, cells: Sequence[str], widths: Sequence[int], styles: Sequence[str]) -> None:
+    def _row(self, cells: Sequence[str], widths: Sequence[int], styles: Sequence[str], layout: _Layout) -> None:
         for pieces in itertools.zip_longest(*map(textwrap.wrap, cells, widths), fillvalue=""):
             line = []
             for column, (piece, width, style) in enumerate(zip(pieces, widths, styles)):
                 padding, painted = " " * (width - len(piece)), self._paint(piece, style)
-                line.append(padding + painted if column in FIGURES else painted + padding)
+                line.append(padding + painted if column in layout.figures else painted + padding)
             self.lines.append(GAP.join(line).rstrip())
 
-    def table(self, heads: Sequence[str], rows: Sequence[Sequence[str]]) -> None:
-        widths = _widths([heads, *rows])
+    def table(self, heads: Sequence[str], rows: Sequence[Sequence[str]], layout: _Layout) -> None:
+        widths = _widths([heads, *rows], layout)
         for cells in (heads, ["-" * width for width in widths]):
-            self._row(cells, widths, [FAINT] * len(widths))
+            self._row(cells, widths, [FAINT] * len(widths), layout)
         for cells in rows:
-            answer = ANSWERS.get(cells[1].partition(" (")[0], NO_CHOICE)
-            self._row(cells, widths, ["", answer, *[""] * len(widths)])
+            answer = ANSWERS.get(cells[1].partition(" (")[0], NO_CHOICE) if layout.answered else ""
+            self._row(cells, widths, ["", answer, *[""] * len(widths)], layout)
         self.lines.append("")
 
 
 def lines(report: dict[str, Any], colour: bool = False) -> list[str]:
     out = _Writer(colour)
+    out.paragraph(answers.advice_title(report), BOLD)
+    out.table(answers.ADVICE_HEADS, answers.advice(report), ADVICE)
+    out.paragraph(words.RATES, BOLD)
+    out.table(answers.RATE_HEADS, answers.rate_table(Pen(report), *answers.views(report)), RATES)
     for view in answers.views(report):
         out.paragraph(answers.title(report, view), BOLD)
-        out.table(answers.heads(report, view), answers.table(Pen(report), view))
+        out.table(answers.heads(report, view), answers.table(Pen(report), view), DECIDED)
     out.paragraph(words.legend(report), FAINT)
     for warning in answers.warnings(report):
         out.paragraph(warning, WARNING)

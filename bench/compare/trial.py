@@ -52,26 +52,45 @@ class Trial:
         """MISSES if even the usual operation is too slow; else MEETS or DISTURBED."""
         return self._state("50", MEDIAN_RUNS)
 
+    def _voted(self) -> str:
+        return MISSES if self.median_state() == MISSES else self._state(self.percentile, TAIL_RUNS)
+
+    def _judged_us(self) -> float:
+        samples = self.samples()
+        return samples[int(len(samples) * float(self.percentile) / 100)]
+
     def state(self) -> str:
-        """CLOSE: no miss is shown, but the limit lies within the interval, or there are hardly any samples. Where they
-        are too few for an interval, the slowest stands for its upper end. DISTURBED: a miss that is not confirmed."""
-        state = MISSES if self.median_state() == MISSES else self._state(self.percentile, TAIL_RUNS)
-        if state != MEETS:
+        """CLOSE: the percentile is within the limit, but the upper end of its interval is not, or a run missed it, or
+        there are hardly any samples. Where they are too few for an interval, the slowest stands for its upper end.
+        DISTURBED: a miss that is not confirmed. So no side stays in with a percentile above the limit."""
+        if (state := self._voted()) != MEETS:
             return state
+        if self._judged_us() > self.limit_us:
+            return DISTURBED
         samples = self.samples()
         _, high = spread.ranks(len(samples), self.percentile)
         kept = spread.enough(len(samples), "50") and samples[-1 if high is None else high] <= self.limit_us
-        return MEETS if kept else CLOSE
+        return MEETS if kept and not self._outvoted() else CLOSE
 
     def settled(self) -> bool:
         """Whether one more run could not turn it."""
         kept, missed = self._votes(self.percentile)
-        return self.state() == MISSES or kept >= (missed + 2 if missed else 1)
+        state = self.state()
+        return state == MISSES or state != DISTURBED and kept >= (missed + 2 if missed else 1)
+
+    def _agrees(self, run: Run) -> bool:
+        """With the vote of all runs, if that came to a result."""
+        voted, percentile = self._voted(), "50" if self.median_state() == MISSES else self.percentile
+        return voted == DISTURBED or self._missed(run, percentile) == (voted == MISSES)
+
+    def _outvoted(self) -> int:
+        return sum(not run.disturbed and not self._agrees(run) for run in self.runs)
 
     def samples(self) -> list[float]:
-        """Of the undisturbed runs; without any, of those that kept the limit all the same. In ascending order."""
-        runs = ([run for run in self.runs if not run.disturbed]
-                or [run for run in self.runs if not self._missed(run, self.percentile)] or self.runs)
+        """Of the runs that decided, so that figures and state agree; of the undisturbed among them, if there are any.
+        In ascending order."""
+        agreeing = list(filter(self._agrees, self.runs))
+        runs = [run for run in agreeing if not run.disturbed] or agreeing
         return sorted(one for run in runs for one in run.samples_us)
 
     def describe(self) -> dict[str, Any]:
@@ -82,4 +101,4 @@ class Trial:
                 "over_limit": sum(one > self.limit_us for one in samples), "runs": len(self.runs),
                 "disturbed_runs": sum(run.disturbed for run in self.runs), "percentiles": known,
                 "shown": below[-1] if below else None, "median_us": statistics.median(samples),
-                "slowest_us": samples[-1]}
+                "slowest_us": samples[-1], "judged_us": self._judged_us(), "outvoted_runs": self._outvoted()}

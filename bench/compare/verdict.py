@@ -23,7 +23,8 @@ _SHARED = (
     "median is above it). If both are out, the answer is neither.",
     f"A run is disturbed if other programs use more than {BUSY_SHARE_MAX:.0%} of the processor, or load the disk. It "
     f"can show that a limit is kept. Its miss counts only if they used at most {SLIGHT_SHARE_MAX:.0%} and the median "
-    f"is above {FAR} times the limit. A row with a miss that is not confirmed has no answer.",
+    f"is above {FAR} times the limit. A row with a miss that is not confirmed has no answer. "
+    "A p99 above the limit whose interval reaches below it is such a miss.",
 )
 _LAST = {
     MACHINE: "On this machine, if both are left, either will do. The rates at full speed show how far apart they are.",
@@ -106,9 +107,10 @@ def _told(half):
     """What a half did against its limits, in sentences."""
     if half.having(MISSES):
         return [f"{IS[half.side]} too slow: {met.words()}." for met in half.having(MISSES)]
-    unsure = half.having(CLOSE) + half.having(DISTURBED)
-    if unsure:
+    if unsure := half.having(DISTURBED):
         return [f"{IS[half.side]} not shown to miss the limit, nor to keep it: {met.words()}." for met in unsure]
+    if narrow := half.having(CLOSE):
+        return [f"{IS[half.side]} fast enough, but more samples could change that: {met.words()}." for met in narrow]
     return [f"{IS[half.side]} fast enough: {half.worst().words()}."]
 
 
@@ -125,6 +127,8 @@ def _alone(half, other):
         return Verdict(NEITHER, steps, half.side, LATENCY, {half.side: half.worst().name}, margin=times)
     if DISTURBED in states:
         return _disturbed([half])
+    if half.having(MISSES):
+        steps = (steps[0], f"Most operations keep the limit, but the slowest do not: {half.worst().words()}.")
     return Verdict(half.side, (*steps, f"Only {THEM[half.side]} can do the job."), decided_by=ABILITY, margin=1 / times)
 
 

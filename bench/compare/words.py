@@ -6,11 +6,12 @@ from bench.compare.ceilings import AT_LEAST
 from bench.compare.model import CLOUD, OBJECT, RAW, VOLUME
 
 SIDE_NAMES = {OBJECT: "objects", VOLUME: "volume", RAW: "raw disk"}
+RATES = "Measured rates"
 READING = (
     "Latency is judged at the job's own rate. p99 is the time within which 99 of 100 operations are done.",
     "A percentile is given only from enough samples, and with its 95% interval. With fewer, \"max\" is the slowest "
-    "operation of all.",
-    "\"Close\" means that the samples show neither that a limit is kept nor that it is missed.",
+    "operation of all, and \"~p99\" an estimate without an interval.",
+    "Latencies are those of the runs that decided. A run that the others outvoted is counted beside them.",
 )
 CEILINGS = ("Up to which rate each side keeps the limit: the fastest run whose p99 is within it, with one kind of "
             "operation and 1 to 64 at once. For the volume's durable writes, p99 is an upper bound.")
@@ -29,11 +30,12 @@ def legend(report: dict[str, Any]) -> str:
     ceilings = [one[side] for row in report["rows"] for view in row["ceilings"].values() for one in view
                 for side in (OBJECT, VOLUME) if one[side]]
     return " ".join([
-        "Limits are for p99 at the job's own rate; \"either\" means that both sides keep them. Rates are at full "
-        "speed, and the ratio is objects : volume.",
+        "Limits are for p99 at the job's own rate; \"either\" means that both sides keep them. Rates are measured "
+        "without pauses, and decide nothing.",
         *["Without --quick, every job has its rates in the cloud too."] * (
             report["method"] > 1 and bool(report["settings"].get("quick"))),
-        *["\"Within\" gives the highest measured rate at which p99 stayed within the limit."] * bool(ceilings),
+        *["\"Within\" gives the highest measured rate at which p99 stayed within the limit, with 1 to 64 at once."]
+        * bool(ceilings),
         *["With +, no higher rate was tried."] * any(one["bound"] == AT_LEAST for one in ceilings),
         *["\"Usual\" is what courses and cloud guides recommend."] * (not report["settings"].get("job"))])
 
@@ -71,6 +73,8 @@ def conditions(report: dict[str, Any]) -> list[str]:
         f"when {stage.get('replicas')} copies are flushed, all to the one disk; a durable block write is one copy, "
         "written and flushed.",
         _method(report),
+        *["fio logged each response of the S3 endpoint to a job that reads, so that no 404 counts as a read. That adds "
+          "to the client's CPU."] * bool(settings.get("s3_endpoint")),
         stage.get("raw_disk", "An earlier version measured the raw disk, with one fsync for each write."),
         f"On this machine the volume has the profile {stage.get('volume_profile')}, the objects "
         f"{stage.get('s3_profile', 'local')}.",

@@ -25,6 +25,7 @@ def check_comparison(out):
     measured = [json.loads(path.read_text()) for path in pathlib.Path(out).glob("raw/random-io/*.run.json")]
     assert measured and not any(one.get("failed") for one in measured), measured
     assert (pathlib.Path(out) / "report.html").stat().st_size > 0
+    assert (pathlib.Path(out) / "report-random-io.fio").stat().st_size > 0
 
 
 def do_all(program):

@@ -4,17 +4,13 @@ import errno
 import os
 
 from bench.common.processes import BenchError
-from bench.compare import mounts, small_files, timed
+from bench.compare import fio, mounts, timed
 from bench.compare.at_rate import Part, job_points
 from bench.compare.model import MIB, OBJECT, VOLUME, Fact, Load, Need, Point, Row, Workload
+from bench.compare.numbers import size
 
-PROCESSES = 4
 VOLUME_BYTES = 512 * MIB
 LEVEL_MAX = 16  # one machine's programs, not thousands
-SAVE = Load("save", "a file of 4 KiB written, flushed and renamed into place", "small files",
-            small_files.FILE_BYTES, durable=True, short="file save")
-SAVE_XFS = Load("save-xfs", "the same on xfs", "small files", small_files.FILE_BYTES, durable=True)
-SAVES = Need("save", PROCESSES, 50, rate_per_second=50)
 UNSUPPORTED = (errno.EOPNOTSUPP, errno.ENOSYS, errno.EPERM)
 
 
@@ -26,18 +22,23 @@ def _folder(stage, side, filesystem="ext4"):
 
 def _point(load, side, processes, filesystem="ext4"):
     def measure(stage, files):
-        arguments = [_folder(stage, side, filesystem), timed.seconds(stage), processes]
-        return timed.measure(stage, side, "small_files", arguments, files, small_files.FILE_BYTES, writes=True)
+        arguments = [_folder(stage, side, filesystem), timed.seconds(stage), processes, load.bytes]
+        return timed.measure(stage, side, "small_files", arguments, files, load.bytes, writes=True)
     note = "on the bucket, mounted" if side == OBJECT else f"on {filesystem} on the attached volume"
     return Point(load, side, processes, measure, note)
 
 
-def points(stage):
-    out = [_point(SAVE, side, level) for level in stage.levels(PROCESSES) if level <= LEVEL_MAX
-           for side in (OBJECT, VOLUME)]
-    if not stage.quick:
-        out.append(_point(SAVE_XFS, VOLUME, PROCESSES, "xfs"))
-    return out + job_points([Part(SAVES, SAVE, 1)], (OBJECT, VOLUME), _folder)
+def _by_fio(load, side, processes):
+    def measure(stage, files):
+        folder = _folder(stage, side) / "w0"
+        folder.mkdir(exist_ok=True)
+        options = fio.load_options(load, processes, stage.seconds) | load.section | {
+            "directory": str(folder).replace(":", "\\:"), "filename_format": "fio.$jobnum.$filenum"}
+        made = fio.measure(stage, fio.Job(options), files, pids=stage.pids(side))
+        # fio times only the write, and not the open, the flush and the close around it.
+        made.latency_us_mean, made.latency_us = processes * 1e6 / made.operations_per_second, {}
+        return made
+    return Point(load, side, processes, measure)
 
 
 def _hard_link(stage, side):
@@ -63,26 +64,42 @@ def facts(stage):
                            "old one, and programs in between see both or an old state")]
 
 
-ROW = Row(
-    name="filesystem",
-    need="one VM's filesystem",
-    title="VM filesystem",
-    conventional=VOLUME,
-    conventional_words="block",
-    question="Programs of one machine create, flush, rename and delete small files. Can a bucket be their disk?",
-    what=(
-        "Volume: ext4, in the full form also xfs, on a volume that is attached and mounted (NBD, FUSE and a "
-        "loop device where the kernel has no NBD client).",
-        "Objects: the bucket, mounted by s3fs (by rclone where there is no s3fs).",
-        "The same program on both: it writes a file of 4 KiB, flushes it, renames it into place, and deletes "
-        "the oldest.",
-        "On both, a file is given a second name (a hard link), as dpkg, git and mail servers do.",
-    ),
-    held_equal=("program", "processes", "a flush before each rename"),
-    limits=("s3fs and rclone finish a flush when the object has been PUT; what they keep in memory of names "
-            "and sizes may differ from what another machine sees.",),
-    loads=(SAVE, SAVE_XFS),
-    needs=(SAVES,),
-    workload=Workload("50 GB; 10 million reads and 10 million files saved a month", 50, 10e6, 10e6,
-                      write_operation="save"),
-    points=points, facts=facts)
+def row(job):
+    files = job.operation("files", "{size} written to a small file by fio, without a rename", "")
+    processes, file_bytes = files.at_once, files.volume.bytes
+    save = Load("save", f"a file of {size(file_bytes)} written, flushed and renamed into place", "small files",
+                file_bytes, durable=True, short="file save")
+    save_xfs = Load("save-xfs", "the same on xfs", "small files", file_bytes, durable=True)
+    saves = Need("save", processes, 50, rate_per_second=50)
+
+    def points(stage):
+        out = [_point(save, side, level) for level in stage.levels(processes) if level <= max(LEVEL_MAX, processes)
+               for side in (OBJECT, VOLUME)]
+        out += [_by_fio(files.objects, OBJECT, processes), _by_fio(files.volume, VOLUME, processes)]
+        if not stage.quick:
+            out.append(_point(save_xfs, VOLUME, processes, "xfs"))
+        return out + job_points([Part(saves, save, 1)], (OBJECT, VOLUME), _folder)
+    return Row(
+        name="filesystem",
+        need="one VM's filesystem",
+        title="VM filesystem",
+        conventional=VOLUME,
+        conventional_words="block",
+        reason="Programs expect all that a filesystem does.",
+        question="Programs of one machine create, flush, rename and delete small files. Can a bucket be their disk?",
+        what=(
+            "Volume: ext4, in the full form also xfs, on a volume that is attached and mounted (NBD, FUSE and a "
+            "loop device where the kernel has no NBD client).",
+            "Objects: the bucket, mounted by s3fs (by rclone where there is no s3fs).",
+            "The same program on both: it writes a small file, flushes it, renames it into place, and deletes "
+            "the oldest.",
+            "On both, a file is given a second name (a hard link), as dpkg, git and mail servers do.",
+        ),
+        held_equal=("program", "processes", "a flush before each rename"),
+        limits=("s3fs and rclone finish a flush when the object has been PUT; what they keep in memory of names "
+                "and sizes may differ from what another machine sees.",),
+        loads=(save, save_xfs, files.volume),
+        needs=(saves,),
+        workload=Workload("50 GB; 10 million reads and 10 million files saved a month", 50, 10e6, 10e6,
+                          write_operation="save"),
+        points=points, facts=facts)

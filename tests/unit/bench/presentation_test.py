@@ -152,15 +152,14 @@ class Lesson(WithStore):
         for path, text in before.items():
             self.assertEqual(generated.sub("", after[path]), generated.sub("", text))
             parts = "".join(generated.findall(after[path]))
-            self.assertIn("$20.50", parts)
+            self.assertIn("objects cost 70% less", parts)
             for picture in re.findall(r"\]\((\S+\.svg)\)", parts):
                 self.assertNotIn("var(", after[path.parent / picture])
                 xml.etree.ElementTree.fromstring(after[path.parent / picture])
         self.assertEqual(len(after), len(before) + 3)
         table = generated.search(after[self.root / lesson.README])[0]
-        self.assertLess(sum(bool(re.search(r"\w", word)) for word in table.split()), 170)
-        self.assertIn("| 980 / 980 random write/s | 1 : 1.0 |", table)
-        self.assertIn("up to 980 / 980 random read/s within 10 ms", table)
+        self.assertLess(sum(bool(re.search(r"\w", word)) for word in table.split()), 240)
+        self.assertIn("| random write/s, 32 at once | 980 | 980 | 1 : 1.0 |", table)
         self.generate()
         self.assertEqual(self.written(), after)
 

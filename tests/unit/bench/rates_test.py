@@ -16,10 +16,13 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
 from bench.compare import against, answers, baseline, ceilings, markdown, page, results, terminal  # noqa: E402
 from bench.compare.model import MACHINE, OBJECT, RAW, VOLUME  # noqa: E402
 from bench.compare.numbers import Pen  # noqa: E402
-from bench.compare.rows import ROWS, database, filesystem, random_io, sharing  # noqa: E402
+from bench.compare.rows import ROWS  # noqa: E402
 from bench.compare.store import Store  # noqa: E402
 from bench.compare.targets import Disk  # noqa: E402
 from filled_store import fill  # noqa: E402
+
+_, DATABASE, _, _, RANDOM_IO, SHARING, FILESYSTEM = ROWS
+(READ, WRITE, _), (READS, WRITES) = RANDOM_IO.loads, RANDOM_IO.needs
 
 
 class WithStore(unittest.TestCase):
@@ -41,55 +44,55 @@ class WithStore(unittest.TestCase):
 
     @staticmethod
     def cells(report):
-        return [cells[2:6] for cells in answers.table(Pen(report), MACHINE)]
+        return [cells[1:] for cells in answers.rate_table(Pen(report), MACHINE)]
 
 
 class Rates(WithStore):
     def test_either_comes_with_both_rates_and_their_ratio_everywhere(self):
         for old in (False, True):
-            report = self.filled(random_io.ROW, old=old)
+            report = self.filled(RANDOM_IO, old=old)
             with unittest.mock.patch("bench.compare.charts.available", lambda: False):
-                first_screen = page.render(report).partition("</table>")[0]
+                first_screen = page.render(report).split("</table>")[1]
             for text in ("\n".join(terminal.lines(report)), markdown.render(report), against.render(report, report),
-                         re.sub("<[^>]*>", "", first_screen)):
+                         re.sub("</td>", " ", re.sub("<(?!/td)[^>]*>", "", first_screen))):
                 for what in ("write/s, 32 at once", "read/s within 10 ms", "write/s within 20 ms"):
                     self.assertRegex(text, what + r"\D+218\D+980\D+1 : 4\.5")
 
     def test_every_row_has_a_ratio(self):
-        table = answers.table(Pen(self.filled(*ROWS)), MACHINE)
-        self.assertEqual([table[n + 1][5] for n, cells in enumerate(table) if cells[0]], ["1 : 4.5"] * 7)
+        table = answers.rate_table(Pen(self.filled(*ROWS)), MACHINE)
+        self.assertEqual([cells[4] for cells in table if cells[0]], ["1 : 4.5"] * 7)
 
     def test_a_row_that_was_not_tried_gives_the_reason(self):
-        self.assertEqual(answers.warnings(self.filled(filesystem.ROW)), [])
+        self.assertEqual(answers.warnings(self.filled(FILESYSTEM)), [])
         report = self.changed("filesystem/save-*", lambda _: {"failed": "not tried: it needs root"})
         self.assertIn("Not all of VM filesystem was measured: it needs root.", answers.warnings(report))
         self.assertEqual(answers.untried(self.changed("filesystem/save-*", lambda _: {"failed": "s3fs ended"})), [])
 
     def test_the_ratio_says_which_side_is_faster(self):
-        self.assertEqual(self.cells(self.filled(database.ROW, objects=1, volume=4.5))[-1][1:],
+        self.assertEqual(self.cells(self.filled(DATABASE, objects=1, volume=4.5))[-1][1:],
                          ["980", "218", "4.5 : 1"])
 
     def test_a_missing_rate_says_why(self):
-        self.filled(filesystem.ROW)
+        self.filled(FILESYSTEM)
         for why, words in (("s3fs ended", "failed"), ("not tried: no root", "not measured")):
             report = self.changed("filesystem/save-object-*", lambda _: {"failed": why})
             self.assertEqual(self.cells(report)[-1], ["file save/s, 4 at once", words, "980", "-"])
         self.assertEqual(self.cells(self.changed("filesystem/save-*", lambda _: {"failed": why}))[-1][1:3], [words] * 2)
-        self.filled(sharing.ROW)
+        self.filled(SHARING)
         for path in self.store.raw.glob("sharing/share-volume-*"):
             path.unlink()
         self.assertEqual(self.cells(results.report(self.store))[-1][1:], ["218", "cannot do it", "-"])
 
     def test_both_sides_show_the_same_statistic_in_the_same_unit(self):
         for objects, wanted in ((2500, ["p50 1,275 ms", "p50 0.2 ms"]), (4, ["max 4.1 ms", "max 0.41 ms"])):
-            self.filled(database.ROW, objects=objects, volume=0.4)
+            self.filled(DATABASE, objects=objects, volume=0.4)
             report = self.changed("database/job-object-*", lambda record: {
                 "samples_us": {name: some[::20] for name, some in record["samples_us"].items()}})
-            self.assertEqual(self.cells(report)[0][1:3], wanted)
+            self.assertEqual(answers.table(Pen(report), MACHINE)[0][3:5], wanted)
 
     def test_a_side_above_the_raw_disk_is_named_and_keeps_its_figure(self):
-        self.assertEqual(answers.warnings(self.filled(database.ROW)), [])
-        report = self.filled(database.ROW, raw=2)
+        self.assertEqual(answers.warnings(self.filled(DATABASE)), [])
+        report = self.filled(DATABASE, raw=2)
         (ratios,) = report["rows"][0]["ratios"]
         self.assertEqual((ratios["above_raw"], ratios["operations_per_second"]["volume_to_raw"]), ([VOLUME], 2))
         self.assertIn("Faster than the raw disk: the volume in Database files", answers.warnings(report)[0])
@@ -97,7 +100,7 @@ class Rates(WithStore):
         self.assertEqual(answers.warnings(report), [])
 
     def test_a_lower_latency_than_the_raw_disks_is_named_too(self):
-        self.filled(database.ROW)
+        self.filled(DATABASE)
         report = self.changed("database/job-raw-*", lambda record: {
             "samples_us": {name: [one * 3 for one in some] for name, some in record["samples_us"].items()}})
         self.assertRegex(" ".join(answers.warnings(report)), r"the volume in Database files \(.*, median latency\)")
@@ -112,7 +115,7 @@ class Terminal(WithStore):
         self.assertLessEqual(max(map(len, terminal.lines(report))), 100)
 
     def test_only_a_terminal_gets_colour_and_it_changes_no_column(self):
-        report = self.filled(database.ROW)
+        report = self.filled(DATABASE)
         plain = "\n".join(terminal.lines(report)) + "\n"
         for variables, coloured in (({}, True), ({"NO_COLOR": "1"}, False), ({"TERM": "dumb"}, False)):
             ours, theirs = os.openpty()
@@ -133,7 +136,7 @@ class Terminal(WithStore):
 
 class Baseline(unittest.TestCase):
     def test_every_way_keeps_the_durability_and_the_number_in_flight(self):
-        for load, direct in ((random_io.READ, False), (random_io.READ, True), (random_io.WRITE, True)):
+        for load, direct in ((READ, False), (READ, True), (WRITE, True)):
             for job in baseline.ways(Disk("/x", direct).job(load, 8, 1, 1 << 20), load, 8).values():
                 options = job.options
                 self.assertLessEqual(options["numjobs"] * options["iodepth"], 8)
@@ -141,16 +144,16 @@ class Baseline(unittest.TestCase):
                 self.assertNotIn("fsync", options)
 
     def test_cached_reads_use_every_core(self):
-        plain = Disk("/x", False).job(random_io.READ, 32, 1, 1 << 20)
+        plain = Disk("/x", False).job(READ, 32, 1, 1 << 20)
         with unittest.mock.patch("os.sched_getaffinity", lambda _: range(6)):
-            self.assertEqual([job.options["numjobs"] for job in baseline.ways(plain, random_io.READ, 32).values()], [6])
+            self.assertEqual([job.options["numjobs"] for job in baseline.ways(plain, READ, 32).values()], [6])
 
 
 class Ceilings(unittest.TestCase):
-    def search(self, storage, need=random_io.READS, side=VOLUME, operations=1000):
+    def search(self, storage, need=READS, side=VOLUME, operations=1000):
         """storage: gives (operations a second, p99 in ms) of a number at once. Gives those tried, and what is said."""
         records = []
-        while level := (search := ceilings.Search(random_io.ROW, need, records, MACHINE, side)).next_level():
+        while level := (search := ceilings.Search(RANDOM_IO, need, records, MACHINE, side)).next_level():
             rate, p99 = storage(level)
             records.append({"operation": need.operation, "view": MACHINE, "side": side, "concurrency": level,
                             "operations": operations, "operations_per_second": rate, "failed": not rate and "refused",
@@ -174,7 +177,7 @@ class Ceilings(unittest.TestCase):
         self.assertEqual(self.search(lambda n: (100 * n, n), operations=100)[1], ("limit", 200))
 
     def test_a_write_and_its_flush_are_bounded_by_a_higher_percentile(self):
-        self.assertEqual([self.search(lambda n: (100 * n, n), random_io.WRITES, side)[1] for side in (OBJECT, VOLUME)],
+        self.assertEqual([self.search(lambda n: (100 * n, n), WRITES, side)[1] for side in (OBJECT, VOLUME)],
                          [("limit", 1600), ("limit", 800)])
 
 

@@ -57,7 +57,8 @@ class Trials(unittest.TestCase):
                 ([run()], MEETS, True),
                 ([run(disturbed=True)], MEETS, True),
                 ([run(disturbed=True), run(over=30, disturbed=True)], MEETS, True),
-                ([run(over=5)], CLOSE, True),  # more than 1 in 100, but within chance
+                ([run(over=5)], DISTURBED, False),  # more than 1 in 100, but within chance
+                ([run(over=5), run()], CLOSE, True),
                 ([stall], DISTURBED, False),
                 ([stall, stall], DISTURBED, False),
                 ([stall, run()], CLOSE, False),
@@ -103,7 +104,7 @@ class Verdicts(unittest.TestCase):
         unable = half(VOLUME, cost=1, excluded="the second is refused")
         made = decide(half(OBJECT, met(12), cost=100), unable)
         self.assertEqual((made.winner, made.decided_by), (OBJECT, ABILITY))
-        self.assertRegex(" ".join(made.steps), "the second is refused.*too slow")
+        self.assertRegex(" ".join(made.steps), "the second is refused.*the slowest do not")
         made = decide(half(OBJECT, met(500, median_state=MISSES)), unable)
         self.assertEqual((made.winner, made.nearer), (NEITHER, OBJECT))
         self.assertTrue(decide(half(OBJECT, met(500, median_state=DISTURBED)), unable).busy)
@@ -241,9 +242,9 @@ class Comparison(unittest.TestCase):
                                       ["log read/s, 4 at once", "5.00", "500", "1 : 100"]]), (True, [])):
             self.compare("logs", self.usual, quick=quick)
             report = results.report(self.store)
-            self.assertEqual([cells[2:6] for cells in answers.table(Pen(report), CLOUD)[1:]], rates)
+            self.assertEqual([cells[1:] for cells in answers.rate_table(Pen(report), CLOUD)], rates)
             with unittest.mock.patch("bench.compare.charts.available", lambda: False):
-                self.assertEqual(">1 : 100<" in page.render(report).partition("</table>")[0], not quick)
+                self.assertEqual(">1 : 100<" in page.render(report).split("</table>")[1], not quick)
 
     def test_a_point_that_fails_is_not_tried_again(self):
         def fail(point, _run):
