@@ -83,7 +83,7 @@ def _write_includes(folder: pathlib.Path, values: dict[str, str]) -> None:
         (folder / name).write_text(text)
 
 
-def _run(job: pathlib.Path, options: argparse.Namespace, stack: contextlib.ExitStack) -> int:
+def _run(job: pathlib.Path, options: argparse.Namespace, stack: contextlib.ExitStack) -> None:
     text = job.read_text(errors="replace")
     mounted = all(name in text for name in jobs.FOLDER_VARIABLES.values())
     if not mounted and not re.search(r"(?m)^include (objects|volume)\.inc", text):
@@ -114,7 +114,6 @@ def _run(job: pathlib.Path, options: argparse.Namespace, stack: contextlib.ExitS
     if not mounted:
         responses.check(server.reads() - before)
     print(told, end="")
-    return 0
 
 
 def main(arguments: list[str]) -> int:
@@ -134,12 +133,13 @@ def main(arguments: list[str]) -> int:
     catch_interrupts()
     try:
         with contextlib.ExitStack() as stack:
-            return _run(job, options, stack)
+            _run(job, options, stack)
     except (BenchError, OSError, subprocess.SubprocessError) as error:
         print(f"No result: {error}", file=sys.stderr)
         return 1
     except KeyboardInterrupt:
         return 130
+    return 0
 
 
 if __name__ == "__main__":

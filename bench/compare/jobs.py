@@ -152,7 +152,7 @@ def shipped(row: str) -> str:
 
 
 def put_beside_report(texts: dict[str, str], out: pathlib.Path) -> None:
-    """Writes a run's files, by row, with what they include. They get no folder: the console serves none."""
+    """Writes a run's files, by row, with what they include."""
     if not texts or out.resolve() == FOLDER:
         return
     for row, text in texts.items():

@@ -41,8 +41,10 @@ def winner(verdict: dict[str, Any]) -> str:
 
 
 def job_link(row: dict[str, Any]) -> str:
-    """To the copy of a row's fio job beside the report; empty if the run kept none."""
-    return f'<a href="{text(row["job_file"])}">{text(row["name"])}.fio</a>' if row["job_file"] else ""
+    """To a row's fio job within the page; empty if the run kept none. The console shows the page in a sandbox, from
+    which a link to another file has no session."""
+    name = text(row["name"])
+    return f'<a href="#{name}.fio">{name}.fio</a>' if row["job_file"] else ""
 
 
 def figure(draw: Callable[[], charts.Chart], caption: str = "") -> str:

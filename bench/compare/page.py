@@ -24,7 +24,7 @@ def _advice(report: Report) -> str:
 
 
 def _summary(pen: Pen) -> str:
-    """The answers in words, the rates, and what decided. A phone begins with the last, which fits its screen."""
+    """The answers in words, the rates, and what decided. A phone shows only the last, which fits its screen."""
     rates_table = table(answers.RATE_HEADS, answers.rate_table(pen, *answers.views(pen.report)), "rates")
     return (f'<div class="summary"><div>{_advice(pen.report)}{_warnings(pen.report)}<h3>{words.RATES}</h3>{rates_table}'
             f'</div><div class="decided"><h3>What decided</h3>{_answers(pen)}</div></div>')

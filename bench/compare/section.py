@@ -1,7 +1,7 @@
 """The part of report.html about one row: why it has its answers, and all that was measured for it."""
 
 from bench.compare import answers, charts, tables, words
-from bench.compare.markup import figure, folded, items, job_link, table, text, winner
+from bench.compare.markup import figure, folded, items, table, text, winner
 from bench.compare.model import CLOUD, MACHINE
 from bench.compare.numbers import Pen
 
@@ -44,7 +44,8 @@ class Section:
     def _view(self, view: str) -> str:
         pen, row = self.pen, self.row
         verdict = row[answers.FIELDS[view]]
-        out = f"<h4>{text(answers.title(pen.report, view))}: {winner(verdict)}</h4>{items(verdict['steps'])}"
+        out = f"<h4>{text(answers.title(pen.report, view))}: {winner(verdict)}</h4>"
+        out += f"<p>{text(verdict['why'])}</p>{items(verdict['steps'])}"
         for n in range(len(row["latency"][view])):
             at = f"{self.at}/latency/{view}/{n}"
             out += f'<p class="caption">{tables.need(pen, at)}</p>{table(*tables.latency(pen, at), "cards")}'
@@ -67,10 +68,17 @@ class Section:
                       + (f"<h5>What was seen</h5>{items(seen)}" if seen else "")
                       + f"<h5>What this cannot show</h5>{items(row['limits'])}")
 
+    def _job(self) -> str:
+        name, copy = self.row["name"], self.row["job_file"]
+        if not copy:
+            return ""
+        return folded("The fio job", f'<pre class="wide">{text(self.pen.at(f"settings/job_files/{name}"))}</pre>'
+                      f'<p class="small">A copy is beside this page: {text(copy)}.</p>', f"{name}.fio")
+
     def render(self) -> str:
         row, views = self.row, answers.views(self.pen.report)
         told = ", ".join(f"{'here' if view == MACHINE else 'cloud'}: {winner(row[answers.FIELDS[view]])}"
                          for view in views)
         return folded(f'<h3>{text(row["title"])}</h3> <span class="small">{told}</span>',
-                      f"<p>{text(row['question'])} {job_link(row)}</p>{self._method()}"
+                      f"<p>{text(row['question'])}</p>{self._job()}{self._method()}"
                       f"{''.join(map(self._view, views))}{self._money()}", row["name"])

@@ -20,7 +20,6 @@ error_log {folder}/error.log warn;
 events {{ worker_connections 1024; }}
 http {{
   sendfile on;
-  map $status $failed {{ 200 0; default 1; }}
   log_format status $status;
   access_log {folder}/failed.log status if=$failed;
   default_type application/octet-stream;
@@ -31,6 +30,7 @@ http {{
   uwsgi_temp_path {folder}/uwsgi;
   scgi_temp_path {folder}/scgi;
   {http}
+  map $status $failed {{ 200 0; default 1; }}
   server {{ listen 127.0.0.1:{port}; {server} }}
 }}
 """

@@ -100,7 +100,7 @@ class Jobs(unittest.TestCase):
         (row,) = json.loads((out / "report.json").read_text())["rows"]
         self.assertIn("8 KiB", row["contests"][0]["title"])
         self.assertIn("thinktime=7", (out / row["job_file"]).read_text())
-        self.assertIn(f'href="{row["job_file"]}"', (out / "report.html").read_text())
+        self.assertRegex((out / "report.html").read_text(), '(?s)href="#sharing.fio".*id="sharing.fio".*thinktime=7')
         self.assertIn(f"]({row['job_file']})", (out / "report.md").read_text())
         self.edit("sharing.fio", "bs=8k", "bs=big")
         self.assertRegex(self.compare(status=2).stderr, r"^strata compare: .*sharing.fio: line \d+: bs must")

@@ -35,7 +35,7 @@ def _by_fio(load, side, processes):
         options = fio.load_options(load, processes, stage.seconds) | load.section | {
             "directory": str(folder).replace(":", "\\:"), "filename_format": "fio.$jobnum.$filenum"}
         made = fio.measure(stage, fio.Job(options), files, pids=stage.pids(side))
-        # fio times only the write, and not the open, the flush and the close around it.
+        # fio times only the write, and not the open and the close around it.
         made.latency_us_mean, made.latency_us = processes * 1e6 / made.operations_per_second, {}
         return made
     return Point(load, side, processes, measure)

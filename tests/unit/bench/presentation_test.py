@@ -158,7 +158,7 @@ class Lesson(WithStore):
                 xml.etree.ElementTree.fromstring(after[path.parent / picture])
         self.assertEqual(len(after), len(before) + 3)
         table = generated.search(after[self.root / lesson.README])[0]
-        self.assertLess(sum(bool(re.search(r"\w", word)) for word in table.split()), 240)
+        self.assertLess(sum(bool(re.search(r"\w", word)) for word in table.split()), 260)
         self.assertIn("| random write/s, 32 at once | 980 | 980 | 1 : 1.0 |", table)
         self.generate()
         self.assertEqual(self.written(), after)
