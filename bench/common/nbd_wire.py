@@ -5,6 +5,7 @@ import os
 import socket
 import struct
 import time
+import urllib.parse
 
 from bench.common.processes import BenchError
 
@@ -14,6 +15,8 @@ FIXED_NEWSTYLE, NO_ZEROES = 1, 2
 OPTION_GO, REP_ACK, REP_INFO, REP_ERROR = 7, 1, 3, 1 << 31
 READ, WRITE, DISCONNECT, FLUSH, TRIM = 0, 1, 2, 3, 4
 FUA = 1
+FLAG_READ_ONLY = 2
+PORT = 10809
 TIMEOUT_SECONDS = 60
 REQUEST_BYTES_MAX = 32 << 20  # what every server takes
 REPLY_BYTES_MAX = 4096
@@ -30,13 +33,32 @@ class RequestFailed(BenchError):
         self.error = error  # as in errno.h
 
 
+def parse_address(uri: str) -> tuple[str | tuple[str, int], str]:
+    """(a socket's path or (host, port), the export) of an NBD URI without TLS."""
+    try:
+        parts = urllib.parse.urlsplit(uri)
+        export = urllib.parse.unquote(parts.path.removeprefix("/"))
+        if parts.scheme == "nbd" and parts.hostname and parts.port != 0 and not parts.query:
+            return (parts.hostname, parts.port or PORT), export
+        if parts.scheme == "nbd+unix" and not parts.netloc and parts.query.startswith("socket=") and "&" not in uri:
+            return urllib.parse.unquote(parts.query.removeprefix("socket=")), export
+    except ValueError:
+        pass
+    raise BenchError(f"{uri} is neither nbd://HOST[:PORT]/EXPORT nor nbd+unix:///EXPORT?socket=PATH")
+
+
 class Wire:
-    def __init__(self, path, export):
-        self.socket = socket.socket(socket.AF_UNIX)
-        self.socket.settimeout(TIMEOUT_SECONDS)
-        self.socket.connect(str(path))
-        self.size_bytes = 0
+    def __init__(self, address, export, timeout_seconds=TIMEOUT_SECONDS):
+        """address: a socket's path, or a host and a port."""
+        tcp = isinstance(address, (tuple, list))
+        self.socket = socket.create_connection(address, timeout_seconds) if tcp else socket.socket(socket.AF_UNIX)
+        self.socket.settimeout(timeout_seconds)
+        self.size_bytes, self.read_only = 0, False
         try:
+            if tcp:
+                self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            else:
+                self.socket.connect(str(address))
             self._greet(export.encode())
         except BaseException:
             self.socket.close()
@@ -79,8 +101,9 @@ class Wire:
                 raise Refused(body.decode(errors="replace") or f"error {kind & ~REP_ERROR}")
             if kind == REP_ACK:
                 return
-            if kind == REP_INFO and body[:2] == b"\0\0":
-                self.size_bytes = struct.unpack(">Q", body[2:10])[0]
+            if kind == REP_INFO and body[:2] == b"\0\0" and length >= 12:
+                self.size_bytes, flags = struct.unpack(">QH", body[2:12])
+                self.read_only = bool(flags & FLAG_READ_ONLY)
         raise BenchError("the NBD server does not come to an end")
 
     def request(self, kind, flags=0, offset=0, data=b"", length=0):

@@ -74,6 +74,7 @@ def untried(report: Data) -> list[str]:
     out = []
     for row in report["rows"]:
         failures = [point["failed"] or "" for contest in row["contests"] for point in contest["points"]]
+        failures += row["untried"]
         reasons = dict.fromkeys(why.removeprefix(UNTRIED) for why in failures if why.startswith(UNTRIED))
         if reasons:
             out.append(f"Not all of {row['title']} was measured: {'; '.join(reasons)}.")

@@ -10,7 +10,7 @@ from typing import Any
 from bench.common.documents import read_json
 from bench.common.processes import BenchError, Meter, run_tool
 from bench.compare import paced
-from bench.compare.model import OBJECT, RAW, SIDES, Load, Measurement, Need, Point
+from bench.compare.model import OBJECT, RAW, SIDES, UNTRIED, Load, Measurement, Need, Point
 
 JOB = Load("job", "the job at its rate", "paced", 0)
 SAMPLES = 400  # p99 has an interval from 368 on
@@ -52,9 +52,12 @@ def measure(stage: Any, streams: list[paced.Stream], seconds: float, files: path
     meter.stop()
     out = Measurement(seconds=meter.seconds, others_share=meter.others_share, steal_share=meter.steal_share,
                       samples_us={stream["operation"]: [] for stream in streams}, extra={"paced_seconds": seconds})
-    for client in read_json(output)["processes"]:
+    clients = read_json(output)["processes"]
+    for client in clients:
         out.samples_us[client["operation"]] += client["latency_us"]
     output.unlink()  # the run's record holds the same
+    if paced.client_bound(streams, clients, seconds):
+        raise BenchError(f"{UNTRIED}the load generator had too little processor time for the rate on the {side} side")
     if not all(out.samples_us.values()):
         raise BenchError("not one operation ended in the time")
     out.operations = sum(map(len, out.samples_us.values()))

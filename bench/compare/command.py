@@ -11,11 +11,12 @@ from bench.common.documents import read_json
 from bench.common.mount_table import remove_folder
 from bench.common.processes import BenchError
 from bench.common.setting import FREE_RESERVE_BYTES, GIB, make_scratch
-from bench.compare import against, load_tools, markdown, mounts, page, results, schedule, terminal
-from bench.compare.model import METHOD
+from bench.compare import against, fio, load_tools, markdown, mounts, page, results, schedule, stand_in, terminal
+from bench.compare.model import METHOD, MIB
 from bench.compare.options import parse
+from bench.compare.own_fio.plan import SPAN_BYTES_MAX, SPAN_BYTES_MIN
 from bench.compare.progress import Progress
-from bench.compare.rows import chosen
+from bench.compare.rows import chosen, user_job
 from bench.compare.stage import Stage
 from bench.compare.store import Store, write_json
 
@@ -48,26 +49,44 @@ def _settings(options):
             "s3_endpoint": options.s3_endpoint, "block_device": options.block_device}
 
 
+def _job_span(options):
+    """How much of the volume a job may use that fio runs; None of other jobs. A small stand-in scales it down."""
+    there = stand_in.size_bytes(options.block_device) // MIB * MIB if options.block_device else SPAN_BYTES_MAX
+    return max(SPAN_BYTES_MIN, min(there, SPAN_BYTES_MAX)) if options.job and user_job.plan(options.job) else None
+
+
+def _tools(options, own_fio_job):
+    """nbd_load knows only the built-in jobs, on our own socket."""
+    if stand_in.is_address(options.block_device) if options.block_device else own_fio_job:
+        return load_tools.LoadTools(fio.find(options.fio))
+    return load_tools.find(options.fio, options.strata, needs_nbd=not options.block_device)
+
+
 def _run(options, store, progress):
     started = time.monotonic()
     # Before an earlier run in the folder is discarded.
-    tools = load_tools.find(options.fio, options.strata, needs_nbd=not options.block_device)
+    span = _job_span(options)
+    plan = span and user_job.plan(options.job, span)
+    settings = _settings(options) | ({"job_span_bytes": span} if plan else {})
+    tools = _tools(options, bool(plan))
     options.out.mkdir(parents=True, exist_ok=True)
     mounts.remove_left_over(options.out, options.strata)
     needed = QUICK_DISK_BYTES if options.quick else FULL_DISK_BYTES
+    if plan:
+        needed = QUICK_DISK_BYTES + user_job.disk_bytes(plan)
     free = shutil.disk_usage(options.out).free
     if free < needed + FREE_RESERVE_BYTES:
         raise BenchError(f"{options.out} has {free / GIB:.0f} GiB free; this needs up to {needed / GIB:.0f} GiB "
                          f"and {FREE_RESERVE_BYTES / GIB:.0f} GiB to spare: choose another --out")
-    if store.begin(_settings(options) | tools.settings(), options.fresh):
+    if store.begin(settings | tools.settings(), options.fresh):
         progress.say("going on with a run that was interrupted")
-    rows = chosen(_settings(options))
+    rows = chosen(settings)
     folder = make_scratch(options.out.absolute())
     try:
         store.note("machine", machine.describe(folder, {"fio": [tools.fio, "--version"]})
                    | {"build": _build(options.strata)})
-        progress.begin("starting a server, and filling its volume and the raw file")
-        with Stage(options, folder, progress.say, tools) as stage:
+        progress.begin("starting a server, and filling its volume" + " and the raw file" * (not plan))
+        with Stage(options, folder, progress.say, tools, plan and user_job.used_bytes(plan)) as stage:
             store.note("stage", stage.describe())
             schedule.Schedule(stage, store, rows, progress.show, started).run()
     finally:

@@ -39,6 +39,10 @@ class Job:
     pieces: int = 1  # of fio's requests that make one operation
     environment: dict = dataclasses.field(default_factory=dict)  # what fio needs beside its options
     program: str | None = None  # that runs the job in place of fio, with the same files
+    # Of a job with several sections, by name, each on top of `options`: those that run, and those that write the
+    # objects for them.
+    sections: dict = dataclasses.field(default_factory=dict)
+    fills: dict = dataclasses.field(default_factory=dict)
 
     def reads_objects(self):
         return self.options.get("ioengine") == "http" and not self.options["rw"].endswith("write")
@@ -114,7 +118,10 @@ def _percentiles(part):
 
 def parse(text, durable=False, pieces=1):
     """A Measurement of fio's JSON: of all its processes together."""
-    job = checked_jobs(text)[0]
+    return parse_job(checked_jobs(text)[0], durable, pieces)
+
+
+def parse_job(job, durable, pieces):
     sides = [job[name] for name in ("read", "write") if job[name]["total_ios"]]
     if not sides:
         raise BenchError("fio completed no operation")
@@ -156,9 +163,19 @@ def _fill_options(options):
     return {key: value for key, value in options.items() if key in kept or key.startswith("http")} | {"rw": "write"}
 
 
+def _write_sections(path, job):
+    lines = _section("global", job.options, job.secrets)
+    for number, (name, options) in enumerate((job.fills | job.sections).items()):
+        lines += ["", *_section(name, options | ({"stonewall": 1} if number == len(job.fills) else {}), ())]
+    path.write_text("\n".join(lines) + "\n")
+
+
 def write_job_file(path, name, job):
     """The section `name` is the job. One that reads objects follows a section that writes them, for whoever repeats
     the file on another server."""
+    if job.sections:
+        _write_sections(path, job)
+        return
     lines, options = [f"; run with {key}={value}" for key, value in job.environment.items()], job.options
     if job.reads_objects():
         lines.append("; fio counts a 404 as a read, so the objects must be there first.")
@@ -187,8 +204,9 @@ def execute(program, job, files, seconds, environment, logged=False):
     write_job_file(job_path, files.name,
                    dataclasses.replace(job, options=job.options | responses.LOGGED) if logged else job)
     name = pathlib.Path(job.program or "fio").name
+    chosen = job.sections or [files.name] * job.reads_objects()
     command = [*(responses.buffered() if logged else ()), job.program or program, "--output-format=json",
-               f"--output={json_path}", *[f"--section={files.name}"] * job.reads_objects(), job_path]
+               f"--output={json_path}", *(f"--section={one}" for one in chosen), job_path]
     try:
         status = _run(command, log, seconds + GRACE_SECONDS,
                       environment | job.environment | {key: str(value) for key, value in job.secrets.items()})
@@ -213,14 +231,14 @@ def execute(program, job, files, seconds, environment, logged=False):
     return text
 
 
-def measure(stage, job, files, durable=False, pids=()):
+def measure(stage, job, files, durable=False, pids=(), read=None):
     """Runs a job beside a Meter: fio's numbers, and what the servers (pids) spent meanwhile. A run that met an
-    error gives no numbers, but BenchError."""
+    error gives no numbers, but BenchError. read: makes the Measurement of fio's JSON, in place of parse()."""
     before, disk = stage.requests(), disk_bytes(stage.folder)
     meter = Meter(pids).start()
     text = execute(stage.fio, job, files, stage.seconds, stage.environment, job.reads_objects() and not pids)
     meter.stop()
-    out = parse(text, durable, job.pieces)
+    out = read(text) if read else parse(text, durable, job.pieces)
     out.seconds = meter.seconds
     out.others_share, out.steal_share = meter.others_share, meter.steal_share
     written = out.extra["written_bytes"]

@@ -14,8 +14,8 @@ from bench.compare.model import GIB, KIB, MIB
 
 READ, WRITE, CHANGE = KINDS = ("read", "write", "change")
 FILE_BYTES_MAX, NAME_MAX, OPERATIONS_MAX = 64 * KIB, 40, 8
-SECTOR_BYTES, SIZE_MAX = 512, 64 * MIB
-RATE_MIN, RATE_MAX = 0.001, 5000
+SECTOR_BYTES, SIZE_MAX, FILE_SIZE_MAX = 512, 64 * MIB, 1024 * GIB
+RATE_MIN, RATE_MAX = 0.001, 1_000_000
 _JOB_KEYS = ("name", "stored_gb", "rate_per_second", "mean_rate_per_second", "latency_ms", "writers", "remote_clients",
              "operation")
 _OPERATION_KEYS = ("kind", "size", "file_size", "share", "latency_ms")
@@ -96,12 +96,13 @@ class _Table:
         return self.number("latency_ms", 0.01, 60_000, default, with_unit=user_input.time_ms,
                            example=', or a time such as "250ms"')
 
-    def size(self, key: str) -> int:
+    def size(self, key: str, most: int = SIZE_MAX) -> int:
         value = user_input.size_bytes(str(self.values.get(key)))
         if value is None:
             raise self.wrong(key, 'a size such as 4096, "64K" or "1 MiB"')
-        if not SECTOR_BYTES <= value <= SIZE_MAX or value % SECTOR_BYTES:
-            raise self.wrong(key, f"a multiple of {SECTOR_BYTES} bytes, from that to {SIZE_MAX // MIB} MiB")
+        if not SECTOR_BYTES <= value <= most or value % SECTOR_BYTES:
+            largest = f"{most // GIB:,} GiB" if most >= GIB else f"{most // MIB} MiB"
+            raise self.wrong(key, f"a multiple of {SECTOR_BYTES} bytes, from that to {largest}")
         return int(value)
 
 
@@ -118,7 +119,7 @@ def _operation(table: _Table, latency_ms: float | None, only: bool) -> Operation
     size = table.size("size")
     if kind != CHANGE and "file_size" in table.values:
         raise table.error("file_size", 'file_size is only for kind = "change"')
-    whole = table.size("file_size") if kind == CHANGE else size
+    whole = table.size("file_size", FILE_SIZE_MAX) if kind == CHANGE else size
     if whole < size:
         raise table.wrong("file_size", "at least as large as size")
     return Operation(kind, size, whole, table.number("share", 0.001, 1_000_000, 1 if only else None),
@@ -171,17 +172,9 @@ def parse(text: str) -> Job:
                operations)
 
 
-def read(path: pathlib.Path) -> str:
-    """The text of a job file that parse() accepts."""
-    try:
-        with open(path, "rb") as file:
-            content = file.read(FILE_BYTES_MAX + 1)
-        if len(content) > FILE_BYTES_MAX:
-            raise BenchError(f"a job file has at most {FILE_BYTES_MAX // KIB} KiB")
-        text = user_input.decode(content)
-        parse(text)
-    except OSError as error:
-        raise BenchError(f"{path}: {error.strerror}") from None
-    except BenchError as error:
-        raise BenchError(f"{path}: {error}") from None
-    return text
+def read_text(path: pathlib.Path) -> str:
+    with open(path, "rb") as file:
+        content = file.read(FILE_BYTES_MAX + 1)
+    if len(content) > FILE_BYTES_MAX:
+        raise BenchError(f"a job file has at most {FILE_BYTES_MAX // KIB} KiB")
+    return user_input.decode(content)

@@ -106,6 +106,10 @@ class Row:
     points: Any  # a function of the stage: the Points, in the order in which they run
     prepare: Any = None  # a function of the stage, once, before the first point
     facts: Any = None  # a function of the stage: what else was seen; a list of Fact
+    # In place of verdict.py, for a row of own_fio/: a function like its decision.decide, and that rule in words.
+    decide: Any = None
+    rule: tuple = ()
+    notes: tuple = ()  # what became of the options of a user's job
     ceilings: bool = False  # whether the report says up to which rate each side keeps the limits
 
     def decides(self, point):

@@ -10,8 +10,8 @@ from collections.abc import Sequence
 from typing import Any
 
 from bench.common.processes import BenchError
-from bench.compare import job_file, schedule, user_input
-from bench.compare.rows import ROWS, own_job
+from bench.compare import schedule, stand_in, user_input
+from bench.compare.rows import ROWS, own_job, user_job
 from bench.compare.stage import ROOT
 
 PROFILES = ("gp2", "gp3", "io2", "st1")
@@ -24,14 +24,16 @@ _OF_MEASURING = {"rows": "--rows", "flips": "--flips", "runs": "--runs", "second
                  "volume_profile": "--profile", "s3_profile": "--s3-profile", "s3_endpoint": "--s3-endpoint",
                  "block_device": "--block-device"}
 _ABOUT = """\
-Runs the same jobs on objects and on a volume, and says which of the two each
-job needs. It starts its own server on loopback, with the data below --out, and
-removes it at the end. An interrupted run continues when it is started again
+Runs the same fio jobs on objects and on a volume, and says which of the two
+each job needs. It starts its own server on loopback, with the data below --out,
+and removes it at the end. An interrupted run continues when it is started again
 with the same options."""
 _EXAMPLES = """\
 examples:
   strata compare --quick
   strata compare --rows database,logs --runs 7
+  strata compare --quick --job my.fio
+  strata compare --quick --job my.fio --block-device scratch.img --erase
   strata compare --quick --job job.toml
 
 a job.toml:
@@ -92,6 +94,14 @@ def _bucket(value: str) -> str:
     return name
 
 
+def _stand_in(value: str) -> str:
+    try:
+        stand_in.check_name(_text(value))
+    except BenchError as error:
+        raise argparse.ArgumentTypeError(str(error)) from None
+    return value
+
+
 def default_program() -> str:
     built = ROOT / "build/release/strata"
     return str(built) if built.exists() else shutil.which("strata") or str(built)
@@ -104,7 +114,9 @@ def make_parser() -> argparse.ArgumentParser:
     add("--quick", action="store_true",
         help="short measurements, within three minutes in all; without it about 40 minutes, with PostgreSQL and nginx")
     add("--rows", action="append", metavar="A,B", help=f"only these of {', '.join(NAMES)}")
-    add("--job", type=_path, action=_Once, metavar="FILE", help="your own job, in TOML, in place of the rows")
+    add("--job", type=_path, action=_Once, metavar="FILE",
+        help="your own job in place of the rows: a fio job file as written for a disk, or TOML. No device, host or "
+             "program that it names is used")
     add("--flips", action=argparse.BooleanOptionalAction,
         help="measure the curves over the size of a request and of a changed file (default: when all rows run on "
              "Strata's own storage)")
@@ -123,8 +135,9 @@ def make_parser() -> argparse.ArgumentParser:
         help="this S3 service in place of Strata's objects, with the keys in AWS_ACCESS_KEY_ID and "
              "AWS_SECRET_ACCESS_KEY. Requests there may cost money")
     add("--bucket", type=_bucket, metavar="NAME", help="a bucket there; the run deletes only the objects that it made")
-    add("--block-device", type=_text, action=_Once, metavar="PATH",
-        help="this device in place of Strata's volume; ALL DATA ON IT IS OVERWRITTEN")
+    add("--block-device", type=_stand_in, action=_Once, metavar="TARGET",
+        help="this device, file or NBD address (nbd://HOST:PORT/EXPORT, nbd+unix:///EXPORT?socket=PATH) in place of "
+             "Strata's volume; ALL DATA ON IT IS OVERWRITTEN")
     add("--erase", action="store_true", help="allows --block-device to do that")
     add = parser.add_argument_group("reports").add_argument
     add("--out", type=_path, metavar="DIR",
@@ -152,11 +165,11 @@ def _take_job(parser: argparse.ArgumentParser, options: argparse.Namespace) -> N
     if options.rows is not None:
         parser.error("--job runs in place of the rows: leave out --rows")
     try:
-        options.job = job_file.read(options.job)
+        options.job = user_job.read(options.job)
     except BenchError as error:
         parser.exit(2, f"strata compare: {error}\n")
     options.names = [own_job.NAME]
-    options.seconds = max(options.seconds, own_job.seconds_min(job_file.parse(options.job)))
+    options.seconds = max(options.seconds, user_job.seconds_min(options.job))
 
 
 def _check_storage(parser: argparse.ArgumentParser, options: argparse.Namespace) -> None:

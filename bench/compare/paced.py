@@ -32,6 +32,7 @@ from bench.object.presign import Presigner
 SECRET_VARIABLE = "http_s3_key"
 TIMEOUT_SECONDS = 60
 LEAD_SECONDS = 0.05  # for all clients to wake before the first operation is due
+DONE_SHARE_MIN, CORES_SHARE_MAX = 0.99, 0.5
 Stream = dict[str, Any]  # one part of JOB.json
 Operation = Callable[[bool, int], None]  # (whether it reads, which of the stream's `count` places)
 
@@ -123,7 +124,7 @@ class Timetable:
 
 
 def work(stream: Stream, client: int, timetable: Timetable, ready: Any, results: Any) -> None:
-    choose, latencies, error = random.Random(), [], None
+    choose, latencies, error, cpu_seconds = random.Random(), [], None, 0.0
 
     def one() -> None:
         operate(choose.randrange(100) < stream["read_percent"], choose.randrange(stream["count"]))
@@ -133,16 +134,26 @@ def work(stream: Stream, client: int, timetable: Timetable, ready: Any, results:
         if ready.wait(TIMEOUT_SECONDS) == 0:
             timetable.start.value = time.monotonic() + LEAD_SECONDS
         ready.wait(TIMEOUT_SECONDS)
+        cpu_before = time.process_time()
         while (begin := timetable.next()) is not None:
             one()
             latencies.append(round((time.monotonic() - begin) * 1e6, 1))
+        cpu_seconds = time.process_time() - cpu_before
         time.sleep(max(0.0, timetable.end() + LEAD_SECONDS - time.monotonic()))  # ending would disturb the others
     except threading.BrokenBarrierError:
         pass  # the client that failed says why
     except (OSError, BenchError, http.client.HTTPException) as failure:
         error = str(failure) or type(failure).__name__
         ready.abort()
-    results.put({"operation": stream["operation"], "latency_us": latencies, "error": error})
+    results.put({"operation": stream["operation"], "latency_us": latencies, "error": error, "cpu_seconds": cpu_seconds})
+
+
+def client_bound(streams: list[Stream], clients: list[dict[str, Any]], seconds: float) -> bool:
+    """Whether the clients fell behind while they had so much of the processor that they may be why."""
+    due = sum(stream["rate_per_second"] for stream in streams) * seconds
+    cores = min(len(clients), len(os.sched_getaffinity(0)))
+    return bool(sum(len(one["latency_us"]) for one in clients) < DONE_SHARE_MIN * due
+                and sum(one["cpu_seconds"] for one in clients) > CORES_SHARE_MAX * cores * seconds)
 
 
 def main(path: str, output: str) -> int:

@@ -109,6 +109,10 @@ def _contests(row, points, view):
 def _view(row, view, settings, records, points, facts, per_month):
     """(the latency against each limit, the verdict) of one view."""
     measured_in = _measured_in(settings, view)
+    if row.decide:
+        by_side = {side: [one for one in records if (one["side"], one["view"]) == (side, measured_in[side])]
+                   for side in BOTH}
+        return [], row.decide(by_side, facts, per_month if view == CLOUD else None) | {"conventional": row.conventional}
     if "method" in settings:
         needs = latency.describe(row, records, view, measured_in)
         records = [one for one in records if one["paced"]]
@@ -126,6 +130,11 @@ def _services(settings, prices, view):
         own = {side: prices["rules"][side] for side in BOTH}
     return {side: settings.get(FOREIGN[side]) or (prices[own[side]]["name"] if own[side] in prices else "Strata")
             for side in BOTH}
+
+
+def _untried(records):
+    """Why runs at the job's rate say nothing about their side."""
+    return sorted({one["failed"] for one in records if one["paced"] and (one["failed"] or "").startswith(UNTRIED)})
 
 
 def row_of(row, store, prices):
@@ -150,6 +159,7 @@ def row_of(row, store, prices):
             "ceilings": {view: ceilings.describe(row, records, _measured_in(settings, view)) for view in VIEWS},
             "ratios": rates[MACHINE],
             "cloud_ratios": [one for one in rates[CLOUD] if one["operations_per_second"]["object_to_volume"]],
+            "notes": list(row.notes), "untried": _untried(records),
             "facts": facts, "costs": money,
             "verdict": views[MACHINE][1],
             "cloud": {**views[CLOUD][1], "added_ms": estimated, "services": _services(settings, prices, CLOUD)},
@@ -161,13 +171,17 @@ def report(store, prices=None):
     """The whole report as data."""
     prices = prices or costs.load()
     settings = store.settings()
+    chosen = rows.chosen(settings)
+    own_rule = next((row.rule for row in chosen), ())
     curves = flips.describe({name: point_of(some) for name, some in store.runs(flips.NAME).items()},
                             lambda view, side: _measured_in(settings, view)[side])
     return {"schema": SCHEMA, "method": settings.get("method", 1),
             "rendered": datetime.datetime.now(datetime.timezone.utc).isoformat(timespec="seconds"),
             "settings": settings, "machine": store.noted("machine", {}), "stage": store.noted("stage", {}),
             "elapsed_seconds": store.noted("elapsed", {}).get("seconds"),
-            "views": {view: {"title": TITLES[view], "modelled": view == CLOUD, "rule": list(verdict.RULES[view]),
+            "views": {view: {"title": TITLES[view], "modelled": view == CLOUD,
+                             "rule": list(own_rule or verdict.RULES[view]),
                              "services": _services(settings, prices, view)} for view in VIEWS},
-            "rule": list(verdict.RULE), "prices": prices, "busy_share_max": BUSY_SHARE_MAX, "flips": curves,
-            "rows": [made for made in (row_of(row, store, prices) for row in rows.chosen(settings)) if made]}
+            "rule": list(own_rule or verdict.RULE), "prices": prices, "busy_share_max": BUSY_SHARE_MAX,
+            "flips": curves,
+            "rows": [made for made in (row_of(row, store, prices) for row in chosen) if made]}

@@ -50,10 +50,11 @@ def in_both_views(stage: Any, row: Row | None) -> list[Point]:
     points = row.points(stage) if row else flips.points(stage)
     again = []
     for point in points:
-        always = not row or point.paced or not stage.quick and row.decides(point)
+        decisive = point.paced or bool(row and row.decide)
+        always = not row or decisive or not stage.quick and row.decides(point)
         searched = row and row.ceilings and any(need.operation == point.load.operation for need in row.needs)
         if point.in_cloud and point.side != RAW and stage.ours(point.side) and (always or searched):
-            again.append(dataclasses.replace(point, view=CLOUD, runs_max=point.runs_max if point.paced else 1,
+            again.append(dataclasses.replace(point, view=CLOUD, runs_max=point.runs_max if decisive else 1,
                                              on_demand=not always))
     return [*points, *again]
 

@@ -1,5 +1,5 @@
 """Where the experiments run: a server of our own with a bucket and a volume, and a raw file beside them,
-all on one disk, all removed at the end. Either side may be somebody else's: an S3 endpoint, a block device."""
+all on one disk, all removed at the end. Either side may be somebody else's: an S3 endpoint, or a StandIn."""
 
 import collections
 import contextlib
@@ -14,7 +14,8 @@ import time
 from bench.common.processes import BenchError, Child, storage_bytes
 from bench.compare import baseline, costs, fio, metrics, mounts
 from bench.compare.model import CLOUD, MACHINE, MIB, OBJECT, RAW, VOLUME, Load
-from bench.compare.targets import Bucket, Device, Disk, Nbd
+from bench.compare.stand_in import StandIn
+from bench.compare.targets import Bucket, Disk, Nbd
 from bench.object.presign import Presigner
 from bench.object.scratch_server import control_status
 
@@ -39,14 +40,16 @@ FOREIGN_CACHES = "The caches of storage that is not Strata's are not known, and 
 class Stage:
     """What rows are measured on. Leaving it stops and removes everything."""
 
-    def __init__(self, options, folder, say, tools):
+    def __init__(self, options, folder, say, tools, job_bytes=None):
+        """job_bytes: what a job of own_fio/ uses of the volume. It has no raw file."""
         self.options, self.say = options, say
         self.fio, self._nbd_load = tools.fio, tools.nbd_load
         self.folder = pathlib.Path(folder)
         self.seconds = options.seconds
         self.quick = options.quick
         self.profile = options.volume_profile
-        self.span_bytes = QUICK_SPAN_BYTES if options.quick else FULL_SPAN_BYTES
+        self.span_bytes = job_bytes or (QUICK_SPAN_BYTES if options.quick else FULL_SPAN_BYTES)
+        self._has_raw = not job_bytes
         self.environment = {key: value for key, value in os.environ.items()
                             if not key.startswith(("STRATA_", "MINIO_", "AWS_"))}
         self.binary = str(pathlib.Path(options.strata).absolute())
@@ -78,16 +81,17 @@ class Stage:
         """Both sides: ours, unless others are named."""
         endpoint, device = self.options.s3_endpoint, self.options.block_device
         self._sizes = set()
-        self.device = Device(self, device) if device else None
+        self.device = StandIn(self, device) if device else None
         if endpoint:
             self.bucket = Bucket.from_environment(endpoint, self.options.bucket)
             self.on_exit(self._remove_objects)
         if not endpoint or not device:
             self._start()
-        self._volume = self.device.raw() if device else self._nbd(self.nbd_socket)
+        self._volume = self.device.blocks if device else self._nbd(self.nbd_socket)
         self._raw = Disk(str(self.folder / "raw.img"))
         self._about |= {"object_half": endpoint or "Strata", "block_half": device or "Strata",
-                        "caches": FOREIGN_CACHES if endpoint or device else CACHES, "raw_disk": baseline.WORDS}
+                        "caches": FOREIGN_CACHES if endpoint or device else CACHES,
+                        "raw_disk": baseline.WORDS if self._has_raw else "The raw disk was not measured."}
 
     def _serve(self, data, environment, *arguments):
         """Starts a server with one volume; its status."""
@@ -136,7 +140,8 @@ class Stage:
         """Every byte of the volume and of the raw file is written once, so that neither is measured
         while its space is being allocated."""
         self._filled(self._volume, "volume")
-        self._filled(self._raw, "raw")
+        if self._has_raw:
+            self._filled(self._raw, "raw")
         if self.profile and not self.device:
             mounts.run(self, self.binary, "volume", "set", NAME, "--profile", self.profile, "--data",
                        self.data)

@@ -1,22 +1,17 @@
 """What fio is aimed at: a bucket, a volume over NBD, a file or a device, a folder."""
 
 import dataclasses
-import errno
 import http.client
 import os
-import stat
-import subprocess
 import urllib.parse
 
-from bench.common.nbd_wire import REQUEST_BYTES_MAX
+from bench.common.nbd_wire import REQUEST_BYTES_MAX, parse_address
 from bench.common.processes import BenchError
 from bench.compare import baseline, fio
 from bench.compare.model import OBJECT, VOLUME, Point
 
 REMOVE_TIMEOUT_SECONDS = 30
 SECTOR_BYTES = 512
-GUARD_SECONDS = 60
-USAGE_STATUS = 2
 
 
 @dataclasses.dataclass
@@ -43,24 +38,31 @@ class Bucket:
 
     def remove(self, sizes, presign, say):
         """Deletes what fio made: (prefix, bytes, count) of each kind. What cannot be deleted is told."""
+        self.remove_keys([f"{prefix}{size}_{number * size}_{size}" for prefix, size, count in sizes
+                          for number in range(count)], presign, say)
+
+    def remove_keys(self, keys, presign, say):
         kind = http.client.HTTPSConnection if self.https else http.client.HTTPConnection
         connection, failed = kind(self.host, timeout=REMOVE_TIMEOUT_SECONDS), 0
-        for prefix, size, count in sizes:
-            for number in range(count):
-                try:
-                    connection.request("DELETE", presign("DELETE", f"{prefix}{size}_{number * size}_{size}"))
-                    answer = connection.getresponse()
-                    answer.read()
-                    failed += answer.status not in (204, 404)
-                except (OSError, http.client.HTTPException):
-                    failed += 1
-                    connection.close()
+        for key in keys:
+            try:
+                connection.request("DELETE", presign("DELETE", key))
+                answer = connection.getresponse()
+                answer.read()
+                failed += answer.status not in (204, 404)
+            except (OSError, http.client.HTTPException):
+                failed += 1
+                connection.close()
         connection.close()
         if failed:
             say(f"{failed} objects named o... could not be deleted from {self.bucket}")
 
     def url(self):
         return f"{'https' if self.https else 'http'}://{self.host}"
+
+    def engine(self):
+        return {"ioengine": "http", "http_mode": "s3", "https": "on" if self.https else "off",
+                "http_host": self.host, "http_s3_region": self.region, "http_s3_keyid": self.access_key}
 
     def target(self, load, prefix):
         """For paced.py."""
@@ -70,9 +72,7 @@ class Bucket:
     def job(self, load, concurrency, seconds, count, prefix="o"):
         """`count` objects of the load's size; their names hold their place in the whole."""
         options = fio.load_options(load, concurrency, seconds)
-        options |= {"ioengine": "http", "http_mode": "s3", "https": "on" if self.https else "off",
-                    "http_host": self.host, "http_s3_region": self.region,
-                    "http_s3_keyid": self.access_key, "filename": f"/{self.bucket}/{prefix}{load.bytes}"}
+        options |= self.engine() | {"filename": f"/{self.bucket}/{prefix}{load.bytes}"}
         if load.rw.startswith("rand"):
             options["size"] = count * load.bytes
         else:  # each process walks its own part
@@ -110,7 +110,7 @@ class Nbd(Blocks):
         return {"ioengine": "nbd", "uri": self.uri}
 
     def target(self):
-        export, _, socket = self.uri.removeprefix("nbd+unix:///").partition("?socket=")
+        socket, export = parse_address(self.uri)
         return {"kind": "nbd", "socket": socket, "export": export}
 
 
@@ -122,53 +122,12 @@ class Disk(Blocks):
     direct: bool = True
 
     def engine(self):
-        return {"ioengine": fio.disk_engine(), "filename": self.path,
+        # To fio, a bare colon separates the names of several files.
+        return {"ioengine": fio.disk_engine(), "filename": self.path.replace(":", "\\:"),
                 **({"direct": 1} if self.direct else {"invalidate": 0})}
 
     def target(self):
         return {"kind": "file", "path": self.path, "direct": self.direct}
-
-
-class Device:
-    """A block device that is not ours and whose content is overwritten: the first part is used as it is, the
-    rest for filesystems."""
-
-    def __init__(self, stage, path):
-        if not stat.S_ISBLK(os.stat(path).st_mode):
-            raise BenchError(f"{path} is no block device")
-        self._ask_guard(stage, path)
-        try:
-            # This claims it as mount does, so that nobody mounts it until the stage is left.
-            claim = os.open(path, os.O_RDONLY | os.O_EXCL)
-        except OSError as error:
-            if error.errno != errno.EBUSY:
-                raise
-            raise BenchError(f"{path} is mounted or otherwise in use: nothing is done to it") from error
-        stage.on_exit(os.close, claim)
-        self.bytes = os.lseek(claim, 0, os.SEEK_END)
-        if self.bytes < 2 * stage.span_bytes:
-            raise BenchError(f"{path} is too small: {2 * stage.span_bytes} bytes are used of it")
-        self.path, self.used = path, stage.span_bytes
-
-    @staticmethod
-    def _ask_guard(stage, path):
-        asked = subprocess.run([stage.binary, "volume", "check-unused", os.path.abspath(path), "--data", stage.folder],
-                               capture_output=True, text=True, errors="replace", env=stage.environment,
-                               timeout=GUARD_SECONDS, check=False)
-        if asked.returncode == USAGE_STATUS:  # --strata names an older version
-            stage.say(f"{stage.binary} cannot check {path} for loop devices and programs that use it")
-        elif asked.returncode != 0:
-            raise BenchError(asked.stderr.strip().removeprefix("strata: ") + ": nothing is done to it")
-
-    def raw(self):
-        return Disk(self.path)
-
-    def part(self, size_bytes):
-        """Where a filesystem of this size may begin."""
-        if self.used + size_bytes > self.bytes:
-            raise BenchError(f"{self.path} has no room for another filesystem")
-        first, self.used = self.used, self.used + size_bytes
-        return first
 
 
 def object_point(load, concurrency, count, note="", share=1, **more):

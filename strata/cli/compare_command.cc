@@ -42,10 +42,10 @@ ExitCode become_comparison(const std::vector<std::string>& arguments) {
 
 void add_compare_command(CLI::App& program, CommandAction& chosen) {
   auto* command = program.add_subcommand(
-      "compare", "Run the same jobs on objects and on a volume, and report which suits each");
+      "compare", "Run the same fio jobs on objects and on a volume, and report which suits each");
   command->footer(
       "`strata compare --help` lists its options; docs/reference/compare.md explains the report.\n"
-      "Examples:\n  strata compare --quick");
+      "Examples:\n  strata compare --quick\n  strata compare --quick --job my.fio");
   // Its options, --help too, are the comparison's own.
   command->set_help_flag();
   command->prefix_command();

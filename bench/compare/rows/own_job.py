@@ -83,7 +83,7 @@ def row(job: Job) -> Row:
         held_equal=("bytes asked for", "rate", "clients", "durable when acknowledged"),
         limits=("The stored amount counts in the price only: the run uses a few hundred MiB.",
                 "An operation that comes less than once a second is measured once a second.",
-                "The clients are Python processes on this machine. If the raw disk misses a limit too, they may be "
-                "what cannot keep the rate."),
+                "The clients are Python processes on this machine. A run in which they fall behind for want of "
+                "processor time is not held against the storage."),
         loads=tuple(part.load for part in parts), needs=tuple(part.need for part in parts), workload=_workload(job),
         points=points, prepare=prepare, facts=sharing.facts if job.writers > 1 else None)

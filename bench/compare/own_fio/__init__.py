@@ -1,0 +1,1 @@
+"""A user's own job, run by fio on both sides. See README.md."""
