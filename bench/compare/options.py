@@ -18,6 +18,7 @@ PROFILES = ("gp2", "gp3", "io2", "st1")
 S3_PROFILES = ("s3-standard", "s3-express")
 QUICK_SECONDS, QUICK_RUNS = schedule.QUICK_SECONDS, 3
 FULL_SECONDS, FULL_RUNS = 3.5, 5
+OWN_FIO_SECONDS = 2.0  # of the quick form: such a job has few points, and its rate decides
 NAMES = [row.name for row in ROWS]
 # What --render and --against do not use, by the name that argparse gives it.
 _OF_MEASURING = {"rows": "--rows", "flips": "--flips", "runs": "--runs", "seconds": "--seconds", "fresh": "--fresh",
@@ -124,8 +125,8 @@ def make_parser() -> argparse.ArgumentParser:
         help=f"interleaved runs of each measurement, 1 to 25 (default {FULL_RUNS}; with --quick up to {QUICK_RUNS}, as "
              "time allows); a disturbed or undecided one gets more")
     add("--seconds", type=_seconds, metavar="S",
-        help=f"of each measurement, 0.2 to 60 (default {FULL_SECONDS}; with --quick {QUICK_SECONDS}, and more "
-             "lengthens the whole run in proportion)")
+        help=f"of each measurement, 0.2 to 60 (default {FULL_SECONDS}; with --quick {QUICK_SECONDS}, or "
+             f"{OWN_FIO_SECONDS:g} for a fio job, and more lengthens the whole run in proportion)")
     add = parser.add_argument_group("on which storage").add_argument
     add("--profile", type=str.lower, choices=PROFILES, dest="volume_profile",
         help="the volume behaves like this EBS type in the view of this machine too")
@@ -169,7 +170,9 @@ def _take_job(parser: argparse.ArgumentParser, options: argparse.Namespace) -> N
     except BenchError as error:
         parser.exit(2, f"strata compare: {error}\n")
     options.names = [own_job.NAME]
-    options.seconds = max(options.seconds, user_job.seconds_min(options.job))
+    quick_seconds = OWN_FIO_SECONDS if user_job.plan(options.job) else QUICK_SECONDS
+    asked = options.seconds or (quick_seconds if options.quick else FULL_SECONDS)
+    options.seconds = max(asked, user_job.seconds_min(options.job))
 
 
 def _check_storage(parser: argparse.ArgumentParser, options: argparse.Namespace) -> None:
@@ -210,9 +213,9 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     if options.runs is not None and not 1 <= options.runs <= 25:
         parser.error(f"argument --runs: {options.runs} is not between 1 and 25")
     options.runs = options.runs or (QUICK_RUNS if options.quick else FULL_RUNS)
-    options.seconds = options.seconds or (QUICK_SECONDS if options.quick else FULL_SECONDS)
     if options.job:
         _take_job(parser, options)
+    options.seconds = options.seconds or (QUICK_SECONDS if options.quick else FULL_SECONDS)
     form = "quick" if options.quick else "full"
     options.out = options.out or pathlib.Path("strata-compare", own_job.NAME if options.job else form)
     return options

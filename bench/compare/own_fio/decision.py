@@ -29,7 +29,6 @@ RULE = (
     f"they used at most {watch.SLIGHT_SHARE_MAX:.0%} of the processor.",
 )
 _OTHER = {OBJECT: VOLUME, VOLUME: OBJECT}
-_UNSURE = "other programs disturbed the runs"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -45,6 +44,10 @@ class Outcome:
     winner: str
     why: str
     decided_by: str | None = None
+    busy: bool = False
+
+
+_DISTURBED = Outcome(UNKNOWN, "other programs disturbed the runs", busy=True)
 
 
 def statistic(percentile: str) -> str:
@@ -68,9 +71,9 @@ class Side:
 
     def _miss(self, stream: Stream, figures: Data) -> Miss | None:
         rate, needed, busy = figures["operations_per_second"], stream.needed_per_second, bool(figures["client_bound"])
-        where = f"on {THEM[self.name]}, " + (f"{stream.name} " if len(self.streams) > 1 else "it ")
+        where = f"on {THEM[self.name]}, " + (f"[{stream.name}] " if len(self.streams) > 1 else "it ")
         found, least = [], needed * RATE_SHARE_MIN
-        if stream.volume_options.get("rate_process") == "poisson":  # the count itself varies
+        if stream.poisson:  # the count itself varies
             least /= 1 + 3 / math.sqrt(figures["operations"])
         if rate < least:
             few = self.name == OBJECT and rate * stream.wanted_in_flight / stream.clients >= least
@@ -100,7 +103,7 @@ def _by_misses(sides: list[Side]) -> Outcome | None:
     if not missing:
         return None
     if any(miss.times < side.far for side, miss in missing):
-        return Outcome(UNKNOWN, _UNSURE)
+        return _DISTURBED
     why = "; ".join(miss.words + ", but fio itself was at its limit" * miss.client_bound for _, miss in missing)
     side, miss = missing[0]
     if len(missing) < len(sides):
@@ -121,13 +124,13 @@ def _by_speed(streams: Sequence[Stream], sides: dict[str, Side]) -> Outcome | No
                         / sides[other].figures[n]["operations_per_second"], n) for n in free)
         if times >= FASTER:
             if times < sides[other].far:
-                return Outcome(UNKNOWN, _UNSURE)
+                return _DISTURBED
             ahead[name] = (f"{IS[name].lower()} {numbers.significant(times)} times as fast"
-                           + f" in {streams[n].name}" * (len(streams) > 1))
+                           + f" in [{streams[n].name}]" * (len(streams) > 1))
             if other == OBJECT and streams[n].clients < streams[n].processes * streams[n].depth:
                 ahead[name] += f", with objects held to {streams[n].clients} clients"
     if not ahead and any(side.far == FAR for side in sides.values()):
-        return Outcome(UNKNOWN, _UNSURE)
+        return _DISTURBED
     return Outcome(next(iter(ahead)) if len(ahead) == 1 else TIE,
                    "; ".join(ahead.values()) or "both are about as fast", RATE)
 
@@ -139,6 +142,13 @@ def _by_price(per_month: dict[str, float] | None) -> Outcome:
             return Outcome(cheap, f"both keep up, and {IS[cheap].lower()} cheaper: {numbers.dollars(per_month[cheap])} "
                                   f"a month against {numbers.dollars(per_month[dear])}", COST)
     return Outcome(TIE, "both keep up with the job", RATE)
+
+
+def _section(stream: Stream, sides: dict[str, Data]) -> Data:
+    rates = [sides[name]["operations_per_second"] for name in BOTH if name in sides]
+    return {"name": stream.name, "needed_per_second": stream.needed_per_second or None,
+            "limit_ms": stream.limit_us / 1000 or None, "statistic": statistic(stream.percentile), "sides": sides,
+            "object_to_volume": rates[0] / rates[1] if len(rates) == len(BOTH) else None}
 
 
 def decide(streams: Sequence[Stream], records: dict[str, list[Data]], facts: list[Data],
@@ -155,10 +165,9 @@ def decide(streams: Sequence[Stream], records: dict[str, list[Data]], facts: lis
     else:
         priced = all(one.rate_per_second for one in streams)
         made = _by_misses(able) or _by_speed(streams, sides) or _by_price(per_month if priced else None)
-    sections = [{"name": one.name, "needed_per_second": one.needed_per_second or None,
-                 "limit_ms": one.limit_us / 1000 or None, "statistic": statistic(one.percentile),
-                 "sides": {name: side.describe(n) for name, side in sides.items() if not side.failed}}
+    why = f"{made.why[0].upper()}{made.why[1:]}."
+    sections = [_section(one, {name: side.describe(n) for name, side in sides.items() if not side.failed})
                 for n, one in enumerate(streams)]
-    return {"winner": made.winner, "nearer": None, "steps": [f"{made.why[0].upper()}{made.why[1:]}."],
-            "busy": made.why.startswith(_UNSURE), "decided_by": made.decided_by, "operations": {}, "margin": None,
+    return {"winner": made.winner, "nearer": None, "steps": [why], "why": why,
+            "busy": made.busy, "decided_by": made.decided_by, "operations": {}, "margin": None,
             "close": False, "unable": list(unable), "agrees": None, "sections": sections}

@@ -54,6 +54,8 @@ def _caveats(streams: Sequence[Stream]) -> list[str]:
                    "the same promise.")
     if any(one.flush_every == 1 for one in streams):
         out.append("The latency of a flushed write is the sum of the write's and the flush's, which fio times apart.")
+    if any(one.flush_every and one.reads.percent for one in streams):
+        out.append("In a mix, fio may flush after reads too, as it does on a disk.")
     if any(one.rate_per_second and len(one.directions) > 1 for one in streams):
         out.append("As in fio, a rate is for reads and for writes each, and overrides the mix; rate_iops=700,300 "
                    "gives each its own.")

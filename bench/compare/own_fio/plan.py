@@ -65,6 +65,10 @@ class Stream:
         return sorted({size for one in self.directions for size, _ in one.sizes})
 
     @property
+    def poisson(self) -> bool:
+        return self.volume_options.get("rate_process") == "poisson"
+
+    @property
     def rate_per_second(self) -> float:
         """0 unless all that it does is paced."""
         rates = [one.rate_per_second for one in self.directions]

@@ -65,14 +65,17 @@ def _of_stream(stream: Stream, side: str, result: dict[str, Any]) -> Measurement
     on_objects = side == OBJECT
     processes = stream.clients if on_objects else stream.processes
     parts, _ = sides.object_parts(stream) if on_objects else sides.volume_parts(stream)
-    out = fio.parse_job(result, stream.flush_every == 1 and not on_objects, parts)
+    out: Measurement = fio.parse_job(result, stream.flush_every == 1 and not on_objects, parts)
     if on_objects:  # parse_job() takes parts to go one after the other
         share = math.ceil(parts / processes) / parts
         out.latency_us = {name: value * share for name, value in out.latency_us.items()}
-        out.latency_us_mean *= share
+        out.latency_us_mean = (out.latency_us_mean or 0) * share
     # fio divides by the time of the last process to end, so one slow request would lower the rate of all.
     seconds = max(1, result["job_runtime"]) / 1000 / processes
     out.operations_per_second = (result["read"]["total_ios"] + result["write"]["total_ios"]) / parts / seconds
+    if stream.rate_per_second and len(stream.sizes) > 1 and not stream.poisson:  # paced by bytes, so counted by them
+        out.operations_per_second = sum(result[name]["io_bytes"] / one.mean_bytes for name, one in (
+            ("read", stream.reads), ("write", stream.writes)) if one.percent) / seconds
     out.bytes_per_second = (result["read"]["io_bytes"] + result["write"]["io_bytes"]) / seconds
     busy = (result["usr_cpu"] + result["sys_cpu"]) / 100
     out.extra |= {"process_share": busy, "cores": busy * processes}

@@ -185,8 +185,9 @@ class SectionReader:
             return target, f"{self._value('latency_percentile', values.percent, 100) or 100:g}"
         self.change(LEFT_OUT, "there is no latency_target", "latency_percentile")
         self.change(REPLACED, "it is the limit for the slowest operation, and does not end the run", "max_latency")
-        return self._value("max_latency", lambda text: max(values.microseconds(one or "0")
-                                                           for one in values.directions(text)), 0), "100"
+        most = self._value("max_latency", lambda text: max(values.microseconds(one or "0")
+                                                           for one in values.directions(text)), 0)
+        return most, "100" if most else "99"
 
     def _passed(self, patterns: dict[str, str]) -> dict[str, str]:
         out = {}

@@ -86,8 +86,7 @@ def _load(stream: Stream, random: bool, processes: int, parts: tuple[int, int]) 
         out["bs"] = each(lambda one: one.sizes[0][0])
     if any(map(rate, used)):
         # rate_iops takes no fractions, and at even intervals it counts each request as one of the smallest size.
-        poisson = stream.volume_options.get("rate_process") == "poisson"
-        if poisson or not mixed and not any(rate(one) % 1 for one in used):
+        if stream.poisson or not mixed and not any(rate(one) % 1 for one in used):
             out["rate_iops"] = each(lambda one: round(rate(one)))
         else:
             out["rate"] = each(lambda one: round(rate(one) * one.mean_bytes))

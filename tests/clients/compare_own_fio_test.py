@@ -1,0 +1,107 @@
+"""strata compare with a user's fio job, and with a file or an NBD address in place of the volume."""
+
+import fcntl
+import json
+import os
+import pathlib
+import subprocess
+import tempfile
+import unittest
+
+from strata_server import ACCESS_KEY, BINARY, SECRET_KEY, StrataServer
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+MIB = 1 << 20
+JOB = """\
+[global]
+ioengine=libaio
+filename={theirs}/disk
+exec_prerun=touch {theirs}/ran
+write_lat_log={theirs}/log
+size=8m
+runtime=600
+[<b>tables]
+rw=randrw
+rwmixread=70
+bssplit=128k/60:384k/40
+iodepth=2
+[journal]
+rw=write
+bs=256k
+fdatasync=1
+rate_iops=20
+"""
+
+
+class OwnFio(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        subprocess.run([ROOT / "tools/build_fio.sh"], capture_output=True, timeout=280, check=True)
+
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="strata-own-fio-")))
+        self.theirs, self.out = self.folder / "theirs", self.folder / "out"
+        self.theirs.mkdir()
+        (self.theirs / "disk").write_text("kept")
+        (self.folder / "my.fio").write_text(JOB.format(theirs=self.theirs))
+
+    def compare(self, *arguments, status=0):
+        run = subprocess.run(
+            [BINARY, "compare", "--quick", "--seconds", "0.2", "--runs", "1", "--out", self.out, "--job",
+             self.folder / "my.fio", *arguments], capture_output=True, text=True, timeout=200, cwd=self.folder,
+            env=os.environ | {"STRATA_COMPARE_DIR": str(ROOT), "AWS_ACCESS_KEY_ID": ACCESS_KEY,
+                              "AWS_SECRET_ACCESS_KEY": SECRET_KEY})
+        if "lacks the engine nbd" in run.stderr:
+            self.skipTest("this fio has no nbd engine")
+        self.assertEqual(run.returncode, status, run.stderr)
+        return run.stdout + run.stderr
+
+    def assert_measured(self):
+        (row,) = json.loads((self.out / "report.json").read_text())["rows"]
+        self.assertEqual(row["failures"], [])
+        for view in ("verdict", "cloud"):
+            self.assertEqual([list(one["sides"]) for one in row[view]["sections"]], [["object", "volume"]] * 2)
+            for figures in row[view]["sections"][1]["sides"].values():
+                self.assertLess(figures["operations_per_second"], 30)
+        self.assertEqual({path.name: path.read_text() for path in self.theirs.iterdir()}, {"disk": "kept"})
+        return row
+
+    def test_a_job_for_a_disk_runs_on_both_sides_and_every_report_says_how(self):
+        output = self.compare()
+        counted = {name for point in self.assert_measured()["contests"][0]["points"]
+                   for name in point["requests_per_operation"]}
+        self.assertEqual(counted, {"NBD read", "NBD write", "NBD flush", "S3 GetObject 200", "S3 PutObject 200"})
+        page = (self.out / "report.html").read_text()
+        self.assertNotIn("<b>tables", page)
+        for text in (output, page, (self.out / "report.md").read_text()):
+            for words in ("[journal] on objects", "Replaced: filename", "Left out: exec_prerun"):
+                self.assertIn(words, text)
+
+    def test_a_file_is_overwritten_only_when_that_is_allowed_and_it_is_free(self):
+        image = self.theirs.with_name("a:b.img")
+        image.write_bytes(bytes(MIB))
+        allowed = ("--block-device", image.name, "--erase")
+        self.assertIn("too small", self.compare(*allowed, status=1))
+        os.truncate(image, 16 * MIB)
+        self.assertIn("--erase", self.compare(*allowed[:2], status=2))
+        with open(image) as held:
+            fcntl.flock(held, fcntl.LOCK_EX)
+            self.assertIn("nothing is done to it", self.compare(*allowed, status=1))
+        self.assertEqual(image.read_bytes().count(0), 16 * MIB)
+        self.compare(*allowed)
+        self.assert_measured()
+        content = image.read_bytes()
+        self.assertEqual((any(content[:MIB]), content[8 * MIB:].count(0)), (True, 8 * MIB))
+
+    def test_an_nbd_address_and_an_endpoint_stand_in_and_no_object_is_left(self):
+        with StrataServer(folder=self.folder / "other",
+                          environment={"STRATA_BUCKETS": "other", "STRATA_VOLUMES": "disk:16M"}) as server:
+            self.assertIn("none", self.compare("--block-device", server.nbd_uri("none"), "--erase", status=1))
+            self.compare("--block-device", server.nbd_uri("disk"), "--erase", "--s3-endpoint", server.endpoint,
+                         "--bucket", "other")
+            self.assert_measured()
+            self.assertEqual(server.boto3().list_objects_v2(Bucket="other")["KeyCount"], 0)
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
