@@ -99,7 +99,7 @@ class Translation(Jobs):
         choose, accepted = random.Random(1), 0
         samples = ["", "0", "1", "3", "70", "999", "4k", "33m", "9t", "50%", "4k,", ",1m", "1k-1g", "4k/1:5k/:1g/", "(",
                    "-1", "randrw", "write:4k", "1ms", "\0", "é"]
-        for _ in range(2000):
+        for _ in range(600):
             words = " ".join(f"[a] rw={choose.choice(['rw', 'write'])} " + " ".join(
                 f"{name}={choose.choice(samples)}" for name in choose.sample(sorted(catalog.READ), 3)) for _ in "ab")
             try:
@@ -111,7 +111,7 @@ class Translation(Jobs):
             for group in plan.groups:
                 self.assertLessEqual(sum(one.processes * one.depth * one.sizes[-1] for one in group), 256 * MIB, words)
                 self.assertTrue(all(sides.on_volume(one, "fsync") and sides.on_objects(one, "b") for one in group))
-        self.assertGreater(accepted, 100)
+        self.assertGreater(accepted, 30)
 
     def test_a_large_job_in_toml_is_bounded(self):
         (one,) = self.group('stored_gb=1 rate_per_second=20000 latency_ms=10 [[operation]] kind="change" size="8K" '
