@@ -120,7 +120,7 @@ def warnings(report: Data) -> list[str]:
     rows, out = report["rows"], failures(report)
     busy = [row for row in rows if any(row[field]["busy"] for field in FIELDS.values())]
     if busy:
-        only = "" if len(busy) == len(rows) else (
+        only = "" if len(busy) == len(rows) or report["settings"].get("job") else (
             f"; --rows {','.join(row['name'] for row in busy)} with another --out measures only these")
         out.append(f"No answer for {', '.join(row['title'] for row in busy)}: other programs disturbed the runs, or "
                    f"too few runs agree. Compare again when nothing else runs{only}.")

@@ -6,6 +6,7 @@ from typing import Any
 
 from bench.compare.model import BOTH, CLOUD, MACHINE
 from bench.compare.numbers import Pen
+from bench.compare.own_fio.decision import CLIENT_BOUND
 from bench.compare.trial import MISSES
 from bench.compare.verdict import ABILITY, COST
 
@@ -65,10 +66,32 @@ def _by_latency(pen: Pen, at: str, unable: list[str]) -> Evidence:
                     need["limit_ms"] * 1000)
 
 
+def of_section(pen: Pen, at: str, field: str, form: str) -> dict[str, Figure]:
+    """Both sides' figures of a section of a user's fio job."""
+    sides = pen.at(at)["sides"]
+    return {side: Figure(pen.number(f"{at}/sides/{side}/{field}", form) + "*" * (sides[side]["state"] == CLIENT_BOUND),
+                         sides[side][field]) if side in sides else Figure(NOT_MEASURED) for side in BOTH}
+
+
+def _by_section(pen: Pen, at: str) -> list[Evidence]:
+    section = pen.at(at)
+    name, needed, limit_ms = pen.text(section["name"]), section["needed_per_second"], section["limit_ms"]
+    asked = f"{pen.number(f'{at}/needed_per_second', 'rate')} a second needed" if needed else "operations a second"
+    rate = Evidence(f"{name}, {asked}", of_section(pen, at, "operations_per_second", "rate"), needed)
+    if not limit_ms:
+        return [rate]
+    waited = Evidence(f"{name}, {section['statistic']}, limit {pen.number(f'{at}/limit_ms', 'limit')}",
+                      of_section(pen, at, "latency_us", "ms"), limit_ms * 1000)
+    return [rate, waited] if needed else [waited]
+
+
 def decided(pen: Pen, number: int, view: str) -> list[Evidence]:
     """What decided a row in a view: two things where each side misses another limit, else one."""
     row = pen.report["rows"][number]
     verdict = row[FIELDS[view]]
+    if "sections" in verdict and verdict["decided_by"] not in (COST, ABILITY):
+        return [one for n in range(len(verdict["sections"]))
+                for one in _by_section(pen, f"rows/{number}/{FIELDS[view]}/sections/{n}")]
     if verdict["decided_by"] is None:
         return [Evidence("disturbed, or runs disagree" if verdict["busy"] else "not measured on both")]
     if verdict["decided_by"] == COST:

@@ -56,11 +56,12 @@ def _view(pen: Pen, at: str, view: str) -> list[str]:
         lines += [tables.need(pen, need), "", *table(*tables.latency(pen, need))]
     if row["ceilings"][view]:
         lines += [words.CEILINGS, "", *table(*tables.ceilings(pen, f"{at}/ceilings/{view}"))]
-    for n, ratio in enumerate(row["ratios"] if view == MACHINE else ()):
+    for n, ratio in enumerate(row["ratios"] if view == MACHINE and "sections" not in verdict else ()):
         lines += [tables.beside_raw(pen, ratio), "", *table(*tables.ratios(pen, f"{at}/ratios/{n}"))]
     field = "cloud_contests" if view == CLOUD else "contests"
     for n, contest in enumerate(row[field]):
-        lines += [f"At full speed: {contest['title']}.", "", *table(*tables.points(pen, f"{at}/{field}/{n}"))]
+        lines += [f"{words.pace(pen.report)}: {contest['title']}.", "",
+                  *table(*tables.points(pen, f"{at}/{field}/{n}"))]
     return lines
 
 
@@ -82,7 +83,9 @@ def render(report: Report) -> str:
              *rates(report, *answers.views(report))]
     for view in answers.views(report):
         lines += [f"## {answers.title(report, view)}", "", words.view(report, view), "", *summary(report, view)]
-    lines += listed([*answers.warnings(report), words.legend(report), *words.READING])
+    lines += listed([*answers.warnings(report), *words.reading(report)])
+    if sentences := words.translation(report):
+        lines += [f"## {words.TRANSLATION}", "", *listed(sentences)]
     for view in answers.views(report):
         if any(curve["view"] == view for curve in report["flips"]):
             lines += [f"## Where it flips: {answers.title(report, view).lower()}", "", *flips(report, view)]

@@ -73,7 +73,8 @@ def _answers(pen: Pen) -> str:
         heads += (f'<th scope="col" class="{view}">{text(about["title"])}{label}'
                   f"<small>{text(words.view(pen.report, view))}</small></th>")
         if view == MACHINE:
-            heads += '<th scope="col" class="speed"><small>At full speed, and objects : volume.</small></th>'
+            heads += (f'<th scope="col" class="speed"><small>{words.pace(pen.report)}, and objects : volume.'
+                      "</small></th>")
     rows = "".join(_answer(pen, number) for number in range(len(pen.report["rows"])))
     return (f'<table class="answers"><thead><tr><th scope="col">Job</th>{heads}</tr></thead><tbody>{rows}</tbody>'
             f"</table>{_KEY}")
@@ -85,6 +86,11 @@ def _warnings(report: Report) -> str:
         told.append("The charts are left out: matplotlib is not installed (apt: python3-matplotlib; pip: "
                     "strata-storage[charts]). With it, strata compare --render DIR draws them.")
     return "".join(f'<p class="warning">{text(one)}</p>' for one in told)
+
+
+def _translation(report: Report) -> str:
+    sentences = words.translation(report)
+    return f"<h2>{words.TRANSLATION}</h2>{items([*sentences, words.legend(report)])}" if sentences else ""
 
 
 def _flips(pen: Pen) -> str:
@@ -109,7 +115,7 @@ def _about(report: Report) -> str:
                for entry in report["prices"].values() if "source" in entry]
     rule = "".join(f"<li>{text(one)}</li>" for one in report["rule"])
     return ("<h2>About the measurements</h2>"
-            + folded("<h3>How to read it</h3>", items([words.legend(report), *words.READING]))
+            + folded("<h3>How to read it</h3>", items(words.reading(report)))
             + folded("<h3>The rule that decides</h3>", f"<ol>{rule}</ol>", "rule")
             + folded("<h3>Machine and settings</h3>", items(words.conditions(report)))
             + folded("<h3>What this cannot show</h3>", items(words.LIMITS))
@@ -126,5 +132,5 @@ def render(report: Report) -> str:
             '<meta name="viewport" content="width=device-width, initial-scale=1">'
             f"<title>{_TITLE}</title><style>{style}</style></head><body>"
             f'<header><h1>{_TITLE}</h1><p class="lead">The same job on a bucket and on a volume.</p></header>'
-            f"{_summary(pen)}{_flips(pen)}<h2>Reasons and measurements</h2>{sections}"
+            f"{_summary(pen)}{_translation(report)}{_flips(pen)}<h2>Reasons and measurements</h2>{sections}"
             f"{_about(report)}</body></html>\n")

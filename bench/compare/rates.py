@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from bench.compare import ceilings
+from bench.compare import ceilings, evidence
 from bench.compare.evidence import CANNOT, NOT_MEASURED, Evidence, Figure
 from bench.compare.model import BOTH, CLOUD, MACHINE, RAW, UNTRIED
 from bench.compare.numbers import Pen
@@ -72,5 +72,17 @@ def within_limits(pen: Pen, number: int, view: str) -> list[Evidence]:
     return out
 
 
+def _of_section(pen: Pen, at: str) -> list[Evidence]:
+    """What fio's users look for: operations, bytes and latency."""
+    section = pen.at(at)
+    return [Evidence(pen.text(section["name"]), evidence.of_section(pen, at, "operations_per_second", "rate"),
+                     ratio=pen.number(f"{at}/object_to_volume", "ratio")),
+            Evidence("  as throughput", evidence.of_section(pen, at, "bytes_per_second", "throughput")),
+            Evidence(f"  with latency ({section['statistic']})", evidence.of_section(pen, at, "latency_us", "ms"))]
+
+
 def of_view(pen: Pen, number: int, view: str) -> list[Evidence]:
+    at = f"rows/{number}/{evidence.FIELDS[view]}"
+    if sections := pen.at(at).get("sections"):
+        return [one for n in range(len(sections)) for one in _of_section(pen, f"{at}/sections/{n}")]
     return [*at_full_speed(pen, number, view), *within_limits(pen, number, view)]

@@ -31,7 +31,7 @@ class Section:
         levels = {point["concurrency"] for point in points if not point["failed"]}
         drawn = figure(lambda: charts.throughput(contest)) if len(levels) > 1 else ""
         drawn += figure(lambda: charts.processor(contest)) if levels else ""
-        return folded(f"At full speed: {text(contest['title'])}",
+        return folded(f"{words.pace(self.pen.report)}: {text(contest['title'])}",
                       f"{items(notes) if notes else ''}{table(*tables.points(self.pen, at), 'cards')}"
                       f'{self._counted(at)}<div class="charts">{drawn}</div>')
 
@@ -53,7 +53,7 @@ class Section:
         if row["ceilings"][view]:
             out += (f'<p class="caption">{text(words.CEILINGS)}</p>'
                     + table(*tables.ceilings(pen, f"{self.at}/ceilings/{view}"), "cards"))
-        for n, ratio in enumerate(row["ratios"] if view == MACHINE else ()):
+        for n, ratio in enumerate(row["ratios"] if view == MACHINE and "sections" not in verdict else ()):
             out += (f'<p class="caption">{tables.beside_raw(pen, ratio)}</p>'
                     + table(*tables.ratios(pen, f"{self.at}/ratios/{n}"), "cards"))
         field = "cloud_contests" if view == CLOUD else "contests"

@@ -50,6 +50,11 @@ class _Writer:
     def paragraph(self, text: str, style: str = "") -> None:
         self.lines += [self._paint(line, style) for line in textwrap.wrap(text, COLUMNS, break_on_hyphens=False)]
 
+    def items(self, sentences: Sequence[str]) -> None:
+        for one in sentences:
+            self.lines += textwrap.wrap(f"- {one}", COLUMNS, subsequent_indent=GAP, break_on_hyphens=False)
+        self.lines.append("")
+
     def _row(self, cells: Sequence[str], widths: Sequence[int], styles: Sequence[str], layout: _Layout) -> None:
         for pieces in itertools.zip_longest(*map(textwrap.wrap, cells, widths), fillvalue=""):
             line = []
@@ -77,6 +82,9 @@ def lines(report: dict[str, Any], colour: bool = False) -> list[str]:
     for view in answers.views(report):
         out.paragraph(answers.title(report, view), BOLD)
         out.table(answers.heads(report, view), answers.table(Pen(report), view), DECIDED)
+    if sentences := words.translation(report):
+        out.paragraph(words.TRANSLATION, BOLD)
+        out.items(sentences)
     out.paragraph(words.legend(report), FAINT)
     for warning in answers.warnings(report):
         out.paragraph(warning, WARNING)

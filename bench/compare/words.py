@@ -4,9 +4,11 @@ from typing import Any
 
 from bench.compare.ceilings import AT_LEAST
 from bench.compare.model import CLOUD, OBJECT, RAW, VOLUME
+from bench.compare.own_fio.decision import CLIENT_BOUND
 
 SIDE_NAMES = {OBJECT: "objects", VOLUME: "volume", RAW: "raw disk"}
 RATES = "Measured rates"
+TRANSLATION = "How the job was translated"
 READING = (
     "Latency is judged at the job's own rate. p99 is the time within which 99 of 100 operations are done.",
     "A percentile is given only from enough samples, and with its 95% interval. With fewer, \"max\" is the slowest "
@@ -25,8 +27,34 @@ LIMITS = (
 )
 
 
+def translation(report: dict[str, Any]) -> list[str]:
+    """What each side ran of a user's fio job, and what became of its options; empty of other jobs."""
+    rows = [row for row in report["rows"] if "sections" in row["verdict"]]
+    notes = dict.fromkeys(note for row in rows for note in row["notes"])
+    return [*(one for row in rows for one in row["what"]), *notes]
+
+
+def reading(report: dict[str, Any]) -> list[str]:
+    return [legend(report), *(() if translation(report) else READING)]
+
+
+def pace(report: dict[str, Any]) -> str:
+    """Of the runs by fio."""
+    return "At the job's pace" if translation(report) else "At full speed"
+
+
+def _legend_of_sections(report: dict[str, Any]) -> str:
+    states = {one["state"] for row in report["rows"] for field in ("verdict", "cloud")
+              for section in row[field]["sections"] for one in section["sides"].values()}
+    return ("A side must keep the rates and limits that the job states; where it states none, the faster side wins."
+            + " With *, fio was short of processor time or of clients, and the storage may do better."
+            * (CLIENT_BOUND in states))
+
+
 def legend(report: dict[str, Any]) -> str:
     """How to read the table of answers."""
+    if translation(report):
+        return _legend_of_sections(report)
     ceilings = [one[side] for row in report["rows"] for view in row["ceilings"].values() for one in view
                 for side in (OBJECT, VOLUME) if one[side]]
     return " ".join([
@@ -50,6 +78,8 @@ def view(report: dict[str, Any], name: str) -> str:
 
 
 def _method(report: dict[str, Any]) -> str:
+    if translation(report):
+        return "fio ran the translated job on both sides, at the job's own pace."
     if report["method"] > 1:
         return f"{report['stage'].get('caches', '')} A durable write is timed as one operation.".strip()
     return ("An earlier version measured this run. Latency was judged at full speed, and its range is that over the "

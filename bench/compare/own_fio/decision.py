@@ -9,7 +9,7 @@ from typing import Any
 from bench.compare import numbers, watch
 from bench.compare.model import BOTH, OBJECT, VOLUME
 from bench.compare.own_fio.plan import Stream
-from bench.compare.verdict import ABILITY, COST, COST_TIE, IS, LATENCY, NEITHER, THEM, TIE, UNKNOWN
+from bench.compare.verdict import ABILITY, COST, COST_TIE, IS, LATENCY, NEARER, NEITHER, THEM, TIE, UNKNOWN
 
 Data = dict[str, Any]
 RATE = "rate"  # decides, as LATENCY does
@@ -45,6 +45,7 @@ class Outcome:
     why: str
     decided_by: str | None = None
     busy: bool = False
+    nearer: str | None = None  # of NEITHER
 
 
 _DISTURBED = Outcome(UNKNOWN, "other programs disturbed the runs", busy=True)
@@ -95,7 +96,8 @@ class Side:
 
 
 def _gravest(misses: Sequence[Miss | None]) -> Miss | None:
-    return max((one for one in misses if one), key=lambda one: (not one.client_bound, one.times), default=None)
+    found = [one for one in misses if one]
+    return max(found, key=lambda one: (not one.client_bound, one.times)) if found else None
 
 
 def _by_misses(sides: list[Side]) -> Outcome | None:
@@ -103,14 +105,19 @@ def _by_misses(sides: list[Side]) -> Outcome | None:
     if not missing:
         return None
     if any(miss.times < side.far for side, miss in missing):
-        return _DISTURBED
+        sure = [miss.words for side, miss in missing if miss.times >= side.far and not miss.client_bound]
+        return dataclasses.replace(_DISTURBED, why="; even so, ".join((_DISTURBED.why, *sure)))
     why = "; ".join(miss.words + ", but fio itself was at its limit" * miss.client_bound for _, miss in missing)
-    side, miss = missing[0]
+    side, miss = min(missing, key=lambda one: one[1].times)
     if len(missing) < len(sides):
         other = _OTHER[side.name]
         return Outcome(other, f"only {IS[other].lower()} shown to keep up: {why}" if miss.client_bound else why,
                        miss.kind)
-    return Outcome(UNKNOWN, why) if any(one.client_bound for _, one in missing) else Outcome(NEITHER, why, miss.kind)
+    if any(one.client_bound for _, one in missing):
+        return Outcome(UNKNOWN, why)
+    if any(one.times >= NEARER * miss.times for _, one in missing):
+        return Outcome(NEITHER, f"{IS[side.name].lower()} nearer: {why}", miss.kind, nearer=side.name)
+    return Outcome(NEITHER, why, miss.kind)
 
 
 def _by_speed(streams: Sequence[Stream], sides: dict[str, Side]) -> Outcome | None:
@@ -164,10 +171,13 @@ def decide(streams: Sequence[Stream], records: dict[str, list[Data]], facts: lis
         made = dataclasses.replace(made, why="; ".join((made.why, *unable.values())))
     else:
         priced = all(one.rate_per_second for one in streams)
-        made = _by_misses(able) or _by_speed(streams, sides) or _by_price(per_month if priced else None)
+        faster = _by_speed(streams, sides)
+        made = _by_misses(able) or faster or _by_price(per_month if priced else None)
+        if made.busy and faster and faster.winner in BOTH and not sides[faster.winner].worst:
+            made = faster  # whether the other's miss is real changes nothing
     why = f"{made.why[0].upper()}{made.why[1:]}."
     sections = [_section(one, {name: side.describe(n) for name, side in sides.items() if not side.failed})
                 for n, one in enumerate(streams)]
-    return {"winner": made.winner, "nearer": None, "steps": [why], "why": why,
+    return {"winner": made.winner, "nearer": made.nearer, "steps": [why], "why": why,
             "busy": made.busy, "decided_by": made.decided_by, "operations": {}, "margin": None,
             "close": False, "unable": list(unable), "agrees": None, "sections": sections}

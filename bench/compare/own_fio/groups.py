@@ -54,8 +54,8 @@ def _caveats(streams: Sequence[Stream]) -> list[str]:
                    "the same promise.")
     if any(one.flush_every == 1 for one in streams):
         out.append("The latency of a flushed write is the sum of the write's and the flush's, which fio times apart.")
-    if any(one.flush_every and one.reads.percent for one in streams):
-        out.append("In a mix, fio may flush after reads too, as it does on a disk.")
+    if any(one.flush_every and (one.reads.percent or one.depth > 1) for one in streams):
+        out.append("In a mix or at a depth above 1, fio may send more flushes than the job asks for.")
     if any(one.rate_per_second and len(one.directions) > 1 for one in streams):
         out.append("As in fio, a rate is for reads and for writes each, and overrides the mix; rate_iops=700,300 "
                    "gives each its own.")
@@ -77,7 +77,8 @@ def _workload(streams: Sequence[Stream], stored_bytes: int) -> Workload:
 
 def _row(name: str, streams: Sequence[Stream], stored_bytes: int, notes: Sequence[str]) -> Row:
     title = streams[0].name + {1: "", 2: f" and {streams[-1].name}"}.get(len(streams), f" and {len(streams) - 1} more")
-    rw = {(100,): "randread", (0,): "randwrite"}.get(tuple({one.reads.percent for one in streams}), "randrw")
+    reads, writes = any(one.reads.percent for one in streams), any(one.writes.percent for one in streams)
+    rw = "randrw" if reads and writes else "randread" if reads else "randwrite"
     mean_bytes = next((one.writes for one in streams if one.writes.percent), streams[0].reads).mean_bytes
     load = Load(name, "all sections together", rw, round(mean_bytes), short="operations")
     in_flight = sum(one.processes * one.depth for one in streams)

@@ -96,7 +96,7 @@ class SectionReader:
         random, reads = pattern.startswith("rand"), _PATTERNS[pattern]
         if reads is None:
             name = self._last("rwmixread", "rwmixwrite")
-            share = round(self._value(name, values.percent, 50))
+            share = round(self._value(name, values.percent, 50.0))
             reads = share if name == "rwmixread" else 100 - share
         else:
             self.change(LEFT_OUT, "rw is not a mix", "rwmixread", "rwmixwrite")
@@ -169,7 +169,7 @@ class SectionReader:
             return 1
         return depth
 
-    def _synchronous(self) -> bool:
+    def synchronous(self) -> bool:
         """Whether each write waits until it is durable, as with O_SYNC."""
         mode = self._value("sync", str, "0")
         if mode not in ("0", "none", "", "1", "sync", "dsync"):
@@ -182,7 +182,7 @@ class SectionReader:
         if target:
             self.change(REPLACED, "it is the limit at the job's own depth; no depth is searched for", "latency_target")
             self.change(LEFT_OUT, "latency_target is the limit", "max_latency")
-            return target, f"{self._value('latency_percentile', values.percent, 100) or 100:g}"
+            return target, f"{self._value('latency_percentile', values.percent, 100.0) or 100:g}"
         self.change(LEFT_OUT, "there is no latency_target", "latency_percentile")
         self.change(REPLACED, "it is the limit for the slowest operation, and does not end the run", "max_latency")
         most = self._value("max_latency", lambda text: max(values.microseconds(one or "0")
@@ -222,11 +222,11 @@ class SectionReader:
         reads, least_reads = self._direction(0, read_percent, processes)
         writes, least_writes = self._direction(1, 100 - read_percent, processes)
         flush_every = min(filter(None, (self._count("fsync", 0), self._count("fdatasync", 0))), default=0)
-        if self._synchronous() and writes.percent:
+        if self.synchronous() and writes.percent:
             self.change(REPLACED, "a flush follows each write", "sync")
             flush_every = 1
         (limit_us, percentile), (for_volume, for_objects) = self._limit(), self._fio_options()
-        if len({size for size, _ in reads.sizes + writes.sizes}) > 1 and for_objects.pop("random_distribution", None):
+        if len({size for size, _ in reads.sizes + writes.sizes}) > 1 and for_objects.pop("random_distribution", ""):
             self.change(REPLACED, "with several sizes it holds on the volume only", "random_distribution")
         rates = [one.rate_per_second for one in (reads, writes) if one.percent]
         # Beside pauses, or a direction at full speed, a rate is only a cap.

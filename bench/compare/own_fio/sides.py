@@ -96,9 +96,10 @@ def _load(stream: Stream, random: bool, processes: int, parts: tuple[int, int]) 
 def on_volume(stream: Stream, flush: str) -> Options:
     """flush: fio's option for one. Its nbd engine has only fsync."""
     parts, extent = volume_parts(stream), stream.extent
-    out = _load(stream, stream.random, stream.processes, parts) | {"iodepth": stream.depth, "size": extent.size}
+    out = _load(stream, stream.random, stream.processes, parts)
     out["rw"] += stream.stride
-    more = {"offset": extent.offset, "offset_increment": extent.increment, flush: stream.flush_every * parts[0]}
+    more = {"iodepth": stream.depth, "size": extent.size, "offset": extent.offset, "offset_increment": extent.increment,
+            flush: stream.flush_every * parts[0]}
     return out | {name: value for name, value in more.items() if value} | stream.volume_options
 
 

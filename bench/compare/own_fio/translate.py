@@ -64,6 +64,17 @@ def _fitted(extent: Extent, stream: Stream, scale: float, span_bytes: int) -> Ex
     return Extent(size, offset, aligned(min(extent.increment * scale, most)))
 
 
+def _with_own_flushes(reader: SectionReader, stream: Stream) -> Stream:
+    """NBD has no O_SYNC, and fio would fill a deep queue with flushes. So each such write in flight is a process."""
+    depth, extent = stream.depth, stream.extent
+    if depth == 1 or not stream.writes.percent or not reader.synchronous():
+        return stream
+    reader.change(REPLACED, "with sync, each request in flight has a process that flushes it", "iodepth")
+    if extent.increment:
+        extent = Extent(extent.size // depth, extent.offset, extent.increment // depth)
+    return dataclasses.replace(stream, processes=stream.processes * depth, depth=1, extent=extent)
+
+
 def _group(readers: list[SectionReader], span_bytes: int) -> tuple[tuple[Stream, ...], int]:
     """With the bytes that its files would have."""
     if len(readers) > TOGETHER_MAX:
@@ -71,9 +82,12 @@ def _group(readers: list[SectionReader], span_bytes: int) -> tuple[tuple[Stream,
                          f"[{readers[TOGETHER_MAX].name}]")
     asked = [reader.stream() for reader in readers]
     (extents, total), out = _laid_out(readers, asked), []
+    asked = [_with_own_flushes(reader, dataclasses.replace(stream, extent=extent))
+             for reader, stream, extent in zip(readers, asked, extents)]
     limits = (f"a group has at most {VOLUME_PROCESSES_MAX} processes, a depth of {DEPTH_MAX} and "
               f"{size_words(IN_FLIGHT_BYTES)} in flight")
-    for reader, wanted, stream, extent in zip(readers, asked, _within_limits(asked), extents):
+    for reader, wanted, stream in zip(readers, asked, _within_limits(asked)):
+        extent = stream.extent
         fitted = _fitted(extent, stream, min(1, span_bytes / total), span_bytes)
         if total > span_bytes:
             reader.change(REPLACED, f"the job's {size_words(total)} are scaled down to {size_words(span_bytes)}; the "

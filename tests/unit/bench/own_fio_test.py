@@ -77,6 +77,10 @@ class Translation(Jobs):
         self.assert_has(sides.on_objects(one, "b"), rwmixread=70, bs="8192,16384", numjobs=16, rate_iops="875,375")
         self.assertEqual(one.needed_per_second, 20_000)
 
+    def test_synchronous_writes_do_not_fill_the_queue_with_flushes(self):
+        (one,) = self.group("[a] rw=write sync=1 iodepth=4 size=4m")
+        self.assert_has(sides.on_volume(one, "fsync"), iodepth=1, numjobs=4, fsync=1, size=MIB, offset_increment=MIB)
+
     def test_what_is_changed_is_named(self):
         for words, note in (("bs=2300", "Replaced: bs (2,300 bytes become 2,560"), ("size=10g", "10 GiB are scaled"),
                             ("ioengine=psync iodepth=8", "Left out: iodepth"), ("numjobs=100", "Replaced: numjobs"),
