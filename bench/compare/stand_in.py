@@ -44,7 +44,7 @@ def size_bytes(target: str) -> int:
     if is_address(target):
         with _connect(target) as first, _connect(target, _SEVERAL):
             if first.read_only:
-                raise BenchError(f"{target} is read-only")
+                raise BenchError(f"{target} is read-only, or attached elsewhere")
             return int(first.size_bytes)
     if not os.path.exists(target):
         raise BenchError(f"{target}: there is no such device or file; truncate -s 4G FILE makes a file")
