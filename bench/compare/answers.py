@@ -108,6 +108,7 @@ def untried(report: Data) -> list[str]:
     out = []
     for row in report["rows"]:
         failures = [point["failed"] or "" for contest in row["contests"] for point in contest["points"]]
+        failures += row["untried"]
         reasons = dict.fromkeys(why.removeprefix(UNTRIED) for why in failures if why.startswith(UNTRIED))
         if reasons:
             out.append(f"Not all of {row['title']} was measured: {'; '.join(reasons)}.")
@@ -119,7 +120,7 @@ def warnings(report: Data) -> list[str]:
     rows, out = report["rows"], failures(report)
     busy = [row for row in rows if any(row[field]["busy"] for field in FIELDS.values())]
     if busy:
-        only = "" if len(busy) == len(rows) else (
+        only = "" if len(busy) == len(rows) or report["settings"].get("job") else (
             f"; --rows {','.join(row['name'] for row in busy)} with another --out measures only these")
         out.append(f"No answer for {', '.join(row['title'] for row in busy)}: other programs disturbed the runs, or "
                    f"too few runs agree. Compare again when nothing else runs{only}.")

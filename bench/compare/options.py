@@ -10,28 +10,31 @@ from collections.abc import Sequence
 from typing import Any
 
 from bench.common.processes import BenchError
-from bench.compare import job_file, schedule, user_input
-from bench.compare.rows import ROWS, own_job
+from bench.compare import schedule, stand_in, user_input
+from bench.compare.rows import ROWS, own_job, user_job
 from bench.compare.stage import ROOT
 
 PROFILES = ("gp2", "gp3", "io2", "st1")
 S3_PROFILES = ("s3-standard", "s3-express")
 QUICK_SECONDS, QUICK_RUNS = schedule.QUICK_SECONDS, 3
 FULL_SECONDS, FULL_RUNS = 3.5, 5
+OWN_FIO_SECONDS = 2.0  # of the quick form: such a job has few points, and its rate decides
 NAMES = [row.name for row in ROWS]
 # What --render and --against do not use, by the name that argparse gives it.
 _OF_MEASURING = {"rows": "--rows", "flips": "--flips", "runs": "--runs", "seconds": "--seconds", "fresh": "--fresh",
                  "volume_profile": "--profile", "s3_profile": "--s3-profile", "s3_endpoint": "--s3-endpoint",
                  "block_device": "--block-device"}
 _ABOUT = """\
-Runs the same jobs on objects and on a volume, and says which of the two each
-job needs. It starts its own server on loopback, with the data below --out, and
-removes it at the end. An interrupted run continues when it is started again
+Runs the same fio jobs on objects and on a volume, and says which of the two
+each job needs. It starts its own server on loopback, with the data below --out,
+and removes it at the end. An interrupted run continues when it is started again
 with the same options."""
 _EXAMPLES = """\
 examples:
   strata compare --quick
   strata compare --rows database,logs --runs 7
+  strata compare --quick --job my.fio
+  strata compare --quick --job my.fio --block-device scratch.img --erase
   strata compare --quick --job job.toml
 
 a job.toml:
@@ -92,6 +95,14 @@ def _bucket(value: str) -> str:
     return name
 
 
+def _stand_in(value: str) -> str:
+    try:
+        stand_in.check_name(_text(value))
+    except BenchError as error:
+        raise argparse.ArgumentTypeError(str(error)) from None
+    return value
+
+
 def default_program() -> str:
     built = ROOT / "build/release/strata"
     return str(built) if built.exists() else shutil.which("strata") or str(built)
@@ -104,7 +115,9 @@ def make_parser() -> argparse.ArgumentParser:
     add("--quick", action="store_true",
         help="short measurements, within three minutes in all; without it about 40 minutes, with PostgreSQL and nginx")
     add("--rows", action="append", metavar="A,B", help=f"only these of {', '.join(NAMES)}")
-    add("--job", type=_path, action=_Once, metavar="FILE", help="your own job, in TOML, in place of the rows")
+    add("--job", type=_path, action=_Once, metavar="FILE",
+        help="your own job in place of the rows: a fio job file as written for a disk, or TOML. No device, host or "
+             "program that it names is used")
     add("--flips", action=argparse.BooleanOptionalAction,
         help="measure the curves over the size of a request and of a changed file (default: when all rows run on "
              "Strata's own storage)")
@@ -112,8 +125,8 @@ def make_parser() -> argparse.ArgumentParser:
         help=f"interleaved runs of each measurement, 1 to 25 (default {FULL_RUNS}; with --quick up to {QUICK_RUNS}, as "
              "time allows); a disturbed or undecided one gets more")
     add("--seconds", type=_seconds, metavar="S",
-        help=f"of each measurement, 0.2 to 60 (default {FULL_SECONDS}; with --quick {QUICK_SECONDS}, and more "
-             "lengthens the whole run in proportion)")
+        help=f"of each measurement, 0.2 to 60 (default {FULL_SECONDS}; with --quick {QUICK_SECONDS}, or "
+             f"{OWN_FIO_SECONDS:g} for a fio job, and more lengthens the whole run in proportion)")
     add = parser.add_argument_group("on which storage").add_argument
     add("--profile", type=str.lower, choices=PROFILES, dest="volume_profile",
         help="the volume behaves like this EBS type in the view of this machine too")
@@ -123,8 +136,9 @@ def make_parser() -> argparse.ArgumentParser:
         help="this S3 service in place of Strata's objects, with the keys in AWS_ACCESS_KEY_ID and "
              "AWS_SECRET_ACCESS_KEY. Requests there may cost money")
     add("--bucket", type=_bucket, metavar="NAME", help="a bucket there; the run deletes only the objects that it made")
-    add("--block-device", type=_text, action=_Once, metavar="PATH",
-        help="this device in place of Strata's volume; ALL DATA ON IT IS OVERWRITTEN")
+    add("--block-device", type=_stand_in, action=_Once, metavar="TARGET",
+        help="this device, file or NBD address (nbd://HOST:PORT/EXPORT, nbd+unix:///EXPORT?socket=PATH) in place of "
+             "Strata's volume; ALL DATA ON IT IS OVERWRITTEN")
     add("--erase", action="store_true", help="allows --block-device to do that")
     add = parser.add_argument_group("reports").add_argument
     add("--out", type=_path, metavar="DIR",
@@ -152,11 +166,13 @@ def _take_job(parser: argparse.ArgumentParser, options: argparse.Namespace) -> N
     if options.rows is not None:
         parser.error("--job runs in place of the rows: leave out --rows")
     try:
-        options.job = job_file.read(options.job)
+        options.job = user_job.read(options.job)
     except BenchError as error:
         parser.exit(2, f"strata compare: {error}\n")
     options.names = [own_job.NAME]
-    options.seconds = max(options.seconds, own_job.seconds_min(job_file.parse(options.job)))
+    quick_seconds = OWN_FIO_SECONDS if user_job.plan(options.job) else QUICK_SECONDS
+    asked = options.seconds or (quick_seconds if options.quick else FULL_SECONDS)
+    options.seconds = max(asked, user_job.seconds_min(options.job))
 
 
 def _check_storage(parser: argparse.ArgumentParser, options: argparse.Namespace) -> None:
@@ -197,9 +213,9 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     if options.runs is not None and not 1 <= options.runs <= 25:
         parser.error(f"argument --runs: {options.runs} is not between 1 and 25")
     options.runs = options.runs or (QUICK_RUNS if options.quick else FULL_RUNS)
-    options.seconds = options.seconds or (QUICK_SECONDS if options.quick else FULL_SECONDS)
     if options.job:
         _take_job(parser, options)
+    options.seconds = options.seconds or (QUICK_SECONDS if options.quick else FULL_SECONDS)
     form = "quick" if options.quick else "full"
     options.out = options.out or pathlib.Path("strata-compare", own_job.NAME if options.job else form)
     return options

@@ -1,7 +1,7 @@
 """The seven rows of the table, in its order."""
 
-from bench.compare import job_file, jobs
-from bench.compare.rows import (database, filesystem, logs, own_job, random_io, sharing, uploads, website)
+from bench.compare import jobs
+from bench.compare.rows import (database, filesystem, logs, random_io, sharing, uploads, user_job, website)
 
 _MODULES = {"uploads": uploads, "database": database, "website": website, "logs": logs, "random-io": random_io,
             "sharing": sharing, "filesystem": filesystem}
@@ -22,6 +22,6 @@ ROWS = tuple(made_of(name, text) for name, text in TEXTS.items())
 def chosen(settings):
     """The rows of a run with these settings."""
     if settings.get("job"):
-        return [own_job.row(job_file.parse(settings["job"]))]
+        return user_job.rows(settings["job"], settings.get("job_span_bytes"))
     texts = TEXTS | settings.get("job_files", {})  # earlier versions kept none
     return [made_of(name, texts[name]) for name in _MODULES if name in settings["rows"] or not settings["rows"]]
