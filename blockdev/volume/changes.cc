@@ -40,6 +40,7 @@ Result<VolumeInfo> Catalog::create(std::string_view name, uint64_t size_bytes,
   TRY(check_volume_name(name));
   TRY(check_provision(options.provision));
   if (!options.device) TRY(check_new_size(size_bytes, options));
+  TRY(check_sectors(options.provision.sector_bytes, size_bytes));
   CHECK(options.id.empty() || is_volume_id(options.id), "not the id of a volume");
   CHECK(options.image.empty() || !options.device, "a device needs no image");
   if (!options.image.empty() && (!options.image.starts_with(kIncomingImage) ||
@@ -89,6 +90,8 @@ Result<VolumeInfo> Catalog::Impl::add(Metadata metadata, const CreateOptions& wa
                                       std::unique_ptr<ImageLock> image_lock) {
   TRY(check_name_free(metadata.name));
   TRY(check_capacity());
+  // The size of an image in place is known only now.
+  TRY(check_sectors(metadata.provision.sector_bytes, metadata.size_bytes));
   if (is_of_other_store(metadata.name)) {
     return Error(Code::kConflict,
                  fmt::format("{} holds a volume of that name from before a move: remove that "

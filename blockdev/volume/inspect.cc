@@ -39,6 +39,9 @@ Description describe_metadata(Bytes file) {
   out.add("name", metadata->name);
   out.add("id", metadata->id);
   out.add_number("bytes", metadata->size_bytes);
+  if (metadata->provision.sector_bytes != kDefaultSectorBytes) {
+    out.add_number("sector_bytes", metadata->provision.sector_bytes);
+  }
   out.add("created", fmt::format("{} ms since 1970", metadata->created_ms));
   if (metadata->data_key) {
     out.add("encrypted_by",

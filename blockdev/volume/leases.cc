@@ -176,8 +176,9 @@ Result<std::unique_ptr<OpenDevice>> Catalog::Impl::open_device(Entry& entry) {
   // Seed with the volume's id, so that its delays are the same in each run.
   uint64_t seed = 0;
   for (const char digit : metadata.id) seed = seed * 31 + static_cast<unsigned char>(digit);
-  open->stack = std::make_unique<layers::LayerStack>(*open->disk, time, options.registry,
-                                                     metadata.name, seed, entry.cache);
+  open->stack = std::make_unique<layers::LayerStack>(
+      *open->disk, time, options.registry, metadata.name, seed, entry.cache,
+      alignment_for(metadata.provision.sector_bytes));
   open->stack->set(stack_settings(metadata.provision, metadata.size_bytes), entry.layers_since);
   if (entry.paused_until > time.now()) open->stack->pause(entry.paused_until - time.now());
   open->read_only = std::make_unique<layers::ReadOnlyDevice>(*open->stack);

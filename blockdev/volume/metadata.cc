@@ -17,6 +17,8 @@ namespace {
 
 constexpr std::string_view kFirstKey = "strata-volume";
 constexpr std::string_view kChecksumKey = "xxh3";
+// Stored like the outermost layer, but no part of the list that users change.
+constexpr std::string_view kLargeSectorsLine = "layer sectors:4096\n";
 
 Error corrupt(std::string_view what) {
   return Error(Code::kCorrupt, "volume_metadata", std::string(what));
@@ -25,6 +27,7 @@ Error corrupt(std::string_view what) {
 // The oldest format version that can express the metadata.
 uint64_t version_of(const Metadata& metadata) {
   if (!metadata.device && metadata.size_bytes % kVolumeBytesMin != 0) return 9;
+  if (metadata.provision.sector_bytes == kLargeSectorBytes) return 8;
   if (!std::ranges::all_of(metadata.provision.layers, layers::fits_format_v7)) return 8;
   if (metadata.device && metadata.device->is_image()) return 7;
   const std::string& profile = metadata.provision.profile;
@@ -43,6 +46,7 @@ std::string encode_version(uint64_t version, const Metadata& metadata) {
     text += fmt::format("profile {}\niops {}\nthroughput {}\nlatency {}\n", given.profile,
                         given.iops, given.bytes_per_second,
                         given.latency ? layers::format_latency(*given.latency) : "profile");
+    if (given.sector_bytes == kLargeSectorBytes) text += kLargeSectorsLine;
     for (const layers::LayerSpec& layer : given.layers) {
       text += fmt::format("layer {}\n", layers::format_layer(layer));
     }
@@ -96,6 +100,10 @@ bool take_provision(std::string_view& rest, Provision& into) {
     const auto parsed = layers::parse_latency(latency);
     if (!parsed.ok()) return false;
     into.latency = *parsed;
+  }
+  if (rest.starts_with(kLargeSectorsLine)) {
+    rest.remove_prefix(kLargeSectorsLine.size());
+    into.sector_bytes = kLargeSectorBytes;
   }
   while (rest.starts_with("layer ") && into.layers.size() < layers::kLayersMax) {
     if (!take(rest, "layer", into.layers.emplace_back(), layers::parse_layer)) return false;
@@ -192,6 +200,9 @@ Result<Metadata> decode_metadata(Bytes file) {
   if (*version >= 2 &&
       (!good || !take_change(rest, metadata) || *version != version_of(metadata))) {
     return corrupt("a limit, layer, device, key or change is not one that this program writes");
+  }
+  if (!check_sectors(metadata.provision.sector_bytes, metadata.size_bytes).ok()) {
+    return corrupt("the volume ends within a sector");
   }
   // Accept only the canonical form: no leading zeroes, ambiguous values or trailing bytes.
   if (encode_version(*version, metadata) != text) return corrupt("it is not in the canonical form");

@@ -271,10 +271,20 @@ Status check_provision(const Provision& provision) {
   return {};
 }
 
+Status check_sectors(uint32_t sector_bytes, uint64_t size_bytes) {
+  if (sector_bytes != kDefaultSectorBytes && sector_bytes != kLargeSectorBytes) {
+    return wrong(fmt::format("a sector has 512 or 4096 bytes, not {}", sector_bytes));
+  }
+  if (size_bytes % sector_bytes == 0) return {};
+  return Error(Code::kInvalidArgument, "volume_size",
+               fmt::format("a disk of {} bytes ends within a sector of {}; make it {} bytes long",
+                           size_bytes, sector_bytes, round_up(size_bytes, sector_bytes)));
+}
+
 Result<Provision> apply_change(const Provision& now, const ProvisionChange& change) {
   Provision out = now;
   if (change.profile && *change.profile != now.profile) {
-    out = {.profile = *change.profile, .layers = now.layers};
+    out = {.profile = *change.profile, .layers = now.layers, .sector_bytes = now.sector_bytes};
   }
   if (change.iops) out.iops = *change.iops;
   if (change.bytes_per_second) out.bytes_per_second = *change.bytes_per_second;

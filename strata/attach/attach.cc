@@ -103,13 +103,13 @@ Result<Attached> attach_anew(AttachJob& job, const AttachRequest& request,
                     .mount = {},
                     .image = request.image,
                     .copy = request.copy};
-  Status done = job.connect(out.attachment, request.ublk, out.why);
+  Status done = job.connect(out.attachment, request.ublk, volume.sector_bytes, out.why);
   const bool refused = !done.ok() && (done.error().code == Code::kUnsupported ||
                                       done.error().code == Code::kPermissionDenied);
   if (refused && request.method == "auto" && method == "ublk") {
     TRY_ASSIGN(out.attachment.method, choose_method("auto", out.why, done.error().message));
     done = check_attach_rights(out.attachment.method);
-    if (done.ok()) done = job.connect(out.attachment, request.ublk, out.why);
+    if (done.ok()) done = job.connect(out.attachment, request.ublk, volume.sector_bytes, out.why);
   }
   if (done.ok()) done = equip(job, out, request, volume.allocated_bytes);
   if (done.ok()) return out;

@@ -68,12 +68,12 @@ Result<bool> AttachJob::alive(const routes::Volume& shown) const {
 }
 
 Status AttachJob::connect(host::Attachment& attachment, const UblkOptions& options,
-                          std::string& why) {
-  TRY(connect_once(attachment, options, host::kSectorBytesUsual, why));
+                          uint32_t volume_sector_bytes, std::string& why) {
+  TRY(connect_once(attachment, options, volume_sector_bytes, why));
   const Result<uint32_t> sector_bytes = host::sector_bytes_for(attachment.device);
   if (!sector_bytes.ok()) {
     why += "; its partitions are not known: " + sector_bytes.error().message;
-  } else if (*sector_bytes != host::kSectorBytesUsual) {
+  } else if (*sector_bytes > volume_sector_bytes) {
     remember(attachment);
     TRY(undo(true));
     why += fmt::format("; sectors of {} bytes, as its partition table has them", *sector_bytes);

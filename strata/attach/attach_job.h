@@ -44,7 +44,7 @@ class AttachJob {
   [[nodiscard]] Result<bool> alive(const routes::Volume& shown) const;
   // Creates the device and its partitions. Appends remarks for the user to `why`.
   [[nodiscard]] Status connect(host::Attachment& attachment, const UblkOptions& options,
-                               std::string& why);
+                               uint32_t volume_sector_bytes, std::string& why);
   // Mounts `device`, the attachment's or one of its partitions, on an empty folder, which is
   // created if missing.
   [[nodiscard]] Status mount(host::Attachment& attachment, const std::string& device,

@@ -116,6 +116,7 @@ Result<bool> make_volume_of(VolumeArguments arguments, const std::string& file) 
 Result<Attached> attach_target(VolumeArguments arguments, const AttachTarget& target) {
   const std::string file = expand_home(std::exchange(arguments.name, target.volume));
   const bool makes = !target.new_image.empty();
+  if (!makes) TRY(check_same_sectors(arguments));
   TRY_ASSIGN(const bool copy, makes ? make_volume_of(arguments, file) : false);
   io::PosixFileSystem files;
   Result<Attached> attached = attach_volume(
@@ -237,6 +238,7 @@ void add_attach_actions(const CommandGroup<VolumeArguments>& group) {
   on->add_option("--mount", group.arguments->mount, "Mount it on this empty folder")
       ->type_name("DIR");
   add_partition(*on, group.arguments, "Print, format and mount this partition, not the whole disk");
+  add_sector_size(*on, group.arguments);
   add_image_format(*on, group.arguments);
   add_self_contained(*on, group.arguments);
   on->footer("A raw image is attached in place. Of any other image, a copy is attached read-only.");

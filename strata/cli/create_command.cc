@@ -131,6 +131,7 @@ Result<routes::VolumeSettings> volume_settings(const VolumeArguments& arguments)
   if (!arguments.latency.empty()) out.limits.latency = arguments.latency;
   // `none` is the empty list.
   if (!arguments.layers.empty()) std::erase(out.limits.layers.emplace(arguments.layers), "none");
+  out.sector_bytes = arguments.sector_bytes;
   if (arguments.on == "ceph") out.on = routes::VolumeLocation::kCeph;
   if (arguments.encrypted && !arguments.key.empty()) out.key = arguments.key;
   return out;
@@ -164,6 +165,7 @@ void add_create_action(const CommandGroup<VolumeArguments>& group) {
       create->add_option("SIZE", group.arguments->size,
                          "Size, as in 512M or 10G; of a snapshot or an image: if larger than that");
   add_volume_limits(*create, group.arguments);
+  add_sector_size(*create, group.arguments);
   add_volume_encryption(*create, group.arguments);
   CLI::Option* location = add_volume_location(*create, group.arguments);
   CLI::Option* snapshot =

@@ -63,7 +63,8 @@ Result<host::ImageSource> open_image_source(const VolumeArguments& arguments,
                : fmt::format("reading {}: {} fetched or unpacked", source, format_size(bytes));
   });
   const host::ImageOptions options{arguments.format, arguments.partition, !arguments.self_contained,
-                                   arguments.in_use};
+                                   arguments.in_use,
+                                   arguments.sector_bytes.value_or(volume::kDefaultSectorBytes)};
   return host::ImageSource::open(source, options, arguments.data);
 }
 
@@ -158,6 +159,7 @@ ExitCode export_volume(const VolumeArguments& arguments) {
   if (!arguments.vhost_user.empty()) return export_vhost_user(arguments);
   const auto done = export_to_file(arguments);
   if (!done.ok()) return report(done.error());
+  note_sectors_not_exported(*done);
   return print_json_or(arguments, *done,
                        lines("volume {} is exported to {}\n", arguments.name, arguments.other));
 }
@@ -178,7 +180,8 @@ Result<routes::Volume> import_image(const VolumeArguments& arguments, const std:
   TRY(check_name_free(data, arguments.name));
   TRY_ASSIGN(const host::ImageSource image, open_image_source(arguments, source));
   note_other_files(image.other_files());
-  TRY_ASSIGN(const uint64_t size, size_for(image, arguments.size));
+  TRY_ASSIGN(uint64_t size, size_for(image, arguments.size));
+  if (arguments.sector_bytes) size = round_up(size, *arguments.sector_bytes);
   // Created beside the volumes, so that it can become a volume's image without a copy. Until it is
   // complete no server knows of it, and it needs no cleanup.
   const std::string volumes = volumes_path(data);
@@ -238,6 +241,7 @@ void add_image_actions(const CommandGroup<VolumeArguments>& group) {
                    "Copy it even while it is mounted or a program writes to it");
   import->add_option("--size", group.arguments->size,
                      "Size of the volume, if larger than the image's");
+  add_sector_size(*import, group.arguments);
   add_volume_encryption(*import, group.arguments);
   add_volume_location(*import, group.arguments);
   CLI::App* out =

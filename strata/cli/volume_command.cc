@@ -29,6 +29,7 @@ constexpr const char* kVolumeFooter =
     "Examples:\n"
     "  strata volume create db 10G --profile gp3\n"
     "  strata volume create secret 10G --encrypted\n"
+    "  strata volume create native 10G --sector-size 4096\n"
     "  strata volume create copy --from-snapshot db-monday\n"
     "  strata volume create disk 20G --from-image https://example.com/disk.qcow2\n"
     "  strata volume create disk --image disk.raw        the file itself, not a copy\n"
@@ -79,6 +80,7 @@ std::string volume_text(const routes::Volume& volume) {
   if (volume.profile != "local" && limits.latency != "0") {
     out += "note       a profile's own latency is an estimate that no source confirms\n";
   }
+  out += fmt::format("sectors    {} bytes\n", volume.sector_bytes);
   out += fmt::format("state      {}\n", volume.state);
   if (volume.problem) out += fmt::format("problem    {}\n", *volume.problem);
   if (volume.key) out += fmt::format("encrypted  with the key {}\n", *volume.key);

@@ -20,6 +20,7 @@ struct VolumeArguments : ClientArguments {
   std::string name;
   std::string other;  // a second name, a file or a folder
   std::string size;
+  std::optional<uint32_t> sector_bytes;
   std::string profile;
   std::optional<uint64_t> iops;
   std::string throughput;
@@ -65,6 +66,13 @@ void add_volume_encryption(CLI::App& action, const SharedVolumeArguments& argume
                                          std::optional<uint64_t> size);
 // kInvalidArgument, or a note, for what `volume export` would ignore or misread.
 [[nodiscard]] Status check_export_options(const VolumeArguments& arguments);
+
+// Adds --sector-size to a subcommand that creates a volume.
+void add_sector_size(CLI::App& action, const SharedVolumeArguments& arguments);
+// kConflict if --sector-size is given, and the existing volume has other sectors.
+[[nodiscard]] Status check_same_sectors(const VolumeArguments& arguments);
+// For an export to a file, which cannot record the sector size.
+void note_sectors_not_exported(const routes::Volume& exported);
 
 // Adds an option that takes one of the JSON names of Enum, in any letter case.
 template <typename Enum, typename Target>

@@ -1,4 +1,6 @@
 // Handles /v1/volumes/NAME/power-cut.
+#include <fmt/format.h>
+
 #include "common/base/random.h"
 #include "strata/control/control_volumes.h"
 #include "strata/routes/power_cuts.h"
@@ -28,6 +30,15 @@ CutResponse cut_response(const Result<exports::CutRecord>& cut) {
   return out;
 }
 
+Status check_can_tear(const volume::Catalog& catalog, const std::string& name, uint32_t at_bytes) {
+  if (at_bytes == volume::kLargeSectorBytes) return {};
+  TRY_ASSIGN(const volume::VolumeInfo info, catalog.show(name));
+  if (info.provision.sector_bytes <= at_bytes) return {};
+  return Error(Code::kInvalidArgument,
+               fmt::format("the volume '{}' has sectors of {} bytes, so no write tears at {}", name,
+                           info.provision.sector_bytes, at_bytes));
+}
+
 CutResponse handle_cut(const volume::Catalog& catalog, exports::PowerCuts& cuts,
                        const routes::NewPowerCut& request, gateway::Channel channel) {
   if (request.at_write == 0U || request.at_flush == 0U) {
@@ -45,7 +56,10 @@ CutResponse handle_cut(const volume::Catalog& catalog, exports::PowerCuts& cuts,
   TRY(layers::check_sector_bytes(cut.rule.sector_bytes));
   TRY(refresh_volume(catalog, request.name));
   if (!request.with.empty()) (void)catalog.catch_up(volume::kClusterShortTimeout);
-  for (const std::string& name : cut.volumes) TRY(check_volume_access(catalog, name, channel));
+  for (const std::string& name : cut.volumes) {
+    TRY(check_volume_access(catalog, name, channel));
+    TRY(check_can_tear(catalog, name, cut.rule.sector_bytes));
+  }
   return cut_response(cuts.cut(cut));
 }
 

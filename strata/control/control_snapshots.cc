@@ -94,7 +94,8 @@ struct SnapshotCall {
     const snapshot::RestoreOptions options{.size_bytes = request.size_bytes,
                                            .provision = wanted.provision,
                                            .in_cluster = wanted.in_cluster,
-                                           .data_key = wanted.data_key};
+                                           .data_key = wanted.data_key,
+                                           .sector_bytes = request.settings.sector_bytes};
     TRY_ASSIGN(auto made,
                snapshots.restore(request.name, request.location, request.volume, options));
     wake_worker("hydration");

@@ -120,6 +120,8 @@ Result<volume::CreateOptions> create_options(const volume::Catalog& catalog,
                                              Channel channel) {
   volume::CreateOptions options{.in_cluster = settings.on == routes::VolumeLocation::kCeph};
   TRY_ASSIGN(options.provision, volume::apply_change({}, settings.limits));
+  options.provision.sector_bytes = settings.sector_bytes.value_or(volume::kDefaultSectorBytes);
+  TRY(volume::check_sectors(options.provision.sector_bytes));
   if (settings.key && !settings.encrypted) {
     return Error(Code::kInvalidArgument, "a key is for what is encrypted: say so, too");
   }
@@ -149,6 +151,7 @@ routes::Volume describe_volume(const volume::VolumeInfo& info) {
       .profile = info.provision.profile,
       .limits = {rate.iops.per_second, rate.iops_credit.per_second, rate.bytes.per_second,
                  rate.bytes_credit.per_second, layers::format_latency(info.limits.latency)},
+      .sector_bytes = info.provision.sector_bytes,
       .state = std::string(info.health.state_name()),
       .encrypted = info.data_key.has_value()};
   if (!info.health.ok()) out.problem = info.health.problem;

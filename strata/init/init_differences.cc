@@ -128,6 +128,11 @@ void compare_volume(const InitVolume& wanted, const InitDeps& deps) {
                      fmt::format("the volume exists on {}, and stays there",
                                  there->in_cluster ? "Ceph" : "this host"));
   }
+  if (there->provision.sector_bytes != wanted.sector_bytes) {
+    warn_not_applied("volume", wanted.name,
+                     fmt::format("the volume exists with sectors of {} bytes, and keeps them",
+                                 there->provision.sector_bytes));
+  }
   if (there->size_bytes == wanted.size_bytes) return;
   warn_not_applied(
       "volume", wanted.name,

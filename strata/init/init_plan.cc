@@ -61,7 +61,8 @@ struct VolumeEntry {
   std::string name;
   std::string size;
   routes::VolumeLocation on{};
-  JSON_FIELDS(VolumeEntry, required(name), required(size), on)
+  uint32_t sector_size = volume::kDefaultSectorBytes;
+  JSON_FIELDS(VolumeEntry, required(name), required(size), on, sector_size)
 };
 
 struct QueueEntry {
@@ -279,7 +280,9 @@ Status plan_entry(InitPlan& plan, const UserEntry& entry) {
 
 Status plan_entry(InitPlan& plan, const VolumeEntry& entry) {
   TRY_ASSIGN(const uint64_t bytes, parse_size(entry.size));
-  plan.volumes.push_back({entry.name, bytes, entry.on == routes::VolumeLocation::kCeph});
+  TRY(volume::check_sectors(entry.sector_size));
+  plan.volumes.push_back(
+      {entry.name, bytes, entry.on == routes::VolumeLocation::kCeph, entry.sector_size});
   return {};
 }
 

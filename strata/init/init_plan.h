@@ -50,6 +50,7 @@ struct InitVolume {
   std::string name;
   uint64_t size_bytes = 0;
   bool in_cluster = false;
+  uint32_t sector_bytes = 512;
 };
 
 // Every file below the folder becomes an object.

@@ -118,8 +118,9 @@ Status Init::add_user(const InitUser& user, const std::string& folder) const {
 }
 
 Status Init::add_volume(const InitVolume& volume) const {
-  const auto made =
-      deps_.volumes.create(volume.name, volume.size_bytes, {.in_cluster = volume.in_cluster});
+  const auto made = deps_.volumes.create(
+      volume.name, volume.size_bytes,
+      {.provision = {.sector_bytes = volume.sector_bytes}, .in_cluster = volume.in_cluster});
   if (made.ok() || made.error().code == Code::kAlreadyExists) return {};
   return made.error().with_context("volume " + volume.name);
 }

@@ -52,6 +52,7 @@ struct Volume {
   std::string image_path;
   std::string profile;
   VolumeLimits limits;
+  uint32_t sector_bytes = volume::kDefaultSectorBytes;
   std::string state = "ok";
   std::optional<std::string> problem{};
   bool encrypted = false;
@@ -71,7 +72,7 @@ struct Volume {
   JSON_FIELDS(Volume, name, id, size_bytes, allocated_bytes, created_ms, clients, writer,
               attachments, on, image_path, profile, limits, state, problem, encrypted, key,
               omit_empty(in_place), read_only, device, layers, io, unflushed, local, iops_credit,
-              bytes_credit, faults, meter)
+              bytes_credit, faults, meter, sector_bytes)
 
   // The end of its line in a list: "  failed: why", or nothing.
   [[nodiscard]] std::string problem_suffix() const {
@@ -89,8 +90,9 @@ struct VolumeSettings {
   volume::ProvisionChange limits{};
   VolumeLocation on{};
   bool encrypted = false;
-  std::optional<std::string> key{};  // the master key; absent: the default
-  JSON_FIELDS(VolumeSettings, flat(limits), on, encrypted, key)
+  std::optional<std::string> key{};        // the master key; absent: the default
+  std::optional<uint32_t> sector_bytes{};  // 512 or 4096; absent: the snapshot's, or 512
+  JSON_FIELDS(VolumeSettings, flat(limits), on, encrypted, key, sector_bytes)
 };
 
 struct NewVolume {
@@ -116,7 +118,7 @@ struct ImageFile {
   std::string path;
   bool read_only = false;
   JSON_FIELDS(ImageFile, required(name), flat(settings.limits), settings.encrypted, settings.key,
-              required(path), read_only)
+              settings.sector_bytes, required(path), read_only)
 };
 
 struct VolumeChange {

@@ -31,7 +31,7 @@ KIB, MIB = 1 << 10, 1 << 20
 BODY = os.urandom(5 * MIB)
 AZURE_KEY = "Eby8vdM02xNOcqFlqUwJPLlmEtlCDXJ1OUzFT50uSRZ6IFsuFq2UVErCz4I6tq/K1SZFPTOtr/KBHBeksoGMGw=="
 DISKS = "/compute/v1/projects/any/zones/europe-west1-b/disks"
-KEPT = ("name", "id", "size_bytes", "created_ms", "profile", "limits", "layers", "encrypted")
+KEPT = ("name", "id", "size_bytes", "created_ms", "profile", "limits", "layers", "encrypted", "sector_bytes")
 
 
 def manual_steps():
@@ -95,7 +95,7 @@ class Clients:
         self.verb("volume", "create", "restored", "--from-snapshot", "first")
         image = self.data.parent / "image.raw"
         image.write_bytes(BODY[:4 * MIB])
-        self.verb("volume", "create", "placed", "--image", image)
+        self.verb("volume", "create", "placed", "--image", image, "--sector-size", "4096")
         tags = [{"ResourceType": "volume", "Tags": [{"Key": "team", "Value": "blue"}]}]
         made = self.ec2.create_volume(AvailabilityZone="us-east-1a", Size=4, VolumeType="io2", Iops=1000,
                                       TagSpecifications=tags)["VolumeId"]

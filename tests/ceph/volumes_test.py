@@ -62,6 +62,19 @@ class VolumesOnCeph(unittest.TestCase):
         self.assertNotEqual(run.returncode, 0, run.stdout)
         return run.stderr
 
+    def test_the_sector_size_holds_on_another_gateway_and_after_a_restore(self):
+        one = self.gateway()
+        one.run_verb("volume", "create", "native", "4M", "--on", "ceph", "--sector-size", "4096")
+        one.run_verb("volume", "set", "native", "--profile", "gp3")
+        one.run_verb("snapshot", "create", "native", "--name", "native")
+        one.run_verb("volume", "create", "native-back", "--from-snapshot", "native", "--on", "ceph")
+        other = self.gateway()
+        for name in ("native", "native-back"):
+            self.assertEqual(self.volume(other, name)["sector_bytes"], 4096)
+            with Wire(other.nbd_socket, name) as wire:
+                wire.request(WRITE, 0, 0, bytes(4096))
+                self.assertRaises(RequestFailed, wire.request, WRITE, 0, 0, bytes(512))
+
     def test_a_power_cut_loses_unflushed_writes_and_none_of_another_gateway(self):
         one = self.gateway()
         one.run_verb("volume", "create", "cut", "16M", "--on", "ceph", "--layer", "volatile-cache")

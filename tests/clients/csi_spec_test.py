@@ -115,6 +115,15 @@ class Node(Requests):
         self.fails("FAILED_PRECONDITION", self.publish, volume, block=True)
         self.leave(self.publish(volume))
 
+    def test_the_sector_size_of_a_class_reaches_the_node_also_in_a_clone(self):
+        self.fails("INVALID_ARGUMENT", self.create, "data", parameters={"sectorSize": "1024"})
+        volume = self.create("data", parameters={"sectorSize": "4096"})
+        self.assertEqual(self.create("data", parameters={"sectorSize": "4096"}), volume)
+        self.fails("ALREADY_EXISTS", self.create, "data", parameters={"sectorSize": "512"})
+        device = self.use(self.made_from("clone", volume={"volume_id": volume}), block=True)
+        self.assertEqual(subprocess.check_output(["blockdev", "--getss", device], timeout=20), b"4096\n")
+        self.leave(device)
+
     def test_a_volume_whose_map_is_missing_is_not_taken_for_blank(self):
         self.replace_program("nbdinfo", "echo []")
         self.fails("UNAVAILABLE", self.stage, self.create("data"))

@@ -46,6 +46,27 @@ mark() { echo "MARK $1"; read -r answer; [ "$answer" = go ]; }
 expect() { [ "$2" = "$3" ] || { echo "WRONG $1: $2, expected $3"; exit 1; }; }
 """
 
+# Checks a blank disk of 320 MiB with sectors of 4096 bytes: large_sectors DISK FIRST_PARTITION, as named in /dev.
+LARGE_SECTORS = r"""
+large_sectors() {
+  expect "shape" "$(blockdev --getss --getpbsz --getiomin --getsize64 /dev/$1 | xargs)" "4096 4096 4096 335544320"
+  if dd if=/dev/zero of=/dev/$1 bs=512 count=1 oflag=direct 2> /dev/null; then echo "WRONG: 512 bytes"; exit 1; fi
+  # An MBR with a partition of 8192 sectors from sector 256 on.
+  { head -c 450 /dev/zero; printf '\x83\0\0\0\0\1\0\0\0\x20'; head -c 50 /dev/zero; printf '\x55\xaa'; } > /dev/$1
+  blockdev --rereadpt /dev/$1
+  expect "partition" "$(blockdev --getsize64 /dev/$2)" 33554432
+  mkfs.ext4 -q /dev/$2
+  mkdir /mnt/large
+  mount /dev/$2 /mnt/large
+  cp /bin/bash /mnt/large/copy
+  fstrim /mnt/large
+  umount /mnt/large
+  mount /dev/$2 /mnt/large
+  cmp /bin/bash /mnt/large/copy
+  umount /mnt/large
+}
+"""
+
 
 def require(kernel="6.12"):
     """Skips the test, with the reason, where QEMU or BusyBox is missing. kernel: "6.12", or "new" for the newest

@@ -105,7 +105,7 @@ nbd-client -d /dev/nbd2
 """
 
 # The server runs in the machine, where the kernel has an NBD client.
-ATTACHED = """
+SERVER = """
 export STRATA_ROOT_USER={user} STRATA_ROOT_PASSWORD={password}
 data=/tmp/data
 strata() {{ {binary} "$@" --data $data; }}
@@ -115,6 +115,16 @@ serve() {{
   wait_for eval 'strata status > /dev/null 2>&1'
 }}
 serve
+"""
+
+LARGE_SECTORS = guest_machine.LARGE_SECTORS + """
+strata volume create db 320M --sector-size 4096
+strata volume attach db --as nbd
+large_sectors nbd0 nbd0p1
+strata volume detach db
+"""
+
+ATTACHED = SERVER + """
 strata volume create db 128M
 strata volume create other 320M
 device=$(strata volume attach db --mkfs ext4 --mount /mnt/d 2> /tmp/why)
@@ -217,6 +227,10 @@ class NbdGuest(unittest.TestCase):
                 self.boot(SECURED.format(port=server.nbd_address.rsplit(":", 1)[1],
                                          authority=authority[0].read_text(), certificate=client[0].read_text(),
                                          key=client[1].read_text()), log=server.log)
+
+    def test_a_disk_with_sectors_of_4096_bytes(self):
+        server = SERVER.format(binary=guest_machine.in_guest(BINARY), user=ACCESS_KEY, password=SECRET_KEY)
+        self.boot(server + LARGE_SECTORS)
 
     def test_attach_prefers_the_kernel_client_and_is_safe_when_busy_or_killed(self):
         self.boot(ATTACHED.format(binary=guest_machine.in_guest(BINARY), user=ACCESS_KEY, password=SECRET_KEY))

@@ -41,6 +41,14 @@ kill $server
 wait $server
 """
 
+LARGE_SECTORS = guest_machine.LARGE_SECTORS + """
+start "$strata"
+volume create db 320M --sector-size 4096
+volume attach db --as ublk
+large_sectors ublkb0 ublkb0p1
+volume detach db
+"""
+
 # What the kernel knows of the device, filesystems, flushes, discards, and who may detach.
 EVERYDAY = """
 start "$strata"
@@ -344,6 +352,9 @@ class UblkGuest(unittest.TestCase):
 
     def test_a_volume_is_used_like_any_disk_and_detached_when_nobody_does(self):
         self.boot(SERVER, EVERYDAY, ENCRYPTED, POWER_CUT, END)
+
+    def test_a_disk_with_sectors_of_4096_bytes(self):
+        self.boot(SERVER, LARGE_SECTORS, END)
 
     def test_devices_go_on_when_the_server_is_killed_or_replaced_under_load(self):
         text = self.boot(SERVER, KILLED)

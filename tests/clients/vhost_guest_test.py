@@ -120,9 +120,9 @@ class VhostGuest(unittest.TestCase):
     def setUp(self):
         guest_machine.require()
 
-    def boot(self, server, script, handlers):
+    def boot(self, server, script, handlers, options=()):
         socket = server.folder / "disk.sock"
-        server.run_verb("volume", "create", "disk", "320M")
+        server.run_verb("volume", "create", "disk", "320M", *options)
         server.run_verb("volume", "export", "disk", "--vhost-user", str(socket), "--queues", "2")
         with tempfile.TemporaryDirectory() as folder:
             machine = guest_machine.GuestMachine(folder, script, devices=[
@@ -144,6 +144,10 @@ class VhostGuest(unittest.TestCase):
             self.assertIn("SERIAL " + identity[:20], text)
             with Client(server, "disk") as disk:
                 self.assertEqual(disk.call(READ, 0, 4), b"\x7fELF")
+
+    def test_a_disk_with_sectors_of_4096_bytes(self):
+        with StrataServer() as server:
+            self.boot(server, guest_machine.LARGE_SECTORS + "large_sectors vda vda1\n", {}, ["--sector-size", "4096"])
 
     def test_files_are_what_they_must_be_and_flushes_arrive(self):
         seed = seed_from()

@@ -5,6 +5,7 @@
 
 #include "blockdev/api/resources/cloud_errors.h"
 #include "blockdev/api/resources/cloud_volumes.h"
+#include "blockdev/api/resources/sector_tag.h"
 
 namespace strata::cloud {
 namespace {
@@ -113,11 +114,14 @@ Result<volume::VolumeInfo> CloudVolumes::make(const CloudMetadata& metadata, uin
                                               const CloudEncryption::DataKey& data_key) {
   const bool in_cluster = !metadata.pool.empty();
   if (in_cluster) TRY(deps_.catalog.check_capacity());
+  TRY_ASSIGN(const auto sector_bytes, tagged_sector_bytes(metadata.tags));
   const auto make_as = [&](const std::string& name) {
     if (!from) {
+      volume::Provision blank = provision;
+      blank.sector_bytes = sector_bytes.value_or(volume::kDefaultSectorBytes);
       return deps_.catalog.create(name, gib * kGiB,
                                   {.id = metadata.whole_id,
-                                   .provision = provision,
+                                   .provision = blank,
                                    .data_key = data_key,
                                    .in_cluster = in_cluster});
     }
@@ -126,7 +130,8 @@ Result<volume::VolumeInfo> CloudVolumes::make(const CloudMetadata& metadata, uin
                                     .provision = provision,
                                     .in_cluster = in_cluster,
                                     .id = metadata.whole_id,
-                                    .data_key = data_key});
+                                    .data_key = data_key,
+                                    .sector_bytes = sector_bytes});
   };
   auto made = make_as(metadata.name.empty() ? metadata.id : metadata.name);
   if (!made.ok() && made.error().code == Code::kAlreadyExists && !metadata.name.empty()) {
@@ -210,6 +215,7 @@ Result<CloudVolume> CloudVolumes::create(const std::string& account, const Cloud
     TRY_ASSIGN(from, find_source(account, spec.snapshot, type));
   }
   TRY_ASSIGN(const volume::Provision provision, spec.rules(type));
+  TRY(tagged_sector_bytes(spec.tags));
   if (spec.precondition) TRY(spec.precondition());
   TRY_ASSIGN(const auto data_key, snapshots_.encryption().decide(account, spec.encryption,
                                                                  from ? from->key : std::string()));

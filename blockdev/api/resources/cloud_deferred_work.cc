@@ -8,6 +8,7 @@
 #include "blockdev/api/resources/cloud_errors.h"
 #include "blockdev/api/resources/cloud_launches.h"
 #include "blockdev/api/resources/cloud_volumes.h"
+#include "blockdev/api/resources/sector_tag.h"
 #include "common/base/log.h"
 #include "common/base/wait_until.h"
 
@@ -160,6 +161,7 @@ Result<CloudMetadata> CloudVolumes::plan_copy(const std::string& account, const 
                         fmt::format("A copy of '{}' has at least {} GiB.", source.id, least));
   }
   TRY_ASSIGN(const volume::Provision provision, spec.rules(type));
+  TRY(tagged_sector_bytes(spec.tags));
   if (spec.precondition) TRY(spec.precondition());
   const std::string old_key = source.info.data_key ? source.info.data_key->master : std::string();
   TRY_ASSIGN(const auto new_key, snapshots_.encryption().decide(account, spec.encryption, old_key));

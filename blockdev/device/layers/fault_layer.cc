@@ -63,9 +63,10 @@ class FaultQueue final : public LayerQueue {
     const uint64_t sectors = length_of(request) / kSectorBytes;
     uint64_t arrive = sectors == 0 ? 0 : number % sectors;
     if (registered) arrive = round_down(arrive, kBlockSectors);
-    Shadow* const torn = request.op == Op::kWrite && arrive > 0 ? shadow(request) : nullptr;
+    const uint64_t bytes = round_down(arrive * kSectorBytes, layer_.block_bytes_min_);
+    Shadow* const torn = request.op == Op::kWrite && bytes > 0 ? shadow(request) : nullptr;
     if (torn == nullptr) return request.complete(request, -EIO);
-    torn->length = arrive * kSectorBytes;
+    torn->length = bytes;
     if (!registered) torn->buffer = torn->buffer.first(torn->length);
     pass(*torn);
   }

@@ -2,7 +2,7 @@
 //
 //   error     the request fails with EIO and does not reach the disk
 //   no-space  the same with ENOSPC
-//   torn      a write: only its beginning arrives, in sectors of 512 bytes, and it fails with EIO
+//   torn      a write: only its beginning arrives, in whole sectors, and it fails with EIO
 //   lost      a write, trim or flush: reports success, and does not reach the disk
 //   flip      a read: reports success, and one bit of its data is wrong
 //
@@ -34,8 +34,11 @@ struct FaultSettings {
 
 class FaultLayer final : public Layer {
  public:
-  FaultLayer(const FaultSettings& settings, const TimeSource& time, SteadyTime since) noexcept
+  // Writes tear at multiples of 512 bytes, or of block_bytes_min if that is more.
+  FaultLayer(const FaultSettings& settings, const TimeSource& time, SteadyTime since,
+             uint32_t block_bytes_min) noexcept
       : settings_(settings),
+        block_bytes_min_(block_bytes_min),
         schedule_(settings.window, time, since),
         trigger_({settings.per_million, settings.seed, settings.after, settings.times}) {}
   [[nodiscard]] std::unique_ptr<LayerQueue> open(device::BlockQueue& next,
@@ -50,6 +53,7 @@ class FaultLayer final : public Layer {
   [[nodiscard]] std::optional<uint64_t> decide(const device::IoRequest& request) noexcept;
 
   const FaultSettings settings_;
+  const uint64_t block_bytes_min_;
   const TimedWindow schedule_;
   FaultTrigger trigger_;
 };

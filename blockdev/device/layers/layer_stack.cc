@@ -10,6 +10,7 @@
 
 #include "blockdev/device/layers/cache_queue.h"
 #include "blockdev/device/layers/read_only_layer.h"
+#include "blockdev/device/layers/sector_layer.h"
 #include "common/base/check.h"
 
 namespace strata::layers {
@@ -17,8 +18,9 @@ namespace strata::layers {
 class LayerChain {
  public:
   LayerChain(const std::vector<LayerSpec>& specs, TimeSource& time, metrics::Registry* registry,
-             const std::string& volume, uint64_t seed, SteadyTime since)
-      : specs_(specs), since_(since), time_(time), seed_(seed) {
+             const std::string& volume, uint64_t seed, SteadyTime since, uint32_t block_bytes_min)
+      : specs_(specs), since_(since), time_(time), seed_(seed), block_bytes_min_(block_bytes_min) {
+    if (block_bytes_min > 1) layers_.push_back(std::make_unique<SectorLayer>(block_bytes_min));
     const bool metered = std::any_of(specs.begin(), specs.end(), [](const LayerSpec& spec) {
       return std::holds_alternative<MeterSpec>(spec);
     });
@@ -90,7 +92,7 @@ class LayerChain {
   }
   void add(const CacheSettings&) {}  // the cache is always directly above the disk
   void add(const FaultSettings& settings) {
-    auto layer = std::make_unique<FaultLayer>(settings, time_, since_);
+    auto layer = std::make_unique<FaultLayer>(settings, time_, since_, block_bytes_min_);
     faults_.push_back(layer.get());
     layers_.push_back(std::move(layer));
   }
@@ -100,6 +102,7 @@ class LayerChain {
   TimeSource& time_;
   std::unique_ptr<Meter> meter_;  // null without a layer `meter`
   const uint64_t seed_;
+  const uint32_t block_bytes_min_;
   std::vector<std::unique_ptr<RateLimit>> rates_;
   std::vector<std::unique_ptr<Latency>> latencies_;
   std::vector<FaultLayer*> faults_;
@@ -197,17 +200,19 @@ class StackQueue final : public device::BlockQueue {
 };
 
 LayerStack::LayerStack(device::BlockDevice& next, TimeSource& time, metrics::Registry* registry,
-                       std::string volume, uint64_t seed, std::shared_ptr<VolatileCache> cache)
+                       std::string volume, uint64_t seed, std::shared_ptr<VolatileCache> cache,
+                       uint32_t block_bytes_min)
     : next_(next),
       time_(time),
       registry_(registry),
       volume_(std::move(volume)),
       seed_(seed),
+      block_bytes_min_(block_bytes_min),
       cache_(std::move(cache)),
       throttle_(rate_, time),
       delay_(latency_, time, seed),
       chain_(std::make_shared<LayerChain>(std::vector<LayerSpec>(), time, registry, volume_, seed,
-                                          time.now())) {}
+                                          time.now(), block_bytes_min)) {}
 
 LayerStack::~LayerStack() = default;
 
@@ -218,7 +223,7 @@ void LayerStack::set(const StackSettings& settings, std::optional<SteadyTime> si
   cache_->resize(cache_bytes(settings.layers));
   if (chain()->is(settings.layers, since)) return;
   auto made = std::make_shared<LayerChain>(settings.layers, time_, registry_, volume_, seed_,
-                                           since.value_or(time_.now()));
+                                           since.value_or(time_.now()), block_bytes_min_);
   const MutexLock lock(mutex_);
   // End the pauses here: a fully paused client sends no new request that would notice the change.
   chain_->end_pauses();
@@ -248,6 +253,13 @@ void LayerStack::release() {
 std::shared_ptr<LayerChain> LayerStack::chain() const {
   const MutexLock lock(mutex_);
   return chain_;
+}
+
+device::Geometry LayerStack::geometry() const noexcept {
+  device::Geometry out = next_.geometry();
+  out.block_bytes_min = std::max(out.block_bytes_min, block_bytes_min_);
+  out.block_bytes_preferred = std::max(out.block_bytes_preferred, block_bytes_min_);
+  return out;
 }
 
 device::Capabilities LayerStack::capabilities() const noexcept {

@@ -33,9 +33,11 @@ class LayerStack final : public device::BlockDevice {
  public:
   // next, time and registry (if any) outlive the stack. `volume` names it in the metrics; the seed
   // decides the delays. A cache supplied by the caller keeps its writes after the stack is gone.
+  // Requests must be aligned to block_bytes_min, a power of two.
   LayerStack(device::BlockDevice& next, TimeSource& time, metrics::Registry* registry,
              std::string volume, uint64_t seed,
-             std::shared_ptr<VolatileCache> cache = std::make_shared<VolatileCache>());
+             std::shared_ptr<VolatileCache> cache = std::make_shared<VolatileCache>(),
+             uint32_t block_bytes_min = 1);
   ~LayerStack() override;
 
   // The caller ensures at most kLayersMax layers. Their time windows count from `since`, or from
@@ -46,7 +48,7 @@ class LayerStack final : public device::BlockDevice {
   // Stops the layers from holding requests, until the next set(). Used at shutdown.
   void release();
 
-  [[nodiscard]] device::Geometry geometry() const noexcept override { return next_.geometry(); }
+  [[nodiscard]] device::Geometry geometry() const noexcept override;
   [[nodiscard]] device::Capabilities capabilities() const noexcept override;
   [[nodiscard]] Result<std::unique_ptr<device::BlockQueue>> open_queue(ring::Ring& ring) override;
 
@@ -69,6 +71,7 @@ class LayerStack final : public device::BlockDevice {
   metrics::Registry* const registry_;
   const std::string volume_;
   const uint64_t seed_;
+  const uint32_t block_bytes_min_;
   const std::shared_ptr<VolatileCache> cache_;
   ThrottleLayer throttle_;
   DelayLayer delay_;

@@ -31,6 +31,12 @@ constexpr uint32_t kFusePageBytes = 4096;
 constexpr uint32_t kTransferBytesMax = kMiB;
 constexpr uint16_t kInFlightMax = 256;
 
+// The kernel splits a transfer at this length or at its limit of pages. The latter falls within a
+// sector if the memory is not aligned to pages, so a disk of whole sectors must never reach it.
+uint32_t transfer_bytes_for(const NbdConnection& disk) {
+  return disk.block_bytes_min() > 1 ? kTransferBytesMax / 4 : kTransferBytesMax;
+}
+
 template <typename Message>
 Message message_in(Bytes bytes) {
   Message message{};
@@ -129,7 +135,7 @@ class FuseFile {
     out.minor = std::min(offer.minor, kFuseMinorVersion);
     out.flags = offer.flags & (FUSE_ASYNC_READ | FUSE_ASYNC_DIO | FUSE_BIG_WRITES | FUSE_MAX_PAGES);
     out.max_background = out.congestion_threshold = kInFlightMax;
-    out.max_write = kTransferBytesMax;
+    out.max_write = transfer_bytes_for(disk_);
     out.max_pages = kTransferBytesMax / kFusePageBytes;
     send_reply(unique, 0, bytes_of_message(out));
   }
@@ -230,7 +236,7 @@ Status serve_as_file(const NbdConnection& disk, const std::string& path) {
   if (!fuse.valid()) return errno_error(errno, "opening /dev/fuse");
   const std::string options =
       fmt::format("fd={},rootmode={:o},user_id={},group_id={},max_read={}", fuse.get(), S_IFREG,
-                  geteuid(), getegid(), kTransferBytesMax);
+                  geteuid(), getegid(), transfer_bytes_for(disk));
   FuseFile file(disk, std::move(fuse));
   TRY_ASSIGN(std::thread replies,
              start_thread("a volume's file", [&file] { file.take_replies(); }));

@@ -88,7 +88,7 @@ Result<ImageSource> ImageSource::open(const std::string& source, const ImageOpti
   TRY_ASSIGN(NamedImage image, fetch_image(source, data));
   if (!is_url(source)) TRY(out.admit(image.file, options));
   Status good = out.unpack(std::move(image), options, data);
-  if (good.ok()) good = out.choose_range(options.partition);
+  if (good.ok()) good = out.choose_range(options.partition, options.mbr_sector_bytes);
   if (!good.ok()) return good.error().with_context(source);
   return out;
 }
@@ -148,11 +148,12 @@ Status ImageSource::open_disk(const NamedImage& image, const std::string& format
   return {};
 }
 
-Status ImageSource::choose_range(uint32_t partition) {
+Status ImageSource::choose_range(uint32_t partition, uint32_t mbr_sector_bytes) {
   image::DiskImage& disk = qemu_ ? *qemu_ : *built_in_;
   length_ = disk.disk_bytes();
   if (partition == 0) return {};
-  TRY_ASSIGN(const image::PartitionTable table, image::read_partition_table(disk));
+  TRY_ASSIGN(const image::PartitionTable table,
+             image::read_partition_table(disk, mbr_sector_bytes));
   TRY_ASSIGN(const image::Partition chosen, image::find_partition(table, partition));
   offset_ = chosen.offset;
   length_ = chosen.size_bytes;

@@ -17,7 +17,8 @@ struct ImageOptions {
   // gave the command. Only for a file that this user named; it has no effect on a URL or an
   // archive.
   bool follow_references = false;
-  bool while_in_use = false;  // copies files and devices even while they are being written
+  bool while_in_use = false;        // copies files and devices even while they are being written
+  uint32_t mbr_sector_bytes = 512;  // an MBR does not say what it counts in
 };
 
 class ImageSource {
@@ -49,7 +50,7 @@ class ImageSource {
                               const std::string& data);
   [[nodiscard]] Status open_disk(const NamedImage& image, const std::string& format,
                                  const OpenReference& open_reference, const std::string& data);
-  [[nodiscard]] Status choose_range(uint32_t partition);
+  [[nodiscard]] Status choose_range(uint32_t partition, uint32_t mbr_sector_bytes);
 
   std::string source_;  // as the user gave it
   std::shared_ptr<LocalImage> file_;

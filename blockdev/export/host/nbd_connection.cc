@@ -67,6 +67,10 @@ Status NbdConnection::negotiate(const std::string& export_name) {
     if (kind != nbd::OptionReply::kInfo) {
       return Error(Code::kConflict, "the server refuses the volume: " + to_string(body));
     }
+    if (length == 14 &&
+        load_big<uint16_t>(body.data()) == static_cast<uint16_t>(nbd::Info::kBlockSize)) {
+      block_bytes_min_ = load_big<uint32_t>(body.data() + 2);
+    }
     if (length == 12 &&
         load_big<uint16_t>(body.data()) == static_cast<uint16_t>(nbd::Info::kExport)) {
       size_bytes_ = load_big<uint64_t>(body.data() + 2);

@@ -19,6 +19,8 @@ class NbdConnection {
   [[nodiscard]] static Result<NbdConnection> open(UniqueFd socket, const std::string& export_name);
 
   [[nodiscard]] uint64_t size_bytes() const noexcept { return size_bytes_; }
+  // What the offsets and lengths of requests must be multiples of.
+  [[nodiscard]] uint32_t block_bytes_min() const noexcept { return block_bytes_min_; }
   // Tests a transmission flag, such as nbd::kReadOnly or nbd::kSendTrim.
   [[nodiscard]] bool has(uint16_t flag) const noexcept { return (flags_ & flag) != 0; }
 
@@ -42,6 +44,7 @@ class NbdConnection {
 
   UniqueFd socket_;
   uint64_t size_bytes_ = 0;
+  uint32_t block_bytes_min_ = 1;
   uint16_t flags_ = 0;
 };
 

@@ -418,7 +418,8 @@ void Negotiation::reply_infos(ByteVector& out, std::string_view name, Bytes want
       break;
     }
   }
-  if (is_asked(Info::kBlockSize)) {
+  // A minimum that is enforced is sent unasked, which the protocol allows.
+  if (is_asked(Info::kBlockSize) || geometry.block_bytes_min > 1) {
     info.clear();
     append(info, static_cast<uint16_t>(Info::kBlockSize));
     append(info, geometry.block_bytes_min);

@@ -133,7 +133,8 @@ Result<std::unique_ptr<Device>> Device::create(Driver& driver,
   if (done.ok() && options.added) done = options.added(number);
   if (done.ok()) {
     Params params = params_of(geometry, capabilities, made.request_bytes_max, self->zero_copy());
-    params.logical_shift = static_cast<uint8_t>(std::countr_zero(options.sector_bytes));
+    const uint32_t sector_bytes = std::max(options.sector_bytes, geometry.block_bytes_min);
+    params.logical_shift = static_cast<uint8_t>(std::countr_zero(sector_bytes));
     done = driver.set_params(number, params);
   }
   if (done.ok()) done = self->start_queues(options);

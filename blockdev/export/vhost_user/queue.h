@@ -98,6 +98,7 @@ class Queue {
   void next_bounced(Slot& slot);
   void next_range(Slot& slot);
   void submit(Slot& slot) noexcept;
+  void fail_piece(Slot& slot, int32_t error) noexcept;
   void end_piece(Slot& slot) noexcept;
   void release_bounce(Slot& slot);
   static void copy_bounce(Slot& slot, bool to_guest) noexcept;

@@ -29,6 +29,12 @@ void Queue::completed(Slot& slot, int32_t error) noexcept {
   slot.next = std::exchange(done_, &slot);
 }
 
+void Queue::fail_piece(Slot& slot, int32_t error) noexcept {
+  slot.piece = 0;
+  ++shared_.in_device;
+  completed(slot, error);
+}
+
 void Queue::end_piece(Slot& slot) noexcept {
   if (slot.bounce != nullptr) {
     if (slot.op == device::Op::kRead && slot.error == 0) copy_bounce(slot, true);
@@ -67,6 +73,10 @@ void Queue::go_on(Slot& slot) {
 }
 
 void Queue::next_piece(Slot& slot) {
+  // The device would refuse only the last piece, after the others were written.
+  if (slot.left % kPieceUnit != 0 && slot.left % shared_.device->geometry().block_bytes_min != 0) {
+    return fail_piece(slot, -EINVAL);
+  }
   const Segment& segment = slot.segments[slot.at];
   uint64_t run = std::min(segment.bytes - slot.inside, slot.left);
   const bool last = run == slot.left;
@@ -86,9 +96,7 @@ void Queue::next_bounced(Slot& slot) {
   if (slot.bounce == nullptr) {
     if (!shared_.bounces.empty()) return shared_.bounces.wait(slot);
     // No buffer exists, so waiting for one would never end.
-    slot.piece = 0;
-    ++shared_.in_device;
-    return completed(slot, -ENOMEM);
+    return fail_piece(slot, -ENOMEM);
   }
   slot.buffer = {slot.bounce, slot.piece};
   slot.length = slot.piece;

@@ -140,15 +140,16 @@ void Session::get_config(const Request& request) {
   BlockConfig config;
   config.capacity = shared_.device_bytes / kSectorBytes;
   config.seg_max = kSegmentsOffered;
-  config.block_bytes = kSectorBytes;
-  const uint32_t blocks = std::max(geometry.block_bytes_preferred / kSectorBytes, 1U);
+  // The topology counts in logical blocks; all else in sectors of 512 bytes.
+  config.block_bytes = std::max(geometry.block_bytes_min, kSectorBytes);
+  const uint32_t blocks = std::max(geometry.block_bytes_preferred / config.block_bytes, 1U);
   config.physical_block_exponent = static_cast<uint8_t>(std::bit_width(blocks) - 1);
   config.io_blocks_min = static_cast<uint16_t>(std::min<uint32_t>(blocks, UINT16_MAX));
   config.writeback = shared_.cache == CacheChoice::kWriteBack ? 1 : 0;
   config.queues = static_cast<uint16_t>(options_.queues);
   config.discard_sectors_max = kDiscardSectorsMax;
   config.discard_ranges_max = kRangesMax;
-  config.discard_alignment_sectors = blocks;
+  config.discard_alignment_sectors = blocks * (config.block_bytes / kSectorBytes);
   config.write_zeroes_sectors_max = kWriteZeroesSectorsMax;
   config.write_zeroes_ranges_max = kRangesMax;
   config.write_zeroes_may_unmap = 1;

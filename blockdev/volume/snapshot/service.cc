@@ -207,7 +207,8 @@ Result<uint64_t> SnapshotService::create(const std::string& volume, const std::s
                                .full = options.full || untracked,
                                .lock = options.hooks.lock.get(),
                                .resumed = options.resumed,
-                               .urgent = options.urgent};
+                               .urgent = options.urgent,
+                               .sector_bytes = info.provision.sector_bytes};
   if (name.empty()) {
     const auto seconds = std::chrono::floor<std::chrono::seconds>(deps_.clock.wall_now());
     request.name = fmt::format("{}-{}-{}", info.name, seconds.time_since_epoch().count(),
@@ -305,7 +306,7 @@ Result<volume::VolumeInfo> SnapshotService::restore_claimed(const std::string& n
   volume::CreateOptions options{
       .id = id,
       .seeds = VolumeState::restored(id, manifest, repository.name(), reencrypted),
-      .provision = wanted.provision,
+      .provision = wanted.provision_for(manifest),
       .data_key = data_key};
   const uint64_t size_bytes = std::max(manifest.size_bytes, wanted.size_bytes);
   auto made = claimed.ok() ? deps_.catalog.create(volume, size_bytes, options) : claimed.error();

@@ -74,9 +74,17 @@ struct SnapshotOptions {
 struct RestoreOptions {
   uint64_t size_bytes = 0;  // 0: that of the snapshot; never less
   volume::Provision provision = {};
-  bool in_cluster = false;  // then all data is copied before the volume appears
-  std::string id = {};      // as CreateOptions::id
-  DataKey data_key = {};    // a new key; absent: encrypted like the snapshot
+  bool in_cluster = false;                    // then all data is copied before the volume appears
+  std::string id = {};                        // as CreateOptions::id
+  DataKey data_key = {};                      // a new key; absent: encrypted like the snapshot
+  std::optional<uint32_t> sector_bytes = {};  // absent: the snapshot's
+
+  // `provision`, with the sector size that the restored volume gets.
+  [[nodiscard]] volume::Provision provision_for(const repository::Manifest& manifest) const {
+    volume::Provision out = provision;
+    out.sector_bytes = sector_bytes.value_or(manifest.sector_bytes);
+    return out;
+  }
 };
 
 class SnapshotService final : public volume::VolumeHooks {

@@ -78,8 +78,10 @@ Result<volume::VolumeInfo> SnapshotService::restore_in_cluster(const repository:
                                                                const std::string& volume,
                                                                const RestoreOptions& wanted) {
   const DataKey& data_key = wanted.data_key ? wanted.data_key : manifest.data_key;
-  volume::CreateOptions options{
-      .id = wanted.id, .provision = wanted.provision, .data_key = data_key, .in_cluster = true};
+  volume::CreateOptions options{.id = wanted.id,
+                                .provision = wanted.provision_for(manifest),
+                                .data_key = data_key,
+                                .in_cluster = true};
   options.fill = [&](volume::ClusterWriter& into) {
     const std::function<Result<ChunkWork>()> make_copy = [&]() -> Result<ChunkWork> {
       TRY_ASSIGN(auto made, Reencryptor::make(data_keys(), manifest.data_key, data_key));

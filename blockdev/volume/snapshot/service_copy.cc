@@ -49,7 +49,8 @@ Result<std::string> SnapshotService::copy_now(const std::string& name, Repositor
                            .size_bytes = source.size_bytes,
                            .created_ms = deps_.clock.wall_now().time_since_epoch().count(),
                            .data_key = options.data_key,
-                           .chunks = source.chunks};
+                           .chunks = source.chunks,
+                           .sector_bytes = source.sector_bytes};
   progress.total_bytes.store(source.chunks.size() * repository::kChunkBytes);
   std::atomic<uint64_t> stored{0};
   const std::function<Result<ChunkWork>()> make_copy = [&]() -> Result<ChunkWork> {

@@ -91,6 +91,7 @@ Result<Manifest> SnapshotBuilder::make_manifest(const Request& request, uint64_t
   out.volume_name = request.volume_name;
   out.volume_id = request.volume_id;
   out.size_bytes = size_bytes;
+  out.sector_bytes = request.sector_bytes;
   out.data_key = request.data_key;
   if (base_) {
     out.parent_id = base_->id;

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "blockdev/volume/provision.h"
 #include "blockdev/volume/snapshot/consistency_group.h"
 #include "blockdev/volume/snapshot/reencryptor.h"
 #include "blockdev/volume/snapshot/repository.h"
@@ -33,6 +34,7 @@ class SnapshotBuilder {
     const worker::PeerLock* lock = nullptr;  // no manifest is stored once it is lost
     bool resumed = false;                    // in a cluster: its instant was taken before
     bool urgent = false;  // the copying does not give way to the volume's clients
+    uint32_t sector_bytes = volume::kDefaultSectorBytes;
   };
 
   virtual ~SnapshotBuilder() = default;

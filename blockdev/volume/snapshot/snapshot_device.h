@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "blockdev/device/block_device.h"
+#include "blockdev/volume/provision.h"
 #include "blockdev/volume/snapshot/chunk_fetcher.h"
 #include "blockdev/volume/snapshot/repository/manifest.h"
 #include "common/base/mutex.h"
@@ -30,7 +31,8 @@ class SnapshotDevice final : public device::BlockDevice {
   ~SnapshotDevice() override;
 
   [[nodiscard]] device::Geometry geometry() const noexcept override {
-    return {.size_bytes = manifest_.size_bytes};
+    return {.size_bytes = manifest_.size_bytes,
+            .block_bytes_min = volume::alignment_for(manifest_.sector_bytes)};
   }
   [[nodiscard]] device::Capabilities capabilities() const noexcept override {
     return {.read_only = true, .trim = false, .write_zeroes = false, .block_status = true};

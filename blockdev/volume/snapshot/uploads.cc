@@ -66,6 +66,7 @@ Result<repository::Manifest> manifest_of(const UploadSpec& spec, const UploadedB
   out.volume_id = kNoVolumeId;
   out.parent_id = spec.parent_id;
   out.size_bytes = spec.size_bytes;
+  out.sector_bytes = parent.sector_bytes;
   out.created_ms = spec.created_ms;
   out.data_key = spec.data_key;
   out.chunks.reserve(blocks.size());

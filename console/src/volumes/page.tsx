@@ -26,6 +26,7 @@ function Overview({ volume, changed }: { volume: Volume; changed: () => void }) 
   const { limits } = volume;
   const rows: [string, ReactNode][] = [
     ["Space", `${bytes(volume.allocated_bytes)} taken of ${bytes(volume.size_bytes)}`],
+    ["Sectors", `${volume.sector_bytes} bytes`],
     ["Connections", count(volume.clients)],
     ["Written by", volume.writer || "nobody"],
     ["Attached as", volume.attachments.join(", ") || "–"],

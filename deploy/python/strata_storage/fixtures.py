@@ -112,9 +112,10 @@ def strata_bucket(strata_s3: Server) -> str:
 
 
 @pytest.fixture
-def strata_volume(strata_s3: Server) -> Iterator[str]:
+def strata_volume(strata_s3: Server, request: "pytest.FixtureRequest") -> Iterator[str]:
+    """An indirect parameter is a list of options for `volume create`, such as ["--sector-size", "4096"]."""
     name = f"test-{next(_numbers)}"
-    strata_s3.run("volume", "create", name, "1G")
+    strata_s3.run("volume", "create", name, "1G", *getattr(request, "param", ()))
     yield f"nbd://{strata_s3.nbd_address}/{name}"
     strata_s3.run("volume", "delete", name)
 

@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::string_view kMagic = "STRASNAP";
 constexpr uint64_t kVolumeBytesUnit = 4096;
-constexpr uint64_t kVolumeSectorBytes = 512;
+constexpr uint32_t k4KnSectorBytes = 4096;
 constexpr size_t kFixedBytes = 104;
 constexpr size_t kTrailerBytes = kHashBytes;
 
@@ -62,10 +62,16 @@ constexpr uint32_t kEncryptedVersion = 2;
 // Of a volume that ends within a block of 4 KiB.
 constexpr uint32_t kPlainSectorsVersion = 3;
 constexpr uint32_t kEncryptedSectorsVersion = 4;
+// Of a volume with sectors of 4 KiB.
+constexpr uint32_t kPlain4KnVersion = 5;
+constexpr uint32_t kEncrypted4KnVersion = 6;
 constexpr size_t kGenerationBytes = crypto::kGenerationDigits / 2;
 
 // The oldest version that can express the manifest.
 uint32_t version_of(const Manifest& manifest) {
+  if (manifest.sector_bytes == k4KnSectorBytes) {
+    return manifest.data_key ? kEncrypted4KnVersion : kPlain4KnVersion;
+  }
   if (manifest.size_bytes % kVolumeBytesUnit == 0) {
     return manifest.data_key ? kEncryptedVersion : kPlainVersion;
   }
@@ -125,12 +131,14 @@ Result<Manifest> read_fields(Bytes covered) {
   if (!is_name(out.name, kSnapshotNameBytesMax) || !is_name(out.volume_name, kVolumeNameBytesMax)) {
     return corrupt("a name is not one");
   }
-  if (version == kEncryptedVersion || version == kEncryptedSectorsVersion) {
+  if (version >= kPlain4KnVersion) out.sector_bytes = k4KnSectorBytes;
+  if (version == kEncryptedVersion || version == kEncryptedSectorsVersion ||
+      version == kEncrypted4KnVersion) {
     out.data_key = read_key(reader);
     if (!out.data_key) return corrupt("its data key is not one");
   }
   if (out.size_bytes == 0 || out.size_bytes > kVolumeChunksMax * kChunkBytes ||
-      out.size_bytes % kVolumeSectorBytes != 0 || created > INT64_MAX) {
+      out.size_bytes % out.sector_bytes != 0 || created > INT64_MAX) {
     return corrupt("a value is not one that this program writes");
   }
   out.created_ms = static_cast<int64_t>(created);

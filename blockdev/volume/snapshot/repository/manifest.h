@@ -16,7 +16,7 @@
 
 namespace strata::repository {
 
-inline constexpr uint32_t kManifestVersion = 4;
+inline constexpr uint32_t kManifestVersion = 6;
 inline constexpr size_t kSnapshotNameBytesMax = 128;
 inline constexpr size_t kVolumeNameBytesMax = 64;
 inline constexpr size_t kIdDigits = 32;  // of a volume's and of a snapshot's id
@@ -42,6 +42,7 @@ struct Manifest {
   uint64_t new_bytes = 0;                          // of chunks first stored for this snapshot
   std::optional<crypto::SealedKey> data_key = {};  // the chunks are encrypted with it
   std::vector<ManifestEntry> chunks;               // ascending; all-zero chunks are omitted
+  uint32_t sector_bytes = 512;                     // of the volume: 512 or 4096
   friend bool operator==(const Manifest&, const Manifest&) = default;
 
   // Nullptr for a chunk of zeroes.

@@ -24,7 +24,7 @@ BLOCKS = pathlib.Path("/sys/block")
 BOOT = pathlib.Path("/proc/sys/kernel/random/boot_id")
 FUSE_FILE = pathlib.Path(__file__).resolve().with_name("fuse_file.py")
 BLKGETSIZE64 = 0x80081272
-SECTOR_BYTES = 512  # as virtual machines' disks have; partition tables count in them
+SECTOR_BYTES = 512  # unless the volume has larger ones; partition tables count in them
 READ_SECONDS = 15
 
 
@@ -117,12 +117,13 @@ class KernelNbd:
 
     def connect(self, staged: Staged, export: NbdExport) -> None:
         devices = sorted(pathlib.Path("/dev").glob("nbd*[0-9]"), key=lambda path: (len(path.name), path.name))
+        sector_bytes = max(export.block_bytes_min(), SECTOR_BYTES)
         with self.choosing:
             for device in devices:
                 if "p" in device.name or self.connection(str(device)):
                     continue
                 staged.device = str(device)
-                run(*export.client_command(staged.device, SECTOR_BYTES))
+                run(*export.client_command(staged.device, sector_bytes))
                 staged.connection = self.connection(staged.device)
                 break
             else:
@@ -186,8 +187,9 @@ class FuseLoop:
         if not wait_until(lambda: server.poll() is not None or served(disk)) or server.poll() is not None:
             said = log.read_text(errors="replace").strip()[-500:]
             raise CallError(Code.UNAVAILABLE, f"the volume is not served: {said or 'its log is empty'}")
+        sectors = f"--sector-size={os.statvfs(disk).f_frsize}"
         # Without direct I/O the loop device sends one request at a time.
-        staged.device = run("losetup", "--find", "--show", "--direct-io=on", disk).strip()
+        staged.device = run("losetup", "--find", "--show", "--direct-io=on", sectors, disk).strip()
         staged.connection = str(server.pid)
 
     def connected(self, staged: Staged) -> bool:

@@ -1,8 +1,8 @@
 """An NBD export shown as one file by FUSE, for a loop device to make a disk of: fuse_file.py FILE URI
 
 Requests are passed on as they come and answered in any order, so a volume sees the queue depth of its users. Nothing
-is cached. The file's mode shows whether the export is read-only. It ends when the file is unmounted. The messages are
-those of linux/fuse.h."""
+is cached. The file's mode shows whether the export is read-only, and the filesystem's fragment size is its sector
+size. It ends when the file is unmounted. The messages are those of linux/fuse.h."""
 
 import contextlib
 import ctypes
@@ -24,6 +24,7 @@ PUNCH_HOLE, ZERO_RANGE = 2, 16
 NO_SUID_NO_DEVICES = 2 | 4
 HEAD_BYTES = WRITE_HEAD_BYTES = 40
 PAGE_BYTES = 4096
+SECTOR_BYTES_MIN = 512
 TRANSFER_BYTES_MAX = 1 << 20
 UNDER_WAY_MAX = 256
 
@@ -32,6 +33,10 @@ class FuseFile:
     def __init__(self, fuse: int, disk: nbd.NBD) -> None:
         self.fuse, self.disk, self.size = fuse, disk, disk.get_size()
         self.read_only = disk.is_read_only()
+        self.sector_bytes = max(disk.get_block_size(nbd.SIZE_MINIMUM), SECTOR_BYTES_MIN)
+        # The kernel splits a transfer at this length or at its limit of pages. The latter falls within a large sector
+        # if the memory is not aligned to pages.
+        self.transfer_bytes = TRANSFER_BYTES_MAX // (4 if self.sector_bytes > SECTOR_BYTES_MIN else 1)
 
     def answer(self, unique: int, body: bytes = b"", error: int = 0) -> None:
         with contextlib.suppress(OSError):  # nobody waits for it any more
@@ -79,13 +84,13 @@ class FuseFile:
             _, minor, _, flags = struct.unpack_from("=4I", body)
             self.answer(unique, struct.pack(
                 "=4I2H2IH34x", 7, min(minor, 31), 0, flags & (ASYNC_READ | BIG_WRITES | ASYNC_DIO | MAX_PAGES),
-                UNDER_WAY_MAX, UNDER_WAY_MAX, TRANSFER_BYTES_MAX, 0, TRANSFER_BYTES_MAX // PAGE_BYTES))
+                UNDER_WAY_MAX, UNDER_WAY_MAX, self.transfer_bytes, 0, TRANSFER_BYTES_MAX // PAGE_BYTES))
         elif opcode == GETATTR:
             mode = 0o400 if self.read_only else 0o600
             self.answer(unique, struct.pack("=Q8x3Q36x2I12xI4x", 1 << 31, 1, self.size, self.size // 512,
                                             stat.S_IFREG | mode, 1, PAGE_BYTES))
         elif opcode == STATFS:
-            self.answer(unique, struct.pack("=40x3I28x", PAGE_BYTES, 0, PAGE_BYTES))
+            self.answer(unique, struct.pack("=40x3I28x", PAGE_BYTES, 0, self.sector_bytes))
         elif opcode == OPEN:
             self.answer(unique, struct.pack("=8xI4x", OPEN_DIRECT_IO))
         elif opcode in (FSYNC, FLUSH, RELEASE, DESTROY):
@@ -128,11 +133,12 @@ def main(path: str, uri: str) -> None:
     disk = nbd.NBD()
     disk.connect_uri(uri)
     fuse = os.open("/dev/fuse", os.O_RDWR | os.O_NONBLOCK)
-    options = f"fd={fuse},rootmode={stat.S_IFREG:o},user_id=0,group_id=0,max_read={TRANSFER_BYTES_MAX}"
+    file = FuseFile(fuse, disk)
+    options = f"fd={fuse},rootmode={stat.S_IFREG:o},user_id=0,group_id=0,max_read={file.transfer_bytes}"
     flags = ctypes.c_ulong(NO_SUID_NO_DEVICES)
     if ctypes.CDLL(None, use_errno=True).mount(b"strata", os.fsencode(path), b"fuse.strata", flags, options.encode()):
         sys.exit(f"cannot mount on {path}: {os.strerror(ctypes.get_errno())}")
-    FuseFile(fuse, disk).serve()
+    file.serve()
     with contextlib.suppress(nbd.Error):
         disk.shutdown()
 

@@ -59,6 +59,11 @@ class NbdExport:
     def size(self) -> int:
         return int(run("nbdinfo", "--size", self.uri()))
 
+    def block_bytes_min(self) -> int:
+        """What the offsets and lengths of requests must be multiples of."""
+        told = json.loads(run("nbdinfo", "--no-content", "--json", self.uri()))
+        return int(told["exports"][0].get("block_size_minimum", 1))
+
     def extents(self) -> list[Extent]:
         """The whole volume. What is `zero` reads as zeroes."""
         told = json.loads(run("nbdinfo", "--map", "--json", self.uri(), seconds=120))

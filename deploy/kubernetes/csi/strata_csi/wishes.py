@@ -16,6 +16,8 @@ USUAL_TYPE = "gp3"
 # What external-provisioner tells with --extra-create-metadata.
 ABOUT_CLAIM = "csi.storage.k8s.io/"
 TAG_VALUE_MAX = 256
+# EC2 has no parameter for the sector size, so the server reads it from this tag of a new volume.
+SECTOR_TAG = "strata-sector-size"
 MODE = pb.VolumeCapability.AccessMode
 ONE_NODE = (MODE.SINGLE_NODE_WRITER, MODE.SINGLE_NODE_READER_ONLY, MODE.SINGLE_NODE_SINGLE_WRITER,
             MODE.SINGLE_NODE_MULTI_WRITER)
@@ -63,13 +65,17 @@ def wish(parameters: Mapping[str, str], mutable: Mapping[str, str], usual_type: 
                 raise invalid(f"encrypted is 'true' or 'false', and not '{text[:40]}'")
             if text == "true":
                 out.ec2["Encrypted"] = True
+        elif name == "sectorSize":
+            if text not in ("512", "4096"):
+                raise invalid(f"sectorSize is '512' or '4096', and not '{text[:40]}'")
+            out.tags[SECTOR_TAG] = text
         elif name == "kmsKeyId":
             out.ec2["KmsKeyId"] = need(text, "kmsKeyId", 2048)
         elif name in ("type", "iops", "throughput"):
             fast[name] = text
         else:
-            raise invalid(f"there is no parameter '{name[:80]}'; there are type, iops, throughput, fsType, encrypted "
-                          "and kmsKeyId")
+            raise invalid(f"there is no parameter '{name[:80]}'; there are type, iops, throughput, fsType, "
+                          "sectorSize, encrypted and kmsKeyId")
     out.ec2.update(speed({**fast, **mutable}))
     if "KmsKeyId" in out.ec2 and "Encrypted" not in out.ec2:
         raise invalid("kmsKeyId needs encrypted: 'true'")
@@ -92,6 +98,9 @@ def differences(volume: Mapping[str, Any], wanted: Wish) -> str:
         same = key_name(has or "") == key_name(value) if name == "KmsKeyId" else has == value
         if not same:
             out.append(f"{name} is {has}, not {value}")
+    sectors = wanted.tags.get(SECTOR_TAG)
+    if sectors and {"Key": SECTOR_TAG, "Value": sectors} not in volume.get("Tags", []):
+        out.append(f"it was not made with sectorSize {sectors}")
     return "; ".join(out)
 
 
