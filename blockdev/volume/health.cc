@@ -7,6 +7,7 @@
 #include "blockdev/volume/catalog_state.h"
 #include "blockdev/volume/record_text.h"
 #include "common/base/log.h"
+#include "common/base/parse.h"
 
 namespace strata::volume {
 namespace {
@@ -30,6 +31,18 @@ Error as_refusal(Error error) {
 std::string_view fault_event(const Error& fault, const Metadata& metadata) {
   if (fault.reason == crypto::kVolumeKeyReason) return "volume.key_unusable";
   return metadata.device ? "volume.device_unusable" : "volume.unusable";
+}
+
+void look_for_bit_rot(VolumeHooks* hooks, const VolumeInfo& volume, FsckOptions options,
+                      FsckReport& report) {
+  if (!options.read_image || hooks == nullptr) {
+    report.not_checked.emplace_back(
+        "whether the data is what was written. A local volume is one copy without checksums; "
+        "--read compares it with its last snapshot");
+  } else if (const Status checked = hooks->check_data(volume, report); !checked.ok()) {
+    report.not_checked.push_back(fmt::format(
+        "all {} for bit rot: {}", format_size(volume.size_bytes), checked.error().message));
+  }
 }
 
 }  // namespace
@@ -258,13 +271,15 @@ Result<FsckReport> Catalog::fsck(std::string_view name, FsckOptions options) {
                              "its copies itself, `ceph health detail` tells what it found",
                              name));
   }
-  const MutexLock change(impl_->change);
+  UniqueLock change(impl_->change);
   TRY_ASSIGN(const auto entry, impl_->look_up(name));
   impl_->examine(*entry, Impl::Depth::kFiles);
   if (options.repair) TRY(impl_->begin_exclusive(*entry, name));
   auto report = impl_->fsck(*entry, options);
   if (options.repair) impl_->end_exclusive(*entry);
   impl_->examine(*entry, options.repair ? Impl::Depth::kReload : Impl::Depth::kAll);
+  change.unlock();
+  if (report.ok()) look_for_bit_rot(impl_->hooks, impl_->describe(*entry), options, *report);
   const MutexLock lock(impl_->mutex);
   const Health health = entry->health();
   if (report.ok() && report->clean() && !health.ok()) report->findings.push_back({health.problem});

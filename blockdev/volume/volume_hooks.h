@@ -17,6 +17,9 @@
 
 namespace strata::volume {
 
+struct FsckReport;
+struct VolumeInfo;
+
 // A volume that is being opened.
 struct OpenVolume {
   std::string name;
@@ -35,6 +38,11 @@ class VolumeHooks {
   [[nodiscard]] virtual Status check_files(const OpenVolume& /*volume*/) { return {}; }
   // After check_files() failed: repairs them if that loses no data, and says whether it did.
   [[nodiscard]] virtual Result<bool> repair_files(const OpenVolume& /*volume*/) { return false; }
+  // Looks for bit rot, and adds to the report what it found and what it could not check. An error
+  // says why nothing was checked. The volume may be in use.
+  [[nodiscard]] virtual Status check_data(const VolumeInfo& /*volume*/, FsckReport& /*report*/) {
+    return Error(Code::kUnsupported, "this server keeps no snapshots");
+  }
   // The volume is about to be removed: interruptible background work releases its hold, and takes
   // no new one for some seconds.
   virtual void release_holds(const std::string& volume_id) = 0;

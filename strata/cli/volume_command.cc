@@ -186,9 +186,7 @@ ExitCode fsck_volume(const VolumeArguments& arguments) {
   if (!result.ok()) return report(result.error());
   std::string text;
   for (const std::string& one : result->report.checked) text += lines("checked: {}\n", one);
-  text +=
-      "not checked: whether the data is what was written. A local volume is one copy without "
-      "checksums\n";
+  for (const std::string& one : result->report.not_checked) text += lines("not checked: {}\n", one);
   for (const volume::FsckFinding& one : result->report.findings) {
     text += lines("{}{}\n", one.what, one.repaired ? ": repaired" : "");
   }
@@ -231,7 +229,8 @@ void add_changing(const CommandGroup<VolumeArguments>& group) {
       group.add("fsck", "Check a volume's files; exit status 1 if not clean", fsck_volume);
   add_volume_name(*check, group.arguments);
   check->add_flag("--repair", group.arguments->fsck.repair, "Repair what cannot lose data");
-  check->add_flag("--read", group.arguments->fsck.read_image, "Read every byte of the image");
+  check->add_flag("--read", group.arguments->fsck.read_image,
+                  "Read all data, and find bit rot by the hashes of the last snapshot");
 }
 
 }  // namespace

@@ -149,7 +149,8 @@ struct FsckResult {
   volume::FsckReport report;
   bool clean = false;
   bool data_checksums = false;  // volumes have none
-  JSON_FIELDS(FsckResult, report.findings, report.checked, report.bytes_read, clean, data_checksums)
+  JSON_FIELDS(FsckResult, report.findings, report.checked, report.bytes_read, clean, data_checksums,
+              report.not_checked, report.snapshot, report.bytes_compared, report.differing)
 };
 
 // As seen from the server's machine. A listener that is off has no URI.

@@ -188,6 +188,8 @@ class SnapshotService final : public volume::VolumeHooks {
       const volume::OpenVolume& volume, std::unique_ptr<device::BlockDevice> image) override;
   [[nodiscard]] Status check_files(const volume::OpenVolume& volume) override;
   [[nodiscard]] Result<bool> repair_files(const volume::OpenVolume& volume) override;
+  [[nodiscard]] Status check_data(const volume::VolumeInfo& volume,
+                                  volume::FsckReport& report) override;
   void release_holds(const std::string& volume_id) override;
   void removed(const std::string& volume_id) override;
 

@@ -14,6 +14,22 @@
 #include "common/base/thread.h"
 
 namespace strata::snapshot {
+namespace {
+
+// The parts of the ranges whose bits equal `is_set`.
+std::vector<ChunkRange> parts_where(const std::vector<ChunkRange>& ranges, const Bitmap& bits,
+                                    bool is_set) {
+  std::vector<ChunkRange> out;
+  for (ChunkRange rest : ranges) {
+    while (const auto first = bits.find(rest, is_set)) {
+      rest.first = bits.find({*first, rest.end}, !is_set).value_or(rest.end);
+      out.push_back({*first, rest.first});
+    }
+  }
+  return out;
+}
+
+}  // namespace
 
 SlowPath::SlowPath(TrackedDevice& device, TrackedDevice::Parts& parts)
     : device_(device),
@@ -336,6 +352,24 @@ std::vector<uint64_t> SlowPath::absent_and_marked() {
     }
     return Status();
   });
+  return out;
+}
+
+Result<SlowPath::Unchanged> SlowPath::unchanged(ChunkRange range) {
+  Unchanged out;
+  const auto collect = [this, range, &out] {
+    if (!state_->tracking().base || !state_->tracks()) return Status();
+    out.base_id = state_->tracking().base->id;
+    out.present = parts_where({range}, state_->marks(), false);
+    // During a snapshot, the earlier changes are in the frozen generation.
+    if (frozen() != nullptr) out.present = parts_where(out.present, *frozen(), false);
+    if (device_.hydrating()) {
+      out.absent = parts_where(out.present, *device_.present_, false);
+      out.present = parts_where(out.present, *device_.present_, true);
+    }
+    return Status();
+  };
+  TRY(run(collect));
   return out;
 }
 

@@ -69,6 +69,13 @@ class SlowPath {
   // Chunks that count as changed and are not in the image: after mark_changed, or damage to the
   // bitmap of changes.
   [[nodiscard]] std::vector<uint64_t> absent_and_marked();
+  // How the chunks of a range relate to the base at one moment.
+  struct Unchanged {
+    std::string base_id;              // empty: there is no base
+    std::vector<ChunkRange> present;  // not written since the base, and in the image; ascending
+    std::vector<ChunkRange> absent;   // not written since the base, and not fetched yet
+  };
+  [[nodiscard]] Result<Unchanged> unchanged(ChunkRange range);
   // Fetches the range's absent chunks. Returns the error of the first failed fetch.
   [[nodiscard]] Status ensure_present(ChunkRange range);
   // The first chunk at or after `from` that is absent; nullopt if there is none.

@@ -50,16 +50,18 @@ function Rename({ volume }: { volume: Volume }) {
 
 function Check({ volume }: { volume: Volume }) {
   const [found, setFound] = useState<string[] | null>(null);
+  const [notChecked, setNotChecked] = useState<string[]>([]);
   const { busy, error, run } = useAction();
   const check = (repair: boolean) => run(async () => {
     const report = await control("POST /v1/volumes/{name}/fsck", { name: volume.name, repair, read: true });
+    setNotChecked(report.not_checked);
     setFound(report.findings.map((one) => `${one.what}${one.repaired ? ": repaired" : ""}`));
   });
   return (
     <section className="setting">
       <h2>Check it</h2>
-      <p className="lead">Verifies its metadata and reads all of its data. A local volume is one copy without
-        checksums, so changed bytes are not found. A repair needs a volume that nobody uses.</p>
+      <p className="lead">Verifies its metadata and reads all of its data. Bit rot is found where nothing was
+        written since its last snapshot. A repair needs a volume that nobody uses.</p>
       <div className="actions">
         <Button busy={busy} onClick={() => void check(false)}>Check</Button>
         {found && found.length > 0 && <Button busy={busy} onClick={() => void check(true)}>Repair</Button>}
@@ -68,6 +70,7 @@ function Check({ volume }: { volume: Volume }) {
       {found && (found.length === 0 ? <Notice kind="good">Nothing is wrong with it.</Notice>
         : <Notice kind="warning"><ul className="plain">{found.map((one) => <li key={one}>{one}</li>)}</ul>
           </Notice>)}
+      {notChecked.map((one) => <p key={one} className="lead">Not checked: {one}</p>)}
     </section>
   );
 }
