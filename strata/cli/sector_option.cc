@@ -9,16 +9,20 @@
 namespace strata::app {
 
 void add_sector_size(CLI::App& action, const SharedVolumeArguments& arguments) {
-  const auto in_bytes = [](const std::string& text) {
+  const auto in_bytes = [](std::string& text) -> std::string {
     const Result<uint64_t> bytes = parse_size(text);
-    return bytes.ok() ? std::to_string(*bytes) : text;
+    if (!bytes.ok() ||
+        (*bytes != volume::kDefaultSectorBytes && *bytes != volume::kLargeSectorBytes)) {
+      return "a sector has 512 or 4096 bytes";
+    }
+    text = std::to_string(*bytes);
+    return {};
   };
   action
       .add_option("--sector-size", arguments->sector_bytes,
                   "Logical sector of the new volume; default: 512, or that of its snapshot")
-      ->type_name("BYTES")
-      ->transform(in_bytes)
-      ->check(CLI::IsMember({volume::kDefaultSectorBytes, volume::kLargeSectorBytes}));
+      ->type_name("512|4096")
+      ->transform(CLI::Validator(in_bytes, ""));
 }
 
 Status check_same_sectors(const VolumeArguments& arguments) {
