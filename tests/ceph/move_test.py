@@ -31,7 +31,7 @@ KIB, MIB = 1 << 10, 1 << 20
 BODY = os.urandom(5 * MIB)
 AZURE_KEY = "Eby8vdM02xNOcqFlqUwJPLlmEtlCDXJ1OUzFT50uSRZ6IFsuFq2UVErCz4I6tq/K1SZFPTOtr/KBHBeksoGMGw=="
 DISKS = "/compute/v1/projects/any/zones/europe-west1-b/disks"
-KEPT = ("name", "id", "size_bytes", "created_ms", "profile", "limits", "layers", "encrypted", "sector_bytes")
+KEPT = ("name", "id", "size_bytes", "created_ms", "profile", "limits", "layers", "encrypted")
 
 
 def manual_steps():
@@ -95,7 +95,7 @@ class Clients:
         self.verb("volume", "create", "restored", "--from-snapshot", "first")
         image = self.data.parent / "image.raw"
         image.write_bytes(BODY[:4 * MIB])
-        self.verb("volume", "create", "placed", "--image", image, "--sector-size", "4096")
+        self.verb("volume", "create", "placed", "--image", image)
         tags = [{"ResourceType": "volume", "Tags": [{"Key": "team", "Value": "blue"}]}]
         made = self.ec2.create_volume(AvailabilityZone="us-east-1a", Size=4, VolumeType="io2", Iops=1000,
                                       TagSpecifications=tags)["VolumeId"]
@@ -278,6 +278,19 @@ class Move(unittest.TestCase):
         other = self.server("--store", place)
         late.run_verb("move", "--cancel")
         self.check_takes_changes(other, volume)
+
+    def test_the_sector_size_moves_there_and_back(self):
+        place = self.pool("sectors")
+        old = self.server()
+        old.run_verb("volume", "create", "db", "1M", "--sector-size", "4096")
+        old.run_verb("move", "--to", place)
+        old.run_verb("move", "--finish")
+        new = self.server("--store", place)
+        new.run_verb("move", "--to", str(new.data))
+        wait_for(lambda: new.run_verb("move", "--finish", check=False).returncode == 0, 60, "the end of the move")
+        new.stop()
+        shown = self.server(folder=new.folder).run_verb("volume", "show", "db", "--json")
+        self.assertEqual(json.loads(shown.stdout)["sector_bytes"], 4096)
 
     def server_once(self, *arguments):
         server = StrataServer(None, arguments, self.ceph.environment)
