@@ -7,7 +7,7 @@
 #include "common/base/codec/text.h"
 #include "common/base/log.h"
 #include "common/base/random.h"
-#include "common/base/zeros.h"
+#include "common/runtime/io/sparse.h"
 
 namespace strata::volume {
 namespace {
@@ -20,10 +20,16 @@ constexpr size_t kListedPerLookUp = 32;
 Status copy_image(io::File& from, uint64_t size_bytes, ClusterWriter& into) {
   ByteVector buffer(kFillBytes);
   for (uint64_t at = 0; at < size_bytes; at += kFillBytes) {
+    at = round_down(io::skip_hole(from.descriptor(), at, size_bytes), kFillBytes);
+    if (at == size_bytes) break;
     const MutableBytes piece = MutableBytes(buffer).first(std::min(kFillBytes, size_bytes - at));
     TRY_ASSIGN(const size_t read, from.read_at(at, piece));
     const Bytes data = Bytes(piece).first(read);
-    if (!is_zero(data)) TRY(into.write(at, data));
+    // One write from the first data to the last: each costs a round trip.
+    const size_t begin = io::next_nonzero_run(data, 0, at).begin;
+    size_t end = begin;
+    while (const auto run = io::next_nonzero_run(data, end, at)) end = run.end;
+    if (begin < end) TRY(into.write(at + begin, data.subspan(begin, end - begin)));
   }
   return {};
 }

@@ -7,16 +7,15 @@
 #include "blockdev/device/cipher/sector_cipher.h"
 #include "blockdev/volume/catalog_state.h"
 #include "common/base/aligned_memory.h"
-#include "common/base/zeros.h"
+#include "common/runtime/io/sparse.h"
 
 namespace strata::volume {
 namespace {
 
 constexpr uint64_t kReadAtOnce = kMiB;
-// All-zero blocks of this size are not written, so that images stay sparse.
-constexpr uint64_t kSparseBytes = 64 * kKiB;
+static_assert(io::kHoleBytes % cipher::kUnitBytes == 0);
 
-// Encrypts in place, which also overwrites the plaintext.
+// Encrypts in place, which also overwrites the plaintext. Zeroes stay as they are.
 Status encrypt_file(io::File& file, const crypto::Secret& key) {
   TRY_ASSIGN(const uint64_t length, file.size());
   const uint64_t size = round_up(length, cipher::kUnitBytes);
@@ -24,14 +23,16 @@ Status encrypt_file(io::File& file, const crypto::Secret& key) {
   cipher::SectorCipher cipher(key);
   const AlignedMemory memory = allocate_aligned(kReadAtOnce);
   for (uint64_t at = 0; at < size; at += kReadAtOnce) {
+    at = round_down(io::skip_hole(file.descriptor(), at, size), io::kHoleBytes);
+    if (at == size) break;
     const MutableBytes bytes{memory.get(), std::min(kReadAtOnce, size - at)};
     TRY_ASSIGN(const size_t got, file.read_at(at, bytes));
     if (got != bytes.size()) return Error(Code::kIo, "the image became shorter while it was read");
-    for (uint64_t from = 0; from < bytes.size(); from += kSparseBytes) {
-      const MutableBytes piece = bytes.subspan(from, std::min(kSparseBytes, bytes.size() - from));
-      if (is_zero(piece)) continue;
-      cipher::reencrypt(at + from, piece, nullptr, &cipher);
-      TRY(file.write_at(at + from, piece));
+    for (auto run = io::next_nonzero_run(bytes, 0, at); run;
+         run = io::next_nonzero_run(bytes, run.end, at)) {
+      const MutableBytes piece = bytes.subspan(run.begin, run.size());
+      cipher::reencrypt(at + run.begin, piece, nullptr, &cipher);
+      TRY(file.write_at(at + run.begin, piece));
     }
   }
   // Each sector of a unit is encrypted on its own, so the padding can go again.

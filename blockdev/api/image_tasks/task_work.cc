@@ -114,6 +114,8 @@ Status ImageTasks::copy_disk(const CloudSnapshot& into, image::DiskImage& disk,
   ByteVector piece(image::kPieceBytes);
   for (uint64_t offset = 0; offset < end; offset += piece.size()) {
     if (progress.cancelled.load()) return Error(Code::kClosed, "it was cancelled");
+    offset = round_down(disk.next_data(offset), image::kPieceBytes);
+    if (offset >= end) break;
     const uint64_t there = std::min<uint64_t>(piece.size(), end - offset);
     TRY_ASSIGN(const bool any, disk.read(offset, MutableBytes(piece).first(there)));
     progress.done_bytes.store(offset + there);
@@ -124,6 +126,7 @@ Status ImageTasks::copy_disk(const CloudSnapshot& into, image::DiskImage& disk,
                                       piece, static_cast<unsigned>(offset * 100 / end)));
     ++claim.blocks;
   }
+  progress.done_bytes.store(end);
   return snapshots_.complete_upload(into, claim);
 }
 

@@ -23,6 +23,8 @@ class DelayQueue final : public LayerQueue {
 
   void submit(device::IoRequest& request) noexcept override {
     if (retired_ || !latency_.active()) return next_.submit(request);
+    // No emulated disk has this request, and a copy sends one for every 2 GiB of a hole.
+    if (request.op == device::Op::kBlockStatus) return next_.submit(request);
     if (choice_ != nullptr && !choice_->hits(request.op)) return next_.submit(request);
     Shadow* const delayed = shadow(request);
     if (delayed == nullptr) return request.complete(request, -ENOMEM);
