@@ -11,8 +11,8 @@
 #include <span>
 
 #include "blockdev/device/guard/in_use.h"
-#include "blockdev/export/host/command.h"
 #include "blockdev/export/host/image_source.h"
+#include "blockdev/export/host/image_target.h"
 #include "blockdev/export/host/unnamed_file.h"
 #include "blockdev/volume/catalog.h"
 #include "blockdev/volume/volume_folder.h"
@@ -121,6 +121,7 @@ Error in_use_error(const std::string& volume, const std::string& writer) {
 
 Result<routes::Volume> export_to_file(const VolumeArguments& arguments) {
   const std::string data = arguments.data;
+  TRY_ASSIGN(const std::string format, host::export_format_for(arguments.other, arguments.format));
   TRY_ASSIGN(const routes::Volume shown, call_route(data, routes::kGetVolume, {arguments.name}));
   // A volume that failed while clients have it open can still be read.
   if (shown.clients == 0) TRY(check_usable(shown));
@@ -140,10 +141,8 @@ Result<routes::Volume> export_to_file(const VolumeArguments& arguments) {
   const ProgressLine progress =
       copy_progress("exporting " + arguments.name, file,
                     fmt::format("the volume has {} of data", format_size(shown.allocated_bytes)));
-  TRY(host::run_or_fail({"qemu-img", "convert", "-f", "raw", "-O",
-                         arguments.format == "auto" ? "raw" : arguments.format,
-                         server.uri(arguments.name + ":ro"), file.path()},
-                        host::kCopyTime));
+  TRY(host::export_image({server.uri(arguments.name + ":ro"), shown.size_bytes, format, name},
+                         file));
   TRY(file.give_name(target));
   return shown;
 }
@@ -245,9 +244,12 @@ void add_image_actions(const CommandGroup<VolumeArguments>& group) {
                 export_volume);
   add_volume_name(*out, group.arguments);
   out->add_option("FILE", group.arguments->other, "The file to make");
+  std::vector<std::string> formats = host::export_format_names();
+  formats.insert(formats.begin(), "auto");
   out->add_option("--format", group.arguments->format,
-                  "Format of the file; auto, the default, is raw")
-      ->transform(one_of({"auto", "raw", "qcow2"}));
+                  fmt::format("Format of the file: {}, or auto for what its name says, else raw",
+                              fmt::join(host::export_format_names(), ", ")))
+      ->transform(one_of(formats));
   out->add_flag("--while-in-use", group.arguments->in_use,
                 "Copy it even while a client has it open for writing");
   out->add_option("--vhost-user", group.arguments->vhost_user,

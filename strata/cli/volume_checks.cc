@@ -4,6 +4,7 @@
 #include "blockdev/volume/metadata.h"
 #include "common/base/bytes.h"
 #include "common/base/parse.h"
+#include "common/base/strings.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/typed_values.h"
 #include "strata/cli/volume_command.h"
@@ -47,7 +48,8 @@ Status check_volume_layers(const routes::VolumeSettings& settings, std::optional
 Status check_export_options(const VolumeArguments& arguments) {
   const auto wrong = [](const char* why) { return Error(Code::kInvalidArgument, why); };
   if (!arguments.vhost_user.empty()) {
-    return arguments.format == "qcow2" ? wrong("--format is for a FILE") : Status();
+    return is_one_of(arguments.format, {"auto", "raw"}) ? Status()
+                                                        : wrong("--format is for a FILE");
   }
   if (arguments.other.find("://") != std::string::npos) {
     return wrong("FILE is a local file; for a bucket, use `strata snapshot create --to URL`");
@@ -55,11 +57,6 @@ Status check_export_options(const VolumeArguments& arguments) {
   if (arguments.other == "-") return wrong("FILE cannot be standard output; name a new file");
   if (arguments.read_only || arguments.queues != vhost_user::kServerQueuesMax) {
     print_note("--read-only and --queues have no effect without --vhost-user");
-  }
-  for (const char* ending : {".qcow2", ".vmdk", ".vhd", ".vhdx", ".vdi", ".gz", ".xz", ".zst"}) {
-    if (arguments.format != "auto" || !ascii_lower(arguments.other).ends_with(ending)) continue;
-    print_note(fmt::format("{} will be a raw image, whatever its name; --format takes raw or qcow2",
-                           arguments.other));
   }
   return {};
 }

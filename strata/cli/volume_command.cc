@@ -47,7 +47,7 @@ constexpr const char* kVolumeFooter =
     "  strata volume power-cut db --at-write 100 --wait\n"
     "  strata volume import disk ./disk.qcow2\n"
     "  strata volume import boot https://example.com/vm.ova --partition 1\n"
-    "  strata volume export db db.qcow2 --format qcow2\n"
+    "  strata volume export db db.qcow2\n"
     "  strata volume attach db --mkfs ext4 --mount /mnt/db\n"
     "  strata volume attach ./disk.raw --mount /mnt/disk\n"
     "  strata volume attach ./vm.vhdx --partition 2 --mount /mnt/vm   a read-only copy\n"

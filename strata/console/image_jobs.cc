@@ -2,12 +2,14 @@
 #include "strata/console/image_jobs.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "blockdev/export/host/command.h"
 #include "blockdev/export/host/image_source.h"
+#include "blockdev/export/host/image_target.h"
 #include "common/base/codec/json.h"
 #include "common/base/strings.h"
 #include "strata/base/comparison_package.h"
@@ -52,11 +54,10 @@ Result<ImageJobSpec> parse_image_job(std::string_view json) {
                                              ? "the path of a file begins with /"
                                              : "a source is a path that begins with /, or a URL");
   }
-  const bool only_read = !spec.is_export && is_one_of(spec.format, host::image_format_names());
-  if (!only_read && spec.format != "auto" && spec.format != "raw" && spec.format != "qcow2") {
+  const auto formats = spec.is_export ? host::export_format_names() : host::image_format_names();
+  if (spec.format != "auto" && !is_one_of(spec.format, formats)) {
     return Error(Code::kInvalidArgument,
-                 "a format is auto, raw or qcow2; of an import also vhd, vhdx, vdi, vmdk and the "
-                 "others of `strata volume import`");
+                 fmt::format("a format is auto, {}", fmt::join(formats, ", ")));
   }
   return spec;
 }

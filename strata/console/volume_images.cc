@@ -5,9 +5,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "blockdev/export/host/unnamed_file.h"
+#include "blockdev/export/host/local_image.h"
 #include "common/base/codec/json.h"
-#include "common/runtime/io/space_ledger.h"
 #include "strata/base/data_folder.h"
 #include "strata/console/console_response.h"
 #include "strata/console/s3_target.h"
@@ -90,22 +89,17 @@ gateway::ResponseTask send_image(const gateway::Request& request, const ImageDep
   co_return std::move(response);
 }
 
-// Writes the body to the file, as long as the filesystem has space.
+// Writes the body to the file, without its zeroes, as long as the filesystem has space.
 async::Task<Status> receive_image(async::ByteSource& body, const ImageDeps& deps,
-                                  const host::UnnamedFile& file) {
+                                  const std::string& folder, host::UnnamedFile& file) {
   uint64_t at = 0;
   while (true) {
     CO_TRY_ASSIGN(const Bytes piece, co_await body.next());
-    if (piece.empty()) co_return Status();
-    auto work = [&deps, &file, piece, at]() -> Status {
-      TRY_ASSIGN(const io::Space space, deps.files.space(deps.data));
-      if (space.available_bytes < io::kReserveBytes + piece.size()) {
-        return Error(Code::kNoSpace, "the server's disk has no room for the image");
-      }
-      TRY_ASSIGN(const auto target, deps.files.open(file.path(), {.write = true}));
-      return target->write_at(at, piece);
+    auto work = [&folder, &file, piece, at] {
+      return piece.empty() ? file.set_size(at) : host::write_sparse(file, folder, at, piece);
     };
     CO_TRY(co_await deps.pool.run(std::move(work)));
+    if (piece.empty()) co_return Status();
     at += piece.size();
   }
 }
@@ -116,9 +110,9 @@ gateway::ResponseTask import_body(const gateway::Request& request, const ImageDe
   constexpr std::string_view kSize = "size_bytes=";
   const std::string folder = volumes_path(deps.data);
   CO_TRY_ASSIGN(
-      const host::UnnamedFile file,
+      host::UnnamedFile file,
       host::UnnamedFile::create(folder, fmt::format(".incoming-{}.part", request.id), kOwnerOnly));
-  CO_TRY(co_await receive_image(request.body, deps, file));
+  CO_TRY(co_await receive_image(request.body, deps, folder, file));
   ImageJobSpec spec;
   spec.volume = name;
   spec.location = file.path();

@@ -26,7 +26,6 @@ using OpenVolume = std::function<Result<std::unique_ptr<io::File>>(const std::st
 // The routes' dependencies, which outlive the requests.
 struct ImageDeps {
   const ControlApi& control;  // describes volumes
-  io::FileSystem& files;
   async::BlockingPool& pool;
   ImageJobs& jobs;  // of this server
   sessions::JobList& all_jobs;

@@ -41,7 +41,7 @@ export function ImageJobs({ volume, ended }: { volume?: string; ended?: () => vo
 
 export function Images({ volume }: { volume: Volume }) {
   const [file, setFile] = useState("");
-  const [format, setFormat] = useState("raw");
+  const [format, setFormat] = useState("auto");
   const [anyway, setAnyway] = useState(false);
   const { busy, error, run } = useAction();
   const written = volume.writer !== "";
@@ -71,7 +71,8 @@ export function Images({ volume }: { volume: Volume }) {
           <TextField label="File" value={file} onChange={setFile} required
             placeholder={`/srv/${volume.name}.img`} />
           <SelectField label="Format" value={format} onChange={setFormat} choices={[
-            { value: "raw", text: "raw" }, { value: "qcow2", text: "qcow2: only what was written" }]} />
+            { value: "auto", text: "What its name says, else raw" },
+            ...["raw", "qcow2", "vmdk", "vhd", "vhdx", "vdi", "qed"].map((value) => ({ value, text: value }))]} />
           <FormFoot><Button submit busy={busy} disabled={written && !anyway}>Write the file</Button></FormFoot>
         </form>
       </div>
