@@ -44,7 +44,6 @@ struct ConsoleDeps {
   async::BlockingPool& pool;
   Comparison& comparison;
   ImageJobs& images;
-  io::FileSystem& files;
   std::string data;  // the server's data folder
   AdminCheck administers;
   OpenVolume open_volume;

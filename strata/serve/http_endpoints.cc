@@ -210,7 +210,7 @@ Status HttpEndpoints::open_admin(const AccessDeps& access) {
     console_ = std::make_unique<ConsoleApi>(
         ConsoleDeps{
             admin_api_, services_.objects->s3(), control_, services_.journal, runtime_.clock,
-            runtime_.random, *runtime_.pool, *comparison_, *images_, runtime_.files, options_.data,
+            runtime_.random, *runtime_.pool, *comparison_, *images_, options_.data,
             std::move(administers),
             [this](const std::string& volume) {
               return exports::open_volume_file(services_.blocks->catalog(), volume);

@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "blockdev/device/image/partition_table.h"
+#include "blockdev/device/image/vhdx.h"
 #include "blockdev/export/host/command.h"
 #include "blockdev/export/host/invoking_user.h"
 
@@ -149,9 +150,16 @@ Status ImageSource::open_disk(const NamedImage& image, const std::string& format
       return {};
     }
   }
-  TRY_ASSIGN(ImageChain chain, ImageChain::open(image, type, open_reference, data));
-  other_files_ = chain.other_files();
-  TRY_ASSIGN(qemu_, QemuDisk::open(std::move(chain), data));
+  // Of a VHDX, QEMU only checks the headers; one that is growing, it would take for damaged.
+  if (type != Type::kVhdx || !file_->has_accepted_writer()) {
+    TRY_ASSIGN(ImageChain chain, ImageChain::open(image, type, open_reference, data));
+    other_files_ = chain.other_files();
+    TRY_ASSIGN(qemu_, QemuDisk::open(std::move(chain), data));
+  }
+  if (type == Type::kVhdx) {
+    qemu_.reset();
+    TRY_ASSIGN(built_in_, image::open_vhdx(*file_));
+  }
   return {};
 }
 

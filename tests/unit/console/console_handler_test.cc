@@ -30,7 +30,7 @@ class Console : public s3::S3Fixture {
   void begin() {
     console_ = std::make_unique<ConsoleApi>(
         ConsoleDeps{others_, *dialect_, control_, requests_, clock_, random_, pool_, comparison_,
-                    images_, files_, folder_.path(),
+                    images_, folder_.path(),
                     [this](const sigv4::Keys& keys, const http::RequestHead& /*head*/) {
                       return administers_ && keys.access_key == s3::kKey;
                     },
