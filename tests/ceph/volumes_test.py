@@ -288,8 +288,8 @@ class VolumesOnCeph(unittest.TestCase):
     def test_images_in_and_out(self):
         server = self.gateway()
         source, copy = self.folder / "source.raw", self.folder / "copy.raw"
-        self.run_tool("qemu-img", "create", "-f", "raw", source, "24M")
-        self.run_tool("qemu-io", "-f", "raw", "-c", "write -P 5 9M 3M", source)
+        self.run_tool("qemu-img", "create", "-f", "raw", source, "1T")
+        self.run_tool("qemu-io", "-f", "raw", "-c", "write -P 5 9M 3M", "-c", "write -P 6 900G 4k", source)
         server.run_verb("volume", "import", "image", str(source), "--on", "ceph")
         self.assertEqual(self.volume(server, "image")["on"], "ceph")
         server.run_verb("volume", "export", "image", str(copy))
