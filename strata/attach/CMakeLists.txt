@@ -1,3 +1,3 @@
 strata_library(strata_attach DEPS strata_base blockdev_volume blockdev_export_ublk common_runtime_io common_base
   common_base_codec blockdev_export_host blockdev_export_registry blockdev_api_resources nlohmann_json::nlohmann_json
-  blockdev_device_guard fmt::fmt)
+  blockdev_device_guard strata_options common_base_digest fmt::fmt)

@@ -21,6 +21,14 @@
 namespace strata::app {
 namespace {
 
+// A request, with what the volume's record adds to it.
+struct AttachPlan : AttachRequest {
+  std::string image = {};  // these three as in host::Attachment
+  bool copy = false;
+  bool overlay = false;
+  host::Journal journal = host::Journal::kMayIgnore;
+};
+
 Status check_same(const host::Attachment& known, const AttachRequest& request) {
   if (known.read_only != request.read_only) {
     return Error(Code::kConflict,
@@ -40,7 +48,7 @@ Status check_same(const host::Attachment& known, const AttachRequest& request) {
 }
 
 // Creates the filesystem and mounts it, if the request says so.
-Status equip(AttachJob& job, Attached& attached, const AttachRequest& request,
+Status equip(AttachJob& job, Attached& attached, const AttachPlan& request,
              uint64_t allocated_bytes) {
   host::Attachment& attachment = attached.attachment;
   if (request.partition != 0) {
@@ -62,7 +70,9 @@ Status equip(AttachJob& job, Attached& attached, const AttachRequest& request,
   if (request.mount.empty()) return {};
   if (attachment.mount != request.mount) {
     attachment.partition = request.partition;
-    return job.mount(attachment, device, request.mount, attached.why);
+    TRY_ASSIGN(std::string note, job.mount(attachment, device, request.mount, request.journal));
+    if (!note.empty()) attached.notes.push_back(std::move(note));
+    return {};
   }
   if (request.partition == 0 || is_one_of(request.mount, host::mounts_of(device))) return {};
   return Error(Code::kConflict,
@@ -75,7 +85,6 @@ Status equip(AttachJob& job, Attached& attached, const AttachRequest& request,
 void take_over(const host::Attachment& dead, AttachRequest& request) {
   if (request.mount.empty() && request.mkfs.empty()) request.mount = dead.mount;
   if (request.partition == 0 && request.mount == dead.mount) request.partition = dead.partition;
-  if (request.image.empty()) request.image = dead.image;
 }
 
 Status check_no_writer(const AttachRequest& request) {
@@ -88,7 +97,7 @@ Status check_no_writer(const AttachRequest& request) {
                            request.volume, writer));
 }
 
-Result<Attached> attach_anew(AttachJob& job, const AttachRequest& request,
+Result<Attached> attach_anew(AttachJob& job, const AttachPlan& request,
                              const routes::Volume& volume) {
   Attached out;
   TRY_ASSIGN(const std::string method, choose_method(request.method, out.why));
@@ -102,14 +111,18 @@ Result<Attached> attach_anew(AttachJob& job, const AttachRequest& request,
                     .device = {},
                     .mount = {},
                     .image = request.image,
-                    .copy = request.copy};
+                    .copy = request.copy,
+                    .overlay = request.overlay};
   Status done = job.connect(out.attachment, request.ublk, out.why);
   const bool refused = !done.ok() && (done.error().code == Code::kUnsupported ||
                                       done.error().code == Code::kPermissionDenied);
   if (refused && request.method == "auto" && method == "ublk") {
-    TRY_ASSIGN(out.attachment.method, choose_method("auto", out.why, done.error().message));
-    done = check_attach_rights(out.attachment.method);
-    if (done.ok()) done = job.connect(out.attachment, request.ublk, out.why);
+    const Result<std::string> next = choose_method("auto", out.why, done.error().message);
+    done = next.ok() ? check_attach_rights(*next) : next.error();
+    if (done.ok()) {
+      out.attachment.method = *next;
+      done = job.connect(out.attachment, request.ublk, out.why);
+    }
   }
   if (done.ok()) done = equip(job, out, request, volume.allocated_bytes);
   if (done.ok()) return out;
@@ -119,22 +132,8 @@ Result<Attached> attach_anew(AttachJob& job, const AttachRequest& request,
   return done.error();
 }
 
-}  // namespace
-
-Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given) {
-  AttachRequest request = given;
-  if (!request.mount.empty()) request.mount = host::real_path(request.mount);
-  AttachJob job(files, request.data, request.volume);
-  TRY(job.begin());
-  TRY_ASSIGN(const routes::Volume volume,
-             call_route(request.data, routes::kGetVolume, {request.volume}));
-  TRY(check_usable(volume));
-  request.copy =
-      request.copy || (job.known() && job.known()->copy && job.known()->volume_id == volume.id);
-  request.read_only = request.read_only || request.copy || volume.read_only.value_or(false);
-  if (request.read_only && !request.mkfs.empty()) {
-    return Error(Code::kInvalidArgument, "a filesystem cannot be made read-only");
-  }
+Result<Attached> attach_or_equip(AttachJob& job, AttachPlan& request,
+                                 const routes::Volume& volume) {
   TRY_ASSIGN(const bool alive, job.alive(volume));
   if (alive) {
     Attached out;
@@ -151,13 +150,98 @@ Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given
   }
   const std::optional<host::Attachment> dead = job.known();
   if (dead) {
-    // The record may be of a deleted volume of this name. With its image, detach would delete ours.
+    // The record may be of a deleted volume of this name.
     if (dead->volume_id == volume.id) take_over(*dead, request);
     TRY(job.undo(true));
   }
   Result<Attached> made = attach_anew(job, request, volume);
   if (!made.ok() && dead) job.keep_for_later(*dead);
   return made;
+}
+
+Status set_volume_layers(const AttachRequest& request, std::vector<std::string> layers) {
+  TRY(call_route(request.data, routes::kSetVolume,
+                 {request.volume, {.layers = std::move(layers)}}));
+  return {};
+}
+
+// Makes a throw-away volume read-only again. layers: those that it is to have.
+Status end_replay(AttachJob& job, const AttachRequest& request, host::Attachment record,
+                  const std::vector<std::string>& layers) {
+  TRY(set_volume_layers(request, layers));
+  record.read_only = true;
+  return job.save_undone(std::move(record));
+}
+
+// The kernel replays a journal even for a read-only mount, if the device takes writes. So the
+// volume is mounted once on such a device, which the user never gets.
+Status replay_journal(AttachJob& job, AttachPlan request, host::Attachment record,
+                      const routes::Volume& volume) {
+  request.read_only = record.read_only = false;
+  TRY(job.save_undone(record));
+  std::vector<std::string> writable = volume.layers;
+  std::erase(writable, kReadOnlyLayer);
+  TRY(set_volume_layers(request, std::move(writable)));
+  // If this fails, the mount that follows says so.
+  if (const Result<Attached> mounted = attach_anew(job, request, volume); mounted.ok()) {
+    job.remember(mounted->attachment);
+  }
+  if (job.known()) TRY(job.undo(false));
+  return end_replay(job, request, std::move(record), volume.layers);
+}
+
+Result<Attached> attach_throw_away(AttachJob& job, AttachPlan& request, routes::Volume volume) {
+  const host::Attachment record = *job.known();
+  if (record.is_replaying()) {
+    // That attach was killed.
+    take_over(record, request);
+    TRY(job.undo(true));
+    if (!is_one_of(kReadOnlyLayer, volume.layers))
+      volume.layers.insert(volume.layers.begin(), kReadOnlyLayer);
+    TRY(end_replay(job, request, record, volume.layers));
+  }
+  // Without that layer the volume is the user's, and may hold the user's writes.
+  if (!is_one_of(kReadOnlyLayer, volume.layers)) return attach_or_equip(job, request, volume);
+  request.journal = host::Journal::kRequired;
+  Result<Attached> attached = attach_or_equip(job, request, volume);
+  if (attached.ok() || attached.error().reason != host::kNeedsReplayReason) return attached;
+  // The device of an earlier attach stays if it is in use.
+  if (!job.known() || job.undo(false).ok()) TRY(replay_journal(job, request, record, volume));
+  request.journal = host::Journal::kMayIgnore;
+  return attach_or_equip(job, request, volume);
+}
+
+}  // namespace
+
+Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given) {
+  AttachPlan request{given};
+  if (!request.mount.empty()) request.mount = host::real_path(request.mount);
+  AttachJob job(files, request.data, request.volume);
+  TRY(job.begin());
+  TRY_ASSIGN(const routes::Volume volume,
+             call_route(request.data, routes::kGetVolume, {request.volume}));
+  TRY(check_usable(volume));
+  // The record may be of a deleted volume of this name. With its image, detach would delete ours.
+  if (job.known() && job.known()->volume_id == volume.id) {
+    request.image = job.known()->image;
+    request.copy = job.known()->copy;
+    request.overlay = job.known()->overlay;
+  }
+  const bool throw_away = request.copy || request.overlay;
+  if (request.writable && throw_away) {
+    return Error(Code::kConflict, request.image + " is attached read-only; detach it first");
+  }
+  if (request.writable) TRY(check_writable(volume));
+  request.read_only = request.read_only || throw_away || volume.read_only.value_or(false);
+  if (request.read_only && !request.mkfs.empty()) {
+    return Error(Code::kInvalidArgument, "a filesystem cannot be made read-only");
+  }
+  TRY_ASSIGN(Attached out, throw_away ? attach_throw_away(job, request, volume)
+                                      : attach_or_equip(job, request, volume));
+  for (std::string& note : host::unopened_containers(out.attachment.device, request.read_only)) {
+    out.notes.push_back(std::move(note));
+  }
+  return out;
 }
 
 std::string broken_attachment(io::FileSystem& files, const std::string& data,

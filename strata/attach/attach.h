@@ -27,9 +27,8 @@ struct AttachRequest {
   std::string mkfs;   // "ext4" or "xfs": make a filesystem, if the volume is blank
   std::string mount;  // mount it there
   UblkOptions ublk = {};
-  std::string image = {};  // as Attachment::image
-  bool copy = false;       // as Attachment::copy
   uint32_t partition = 0;  // the one for mkfs and mount; 0: the whole disk, or its one filesystem
+  bool writable = false;   // fail if it would be read-only
 };
 
 struct Attached {
@@ -37,10 +36,18 @@ struct Attached {
   std::string why;                              // why this method
   bool already = false;                         // it was attached before
   std::optional<std::string> partition_device;  // of the partition that was asked for
+  std::optional<std::string> uri;               // the NBD address, if there is no device
+  std::optional<std::string> data;              // the data folder of its private server
+  std::vector<std::string> notes;               // what the user should know, a sentence each
   JSON_FIELDS(Attached, attachment.volume, required(attachment.device), attachment.method,
               attachment.read_only, attachment.mount, why, already, attachment.copy,
-              partition_device)
+              partition_device, uri, data, omit_empty(notes))
 };
+
+// The reason of an error that says why this user cannot make a block device on this host.
+inline constexpr std::string_view kNoDeviceReason = "no_device";
+// Such an error, if it can be foreseen.
+[[nodiscard]] Status check_device_possible(const std::string& method);
 
 // Returns `wanted` if this host supports it, or the best method for "auto"; kUnsupported says what
 // is missing. no_ublk: why ublk is unavailable, if that is already known.
@@ -52,6 +59,7 @@ struct Attached {
 [[nodiscard]] Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& request);
 
 // True if it was attached. While it is in use: kConflict saying by what, and it stays attached.
+// The record of a volume that was made for an image stays, until the caller has deleted the volume.
 [[nodiscard]] Result<bool> detach_volume(io::FileSystem& files, const std::string& data,
                                          const std::string& volume);
 

@@ -16,6 +16,8 @@
 #include "common/base/unique_fd.h"
 #include "common/base/wait_until.h"
 #include "common/runtime/io/posix_file_system.h"
+#include "strata/attach/attach.h"
+#include "strata/attach/helper_process.h"
 #include "strata/base/comparison_package.h"
 #include "strata/base/control_client.h"
 
@@ -25,20 +27,30 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::chrono::seconds kConnectTime{20};
+constexpr std::chrono::seconds kInheritedLockTime{5};
 constexpr int kNbdDevices = 16;
 
 }  // namespace
 
 Status check_attach_rights(const std::string& method) {
-  if (geteuid() == 0 || method == "ublk") return {};
-  return Error(Code::kPermissionDenied,
+  if (geteuid() == 0 || method == "ublk" || method == host::kNoMethod) return {};
+  return Error(Code::kPermissionDenied, kNoDeviceReason,
                "attaching and detaching block devices needs root; use sudo");
 }
 
 Status AttachJob::begin() {
+  // A child of a killed attach holds the lock until it has closed what it inherited.
+  const auto is_free = [&] {
+    const auto tried = store_.lock(volume_);
+    return tried.ok() || tried.error().code != Code::kConflict;
+  };
+  (void)wait_until(is_free, kInheritedLockTime);
   TRY_ASSIGN(lock_, store_.lock(volume_));
   TRY_ASSIGN(known_, store_.load(volume_));
-  return known_ ? check_attach_rights(known_->method) : Status();
+  if (!known_) return {};
+  TRY(check_attach_rights(known_->method));
+  wait_for_device_tools(store_.disk_path(volume_), known_->device);
+  return {};
 }
 
 bool AttachJob::connected(const routes::Volume& shown) const {
@@ -83,8 +95,8 @@ Status AttachJob::connect(host::Attachment& attachment, const UblkOptions& optio
   return {};
 }
 
-Status AttachJob::mount(host::Attachment& attachment, const std::string& device,
-                        const std::string& folder, std::string& why) {
+Result<std::string> AttachJob::mount(host::Attachment& attachment, const std::string& device,
+                                     const std::string& folder, host::Journal journal) {
   std::error_code failed;
   fs::create_directories(folder, failed);
   if (failed || !fs::is_directory(folder)) {
@@ -99,11 +111,9 @@ Status AttachJob::mount(host::Attachment& attachment, const std::string& device,
   }
   attachment.mount = folder;
   TRY(store_.save(attachment));
-  const auto mounted = host::mount_device(device, folder, attachment.read_only);
-  if (mounted.ok()) {
-    if (!mounted->empty()) why += "; " + *mounted;
-    return {};
-  }
+  Result<std::string> mounted = host::mount_device(
+      device, folder, attachment.read_only || attachment.is_replaying(), journal);
+  if (mounted.ok()) return mounted;
   attachment.mount.clear();
   attachment.partition = 0;
   TRY(store_.save(attachment));
@@ -112,6 +122,7 @@ Status AttachJob::mount(host::Attachment& attachment, const std::string& device,
 
 Status AttachJob::connect_once(host::Attachment& attachment, const UblkOptions& options,
                                uint32_t sector_bytes, std::string& why) {
+  attachment.device.clear();
   TRY(store_.save(attachment));
   if (attachment.method == "ublk") {
     TRY_ASSIGN(attachment.device, connect_ublk(data_, attachment, options, sector_bytes, why));
@@ -137,14 +148,13 @@ Status AttachJob::connect_fuse(host::Attachment& attachment, const std::string& 
   if (!made.valid()) return errno_error(errno, "making " + disk);
   const std::vector<std::string> serve = {own_program(), "volume", host::kServeFileAction, name,
                                           disk,          "--data", host::real_path(data_)};
-  TRY_ASSIGN(const pid_t daemon, host::start_daemon(serve, store_.log_path(volume_)));
-  const std::string process = fmt::format("/proc/{}", daemon);
+  TRY(host::start_daemon(serve, store_.log_path(volume_)));
   const bool ready = wait_until(
       [&] {
         struct stat info{};
         const bool served =
             host::is_mounted(disk) && stat(disk.c_str(), &info) == 0 && info.st_size > 0;
-        return served || !fs::exists(process);
+        return served || processes_logging_to(store_.log_path(volume_)).empty();
       },
       kConnectTime);
   if (!ready || !host::is_mounted(disk)) {

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "blockdev/export/host/attachment.h"
+#include "blockdev/export/host/device_content.h"
 #include "blockdev/export/host/unmount.h"
 #include "common/base/result.h"
 #include "common/runtime/io/file_system.h"
@@ -37,6 +38,8 @@ class AttachJob {
     known_ = attachment;
     made_here_ = true;
   }
+  // Stores that as the record, with nothing in the kernel.
+  [[nodiscard]] Status save_undone(host::Attachment undone);
   // Whether the device exists and is connected to the server. A successful read proves neither: the
   // page cache serves reads long after the server died. `shown`: the server's JSON for the volume.
   // kBusy while the process that serves its file is stopped; kConflict while the device is in use
@@ -46,10 +49,11 @@ class AttachJob {
   [[nodiscard]] Status connect(host::Attachment& attachment, const UblkOptions& options,
                                std::string& why);
   // Mounts `device`, the attachment's or one of its partitions, on an empty folder, which is
-  // created if missing.
-  [[nodiscard]] Status mount(host::Attachment& attachment, const std::string& device,
-                             const std::string& folder, std::string& why);
+  // created if missing. Returns what host::mount_device() does.
+  [[nodiscard]] Result<std::string> mount(host::Attachment& attachment, const std::string& device,
+                                          const std::string& folder, host::Journal journal);
   // Undoes every step. `force` does so even if the device is in use: only for a dead device.
+  // A record with an image stays, with host::kNoMethod.
   [[nodiscard]] Status undo(bool force);
   // Records an undone attachment again, without a device, unless there is a newer record. The next
   // attach needs its mount, and detach the file that its volume was made for.
@@ -87,8 +91,7 @@ class AttachJob {
   [[nodiscard]] pid_t stopped_file_server() const;
   // The server may have missed the disconnects, and would keep the volume leased.
   void end_connections() const;
-  // The process that serves exactly this file, or 0.
-  [[nodiscard]] static pid_t process_with_argument(const std::string& argument);
+  [[nodiscard]] Status finish_undo();
   [[nodiscard]] std::string log_end() const;
 
   io::FileSystem& files_;

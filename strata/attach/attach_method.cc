@@ -1,11 +1,45 @@
 // Detects which attach methods this host supports, and chooses one.
 
+#include <fcntl.h>
+#include <linux/capability.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
 #include <filesystem>
 
 #include "blockdev/export/host/command.h"
+#include "common/base/unique_fd.h"
 #include "strata/attach/attach.h"
+#include "strata/attach/attach_job.h"
 
 namespace strata::app {
+namespace {
+
+// Root in a container may see the nodes, and still not be allowed to use them. Empty if it may.
+std::string what_root_lacks(std::initializer_list<const char*> nodes) {
+  if (geteuid() != 0) return {};
+  __user_cap_header_struct header{.version = _LINUX_CAPABILITY_VERSION_3, .pid = 0};
+  std::array<__user_cap_data_struct, _LINUX_CAPABILITY_U32S_3> rights{};
+  if (syscall(SYS_capget, &header, rights.data()) == 0 &&
+      (rights.front().effective & (1U << CAP_SYS_ADMIN)) == 0) {
+    return "root lacks CAP_SYS_ADMIN here, as in an unprivileged container";
+  }
+  for (const char* node : nodes) {
+    const std::string what = std::string("opening ") + node;
+    if (!UniqueFd(open(node, O_RDWR | O_CLOEXEC)).valid()) return errno_error(errno, what).message;
+  }
+  return {};
+}
+
+}  // namespace
+
+Status check_device_possible(const std::string& method) {
+  std::string why;
+  TRY_ASSIGN(const std::string chosen, choose_method(method, why));
+  return check_attach_rights(chosen);
+}
 
 Result<std::string> choose_method(const std::string& wanted, std::string& why,
                                   std::string no_ublk) {
@@ -16,7 +50,8 @@ Result<std::string> choose_method(const std::string& wanted, std::string& why,
       return std::string("ublk");
     }
     if (wanted == "ublk") {
-      return Error(Code::kUnsupported, no_ublk + "; the next best ways are --as nbd and --as fuse");
+      return Error(Code::kUnsupported, kNoDeviceReason,
+                   no_ublk + "; the next best ways are --as nbd and --as fuse");
     }
   }
   std::string nbd_lacks;
@@ -24,8 +59,10 @@ Result<std::string> choose_method(const std::string& wanted, std::string& why,
     nbd_lacks = "this kernel has no NBD client (try: modprobe nbd)";
   } else if (!host::has_program("nbd-client")) {
     nbd_lacks = "nbd-client is not installed (Debian: nbd-client)";
+  } else {
+    nbd_lacks = what_root_lacks({});
   }
-  std::string fuse_lacks;
+  std::string fuse_lacks = what_root_lacks({"/dev/fuse", "/dev/loop-control"});
   if (!std::filesystem::exists("/dev/fuse")) fuse_lacks = "this kernel has no FUSE";
   if (!std::filesystem::exists("/dev/loop-control")) fuse_lacks = "this kernel has no loop devices";
   if (!host::has_program("losetup")) fuse_lacks = "losetup is not installed (Debian: mount)";
@@ -33,9 +70,10 @@ Result<std::string> choose_method(const std::string& wanted, std::string& why,
     why = "the kernel's own NBD client is here";
     return std::string("nbd");
   }
-  if (wanted == "nbd") return Error(Code::kUnsupported, nbd_lacks);
+  if (wanted == "nbd") return Error(Code::kUnsupported, kNoDeviceReason, nbd_lacks);
   if (!fuse_lacks.empty()) {
-    return Error(Code::kUnsupported, wanted == "fuse" ? fuse_lacks : nbd_lacks + "; " + fuse_lacks);
+    return Error(Code::kUnsupported, kNoDeviceReason,
+                 wanted == "fuse" ? fuse_lacks : nbd_lacks + "; " + fuse_lacks);
   }
   why = wanted == "fuse" ? "as asked" : nbd_lacks + "; FUSE and a loop device do it anywhere";
   return std::string("fuse");

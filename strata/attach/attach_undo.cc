@@ -1,44 +1,28 @@
 // AttachJob: undoing an attach.
 #include "strata/attach/attach_job.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <signal.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <array>
-#include <filesystem>
-#include <fstream>
 
 #include "blockdev/export/host/command.h"
 #include "blockdev/export/host/device_use.h"
 #include "blockdev/export/host/partition_node.h"
 #include "common/base/strings.h"
-#include "common/base/unique_fd.h"
 #include "common/base/wait_until.h"
+#include "strata/attach/helper_process.h"
 #include "strata/base/control_client.h"
 #include "strata/routes/exports.h"
 
 namespace strata::app {
 namespace {
 
-namespace fs = std::filesystem;
-
 constexpr std::chrono::seconds kUndoTime{20};
 // A tracer stops a process again and again, but only for a moment.
 constexpr std::chrono::seconds kStoppedTime{2};
 // For programs that are ending because their files fail.
 constexpr std::chrono::seconds kLeaveMountTime{5};
-
-// Source: proc_pid_status(5).
-bool is_stopped(pid_t process) {
-  std::ifstream status(fmt::format("/proc/{}/status", process));
-  for (std::string line; std::getline(status, line);) {
-    if (line.starts_with("State:\tT") || line.starts_with("State:\tt")) return true;
-  }
-  return false;
-}
 
 // A loop device cannot be forced away from under a program, and a lazy unmount would only hide
 // which program that is.
@@ -56,11 +40,10 @@ Status wait_for_users_to_leave(const std::string& loop) {
 }  // namespace
 
 Status AttachJob::undo(bool force) {
+  if (known_ && known_->method == host::kNoMethod) return finish_undo();
   if (known_ && known_->method == "ublk") {
     TRY(undo_ublk(force));
-    TRY(store_.forget(volume_));
-    known_.reset();
-    return {};
+    return finish_undo();
   }
   // Each step below would block on a stopped FUSE process, and a dead device has nothing to lose.
   if (const pid_t stopped = force ? stopped_file_server() : 0; stopped != 0) kill(stopped, SIGKILL);
@@ -76,19 +59,38 @@ Status AttachJob::undo(bool force) {
     if (known_->method == "nbd") devices.push_back(known_->device);
   }
   for (const std::string& device : devices) TRY(release_device(device, force));
+  // An attach that did not get as far as a device may have started a process that has yet to mount.
+  if (known_ && known_->device.empty())
+    TRY(end_processes_logging_to(store_.log_path(volume_), SIGKILL));
   TRY(unmount_served_file());
   TRY(wait_for_file_server());
   if (known_) end_connections();
-  TRY(store_.forget(volume_));
+  return finish_undo();
+}
+
+Status AttachJob::finish_undo() {
+  if (known_ && !known_->image.empty()) {
+    TRY(store_.remove_served_file(volume_));
+    known_->mount.clear();
+    known_->partition = 0;
+    TRY(save_undone(*known_));
+  } else {
+    TRY(store_.forget(volume_));
+  }
   known_.reset();
   return {};
 }
 
+Status AttachJob::save_undone(host::Attachment undone) {
+  undone.method = host::kNoMethod;
+  undone.device.clear();
+  return store_.save(undone);
+}
+
 void AttachJob::keep_for_later(host::Attachment undone) {
   if (known_ || (undone.mount.empty() && undone.image.empty())) return;
-  undone.device.clear();
   // The caller reports the error of its attach.
-  (void)store_.save(undone);
+  (void)save_undone(std::move(undone));
 }
 
 // A broken attachment's device cannot be read. If it can, its number has gone to another disk, as
@@ -110,8 +112,8 @@ host::MountTest AttachJob::is_broken_volume() {
       if (other.device.empty() || !host::is_mount_on(other.device)(mount)) return false;
       // A read would block on these two, and both can continue.
       if (other.method == "ublk" && !server_responds()) return false;
-      const pid_t process = process_with_argument(store_.disk_path(other.volume));
-      return (process == 0 || !is_stopped(process)) && !host::is_readable(other.device);
+      const pid_t process = file_server_of(store_.disk_path(other.volume));
+      return (process == 0 || !is_process_stopped(process)) && !host::is_readable(other.device);
     });
   };
 }
@@ -210,9 +212,9 @@ Status AttachJob::release_device(const std::string& device, bool force) {
 
 Status AttachJob::wait_for_file_server() {
   const std::string disk = store_.disk_path(volume_);
-  const auto gone = [&] { return process_with_argument(disk) == 0; };
+  const auto gone = [&] { return file_server_of(disk) == 0; };
   if (wait_until(gone, kUndoTime)) return {};
-  const pid_t process = process_with_argument(disk);
+  const pid_t process = file_server_of(disk);
   if (process != 0) kill(process, SIGKILL);
   if (wait_until(gone, kUndoTime)) return {};
   return Error(Code::kTimeout,
@@ -220,8 +222,8 @@ Status AttachJob::wait_for_file_server() {
 }
 
 pid_t AttachJob::stopped_file_server() const {
-  const pid_t process = process_with_argument(store_.disk_path(volume_));
-  const auto runs = [process] { return !is_stopped(process); };
+  const pid_t process = file_server_of(store_.disk_path(volume_));
+  const auto runs = [process] { return !is_process_stopped(process); };
   return process == 0 || wait_until(runs, kStoppedTime) ? 0 : process;
 }
 
@@ -229,26 +231,6 @@ pid_t AttachJob::stopped_file_server() const {
 // requests, the server admits no other writer, so an attachment without a device need not be kept.
 void AttachJob::end_connections() const {
   (void)call_route(data_, routes::kEndAttachment, {volume_, known_->token});
-}
-
-pid_t AttachJob::process_with_argument(const std::string& argument) {
-  std::error_code ignored;
-  for (const auto& entry : fs::directory_iterator("/proc", ignored)) {
-    const std::string name = entry.path().filename();
-    if (name.empty() || name.find_first_not_of("0123456789") != std::string::npos) continue;
-    std::array<char, 8192> text{};
-    const UniqueFd fd(open((entry.path() / "cmdline").c_str(), O_RDONLY | O_CLOEXEC));
-    const ssize_t bytes = fd.valid() ? read(fd.get(), text.data(), text.size()) : 0;
-    if (bytes <= 0) continue;
-    const std::string_view line(text.data(), static_cast<size_t>(bytes));
-    // Earlier versions attached with nbdfuse.
-    const bool serves =
-        line.substr(0, line.find('\0')).ends_with("nbdfuse") ||
-        line.find('\0' + std::string(host::kServeFileAction) + '\0') != std::string_view::npos;
-    const std::string whole = '\0' + argument + '\0';
-    if (serves && line.find(whole) != std::string_view::npos) return std::stoi(name);
-  }
-  return 0;
 }
 
 }  // namespace strata::app

@@ -1,6 +1,7 @@
 // Polls the running server for a volume's writer, and checks the volume's state.
 #include "strata/attach/volume_writer.h"
 
+#include "common/base/strings.h"
 #include "common/base/wait_until.h"
 #include "strata/base/control_client.h"
 
@@ -22,6 +23,12 @@ Status check_usable(const routes::Volume& shown) {
   if (shown.state != "failed" && shown.state != "missing") return {};
   return Error(Code::kIo,
                "the volume '" + shown.name + "' cannot be used: " + shown.problem.value_or(""));
+}
+
+Status check_writable(const routes::Volume& shown) {
+  if (!shown.read_only.value_or(false) && !is_one_of(kReadOnlyLayer, shown.layers)) return {};
+  return Error(Code::kConflict,
+               "the volume '" + shown.name + "' is read-only; if attach made it, detach it first");
 }
 
 }  // namespace strata::app

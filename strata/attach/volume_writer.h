@@ -14,4 +14,8 @@ namespace strata::app {
 // An error with the reason if the volume has failed or is missing.
 [[nodiscard]] Status check_usable(const routes::Volume& shown);
 
+inline constexpr const char* kReadOnlyLayer = "read-only";
+// kConflict if the volume has that layer, or is a read-only file.
+[[nodiscard]] Status check_writable(const routes::Volume& shown);
+
 }  // namespace strata::app

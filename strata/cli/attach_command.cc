@@ -1,21 +1,21 @@
-// strata volume attach and detach.
+// strata volume attach: chooses the server, makes a volume of an image, and attaches it.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 
-#include <filesystem>
-#include <set>
 #include <utility>
 #include "blockdev/export/host/attachment.h"
 #include "blockdev/export/host/fuse_file.h"
 #include "blockdev/export/host/image_source.h"
 #include "blockdev/export/ublk/protocol.h"
-#include "blockdev/volume/catalog.h"
 #include "common/base/strings.h"
 #include "common/base/user_input.h"
 #include "common/runtime/io/posix_file_system.h"
 #include "strata/attach/attach.h"
-#include "strata/attach/attach_job.h"
+#include "strata/attach/attach_target.h"
+#include "strata/attach/private_server.h"
+#include "strata/attach/volume_writer.h"
 #include "strata/base/control_client.h"
 #include "strata/base/nbd_address.h"
 #include "strata/base/terminal.h"
@@ -26,179 +26,221 @@
 namespace strata::app {
 namespace {
 
-constexpr const char* kReadOnlyLayer = "read-only";
-
-// The argument of attach and detach: a volume name or an image file.
-struct AttachTarget {
-  std::string volume;
-  // The real path of the file if no volume is made of it yet; `volume` is then a free name for it.
-  std::string new_image = {};
-};
-
-// "/x/My Disk.img" gives My-Disk, or My-Disk-2 if that is taken.
-std::string free_name_for(const std::string& path, const std::set<std::string>& taken) {
-  constexpr size_t kStemBytesMax = volume::kNameBytesMax - 8;
-  std::string stem = std::filesystem::path(path).stem().string().substr(0, kStemBytesMax);
-  for (char& c : stem) {
-    if (!volume::check_volume_name(std::string("a") + c).ok()) c = '-';
-  }
-  if (!volume::check_volume_name(stem).ok()) stem = "image";
-  std::string name = stem;
-  for (size_t number = 2; taken.contains(name); ++number) name = fmt::format("{}-{}", stem, number);
-  return name;
+// Whether the image is one that only --writable may change.
+bool is_protected_image(const VolumeArguments& arguments, const std::string& image) {
+  if (arguments.writable || image.empty()) return false;
+  const Status raw = host::check_raw_image(image, arguments.format);
+  return !raw.ok() && raw.error().code == Code::kUnsupported;
 }
 
-// A volume wins over a file of the same name. Needs no server for attached volumes.
-// kInvalidArgument if the argument is neither a file nor a valid name. to_detach: a file also
-// stands for an attachment whose volume has been deleted.
-Result<AttachTarget> find_attach_target(const std::string& data, const std::string& name_or_file,
-                                        bool to_detach) {
-  const std::string path = host::real_path(expand_home(name_or_file));
-  std::set<std::string> names;
-  std::string of_file;
-  std::set<std::pair<std::string, std::string>> made_for_file;  // names and ids
-  io::PosixFileSystem files;
-  for (const host::Attachment& one : host::AttachmentStore(files, data).all()) {
-    names.insert(one.volume);
-    if (one.image != path) continue;
-    of_file = one.volume;
-    made_for_file.emplace(one.volume, one.volume_id);
-  }
-  const Status is_name = volume::check_volume_name(name_or_file);
-  std::error_code unknown;
-  if (of_file.empty() && !std::filesystem::is_regular_file(path, unknown)) {
-    if (is_name.ok()) return AttachTarget{name_or_file};
-    if (unknown == std::errc::permission_denied) return errno_error(EACCES, "looking for " + path);
-    return is_name.error().with_context(
-        fmt::format("there is no file {}, and no such volume", path));
-  }
-  if (const auto listed = call_route(data, routes::kListVolumes); listed.ok()) {
-    if (!to_detach) of_file.clear();
-    for (const routes::Volume& one : listed->volumes) {
-      const bool is_attached = !names.insert(one.name).second;
-      if (made_for_file.contains({one.name, one.id})) of_file = one.name;
-      if (one.in_place && one.image_path == path && (of_file.empty() || is_attached)) {
-        of_file = one.name;
-      }
-    }
-  }
-  if (names.contains(name_or_file)) return AttachTarget{name_or_file};
-  if (!of_file.empty()) return AttachTarget{of_file};
-  return AttachTarget{free_name_for(path, names), path};
-}
-
-// Only a raw image can be served in place. Any other is copied, and the copy refuses writes: they
-// would never reach the file, and detach would delete them. True if it made a copy.
-Result<bool> make_volume_of(VolumeArguments arguments, const std::string& file) {
-  const Status raw = host::check_raw_image(host::real_path(file), arguments.format);
-  if (raw.ok() || raw.error().code != Code::kUnsupported) {
-    TRY(create_in_place(arguments, file));
-    return false;
-  }
-  if (!arguments.mkfs.empty()) {
-    return Error(
-        Code::kInvalidArgument,
-        fmt::format("{0} is not a raw image, so it is attached read-only; for --mkfs make a "
-                    "volume of it: strata volume import NAME {1}",
-                    file, shell_word(file)));
-  }
-  // Find out before a long copy whether it can be attached at all.
-  std::string why;
-  TRY_ASSIGN(const std::string method, choose_method(arguments.method, why));
-  TRY(check_attach_rights(method));
+// A protected image gets an overlay, or else is copied. Either refuses writes: they would never
+// reach the file, and detach would delete them.
+Result<routes::Volume> make_volume_of(VolumeArguments arguments, host::Attachment& record) {
+  const std::string file = expand_home(std::exchange(arguments.name, record.volume));
   arguments.partition = 0;
+  if (!record.overlay) return create_in_place(arguments, file);
+  if (!arguments.mkfs.empty()) {
+    return Error(Code::kInvalidArgument,
+                 fmt::format("{} is not a raw image, so it is attached read-only; for --mkfs add "
+                             "--writable, or make a copy: strata volume import NAME {}",
+                             file, shell_word(file)));
+  }
   arguments.layers = {kReadOnlyLayer};
-  TRY(import_image(arguments, file));
-  return true;
+  arguments.overlay = true;
+  Result<routes::Volume> made = create_in_place(arguments, file);
+  if (made.ok() || made.error().code != Code::kUnsupported) return made;
+  record.overlay = false;
+  record.copy = true;
+  return import_image(arguments, file);
 }
 
-// A volume that is created for an image file is deleted again if the attach fails.
-Result<Attached> attach_target(VolumeArguments arguments, const AttachTarget& target) {
-  const std::string file = expand_home(std::exchange(arguments.name, target.volume));
-  const bool makes = !target.new_image.empty();
-  TRY_ASSIGN(const bool copy, makes ? make_volume_of(arguments, file) : false);
+// The error `no_device` with advice, unless an NBD address does all that was asked for.
+Status check_address_will_do(const VolumeArguments& arguments, const Error& no_device) {
+  std::vector<std::string> options;
+  if (!arguments.mount.empty()) options.emplace_back("--mount");
+  if (!arguments.mkfs.empty()) options.emplace_back("--mkfs");
+  if (arguments.partition != 0) options.emplace_back("--partition");
+  if (arguments.method != "auto") options.emplace_back("--as");
+  if (options.empty()) return {};
+  return Error(no_device.code, fmt::format("{}. Without {}, the image gets an NBD address instead",
+                                           no_device.message, fmt::join(options, " and ")));
+}
+
+Result<Attached> attach_as_address(const VolumeArguments& arguments, const AttachTarget& target,
+                                   const Error& no_device) {
+  TRY(check_address_will_do(arguments, no_device));
+  const std::string& data = arguments.data;
+  TRY_ASSIGN(const routes::Volume shown, call_route(data, routes::kGetVolume, {target.volume}));
+  TRY(check_usable(shown));
+  if (arguments.writable) TRY(check_writable(shown));
+  Attached out;
+  if (auto record = attachment_record(data, target.volume)) out.attachment = std::move(*record);
+  out.attachment.volume = target.volume;
+  out.attachment.method = host::kNoMethod;
+  out.attachment.device.clear();
+  out.attachment.mount.clear();
+  out.attachment.read_only = arguments.read_only || !check_writable(shown).ok() ||
+                             is_protected_image(arguments, target.image);
+  out.already = !target.is_new;
+  out.why = no_device.message;
+  TRY_ASSIGN(const NbdAddress server, NbdAddress::find(data));
+  out.uri = server.uri(target.volume + (out.attachment.read_only ? ":ro" : ""));
+  return out;
+}
+
+Result<Attached> attach_made_volume(const VolumeArguments& arguments, const AttachTarget& target) {
   io::PosixFileSystem files;
   Result<Attached> attached = attach_volume(
       files, {.data = arguments.data,
-              .volume = arguments.name,
+              .volume = target.volume,
               .method = arguments.method,
-              .read_only = arguments.read_only,
+              .read_only = arguments.read_only || is_protected_image(arguments, target.image),
               .mkfs = arguments.mkfs,
               .mount = expand_home(arguments.mount),
               .ublk = {.queues = arguments.attach_queues, .copy = arguments.attach_copy},
-              .image = target.new_image,
-              .copy = copy,
-              .partition = arguments.partition});
-  if (makes && !attached.ok()) {
-    (void)call_route(arguments.data, routes::kDeleteVolume, {arguments.name});
+              .partition = arguments.partition,
+              .writable = arguments.writable});
+  if (attached.ok() || attached.error().reason != kNoDeviceReason) return attached;
+  const bool is_served_already = !target.image.empty() && !target.is_new;
+  if (!is_served_already && !PrivateServer::is_folder(arguments.data)) return attached;
+  return attach_as_address(arguments, target, attached.error());
+}
+
+// The record comes before the volume and goes after it, so that detach finds what a kill leaves.
+Result<Attached> attach_new_image(const VolumeArguments& arguments, const AttachTarget& target) {
+  io::PosixFileSystem files;
+  host::AttachmentStore store(files, arguments.data);
+  host::Attachment record;
+  record.volume = target.volume;
+  record.method = host::kNoMethod;
+  record.image = target.image;
+  record.overlay = record.read_only = is_protected_image(arguments, target.image);
+  TRY(store.save(record));
+  Result<Attached> attached = [&]() -> Result<Attached> {
+    TRY_ASSIGN(const routes::Volume made, make_volume_of(arguments, record));
+    record.volume_id = made.id;
+    TRY(store.save(record));
+    return attach_made_volume(arguments, target);
+  }();
+  if (attached.ok()) return attached;
+  const auto left = attachment_record(arguments.data, target.volume);
+  if (left && left->method == host::kNoMethod && delete_image_volume(arguments.data, record).ok()) {
+    (void)store.forget(target.volume);
   }
   return attached;
 }
 
-ExitCode attach(const VolumeArguments& arguments) {
-  const Result<AttachTarget> target = find_attach_target(arguments.data, arguments.name, false);
-  if (!target.ok()) return report_usage(target.error());
-  const Result<Attached> attached = attach_target(arguments, *target);
-  if (!attached.ok()) return report_failure(attached.error());
-  const host::Attachment& now = attached->attachment;
-  if (now.copy && !arguments.read_only) {
+Result<Attached> attach_on_server(const VolumeArguments& arguments) {
+  TRY_ASSIGN(LockedTarget target, lock_attach_target(arguments.data, arguments.name, false));
+  const auto record = attachment_record(arguments.data, target.volume);
+  if (record && record->volume_id.empty() && record->image == target.image) {
+    // A killed attach did not finish making the volume.
+    TRY(delete_image_volume(arguments.data, *record));
+    target.is_new = true;
+  }
+  if (target.is_new) return attach_new_image(arguments, target);
+  TRY_ASSIGN(Attached attached, attach_made_volume(arguments, target));
+  if (attached.attachment.copy) {
+    attached.notes.emplace_back(
+        "the copy is from an earlier attach; for a new one, detach it first");
+  }
+  return attached;
+}
+
+Result<Attached> attach_privately(VolumeArguments arguments, const std::string& data) {
+  TRY_ASSIGN(const auto server, PrivateServer::open(data));
+  arguments.data = data;
+  Status ready = server->start();
+  if (ready.ok() && !arguments.mount.empty()) {
+    ready = server->note_mount_point(expand_home(arguments.mount));
+  }
+  Result<Attached> attached = ready.ok() ? attach_on_server(arguments) : ready.error();
+  if (attached.ok()) {
+    attached->data = data;
+  } else if (const Result<std::string> stays = server->retire(); !stays.ok()) {
+    print_note(stays.error().message);
+  }
+  return attached;
+}
+
+// A running server gets the image only if it can become a device. As a mere export it would be open
+// to every local user, on the server's NBD port.
+Result<Attached> attach_anywhere(const VolumeArguments& arguments, const AttachTarget& target) {
+  const auto running = call_route(arguments.data, routes::kListVolumes);
+  const Status device = check_device_possible(arguments.method);
+  if (!target.is_new) {
+    if (!running.ok() && target.image.empty()) {
+      return running.error().with_context(
+          fmt::format("{} is no image file, and a volume needs its server", arguments.name));
+    }
+    if (!running.ok()) return running.error();
+    if (device.ok() || target.image.empty()) return attach_on_server(arguments);
+    return attach_as_address(arguments, target, device.error());
+  }
+  if (!device.ok()) TRY(check_address_will_do(arguments, device.error()));
+  if (device.ok() && running.ok() && !PrivateServer::is_folder(arguments.data)) {
+    Result<Attached> attached = attach_on_server(arguments);
+    // Only the server finds out whether it may use ublk.
+    if (attached.ok() || attached.error().reason != kNoDeviceReason) return attached;
+  }
+  TRY_ASSIGN(const std::string data, PrivateServer::folder_for(target.image));
+  return attach_privately(arguments, data);
+}
+
+void note_why_read_only(const host::Attachment& now) {
+  if (now.overlay) {
     print_note(
-        fmt::format("{0} is not a raw image, so a read-only copy of it is attached; to write, "
-                    "attach the volume that `strata volume import NAME {1}` makes",
+        fmt::format("this is a read-only copy-on-write view of {}; to change the file, "
+                    "attach it with --writable",
+                    now.image));
+  } else if (now.copy) {
+    print_note(
+        fmt::format("{} cannot be served in place, so a read-only copy of it is attached; "
+                    "to write, attach the volume that `strata volume import NAME {}` makes",
                     now.image, shell_word(now.image)));
   }
-  if (now.copy && target->new_image.empty()) {
-    print_note("the copy is from an earlier attach; for a new one, detach it first");
+}
+
+ExitCode report_attached(const VolumeArguments& arguments, const Result<Attached>& attached) {
+  if (!attached.ok()) {
+    const Status alone = PrivateServer::check_not_of_other_user(arguments.name);
+    if (!alone.ok()) print_note(alone.error().message);
+    return report_failure(attached.error());
   }
-  if (arguments.json) return print_json(codec::write_json(*attached));
-  print_exact(attached->partition_device.value_or(now.device) + "\n");
-  print_note(fmt::format("volume {} is {}{} by {} ({}){}", now.volume, now.device,
-                         now.read_only ? ", read-only," : "", now.method, attached->why,
-                         now.mount.empty() ? "" : ", mounted on " + now.mount));
+  const host::Attachment& now = attached->attachment;
+  if (arguments.json) {
+    print_json(codec::write_json(*attached));
+  } else if (attached->uri) {
+    print_exact(*attached->uri + "\n");
+    print_note(
+        fmt::format("volume {} has this {}NBD address, for QEMU, nbdcopy or fio, but no "
+                    "device: {}",
+                    now.volume, now.read_only ? "read-only " : "", attached->why));
+    print_note("root, with FUSE and loop devices, would add a block device and --mount");
+  } else {
+    print_exact(attached->partition_device.value_or(now.device) + "\n");
+    print_note(fmt::format("volume {} is {}{} by {} ({}){}", now.volume, now.device,
+                           now.read_only ? ", read-only," : "", now.method, attached->why,
+                           now.mount.empty() ? "" : ", mounted on " + now.mount));
+  }
+  if (!arguments.read_only) note_why_read_only(now);
+  if (attached->data && !arguments.json) {
+    print_note(
+        "it has a private server until detach; for layers, power cuts and snapshots, give "
+        "those commands --data " +
+        shell_word(*attached->data));
+  }
+  for (const std::string& note : attached->notes) print_note(note);
   return ExitCode::kOk;
 }
 
-struct Detached {
-  std::string volume;
-  bool was_attached = false;
-  JSON_FIELDS(Detached, volume, was_attached)
-};
-
-Status delete_image_volume(const std::string& data, const host::Attachment& known) {
-  TRY_ASSIGN(const routes::Volume now, call_route(data, routes::kGetVolume, {known.volume}));
-  if (now.id != known.volume_id) return {};
-  if (known.copy && !is_one_of(kReadOnlyLayer, now.layers)) {
-    return Error(Code::kConflict,
-                 "it is no longer read-only, and may hold writes that the file lacks");
-  }
-  TRY(call_route(data, routes::kDeleteVolume, {known.volume}));
-  return {};
-}
-
-ExitCode detach(const VolumeArguments& arguments) {
-  const Result<AttachTarget> target = find_attach_target(arguments.data, arguments.name, true);
+ExitCode attach(const VolumeArguments& arguments) {
+  const Result<std::string> data = PrivateServer::find(arguments.data, arguments.name);
+  if (!data.ok()) return report_usage(data.error());
+  if (!data->empty()) return report_attached(arguments, attach_privately(arguments, *data));
+  const Result<AttachTarget> target = find_attach_target(arguments.data, arguments.name, false);
   if (!target.ok()) return report_usage(target.error());
-  io::PosixFileSystem files;
-  const auto known = host::AttachmentStore(files, arguments.data).load(target->volume);
-  const auto detached = detach_volume(files, arguments.data, target->volume);
-  if (!detached.ok()) return report_failure(detached.error());
-  // A mistyped name must not look like a volume that is safe to use elsewhere.
-  if (!*detached && target->new_image.empty() && known.ok() && !*known) {
-    const auto there = call_route(arguments.data, routes::kGetVolume, {target->volume});
-    if (!there.ok() && there.error().code == Code::kNotFound) return report(there.error());
-  }
-  print_json_or(arguments, Detached{target->volume, *detached},
-                lines("volume {} {}\n", target->new_image.empty() ? target->volume : arguments.name,
-                      *detached ? "is detached" : "was not attached"));
-  if (!known.ok() || !*known || (*known)->image.empty()) return ExitCode::kOk;
-  // The volume was made for the file. Deleting it releases the file.
-  const Status deleted = delete_image_volume(arguments.data, **known);
-  if (!deleted.ok() && deleted.error().code != Code::kNotFound) {
-    print_note(fmt::format("{} {} until `strata volume delete {}`: {}", (*known)->image,
-                           (*known)->copy ? "has a copy that stays" : "stays locked",
-                           target->volume, deleted.error().message));
-  }
-  return ExitCode::kOk;
+  return report_attached(arguments, attach_anywhere(arguments, *target));
 }
 
 Status serve_export(const VolumeArguments& arguments) {
@@ -231,6 +273,9 @@ void add_attach_actions(const CommandGroup<VolumeArguments>& group) {
   on->add_flag("--no-zero-copy", group.arguments->attach_copy, "Of ublk: copy data in any case");
   on->add_flag("--read-only", group.arguments->read_only,
                "Attach read-only, so that others can attach it too");
+  on->add_flag("--writable", group.arguments->writable,
+               "Write into the image file, whatever its format")
+      ->excludes("--read-only");
   on->add_option("--mkfs", group.arguments->mkfs,
                  "Make a filesystem, if the volume is blank: ext4, xfs")
       ->transform(one_of({"ext4", "xfs"}));
@@ -239,8 +284,11 @@ void add_attach_actions(const CommandGroup<VolumeArguments>& group) {
   add_partition(*on, group.arguments, "Print, format and mount this partition, not the whole disk");
   add_image_format(*on, group.arguments);
   add_self_contained(*on, group.arguments);
-  on->footer("A raw image is attached in place. Of any other image, a copy is attached read-only.");
-  CLI::App* off = group.add("detach", "Undo an attach and its mount (needs sudo)", detach);
+  on->footer(
+      "An image needs no running server. Unless it is raw, it is read-only without --writable.\n"
+      "Without root, an image gets an NBD address instead of a device.");
+  CLI::App* off =
+      group.add("detach", "Undo an attach and its mount (needs sudo if that did)", run_detach);
   add_attach_target(*off, group.arguments);
   // An internal subcommand of attach, hidden from the help.
   CLI::App* file = group.add(host::kServeFileAction, "Show an export as a file", serve_file);

@@ -45,6 +45,7 @@ struct VolumeArguments : ClientArguments {
   uint32_t queues = vhost_user::kServerQueuesMax;
   uint32_t attach_queues = 0;
   bool attach_copy = false;
+  bool writable = false;  // attach: writes go into an image of any format
   volume::FsckOptions fsck;
   bool read_only = false;
   bool overlay = false;  // of an image in place: writes are thrown away, the file never changes
@@ -108,5 +109,6 @@ void add_rbd_snapshot_action(const CommandGroup<VolumeArguments>& group);
 void add_power_cut_action(CLI::App& command, CommandAction& chosen);
 // attach and detach
 void add_attach_actions(const CommandGroup<VolumeArguments>& group);
+[[nodiscard]] ExitCode run_detach(const VolumeArguments& arguments);
 
 }  // namespace strata::app

@@ -90,11 +90,20 @@ std::vector<Attachment> AttachmentStore::all() {
   return out;
 }
 
+Status AttachmentStore::remove_if_there(const std::string& file) {
+  const Status removed = files_.remove_file(file);
+  return removed.ok() || removed.error().code == Code::kNotFound ? Status() : removed;
+}
+
+Status AttachmentStore::remove_served_file(const std::string& volume) {
+  TRY(remove_if_there(disk_path(volume)));
+  return remove_if_there(log_path(volume));
+}
+
 Status AttachmentStore::forget(const std::string& volume) {
-  for (const char* ending : {".json", ".disk", ".log"}) {
-    const Status removed = files_.remove_file(path(volume, ending));
-    if (!removed.ok() && removed.error().code != Code::kNotFound) return removed;
-  }
+  TRY(remove_served_file(volume));
+  TRY(remove_if_there(path(volume, ".json.tmp")));
+  TRY(remove_if_there(path(volume, ".json")));
   return files_.sync_directory(folder_);
 }
 

@@ -21,11 +21,14 @@ namespace strata::host {
 // The action of `strata volume` that shows a volume as a file: serve-file EXPORT FILE.
 inline constexpr const char* kServeFileAction = "serve-file";
 
+// The method of a record that has nothing in the kernel, and only ties a volume to its image.
+inline constexpr const char* kNoMethod = "none";
+
 struct Attachment {
   std::string volume;
-  std::string volume_id;
-  std::string token;   // identifies the attachment in the export name
-  std::string method;  // "ublk", "nbd" or "fuse"
+  std::string volume_id;  // empty while the volume is being made for `image`
+  std::string token;      // identifies the attachment in the export name
+  std::string method;     // "ublk", "nbd", "fuse" or kNoMethod
   bool read_only = false;
   std::string device;  // "/dev/loop3"; empty until it is known
   std::string mount;   // the folder that attach mounted it on; empty: none
@@ -33,9 +36,15 @@ struct Attachment {
   std::string image = {};
   bool copy = false;       // that volume is a read-only copy of the file, not the file itself
   uint32_t partition = 0;  // the one that was chosen for the mount; 0: none
+  bool overlay = false;    // that volume is the file under an overlay, and read-only
   JSON_FIELDS(Attachment, required(volume), required(volume_id), required(token), required(method),
               required(device), required(mount), read_only, image, omit_empty(copy),
-              omit_empty(partition))
+              omit_empty(partition), omit_empty(overlay))
+
+  // Whether writes to the volume never reach the file.
+  [[nodiscard]] bool is_throw_away() const noexcept { return copy || overlay; }
+  // Such a volume is writable only while attach replays a journal.
+  [[nodiscard]] bool is_replaying() const noexcept { return is_throw_away() && !read_only; }
 };
 
 class AttachmentStore {
@@ -50,6 +59,9 @@ class AttachmentStore {
   [[nodiscard]] Status save(const Attachment& attachment);
   // All readable records.
   [[nodiscard]] std::vector<Attachment> all();
+  // Removes disk_path() and log_path().
+  [[nodiscard]] Status remove_served_file(const std::string& volume);
+  // Removes those, and then the record.
   [[nodiscard]] Status forget(const std::string& volume);
 
   // The file that FUSE shows the volume as, and the log of the process that serves it.
@@ -58,6 +70,7 @@ class AttachmentStore {
 
  private:
   [[nodiscard]] std::string path(const std::string& volume, std::string_view ending) const;
+  [[nodiscard]] Status remove_if_there(const std::string& file);
   void share_with_server(io::File& record) const;
   io::FileSystem& files_;
   std::string data_;

@@ -211,6 +211,8 @@ Result<pid_t> start_daemon(const std::vector<std::string>& given, const std::str
   if (middle < 0) return errno_error(errno, "fork");
   if (middle == 0) {
     setsid();
+    // The daemon must not keep a mount busy, and is known by its log from its first moment.
+    if (chdir("/") != 0 || dup2(output.get(), STDERR_FILENO) < 0) _exit(1);
     const pid_t daemon = fork();
     if (daemon == 0) become(launch, output.get(), output.get());
     const bool sent = write(ids[1], &daemon, sizeof daemon) == sizeof daemon;

@@ -12,6 +12,7 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <filesystem>
 #include <vector>
 
 #include "blockdev/device/image/image_type.h"
@@ -55,13 +56,37 @@ Result<std::string> try_mount(const std::string& device, const std::string& fold
   return run_or_fail(command);
 }
 
+// What follows the name of a disk or partition of that type; empty unless it is LVM or LUKS.
+std::string container_advice(std::string_view type, const std::string& device, bool read_only) {
+  if (type == "LVM2_member") {
+    return fmt::format(
+        "holds LVM; its volumes appear in /dev/mapper after `sudo vgchange -ay --devices {}`",
+        device);
+  }
+  if (type != "crypto_LUKS") return {};
+  return fmt::format(
+      "is encrypted with LUKS; it appears in /dev/mapper after `sudo cryptsetup open {}{} luks-{}`",
+      read_only ? "--readonly " : "", device, std::filesystem::path(device).filename().string());
+}
+
+// A failed attach takes its device away, so the advice cannot name it.
+std::string advice_instead_of_mount(const std::string& subject, std::string_view type,
+                                    bool read_only) {
+  const std::string advice = container_advice(type, "DEVICE", read_only);
+  return advice.empty()
+             ? ""
+             : fmt::format(". {} {}. Attach without --mount to get that DEVICE", subject, advice);
+}
+
 struct Filesystem {
   std::string device;
   std::string type;
 };
 
-Result<Filesystem> only_filesystem(const std::string& device) {
+Result<Filesystem> only_filesystem(const std::string& device, bool read_only) {
   TRY_ASSIGN(const DeviceContent whole, content_of(device));
+  std::string advice = advice_instead_of_mount("It", whole.type, read_only);
+  if (!advice.empty()) return Error(Code::kConflict, device + " cannot be mounted" + advice);
   // Let mount try any other type: it supports more than blkid classes as filesystems.
   if (!whole.type.empty()) return Filesystem{device, whole.type};
   if (whole.partition_table.empty()) {
@@ -74,6 +99,7 @@ Result<Filesystem> only_filesystem(const std::string& device) {
     TRY(make_partition_node(part));
     TRY_ASSIGN(const DeviceContent content, content_of(part));
     if (content.filesystem) found.push_back({part, content.type});
+    advice += advice_instead_of_mount(part, content.type, read_only);
     names.push_back(
         fmt::format("{} ({})", part, content.type.empty() ? "no filesystem" : content.type));
   }
@@ -86,14 +112,14 @@ Result<Filesystem> only_filesystem(const std::string& device) {
                     has_program("partx") ? "" : "; partx is not installed (Debian: util-linux)"));
   }
   if (found.empty()) {
-    return Error(Code::kConflict, fmt::format("no partition of {} has a filesystem to mount: {}",
-                                              device, joined(names)));
+    return Error(Code::kConflict, fmt::format("no partition of {} has a filesystem to mount: {}{}",
+                                              device, joined(names), advice));
   }
   return Error(
       Code::kConflict,
       fmt::format(
-          "{} has more than one filesystem. Its partitions are {}. Choose one with --partition N",
-          device, joined(names)));
+          "{} has more than one filesystem. Its partitions are {}. Choose one with --partition N{}",
+          device, joined(names), advice));
 }
 
 // The value of "KEY=" in blkid's `export` output format.
@@ -195,21 +221,36 @@ void find_partitions(const std::string& device) {
   for (const std::string& partition : partitions_of(device)) (void)make_partition_node(partition);
 }
 
+std::vector<std::string> unopened_containers(const std::string& device, bool read_only) {
+  std::vector<std::string> parts = partitions_of(device);
+  if (parts.empty()) parts.push_back(device);
+  std::vector<std::string> out;
+  for (const std::string& part : parts) {
+    if (!closing_commands(part).empty() || !mounts_of(part).empty()) continue;
+    const auto content = probe_with_blkid(part, 0);
+    const std::string advice = content.ok() ? container_advice(content->type, part, read_only) : "";
+    if (!advice.empty()) out.push_back(fmt::format("{} {}", part, advice));
+  }
+  return out;
+}
+
 Result<std::string> mount_device(const std::string& device, const std::string& folder,
-                                 bool read_only) {
-  TRY_ASSIGN(const Filesystem found, only_filesystem(device));
+                                 bool read_only, Journal journal) {
+  TRY_ASSIGN(const Filesystem found, only_filesystem(device, read_only));
   const MountQuirks quirks = quirks_of(found.type);
   const std::string_view mode = read_only ? "ro" : "";
   const auto mounted = try_mount(found.device, folder, {mode, quirks.twin});
   if (mounted.ok()) return std::string();
   if (!read_only || quirks.no_replay.empty()) return mounted.error();
+  if (journal == Journal::kRequired) {
+    return Error(mounted.error().code, kNeedsReplayReason, mounted.error().message);
+  }
   if (!try_mount(found.device, folder, {mode, quirks.twin, quirks.no_replay}).ok()) {
     return mounted.error();
   }
   return fmt::format(
       "mounted with {}: what only the filesystem's journal holds is not seen; attached for "
-      "writing, "
-      "it would be",
+      "writing, it would be",
       quirks.no_replay);
 }
 

@@ -3,6 +3,8 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "common/base/result.h"
 
@@ -29,10 +31,22 @@ inline constexpr uint32_t kSectorBytesLarge = 4096;
 // their nodes.
 void find_partitions(const std::string& device);
 
+// A sentence for the device, or each of its partitions, that holds LVM or LUKS which is not open,
+// with the command that opens it.
+[[nodiscard]] std::vector<std::string> unopened_containers(const std::string& device,
+                                                           bool read_only);
+
+// What a read-only mount does if it fails, and the filesystem has a journal.
+enum class Journal : uint8_t {
+  kMayIgnore,  // tries again without the journal
+  kRequired,   // fails with kNeedsReplayReason
+};
+inline constexpr std::string_view kNeedsReplayReason = "needs_replay";
+
 // Mounts the filesystem of the device, or of its only partition that has one. Works even if a
 // filesystem with the same UUID is mounted, as after restoring a snapshot. Returns a notice for the
 // user, or an empty string. kConflict if there is no filesystem, or more than one.
 [[nodiscard]] Result<std::string> mount_device(const std::string& device, const std::string& folder,
-                                               bool read_only);
+                                               bool read_only, Journal journal);
 
 }  // namespace strata::host

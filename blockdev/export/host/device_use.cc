@@ -17,6 +17,7 @@
 #include <optional>
 
 #include "blockdev/device/guard/mount_table.h"
+#include "common/base/escape.h"
 #include "common/base/parse.h"
 #include "common/base/strings.h"
 #include "common/base/unique_fd.h"
@@ -136,33 +137,42 @@ Status check_not_swap(const std::vector<Member>& family) {
   return {};
 }
 
-Status check_nothing_made(const std::vector<Member>& family) {
-  for (const Member& one : family) {
-    if (!one.made_of_it) continue;
-    const fs::path folder = fs::path(kBlockDevices) / one.name;
-    const std::string mapped = first_line(folder / "dm" / "name");
-    if (mapped.empty()) {
-      return Error(Code::kConflict,
-                   fmt::format("/dev/{} is made of it; end that first, as by mdadm --stop. The "
-                               "volume stays attached",
-                               one.name));
-    }
-    return Error(Code::kConflict,
-                 fmt::format("/dev/mapper/{} is made of it; end that first, as by vgchange -an for "
-                             "LVM. The volume stays attached",
-                             mapped));
+// LVM names a device GROUP-VOLUME, and doubles the hyphens within both.
+std::string volume_group_of(std::string_view mapped) {
+  std::string group;
+  while (!mapped.empty() && (mapped.front() != '-' || mapped.starts_with("--"))) {
+    group += mapped.front();
+    mapped.remove_prefix(mapped.front() == '-' ? 2 : 1);
   }
-  return {};
+  return group;
+}
+
+std::string closing_command(const Member& stacked) {
+  const fs::path folder = fs::path(kBlockDevices) / stacked.name / "dm";
+  const std::string mapped = first_line(folder / "name");
+  const std::string uuid = first_line(folder / "uuid");
+  if (mapped.empty()) return "mdadm --stop /dev/" + stacked.name;
+  if (uuid.starts_with("LVM-")) return "vgchange -an " + shell_word(volume_group_of(mapped));
+  return (uuid.starts_with("CRYPT-") ? "cryptsetup close " : "dmsetup remove ") +
+         shell_word(mapped);
 }
 
 Status check_no_kernel_use(const std::string& device, const std::vector<Member>& family) {
+  const std::string closing = fmt::format("{}", fmt::join(closing_commands(device), " && sudo "));
   const auto points = mounts_of(family);
   if (!points.empty()) {
     return Error(Code::kConflict,
-                 fmt::format("{} is mounted on {}; unmount it first", device, joined(points)));
+                 fmt::format("{} is mounted on {}; unmount it first{}", device, joined(points),
+                             closing.empty() ? "" : ", and then run `sudo " + closing + "`"));
   }
   TRY(check_not_swap(family));
-  return check_nothing_made(family);
+  const auto stacked = std::ranges::find(family, true, &Member::made_of_it);
+  if (stacked == family.end()) return {};
+  const std::string mapped = first_line(fs::path(kBlockDevices) / stacked->name / "dm" / "name");
+  return Error(
+      Code::kConflict,
+      fmt::format("/dev/{} is made of it; close that first: `sudo {}`. The volume stays attached",
+                  mapped.empty() ? stacked->name : "mapper/" + mapped, closing));
 }
 
 Status check_not_open(const std::string& device, const std::vector<Member>& family, bool claim) {
@@ -252,6 +262,19 @@ std::vector<std::string> filesystem_users_of(const std::string& device) {
     return statx(AT_FDCWD, link.c_str(), AT_STATX_DONT_SYNC, 0, &info) == 0 &&
            is_member(family, makedev(info.stx_dev_major, info.stx_dev_minor));
   });
+}
+
+std::vector<std::string> closing_commands(const std::string& device) {
+  std::vector<std::string> out;
+  // Lower devices come first in a family, and are closed last.
+  for (const Member& one : family_of(device)) {
+    std::error_code gone;
+    if (!one.made_of_it || fs::exists(fs::path(kBlockDevices) / one.name / "partition", gone))
+      continue;
+    std::string command = closing_command(one);
+    if (!is_one_of(command, out)) out.insert(out.begin(), std::move(command));
+  }
+  return out;
 }
 
 Status check_unused(const std::string& device, bool claim) {

@@ -32,6 +32,10 @@ inline constexpr size_t kHoldersMax = 10;
 // The same for the filesystems on the device, also after a lazy unmount.
 [[nodiscard]] std::vector<std::string> filesystem_users_of(const std::string& device);
 
+// The commands that remove the LVM, LUKS, device mapper and RAID devices stacked on the device, in
+// the order to run them.
+[[nodiscard]] std::vector<std::string> closing_commands(const std::string& device);
+
 // kConflict, naming the user and the remedy, if the device or one stacked on it is mounted, used as
 // swap, part of LVM or RAID, or open. `claim` also tries an exclusive open, which finds mounts in
 // other containers; do not set it for an unserved device, where the open would block. With `claim`,
