@@ -232,7 +232,9 @@ Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given
     return Error(Code::kConflict, request.image + " is attached read-only; detach it first");
   }
   if (request.writable) TRY(check_writable(volume));
-  request.read_only = request.read_only || throw_away || volume.read_only.value_or(false);
+  const bool is_protected = request.by_file && volume.format && !request.writable;
+  request.read_only =
+      request.read_only || throw_away || is_protected || volume.read_only.value_or(false);
   if (request.read_only && !request.mkfs.empty()) {
     return Error(Code::kInvalidArgument, "a filesystem cannot be made read-only");
   }

@@ -29,6 +29,7 @@ struct AttachRequest {
   UblkOptions ublk = {};
   uint32_t partition = 0;  // the one for mkfs and mount; 0: the whole disk, or its one filesystem
   bool writable = false;   // fail if it would be read-only
+  bool by_file = false;  // the user named the file: unless raw, it is read-only without `writable`
 };
 
 struct Attached {

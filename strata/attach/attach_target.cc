@@ -11,12 +11,24 @@
 #include "common/base/user_input.h"
 #include "common/base/wait_until.h"
 #include "common/runtime/io/posix_file_system.h"
+#include "strata/attach/private_server.h"
 #include "strata/attach/volume_writer.h"
 #include "strata/base/control_client.h"
 #include "strata/base/data_folder.h"
 #include "strata/routes/volumes.h"
 
 namespace strata::app {
+namespace {
+
+bool is_made_for(const host::Attachment& record, const routes::Volume& shown,
+                 const std::string& data) {
+  if (!record.volume_id.empty()) return shown.id == record.volume_id;
+  if (shown.in_place) return shown.image_path == record.image;
+  // A copy does not name its file. On a shared server, another command may have taken the name.
+  return record.is_throw_away() && PrivateServer::is_folder(data);
+}
+
+}  // namespace
 
 std::string free_name_for(const std::string& path, const std::set<std::string>& taken) {
   constexpr size_t kStemBytesMax = volume::kNameBytesMax - 8;
@@ -97,6 +109,9 @@ bool has_volume_folder(const std::string& data, const std::string& name) {
 
 Status delete_image_volume(const std::string& data, const host::Attachment& record) {
   constexpr std::chrono::seconds kHangUpTime{2};
+  // Without an id, the attach was killed while the server made the volume. That may go on still;
+  // changes take turns, so this empty one waits for it.
+  if (record.volume_id.empty()) (void)call_route(data, routes::kSetVolume, {record.volume, {}});
   Result<routes::Volume> now = routes::Volume();
   const auto is_idle = [&] {
     now = call_route(data, routes::kGetVolume, {record.volume});
@@ -104,10 +119,7 @@ Status delete_image_volume(const std::string& data, const host::Attachment& reco
   };
   (void)wait_until(is_idle, kHangUpTime);
   if (!now.ok()) return now.error().code == Code::kNotFound ? Status() : Status(now.error());
-  // Without an id, the attach was killed while the server made the volume.
-  const bool is_ours = record.volume_id.empty() ? now->in_place && now->image_path == record.image
-                                                : now->id == record.volume_id;
-  if (!is_ours) return {};
+  if (!is_made_for(record, *now, data)) return {};
   if (record.is_throw_away() && !record.is_replaying() && !is_one_of(kReadOnlyLayer, now->layers)) {
     return Error(Code::kConflict, kMayHoldWritesReason,
                  "it is no longer read-only, and may hold writes that the file lacks");

@@ -26,9 +26,12 @@ Status check_usable(const routes::Volume& shown) {
 }
 
 Status check_writable(const routes::Volume& shown) {
-  if (!shown.read_only.value_or(false) && !is_one_of(kReadOnlyLayer, shown.layers)) return {};
+  if (!shown.read_only.value_or(false) && !shown.overlay &&
+      !is_one_of(kReadOnlyLayer, shown.layers))
+    return {};
   return Error(Code::kConflict,
-               "the volume '" + shown.name + "' is read-only; if attach made it, detach it first");
+               "the volume '" + shown.name +
+                   "' does not write to its image; if attach made it, detach it first");
 }
 
 }  // namespace strata::app

@@ -15,7 +15,7 @@ namespace strata::app {
 [[nodiscard]] Status check_usable(const routes::Volume& shown);
 
 inline constexpr const char* kReadOnlyLayer = "read-only";
-// kConflict if the volume has that layer, or is a read-only file.
+// kConflict if the volume has that layer, or is a file that its writes do not reach.
 [[nodiscard]] Status check_writable(const routes::Volume& shown);
 
 }  // namespace strata::app

@@ -27,10 +27,11 @@ namespace strata::app {
 namespace {
 
 // Whether the image is one that only --writable may change.
-bool is_protected_image(const VolumeArguments& arguments, const std::string& image) {
-  if (arguments.writable || image.empty()) return false;
+Result<bool> is_protected_image(const VolumeArguments& arguments, const std::string& image) {
+  if (arguments.writable) return false;
   const Status raw = host::check_raw_image(image, arguments.format);
-  return !raw.ok() && raw.error().code == Code::kUnsupported;
+  if (!raw.ok() && raw.error().code != Code::kUnsupported) return raw.error();
+  return !raw.ok();
 }
 
 // A protected image gets an overlay, or else is copied. Either refuses writes: they would never
@@ -80,7 +81,7 @@ Result<Attached> attach_as_address(const VolumeArguments& arguments, const Attac
   out.attachment.device.clear();
   out.attachment.mount.clear();
   out.attachment.read_only = arguments.read_only || !check_writable(shown).ok() ||
-                             is_protected_image(arguments, target.image);
+                             (!target.image.empty() && !arguments.writable && shown.format);
   out.already = !target.is_new;
   out.why = no_device.message;
   TRY_ASSIGN(const NbdAddress server, NbdAddress::find(data));
@@ -94,12 +95,13 @@ Result<Attached> attach_made_volume(const VolumeArguments& arguments, const Atta
       files, {.data = arguments.data,
               .volume = target.volume,
               .method = arguments.method,
-              .read_only = arguments.read_only || is_protected_image(arguments, target.image),
+              .read_only = arguments.read_only,
               .mkfs = arguments.mkfs,
               .mount = expand_home(arguments.mount),
               .ublk = {.queues = arguments.attach_queues, .copy = arguments.attach_copy},
               .partition = arguments.partition,
-              .writable = arguments.writable});
+              .writable = arguments.writable,
+              .by_file = !target.image.empty()});
   if (attached.ok() || attached.error().reason != kNoDeviceReason) return attached;
   const bool is_served_already = !target.image.empty() && !target.is_new;
   if (!is_served_already && !PrivateServer::is_folder(arguments.data)) return attached;
@@ -114,7 +116,8 @@ Result<Attached> attach_new_image(const VolumeArguments& arguments, const Attach
   record.volume = target.volume;
   record.method = host::kNoMethod;
   record.image = target.image;
-  record.overlay = record.read_only = is_protected_image(arguments, target.image);
+  TRY_ASSIGN(record.overlay, is_protected_image(arguments, target.image));
+  record.read_only = record.overlay;
   TRY(store.save(record));
   Result<Attached> attached = [&]() -> Result<Attached> {
     TRY_ASSIGN(const routes::Volume made, make_volume_of(arguments, record));
@@ -228,7 +231,8 @@ ExitCode report_attached(const VolumeArguments& arguments, const Result<Attached
     print_note(
         "it has a private server until detach; for layers, power cuts and snapshots, give "
         "those commands --data " +
-        shell_word(*attached->data));
+        shell_word(*attached->data) +
+        (now.is_throw_away() ? ", and keep --layer read-only among the layers" : ""));
   }
   for (const std::string& note : attached->notes) print_note(note);
   return ExitCode::kOk;

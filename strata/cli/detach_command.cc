@@ -32,12 +32,14 @@ Result<Detached> detach_on_server(const std::string& data, const std::string& na
   if (!record || record->image.empty()) return out;
   if (const Status deleted = delete_image_volume(data, *record); !deleted.ok()) {
     // Nobody else looks after a private server, so the record stays for the next detach.
-    if (PrivateServer::is_folder(data) && deleted.error().reason != kMayHoldWritesReason) {
+    const bool is_private = PrivateServer::is_folder(data);
+    if (is_private && deleted.error().reason != kMayHoldWritesReason) {
       return deleted.error().with_context(record->image + " is served until the next detach");
     }
-    out.notes.push_back(fmt::format("{} {} until `strata volume delete {}`: {}", record->image,
+    out.notes.push_back(fmt::format("{} {} until `strata volume delete {}{}`: {}", record->image,
                                     record->copy ? "has a copy that stays" : "stays locked",
-                                    target.volume, deleted.error().message));
+                                    target.volume, is_private ? " --data " + shell_word(data) : "",
+                                    deleted.error().message));
   }
   TRY(host::AttachmentStore(files, data).forget(target.volume));
   return out;
