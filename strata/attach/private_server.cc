@@ -248,10 +248,11 @@ Status PrivateServer::launch() const {
   drop_server_settings();
   TRY(host::start_daemon(command, log_path()));
   if (wait_until_ready()) return {};
-  const auto said = io::read_file(files, log_path(), kPrivateFileBytesMax);
-  return Error(Code::kIo, fmt::format("the image's server in {} did not start: {}", data(),
-                                      said.ok() && !said->empty() ? last_message(as_text(*said))
-                                                                  : "it said nothing"));
+  const auto output = io::read_file(files, log_path(), kPrivateFileBytesMax);
+  return Error(Code::kIo,
+               fmt::format("the image's server in {} did not start: {}", data(),
+                           output.ok() && !output->empty() ? last_message(as_text(*output))
+                                                           : "it said nothing"));
 }
 
 Status PrivateServer::start() {
