@@ -133,7 +133,7 @@ class WithoutRoot(WithoutServer):
         self.assertIn(b"Permission denied", other.stderr)
         with subprocess.Popen(["qemu-io", "-f", "raw", uri], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as client:
             client.stdout.read(1)  # its prompt
-            self.assertIn("in use", self.detach(image, status=1))
+            self.assertIn("connected clients", self.detach(image, status=1))
         self.assertIn("is detached", self.detach(image))
         self.tool("qemu-io", "-c", "read -P 7 1M 4k", image)
         self.tool("nbdinfo", "--is", "read-only", self.attach(image)["uri"])
