@@ -25,10 +25,9 @@ void add_sector_size(CLI::App& action, const SharedVolumeArguments& arguments) {
       ->transform(CLI::Validator(in_bytes, ""));
 }
 
-Status check_same_sectors(const VolumeArguments& arguments) {
+Status check_same_sectors(const VolumeArguments& arguments, const std::string& volume) {
   if (!arguments.sector_bytes) return {};
-  TRY_ASSIGN(const routes::Volume now,
-             call_route(arguments.data, routes::kGetVolume, {arguments.name}));
+  TRY_ASSIGN(const routes::Volume now, call_route(arguments.data, routes::kGetVolume, {volume}));
   if (now.sector_bytes == *arguments.sector_bytes) return {};
   return Error(Code::kConflict,
                fmt::format("the volume '{}' was created with sectors of {} bytes, and keeps them; "

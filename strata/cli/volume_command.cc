@@ -50,8 +50,8 @@ constexpr const char* kVolumeFooter =
     "  strata volume import boot https://example.com/vm.ova --partition 1\n"
     "  strata volume export db db.qcow2\n"
     "  strata volume attach db --mkfs ext4 --mount /mnt/db\n"
-    "  strata volume attach ./disk.raw --mount /mnt/disk\n"
-    "  strata volume attach ./vm.vhdx --partition 2 --mount /mnt/vm   a read-only copy\n"
+    "  strata volume attach ./disk.qcow2 --writable --mount /mnt/disk\n"
+    "  strata volume attach ./vm.vhdx --partition 2 --mount /mnt/vm   read-only\n"
     "  strata volume detach db\n"
     "  strata volume export db --vhost-user /run/db.sock  a virtual machine's disk\n"
     "  strata volume exports\n"
@@ -89,6 +89,8 @@ std::string volume_text(const routes::Volume& volume) {
     out += fmt::format("in place   {}; deleting the volume keeps the file\n",
                        volume.read_only.value_or(false) ? "read-only" : "writable");
   }
+  if (volume.format) out += fmt::format("format     {}, served by qemu-nbd\n", *volume.format);
+  if (volume.overlay) out += "overlay    writes never reach the file, and end with the server\n";
   for (const std::string& layer : volume.layers) out += fmt::format("layer      {}\n", layer);
   if (volume.io) out += fmt::format("i/o        {}\n", *volume.io);
   if (const auto& cached = volume.unflushed) {

@@ -32,7 +32,7 @@ struct VolumeArguments : ClientArguments {
   std::string from_snapshot;
   std::string location;  // of the snapshot; empty: the server's own
   std::string from_image;
-  std::string image;   // a raw image file to back the volume
+  std::string image;   // an image file to back the volume
   std::string device;  // a host block device to back the volume
   bool adopt = false;  // keep the device's data
   std::string on;      // where a new volume is to be: host or ceph; empty: host
@@ -46,8 +46,10 @@ struct VolumeArguments : ClientArguments {
   uint32_t queues = vhost_user::kServerQueuesMax;
   uint32_t attach_queues = 0;
   bool attach_copy = false;
+  bool writable = false;  // attach: writes go into an image of any format
   volume::FsckOptions fsck;
   bool read_only = false;
+  bool overlay = false;  // of an image in place: writes are thrown away, the file never changes
   bool in_use = false;
 };
 using SharedVolumeArguments = std::shared_ptr<VolumeArguments>;
@@ -70,7 +72,8 @@ void add_volume_encryption(CLI::App& action, const SharedVolumeArguments& argume
 // Adds --sector-size to a subcommand that creates a volume.
 void add_sector_size(CLI::App& action, const SharedVolumeArguments& arguments);
 // kConflict if --sector-size is given, and the existing volume has other sectors.
-[[nodiscard]] Status check_same_sectors(const VolumeArguments& arguments);
+[[nodiscard]] Status check_same_sectors(const VolumeArguments& arguments,
+                                        const std::string& volume);
 // For an export to a file, which cannot record the sector size.
 void note_sectors_not_exported(const routes::Volume& exported);
 
@@ -94,7 +97,8 @@ CLI::Option* add_partition(CLI::App& action, const SharedVolumeArguments& argume
                            const char* help);
 CLI::Option* add_self_contained(CLI::App& action, const SharedVolumeArguments& arguments);
 
-// Makes a volume that is the raw image `file` itself.
+// Makes a volume that is the image `file` itself: writable, `read_only`, or under an `overlay`.
+// kUnsupported if the file can only be copied; kInvalidArgument if it cannot be written in place.
 [[nodiscard]] Result<routes::Volume> create_in_place(const VolumeArguments& arguments,
                                                      const std::string& file);
 
@@ -114,5 +118,6 @@ void add_rbd_snapshot_action(const CommandGroup<VolumeArguments>& group);
 void add_power_cut_action(CLI::App& command, CommandAction& chosen);
 // attach and detach
 void add_attach_actions(const CommandGroup<VolumeArguments>& group);
+[[nodiscard]] ExitCode run_detach(const VolumeArguments& arguments);
 
 }  // namespace strata::app
