@@ -31,7 +31,7 @@ struct VolumeArguments : ClientArguments {
   std::string from_snapshot;
   std::string location;  // of the snapshot; empty: the server's own
   std::string from_image;
-  std::string image;   // a raw image file to back the volume
+  std::string image;   // an image file to back the volume
   std::string device;  // a host block device to back the volume
   bool adopt = false;  // keep the device's data
   std::string on;      // where a new volume is to be: host or ceph; empty: host
@@ -47,6 +47,7 @@ struct VolumeArguments : ClientArguments {
   bool attach_copy = false;
   volume::FsckOptions fsck;
   bool read_only = false;
+  bool overlay = false;  // of an image in place: writes are thrown away, the file never changes
   bool in_use = false;
 };
 using SharedVolumeArguments = std::shared_ptr<VolumeArguments>;
@@ -86,7 +87,8 @@ CLI::Option* add_partition(CLI::App& action, const SharedVolumeArguments& argume
                            const char* help);
 CLI::Option* add_self_contained(CLI::App& action, const SharedVolumeArguments& arguments);
 
-// Makes a volume that is the raw image `file` itself.
+// Makes a volume that is the image `file` itself: writable, `read_only`, or under an `overlay`.
+// kUnsupported if the file can only be copied; kInvalidArgument if it cannot be written in place.
 [[nodiscard]] Result<routes::Volume> create_in_place(const VolumeArguments& arguments,
                                                      const std::string& file);
 
