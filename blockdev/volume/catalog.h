@@ -48,6 +48,8 @@
 
 namespace strata::volume {
 
+class ServedImage;
+
 inline constexpr size_t kNameBytesMax = 64;
 inline constexpr size_t kVolumesMax = 10'000;
 inline constexpr uint64_t kVolumeBytesMin = 4096;
@@ -131,11 +133,13 @@ struct VolumeRef {
   std::string id = {};
 };
 
-// A block device or raw image file to back a new volume.
+// A block device or image file to back a new volume.
 struct DeviceSpec {
   std::string path;
   bool adopt = false;  // keep the device's data; otherwise it must be blank
   DiskKind kind = DiskKind::kDevice;
+  std::string format = {};  // this and the next as in DeviceReference
+  std::string named_files = {};
 };
 
 // Optional settings of a new volume.
@@ -175,6 +179,9 @@ struct CatalogOptions {
   std::function<std::string(const VolumeInfo&)> attachment_problem = {};
   MemoryAccount* memory = nullptr;  // for volatile caches; outlives the catalogue
   std::string store{kDrivesStore};  // of the server's objects; see kStoreFile
+  // Opens and locks the files of an image that has a format. Any thread; blocks.
+  std::function<Result<std::shared_ptr<ServedImage>>(const DeviceReference&)> open_served_image =
+      {};
 };
 
 // Holds a volume during a simulated power cut.
@@ -247,7 +254,7 @@ class Catalog final : public device::ExportTable {
                               const std::function<Status()>& may_remove = {});
   // Makes the volume larger, also while clients use it: those that ask for its size again see the
   // new one, and the new part reads as zeroes, or as what the device holds there. kInvalidArgument
-  // for a smaller size, or for more than the device has.
+  // for a smaller size, or for more than the device has; kUnsupported for a ServedImage.
   [[nodiscard]] Result<VolumeInfo> resize(std::string_view name, uint64_t size_bytes);
   // kConflict while anybody uses the volume, kAlreadyExists if the new name is taken.
   [[nodiscard]] Result<VolumeInfo> rename(std::string_view name, std::string_view new_name);

@@ -13,6 +13,7 @@
 #include "blockdev/volume/coalescing_runner.h"
 #include "blockdev/volume/image_file.h"
 #include "blockdev/volume/known_volumes.h"
+#include "blockdev/volume/served_image.h"
 #include "blockdev/volume/volume_folder.h"
 #include "blockdev/volume/write_tracker.h"
 #include "common/base/mutex.h"
@@ -22,7 +23,8 @@ namespace strata::volume {
 // The device stack of an open volume, bottom up: image, layers of the hooks, write tracker, cipher
 // (if encrypted), limits and layers.
 struct OpenDevice {
-  device::FileDevice* image = nullptr;    // inside `disk`; null: in a cluster
+  device::FileDevice* image = nullptr;  // inside `disk`; null: in a cluster, or served
+  std::shared_ptr<ServedImage> served;
   ClusterDisk* cluster = nullptr;         // `disk`, of a volume in a cluster
   device::BlockDevice* stored = nullptr;  // inside `disk`: what is under the cipher
   std::unique_ptr<device::BlockDevice> disk;
@@ -60,7 +62,8 @@ struct Entry {
   [[nodiscard]] Health health() const REQUIRES(&Tables::mutex);
   // Held while its files are examined, and while they are changed without `changing`.
   Mutex files_mutex ACQUIRED_AFTER(copying);
-  std::unique_ptr<ImageLock> image_lock GUARDED_BY(files_mutex);  // of an image file of the user
+  std::unique_ptr<ImageLock> image_lock GUARDED_BY(files_mutex);   // of an image file of the user
+  std::shared_ptr<ServedImage> served GUARDED_BY(&Tables::mutex);  // instead, if it has a format
   WriteTracker tracker;
   TimedMutex copying;  // held by hold_stored()
   // Opened by the first client and closed after the last one.
@@ -125,14 +128,15 @@ struct Catalog::Impl : Tables {
                                    std::string_view token) const REQUIRES(mutex);
   [[nodiscard]] Result<std::unique_ptr<OpenDevice>> open_device(Entry& entry)
       REQUIRES(entry.device_mutex);
-  [[nodiscard]] Status open_disk(const Metadata& metadata, OpenDevice& open);
+  [[nodiscard]] Status open_disk(Entry& entry, const Metadata& metadata, OpenDevice& open);
   [[nodiscard]] Result<std::unique_ptr<device::FileDevice>> open_image(const Metadata& metadata);
   void release(Entry& entry, Use use, const std::string& attachment);
   // kAlreadyExists if the name is taken.
   [[nodiscard]] Status check_name_free(std::string_view name) const;
   // Creates and registers the volume. Generates an id if the options have none.
   [[nodiscard]] Result<VolumeInfo> add(Metadata metadata, const CreateOptions& options,
-                                       std::unique_ptr<ImageLock> image_lock = nullptr)
+                                       std::unique_ptr<ImageLock> image_lock = nullptr,
+                                       std::shared_ptr<ServedImage> served = nullptr)
       REQUIRES(change);
   [[nodiscard]] Result<VolumeInfo> add_on_image(Metadata metadata, const CreateOptions& options)
       REQUIRES(change);
@@ -185,6 +189,22 @@ struct Catalog::Impl : Tables {
   // kBusy if they do not end in time.
   [[nodiscard]] Status wait_for_earlier_writer(Entry& entry) const
       EXCLUDES(mutex, entry.files_mutex, entry.device_mutex);
+
+  // served_images.cc. Null unless the files of such an image are open.
+  [[nodiscard]] std::shared_ptr<ServedImage> served_of(const Entry& entry) const EXCLUDES(mutex);
+  void set_served(Entry& entry, std::shared_ptr<ServedImage> image) EXCLUDES(mutex);
+  [[nodiscard]] Result<std::shared_ptr<ServedImage>> open_served(const DeviceReference& disk) const;
+  [[nodiscard]] Result<VolumeInfo> add_on_served(Metadata metadata, const CreateOptions& wanted)
+      REQUIRES(change);
+  // At the start: the program of a killed server may still be closing the image.
+  static void wait_for_earlier_program(const Metadata& metadata);
+  void record_loss(Entry& entry, const ServedImage& image) EXCLUDES(mutex);
+  // As check_disk().
+  [[nodiscard]] Status check_served(Entry& entry, const DeviceReference& disk, bool open)
+      REQUIRES(entry.files_mutex);
+  [[nodiscard]] Result<std::unique_ptr<device::BlockDevice>> open_served_disk(
+      Entry& entry, const Metadata& metadata, OpenDevice& open);
+  void fsck_served(Entry& entry, FsckReport& report) REQUIRES(entry.device_mutex);
 
   // encrypted.cc. The error names the volume.
   [[nodiscard]] Result<crypto::Secret> open_data_key(const Metadata& metadata) const;

@@ -86,7 +86,8 @@ Status Catalog::Impl::check_name_free(std::string_view name) const {
 }
 
 Result<VolumeInfo> Catalog::Impl::add(Metadata metadata, const CreateOptions& wanted,
-                                      std::unique_ptr<ImageLock> image_lock) {
+                                      std::unique_ptr<ImageLock> image_lock,
+                                      std::shared_ptr<ServedImage> served) {
   TRY(check_name_free(metadata.name));
   TRY(check_capacity());
   if (is_of_other_store(metadata.name)) {
@@ -103,6 +104,7 @@ Result<VolumeInfo> Catalog::Impl::add(Metadata metadata, const CreateOptions& wa
     const MutexLock alone(made->files_mutex);
     made->image_lock = std::move(image_lock);
     const MutexLock lock(mutex);
+    made->served = std::move(served);
     insert(made);
   }
   log::info("volume.created", {{"volume", metadata.name},
@@ -124,8 +126,10 @@ Result<VolumeInfo> Catalog::Impl::add_on_device(Metadata metadata, const CreateO
 }
 
 Result<VolumeInfo> Catalog::Impl::add_on_image(Metadata metadata, const CreateOptions& wanted) {
-  const DeviceReference image{wanted.device->path, "", wanted.device->kind};
+  const DeviceSpec& spec = *wanted.device;
+  const DeviceReference image{spec.path, "", spec.kind, spec.format, spec.named_files};
   TRY(check_image_path(image.path));
+  TRY(check_image_format(image));
   TRY(check_name_free(metadata.name));
   // Refuse the catalogue's own images by path: they have no ImageLock.
   std::error_code unknown;
@@ -134,6 +138,8 @@ Result<VolumeInfo> Catalog::Impl::add_on_image(Metadata metadata, const CreateOp
     return Error(Code::kConflict, "volume_image", image.path + " belongs to a volume already");
   }
   TRY_ASSIGN(const FoundDevice found, probe_disk(devices, image));
+  metadata.device = image;
+  if (image.is_served()) return add_on_served(std::move(metadata), wanted);
   if (const Status fits = check_image_size(found.size_bytes); !fits.ok()) {
     return fits.error().with_context(image.path);
   }
@@ -143,7 +149,6 @@ Result<VolumeInfo> Catalog::Impl::add_on_image(Metadata metadata, const CreateOp
     return Error(Code::kConflict, "volume_image",
                  image.path + " is in use by a volume of another server");
   }
-  metadata.device = image;
   metadata.size_bytes = found.size_bytes;
   return add(std::move(metadata), wanted, std::move(lock));
 }
@@ -162,6 +167,12 @@ Status Catalog::Impl::check_device_free(const std::string& identity) const {
 }
 
 Status Catalog::Impl::check_device_capacity(const Metadata& metadata, uint64_t size_bytes) {
+  if (metadata.device->is_served()) {
+    return Error(Code::kUnsupported, "volume_size",
+                 fmt::format("this {} image in place cannot be resized; delete the volume, grow {} "
+                             "with `qemu-img resize`, and create the volume again",
+                             metadata.device->format, metadata.device->path));
+  }
   TRY_ASSIGN(const FoundDevice found, probe_disk(devices, *metadata.device));
   TRY(check_same_device(*metadata.device, metadata.size_bytes, found));
   if (size_bytes <= found.size_bytes) return {};
@@ -223,6 +234,7 @@ Status Catalog::remove(std::string_view name, const std::function<Status()>& may
     // Unlock the image now: a concurrent listing may keep the entry alive for a while.
     const MutexLock alone(entry->files_mutex);
     entry->image_lock.reset();
+    impl_->set_served(*entry, nullptr);
   }
   const MutexLock lock(impl_->mutex);
   impl_->erase(*entry);

@@ -16,7 +16,7 @@ bool Catalog::Impl::has_earlier_writer(Entry& entry) const {
   if (entry.in_cluster) return false;
   const Metadata metadata = metadata_of(entry);
   const auto& disk = metadata.device;
-  if (disk && (!disk->is_image() || disk->read_only())) return false;
+  if (disk && (!disk->is_image() || disk->read_only() || disk->is_served())) return false;
   // The mutex keeps the volume closed: once open, this server holds the writer lock itself.
   const MutexLock closed(entry.device_mutex);
   if (entry.device == nullptr &&

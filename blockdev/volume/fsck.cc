@@ -126,6 +126,7 @@ class Check {
   }
 
   void check_device(const Metadata& metadata) {
+    if (metadata.device->is_served()) return;  // the catalogue has its files open, and checks them
     report_.checked.emplace_back(metadata.device->is_image()
                                      ? "the length of the image"
                                      : "the identity and size of the device");
@@ -195,9 +196,12 @@ class Check {
       if (report_.clean()) found(image.error().message);
       return {};
     }
-    report_.checked.emplace_back("that all its data can be read");
+    const bool served = on_device && metadata->device->is_served();
+    report_.checked.emplace_back(served && !metadata->device->named_files.empty()
+                                     ? "that the image can be read, without the files that it names"
+                                     : "that all its data can be read");
     TRY_ASSIGN(uint64_t size, (*image)->size());
-    if (on_device) size = metadata->size_bytes;  // a device node has no file size
+    if (on_device && !served) size = metadata->size_bytes;  // a device node has no file size
     const AlignedMemory memory = allocate_aligned(kPieceBytes);
     const MutableBytes piece(memory.get(), kPieceBytes);
     size_t unreadable = 0;

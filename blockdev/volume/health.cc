@@ -80,6 +80,7 @@ Status Catalog::Impl::load() {
     if (!check_name_free(name).ok() || is_of_other_store(name)) continue;
     const auto copy = known_volumes.read(name);
     const auto entry = std::make_shared<Entry>(copy.ok() ? *copy : stand_in(name));
+    if (copy.ok()) wait_for_earlier_program(*copy);
     examine(*entry, Depth::kReload);
     const MutexLock lock(mutex);
     if (entry->fault && entry->fault->code == Code::kBusy) return *entry->fault;
@@ -91,6 +92,7 @@ Status Catalog::Impl::load() {
 Status Catalog::Impl::check_disk(Entry& entry, const Metadata& metadata, bool open) {
   if (!metadata.device) return folder.check_image(metadata);
   const DeviceReference& disk = *metadata.device;
+  if (disk.is_served()) return check_served(entry, disk, open);
   TRY_ASSIGN(const FoundDevice found, probe_disk(devices, disk));
   TRY(check_same_device(disk, metadata.size_bytes, found));
   if (!disk.is_image() || (entry.image_lock && entry.image_lock->holds(disk.path))) return {};
@@ -101,6 +103,7 @@ Status Catalog::Impl::check_disk(Entry& entry, const Metadata& metadata, bool op
 }
 
 Status Catalog::Impl::check_open_image(Entry& entry) {
+  if (entry.device->served != nullptr) return {};  // see check_served()
   device::FileDevice* const image = entry.device->image;
   if (image == nullptr) {
     const MutexLock lock(mutex);
@@ -234,6 +237,7 @@ Result<FsckReport> Catalog::Impl::fsck(Entry& entry, FsckOptions wanted) {
   TRY_ASSIGN(FsckReport report, fsck_volume(files, devices, folder.root(), metadata.name, wanted,
                                             identified ? &metadata : nullptr));
   const MutexLock closed(entry.device_mutex);
+  fsck_served(entry, report);
   if (hooks != nullptr && identified && entry.device == nullptr) {
     report.checked.emplace_back("the files that track its snapshots");
     if (const Status sound = hooks->check_files(for_hooks(metadata)); !sound.ok()) {

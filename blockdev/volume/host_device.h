@@ -17,16 +17,21 @@ namespace strata::volume {
 inline constexpr size_t kDevicePathBytesMax = 512;
 inline constexpr size_t kDeviceIdentityBytesMax = 256;
 
-// External backing storage of a volume: a block device, or a raw image file of the user
-// (image_file.h).
-enum class DiskKind : uint8_t { kDevice, kImage, kReadOnlyImage };
+// External backing storage of a volume: a block device, or an image file of the user
+// (image_file.h). Writes to a kOverlaidImage go to a temporary file, and end with the server.
+enum class DiskKind : uint8_t { kDevice, kImage, kReadOnlyImage, kOverlaidImage };
 
 // Where a volume's device is, and which one it is.
 struct DeviceReference {
   std::string path;      // absolute; of a device printable ASCII without spaces
   std::string identity;  // "wwid:naa.5000c500a1b2c3d4/start:2048"; an image has none
   DiskKind kind = DiskKind::kDevice;
+  // Of a ServedImage: "qcow2" and so on. Empty: the file's bytes are the disk's.
+  std::string format = {};
+  // A digest of the other files that the image may name; empty: none.
+  std::string named_files = {};
 
+  [[nodiscard]] bool is_served() const noexcept { return !format.empty(); }
   [[nodiscard]] bool is_image() const noexcept { return kind != DiskKind::kDevice; }
   [[nodiscard]] bool read_only() const noexcept { return kind == DiskKind::kReadOnlyImage; }
   friend bool operator==(const DeviceReference&, const DeviceReference&) = default;

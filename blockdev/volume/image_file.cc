@@ -5,10 +5,12 @@
 #include <fmt/format.h>
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <cerrno>
 
 #include "blockdev/device/guard/in_use.h"
 #include "blockdev/volume/catalog.h"
+#include "common/base/strings.h"
 
 namespace strata::volume {
 namespace {
@@ -32,6 +34,19 @@ Status check_image_path(std::string_view path) {
   return Error(Code::kInvalidArgument, "volume_image",
                fmt::format("an image is given by its absolute path, of at most {} bytes",
                            kDevicePathBytesMax));
+}
+
+Status check_image_format(const DeviceReference& image) {
+  constexpr size_t kWordBytesMax = 64;
+  const auto is_word = [](const std::string& text) {
+    return text.size() <= kWordBytesMax && std::ranges::all_of(text, is_alphanumeric);
+  };
+  const bool needs_format = image.kind == DiskKind::kOverlaidImage || !image.named_files.empty();
+  if (is_word(image.format) && is_word(image.named_files) && (image.is_served() || !needs_format)) {
+    return {};
+  }
+  return Error(Code::kInvalidArgument, "volume_image",
+               "the format of the image is missing, or it or the digest of its files is malformed");
 }
 
 Status check_image_size(uint64_t size_bytes) {

@@ -21,6 +21,8 @@ inline constexpr uint64_t kImageSectorBytes = 512;
 
 // kInvalidArgument unless the path is absolute and at most kDevicePathBytesMax long.
 [[nodiscard]] Status check_image_path(std::string_view path);
+// kInvalidArgument unless `format` and `named_files` have the form that the metadata can hold.
+[[nodiscard]] Status check_image_format(const DeviceReference& image);
 // As check_volume_size, but an image may end at any sector.
 [[nodiscard]] Status check_image_size(uint64_t size_bytes);
 

@@ -46,6 +46,8 @@ Description describe_metadata(Bytes file) {
   }
   if (metadata->device && metadata->device->is_image()) {
     out.add(metadata->device->read_only() ? "read_only_file" : "file", metadata->device->path);
+    if (metadata->device->is_served()) out.add("format", metadata->device->format);
+    if (metadata->device->kind == DiskKind::kOverlaidImage) out.add("writes", "are thrown away");
   } else if (metadata->device) {
     out.add("device", metadata->device->path);
     out.add("device_identity", metadata->device->identity);

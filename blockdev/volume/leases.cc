@@ -144,9 +144,15 @@ Result<std::unique_ptr<device::FileDevice>> Catalog::Impl::open_image(const Meta
   return image;
 }
 
-Status Catalog::Impl::open_disk(const Metadata& metadata, OpenDevice& open) {
-  TRY_ASSIGN(auto image, open_image(metadata));
-  open.image = image.get();
+Status Catalog::Impl::open_disk(Entry& entry, const Metadata& metadata, OpenDevice& open) {
+  std::unique_ptr<device::BlockDevice> image;
+  if (metadata.device && metadata.device->is_served()) {
+    TRY_ASSIGN(image, open_served_disk(entry, metadata, open));
+  } else {
+    TRY_ASSIGN(auto file, open_image(metadata));
+    open.image = file.get();
+    image = std::move(file);
+  }
   if (hooks == nullptr) {
     open.disk = std::move(image);
     return {};
@@ -168,7 +174,7 @@ Result<std::unique_ptr<OpenDevice>> Catalog::Impl::open_device(Entry& entry) {
     open->cluster = disk.get();
     open->disk = std::move(disk);
   } else {
-    TRY(open_disk(metadata, *open));
+    TRY(open_disk(entry, metadata, *open));
   }
   open->disk = entry.tracker.over(std::move(open->disk), refuses);
   open->stored = open->disk.get();
@@ -255,7 +261,12 @@ bool Catalog::may_wait(std::string_view name) const {
   const bool only = asked->volume.empty() && impl_->volumes.size() == 1;
   const auto entry = only ? impl_->volumes.begin()->second : impl_->find(asked->volume);
   lock.unlock();
-  return entry != nullptr && (entry->in_cluster || impl_->has_earlier_writer(*entry));
+  if (entry == nullptr) return false;
+  if (const auto disk = impl_->metadata_of(*entry).device; disk && disk->is_served()) {
+    const auto image = impl_->served_of(*entry);
+    return image == nullptr || !image->ready();
+  }
+  return entry->in_cluster || impl_->has_earlier_writer(*entry);
 }
 
 Result<std::unique_ptr<device::ExportLease>> Catalog::hold(std::string_view name) {

@@ -34,6 +34,16 @@ uint64_t version_of(const Metadata& metadata) {
   return metadata.device ? 3 : 2;
 }
 
+std::string encode_image_file(const DeviceReference& image) {
+  std::string_view access = image.read_only() ? "read" : "write";
+  if (image.kind == DiskKind::kOverlaidImage) access = "overlay";
+  std::string text =
+      fmt::format("file {}\naccess {}\n", codec::uri_encode(image.path, false), access);
+  if (image.is_served()) text += fmt::format("format {}\n", image.format);
+  if (!image.named_files.empty()) text += fmt::format("named {}\n", image.named_files);
+  return text;
+}
+
 std::string encode_version(uint64_t version, const Metadata& metadata) {
   std::string text =
       fmt::format("{} {}\nname {}\nid {}\nsize {}\ncreated {}\n", kFirstKey, version, metadata.name,
@@ -47,8 +57,7 @@ std::string encode_version(uint64_t version, const Metadata& metadata) {
       text += fmt::format("layer {}\n", layers::format_layer(layer));
     }
     if (metadata.device && metadata.device->is_image()) {
-      text += fmt::format("file {}\naccess {}\n", codec::uri_encode(metadata.device->path, false),
-                          metadata.device->read_only() ? "read" : "write");
+      text += encode_image_file(*metadata.device);
     } else if (metadata.device) {
       text +=
           fmt::format("device {}\nidentity {}\n", metadata.device->path, metadata.device->identity);
@@ -111,6 +120,10 @@ bool take_image_file(std::string_view& rest, Metadata& into) {
     return false;
   }
   image.kind = access == "write" ? DiskKind::kImage : DiskKind::kReadOnlyImage;
+  if (access == "overlay") image.kind = DiskKind::kOverlaidImage;
+  image.format = take_value(rest, "format").value_or("");
+  image.named_files = take_value(rest, "named").value_or("");
+  if (!check_image_format(image).ok()) return false;
   into.device = std::move(image);
   return check_image_path(into.device->path).ok() && !rest.starts_with("cipher ");
 }

@@ -87,6 +87,8 @@ std::string volume_text(const routes::Volume& volume) {
     out += fmt::format("in place   {}; deleting the volume keeps the file\n",
                        volume.read_only.value_or(false) ? "read-only" : "writable");
   }
+  if (volume.format) out += fmt::format("format     {}, served by qemu-nbd\n", *volume.format);
+  if (volume.overlay) out += "overlay    writes never reach the file, and end with the server\n";
   for (const std::string& layer : volume.layers) out += fmt::format("layer      {}\n", layer);
   if (volume.io) out += fmt::format("i/o        {}\n", *volume.io);
   if (const auto& cached = volume.unflushed) {

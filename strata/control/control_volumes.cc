@@ -32,8 +32,12 @@ Result<routes::Volume> handle_new_volume(volume::Catalog& catalog, const routes:
 Result<routes::Volume> handle_image_file(volume::Catalog& catalog, const routes::ImageFile& request,
                                          Channel channel) {
   TRY_ASSIGN(volume::CreateOptions options, create_options(catalog, request.settings, channel));
-  const auto kind = request.read_only ? volume::DiskKind::kReadOnlyImage : volume::DiskKind::kImage;
-  options.device = volume::DeviceSpec{.path = request.path, .kind = kind};
+  auto kind = request.read_only ? volume::DiskKind::kReadOnlyImage : volume::DiskKind::kImage;
+  if (request.overlay) kind = volume::DiskKind::kOverlaidImage;
+  options.device = volume::DeviceSpec{.path = request.path,
+                                      .kind = kind,
+                                      .format = request.format,
+                                      .named_files = request.named_files};
   TRY(TemporaryFolder::keep_if_abandoned(request.path));
   return volume_response(catalog.create(request.name, 0, options));
 }
@@ -156,6 +160,8 @@ routes::Volume describe_volume(const volume::VolumeInfo& info) {
   if (info.device && info.device->is_image()) {
     out.in_place = true;
     out.read_only = info.device->read_only();
+    if (info.device->is_served()) out.format = info.device->format;
+    out.overlay = info.device->kind == volume::DiskKind::kOverlaidImage;
   } else if (info.device) {
     out.device = routes::VolumeDevice{info.device->path, info.device->identity};
   }

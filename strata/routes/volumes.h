@@ -56,8 +56,10 @@ struct Volume {
   std::optional<std::string> problem{};
   bool encrypted = false;
   std::optional<std::string> key{};
-  bool in_place = false;            // it is an image file of the user
-  std::optional<bool> read_only{};  // of such a file
+  bool in_place = false;                // it is an image file of the user
+  std::optional<bool> read_only{};      // of such a file
+  std::optional<std::string> format{};  // of such a file, if QEMU serves it
+  bool overlay = false;                 // writes never reach the file
   std::optional<VolumeDevice> device{};
   std::vector<std::string> layers{};
   std::optional<std::string> io{};             // "degraded" or "stalled"
@@ -70,8 +72,8 @@ struct Volume {
   std::optional<std::map<std::string, VolumeMeter>> meter{};  // by kind of request
   JSON_FIELDS(Volume, name, id, size_bytes, allocated_bytes, created_ms, clients, writer,
               attachments, on, image_path, profile, limits, state, problem, encrypted, key,
-              omit_empty(in_place), read_only, device, layers, io, unflushed, local, iops_credit,
-              bytes_credit, faults, meter)
+              omit_empty(in_place), read_only, format, omit_empty(overlay), device, layers, io,
+              unflushed, local, iops_credit, bytes_credit, faults, meter)
 
   // The end of its line in a list: "  failed: why", or nothing.
   [[nodiscard]] std::string problem_suffix() const {
@@ -115,8 +117,12 @@ struct ImageFile {
   VolumeSettings settings;
   std::string path;
   bool read_only = false;
+  bool overlay = false;  // wins over read_only
+  std::string format{};  // this and the next as in volume::DeviceReference
+  std::string named_files{};
   JSON_FIELDS(ImageFile, required(name), flat(settings.limits), settings.encrypted, settings.key,
-              required(path), read_only)
+              required(path), read_only, omit_empty(overlay), omit_empty(format),
+              omit_empty(named_files))
 };
 
 struct VolumeChange {

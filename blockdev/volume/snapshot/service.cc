@@ -189,7 +189,7 @@ Result<uint64_t> SnapshotService::create(const std::string& volume, const std::s
   TRY_ASSIGN(const volume::VolumeInfo info, deps_.catalog.show(volume));
   // Other programs may have changed an image of the user while the server was stopped.
   const bool untracked = info.device && info.device->is_image();
-  if (untracked && info.size_bytes % volume::kVolumeBytesMin != 0) {
+  if (untracked && !info.device->is_served() && info.size_bytes % volume::kVolumeBytesMin != 0) {
     return Error(Code::kUnsupported,
                  fmt::format("snapshots of an image in place need whole blocks of 4 KiB, and the "
                              "image of '{}' ends within one; take the snapshot of a copy that "
