@@ -1,11 +1,11 @@
 // fuzz-deps: blockdev_device_image common_base_digest common_base_codec common_base
-// Whatever an archive says, each member that it lists lies within it and can be read.
+// Whatever an archive says, each member lies within it and can be read, also one joined of chunks.
 #include <fmt/format.h>
 
 #include <cstddef>
 #include <cstdint>
 
-#include "blockdev/device/image/tar.h"
+#include "blockdev/device/image/ova_chunks.h"
 #include "tests/support/memory_image.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -24,7 +24,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   testing::MemoryImage archive(std::move(bytes));
   const auto members = image::list_tar(archive);
   if (!members.ok()) return 0;
-  for (const image::TarMember& member : *members) {
+  image::TarMembers named;
+  for (const image::TarMember& member : *members) named[member.name] = member;
+  (void)image::join_chunks(archive, named);
+  for (const auto& [name, member] : named) {
     image::TarMemberFile file(archive, member);
     uint64_t end = 0;
     for (const image::TarRun& run : member.runs) {

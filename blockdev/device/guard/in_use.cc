@@ -9,8 +9,10 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <ctime>
 #include <filesystem>
 #include <fstream>
+#include <functional>
 
 #include "blockdev/device/file/byte_lock.h"
 #include "blockdev/device/file/writer_lock.h"
@@ -33,6 +35,8 @@ constexpr off_t kResizing = 3;
 
 // Another check, or a server that is closing the device, claims it for a moment.
 constexpr std::chrono::seconds kBriefClaimTime{1};
+// A file that was not written for so long is at rest, even if a program still has it open.
+constexpr std::chrono::seconds kRestTime{2};
 constexpr const char* kLockHolder = "another volume or program";
 
 // Both treat a filesystem without lock support as unlocked.
@@ -158,8 +162,8 @@ std::vector<std::filesystem::path> entries_of_proc(const std::filesystem::path& 
   return found;
 }
 
-// A process that has a block device with some of these bytes open for writing.
-std::string writing_process(const DiskStack& stack) {
+// Another process that has a disk of which `matches` is true open for writing.
+std::string process_writing(const std::function<bool(const Disk&)>& matches) {
   const std::string own = std::to_string(getpid());
   for (const std::filesystem::path& process : entries_of_proc("/proc")) {
     if (process.filename() == own) continue;
@@ -167,13 +171,40 @@ std::string writing_process(const DiskStack& stack) {
       struct stat mode{};  // the link's permissions are those of the descriptor
       if (lstat(link.c_str(), &mode) != 0 || (mode.st_mode & S_IWUSR) == 0) continue;
       const std::optional<Disk> opened = Disk::at(link);
-      if (!opened || !opened->is_device() || !shares_bytes(stack, opened)) continue;
+      if (!opened || !matches(*opened)) continue;
       std::string program;
       std::getline(std::ifstream(process / "comm"), program);
       return fmt::format("process {} ({})", process.filename().string(), program);
     }
   }
   return {};
+}
+
+// A process that has a block device with some of these bytes open for writing.
+std::string device_writer(const DiskStack& stack) {
+  return process_writing(
+      [&](const Disk& one) { return one.is_device() && shares_bytes(stack, one); });
+}
+
+bool was_written(int fd, const struct stat& before) {
+  struct stat now{};
+  return fstat(fd, &now) == 0 &&
+         (now.st_size != before.st_size || now.st_mtim.tv_sec != before.st_mtim.tv_sec ||
+          now.st_mtim.tv_nsec != before.st_mtim.tv_nsec);
+}
+
+// A process that is writing to the file without a lock. That it has the file open is not enough:
+// many a program hands over a temporary file without closing it, as the server does an upload.
+std::string file_writer(const Disk& file) {
+  const UniqueFd fd = open_to_look(file);
+  struct stat before{};
+  if (fstat(fd.get(), &before) != 0 || before.st_nlink == 0) return {};
+  const auto is_at_rest = [&] { return before.st_mtime <= time(nullptr) - kRestTime.count(); };
+  if (is_at_rest()) return {};
+  std::string writer = process_writing([&](const Disk& one) { return one.is(file); });
+  if (writer.empty()) return {};
+  wait_until([&] { return was_written(fd.get(), before) || is_at_rest(); }, kRestTime);
+  return was_written(fd.get(), before) ? writer : "";
 }
 
 bool may_be_written(const DiskStack& loop) {
@@ -186,7 +217,7 @@ bool may_be_written(const DiskStack& loop) {
   return (claim == KernelClaim::kUnknown &&
           (is_claimed(top) || std::ranges::any_of(top.partitions(), is_claimed))) ||
          (claim == KernelClaim::kHeld && !claimant(top, Use::kCopy).empty()) ||
-         !writing_process(loop).empty();
+         !device_writer(loop).empty();
 }
 
 // Loop devices neither lock nor claim what is behind them.
@@ -217,7 +248,7 @@ Status check_not_in_use(const std::string& path, const std::string& name, Use us
   if (user.empty()) user = kernel_user(stack, use);
   if (user.empty()) user = loop_user(stack, use);
   if (user.empty()) user = lock_user(stack, use);
-  if (user.empty() && disk->is_device()) user = writing_process(stack);
+  if (user.empty()) user = disk->is_device() ? device_writer(stack) : file_writer(*disk);
   return user.empty() ? Status() : in_use_by(name, user);
 }
 
@@ -228,6 +259,11 @@ Status check_not_mounted(const std::string& path, Use use) {
   std::string user = swap_user(stack);
   if (user.empty()) user = loop_user(stack, use);
   return user.empty() ? Status() : in_use_by(path, user);
+}
+
+Status check_not_written(int fd, const std::string& name, const struct stat& before) {
+  if (!S_ISREG(before.st_mode) || !was_written(fd, before)) return {};
+  return in_use_by(name, "a program that has just written to it");
 }
 
 Status lock_disk(int fd, const std::string& name, Use use) {

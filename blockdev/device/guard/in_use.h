@@ -6,11 +6,13 @@
 // the locks of QEMU and Strata, also on the file behind a loop device. Devices and files are
 // compared by number, so links and other nodes make no difference.
 //
-// A program that writes to an image file without a lock, such as dd, is not seen. Without root,
-// neither are the devices and processes that the user may not look at.
+// A program that takes no lock on an image file, such as dd, is seen only while it keeps writing.
+// Without root, the devices and processes that the user may not look at are not seen.
 //
 // Thread rule: any thread; calls block.
 #pragma once
+
+#include <sys/stat.h>
 
 #include <cstdint>
 #include <string>
@@ -32,6 +34,9 @@ enum class Use : uint8_t {
 
 // The part of that which lock_disk() cannot keep out of an image file: loop devices and swap.
 [[nodiscard]] Status check_not_mounted(const std::string& path, Use use);
+
+// kConflict if a regular file has been written since fstat gave `before`.
+[[nodiscard]] Status check_not_written(int fd, const std::string& name, const struct stat& before);
 
 // Takes the locks that keep out QEMU's programs, other volumes and, of a file, flock. They last
 // until the file is closed. kConflict if another holds them. A filesystem without locks passes.

@@ -48,6 +48,9 @@ class RawImage final : public DiskImage {
     std::ranges::fill(to.subspan(there), std::byte{0});
     return true;
   }
+  [[nodiscard]] uint64_t next_data(uint64_t offset) const override {
+    return file_.next_data(offset);
+  }
 
  private:
   ImageFile& file_;

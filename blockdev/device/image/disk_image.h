@@ -36,6 +36,8 @@ class ImageFile {
   [[nodiscard]] virtual uint64_t size_bytes() const = 0;
   // Fills `to`, which lies within the size.
   [[nodiscard]] virtual Status read(uint64_t offset, MutableBytes to) = 0;
+  // Skips a hole: there are only zeroes from `offset`, which lies within the size, to the result.
+  [[nodiscard]] virtual uint64_t next_data(uint64_t offset) const { return offset; }
 };
 
 // The disk in an image.
@@ -47,6 +49,9 @@ class DiskImage {
   // Fills `to` with whole sectors, which must lie within the disk. False: the range is all zeroes,
   // and `to` is untouched. kCorrupt if the image is damaged there.
   [[nodiscard]] virtual Result<bool> read(uint64_t offset, MutableBytes to) = 0;
+  // Skips what the image does not store: there are only zeroes from `offset`, which lies within the
+  // disk, to the result. That may lie past the disk's end.
+  [[nodiscard]] virtual uint64_t next_data(uint64_t offset) const { return offset; }
 };
 
 // Detects the format by its magic bytes; raw if there are none. A truncated fixed VHD has lost its

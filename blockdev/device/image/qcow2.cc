@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <bit>
 
+#include "common/base/zeros.h"
+
 namespace strata::image {
 namespace qcow2 {
 namespace {
@@ -72,7 +74,10 @@ Status check_cluster(const ImageFile& file, const Shape& shape, Bytes entry, uin
   return check_within(file, word & kOffsetMask, std::min(length, shape.disk_bytes - offset));
 }
 
-Status check_tables(ImageFile& file, const ImageFile& data, const Shape& shape, Bytes l1) {
+// Gets an entry of an L2 table that is not zero, and the offset of its cluster in the disk.
+using VisitEntry = std::function<Status(const Shape& shape, Bytes entry, uint64_t offset)>;
+
+Status walk_tables(ImageFile& file, const Shape& shape, Bytes l1, const VisitEntry& visit) {
   const uint64_t entries = shape.cluster_bytes() / shape.entry_bytes();
   uint64_t table_bytes = 0;
   for (size_t i = 0; i < l1.size() / sizeof(uint64_t); ++i) {
@@ -86,17 +91,13 @@ Status check_tables(ImageFile& file, const ImageFile& data, const Shape& shape, 
       const uint64_t offset = (i * entries + k) * shape.cluster_bytes();
       if (offset >= shape.disk_bytes) return {};
       const Bytes entry = Bytes(l2).subspan(k * shape.entry_bytes(), shape.entry_bytes());
-      TRY(check_cluster(data, shape, entry, offset));
+      if (!is_zero(entry)) TRY(visit(shape, entry, offset));
     }
   }
   return {};
 }
 
-}  // namespace
-}  // namespace qcow2
-
-Status check_qcow2_complete(ImageFile& file, const ImageFile* data_file) {
-  using namespace qcow2;
+Status walk_entries(ImageFile& file, const VisitEntry& visit) {
   TRY_ASSIGN(const ByteVector head, read_within(file, 0, kHeadBytes));
   const bool has_features = load_big<uint32_t>(&head[kRevisionAt]) >= 3;
   const uint64_t features = has_features ? load_big<uint64_t>(&head[kIncompatibleAt]) : 0;
@@ -110,7 +111,25 @@ Status check_qcow2_complete(ImageFile& file, const ImageFile* data_file) {
   }
   TRY_ASSIGN(const ByteVector l1,
              read_within(file, load_big<uint64_t>(&head[kL1OffsetAt]), tables * sizeof(uint64_t)));
-  return check_tables(file, data_file != nullptr ? *data_file : file, shape, l1);
+  return walk_tables(file, shape, l1, visit);
+}
+
+}  // namespace
+}  // namespace qcow2
+
+Status check_qcow2_complete(ImageFile& file, const ImageFile* data_file) {
+  return qcow2::walk_entries(file, [&](const qcow2::Shape& shape, Bytes entry, uint64_t offset) {
+    return qcow2::check_cluster(data_file != nullptr ? *data_file : file, shape, entry, offset);
+  });
+}
+
+Status visit_qcow2_clusters(ImageFile& file,
+                            const std::function<void(uint64_t offset, uint64_t length)>& visit) {
+  return qcow2::walk_entries(file,
+                             [&](const qcow2::Shape& shape, Bytes /*entry*/, uint64_t offset) {
+                               visit(offset, shape.cluster_bytes());
+                               return Status();
+                             });
 }
 
 Result<bool> is_qcow2_dirty(ImageFile& file) {

@@ -22,7 +22,7 @@ struct TarRun {
 struct TarMember {
   std::string name;
   uint64_t size_bytes = 0;
-  std::vector<TarRun> runs;  // ascending, within the file and within the archive
+  std::vector<TarRun> runs;  // in the order of the file; they lie within it and the archive
 };
 
 // The regular files; links, devices and folders are left out. kCorrupt if the archive is damaged or

@@ -43,6 +43,9 @@ class FixedVhd final : public DiskImage {
     TRY(file_.read(offset, to));
     return true;
   }
+  [[nodiscard]] uint64_t next_data(uint64_t offset) const override {
+    return file_.next_data(offset);
+  }
 
  private:
   ImageFile& file_;
@@ -66,6 +69,11 @@ class DynamicVhd final : public DiskImage {
                          TRY(read_block(blocks_[block], inside, part));
                          return true;
                        });
+  }
+  [[nodiscard]] uint64_t next_data(uint64_t offset) const override {
+    uint64_t block = offset / block_bytes_;
+    while (block < blocks_.size() && blocks_[block] == kNoBlock) ++block;
+    return std::max(offset, block * block_bytes_);
   }
 
  private:

@@ -4,12 +4,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "blockdev/device/image/sparse_read.h"
 #include "blockdev/device/image/vmdk_descriptor.h"
 #include "blockdev/device/image/vmdk_layout.h"
 #include "common/base/codec/zlib.h"
 #include "common/base/parse.h"
+#include "common/base/zeros.h"
 
 namespace strata::image {
 namespace {
@@ -101,6 +103,12 @@ class SparseVmdk final : public DiskImage {
                          return true;
                        });
   }
+  [[nodiscard]] uint64_t next_data(uint64_t offset) const override {
+    const uint64_t covered = grain_bytes_ * vmdk::kTableEntries;
+    uint64_t table = offset / covered;
+    while (table < directory_.size() && is_empty_table(directory_[table])) ++table;
+    return std::max(offset, table * covered);
+  }
   // Reads the tables, but no grain. A packed grain that is cut short fails to unpack later.
   [[nodiscard]] Status check_grains_within_file() {
     uint64_t table_bytes = 0;
@@ -109,6 +117,7 @@ class SparseVmdk final : public DiskImage {
       // Valid tables do not overlap, so the file's size bounds their total size.
       table_bytes += table_.size();
       if (table_bytes > file_.size_bytes()) return bad_vmdk("its tables overlap");
+      if (is_empty_table(directory_[table])) continue;
       const uint64_t first = table * vmdk::kTableEntries;
       for (uint64_t grain = first; grain < first + vmdk::kTableEntries; ++grain) {
         if (grain * grain_bytes_ >= disk_bytes()) break;
@@ -125,6 +134,13 @@ class SparseVmdk final : public DiskImage {
   }
 
  private:
+  // Most programs make all tables at once. One that cannot be read is left for read() to report.
+  [[nodiscard]] bool is_empty_table(uint32_t sector) const {
+    if (sector == 0) return true;
+    if (sector == known_table_) return is_zero(table_);
+    std::array<std::byte, vmdk::kTableEntries * sizeof(uint32_t)> table{};
+    return read_at(sector * kSectorBytes, table).ok() && is_zero(table);
+  }
   [[nodiscard]] Result<uint32_t> grain_sector(uint64_t grain) {
     const uint32_t table = directory_[grain / vmdk::kTableEntries];
     if (table == 0) return kNoGrain;
@@ -159,7 +175,7 @@ class SparseVmdk final : public DiskImage {
     std::ranges::fill(MutableBytes(grain_).subspan(*got), std::byte{0});
     return {};
   }
-  [[nodiscard]] Status read_at(uint64_t file_offset, MutableBytes to) {
+  [[nodiscard]] Status read_at(uint64_t file_offset, MutableBytes to) const {
     if (file_offset > file_.size_bytes() || to.size() > file_.size_bytes() - file_offset) {
       return bad_vmdk("something lies behind its end");
     }

@@ -15,7 +15,6 @@
 #include <array>
 #include <cerrno>
 #include <cstdlib>
-#include <functional>
 
 #include "common/base/deadline.h"
 #include "common/base/parse.h"
@@ -29,6 +28,7 @@ namespace {
 
 constexpr size_t kOutputMax = 1024UL * 1024;
 constexpr size_t kErrorsMax = 4096;
+constexpr int kPipeBytes = 256 * 1024;
 
 std::string find_program(const std::string& name) {
   if (name.find('/') != std::string::npos) return ::access(name.c_str(), X_OK) == 0 ? name : "";
@@ -84,7 +84,23 @@ struct RunOptions {
   int output = -1;  // redirects standard output instead of capturing it
   // Polled while the program runs; an error ends the program.
   std::function<Status()> check_continue = {};
+  std::function<Status(Bytes)> sink = {};  // gets standard output, which is then not captured
 };
+
+// Passes the available output on; false at EOF.
+Result<bool> pass_on(int fd, MutableBytes buffer, const std::function<Status(Bytes)>& sink) {
+  const ssize_t got = read(fd, buffer.data(), buffer.size());
+  if (got < 0 && errno != EINTR) return errno_error(errno, "reading a program's output");
+  if (got > 0) TRY(sink(buffer.first(static_cast<size_t>(got))));
+  return got != 0;
+}
+
+Status status_of_copy(const std::string& program, const CommandOutput& done) {
+  if (done.status == 0) return {};
+  const std::string message = done.errors.substr(0, done.errors.find_last_not_of('\n') + 1);
+  return Error(Code::kIo,
+               fmt::format("{} failed with status {}: {}", program, done.status, message));
+}
 
 // In the child: arranges to die with the parent. That takes effect only now, and the parent may
 // already have exited.
@@ -115,15 +131,23 @@ Result<CommandOutput> run(const std::vector<std::string>& given, const RunOption
   CommandOutput result;
   const Deadline deadline = Deadline::after(options.timeout);
   const int poll_ms = options.check_continue ? 10 : 100;
+  ByteVector piped(options.sink ? size_t{kPipeBytes} : 0);
+  if (options.sink) (void)fcntl(out_read.get(), F_SETPIPE_SZ, kPipeBytes);
   bool out_open = true;
   bool err_open = true;
   while (out_open || err_open) {
     std::array<pollfd, 2> wait = {pollfd{out_open ? out_read.get() : -1, POLLIN, 0},
                                   pollfd{err_open ? err_read.get() : -1, POLLIN, 0}};
     poll(wait.data(), wait.size(), poll_ms);
-    if (wait[0].revents != 0) out_open = take(out_read.get(), result.output, kOutputMax, false);
+    Status good = options.check_continue ? options.check_continue() : Status();
+    if (wait[0].revents != 0) {
+      const Result<bool> more =
+          options.sink ? pass_on(out_read.get(), piped, options.sink)
+                       : Result<bool>(take(out_read.get(), result.output, kOutputMax, false));
+      if (!more.ok()) good = more.error();
+      out_open = more.ok() && *more;
+    }
     if (wait[1].revents != 0) err_open = take(err_read.get(), result.errors, kErrorsMax, true);
-    const Status good = options.check_continue ? options.check_continue() : Status();
     if (good.ok() && !deadline.passed(std::chrono::steady_clock::now())) continue;
     kill(pid, SIGKILL);
     waitpid(pid, nullptr, 0);
@@ -164,10 +188,13 @@ Status run_copy(const std::vector<std::string>& arguments, const std::string& fo
              run(arguments, {.timeout = kCopyTime, .output = output, .check_continue = [&folder] {
                                return check_reserve(folder);
                              }}));
-  if (done.status == 0) return {};
-  const std::string message = done.errors.substr(0, done.errors.find_last_not_of('\n') + 1);
-  return Error(Code::kIo, fmt::format("{} failed with status {}: {}", arguments.front(),
-                                      done.status, message));
+  return status_of_copy(arguments.front(), done);
+}
+
+Status run_piped(const std::vector<std::string>& arguments,
+                 const std::function<Status(Bytes)>& sink) {
+  TRY_ASSIGN(const CommandOutput done, run(arguments, {.timeout = kCopyTime, .sink = sink}));
+  return status_of_copy(arguments.front(), done);
 }
 
 Result<std::string> run_or_fail(const std::vector<std::string>& arguments,

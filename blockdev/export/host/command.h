@@ -6,9 +6,11 @@
 #include <sys/types.h>
 
 #include <chrono>
+#include <functional>
 #include <string>
 #include <vector>
 
+#include "common/base/bytes.h"
 #include "common/base/result.h"
 
 namespace strata::host {
@@ -34,6 +36,10 @@ inline constexpr std::chrono::seconds kCommandTimeout{60};
 inline constexpr std::chrono::hours kCopyTime{24};
 [[nodiscard]] Status run_copy(const std::vector<std::string>& arguments, const std::string& folder,
                               int output = -1);
+// Runs a program for up to kCopyTime, and passes its standard output to `sink` piece by piece. An
+// error of that ends the program.
+[[nodiscard]] Status run_piped(const std::vector<std::string>& arguments,
+                               const std::function<Status(Bytes)>& sink);
 // kNoSpace if the free space of the folder's filesystem is at or below the server's reserve.
 [[nodiscard]] Status check_reserve(const std::string& folder);
 // The name of the value in which an error of run_or_fail() has what the program printed.

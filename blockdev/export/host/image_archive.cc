@@ -130,9 +130,13 @@ Result<NamedImage> decompress(NamedImage image, bool by_magic_alone, const std::
                              program, format->options.empty() ? "" : ", which is not installed"));
   }
   TRY_ASSIGN(UnnamedFile file, scratch_file(folder, "unpacked"));
-  // A small file may expand without bound; run_copy() stops before the disk is full.
-  const Status unpacked = run_copy({program, std::string(format->options), image.file->path()},
-                                   folder, file.descriptor());
+  // A small file may expand without bound; both ways stop before the disk is full. zstd makes
+  // zeroes much faster than a pipe takes them, so it leaves them out itself.
+  const std::string options(format->options);
+  const Status unpacked =
+      program == "zstd"
+          ? run_copy({program, options, "--sparse", image.file->path()}, folder, file.descriptor())
+          : write_output_sparse({program, options, image.file->path()}, file, folder);
   if (!unpacked.ok()) {
     return with_file_name(unpacked.error(), image.file->path(), image.name)
         .with_context("it cannot be unpacked into " + folder);
@@ -152,6 +156,7 @@ Result<ImageArchive> ImageArchive::open(std::shared_ptr<LocalImage> tar, std::st
     const std::string name = normal_member_name(one.name);
     out.members_[name] = std::move(one);
   }
+  TRY(image::join_chunks(*tar, out.members_));
   out.tar_ = std::move(tar);
   out.folder_ = std::move(folder);
   return out;
@@ -202,6 +207,8 @@ Result<std::shared_ptr<LocalImage>> ImageArchive::extract(const std::string& nam
   ByteVector buffer(kMiB);
   for (const image::TarRun& run : found->second.runs) {
     for (uint64_t at = 0; at < run.length; at += buffer.size()) {
+      at = tar_->next_data(run.archive_offset + at) - run.archive_offset;
+      if (at >= run.length) break;
       const MutableBytes piece = MutableBytes(buffer).first(std::min(kMiB, run.length - at));
       TRY(tar_->read(run.archive_offset + at, piece));
       TRY(write_sparse(file, folder_, run.offset + at, piece));

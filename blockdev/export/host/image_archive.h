@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "blockdev/device/image/tar.h"
+#include "blockdev/device/image/ova_chunks.h"
 #include "blockdev/export/host/local_image.h"
 
 namespace strata::host {
@@ -47,7 +47,7 @@ class ImageArchive {
 
   std::shared_ptr<LocalImage> tar_;
   std::string folder_;
-  std::map<std::string, image::TarMember> members_;  // by normalized name
+  image::TarMembers members_;
   std::map<std::string, std::shared_ptr<LocalImage>> extracted_;
 };
 

@@ -93,6 +93,7 @@ Result<ImageChain> ImageChain::open(const NamedImage& top, Type type,
       const Error error = out.with_file_names(layer.error());
       return i == 0 ? error : error.with_context("its backing file " + layers[i].image.name);
     }
+    out.images_.emplace_back(layers[i].image.file, layers[i].type);
     out.options_ = with_backing(*layer, layers[i].type, out.options_);
   }
   return out;
@@ -198,7 +199,8 @@ Result<std::string> ImageChain::describe(const Layer& layer, const OpenReference
   }
   std::string out =
       fmt::format(R"("driver":"{}","file":{})", image::qemu_driver(layer.type), children);
-  if (has_tables) TRY(check_tables_with_qemu(out, layer.type));
+  // Tables that are being written need not agree with each other.
+  if (has_tables && !file.has_accepted_writer()) TRY(check_tables_with_qemu(out, layer.type));
   return out;
 }
 

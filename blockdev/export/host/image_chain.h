@@ -33,6 +33,9 @@ class ImageChain {
 
   // The disk as a JSON object of QEMU's block options; valid while this object lives.
   [[nodiscard]] const std::string& options() const noexcept { return options_; }
+  // Each image of the chain and its type, the lowest first.
+  using TypedFile = std::pair<std::shared_ptr<LocalImage>, image::Type>;
+  [[nodiscard]] const std::vector<TypedFile>& images() const noexcept { return images_; }
   // The names of the files beside the top one.
   [[nodiscard]] std::vector<std::string> other_files() const;
   // Puts the files' names into a message of qemu-img, for what it knows them by.
@@ -56,6 +59,7 @@ class ImageChain {
 
   std::vector<NamedImage> files_;                         // the top one first
   std::vector<std::shared_ptr<LocalImage>> descriptors_;  // rewritten for qemu-img
+  std::vector<TypedFile> images_;
   bool raw_ = false;
   std::string options_;
 };

@@ -24,10 +24,10 @@ Result<NamedImage> fetch_image(const std::string& source, const std::string& dat
   }
   TRY_ASSIGN(UnnamedFile download, scratch_file(data, "download"));
   // A download that stalls for a minute has failed.
-  TRY(run_copy({"curl", "--fail", "--location", "--silent", "--show-error", "--proto",
-                "=http,https", "--connect-timeout", "60", "--speed-limit", "1", "--speed-time",
-                "60", "--output", download.path(), source},
-               data));
+  TRY(write_output_sparse(
+      {"curl", "--fail", "--location", "--silent", "--show-error", "--proto", "=http,https",
+       "--connect-timeout", "60", "--speed-limit", "1", "--speed-time", "60", source},
+      download, data));
   TRY_ASSIGN(auto file, LocalImage::of(std::move(download)));
   return NamedImage{std::move(file), source.substr(0, source.find('?'))};
 }
@@ -89,8 +89,14 @@ Result<ImageSource> ImageSource::open(const std::string& source, const ImageOpti
   if (!is_url(source)) TRY(out.admit(image.file, options));
   Status good = out.unpack(std::move(image), options, data);
   if (good.ok()) good = out.choose_range(options.partition);
-  if (!good.ok()) return good.error().with_context(source);
-  return out;
+  if (good.ok()) return out;
+  TRY(out.check_no_writer());  // an image that is being written may look damaged
+  return good.error().with_context(source);
+}
+
+Status ImageSource::check_no_writer() const {
+  for (const std::shared_ptr<LocalImage>& file : locked_) TRY(file->check_no_writer());
+  return {};
 }
 
 Status ImageSource::admit(const std::shared_ptr<LocalImage>& file, const ImageOptions& options) {
@@ -98,8 +104,9 @@ Status ImageSource::admit(const std::shared_ptr<LocalImage>& file, const ImageOp
     file->accept_writers();
     return {};
   }
+  TRY(file->lock_for_copy());
   locked_.push_back(file);
-  return file->lock_for_copy();
+  return {};
 }
 
 Status ImageSource::unpack(NamedImage image, const ImageOptions& options, const std::string& data) {
@@ -132,7 +139,7 @@ Status ImageSource::open_disk(const NamedImage& image, const std::string& format
   using image::Type;
   TRY_ASSIGN(const Type type, type_of_image(image, format));
   file_ = image.file;
-  // qemu-img skips the holes of a raw image.
+  // qemu-img copies a raw image with several requests in flight.
   const bool plain_copy = type == Type::kRaw && !has_program("qemu-img");
   if (plain_copy || type == Type::kVhd || type == Type::kVmdk) {
     auto disk = image::open_image(*image::format_of(image::type_title(type)), *file_);
@@ -160,9 +167,9 @@ Status ImageSource::choose_range(uint32_t partition) {
 }
 
 Status ImageSource::copy_to(const UnnamedFile& target, const std::string& folder) const {
-  TRY(copy_disk(target, folder));
-  for (const std::shared_ptr<LocalImage>& file : locked_) TRY(file->check_no_writer());
-  return {};
+  Status copied = copy_disk(target, folder);
+  TRY(check_no_writer());
+  return copied;
 }
 
 Status ImageSource::copy_disk(const UnnamedFile& target, const std::string& folder) const {
@@ -172,6 +179,8 @@ Status ImageSource::copy_disk(const UnnamedFile& target, const std::string& fold
   }
   ByteVector buffer(image::kPieceBytes);
   for (uint64_t at = 0; at < length_; at += buffer.size()) {
+    at = round_down(built_in_->next_data(offset_ + at) - offset_, image::kSectorBytes);
+    if (at >= length_) break;
     const MutableBytes piece =
         MutableBytes(buffer).first(std::min<uint64_t>(buffer.size(), length_ - at));
     const Result<bool> any = built_in_->read(offset_ + at, piece);

@@ -44,6 +44,7 @@ class ImageSource {
   ImageSource() = default;
   // Puts a file of the user behind the guard.
   [[nodiscard]] Status admit(const std::shared_ptr<LocalImage>& file, const ImageOptions& options);
+  [[nodiscard]] Status check_no_writer() const;
   [[nodiscard]] Status copy_disk(const UnnamedFile& target, const std::string& folder) const;
   [[nodiscard]] Status unpack(NamedImage image, const ImageOptions& options,
                               const std::string& data);

@@ -7,11 +7,12 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <utility>
 
 #include "blockdev/device/guard/in_use.h"
 #include "blockdev/export/host/command.h"
 #include "common/base/strings.h"
-#include "common/base/zeros.h"
+#include "common/runtime/io/sparse.h"
 
 namespace strata::host {
 namespace {
@@ -21,6 +22,17 @@ Status with_copy_advice(Status status) {
   return Error(Code::kConflict, status.error().message +
                                     ": the copy would be of no one moment. End that, or use "
                                     "`strata volume import --while-in-use`");
+}
+
+Status write_whole(int fd, const std::string& folder, uint64_t offset, Bytes bytes) {
+  while (!bytes.empty()) {
+    const ssize_t done = pwrite(fd, bytes.data(), bytes.size(), static_cast<off_t>(offset));
+    if (done < 0 && errno == EINTR) continue;
+    if (done <= 0) return errno_error(done < 0 ? errno : EIO, "writing a file in " + folder);
+    bytes = bytes.subspan(static_cast<size_t>(done));
+    offset += static_cast<uint64_t>(done);
+  }
+  return {};
 }
 
 }  // namespace
@@ -53,6 +65,16 @@ Result<std::shared_ptr<LocalImage>> LocalImage::of(UnnamedFile file) {
   return out;
 }
 
+uint64_t LocalImage::size_bytes() const {
+  struct stat now{};
+  if (!accepts_writers_ || fstat(fd_.get(), &now) != 0) return size_;
+  return std::max(size_, static_cast<uint64_t>(now.st_size));
+}
+
+uint64_t LocalImage::next_data(uint64_t offset) const {
+  return std::max(offset, io::skip_hole(fd_.get(), offset, size_bytes()));
+}
+
 Status LocalImage::read(uint64_t offset, MutableBytes to) {
   while (!to.empty()) {
     const ssize_t got = pread(fd_.get(), to.data(), to.size(), static_cast<off_t>(offset));
@@ -78,7 +100,8 @@ Status LocalImage::lock_for_copy() {
 Status LocalImage::check_no_writer() const {
   // Not path(): /proc may be that of another PID namespace.
   const std::string own = fmt::format("/proc/self/fd/{}", fd_.get());
-  return with_copy_advice(guard::check_not_in_use(own, name_, guard::Use::kCopy));
+  TRY(with_copy_advice(guard::check_not_in_use(own, name_, guard::Use::kCopy)));
+  return with_copy_advice(guard::check_not_written(fd_.get(), name_, opened_));
 }
 
 bool LocalImage::changed() const {
@@ -107,19 +130,25 @@ Result<UnnamedFile> scratch_file(const std::string& folder, std::string_view wha
 
 Status write_sparse(const UnnamedFile& file, const std::string& folder, uint64_t offset,
                     Bytes bytes) {
-  constexpr size_t kPartBytes = 64 * kKiB;
-  TRY(check_reserve(folder));
-  while (!bytes.empty()) {
-    const Bytes part = bytes.first(std::min(kPartBytes, bytes.size()));
-    const ssize_t done = is_zero(part) ? std::ssize(part)
-                                       : pwrite(file.descriptor(), part.data(), part.size(),
-                                                static_cast<off_t>(offset));
-    if (done < 0 && errno == EINTR) continue;
-    if (done <= 0) return errno_error(done < 0 ? errno : EIO, "writing a file in " + folder);
-    bytes = bytes.subspan(static_cast<size_t>(done));
-    offset += static_cast<uint64_t>(done);
+  io::NonzeroRun part = io::next_nonzero_run(bytes, 0, offset);
+  if (part) TRY(check_reserve(folder));
+  for (; part; part = io::next_nonzero_run(bytes, part.end, offset)) {
+    TRY(write_whole(file.descriptor(), folder, offset + part.begin,
+                    bytes.subspan(part.begin, part.size())));
   }
   return {};
+}
+
+Status write_output_sparse(const std::vector<std::string>& command, UnnamedFile& file,
+                           const std::string& folder) {
+  uint64_t length = 0;
+  TRY(run_piped(command, [&](Bytes piece) -> Status {
+    // Endless zeroes would never fill the disk.
+    if (length > 2 * image::kDiskBytesMax)
+      return Error(Code::kTooLarge, "it is longer than any image");
+    return write_sparse(file, folder, std::exchange(length, length + piece.size()), piece);
+  }));
+  return file.set_size(length);
 }
 
 }  // namespace strata::host

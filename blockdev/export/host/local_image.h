@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "blockdev/device/image/disk_image.h"
 #include "blockdev/export/host/unnamed_file.h"
@@ -24,8 +25,10 @@ class LocalImage final : public image::ImageFile {
   // Keeps a temporary file that has been written.
   [[nodiscard]] static Result<std::shared_ptr<LocalImage>> of(UnnamedFile file);
 
-  [[nodiscard]] uint64_t size_bytes() const override { return size_; }
+  // When it was opened; after accept_writers(), also what a file has grown since.
+  [[nodiscard]] uint64_t size_bytes() const override;
   [[nodiscard]] Status read(uint64_t offset, MutableBytes to) override;
+  [[nodiscard]] uint64_t next_data(uint64_t offset) const override;
 
   // By this path a child process opens the very same file, whatever becomes of its name.
   [[nodiscard]] std::string path() const;
@@ -34,11 +37,16 @@ class LocalImage final : public image::ImageFile {
   [[nodiscard]] bool changed() const;
   // For a copy: keeps writers out while this object lives. kConflict if it is being written.
   [[nodiscard]] Status lock_for_copy();
-  // Looks again for the writers that no lock keeps out, such as a mount.
+  // Looks again for the writers that no lock keeps out, such as a mount, and for what one
+  // has written since the file was opened.
   [[nodiscard]] Status check_no_writer() const;
   // The user accepts a copy that is of no one moment: changed() is false from now on.
   void accept_writers() noexcept { accepts_writers_ = true; }
   [[nodiscard]] bool accepts_writers() const noexcept { return accepts_writers_; }
+  // Whether writers are accepted, and there is one.
+  [[nodiscard]] bool has_accepted_writer() const {
+    return accepts_writers_ && !check_no_writer().ok();
+  }
 
  private:
   LocalImage() = default;
@@ -61,5 +69,9 @@ class LocalImage final : public image::ImageFile {
 // filesystem falls below the server's reserve.
 [[nodiscard]] Status write_sparse(const UnnamedFile& file, const std::string& folder,
                                   uint64_t offset, Bytes bytes);
+
+// Writes a program's standard output into an empty file in the same way.
+[[nodiscard]] Status write_output_sparse(const std::vector<std::string>& command, UnnamedFile& file,
+                                         const std::string& folder);
 
 }  // namespace strata::host

@@ -2,19 +2,30 @@
 #include "blockdev/export/host/qemu_disk.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "blockdev/export/host/command.h"
 #include "common/base/codec/json.h"
 
 namespace strata::host {
+namespace {
+
+// ImageSource has locked the files, unless the user accepts their writers. Only this option reaches
+// the extents of a VMDK.
+constexpr const char* kShareFiles = "--force-share";
+// Reading so many zeroes takes about as long as starting qemu-img once more.
+constexpr uint64_t kSkippedBytesMin = 64 * kMiB;
+
+}  // namespace
 
 Result<std::unique_ptr<QemuDisk>> QemuDisk::open(ImageChain chain, std::string folder) {
   std::unique_ptr<QemuDisk> out(new QemuDisk(std::move(chain), std::move(folder)));
   // `qemu-img info` has the size too, but its list of extents and snapshots has no bound.
-  const auto text = run_or_fail(
-      {"qemu-img", "measure", "--output=json", "-O", "raw", "json:" + out->chain_.options()});
+  const auto text = run_or_fail({"qemu-img", "measure", kShareFiles, "--output=json", "-O", "raw",
+                                 "json:" + out->chain_.options()});
   if (!text.ok()) {
     Error error = out->chain_.with_file_names(text.error());
     // That is all that QEMU says of a VHDX that is cut short.
@@ -31,7 +42,22 @@ Result<std::unique_ptr<QemuDisk>> QemuDisk::open(ImageChain chain, std::string f
         Code::kTooLarge,
         fmt::format("the disk in the image has {} bytes, more than 64 TiB", out->disk_bytes_));
   }
+  TRY(out->map_data());
   return out;
+}
+
+Status QemuDisk::map_data() {
+  if (std::ranges::none_of(chain_.images(), image::needs_data_map,
+                           &ImageChain::TypedFile::second)) {
+    data_.push_back({0, disk_bytes_});
+    return {};
+  }
+  for (const auto& [file, type] : chain_.images()) {
+    TRY_ASSIGN(std::vector<image::DiskRange> ranges, image::read_data_map(*file, type));
+    ranges.insert(ranges.end(), data_.begin(), data_.end());
+    data_ = image::join_ranges(std::move(ranges), kSkippedBytesMin);
+  }
+  return {};
 }
 
 Result<bool> QemuDisk::read(uint64_t offset, MutableBytes to) {
@@ -45,15 +71,28 @@ Result<bool> QemuDisk::read(uint64_t offset, MutableBytes to) {
 
 Status QemuDisk::copy_to(const UnnamedFile& target, const std::string& folder, uint64_t offset,
                          uint64_t length) const {
-  const std::string range =
+  for (const image::DiskRange& data : data_) {
+    const image::DiskRange part{std::max(data.begin, offset), std::min(data.end, offset + length)};
+    if (part.begin < part.end) TRY(copy_range(part, target, folder, part.begin - offset));
+  }
+  return chain_.check_unchanged();
+}
+
+Status QemuDisk::copy_range(image::DiskRange range, const UnnamedFile& target,
+                            const std::string& folder, uint64_t target_offset) const {
+  const uint64_t length = range.end - range.begin;
+  const std::string from =
       length == disk_bytes_ ? chain_.options()
                             : fmt::format(R"({{"driver":"raw","offset":{},"size":{},"file":{}}})",
-                                          offset, length, chain_.options());
+                                          range.begin, length, chain_.options());
+  // Not target.path(), which may need escaping.
+  const std::string to = fmt::format("driver=raw,offset={},file.filename=/proc/{}/fd/{}",
+                                     target_offset, getpid(), target.descriptor());
   // -n: the file is there. It is full of zeroes, so zeroes need not be written.
-  const Status copied = run_copy({"qemu-img", "convert", "-n", "--target-is-zero", "-O", "raw",
-                                  "json:" + range, target.path()},
+  const Status copied = run_copy({"qemu-img", "convert", kShareFiles, "-n", "--target-is-zero",
+                                  "--target-image-opts", "json:" + from, to},
                                  folder);
-  return copied.ok() ? chain_.check_unchanged() : chain_.with_file_names(copied.error());
+  return copied.ok() ? copied : chain_.with_file_names(copied.error());
 }
 
 }  // namespace strata::host

@@ -5,7 +5,9 @@
 
 #include <memory>
 #include <string>
+#include <vector>
 
+#include "blockdev/device/image/data_map.h"
 #include "blockdev/export/host/image_chain.h"
 
 namespace strata::host {
@@ -25,10 +27,14 @@ class QemuDisk final : public image::DiskImage {
  private:
   QemuDisk(ImageChain chain, std::string folder)
       : chain_(std::move(chain)), folder_(std::move(folder)) {}
+  [[nodiscard]] Status map_data();
+  [[nodiscard]] Status copy_range(image::DiskRange range, const UnnamedFile& target,
+                                  const std::string& folder, uint64_t target_offset) const;
 
   const ImageChain chain_;
   const std::string folder_;
   uint64_t disk_bytes_ = 0;
+  std::vector<image::DiskRange> data_;  // the rest of the disk is zeroes
 };
 
 }  // namespace strata::host

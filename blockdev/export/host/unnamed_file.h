@@ -31,7 +31,7 @@ class UnnamedFile {
   // A path by which this process and its children can open the file while this object lives.
   [[nodiscard]] std::string path() const;
   [[nodiscard]] int descriptor() const noexcept { return fd_.get(); }
-  // Sets the size of an empty file. kTooLarge names the filesystem's limit.
+  // Extends the file with a hole. kTooLarge names the filesystem's limit, and empties the file.
   [[nodiscard]] Status set_size(uint64_t size_bytes);
   // Copies the owner and group of the file `other`, if permitted.
   void set_owner_of(const std::string& other) const;
