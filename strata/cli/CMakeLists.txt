@@ -2,4 +2,5 @@ strata_library(strata_cli DEPS strata_control strata_attach strata_offline strat
   common_runtime_worker common_gateway common_gateway_cost blockdev_export_registry blockdev_volume
   blockdev_export_vhost_user blockdev_export_ublk common_runtime_io common_base common_base_codec blockdev_export_host
   strata_version common_gateway_faults objstore_services_notifications objstore_services_events CLI11::CLI11
+  blockdev_export_qemu
   blockdev_device_guard common_auth_access objstore_api_s3_request common_runtime_async nlohmann_json::nlohmann_json fmt::fmt)

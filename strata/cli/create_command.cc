@@ -4,7 +4,8 @@
 #include <CLI/CLI.hpp>
 
 #include "blockdev/export/host/attachment.h"
-#include "blockdev/export/host/image_source.h"
+#include "blockdev/export/host/invoking_user.h"
+#include "blockdev/export/qemu/image_files.h"
 #include "common/base/parse.h"
 #include "common/base/user_input.h"
 #include "strata/base/control_client.h"
@@ -20,7 +21,7 @@ namespace {
 
 // Creating a volume on Ceph returns only when all of the snapshot's data is copied.
 constexpr std::chrono::hours kFillTimeout{24};
-// Checking that a slow device is blank can take this long.
+// Checking that a slow device is blank, or the tables of a large image, can take this long.
 constexpr std::chrono::minutes kDeviceTimeout{5};
 
 Result<routes::Volume> create_now(const VolumeArguments& arguments,
@@ -51,6 +52,13 @@ bool store_is_ceph(const std::string& data) {
 ExitCode create_volume(const VolumeArguments& arguments) {
   const bool reads_host = !(arguments.from_image + arguments.image + arguments.device).empty();
   const bool has_source = reads_host || !arguments.from_snapshot.empty();
+  const bool has_format = !arguments.format.empty() && arguments.format != "auto";
+  if ((has_format || arguments.self_contained) &&
+      (arguments.from_image + arguments.image).empty()) {
+    return report_usage(
+        Error(Code::kInvalidArgument, fmt::format("{} requires --from-image or --image",
+                                                  has_format ? "--format" : "--self-contained")));
+  }
   const auto size = size_of_new_volume(arguments, has_source);
   if (!size.ok()) return report_usage(size.error());
   if (!*size && !has_source) {
@@ -82,6 +90,7 @@ ExitCode create_volume(const VolumeArguments& arguments) {
   } else if (!arguments.image.empty()) {
     more = fmt::format("; it is the file {}{}", shown->image_path,
                        arguments.read_only ? ", read-only" : "");
+    if (arguments.overlay) more += ", and writes are thrown away when the server stops";
   } else if (!arguments.device.empty()) {
     more = fmt::format("; it is {}, from the first byte on", arguments.device);
   }
@@ -94,14 +103,42 @@ ExitCode create_volume(const VolumeArguments& arguments) {
   return ExitCode::kOk;
 }
 
+// Opens the files that the image names with the user's rights, which the server then goes by.
+Result<routes::Volume> create_served(const VolumeArguments& arguments, routes::ImageFile request,
+                                     image::Type type, bool writes) {
+  const auto open_named = [&](const std::string& path, bool written) -> Result<UniqueFd> {
+    if (!arguments.self_contained) return host::open_for_invoking_user(path, written);
+    return Error(Code::kUnsupported, "no other file is read with --self-contained");
+  };
+  {
+    // Closed again before the server looks for writers.
+    TRY_ASSIGN(const auto files, qemu::ImageFiles::open(request.path, type, writes, open_named));
+    for (const qemu::ImageFiles::File& one : std::span(files.all()).subspan(1)) {
+      print_note(fmt::format("also {} {}, which the image names",
+                             one.written ? "writing" : "reading", one.real_path));
+    }
+    request.named_files = files.digest();
+  }
+  request.format = ascii_lower(image::type_title(type));
+  auto made = call_route(arguments.data, routes::kAddImageFile, request, kDeviceTimeout);
+  if (made.ok() || made.error().code != Code::kPermissionDenied) return made;
+  // A copy would be read by this command.
+  return Error(writes ? Code::kPermissionDenied : Code::kUnsupported,
+               "the server's user needs access too: " + made.error().message);
+}
+
 }  // namespace
 
 Result<routes::Volume> create_in_place(const VolumeArguments& arguments, const std::string& file) {
   const std::string path = host::real_path(expand_home(file));
-  TRY(host::check_raw_image(path, arguments.format));
+  TRY_ASSIGN(const image::Type type, qemu::type_in_place(path, arguments.format));
   TRY_ASSIGN(const auto settings, volume_settings(arguments));
-  return call_route(arguments.data, routes::kAddImageFile,
-                    {arguments.name, settings, path, arguments.read_only});
+  const routes::ImageFile request{arguments.name, settings, path, arguments.read_only,
+                                  arguments.overlay};
+  if (type == image::Type::kRaw && !arguments.overlay) {
+    return call_route(arguments.data, routes::kAddImageFile, request);
+  }
+  return create_served(arguments, request, type, !arguments.read_only && !arguments.overlay);
 }
 
 void add_volume_limits(CLI::App& action, const SharedVolumeArguments& arguments) {
@@ -176,9 +213,9 @@ void add_create_action(const CommandGroup<VolumeArguments>& group) {
   CLI::Option* image = create->add_option("--from-image", group.arguments->from_image,
                                           "An image as for import: a file, or a URL (http, https)");
   image->excludes(snapshot);
-  add_image_format(*create, group.arguments)->needs(image);
+  add_image_format(*create, group.arguments);
   add_partition(*create, group.arguments, "Of the image: copy only this partition")->needs(image);
-  add_self_contained(*create, group.arguments)->needs(image);
+  add_self_contained(*create, group.arguments);
   CLI::Option* device =
       create->add_option("--device", group.arguments->device,
                          "A block device of the host that the volume is to be, all of it; it must "
@@ -189,14 +226,19 @@ void add_create_action(const CommandGroup<VolumeArguments>& group) {
       ->add_flag("--adopt", group.arguments->adopt,
                  "What is on the device becomes the volume's: it need not be blank")
       ->needs(device);
-  CLI::Option* file =
-      create->add_option("--image", group.arguments->image,
-                         "A raw image file that the volume is to be: it is served in place, and "
-                         "stays when the volume is deleted");
+  CLI::Option* file = create->add_option("--image", group.arguments->image,
+                                         "A raw, qcow2, VMDK, VHD, VHDX or VDI file that the "
+                                         "volume is to be: it is served in place, and "
+                                         "stays when the volume is deleted");
   file->type_name("FILE");
   for (CLI::Option* other : {snapshot, image, device, size, location}) file->excludes(other);
   create->add_flag("--read-only", group.arguments->read_only, "Never write to that file")
       ->needs(file);
+  create
+      ->add_flag("--overlay", group.arguments->overlay,
+                 "Take writes, but keep them out of that file and only until the server stops")
+      ->needs(file)
+      ->excludes("--read-only");
 }
 
 }  // namespace strata::app

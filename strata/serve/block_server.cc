@@ -11,6 +11,7 @@
 #include <functional>
 
 #include "blockdev/export/host/cut_off.h"
+#include "blockdev/export/qemu/qemu_image.h"
 #include "blockdev/export/registry/wipe.h"
 #include "blockdev/volume/rbd/volumes.h"
 #include "common/base/codec/text.h"
@@ -118,6 +119,9 @@ Result<std::unique_ptr<BlockServer>> BlockServer::open(const ServeOptions& optio
   io::FileSystem& files = deps.files;
   RandomSource& random = deps.random;
   metrics::Registry& registry = deps.registry;
+  const auto open_image = std::bind_front(
+      qemu::open_served_image,
+      qemu::ServerSettings{options.data, volumes_path(options.data), options.volumes_direct});
   std::unique_ptr<volume::ClusterVolumes> cluster;  // before the catalogue, which it outlives
   TRY_ASSIGN(std::unique_ptr<volume::Catalog> catalog,
              volume::Catalog::open(files, volumes_path(options.data), deps.clock, random,
@@ -129,7 +133,8 @@ Result<std::unique_ptr<BlockServer>> BlockServer::open(const ServeOptions& optio
                                     .attachment_problem = std::bind_front(
                                         broken_attachment, std::ref(files), options.data),
                                     .memory = &deps.memory,
-                                    .store = options.store_name(volume::kDrivesStore)}));
+                                    .store = options.store_name(volume::kDrivesStore),
+                                    .open_served_image = open_image}));
   TRY_ASSIGN(cluster, open_cluster_volumes(options));
   if (cluster) TRY(catalog->use_cluster(*cluster));
   for (const VolumeOption& spec : options.volumes) TRY(ensure_volume(*catalog, spec));

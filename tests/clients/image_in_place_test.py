@@ -92,14 +92,14 @@ class InPlace(AttachedVolumes):
         self.assertEqual(self.content("copy"), path.read_bytes())
 
     def test_other_formats_are_to_be_imported(self):
-        for form in ("qcow2", "vpc", "vmdk"):
+        for form in ("qed", "qcow"):
             path = self.folder / f"{form}.img"
             self.run_tool("qemu-img", "create", "-f", form, path, "8M")
             self.assertIn("strata volume import", self.refused("create", "disk", "--image", str(path)))
             self.verb("import", form, str(path))
         self.assertIn("truncate", self.refused("create", "disk", "--image", str(self.image(5000))))
         self.assertIn("encrypted copy", self.refused("create", "disk", "--image", str(self.image()), "--encrypted"))
-        own = json.loads(self.verb("show", "qcow2", "--json").stdout)["image_path"]
+        own = json.loads(self.verb("show", "qed", "--json").stdout)["image_path"]
         self.assertIn("belongs to a volume", self.refused("create", "disk", "--image", own))
 
     def test_the_console_cannot_make_a_volume_of_a_file(self):

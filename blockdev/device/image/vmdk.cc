@@ -236,6 +236,11 @@ Result<std::unique_ptr<DiskImage>> open_vmdk(ImageFile& file) {
   return disk;
 }
 
+Result<std::unique_ptr<DiskImage>> open_vmdk_extent(ImageFile& file) {
+  TRY_ASSIGN(std::unique_ptr<DiskImage> extent, open_sparse_vmdk(file, false));
+  return extent;
+}
+
 Status check_sparse_vmdk_complete(ImageFile& file) {
   TRY_ASSIGN(const auto extent, open_sparse_vmdk(file, false));
   return extent->check_grains_within_file();

@@ -13,5 +13,7 @@ namespace strata::image {
 [[nodiscard]] Status check_sparse_vmdk_complete(ImageFile& file);
 // Writes a streamOptimized VMDK, the variant that clouds import.
 [[nodiscard]] Result<std::unique_ptr<ImageWriter>> write_vmdk(DiskContent& disk);
+// The part of a disk that one sparse extent holds, without what its parent adds.
+[[nodiscard]] Result<std::unique_ptr<DiskImage>> open_vmdk_extent(ImageFile& file);
 
 }  // namespace strata::image

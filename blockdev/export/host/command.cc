@@ -174,6 +174,10 @@ Status check_reserve(const std::string& folder) {
                            folder, format_size(reserve)));
 }
 
+std::string program_path(const std::string& name) {
+  return find_program(name);
+}
+
 bool has_program(const std::string& name) {
   return !find_program(name).empty();
 }

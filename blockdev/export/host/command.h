@@ -25,6 +25,8 @@ inline constexpr std::chrono::seconds kCommandTimeout{60};
 
 // Whether there is a program of that name on the PATH, or in /sbin and /usr/sbin.
 [[nodiscard]] bool has_program(const std::string& name);
+// Where it is; empty if there is none.
+[[nodiscard]] std::string program_path(const std::string& name);
 
 // Runs a program without a shell and waits. It is killed if this process ends first, for any
 // reason. kNotFound if there is no such program; kTimeout, after killing it, on timeout.

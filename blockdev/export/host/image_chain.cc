@@ -2,13 +2,18 @@
 #include "blockdev/export/host/image_chain.h"
 
 #include <fmt/format.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 
+#include <cerrno>
 #include <filesystem>
 
 #include "blockdev/device/image/completeness.h"
 #include "blockdev/device/image/qcow2.h"
+#include "blockdev/device/image/vhd.h"
+#include "blockdev/device/image/vhd_layout.h"
 #include "blockdev/export/host/command.h"
+#include "blockdev/export/host/overlay.h"
 #include "common/base/strings.h"
 
 namespace strata::host {
@@ -19,15 +24,19 @@ struct ImageChain::Layer {
   NamedImage image;
   Type type = Type::kRaw;
   image::References references;
+  ChainUse use = {};
+
+  [[nodiscard]] bool written() const noexcept { return static_cast<bool>(use.open_written); }
 };
 
 namespace {
 
 // The path has only digits and slashes beside "proc" and "fd", so it needs no escaping.
-std::string file_options(const LocalImage& file) {
-  return fmt::format(R"({{"driver":"{}","filename":"{}"{}}})",
+std::string file_options(const LocalImage& file, const ChainUse& use) {
+  return fmt::format(R"({{"driver":"{}","filename":"{}"{}{}{}}})",
                      file.is_block_device() ? "host_device" : "file", file.path(),
-                     file.accepts_writers() ? R"(,"locking":"off")" : "");
+                     file.accepts_writers() || use.serves ? R"(,"locking":"off")" : "",
+                     use.open_written ? "" : R"(,"read-only":true)", use.io_options);
 }
 
 bool takes_backing(Type type) {
@@ -69,13 +78,14 @@ void raise_open_files_limit() {
 }  // namespace
 
 Result<ImageChain> ImageChain::open(const NamedImage& top, Type type,
-                                    const OpenReference& open_reference,
-                                    const std::string& folder) {
+                                    const OpenReference& open_reference, const std::string& folder,
+                                    const ChainUse& use) {
   raise_open_files_limit();
   ImageChain out;
   out.raw_ = type == Type::kRaw;
   out.files_.push_back(top);
-  std::vector<Layer> layers = {{top, type, {}}};
+  std::vector<Layer> layers = {{top, type, {}, use}};
+  if (use.open_written) out.written_.insert(top.file.get());
   TRY_ASSIGN(layers.back().references, image::read_references(*top.file, type));
   while (!layers.back().references.backing.empty()) {
     if (layers.size() == kChainLayersMax) {
@@ -123,6 +133,7 @@ Result<ImageChain::Layer> ImageChain::backing_of(const Layer& layer,
                                                  const OpenReference& open_reference) {
   const image::References& named = layer.references;
   Layer out;
+  out.use = {.checks = layer.use.checks, .serves = layer.use.serves};
   TRY_ASSIGN(out.image, follow(layer.image, "backing file", named.backing, open_reference));
   const std::string context = "its backing file " + out.image.name;
   const Result<Type> type = named.backing_type
@@ -150,20 +161,60 @@ Result<ImageChain::Layer> ImageChain::backing_of(const Layer& layer,
 
 // QEMU takes extents only by the names in a descriptor, so it gets one that names the open files.
 Result<std::string> ImageChain::describe_extents(const Layer& layer,
-                                                 const OpenReference& open_reference,
-                                                 const std::string& folder) {
+                                                 const OpenReference& open_reference) {
   image::VmdkDescriptor descriptor = *layer.references.vmdk;
   descriptor.parent.clear();
-  for (image::VmdkExtent& extent : descriptor.extents) {
+  std::string unlocked;
+  uint64_t offset = 0;
+  for (size_t index = 0; image::VmdkExtent & extent : descriptor.extents) {
     TRY_ASSIGN(const NamedImage part, follow(layer.image, "extent", extent.file, open_reference));
+    if (layer.written()) written_.insert(part.file.get());
+    extents_.push_back({part.file, extent, offset, layer.written()});
+    offset += extent.sectors * image::kSectorBytes;
+    if (layer.use.checks == ChainUse::Checks::kNames) continue;
+    if (layer.written()) unlocked += fmt::format(R"(,"extents.{}.locking":"off")", index++);
     const Status whole = image::check_vmdk_extent(*part.file, extent);
     if (!whole.ok()) return whole.error().with_context("its extent " + part.name);
     extent.file = part.file->path();
   }
-  TRY_ASSIGN(UnnamedFile file, scratch_file(folder, "descriptor"));
-  TRY(write_sparse(file, folder, 0, as_bytes(image::write_vmdk_descriptor(descriptor))));
-  TRY_ASSIGN(auto written, LocalImage::of(std::move(file)));
-  return file_options(*descriptors_.emplace_back(std::move(written)));
+  const std::string text = image::write_vmdk_descriptor(descriptor);
+  UniqueFd file(memfd_create("descriptor", MFD_CLOEXEC));
+  if (!file.valid() || write(file.get(), text.data(), text.size()) != std::ssize(text)) {
+    return errno_error(errno, "making a descriptor for QEMU");
+  }
+  TRY_ASSIGN(auto written, LocalImage::of(std::move(file), "descriptor"));
+  return file_options(*descriptors_.emplace_back(std::move(written)), layer.use) + unlocked;
+}
+
+// The members of a layer's options, with what serving needs beyond a copy.
+Result<std::string> ImageChain::describe_served(const Layer& layer, std::string children,
+                                                const std::string& folder) {
+  LocalImage& file = *layer.image.file;
+  if (layer.type == Type::kQcow2) {
+    // Enough for 1 TiB in the usual clusters. QEMU takes the memory only as it reads tables.
+    children += fmt::format(R"(,"l2-cache-size":{})", 128 * kMiB);
+  } else if (layer.type == Type::kVhd) {
+    namespace vhd = image::vhd;
+    TRY_ASSIGN(const auto disk, image::open_vhd(file));
+    TRY_ASSIGN(const ByteVector footer,
+               image::read_up_to(file, file.size_bytes() - vhd::kFooterBytes, vhd::kFooterBytes));
+    // QEMU would take a footer that a guest writes to the first sector for the image's own.
+    if (as_text(footer).starts_with(vhd::kFooterCookie) &&
+        load_big<uint32_t>(&footer[vhd::kTypeAt]) == vhd::kFixed) {
+      return fmt::format(R"("driver":"raw","size":{},"file":{})", disk->disk_bytes(), children);
+    }
+    // For some makers QEMU would go by cylinders, heads and sectors, and cut off the disk's end.
+    children += R"(,"force_size_calc":"current_size")";
+  } else if (layer.type == Type::kVhdx && !layer.written()) {
+    TRY_ASSIGN(const bool has_log, has_vhdx_log(file));
+    if (has_log) {
+      TRY_ASSIGN(auto overlay, create_overlay(folder, file.size_bytes()));
+      children = overlay_options(*overlays_.emplace_back(std::move(overlay)), children);
+      TRY(run_or_fail({"qemu-img", "check", "-q", "-r", "all",
+                       fmt::format(R"(json:{{"driver":"vhdx","file":{}}})", children)}));
+    }
+  }
+  return fmt::format(R"("driver":"{}","file":{})", image::qemu_driver(layer.type), children);
 }
 
 // The members of one layer's options, without its backing layer.
@@ -171,18 +222,24 @@ Result<std::string> ImageChain::describe(const Layer& layer, const OpenReference
                                          const std::string& folder) {
   LocalImage& file = *layer.image.file;
   const image::References& named = layer.references;
-  std::string children = file_options(file);
+  const OpenReference& open_part = layer.written() ? layer.use.open_written : open_reference;
+  const bool checks = layer.use.checks != ChainUse::Checks::kNames;
+  std::string children = file_options(file, layer.use);
   std::shared_ptr<LocalImage> data;
   if (named.vmdk && !named.vmdk->extents.empty()) {
-    TRY_ASSIGN(children, describe_extents(layer, open_reference, folder));
+    TRY_ASSIGN(children, describe_extents(layer, open_part));
   } else if (named.vmdk) {
-    TRY(image::check_vmdk_extent(file, {image::VmdkExtent::Kind::kSparse, 0, {}, 0}));
+    const image::VmdkExtent whole{image::VmdkExtent::Kind::kSparse, 0, {}, 0};
+    extents_.push_back({layer.image.file, whole, 0, layer.written()});
+    if (checks) TRY(image::check_vmdk_extent(file, whole));
   } else if (!named.data_file.empty()) {
     TRY_ASSIGN(const NamedImage opened,
-               follow(layer.image, "data file", named.data_file, open_reference));
+               follow(layer.image, "data file", named.data_file, open_part));
     data = opened.file;
-    children += R"(,"data-file":)" + file_options(*data);
+    children += R"(,"data-file":)" + file_options(*data, layer.use);
+    if (layer.written()) written_.insert(data.get());
   }
+  if (!checks) return std::string();
   TRY(image::check_complete(file, layer.type));
   bool has_tables =
       is_one_of(layer.type, std::initializer_list<Type>{Type::kQed, Type::kVdi, Type::kParallels});
@@ -191,6 +248,7 @@ Result<std::string> ImageChain::describe(const Layer& layer, const OpenReference
     TRY_ASSIGN(const bool dirty, image::is_qcow2_dirty(file));
     has_tables = !dirty;
   }
+  has_tables = has_tables && layer.use.checks == ChainUse::Checks::kTables;
   if (!has_program("qemu-img")) {
     return Error(Code::kUnsupported,
                  fmt::format("this {} image is read by qemu-img, which is not installed (Debian: "
@@ -201,7 +259,7 @@ Result<std::string> ImageChain::describe(const Layer& layer, const OpenReference
       fmt::format(R"("driver":"{}","file":{})", image::qemu_driver(layer.type), children);
   // Tables that are being written need not agree with each other.
   if (has_tables && !file.has_accepted_writer()) TRY(check_tables_with_qemu(out, layer.type));
-  return out;
+  return layer.use.serves ? describe_served(layer, children, folder) : out;
 }
 
 std::vector<std::string> ImageChain::other_files() const {
@@ -225,7 +283,7 @@ Error ImageChain::with_file_names(Error error) const {
 
 Status ImageChain::check_unchanged() const {
   for (const NamedImage& one : files_) {
-    if (!raw_ && one.file->changed()) {
+    if (!raw_ && !written_.contains(one.file.get()) && one.file->changed()) {
       return Error(Code::kConflict, one.name + " was changed while it was read");
     }
   }

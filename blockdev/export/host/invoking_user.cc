@@ -77,7 +77,7 @@ int find_without_magic_links(const std::string& path) {
   return open(resolved.data(), O_PATH | O_CLOEXEC);
 }
 
-Result<UniqueFd> open_regular_file(const std::string& path, bool for_other_user) {
+Result<UniqueFd> open_if_regular(const std::string& path, bool writes, bool for_other_user) {
   const UniqueFd found(for_other_user ? find_without_magic_links(path)
                                       : open(path.c_str(), O_PATH | O_CLOEXEC));
   if (!found.valid() && errno == ELOOP && for_other_user) {
@@ -87,13 +87,14 @@ Result<UniqueFd> open_regular_file(const std::string& path, bool for_other_user)
   if (!found.valid() || fstat(found.get(), &info) != 0)
     return errno_error(errno, "opening " + path);
   if (!S_ISREG(info.st_mode)) return Error(Code::kUnsupported, path + " is not a regular file");
-  UniqueFd file(open(fmt::format("/proc/self/fd/{}", found.get()).c_str(), O_RDONLY | O_CLOEXEC));
-  if (!file.valid()) return errno_error(errno, "opening " + path);
+  UniqueFd file(open(fmt::format("/proc/self/fd/{}", found.get()).c_str(),
+                     (writes ? O_RDWR : O_RDONLY) | O_CLOEXEC));
+  if (!file.valid()) return errno_error(errno, "opening " + path + (writes ? " to write" : ""));
   return file;
 }
 
 // For root. While its filesystem id is not 0 it cannot override permissions; see capabilities(7).
-Result<UniqueFd> open_with_ids_of(const InvokingUser& user, const std::string& path) {
+Result<UniqueFd> open_with_ids_of(const InvokingUser& user, const std::string& path, bool writes) {
   std::vector<gid_t> own(kGroupsMax);
   const int count = getgroups(kGroupsMax, own.data());
   if (count < 0 || setgroups(user.groups.size(), user.groups.data()) != 0) {
@@ -104,15 +105,15 @@ Result<UniqueFd> open_with_ids_of(const InvokingUser& user, const std::string& p
   // Neither call reports a failure, but each returns the id that was in effect.
   const bool taken = static_cast<uid_t>(setfsuid(user.uid)) == user.uid &&
                      static_cast<gid_t>(setfsgid(user.groups.front())) == user.groups.front();
-  Result<UniqueFd> file =
-      taken ? open_regular_file(path, true) : errno_error(EPERM, "taking the id of that user");
+  Result<UniqueFd> file = taken ? open_if_regular(path, writes, true)
+                                : errno_error(EPERM, "taking the id of that user");
   setfsuid(geteuid());
   setfsgid(getegid());
   CHECK(setgroups(static_cast<size_t>(count), own.data()) == 0);
   return file;
 }
 
-// right: S_IROTH or S_IXOTH.
+// right: S_IROTH, S_IWOTH or S_IXOTH.
 bool mode_allows(const InvokingUser& user, const struct stat& info, mode_t right) {
   const bool in_group = std::ranges::count(user.groups, info.st_gid) != 0;
   const int shift = info.st_uid == user.uid ? 6 : in_group ? 3 : 0;
@@ -121,12 +122,14 @@ bool mode_allows(const InvokingUser& user, const struct stat& info, mode_t right
 
 // For `sudo -u OTHER`, where the ids cannot be changed: goes by the permission bits of the file and
 // of every folder above it.
-Result<UniqueFd> open_if_mode_allows(const InvokingUser& user, const std::string& path) {
-  TRY_ASSIGN(UniqueFd file, open_regular_file(path, true));
+Result<UniqueFd> open_if_mode_allows(const InvokingUser& user, const std::string& path,
+                                     bool writes) {
+  TRY_ASSIGN(UniqueFd file, open_if_regular(path, writes, true));
   std::error_code failed;
   auto above = std::filesystem::read_symlink(fmt::format("/proc/self/fd/{}", file.get()), failed);
   struct stat info{};
-  bool allowed = !failed && fstat(file.get(), &info) == 0 && mode_allows(user, info, S_IROTH);
+  bool allowed = !failed && fstat(file.get(), &info) == 0 && mode_allows(user, info, S_IROTH) &&
+                 (!writes || mode_allows(user, info, S_IWOTH));
   while (allowed && above.has_relative_path()) {
     above = above.parent_path();
     allowed = stat(above.c_str(), &info) == 0 && mode_allows(user, info, S_IXOTH);
@@ -137,17 +140,21 @@ Result<UniqueFd> open_if_mode_allows(const InvokingUser& user, const std::string
 
 }  // namespace
 
-Result<UniqueFd> open_for_invoking_user(const std::string& path) {
+Result<UniqueFd> open_regular_file(const std::string& path, bool writes) {
+  return open_if_regular(path, writes, false);
+}
+
+Result<UniqueFd> open_for_invoking_user(const std::string& path, bool writes) {
   TRY_ASSIGN(const auto user, find_invoking_user());
-  if (!user) return open_regular_file(path, false);
-  Result<UniqueFd> file =
-      geteuid() == 0 ? open_with_ids_of(*user, path) : open_if_mode_allows(*user, path);
+  if (!user) return open_regular_file(path, writes);
+  Result<UniqueFd> file = geteuid() == 0 ? open_with_ids_of(*user, path, writes)
+                                         : open_if_mode_allows(*user, path, writes);
   if (file.ok() || file.error().code != Code::kPermissionDenied) return file;
   return Error(
       Code::kPermissionDenied,
-      fmt::format("{}. It is read with the rights of user {}, who gave the command; if you "
+      fmt::format("{}. It is {} with the rights of user {}, who gave the command; if you "
                   "trust the image, put `env -u {}` before `strata`",
-                  file.error().message, user->uid, user->variable));
+                  file.error().message, writes ? "written" : "read", user->uid, user->variable));
 }
 
 }  // namespace strata::host

@@ -11,8 +11,10 @@
 
 namespace strata::host {
 
-// Opens a regular file for reading, if both that user and this process may. Anything else, such as
+// Opens a regular file, if both that user and this process may. Anything else, such as
 // a device, is refused without being opened.
-[[nodiscard]] Result<UniqueFd> open_for_invoking_user(const std::string& path);
+[[nodiscard]] Result<UniqueFd> open_for_invoking_user(const std::string& path, bool writes = false);
+// The same with the rights of this process alone. Any thread.
+[[nodiscard]] Result<UniqueFd> open_regular_file(const std::string& path, bool writes);
 
 }  // namespace strata::host

@@ -1,0 +1,3 @@
+strata_library(blockdev_export_qemu DEPS blockdev_export_host blockdev_export_nbd blockdev_volume blockdev_device_guard
+  blockdev_device_file blockdev_device_image blockdev_device common_runtime_ring common_base_codec common_base_digest
+  common_base fmt::fmt)
