@@ -4,7 +4,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
 
+#include "blockdev/crash_test/model/rarity.h"
 #include "common/base/fault_sampling.h"
 #include "common/base/parse.h"
 
@@ -118,7 +120,34 @@ StatePicker::StatePicker(const Recording& recording, uint64_t seed)
   for (; flush != before_flushes_.end() && at_commit_.size() < 2; ++flush) {
     at_commit_.insert(at_commit_.begin(), *flush);
   }
+  order_marks();
   order_steps();
+}
+
+// Marks are alike if about as many flushes and writes led to them. One without a flush is suspect.
+void StatePicker::order_marks() {
+  std::vector<Likeness> marks;
+  uint64_t flushes = 0;
+  uint64_t writes = 0;
+  bool dirty = false;
+  for (const Entry& entry : recording_.workload) {
+    if (entry.kind == EntryKind::kFlush || entry.fua) ++flushes;
+    if (entry.changes_disk()) ++writes;
+    dirty = entry.kind != EntryKind::kFlush && (dirty || (entry.changes_disk() && !entry.fua));
+    if (entry.kind != EntryKind::kMark) continue;
+    const uint64_t coarse = mix_bits(2 * flushes + (dirty ? 1 : 0));
+    marks.push_back({coarse + std::bit_floor(writes), coarse, flushes == 0 || dirty});
+    flushes = writes = 0;
+  }
+  for (const size_t mark : rarest_first(marks, random_)) rare_marks_.push_back(after_marks_[mark]);
+  std::ranges::reverse(rare_marks_);
+}
+
+uint64_t StatePicker::next_mark() {
+  if (rare_marks_.empty()) return one_of(after_marks_);
+  const uint64_t point = rare_marks_.back();
+  rare_marks_.pop_back();
+  return point;
 }
 
 void StatePicker::order_steps() {
@@ -172,9 +201,9 @@ CrashState StatePicker::propose() {
   // A program that flushes too little has promised the most at its last mark.
   if (turn == 0 && !after_marks_.empty()) return {after_marks_.back(), Keep::kNone};
   const uint64_t seed = draw() % 1'000'000;
-  switch (turn % 6) {
+  switch (turn == 1 ? 0 : turn % 6) {
     case 0:  // something is acknowledged before it is durable
-      return {one_of(after_marks_), Keep::kNone};
+      return {next_mark(), Keep::kNone};
     case 1:
     case 4:  // a flush is missing between two writes; here the cache is fullest
       return {one_of(before_flushes_), Keep::kRandom, seed};

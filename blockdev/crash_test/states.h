@@ -55,15 +55,18 @@ class StatePicker {
   [[nodiscard]] std::optional<CrashState> next();
 
  private:
+  void order_marks();
   void order_steps();
   [[nodiscard]] CrashState propose();
   [[nodiscard]] uint64_t draw() noexcept;
+  [[nodiscard]] uint64_t next_mark();
   [[nodiscard]] uint64_t one_of(const std::vector<uint64_t>& points);
 
   const Recording& recording_;
   uint64_t random_;
   uint64_t turn_ = 0;
   std::vector<uint64_t> after_marks_;
+  std::vector<uint64_t> rare_marks_;  // those points again; still to be tried, from the back
   std::vector<uint64_t> before_flushes_;
   std::vector<uint64_t> at_commit_;    // still to be tried, from the back
   std::vector<uint64_t> after_steps_;  // in the order in which they are tried
