@@ -26,6 +26,7 @@ packages_test=(
   python3-matplotlib s3fs chromium  # the comparison: its charts, a mounted bucket, a look at its page
   s3cmd restic  # and s3fs, rclone: clients of S3
   python3-libnbd  # nbdsh
+  redis-server python3-lmdb git  # under crash-test
   protobuf-compiler python3-grpcio python3-protobuf  # the CSI driver
 )
 packages_clients=(  # what ./dev env gives a terminal, beside the clients from PyPI

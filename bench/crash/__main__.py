@@ -1,4 +1,4 @@
-"""./dev bench crash: what crash-test's recording costs, and how soon a crash state is ready. The latter needs root."""
+"""./dev bench crash: what crash-test's recording costs, and how soon a crash state is ready. Mounting needs root."""
 
 import argparse
 import os
@@ -17,6 +17,23 @@ from bench.object.scratch_server import ScratchServer
 
 RATE_RATIO_MIN = 0.7
 READY_RATIO_MAX = 1.25
+FOLDER_READY_MS_MAX = 10
+FOLDERS = {
+    "a file of 1 MiB": "head -c 1M /dev/urandom > db",
+    "a file of 1 GiB": "yes | head -c 1G > db",
+    "50,000 files": "head -c 1M /dev/urandom > db; seq 50000 | split -l 1 -a 4",
+}
+# Overwrites pages all over the file, ten in a commit.
+COMMITS = """
+import os, random, sys
+random.seed(1)
+db, marks = os.open(os.environ["CRASH_DIR"] + "/db", os.O_RDWR), os.open(os.environ["CRASH_MARKS"], os.O_WRONLY)
+for commit in range(int(sys.argv[1]) // 10):
+    for _ in range(10):
+        os.pwrite(db, random.randbytes(4096), random.randrange(0, os.fstat(db).st_size, 4096))
+    os.fdatasync(db)
+    os.write(marks, b"%d\\n" % commit)
+"""
 LOADS = {
     "4 KiB random writes, 32 at once": ["--rw=randwrite", "--bs=4k", "--iodepth=32", "--size=256M"],
     "4 KiB random writes, each flushed": ["--rw=randwrite", "--bs=4k", "--fsync=1", "--size=8M"],
@@ -32,8 +49,8 @@ def output_of(*words: str, **environment: str) -> str:
     return done.stdout
 
 
-def crash_test(binary: str, run: str, *options: str) -> Any:
-    return parse_json(output_of(binary, "crash-test", "--json", "--run", run, "--check", "true", *options))
+def crash_test(binary: str, run: str, *options: str, check: str = "true") -> Any:
+    return parse_json(output_of(binary, "crash-test", "--json", "--run", run, "--check", check, *options))
 
 
 def write_rates(binary: str, folder: pathlib.Path, load: list[str], rounds: int) -> tuple[float, float]:
@@ -58,12 +75,29 @@ def write_rates(binary: str, folder: pathlib.Path, load: list[str], rounds: int)
 
 
 def ready_ms(binary: str, filesystem: str, size: str) -> float:
-    return 1000 * float(crash_test(binary, WORKLOAD, "--fs", filesystem, "--size", size, "--states", "30")
-                        ["ready_seconds"])
+    return 1000 * float(crash_test(binary, WORKLOAD, "--fs", filesystem, "--size", size, "--states", "30",
+                                   "--passes", "plain")["ready_seconds"])
+
+
+def folder_ready_ms(binary: str, setup: str, writes: int) -> float:
+    """The checker writes, as a recovery does, so the time includes undoing that."""
+    report = crash_test(binary, shlex.join([sys.executable, "-c", COMMITS, str(writes)]), "--passes", "posix",
+                        "--setup", f"cd $CRASH_DIR || exit; {setup}", "--states", "50",
+                        check="cd $CRASH_DIR && echo recovered 1<> db && echo $$ > lock")
+    return 1000 * float(report["ready_seconds"])
+
+
+def folder_rows(binary: str) -> Iterator[tuple[str, bool]]:
+    """Each line, and whether it meets its target."""
+    counts = (100, 1000, 10000)
+    yield f"{'ms until a folder is ready; writes:':<38}" + "".join(f" {count:>9}" for count in counts), True
+    for name, setup in FOLDERS.items():
+        times = [folder_ready_ms(binary, setup, count) for count in counts]
+        yield f"{name:<38}" + "".join(f" {time:>9.2f}" for time in times), times[0] <= FOLDER_READY_MS_MAX
 
 
 def rows(binary: str, rounds: int) -> Iterator[tuple[str, bool]]:
-    """Each line, and whether it meets its target."""
+    yield from folder_rows(binary)
     yield f"{'MiB/s':<38} {'volume':>9} {'recorded':>9} {'ratio':>6}", True
     with tempfile.TemporaryDirectory(prefix="strata-bench-") as folder:
         for name, load in LOADS.items():
@@ -80,9 +114,10 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="./dev bench crash", description=__doc__)
     parser.add_argument("--binary", default="build/release/strata")
     parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--posix", action="store_true", help="only the pass posix, which needs no root")
     options = parser.parse_args()
     missed = False
-    for line, met in rows(options.binary, options.rounds):
+    for line, met in folder_rows(options.binary) if options.posix else rows(options.binary, options.rounds):
         missed |= not met
         print(line if met else line + "  missed", flush=True)
     return int(missed)

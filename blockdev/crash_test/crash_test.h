@@ -1,4 +1,4 @@
-// The entry point of `strata crash-test`, which records a workload's writes and checks the disk
+// The entry point of `strata crash-test`, which records a workload's writes and checks the
 // states that a power cut could leave. See docs/reference/crash-test.md.
 #pragma once
 
@@ -16,7 +16,8 @@ struct CrashArguments {
   std::string filesystem;
   std::string mount_options;
   std::string passes;
-  std::string size = "1G";
+  std::string fail_on;
+  std::string size;
   std::string sector_size = "4096";
   std::string states = "100";
   std::string seed = "1";

@@ -25,13 +25,19 @@ const Filesystem* find_filesystem(std::string_view name) {
 
 std::vector<std::string> mkfs_command(const VolumeSpec& volume, const std::string& device) {
   if (volume.filesystem == "btrfs") return {"mkfs.btrfs", "-q", "-K", device};
+  // A file's pages stay whole only if the filesystem allocates in units of a sector or more.
+  const uint32_t unit = std::max(volume.sector_bytes, 4096U);
   if (volume.filesystem == "xfs") {
-    return {"mkfs.xfs", "-q", "-K", "-s", fmt::format("size={}", volume.sector_bytes), device};
+    const std::string sector = fmt::format("size={}", std::min(volume.sector_bytes, 4096U));
+    return {"mkfs.xfs", "-q", "-K", "-s", sector, "-b", fmt::format("size={}", unit), device};
   }
   // ext4 would otherwise fill its inode tables in the background, in every state anew. Smaller
   // inodes keep whole seconds, too coarse to tell whether the workload has changed a file.
-  return {"mkfs.ext4", "-q", "-b", "4096", "-I", "256", "-E", "nodiscard,lazy_itable_init=0",
-          device};
+  std::vector<std::string> words = {"mkfs.ext4", "-q",  "-b", "4096",
+                                    "-I",        "256", "-E", "nodiscard,lazy_itable_init=0"};
+  if (unit > 4096) words.insert(words.end(), {"-O", "bigalloc", "-C", std::to_string(unit)});
+  words.push_back(device);
+  return words;
 }
 
 std::vector<std::string> mount_command(const VolumeSpec& volume, const std::string& device,

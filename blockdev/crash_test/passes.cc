@@ -9,11 +9,11 @@
 namespace strata::crash_test {
 namespace {
 
-constexpr std::string_view kPassNames[] = {"plain", "syscalls", "noauto_da_alloc"};
+constexpr std::string_view kPassNames[] = {"plain", "syscalls", "noauto_da_alloc", "posix"};
 
 // Empty if the pass applies.
 std::string_view why_not_pass(Pass pass, const VolumeSpec& volume) {
-  if (pass == Pass::kPlain) return "";
+  if (pass == Pass::kPlain || pass == Pass::kPosix) return "";
   if (!volume.has_filesystem()) return "needs a filesystem, and that needs root";
   if (pass == Pass::kSyscalls) return "";
   if (volume.filesystem != "ext4") return "is only for ext4";
@@ -30,7 +30,7 @@ std::string_view pass_name(Pass pass) {
 Result<std::vector<Pass>> choose_passes(std::string_view list, const VolumeSpec& volume) {
   std::vector<Pass> out;
   if (list.empty()) {
-    for (const Pass pass : {Pass::kPlain, Pass::kSyscalls, Pass::kNoAutoDaAlloc}) {
+    for (const Pass pass : {Pass::kPosix, Pass::kPlain, Pass::kSyscalls, Pass::kNoAutoDaAlloc}) {
       if (why_not_pass(pass, volume).empty()) out.push_back(pass);
     }
     return out;
@@ -39,7 +39,7 @@ Result<std::vector<Pass>> choose_passes(std::string_view list, const VolumeSpec&
     const std::optional<Pass> pass = enum_named<Pass>(name, kPassNames);
     if (!pass) {
       return Error(Code::kInvalidArgument,
-                   fmt::format("--passes lists plain, syscalls or noauto_da_alloc, not '{}'",
+                   fmt::format("--passes lists posix, plain, syscalls or noauto_da_alloc, not '{}'",
                                name.substr(0, 32)));
     }
     const std::string_view why =

@@ -1,4 +1,4 @@
-// The passes of a crash test. Each records the workload anew, in a way that exposes other bugs.
+// The passes of a crash test. Each records the workload in a way that exposes other bugs.
 #pragma once
 
 #include <string_view>
@@ -12,7 +12,11 @@ enum class Pass : uint8_t {
   kPlain,          // the filesystem as the user mounts it
   kSyscalls,       // the filesystem is synced between the workload's system calls
   kNoAutoDaAlloc,  // ext4 does not write a file's data early when it is renamed or truncated
+  kPosix,          // no disk: a model of a folder loses what the system calls did not sync
 };
+
+// Which failures fail the test.
+enum class FailOn : uint8_t { kPosix, kFilesystem };
 
 [[nodiscard]] std::string_view pass_name(Pass pass);
 // list: names with commas between them; empty: all that apply to the volume. kInvalidArgument for

@@ -12,7 +12,6 @@
 #include <cerrno>
 
 #include "blockdev/crash_test/filesystems.h"
-#include "blockdev/device/layers/survivors.h"
 #include "common/base/digest/crc32c.h"
 #include "common/base/parse.h"
 #include "common/runtime/harness/mark_pipe.h"
@@ -155,7 +154,16 @@ class RecordingReader {
 }  // namespace
 
 Status check_volume(const VolumeSpec& volume) {
-  TRY(layers::check_sector_bytes(volume.sector_bytes));
+  const uint32_t sector = volume.sector_bytes;
+  if (sector != 512 && sector != 4096 && sector != 8192 && sector != kUntornBytesMax) {
+    return Error(
+        Code::kInvalidArgument,
+        fmt::format("writes tear at 512 or 4096 bytes, or else at 8K or 16K, not {}", sector));
+  }
+  if (sector > 4096 && volume.filesystem == "btrfs") {
+    return Error(Code::kInvalidArgument,
+                 "btrfs does not align files to sectors over 4096 bytes; ext4 and XFS do");
+  }
   if (volume.size_bytes == 0 || volume.size_bytes % 4096 != 0 ||
       volume.size_bytes > kCrashVolumeBytesMax) {
     return Error(Code::kInvalidArgument, "the volume's size is a multiple of 4 KiB, up to 64 TiB");

@@ -14,6 +14,7 @@ namespace strata::crash_test {
 
 inline constexpr uint64_t kEntriesMax = uint64_t{1} << 24;
 inline constexpr uint64_t kAllMarksBytesMax = 256 * kMiB;
+inline constexpr uint32_t kUntornBytesMax = 16 * kKiB;  // what EBS promises
 
 struct VolumeSpec {
   uint64_t size_bytes = kGiB;

@@ -6,8 +6,10 @@
 #include <vector>
 
 #include "blockdev/crash_test/file_changes.h"
+#include "blockdev/crash_test/model/diagnosis.h"
 #include "blockdev/crash_test/passes.h"
 #include "blockdev/crash_test/states.h"
+#include "common/base/deadline.h"
 
 namespace strata::crash_test {
 
@@ -19,8 +21,9 @@ enum class Cause : uint8_t {
 };
 
 struct FailedState {
-  CrashState state;
-  std::string what;  // "the checker exited with status 1"
+  std::string state;           // its name
+  std::string all_kept_state;  // that of the same cut with nothing lost
+  std::string what;            // "the checker exited with status 1"
   std::string output;
   std::optional<std::string> last_mark;
   size_t unflushed = 0;
@@ -28,34 +31,70 @@ struct FailedState {
   std::optional<Step> step;  // the cut fell there, with nothing lost
   Cause cause = Cause::kUnknown;
   std::optional<FileChanges> files;
-  std::string why_no_files;  // the comparison's error
+  std::string why_no_files;            // the comparison's error
+  std::optional<Diagnosis> diagnosis;  // only in the pass posix
+};
+
+struct WorkloadCounts {
+  int64_t writes = 0;  // in the pass posix, changes of any kind
+  int64_t flushes = 0;
+  size_t marks = 0;
+  uint64_t recording_bytes = 0;
 };
 
 struct PassReport {
   Pass pass = Pass::kPlain;
-  uint64_t states = 0;  // checked, the failed one included
+  std::string recording;  // its path
+  VolumeSpec volume;
+  WorkloadCounts workload;
+  std::vector<std::string> unseen;  // sentences on what the recording lacks
+  std::string assumed;              // one on what counted as durable without a promise
+  uint64_t states = 0;              // checked, the failed one included
   bool exhausted = false;
-  std::vector<CrashState> skipped;  // the filesystem broke itself there
-  std::string first_skip_output;
-  std::string error;  // why the workload could not be recorded
-};
-
-struct CrashReport {
-  std::string recording;           // its path
-  std::vector<PassReport> passes;  // all that were planned
-  Pass failed_pass = Pass::kPlain;
   std::vector<double> ready_seconds;  // for each state: until the checker could begin
+  std::vector<std::string> skipped;   // states in which the filesystem broke itself
+  std::string first_skip_output;
   std::optional<FailedState> failed;
-  bool replayed = false;  // the states of one recording were picked
+  std::string error;  // why the pass could not be done
 
-  // After a failure its number among all states. Else those of the first pass, as --states counts.
-  [[nodiscard]] uint64_t states() const;
+  void add_ready_time(SteadyTime start) {
+    ready_seconds.push_back(
+        std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count());
+  }
 };
 
-// "120 writes, 40 flushes and 20 marks"
-[[nodiscard]] std::string describe_workload(const Recording& recording);
-// recording: the one that failed, else the first.
-[[nodiscard]] std::string report_text(const CrashReport& report, const Recording& recording);
-[[nodiscard]] std::string report_json(const CrashReport& report, const Recording& recording);
+// What real filesystems made of a program that has failed in the pass posix.
+enum class SecondOpinion : uint8_t { kNotTried, kPassed, kFailed };
+
+// It has at least one pass.
+struct CrashReport {
+  std::optional<PassReport> posix;
+  std::vector<PassReport> on_disk;  // all that were planned
+  FailOn fail_on = FailOn::kPosix;
+  std::string recording;    // where that of shown() is kept
+  std::string why_no_disk;  // why `on_disk` is empty
+  bool replayed = false;    // the states of one recording were picked
+
+  // Null if there is none.
+  [[nodiscard]] const PassReport* failed_on_disk() const;
+  [[nodiscard]] bool posix_failed() const { return posix && posix->failed; }
+  [[nodiscard]] SecondOpinion second_opinion() const;
+  // Why a failure of the pass posix counts even with FailOn::kFilesystem; else empty.
+  [[nodiscard]] std::string_view why_not_excused() const;
+  // The pass that fails the test, or else the first. In both cases those on a disk come first.
+  [[nodiscard]] const PassReport& shown() const;
+  [[nodiscard]] bool passed() const { return !shown().failed; }
+  // After a failure on a disk, its number among all states there. Else those of shown().
+  [[nodiscard]] uint64_t states() const;
+  // The command that gives the failed state again.
+  [[nodiscard]] std::string replay_command() const;
+  // In the order in which they ran.
+  [[nodiscard]] std::vector<const PassReport*> all_passes() const;
+};
+
+// A line for each thing that the pass has not seen.
+[[nodiscard]] std::string unseen_text(const PassReport& pass);
+[[nodiscard]] std::string report_text(const CrashReport& report);
+[[nodiscard]] std::string report_json(const CrashReport& report);
 
 }  // namespace strata::crash_test

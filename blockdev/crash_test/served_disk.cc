@@ -4,18 +4,21 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <linux/capability.h>
 #include <poll.h>
 #include <sys/mount.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/un.h>
 
+#include <array>
 #include <cerrno>
 #include <cstdlib>
-#include <filesystem>
 #include <fstream>
 
 #include "blockdev/crash_test/filesystems.h"
+#include "blockdev/crash_test/folder/remove_tree.h"
 #include "blockdev/export/host/attachment.h"
 #include "blockdev/export/host/command.h"
 #include "blockdev/export/host/device_use.h"
@@ -70,6 +73,22 @@ bool may_have_mounts(const std::string& folder) {
   return !mounts.eof();
 }
 
+bool has_mount_capability() {
+  __user_cap_header_struct header{.version = _LINUX_CAPABILITY_VERSION_3, .pid = 0};
+  std::array<__user_cap_data_struct, _LINUX_CAPABILITY_U32S_3> sets{};
+  return syscall(SYS_capget, &header, sets.data()) != 0 ||
+         (sets[0].effective & (1U << CAP_SYS_ADMIN)) != 0;
+}
+
+// Only the host's namespace maps all user IDs.
+bool is_in_user_namespace() {
+  std::ifstream map("/proc/self/uid_map");
+  uint64_t inside = 0;
+  uint64_t outside = 0;
+  uint64_t count = 0;
+  return map >> inside >> outside >> count && count != UINT32_MAX;
+}
+
 }  // namespace
 
 Result<WorkFolder> WorkFolder::create() {
@@ -115,10 +134,9 @@ void WorkFolder::release_mounts() const {
 void WorkFolder::remove() const {
   release_mounts();
   // Nothing is deleted through a mount that is still there.
-  std::error_code ignored;
-  if (!may_have_mounts(path)) std::filesystem::remove_all(mount_point(), ignored);
-  for (const std::string& one :
-       {mount_point(), socket(), marks(), steps(), file_list(), output(), scratch(), path}) {
+  if (!may_have_mounts(path)) (void)remove_entry_tree(AT_FDCWD, path);
+  for (const std::string& one : {mount_point(), socket(), marks(), disk_marks(), trace_error(),
+                                 steps(), file_list(), output(), scratch(), path}) {
     (void)::remove(one.c_str());
   }
 }
@@ -135,6 +153,8 @@ std::string WorkFolder::nbd_uri() const {
 
 std::string why_cannot_mount() {
   if (geteuid() != 0) return "mounting needs root";
+  if (!has_mount_capability()) return "mounting needs root with CAP_SYS_ADMIN";
+  if (is_in_user_namespace()) return "mounting needs root outside a user namespace";
   for (const char* const node : {"/dev/fuse", "/dev/loop-control"}) {
     if (::access(node, R_OK | W_OK) != 0) return fmt::format("mounting needs {}", node);
   }

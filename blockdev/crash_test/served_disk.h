@@ -33,6 +33,9 @@ struct WorkFolder {
 
   [[nodiscard]] std::string mount_point() const { return path + "/mnt"; }
   [[nodiscard]] std::string disk_file() const { return path + "/disk"; }
+  [[nodiscard]] std::string attic() const { return path + "/attic"; }
+  [[nodiscard]] std::string disk_marks() const { return path + "/disk-marks"; }
+  [[nodiscard]] std::string trace_error() const { return path + "/trace-error"; }
   [[nodiscard]] std::string socket() const { return path + "/nbd"; }
   [[nodiscard]] std::string marks() const { return path + "/marks"; }
   [[nodiscard]] std::string steps() const { return path + "/steps"; }

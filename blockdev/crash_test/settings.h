@@ -2,22 +2,22 @@
 #pragma once
 
 #include <chrono>
-#include <optional>
 
 #include "blockdev/crash_test/crash_test.h"
 #include "blockdev/crash_test/passes.h"
-#include "blockdev/crash_test/states.h"
 
 namespace strata::crash_test {
 
 struct CrashSettings {
-  VolumeSpec volume;  // to record; a replay has its recording's
-  std::vector<Pass> passes;
+  VolumeSpec volume;      // to record; a replay has its recording's
+  std::string no_mounts;  // why no filesystem can be mounted, or empty
+  bool posix = false;     // that pass runs, unless the workload turns out to write to a bare disk
+  std::vector<Pass> disk_passes;
+  FailOn fail_on = FailOn::kPosix;
   uint64_t states = 0;
   uint64_t seed = 0;
   uint64_t limit_bytes = 0;
   std::chrono::milliseconds timeout{};
-  std::optional<CrashState> state;
 };
 
 // no_mounts: why this process cannot mount, or empty.

@@ -12,12 +12,14 @@ namespace {
 
 constexpr const char* kCrashTestFooter =
     "The commands run in sh, in the current folder, with these variables:\n"
-    "  CRASH_DIR        where the filesystem is mounted; without root, a folder off the disk\n"
-    "  CRASH_NBD        the disk's NBD URI, with --fs none or without root\n"
+    "  CRASH_DIR        the folder for the program's data\n"
+    "  CRASH_NBD        the NBD URI of a bare disk, with --fs none or without root\n"
     "  CRASH_MARKS      the workload writes a line to this file to set a mark;\n"
     "                   the checker reads from it the marks that were set before the cut\n"
     "  CRASH_LAST_MARK  for the checker: the last of those, or empty\n"
-    "Each pass runs the setup and the workload on a new filesystem:\n"
+    "The first pass needs no root, and names the missing fsync:\n"
+    "  posix            files and folders lose what the workload has not synced\n"
+    "With root, these follow. Each runs the setup and the workload on a new filesystem:\n"
     "  plain            the disk loses, reorders and tears unflushed writes\n"
     "  syscalls         the cut falls between two system calls of the workload\n"
     "  noauto_da_alloc  like plain, without ext4's early write of a file that replaces another\n"
@@ -46,18 +48,21 @@ void add_crash_test_options(CLI::App& command, crash_test::CrashArguments& into)
   option("--recording-limit", into.recording_limit, "SIZE", "The most that a recording may take");
   CLI::Option* replay =
       option("--replay", into.replay, "FILE", "Use this recording instead of running a workload");
-  option("--state", into.state, "NAME", "Only this state; without --check, mount it until Ctrl-C")
+  option("--state", into.state, "NAME", "Only this state; without --check, keep it until Ctrl-C")
       ->needs(replay);
   command.add_flag("--json", into.json, "Print JSON")->needs(check);
   group = kRecordingGroup;
-  option("--run", into.run, "COMMAND", "The workload; it is recorded once in each pass");
+  option("--run", into.run, "COMMAND", "The workload; with root it runs up to three times");
   option("--setup", into.setup, "COMMAND", "Runs before the workload; no cut falls into it");
   option("--fs", into.filesystem, "TYPE", "ext4 (the default for root), xfs, btrfs or none");
   option("--passes", into.passes, "LIST",
-         "Some of plain,syscalls,noauto_da_alloc; default: all that apply");
+         "Some of posix,plain,syscalls,noauto_da_alloc; default: all that apply");
+  option("--fail-on", into.fail_on, "WHAT",
+         "posix (the default), or filesystem: only what a real one shows");
   option("--mount-options", into.mount_options, "LIST", "As for mount -o, such as nobarrier");
-  option("--size", into.size, "SIZE", "The volume's size");
-  option("--sector-size", into.sector_size, "BYTES", "Writes tear at 512 or 4096 bytes");
+  option("--size", into.size, "SIZE", "The volume's size")->default_str("1G");
+  option("--sector-size", into.sector_size, "BYTES",
+         "Writes tear at 512, 4096, 8K or 16K (as on EBS)");
   option("--recording", into.recording, "FILE", "Keep the recording in this new file");
 }
 

@@ -77,14 +77,13 @@ class Mounted(Runs):
         super().setUp()
 
     def test_the_guide_finds_its_bugs_and_its_fix_passes(self):
-        (self.folder / "build/release").mkdir(parents=True)
-        (self.folder / "build/release/strata").symlink_to(os.path.abspath(BINARY))
-        (self.folder / "dev").symlink_to("/bin/true")
-        in_place, unsynced, fix = blocks_of("docs/guides/power-cuts.md", "sh")[:3]
+        (self.folder / "strata").symlink_to(os.path.abspath(BINARY))
+        in_place, unsynced = blocks_of("docs/guides/power-cuts.md", "sh")[:2]
+        fix = unsynced.replace("mv new counter", "mv new counter; sync .")
         self.assertLessEqual(len(in_place.splitlines()), 10)
         for block, status, words in ((in_place, 1, "after open(counter, O_TRUNC) and before write(counter)"),
                                      (unsynced, 1, "FAILED in crash state 1 "), (fix, 0, "Passed")):
-            done = subprocess.run(["sh", "-c", block.replace("sudo ", "").strip() + " --states 6"], cwd=self.folder,
+            done = subprocess.run(["sh", "-c", f"./{block.strip()} --states 6"], cwd=self.folder,
                                   env=self.environment, capture_output=True, text=True, timeout=120, check=False)
             self.assertEqual(done.returncode, status, done.stderr)
             self.assertIn(words, done.stdout)
@@ -175,10 +174,12 @@ class NothingMounted(Runs):
         self.assertEqual((self.project / "counter").read_text(), "mine")
 
     def test_a_workload_that_needs_the_mount_gets_an_error(self):
-        self.refused(1, "mounting needs root", "--run", self.SAVE, "--check", "true", **self.user)
+        self.refused(1, "mounting needs root", "--passes", "plain", "--run", self.SAVE, "--check", "true", **self.user)
 
     def test_a_script_that_needs_it_spares_the_current_folder(self):
-        for more in [], ["--fs", "none"], ["--setup", "sh save.sh"], ["--setup", "rmdir $CRASH_DIR"]:
+        for more in [], ["--setup", "sh save.sh"], ["--setup", "rmdir $CRASH_DIR"]:
+            self.assertTrue(self.report("--run", "sh save.sh", "--check", "sh save.sh", *more, **self.user)["passed"])
+            more += ["--fs", "none"]
             self.refused(1, "$CRASH_DIR is not on it", "--run", "sh save.sh", "--check", "true", *more, **self.user)
 
     @needs_nbdsh

@@ -1,4 +1,4 @@
-"""PostgreSQL and SQLite under `strata crash-test`: ./dev test --power-cuts [STATES] runs the whole matrix.
+"""Databases under `strata crash-test`. ./dev test --power-cuts [STATES] runs PostgreSQL and SQLite on each filesystem.
 
 Each transaction adds a numbered row and changes older ones; its number is the mark. A checker finds the database
 sound, every row up to the last mark present, and no transaction in part."""
@@ -40,6 +40,20 @@ rows = db.execute("select n, seen from t order by n").fetchall()
 assert rows == [(n, len(rows) - n + 1 if n % 7 == 1 else 0) for n in range(1, len(rows) + 1)], "half a transaction"
 assert len(rows) >= int(os.environ["CRASH_LAST_MARK"] or 0), f"commits are lost: {len(rows)} rows"
 """
+LMDB_RUN = """
+for n in range(1, 31):
+    with db.begin(write=True) as change:
+        change.put(b"%d" % n, bytes([n]) * 3000)
+        change.put(b"count", b"%d" % n)
+    with open(os.environ["CRASH_MARKS"], "w") as marks:
+        print(n, file=marks)
+"""
+LMDB_CHECK = """
+rows = dict(db.begin().cursor())
+count = int(rows.pop(b"count", 0))
+assert rows == {b"%d" % n: bytes([n]) * 3000 for n in range(1, count + 1)}, "half a transaction"
+assert count >= int(os.environ["CRASH_LAST_MARK"] or 0), f"commits are lost: {count} rows"
+"""
 
 
 def python(program, *arguments):
@@ -52,9 +66,24 @@ def sqlite(journal, synchronous):
             "--check", python(SQLITE_CHECK)]
 
 
+def lmdb(**options):
+    begin = f"import site; site.main(); import lmdb, os; db = lmdb.open(os.environ['CRASH_DIR'], **{options})"
+    return ["--setup", python(begin), "--run", python(begin + LMDB_RUN), "--check", python(begin + LMDB_CHECK)]
+
+
+def git(fsync):
+    """It sets no marks: git syncs no folder, so the repository stays sound but may lose its last commits."""
+    begin = "set -e; cd $CRASH_DIR\n"
+    setup = f"""git init; git config core.fsync {fsync}; git config user.name A; git config user.email a@example.com
+        git commit --allow-empty -m 0"""
+    run = "for n in 1 2 3 4; do seq ${n}000 > file$n; git add .; git commit -m $n; done"
+    return ["--setup", begin + setup, "--run", begin + run, "--check", begin + "git fsck --no-reflogs; git log --stat"]
+
+
 def postgres(fsync):
-    begin = f'set -e; cd /; export PGDATA=$CRASH_DIR/pg; pg="runuser -u postgres -- {binaries()}"\n'
-    setup = """install -d -o postgres -m 700 $PGDATA
+    begin = f"""set -e; cd /; export PGDATA=$CRASH_DIR/pg; owner=$(id -u); pg={binaries()}
+        if [ $owner = 0 ]; then owner=postgres; pg="runuser -u postgres -- $pg"; fi\n"""
+    setup = """install -d -o $owner -m 700 $PGDATA
         $pg/initdb --no-sync --auth=trust --data-checksums --wal-segsize=1 --locale=C
         echo 'create table t (n int primary key, seen int, filler text)' | $pg/postgres --single -F postgres"""
     run = f"""$pg/pg_ctl start -w -o "-c listen_addresses= -k $PGDATA -c fsync={fsync}"

@@ -8,7 +8,7 @@ import os
 import shlex
 import subprocess
 import warnings
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import Any, Union
 
 from strata_storage.program import server_program
@@ -18,13 +18,16 @@ Command = Union[str, Sequence[Union[str, "os.PathLike[str]"]]]
 
 @dataclasses.dataclass(frozen=True)
 class CrashResult:
-    """Of the first pass: how many crash states passed, and what the workload sent to the disk."""
+    """How many crash states passed, and what the workload wrote: in the first pass on a disk, or else in `posix`."""
 
     states: int
     writes: int
     flushes: int
     marks: int
     passes: list[dict[str, Any]] = dataclasses.field(default_factory=list, compare=False)
+    posix: dict[str, Any] | None = dataclasses.field(default=None, compare=False)
+    unseen: list[str] = dataclasses.field(default_factory=list, compare=False)
+    assumed: str | None = dataclasses.field(default=None, compare=False)
 
 
 class CrashFailure(AssertionError):
@@ -45,10 +48,21 @@ class CrashFailure(AssertionError):
         self.pass_name: str = failure.get("pass", "plain")
         self.cause: str = failure.get("cause", "unknown")
         self.files: list[dict[str, Any]] = failure.get("files", [])
+        self.diagnosis: dict[str, Any] | None = report.get("diagnosis")
 
 
 def _for_shell(command: Command) -> str:
     return command if isinstance(command, str) else shlex.join(os.fspath(word) for word in command)
+
+
+def _caveats(report: dict[str, Any]) -> Iterator[str]:
+    for one in [report.get("posix"), *report.get("passes", [])]:
+        if one and one["error"]:
+            yield f"the pass {one['name']} was not tried, because {one['error']}"
+    if report.get("diagnosis"):
+        yield f"POSIX allows a failure that no filesystem has shown: {report['diagnosis']['finding']}"
+    if report["filesystem"] == "posix":  # a disk would have seen every write
+        yield from report["unseen"]
 
 
 def crash_test(run: Command, check: Command, *, setup: Command | None = None,
@@ -57,7 +71,8 @@ def crash_test(run: Command, check: Command, *, setup: Command | None = None,
 
     Options are those of the command, as in fs="xfs", mount_options="noatime", states=200, passes="plain,syscalls".
     Raises CrashFailure when a state fails, and RuntimeError when the test cannot be done, as when the workload never
-    touches the volume. Warns if the workload cannot be repeated for a later pass."""
+    touches the volume. Warns of a pass that was not tried, of writes that no pass saw, and of a failure that
+    fail_on="filesystem" lets pass. Only the passes on real filesystems need root."""
     __tracebackhide__ = True
     given = {name: str(value) for name, value in options.items()}
     given.update(run=_for_shell(run), check=_for_shell(check))
@@ -77,8 +92,7 @@ def crash_test(run: Command, check: Command, *, setup: Command | None = None,
     report = json.loads(output)
     if not report["passed"]:
         raise CrashFailure(report)
-    passes = report.get("passes", [])
-    for one in passes:
-        if one["error"]:
-            warnings.warn(f"crash test: the pass {one['name']} was not tried, because {one['error']}", stacklevel=2)
-    return CrashResult(report["states"], report["writes"], report["flushes"], report["marks"], passes)
+    for caveat in _caveats(report):
+        warnings.warn(f"crash test: {caveat}", stacklevel=2)
+    return CrashResult(report["states"], report["writes"], report["flushes"], report["marks"], report.get("passes", []),
+                       report.get("posix"), report.get("unseen", []), report.get("assumed"))

@@ -1,0 +1,2 @@
+strata_library(blockdev_crash_test_folder DEPS blockdev_crash_test_model blockdev_crash_test_trace
+  common_runtime_harness common_base fmt::fmt)

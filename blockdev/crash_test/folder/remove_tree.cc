@@ -1,0 +1,70 @@
+// Removes a tree through descriptors, so that no path can lead out of it.
+#include "blockdev/crash_test/folder/remove_tree.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/mount.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <memory>
+#include <vector>
+
+#include "common/base/escape.h"
+#include "common/base/unique_fd.h"
+
+namespace strata::crash_test {
+namespace {
+
+bool detach_mount_at(int parent, const std::string& name) {
+  const std::string path =
+      parent == AT_FDCWD ? name : fmt::format("/proc/self/fd/{}/{}", parent, name);
+  // After `mount --rbind /dev`, the unmount would otherwise spread to the host's /dev/pts.
+  return mount(nullptr, path.c_str(), nullptr, MS_REC | MS_SLAVE, nullptr) == 0 &&
+         umount2(path.c_str(), MNT_DETACH | UMOUNT_NOFOLLOW) == 0;
+}
+
+// Returns 0 or errno. The kernel says EBUSY of a mount point before it says ENOTEMPTY.
+int remove_one_entry(int parent, const std::string& name) {
+  while (true) {
+    if (unlinkat(parent, name.c_str(), 0) == 0 || errno == ENOENT) return 0;
+    if (errno == EISDIR && unlinkat(parent, name.c_str(), AT_REMOVEDIR) == 0) return 0;
+    if (errno != EBUSY) return errno;
+    if (!detach_mount_at(parent, name)) return EBUSY;
+  }
+}
+
+Status remove_at_depth(int parent, const std::string& name, const RescueEntry& rescue,
+                       size_t depth) {
+  if (rescue && rescue(parent, name)) return {};
+  const auto outcome = [&name](int error) {
+    return error == 0 ? Status() : errno_error(error, "removing " + escape_text(name));
+  };
+  const int refusal = remove_one_entry(parent, name);
+  if (refusal != ENOTEMPTY && refusal != EEXIST) return outcome(refusal);
+  if (depth > kFolderDepthMax) {
+    return Error(Code::kTooLarge, fmt::format("folders are over {} levels deep", kFolderDepthMax));
+  }
+  (void)fchmodat(parent, name.c_str(), S_IRWXU, 0);
+  UniqueFd opened(openat(parent, name.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  const std::unique_ptr<DIR, int (*)(DIR*)> entries(
+      opened.valid() ? fdopendir(opened.get()) : nullptr, closedir);
+  if (!entries) return outcome(errno);
+  const int folder = opened.release();
+  std::vector<std::string> names;
+  while (const dirent* const entry = readdir(entries.get())) names.emplace_back(entry->d_name);
+  for (const std::string& inner : names) {
+    if (inner != "." && inner != "..") TRY(remove_at_depth(folder, inner, rescue, depth + 1));
+  }
+  return outcome(remove_one_entry(parent, name));
+}
+
+}  // namespace
+
+Status remove_entry_tree(int parent, const std::string& name, const RescueEntry& rescue) {
+  return remove_at_depth(parent, name, rescue, 0);
+}
+
+}  // namespace strata::crash_test
