@@ -4,8 +4,8 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 
+#include "blockdev/crash_test/model/extent_map.h"
 #include "blockdev/crash_test/recording.h"
 
 namespace strata::crash_test {
@@ -18,15 +18,7 @@ class DiskMap {
   [[nodiscard]] Status read(uint64_t offset, MutableBytes into) const;
 
  private:
-  struct Piece {
-    uint64_t length = 0;
-    uint64_t position = 0;
-    int file = -1;
-  };
-  using Pieces = std::map<uint64_t, Piece>;  // by offset on the disk; none overlap
-  // Divides the piece that spans the offset. Returns the first piece at or after it.
-  Pieces::iterator split_at(uint64_t offset);
-  Pieces pieces_;
+  ExtentMap extents_;
 };
 
 }  // namespace strata::crash_test

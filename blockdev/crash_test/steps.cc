@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "blockdev/crash_test/model/rarity.h"
 #include "common/base/strings.h"
 
 namespace strata::crash_test {
@@ -13,18 +14,6 @@ constexpr uint64_t kUnconditionalStepsMin = 200;
 // Random file names make every step look new. This limits them, in multiples of the first steps.
 constexpr uint64_t kNewStepsFactor = 10;
 constexpr size_t kStepKindsMax = 50'000;
-
-// Replaces each word that has a digit by '#'.
-std::string without_numbers(std::string_view text) {
-  std::string out;
-  while (!text.empty()) {
-    const auto length = std::ranges::find_if_not(text, is_alphanumeric) - text.begin();
-    const std::string_view word = text.substr(0, std::max<size_t>(1, static_cast<size_t>(length)));
-    out += std::ranges::any_of(word, is_digit) ? "#" : word;
-    text.remove_prefix(word.size());
-  }
-  return out;
-}
 
 std::string name_of_call(const std::string& call) {
   return call.substr(0, call.find('('));

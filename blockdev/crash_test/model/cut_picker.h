@@ -26,8 +26,8 @@ class CutPicker {
   [[nodiscard]] std::optional<PickedCut> next();
 
  private:
-  [[nodiscard]] std::optional<PickedCut> if_new(const FolderCut& cut);
-  [[nodiscard]] FolderCut draw_cut();
+  [[nodiscard]] PickedCut take_from(std::deque<FolderCut>& cuts);
+  [[nodiscard]] PickedCut draw_cut();
 
   const FolderModel& model_;
   std::mt19937_64 random_;

@@ -24,7 +24,8 @@ struct Diagnosis {
 // Runs the checker after that cut. True if it fails.
 using FailsAfter = std::function<Result<bool>(const FolderCut&)>;
 
-// The checker has failed after `cut`. It is run about 2 log2(events) more times.
+// The checker has failed after `cut`. The number of further runs grows with the logarithm of
+// the workload's length.
 [[nodiscard]] Result<Diagnosis> diagnose_cut(const FolderModel& model, const FolderCut& cut,
                                              const FailsAfter& fails);
 

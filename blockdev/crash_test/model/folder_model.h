@@ -4,38 +4,13 @@
 #pragma once
 
 #include <map>
-#include <string>
-#include <string_view>
 #include <vector>
 
-#include "blockdev/crash_test/model/call_log.h"
+#include "blockdev/crash_test/model/durable_points.h"
 #include "blockdev/crash_test/model/extent_map.h"
-#include "common/base/result.h"
+#include "blockdev/crash_test/model/folder_cut.h"
 
 namespace strata::crash_test {
-
-// Which unsynced writes survive.
-enum class KeptWrites : uint8_t {
-  kNone,
-  kLater,   // all but the first that can be lost
-  kRandom,  // block by block
-};
-
-// A power cut. Its positions count the workload's events: floor <= names <= point.
-struct FolderCut {
-  uint64_t point = 0;  // the power fails after this many
-  uint64_t floor = 0;  // nothing before this is lost
-  uint64_t names = 0;  // unsynced changes of names and sizes are lost from here on
-  KeptWrites kept = KeptWrites::kNone;
-  uint64_t seed = 0;  // of kRandom
-
-  [[nodiscard]] static FolderCut without_loss(uint64_t at) { return {at, at, at}; }
-};
-
-// "120:all", "120:none", or in full "120:random:7:100-110", which ends with `floor` and `names`.
-[[nodiscard]] std::string cut_name(const FolderCut& cut);
-// kInvalidArgument. The caller checks that the point lies within the workload.
-[[nodiscard]] Result<FolderCut> parse_cut(std::string_view name);
 
 struct FileContent {
   uint64_t size = 0;
@@ -61,14 +36,6 @@ struct FolderState {
   size_t marks = 0;     // before the cut
   size_t unsynced = 0;  // events that a cut at this point could lose
   std::vector<LostEvent> lost;
-};
-
-// For each event, the first point at which no cut can lose it; kNeverDurable if there is none.
-inline constexpr uint64_t kNeverDurable = UINT64_MAX;
-struct DurablePoints {
-  std::vector<uint64_t> of_event;
-  std::map<uint64_t, uint64_t> of_old_name;  // of renames whose source folder is synced first
-  std::vector<uint64_t> kept_with_file;      // new names that only their file's fsync made durable
 };
 
 class FolderModel {
