@@ -23,7 +23,7 @@ strata_unit(gcs_azure OPTIMISE -O1 objstore_api_gcs objstore_api_gcs_call objsto
 strata_unit(store OPTIMISE -O1 objstore_store_local_members objstore_store_local_scrub common_net_ceph
   objstore_store_ceph blockdev_volume_rbd)
 strata_unit(volume OPTIMISE -O1 blockdev_volume blockdev_volume_snapshot blockdev_volume_snapshot_repository
-  blockdev_crash_test_model
+  blockdev_crash_test_model blockdev_crash_test_trace
   blockdev_crash_test blockdev_device_guard blockdev_device_image blockdev_export_host common_runtime_harness)
 strata_unit(services OPTIMISE -O1 common_gateway_cost common_gateway_faults objstore_services_iam
   objstore_services_events objstore_services_queues objstore_api_sqs_sns objstore_api_kms objstore_store_loss_model)

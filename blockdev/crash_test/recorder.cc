@@ -9,6 +9,7 @@
 #include "blockdev/crash_test/file_changes.h"
 #include "blockdev/crash_test/subprocess.h"
 #include "blockdev/export/host/command.h"
+#include "common/runtime/harness/worker.h"
 
 namespace strata::crash_test {
 namespace {
@@ -29,8 +30,13 @@ Result<harness::MarkPipe> new_pipe(const std::string& path) {
 
 class Recorder {
  public:
-  Recorder(const RunContext& run, const VolumeSpec& volume, LogDevice& disk, uint64_t states)
-      : run_(run), volume_(volume), disk_(disk), states_(states) {}
+  Recorder(const RunContext& run, const VolumeSpec& volume, LogDevice& disk, uint64_t states,
+           bool allows_io_uring)
+      : run_(run),
+        volume_(volume),
+        disk_(disk),
+        states_(states),
+        allows_io_uring_(allows_io_uring) {}
 
   Result<WorkloadTraces> record() {
     ServedDisk served(disk_, run_.folder);
@@ -87,7 +93,7 @@ class Recorder {
     std::optional<harness::MarkPipe> steps;
     if (volume_.has_steps) {
       TRY_ASSIGN(steps, new_pipe(run_.folder.steps()));
-      workload = in_steps(std::move(workload), run_.folder, states_);
+      workload = in_steps(std::move(workload), run_.folder, states_, allows_io_uring_);
     }
     TRY(disk_.begin(std::move(marks), std::move(steps)));
     return run_to_success("workload", workload);
@@ -105,21 +111,35 @@ class Recorder {
   const VolumeSpec& volume_;
   LogDevice& disk_;
   const uint64_t states_;
+  const bool allows_io_uring_;  // with steps
 };
 
-}  // namespace
-
-Result<WorkloadTraces> record_workload(const RunContext& run, const VolumeSpec& volume,
-                                       const std::string& path, uint64_t states) {
+Result<WorkloadTraces> record_once(const RunContext& run, const VolumeSpec& volume,
+                                   const std::string& path, uint64_t states, bool allows_io_uring) {
   TRY_ASSIGN(RecordingWriter writer,
              RecordingWriter::create_file(path, volume, run.settings.limit_bytes));
   LogDevice disk(volume.size_bytes, std::move(writer));
-  Result<WorkloadTraces> traces = Recorder(run, volume, disk, states).record();
+  Result<WorkloadTraces> traces = Recorder(run, volume, disk, states, allows_io_uring).record();
   // A full recording is the cause of whatever else went wrong.
   const Status written = traces.ok() ? disk.finish() : disk.catch_up();
   if (written.ok() && traces.ok()) return traces;
   (void)unlink(path.c_str());
   return written.ok() ? traces.error() : written.error();
+}
+
+}  // namespace
+
+Result<WorkloadTraces> record_workload(const RunContext& run, const VolumeSpec& volume,
+                                       const std::string& path, uint64_t states) {
+  Result<WorkloadTraces> traces = record_once(run, volume, path, states, false);
+  if (!volume.has_steps) return traces;
+  if (!traces.ok() && unseen_in_steps(run.folder).has(Unseen::kRingRefused)) {
+    TRY(harness::check_interrupt());
+    run.output.note("The workload failed without io_uring, so it runs again with it.");
+    traces = record_once(run, volume, path, states, true);
+  }
+  if (traces.ok()) traces->unseen = unseen_in_steps(run.folder).sentences();
+  return traces;
 }
 
 }  // namespace strata::crash_test

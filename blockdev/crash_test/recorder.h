@@ -7,10 +7,11 @@
 
 namespace strata::crash_test {
 
-// Signs that the workload kept its data somewhere else.
+// Signs that the workload kept its data somewhere else, or wrote it unseen.
 struct WorkloadTraces {
-  bool volume_untouched = false;     // it changed no file of the mounted filesystem
-  bool left_files_off_disk = false;  // nothing is mounted, and it wrote to the plain folder
+  bool volume_untouched = false;         // it changed no file of the mounted filesystem
+  bool left_files_off_disk = false;      // nothing is mounted, and it wrote to the plain folder
+  std::vector<std::string> unseen = {};  // sentences on writes between which there is no step
 };
 
 // path: a new file, which is removed again on an error. states: how many will be checked.

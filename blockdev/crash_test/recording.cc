@@ -3,8 +3,6 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/stat.h>
-#include <sys/uio.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -33,24 +31,6 @@ using EntryHead = std::array<std::byte, kEntryHeadBytes>;
 uint32_t entry_checksum(const EntryHead& head, Bytes data, uint32_t before) {
   const uint32_t of_head = digest::crc32c(Bytes(head).subspan(4), before);
   return data.empty() ? of_head : digest::crc32c(data, of_head);
-}
-
-// One system call, unless the filesystem takes only a part.
-Status write_both(int file, uint64_t position, Bytes first, Bytes second) {
-  while (!first.empty() || !second.empty()) {
-    // pwritev does not change what it writes.
-    const std::array<iovec, 2> parts = {{{const_cast<std::byte*>(first.data()), first.size()},
-                                         {const_cast<std::byte*>(second.data()), second.size()}}};
-    const ssize_t written = pwritev(file, parts.data(), parts.size(), static_cast<off_t>(position));
-    if (written < 0 && errno == EINTR) continue;
-    if (written <= 0) return errno_error(written < 0 ? errno : EIO, "writing the recording");
-    const auto done = static_cast<size_t>(written);
-    const size_t of_first = std::min(done, first.size());
-    first = first.subspan(of_first);
-    second = second.subspan(done - of_first);
-    position += done;
-  }
-  return {};
 }
 
 class RecordingReader {
@@ -201,11 +181,7 @@ Result<RecordingWriter> RecordingWriter::create_file(const std::string& path,
 
 Result<uint64_t> RecordingWriter::append(const Entry& entry, Bytes data) {
   const uint64_t position = bytes_ + kEntryHeadBytes;
-  if (position + data.size() > limit_bytes_) {
-    return Error(Code::kNoSpace,
-                 fmt::format("the recording is full at {}; write less, or raise --recording-limit",
-                             format_size(limit_bytes_)));
-  }
+  if (position + data.size() > limit_bytes_) return recording_is_full(limit_bytes_);
   if (entry.kind == EntryKind::kMark || entry.kind == EntryKind::kStep) mark_bytes_ += data.size();
   if (++entries_ > kEntriesMax || mark_bytes_ > kAllMarksBytesMax) {
     return Error(Code::kNoSpace,
@@ -227,28 +203,10 @@ Result<uint64_t> RecordingWriter::append(const Entry& entry, Bytes data) {
 
 Result<Recording> Recording::open(const std::string& path) {
   Recording out;
-  out.file.reset(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
-  struct stat info{};
-  if (!out.file.valid() || fstat(out.file.get(), &info) != 0) {
-    return errno_error(errno, "opening " + path);
-  }
-  if (!S_ISREG(info.st_mode)) return Error(Code::kCorrupt, path + " is not a file");
-  out.bytes = static_cast<uint64_t>(info.st_size);
+  TRY_ASSIGN(out.bytes, open_recording_file(path, out.file));
   const Status read = RecordingReader(out).read_all();
   if (!read.ok()) return read.error().with_context(path);
   return out;
-}
-
-Status read_exactly(int file, uint64_t position, MutableBytes into) {
-  while (!into.empty()) {
-    const ssize_t got = pread(file, into.data(), into.size(), static_cast<off_t>(position));
-    if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return errno_error(errno, "reading the recording");
-    if (got == 0) return Error(Code::kCorrupt, "the recording is cut short");
-    into = into.subspan(static_cast<size_t>(got));
-    position += static_cast<uint64_t>(got);
-  }
-  return {};
 }
 
 }  // namespace strata::crash_test

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "blockdev/crash_test/trace/recording_io.h"
 #include "common/base/bytes.h"
 #include "common/base/result.h"
 #include "common/base/unique_fd.h"
@@ -76,8 +77,5 @@ struct Recording {
   std::vector<std::string> marks;
   std::vector<std::string> steps;  // their texts
 };
-
-// kCorrupt if the file ends before `into` is full.
-[[nodiscard]] Status read_exactly(int file, uint64_t position, MutableBytes into);
 
 }  // namespace strata::crash_test

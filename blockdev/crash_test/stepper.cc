@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/ioctl.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -12,10 +13,11 @@
 #include <cerrno>
 #include <condition_variable>
 #include <deque>
+#include <fstream>
 #include <future>
 
 #include "blockdev/crash_test/steps.h"
-#include "blockdev/crash_test/system_calls.h"
+#include "blockdev/crash_test/trace/file_operation.h"
 #include "common/base/mutex.h"
 #include "common/base/thread.h"
 
@@ -37,6 +39,9 @@ class Stepper {
     folder_ = {workload_.folder, info.st_dev};
     pipe_.reset(open(workload_.step_pipe.c_str(), O_WRONLY | O_CLOEXEC));
     if (!pipe_.valid()) return errno_error(errno, "opening " + workload_.step_pipe);
+    unseen_file_.reset(
+        open(workload_.unseen_file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
+    if (!unseen_file_.valid()) return errno_error(errno, "opening " + workload_.unseen_file);
     std::future<Result<UniqueFd>> installed = installed_.get_future();
     TRY_ASSIGN(std::thread shell, start_thread("the workload", [this] { run_shell(); }));
     Result<UniqueFd> listener = installed.get();
@@ -98,8 +103,44 @@ class Stepper {
         if (errno == EINTR || errno == ENOENT) continue;  // ENOENT: the caller got a signal
         give_up(errno_error(errno, "receiving a system call"));
       }
-      const std::optional<std::string> text = describe_call(call, folder_);
-      if (!text || !hold_for_step(call.id, *text)) resume(call.id);
+      handle(call);
+    }
+  }
+
+  void handle(const seccomp_notif& call) {
+    std::string text;
+    for (const FileOperation& operation : operations_of(static_cast<pid_t>(call.pid), call.data)) {
+      if (operation.kind == CallKind::kSetUpRing) {
+        note_unseen(workload_.allows_io_uring ? Unseen::kRingSteps : Unseen::kRingRefused, "");
+        return resume(call.id, workload_.allows_io_uring ? 0 : ENOSYS);
+      }
+      if (!changes_volume(operation)) continue;
+      if (operation.kind == CallKind::kMap) {
+        note_unseen(Unseen::kMappingSteps, operation.first.path);
+      } else if (text.empty()) {
+        text = operation.text(folder_);
+      } else {
+        note_unseen(Unseen::kAioSteps, operation.first.path);
+      }
+    }
+    if (text.empty() || !hold_for_step(call.id, text)) resume(call.id);
+  }
+
+  [[nodiscard]] bool changes_volume(const FileOperation& operation) const {
+    if (operation.is_sync || operation.makes_unnamed_file()) return false;
+    if (operation.kind == CallKind::kMap && (operation.flags & PROT_WRITE) == 0) return false;
+    const NamedFile& named = operation.second.path.empty() ? operation.first : operation.second;
+    // A subvolume of btrfs has another device, and a bind mount has another path.
+    return folder_.holds(named.path) ||
+           (named.file.exists() ? named.file : named.parent).info.st_dev == folder_.device;
+  }
+
+  void note_unseen(Unseen what, const std::string& path) {
+    const std::string file = folder_.shown(path);
+    if (!unseen_.add(what, file)) return;
+    const std::string line = fmt::format("{} {}\n", static_cast<int>(what), file);
+    if (write(unseen_file_.get(), line.data(), line.size()) < 0) {
+      give_up(errno_error(errno, "writing " + workload_.unseen_file));
     }
   }
 
@@ -112,9 +153,10 @@ class Stepper {
     return true;
   }
 
-  void resume(uint64_t call) const {
-    seccomp_notif_resp reply{
-        .id = call, .val = 0, .error = 0, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE};
+  // With an error, the call fails and is not made.
+  void resume(uint64_t call, int error = 0) const {
+    seccomp_notif_resp reply{.id = call, .val = 0, .error = -error, .flags = 0};
+    if (error == 0) reply.flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE;
     if (ioctl(listener_.get(), SECCOMP_IOCTL_NOTIF_SEND, &reply) != 0 && errno != ENOENT) {
       give_up(errno_error(errno, "resuming a system call"));
     }
@@ -145,6 +187,8 @@ class Stepper {
   WatchedFolder folder_;
   UniqueFd volume_;
   UniqueFd pipe_;
+  UniqueFd unseen_file_;
+  UnseenList unseen_;  // of the receiving thread
   UniqueFd listener_;
   std::promise<Result<UniqueFd>> installed_;
   Mutex mutex_;
@@ -158,6 +202,16 @@ class Stepper {
 
 Status run_in_steps(const SteppedWorkload& workload) {
   return Stepper(workload).run();
+}
+
+UnseenList load_unseen(const std::string& unseen_file) {
+  UnseenList unseen;
+  std::ifstream lines(unseen_file);
+  std::string file;
+  for (int what = 0; lines >> what && std::getline(lines.ignore(), file);) {
+    unseen.add(static_cast<Unseen>(what), file);
+  }
+  return unseen;
 }
 
 }  // namespace strata::crash_test

@@ -20,6 +20,11 @@ constexpr std::chrono::minutes kListingTime{10};
 constexpr const char* kFolderVariable = "STRATA_CRASH_FOLDER";
 constexpr const char* kWorkloadVariable = "STRATA_CRASH_WORKLOAD";
 constexpr const char* kStatesVariable = "STRATA_CRASH_STATES";
+constexpr const char* kRingVariable = "STRATA_CRASH_IO_URING";
+
+std::string unseen_file_in(const WorkFolder& folder) {
+  return folder.path + "/unseen";
+}
 
 // Through /proc, which still works when the program's file has been replaced.
 harness::UserCommand as_subprocess(harness::UserCommand command, std::string_view job,
@@ -63,7 +68,9 @@ Status do_job(const std::string& job) {
     return run_in_steps({.command = take_variable(kWorkloadVariable),
                          .folder = folder.mount_point(),
                          .step_pipe = folder.steps(),
-                         .states = parse_u64(take_variable(kStatesVariable)).value_or(0)});
+                         .unseen_file = unseen_file_in(folder),
+                         .states = parse_u64(take_variable(kStatesVariable)).value_or(0),
+                         .allows_io_uring = take_variable(kRingVariable) == "true"});
   }
   ListLimits limits;
   if (job == "stat") {
@@ -84,10 +91,15 @@ Result<FileList> stat_volume(const WorkFolder& folder) {
 }
 
 harness::UserCommand in_steps(harness::UserCommand workload, const WorkFolder& folder,
-                              uint64_t states) {
+                              uint64_t states, bool allows_io_uring) {
   workload.environment.push_back(fmt::format("{}={}", kWorkloadVariable, workload.text));
   workload.environment.push_back(fmt::format("{}={}", kStatesVariable, states));
+  workload.environment.push_back(fmt::format("{}={}", kRingVariable, allows_io_uring));
   return as_subprocess(std::move(workload), "step", folder);
+}
+
+UnseenList unseen_in_steps(const WorkFolder& folder) {
+  return load_unseen(unseen_file_in(folder));
 }
 
 int run_subprocess(const std::string& job, const harness::Output& output) {

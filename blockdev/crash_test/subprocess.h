@@ -6,6 +6,7 @@
 
 #include "blockdev/crash_test/file_list.h"
 #include "blockdev/crash_test/served_disk.h"
+#include "blockdev/crash_test/trace/unseen.h"
 #include "common/runtime/harness/user_command.h"
 
 namespace strata::crash_test {
@@ -16,6 +17,8 @@ namespace strata::crash_test {
 [[nodiscard]] Result<FileList> stat_volume(const WorkFolder& folder);
 // The workload, run by stepper.h. Its steps go to the folder's pipe.
 [[nodiscard]] harness::UserCommand in_steps(harness::UserCommand workload, const WorkFolder& folder,
-                                            uint64_t states);
+                                            uint64_t states, bool allows_io_uring);
+// What was not seen of that workload, once it has ended.
+[[nodiscard]] UnseenList unseen_in_steps(const WorkFolder& folder);
 
 }  // namespace strata::crash_test

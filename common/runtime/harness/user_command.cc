@@ -41,7 +41,20 @@ std::vector<char*> environment_with(std::vector<std::string>& added) {
   return entries;
 }
 
-Result<pid_t> start_shell(UserCommand& command) {
+std::string tail_of_output(const std::string& path) {
+  std::ifstream file(path, std::ios::ate);
+  const std::streamoff skipped = std::max<std::streamoff>(0, file.tellg() - kOutputTailBytes);
+  file.seekg(skipped);
+  std::string text(kOutputTailBytes, '\0');
+  file.read(text.data(), kOutputTailBytes);
+  text.resize(static_cast<size_t>(file.gcount()));
+  if (skipped > 0) text.replace(0, text.substr(0, 200).find('\n') + 1, "...\n");
+  return text;
+}
+
+}  // namespace
+
+Result<pid_t> start_shell(UserCommand& command, const std::function<void()>& in_child) {
   const char* const path = command.output_file.c_str();
   (void)unlink(path);
   const UniqueFd input(open("/dev/null", O_RDONLY));
@@ -56,6 +69,7 @@ Result<pid_t> start_shell(UserCommand& command) {
   setsid();
   prctl(PR_SET_PDEATHSIG, SIGTERM);
   if (getppid() != parent) _exit(127);
+  if (in_child) in_child();
   dup2(input.get(), STDIN_FILENO);
   dup2(output.get(), STDOUT_FILENO);
   dup2(output.get(), STDERR_FILENO);
@@ -64,18 +78,24 @@ Result<pid_t> start_shell(UserCommand& command) {
   _exit(127);
 }
 
-std::string tail_of_output(const std::string& path) {
-  std::ifstream file(path, std::ios::ate);
-  const std::streamoff skipped = std::max<std::streamoff>(0, file.tellg() - kOutputTailBytes);
-  file.seekg(skipped);
-  std::string text(kOutputTailBytes, '\0');
-  file.read(text.data(), kOutputTailBytes);
-  text.resize(static_cast<size_t>(file.gcount()));
-  if (skipped > 0) text.replace(0, text.substr(0, 200).find('\n') + 1, "...\n");
-  return text;
+CommandResult result_of_exit(const UserCommand& command, int wait_status) {
+  CommandResult result;
+  result.output = tail_of_output(command.output_file);
+  if (!WIFEXITED(wait_status)) {
+    result.status = 128 + WTERMSIG(wait_status);
+    result.failure = fmt::format("was killed by signal {}", WTERMSIG(wait_status));
+  } else if (WEXITSTATUS(wait_status) != 0) {
+    result.status = WEXITSTATUS(wait_status);
+    result.failure = fmt::format("exited with status {}", result.status);
+  }
+  return result;
 }
 
-}  // namespace
+CommandResult result_of_timeout(const UserCommand& command) {
+  const double seconds = std::chrono::duration<double>(command.timeout).count();
+  return {fmt::format("did not end within {} (--timeout)", format_duration(seconds)),
+          tail_of_output(command.output_file), 128 + SIGKILL, true};
+}
 
 CommandGroup::~CommandGroup() {
   kill_all();
@@ -87,18 +107,6 @@ Status CommandGroup::start(UserCommand command) {
   UniqueFd exited(static_cast<int>(syscall(SYS_pidfd_open, process, 0)));
   shells_.push_back({std::move(command), process, std::move(exited), deadline, std::nullopt});
   return {};
-}
-
-void CommandGroup::record_end(Shell& shell, int wait_status) {
-  CommandResult& result = shell.result.emplace();
-  result.output = tail_of_output(shell.command.output_file);
-  if (!WIFEXITED(wait_status)) {
-    result.status = 128 + WTERMSIG(wait_status);
-    result.failure = fmt::format("was killed by signal {}", WTERMSIG(wait_status));
-  } else if (WEXITSTATUS(wait_status) != 0) {
-    result.status = WEXITSTATUS(wait_status);
-    result.failure = fmt::format("exited with status {}", result.status);
-  }
 }
 
 Status CommandGroup::wait_briefly() {
@@ -115,15 +123,15 @@ Status CommandGroup::wait_briefly() {
   int status = 0;
   for (pid_t ended = 0; (ended = waitpid(-1, &status, WNOHANG)) > 0;) {
     for (Shell& shell : shells_) {
-      if (!shell.result && shell.process == ended) record_end(shell, status);
+      if (!shell.result && shell.process == ended) {
+        shell.result = result_of_exit(shell.command, status);
+      }
     }
   }
   for (Shell& shell : shells_) {
     if (shell.result || !shell.deadline.passed(std::chrono::steady_clock::now())) continue;
     kill(-shell.process, SIGKILL);
-    const double seconds = std::chrono::duration<double>(shell.command.timeout).count();
-    shell.result = {fmt::format("did not end within {} (--timeout)", format_duration(seconds)),
-                    tail_of_output(shell.command.output_file), 128 + SIGKILL, true};
+    shell.result = result_of_timeout(shell.command);
   }
   return {};
 }
@@ -132,7 +140,7 @@ void CommandGroup::kill_all() {
   for (Shell& shell : shells_) {
     if (shell.result) continue;
     kill(-shell.process, SIGKILL);  // the whole group at once, so that none sees another die
-    record_end(shell, kKilledStatus);
+    shell.result = result_of_exit(shell.command, kKilledStatus);
   }
   end_descendants();
 }

@@ -62,12 +62,18 @@ class CommandGroup {
     Deadline deadline;
     std::optional<CommandResult> result;
   };
-  static void record_end(Shell& shell, int wait_status);
 
   std::vector<Shell> shells_;
 };
 
 // When the command has ended, every process that it has left is killed.
 [[nodiscard]] Result<CommandResult> run_user_command(const UserCommand& command);
+
+// For a caller that waits for the shell itself. `in_child` runs between fork and exec, so it may
+// make only async-signal-safe calls.
+[[nodiscard]] Result<pid_t> start_shell(UserCommand& command,
+                                        const std::function<void()>& in_child = {});
+[[nodiscard]] CommandResult result_of_exit(const UserCommand& command, int wait_status);
+[[nodiscard]] CommandResult result_of_timeout(const UserCommand& command);
 
 }  // namespace strata::harness

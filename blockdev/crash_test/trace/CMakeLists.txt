@@ -1,0 +1,2 @@
+strata_library(blockdev_crash_test_trace DEPS blockdev_crash_test_model common_runtime_harness common_base_digest
+  common_base fmt::fmt)
