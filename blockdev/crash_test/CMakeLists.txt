@@ -1,3 +1,4 @@
-strata_library(blockdev_crash_test DEPS blockdev_export_host blockdev_device_layers blockdev_export_nbd
+strata_library(blockdev_crash_test DEPS blockdev_crash_test_folder
+  blockdev_export_host blockdev_device_layers blockdev_export_nbd
   blockdev_device common_base_metrics common_base_digest common_base_codec common_base nlohmann_json::nlohmann_json
   common_runtime_harness blockdev_crash_test_model blockdev_crash_test_trace fmt::fmt)

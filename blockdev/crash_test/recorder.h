@@ -1,4 +1,4 @@
-// Makes one recording: a new filesystem, the setup, and the workload.
+// Makes the recordings of one run: a new filesystem or folder, the setup, and the workload.
 //
 // Thread rule: the main thread of the worker.
 #pragma once
@@ -18,5 +18,20 @@ struct WorkloadTraces {
 [[nodiscard]] Result<WorkloadTraces> record_workload(const RunContext& run,
                                                      const VolumeSpec& volume,
                                                      const std::string& path, uint64_t states);
+
+// Records only the workload's system calls, in an ordinary folder.
+[[nodiscard]] Status record_in_folder(const RunContext& run, const std::string& path);
+
+struct SharedRun {
+  WorkloadTraces traces;
+  Status calls;  // whether they were recorded
+};
+
+// Records a volume without steps and the system calls in one run. If the workload fails, or cannot
+// be traced, the volume alone is recorded in a second.
+[[nodiscard]] Result<SharedRun> record_disk_and_calls(const RunContext& run,
+                                                      const VolumeSpec& volume,
+                                                      const std::string& disk_path,
+                                                      const std::string& calls_path);
 
 }  // namespace strata::crash_test

@@ -10,6 +10,7 @@
 
 #include "blockdev/crash_test/crash_test.h"
 #include "blockdev/crash_test/stepper.h"
+#include "blockdev/crash_test/traced_run.h"
 #include "common/base/parse.h"
 
 namespace strata::crash_test {
@@ -26,14 +27,6 @@ std::string unseen_file_in(const WorkFolder& folder) {
   return folder.path + "/unseen";
 }
 
-// Through /proc, which still works when the program's file has been replaced.
-harness::UserCommand as_subprocess(harness::UserCommand command, std::string_view job,
-                                   const WorkFolder& folder) {
-  command.text = fmt::format("exec /proc/{}/exe {} {}", getpid(), kSubprocessCommand, job);
-  command.environment.push_back(fmt::format("{}={}", kFolderVariable, folder.path));
-  return command;
-}
-
 Result<FileList> list_in_subprocess(std::string_view job, const WorkFolder& folder) {
   const harness::UserCommand plain{
       .text = {}, .environment = {}, .output_file = folder.output(), .timeout = kListingTime};
@@ -41,14 +34,6 @@ Result<FileList> list_in_subprocess(std::string_view job, const WorkFolder& fold
   if (end.failure.empty()) return load_file_list(folder.file_list());
   return Error(Code::kIo,
                fmt::format("listing the volume's files {}\n{}", end.failure, end.output));
-}
-
-// Removes it, so that the workload has the same environment in every pass.
-std::string take_variable(const char* name) {
-  const char* const value = std::getenv(name);
-  std::string out = value == nullptr ? "" : value;
-  unsetenv(name);
-  return out;
 }
 
 // File times come from a clock that ticks every 1 to 10 ms. A change within the same tick as the
@@ -61,9 +46,10 @@ void await_file_clock_tick() {
 
 Status do_job(const std::string& job) {
   const WorkFolder folder{take_variable(kFolderVariable)};
-  if (folder.path.empty() || (job != "list" && job != "stat" && job != "step")) {
+  if (folder.path.empty() || (job != "list" && job != "stat" && job != "step" && job != "trace")) {
     return Error(Code::kInvalidArgument, "only strata crash-test starts this command");
   }
+  if (job == "trace") return do_trace_job(folder);
   if (job == "step") {
     return run_in_steps({.command = take_variable(kWorkloadVariable),
                          .folder = folder.mount_point(),
@@ -81,6 +67,21 @@ Status do_job(const std::string& job) {
 }
 
 }  // namespace
+
+// Through /proc, which still works when the program's file has been replaced.
+harness::UserCommand as_subprocess(harness::UserCommand command, std::string_view job,
+                                   const WorkFolder& folder) {
+  command.text = fmt::format("exec /proc/{}/exe {} {}", getpid(), kSubprocessCommand, job);
+  command.environment.push_back(fmt::format("{}={}", kFolderVariable, folder.path));
+  return command;
+}
+
+std::string take_variable(const char* name) {
+  const char* const value = std::getenv(name);
+  std::string out = value == nullptr ? "" : value;
+  unsetenv(name);
+  return out;
+}
 
 Result<FileList> list_volume(const WorkFolder& folder) {
   return list_in_subprocess("list", folder);

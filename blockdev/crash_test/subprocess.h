@@ -11,6 +11,14 @@
 
 namespace strata::crash_test {
 
+// The command, with a job of the subprocess in place of its text. Arguments go into its
+// environment.
+[[nodiscard]] harness::UserCommand as_subprocess(harness::UserCommand command, std::string_view job,
+                                                 const WorkFolder& folder);
+// In the subprocess: reads and removes an argument, so that the workload has the same environment
+// in every pass.
+[[nodiscard]] std::string take_variable(const char* name);
+
 // The files of the mounted volume, with checksums.
 [[nodiscard]] Result<FileList> list_volume(const WorkFolder& folder);
 // The same without reading files or changing the disk. Any later change of a file alters the list.

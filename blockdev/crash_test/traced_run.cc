@@ -36,15 +36,16 @@ Status trace_as_told(const WorkFolder& folder) {
     return {};
   };
   return trace_workload({.text = take_variable(kTracedCommandVariable),
-                     .environment = {},
-                     .output_file = folder.output(),
-                     .timeout = std::chrono::milliseconds(number(kTracedTimeoutVariable))},
-                    {.folder = folder.mount_point(),
-                     .mark_pipe = folder.marks(),
-                     .recording = take_variable(kTraceFileVariable),
-                     .block_bytes = static_cast<uint32_t>(number(kTraceBlockVariable)),
-                     .limit_bytes = number(kTraceLimitVariable),
-                     .runs_syncs = true, .on_mark = pass_on});
+                         .environment = {},
+                         .output_file = folder.output(),
+                         .timeout = std::chrono::milliseconds(number(kTracedTimeoutVariable))},
+                        {.folder = folder.mount_point(),
+                         .mark_pipe = folder.marks(),
+                         .recording = take_variable(kTraceFileVariable),
+                         .block_bytes = static_cast<uint32_t>(number(kTraceBlockVariable)),
+                         .limit_bytes = number(kTraceLimitVariable),
+                         .runs_syncs = true,
+                         .on_mark = pass_on});
 }
 
 }  // namespace
@@ -59,7 +60,7 @@ Status trace_workload(const harness::UserCommand& workload, const RecordingPlan&
 }
 
 Status trace_beside_disk(const harness::UserCommand& workload, const RecordingPlan& plan,
-                              const WorkFolder& folder) {
+                         const WorkFolder& folder) {
   harness::UserCommand tracer = as_subprocess(workload, "trace", folder);
   const auto tell = [&tracer](const char* name, const auto& value) {
     tracer.environment.push_back(fmt::format("{}={}", name, value));

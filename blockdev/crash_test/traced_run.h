@@ -15,10 +15,11 @@ namespace strata::crash_test {
 inline constexpr std::string_view kFailedWhenTraced = "failed_when_traced";
 
 // In this process, which must serve no disk. A workload that fails is an error.
-[[nodiscard]] Status trace_workload(const harness::UserCommand& workload, const RecordingPlan& plan);
+[[nodiscard]] Status trace_workload(const harness::UserCommand& workload,
+                                    const RecordingPlan& plan);
 // The same in a subprocess, which passes the marks on to the pipe folder.disk_marks().
 [[nodiscard]] Status trace_beside_disk(const harness::UserCommand& workload,
-                                            const RecordingPlan& plan, const WorkFolder& folder);
+                                       const RecordingPlan& plan, const WorkFolder& folder);
 // What that subprocess does. It ends the process, and returns only if the tracer is lost.
 [[nodiscard]] Status do_trace_job(const WorkFolder& folder);
 

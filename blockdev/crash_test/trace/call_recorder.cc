@@ -27,7 +27,8 @@ std::array<const HeldFile*, 4> files_of_operation(const FileOperation& operation
 class CallRecorder final : public CallObserver {
  public:
   CallRecorder(const RecordingPlan& plan, const HeldFile& root, int file, harness::MarkPipe marks)
-      : folder_{root.path(), root.info.st_dev},
+      : plan_(plan),
+        folder_{root.path(), root.info.st_dev},
         marks_(std::move(marks)),
         mark_pipe_(hold_path(plan.mark_pipe).key()),
         writer_(file, plan.block_bytes) {
@@ -68,7 +69,10 @@ class CallRecorder final : public CallObserver {
   void take_marks() {
     const Result<std::vector<std::string>> lines = marks_.take();
     if (!lines.ok()) return writer_.fail_unless(lines.error());
-    for (const std::string& line : *lines) writer_.add_mark(line);
+    for (const std::string& line : *lines) {
+      writer_.add_mark(line);
+      if (plan_.on_mark) writer_.fail_unless(plan_.on_mark(line));
+    }
   }
 
   CallFate before(const FileOperation& operation) override {
@@ -102,7 +106,7 @@ class CallRecorder final : public CallObserver {
     mapped_.compare_all();
     writer_.set_call(operation.text(folder_));
     writer_.add_event({.effect = Effect::kSyncAll});
-    return CallFate::kSkip;
+    return plan_.runs_syncs ? CallFate::kRun : CallFate::kSkip;
   }
 
   CallFate before_call_on_mapping(const FileOperation& operation) {
@@ -135,7 +139,7 @@ class CallRecorder final : public CallObserver {
     if (operation.kind != CallKind::kSync) return CallFate::kFollow;
     writer_.set_call(operation.text(folder_));
     writer_.add_event({.effect = Effect::kSync, .inode = inode});
-    return CallFate::kSkip;
+    return plan_.runs_syncs ? CallFate::kRun : CallFate::kSkip;
   }
 
   void expect_mapped_writes(InodeId inode) {
@@ -270,6 +274,7 @@ class CallRecorder final : public CallObserver {
     }
   }
 
+  const RecordingPlan& plan_;
   const WatchedFolder folder_;
   harness::MarkPipe marks_;
   const HeldFile::Key mark_pipe_;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 
 #include "common/runtime/harness/user_command.h"
@@ -16,6 +17,9 @@ struct RecordingPlan {
   std::string recording;  // a new file
   uint32_t block_bytes = 4096;
   uint64_t limit_bytes = UINT64_MAX;  // the folder's first content does not count
+  // For a folder whose disk is recorded too: syncs must reach it, and marks before the next call.
+  bool runs_syncs = false;
+  std::function<Status(const std::string&)> on_mark = {};
 };
 
 struct RecordedRun {
