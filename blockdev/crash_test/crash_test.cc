@@ -170,11 +170,15 @@ class CrashTest {
 
   Status check_pass(PassReport& pass, const OpenedPass& opened, uint64_t states) {
     if (opened.ok()) note_recording(pass);
-    const Status ready = opened.ok() ? (*opened)->check_without_cut() : opened.error();
-    if (ready.ok()) return check_states(pass, **opened, states);
+    Status done = opened.ok() ? (*opened)->check_without_cut() : opened.error();
+    if (done.ok()) {
+      done = check_states(pass, **opened, states);
+      // A folder can fail where a disk does not, as when its files are too big for TMPDIR.
+      if (done.ok() || pass.pass != Pass::kPosix) return done;
+    }
     TRY(harness::check_interrupt());
-    if (is_required(pass)) return ready.error();
-    pass.error = ready.error().message;
+    if (is_required(pass)) return done;
+    pass.error = done.error().message;
     return {};
   }
 

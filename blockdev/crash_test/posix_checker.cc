@@ -7,19 +7,18 @@
 
 #include "blockdev/crash_test/folder/state_folder.h"
 #include "blockdev/crash_test/model/cut_picker.h"
+#include "blockdev/crash_test/model/effects.h"
 #include "blockdev/crash_test/trace/call_recording.h"
 #include "common/runtime/harness/worker.h"
 
 namespace strata::crash_test {
 namespace {
 
-bool is_flush_event(const FileEvent& event) {
-  return event.effect == Effect::kSync || event.effect == Effect::kSyncRange ||
-         event.effect == Effect::kSyncAll;
-}
+// A diagnosis runs the checker many times, which takes hours if it hangs until its timeout.
+constexpr std::chrono::minutes kDiagnosisTimeMax{15};
 
 bool is_change_event(const FileEvent& event) {
-  return event.effect != Effect::kMark && !is_flush_event(event);
+  return event.effect != Effect::kMark && !is_sync_event(event);
 }
 
 class PosixChecker final : public PassChecker {
@@ -36,7 +35,7 @@ class PosixChecker final : public PassChecker {
     }
     report.volume = {.filesystem = "posix"};
     report.workload = {.writes = std::ranges::count_if(events(), is_change_event),
-                       .flushes = std::ranges::count_if(events(), is_flush_event),
+                       .flushes = std::ranges::count_if(events(), is_sync_event),
                        .marks = marks_.size(),
                        .recording_bytes = recording_.bytes};
     report.unseen = recording_.unseen;
@@ -84,7 +83,11 @@ class PosixChecker final : public PassChecker {
     TRY_ASSIGN(std::optional<FailedState> failed, check(cut));
     if (!failed) return failed;
     // A checker that always fails, as one that only prints the state may, points at no flaw.
-    if (const auto uncut = check(without_cut()); uncut.ok() && !*uncut) diagnose(cut, *failed);
+    if (const Result<bool> always = fails_after(without_cut()); always.ok() && *always) {
+      failed->why_no_diagnosis = "the checker fails without a cut too";
+    } else {
+      diagnose(cut, *failed);
+    }
     explain(cut, *failed);
     return failed;
   }
@@ -180,9 +183,16 @@ class PosixChecker final : public PassChecker {
   // Sets failed.diagnosis, and returns the failure after its cut if that is another one. An error,
   // here and in explain(), leaves a part of the report out and never hides the failure.
   std::optional<FailedState> diagnose(const FolderCut& cut, FailedState& failed) {
-    Result<Diagnosis> found =
-        diagnose_cut(model_, cut, [this](const FolderCut& tried) { return fails_after(tried); });
-    if (!found.ok()) return std::nullopt;
+    const Deadline deadline = Deadline::after(kDiagnosisTimeMax);
+    const FailsAfter fails = [&](const FolderCut& tried) -> Result<bool> {
+      if (!deadline.passed(std::chrono::steady_clock::now())) return fails_after(tried);
+      return Error(Code::kTimeout, "the checker is too slow; if it hangs, lower --timeout");
+    };
+    Result<Diagnosis> found = diagnose_cut(model_, cut, fails);
+    if (!found.ok()) {
+      failed.why_no_diagnosis = found.error().message;
+      return std::nullopt;
+    }
     failed.diagnosis = std::move(*found);
     const auto simpler = outcomes_.find(cut_name(failed.diagnosis->cut));
     return simpler == outcomes_.end() ? std::nullopt : simpler->second;

@@ -33,6 +33,7 @@ struct FailedState {
   std::optional<FileChanges> files;
   std::string why_no_files;            // the comparison's error
   std::optional<Diagnosis> diagnosis;  // only in the pass posix
+  std::string why_no_diagnosis;
 };
 
 struct WorkloadCounts {

@@ -147,7 +147,7 @@ std::string caveats_text(const CrashReport& report) {
 }
 
 std::string diagnosis_text(const FailedState& failed) {
-  if (!failed.diagnosis) return "";
+  if (!failed.diagnosis) return "The cause was not found: " + failed.why_no_diagnosis + ".\n";
   const Diagnosis& diagnosis = *failed.diagnosis;
   std::string out = fmt::format("Cause: {}.\n", diagnosis.finding);
   for (const std::string& call : diagnosis.calls) out += "  " + call + "\n";
