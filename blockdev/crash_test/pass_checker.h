@@ -41,8 +41,8 @@ inline constexpr const char* kVolumeUntouched =
 // The message, followed by how the checker ended and what it printed.
 [[nodiscard]] Error with_checker_output(std::string_view message, const FailedState& failed);
 
-// Tells the user that the state is at `place`, and polls `watch` until Ctrl-C.
+// Tells the user that the state is at `location`, and polls `watch` until Ctrl-C.
 [[nodiscard]] Status hold_state(const harness::Output& output, const FailedState& held,
-                                const std::string& place, const std::function<Status()>& watch);
+                                const std::string& location, const std::function<Status()>& watch);
 
 }  // namespace strata::crash_test

@@ -24,7 +24,7 @@ constexpr const char* kTraceFileVariable = "STRATA_CRASH_RECORDING";
 constexpr const char* kTraceBlockVariable = "STRATA_CRASH_BLOCK";
 constexpr const char* kTraceLimitVariable = "STRATA_CRASH_LIMIT";
 
-Status trace_as_told(const WorkFolder& folder) {
+Status trace_from_variables(const WorkFolder& folder) {
   const auto number = [](const char* name) { return parse_u64(take_variable(name)).value_or(0); };
   const UniqueFd disk_marks(open(folder.disk_marks().c_str(), O_WRONLY | O_CLOEXEC));
   if (!disk_marks.valid()) return errno_error(errno, "opening " + folder.disk_marks());
@@ -83,7 +83,7 @@ Status trace_beside_disk(const harness::UserCommand& workload, const RecordingPl
 
 Status do_trace_job(const WorkFolder& folder) {
   const auto trace = [&folder] {
-    const Status traced = trace_as_told(folder);
+    const Status traced = trace_from_variables(folder);
     if (!traced.ok()) fmt::print(stderr, "{}", traced.error().message);
     return traced.ok() ? 0 : 1;
   };

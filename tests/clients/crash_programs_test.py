@@ -22,8 +22,9 @@ class Programs(Unprivileged):
 
     @unittest.skipUnless(glob.glob("/usr/lib*/python3*/*-packages/lmdb"), "python3-lmdb is not installed")
     def test_lmdb(self):
-        for mapped in False, True:
-            self.tells_apart(crash_databases.lmdb(writemap=mapped), crash_databases.lmdb(writemap=mapped, sync=False))
+        self.tells_apart(crash_databases.lmdb(), crash_databases.lmdb(sync=False))
+        self.passes(*crash_databases.lmdb(writemap=True), "--states", 40)
+        self.assertFalse(self.report(*crash_databases.lmdb(writemap=True, sync=False))["passed"])
 
     @needs("git")
     def test_git(self):

@@ -121,7 +121,7 @@ Status StateFolder::update_names() {
       const InodeId inode = wanted_at(entry);
       if (inode == tree_.inode_at(entry) || !tree_.has(entry.folder)) continue;
       if (tree_.is_visible(entry.folder)) {
-        TRY(place(entry, inode));
+        TRY(attach(entry, inode));
         placed_any = true;
       } else {
         stale_names_.insert(entry);
@@ -131,7 +131,7 @@ Status StateFolder::update_names() {
   return {};
 }
 
-Status StateFolder::place(const Dentry& entry, InodeId inode) {
+Status StateFolder::attach(const Dentry& entry, InodeId inode) {
   TRY(harness::check_interrupt());
   if (!tree_.has(inode)) {
     review_entries_of(inode);

@@ -29,7 +29,7 @@ class StateFolder {
   [[nodiscard]] Status update();
   [[nodiscard]] Status update_names();
   [[nodiscard]] Status update_contents();
-  [[nodiscard]] Status place(const Dentry& entry, InodeId inode);
+  [[nodiscard]] Status attach(const Dentry& entry, InodeId inode);
   void review_differences(const FolderTree& next);
   void review_entries_of(InodeId folder);
   [[nodiscard]] InodeId wanted_at(const Dentry& entry) const;
