@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "blockdev/crash_test/trace/recording_io.h"
 #include "common/base/bytes.h"
 #include "common/base/result.h"
 #include "common/base/unique_fd.h"
@@ -14,6 +15,7 @@ namespace strata::crash_test {
 
 inline constexpr uint64_t kEntriesMax = uint64_t{1} << 24;
 inline constexpr uint64_t kAllMarksBytesMax = 256 * kMiB;
+inline constexpr uint32_t kUntornBytesMax = 16 * kKiB;  // what EBS promises
 
 struct VolumeSpec {
   uint64_t size_bytes = kGiB;
@@ -76,8 +78,5 @@ struct Recording {
   std::vector<std::string> marks;
   std::vector<std::string> steps;  // their texts
 };
-
-// kCorrupt if the file ends before `into` is full.
-[[nodiscard]] Status read_exactly(int file, uint64_t position, MutableBytes into);
 
 }  // namespace strata::crash_test

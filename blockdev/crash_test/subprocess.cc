@@ -10,6 +10,7 @@
 
 #include "blockdev/crash_test/crash_test.h"
 #include "blockdev/crash_test/stepper.h"
+#include "blockdev/crash_test/traced_run.h"
 #include "common/base/parse.h"
 
 namespace strata::crash_test {
@@ -20,13 +21,10 @@ constexpr std::chrono::minutes kListingTime{10};
 constexpr const char* kFolderVariable = "STRATA_CRASH_FOLDER";
 constexpr const char* kWorkloadVariable = "STRATA_CRASH_WORKLOAD";
 constexpr const char* kStatesVariable = "STRATA_CRASH_STATES";
+constexpr const char* kRingVariable = "STRATA_CRASH_IO_URING";
 
-// Through /proc, which still works when the program's file has been replaced.
-harness::UserCommand as_subprocess(harness::UserCommand command, std::string_view job,
-                                   const WorkFolder& folder) {
-  command.text = fmt::format("exec /proc/{}/exe {} {}", getpid(), kSubprocessCommand, job);
-  command.environment.push_back(fmt::format("{}={}", kFolderVariable, folder.path));
-  return command;
+std::string unseen_file_in(const WorkFolder& folder) {
+  return folder.path + "/unseen";
 }
 
 Result<FileList> list_in_subprocess(std::string_view job, const WorkFolder& folder) {
@@ -36,14 +34,6 @@ Result<FileList> list_in_subprocess(std::string_view job, const WorkFolder& fold
   if (end.failure.empty()) return load_file_list(folder.file_list());
   return Error(Code::kIo,
                fmt::format("listing the volume's files {}\n{}", end.failure, end.output));
-}
-
-// Removes it, so that the workload has the same environment in every pass.
-std::string take_variable(const char* name) {
-  const char* const value = std::getenv(name);
-  std::string out = value == nullptr ? "" : value;
-  unsetenv(name);
-  return out;
 }
 
 // File times come from a clock that ticks every 1 to 10 ms. A change within the same tick as the
@@ -56,14 +46,17 @@ void await_file_clock_tick() {
 
 Status do_job(const std::string& job) {
   const WorkFolder folder{take_variable(kFolderVariable)};
-  if (folder.path.empty() || (job != "list" && job != "stat" && job != "step")) {
+  if (folder.path.empty() || (job != "list" && job != "stat" && job != "step" && job != "trace")) {
     return Error(Code::kInvalidArgument, "only strata crash-test starts this command");
   }
+  if (job == "trace") return do_trace_job(folder);
   if (job == "step") {
     return run_in_steps({.command = take_variable(kWorkloadVariable),
                          .folder = folder.mount_point(),
                          .step_pipe = folder.steps(),
-                         .states = parse_u64(take_variable(kStatesVariable)).value_or(0)});
+                         .unseen_file = unseen_file_in(folder),
+                         .states = parse_u64(take_variable(kStatesVariable)).value_or(0),
+                         .allows_io_uring = take_variable(kRingVariable) == "true"});
   }
   ListLimits limits;
   if (job == "stat") {
@@ -75,6 +68,21 @@ Status do_job(const std::string& job) {
 
 }  // namespace
 
+// Through /proc, which still works when the program's file has been replaced.
+harness::UserCommand as_subprocess(harness::UserCommand command, std::string_view job,
+                                   const WorkFolder& folder) {
+  command.text = fmt::format("exec /proc/{}/exe {} {}", getpid(), kSubprocessCommand, job);
+  command.environment.push_back(fmt::format("{}={}", kFolderVariable, folder.path));
+  return command;
+}
+
+std::string take_variable(const char* name) {
+  const char* const value = std::getenv(name);
+  std::string out = value == nullptr ? "" : value;
+  unsetenv(name);
+  return out;
+}
+
 Result<FileList> list_volume(const WorkFolder& folder) {
   return list_in_subprocess("list", folder);
 }
@@ -84,10 +92,15 @@ Result<FileList> stat_volume(const WorkFolder& folder) {
 }
 
 harness::UserCommand in_steps(harness::UserCommand workload, const WorkFolder& folder,
-                              uint64_t states) {
+                              uint64_t states, bool allows_io_uring) {
   workload.environment.push_back(fmt::format("{}={}", kWorkloadVariable, workload.text));
   workload.environment.push_back(fmt::format("{}={}", kStatesVariable, states));
+  workload.environment.push_back(fmt::format("{}={}", kRingVariable, allows_io_uring));
   return as_subprocess(std::move(workload), "step", folder);
+}
+
+UnseenList unseen_in_steps(const WorkFolder& folder) {
+  return load_unseen(unseen_file_in(folder));
 }
 
 int run_subprocess(const std::string& job, const harness::Output& output) {
