@@ -151,6 +151,7 @@ class Reader:
         environment = {
             "PATH": SYSTEM_PATH, "HOME": str(self.folder), "LANG": "C.UTF-8", "PYTHONDONTWRITEBYTECODE": "1",
             "AWS_EC2_METADATA_DISABLED": "true",  # so that a page without keys fails on this machine
+            "TMPDIR": str(self.own),  # crash-test keeps the recording of a failure there
             **({} if in_checkout else dev_env()),
             **SANITIZER_OPTIONS}
         self.shell = subprocess.Popen(["bash", "-o", "pipefail"], cwd=self.folder, env=environment, text=True,
