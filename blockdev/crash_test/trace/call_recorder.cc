@@ -117,14 +117,17 @@ class CallRecorder final : public CallObserver {
   }
 
   CallFate before_call_on_files(const FileOperation& operation) {
-    if (!catch_up_on_files(operation) && !replaces_folder(operation)) return CallFate::kRun;
+    if (!catch_up_on_files(operation) && !replaces_folder(operation)) {
+      return operation.is_unresolved() ? CallFate::kFollow : CallFate::kRun;
+    }
     const InodeId inode = tree_.find(operation.first.file);
     if (operation.kind == CallKind::kMap) {
       mapped_.add(inode, operation.first.file);
       if ((operation.flags & PROT_WRITE) != 0) expect_mapped_writes(inode);
       return CallFate::kRun;
     }
-    if (operation.may_block || (operation.kind == CallKind::kSubmit && !operation.is_sync)) {
+    if ((operation.kind == CallKind::kWrite && operation.may_block) ||
+        (operation.kind == CallKind::kSubmit && !operation.is_sync)) {
       tree_.expect_changes(inode);
     }
     // Unsynced writes can be kept in any order, so a comparison between two would add little.
@@ -222,7 +225,7 @@ class CallRecorder final : public CallObserver {
       if (made.file.is_regular()) tree_.adopt(made.file);
     } else if (inode == kNoInode) {
       tree_.update_name(operation.first);
-    } else if ((operation.flags & O_TRUNC) != 0) {
+    } else if ((operation.flags & O_TRUNC) != 0 && operation.first.file.is_regular()) {
       content_.resize(inode, operation.first.file.current_info().st_size);
     }
   }

@@ -47,7 +47,8 @@ class ChangeWatcher final : public CallObserver {
         return CallFate::kRun;
       default:
         if (operation.kind == CallKind::kWrite && !file.is_regular()) return CallFate::kRun;
-        return inside && !changes_.unknown ? CallFate::kFollow : CallFate::kRun;
+        return (inside || operation.is_unresolved()) && !changes_.unknown ? CallFate::kFollow
+                                                                          : CallFate::kRun;
     }
   }
 

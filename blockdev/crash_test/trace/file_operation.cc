@@ -97,7 +97,7 @@ class CallDecoder {
       case CallKind::kAllocate:
       case CallKind::kTruncate:
         fill_range(operation);
-        return file.is_regular();
+        return true;
       case CallKind::kSetXattr:
         // That is how `cp -p` and `sed -i` set a mode.
         if (argument(3) == kPlainAclBytes &&
@@ -120,11 +120,11 @@ class CallDecoder {
     OpenArguments how{O_CREAT | O_TRUNC, 0, 0};  // of creat
     if (call_.nr == kOpenat2) how = thread_.value_at<OpenArguments>(argument(2));
     if (known_.flags == kNoArgument) operation.flags = how.flags;
-    const bool unnamed = operation.makes_unnamed_file();
-    if (!unnamed && (operation.flags & (O_CREAT | O_TRUNC)) == 0) return false;
+    if (!operation.makes_unnamed_file() && (operation.flags & (O_CREAT | O_TRUNC)) == 0)
+      return false;
     operation.first = find(known_.file, (how.resolve & kResolveInRoot) != 0);
-    // Opening a FIFO changes nothing, and waits for its other end.
-    return unnamed || !operation.first.file.exists() || operation.first.file.is_regular();
+    operation.may_block = S_ISFIFO(operation.first.file.info.st_mode);
+    return true;
   }
 
   bool fill_bind(FileOperation& operation) {
@@ -135,7 +135,7 @@ class CallDecoder {
     operation.kind = CallKind::kName;
     operation.first = thread_.look_up(
         AT_FDCWD, thread_.text_at(argument(1) + kPathStart, length - kPathStart), false);
-    return operation.first.parent.exists();
+    return operation.first.parent.exists() || operation.is_unresolved();
   }
 
   void fill_write(FileOperation& operation) {

@@ -26,6 +26,10 @@ struct FileOperation {
   std::string data = {};
 
   [[nodiscard]] bool makes_unnamed_file() const;  // O_TMPFILE
+  // It will fail, but only if no other call changes its path first. So it must take its turn.
+  [[nodiscard]] bool is_unresolved() const noexcept {
+    return first.unresolved || second.unresolved;
+  }
   // Such as "rename(new, counter)"; safe to print.
   [[nodiscard]] std::string text(const WatchedFolder& folder) const;
 };

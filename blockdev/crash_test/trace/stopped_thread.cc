@@ -143,12 +143,13 @@ NamedFile StoppedThread::look_up(int descriptor, std::string path, bool follows_
   };
   HeldFile at = path.starts_with('/') ? root() : hold_descriptor(descriptor);
   for (int links = 0; at.exists() && !path.empty();) {
+    if (!at.is_folder()) return {.unresolved = true};
     std::string name = take_component(path);
     if (name.empty() || name == "." || (name == ".." && at.key() == root().key())) continue;
     HeldFile next = at.child(name);
     const bool is_last = path.empty() && name != "..";
     if (S_ISLNK(next.info.st_mode) && (follows_link || !is_last)) {
-      if (++links > kFollowedLinksMax) return {};
+      if (++links > kFollowedLinksMax) return {.unresolved = true};
       if (is_in_proc(at)) {
         at = follow_proc_link(at, name);
         continue;
@@ -163,7 +164,7 @@ NamedFile StoppedThread::look_up(int descriptor, std::string path, bool follows_
       at = std::move(next);
     }
   }
-  return without_parent(std::move(at));
+  return at.exists() ? without_parent(std::move(at)) : NamedFile{.unresolved = true};
 }
 
 // A line is "START-END rw-s OFFSET DEVICE INODE PATH". On btrfs and overlayfs that device is not

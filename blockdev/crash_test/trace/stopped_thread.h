@@ -13,9 +13,10 @@ namespace strata::crash_test {
 // What an argument of a call names. Any part can be missing.
 struct NamedFile {
   HeldFile file = {};
-  HeldFile parent = {};   // missing for a descriptor
-  std::string name = {};  // in the parent
-  std::string path = {};  // absolute
+  HeldFile parent = {};     // missing for a descriptor
+  std::string name = {};    // in the parent
+  std::string path = {};    // absolute
+  bool unresolved = false;  // a folder on the way is missing
 };
 
 struct DescriptorState {

@@ -18,6 +18,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <deque>
+#include <fstream>
 #include <map>
 #include <set>
 
@@ -72,6 +73,13 @@ void skip_call([[maybe_unused]] pid_t thread, [[maybe_unused]] int64_t result) {
 #endif
   trace_transfer(PTRACE_SETREGSET, thread, NT_PRSTATUS, &all);
 #endif
+}
+
+// The file begins with "ID (NAME) STATE". A wait for the disk has another state.
+bool is_asleep(pid_t thread) {
+  std::string text;
+  std::getline(std::ifstream(fmt::format("/proc/{0}/task/{0}/stat", thread)), text, '\0');
+  return text.substr(text.rfind(')') + 1).starts_with(" S");
 }
 
 // LeakSanitizer attaches to its own process with ptrace. AddressSanitizer reads this variable too,
@@ -174,7 +182,7 @@ class Tracer {
       const bool idle = !take_events();
       const auto now = std::chrono::steady_clock::now();
       if (deadline.passed(now)) break;
-      if (idle && turn_end_.passed(now)) has_turn_ = 0;
+      if (idle && holds_up_others(now)) has_turn_ = 0;
       while (has_turn_ == 0 && !waiting_.empty()) {
         const pid_t thread = waiting_.front();
         waiting_.pop_front();
@@ -187,6 +195,13 @@ class Tracer {
       if (idle) scope_.await_child();
     }
     return {};
+  }
+
+  // Whether the running call may be waiting for one of those that wait for it.
+  [[nodiscard]] bool holds_up_others(SteadyTime now) const {
+    if (has_turn_ == 0 || waiting_.empty()) return false;
+    return turn_end_.passed(now) ||
+           (followed_.at(has_turn_).front().may_block && is_asleep(has_turn_));
   }
 
   // It takes several, because waitpid prefers some threads and would starve the others.
@@ -278,7 +293,7 @@ class Tracer {
       if (fate == CallFate::kSkip) skip_call(thread, 0);
       if (fate == CallFate::kRefuse) skip_call(thread, -ENOSYS);
       if (fate != CallFate::kFollow) continue;
-      if (!operation.may_block) has_turn_ = thread;
+      has_turn_ = thread;
       turn_end_ = Deadline::after(kTurnTimeout);
       followed_[thread].push_back(std::move(operation));
     }

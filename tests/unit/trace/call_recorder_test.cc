@@ -105,10 +105,18 @@ signal.pause())")),
 
 TEST(CallRecorder, CallsThatWaitForAnotherProcessDoNotHoldItUp) {
   TracedFolder folder("mkfifo pipe; touch f");
-  EXPECT_EQ(
-      folder.record("{ mkdir d; echo 1; } > pipe & " +
-                    python_command(R"(splice(open("pipe", O_RDONLY), open("f", O_WRONLY), 9))")),
-      "mkdir(d); splice(f) 0+2");
+  EXPECT_EQ(folder.record("echo 1 > pipe & : > g; cat pipe; " + python_command(R"py(
+(source, sink), f = pipe(), open("f", O_WRONLY)
+child = fork()
+if child == 0:
+    _exit(splice(source, f, 9))
+state = open(f"/proc/{child}/stat", O_RDONLY)
+while b") S" not in pread(state, 99, 0):
+    sched_yield()
+mkdir("d")
+write(sink, b"12")
+waitpid(child, 0))py")),
+            "open(g, O_TRUNC); mkdir(d); splice(f) 0+2");
 }
 
 TEST(CallRecorder, RecordsWhatAKilledCallHasDone) {

@@ -14,7 +14,8 @@ AT_SYMLINK_FOLLOW = 0x400
 
 
 class Caller:
-    def __init__(self, seed):
+    def __init__(self, seed, alone):
+        self.alone = alone
         self.random = random.Random(seed)
         self.files = [os.open(".", os.O_RDONLY)]
 
@@ -23,7 +24,8 @@ class Caller:
         return self.random.choice(folders) + self.random.choice("abcdefgh")
 
     def any_path(self):
-        return self.path() if self.random.randrange(6) else "../outside" + self.random.choice("12")
+        """Calls outside the folder do not take turns, so only a single thread goes there."""
+        return "../outside" + self.random.choice("12") if self.alone and self.random.random() < 0.2 else self.path()
 
     def file(self):
         return self.random.choice(self.files)
@@ -55,7 +57,7 @@ class Caller:
         with socket.socket(socket.AF_UNIX) as server:
             server.bind(self.path())
 
-    def run(self, alone):
+    def run(self):
         choice, long = self.random.choice, ctypes.c_long
         calls = [self.open] * 4 + [
             self.splice, self.bind,
@@ -81,7 +83,7 @@ class Caller:
             lambda: os.rename(self.any_path(), self.any_path()),
             lambda: LIBC.renameat2(AT_FDCWD, self.any_path().encode(), AT_FDCWD, self.path().encode(), choice([1, 2])),
             lambda: os.chmod(self.path(), choice([0o700, 0o755, 0o300]))]
-        if alone:  # a store beyond the end of a file that another thread has shortened would be fatal
+        if self.alone:  # a store beyond the end of a file that another thread has shortened would be fatal
             calls.append(self.store)
         for _ in range(400):
             with contextlib.suppress(OSError, ValueError):
@@ -92,4 +94,4 @@ if __name__ == "__main__":
     threading.excepthook = lambda error: (print(error, flush=True), os._exit(1))
     count = int(sys.argv[2])
     for index in range(count):
-        threading.Thread(target=Caller(f"{sys.argv[1]}/{index}").run, args=[count == 1]).start()
+        threading.Thread(target=Caller(f"{sys.argv[1]}/{index}", alone=count == 1).run).start()
