@@ -2,7 +2,7 @@
 
 import sys
 
-from bench.block import rows, rows_beside, rows_guest, rows_snapshot, rows_volume, rows_wires
+from bench.block import rows, rows_beside, rows_guest, rows_image, rows_snapshot, rows_volume, rows_wires
 from bench.common import command, report
 
 
@@ -23,7 +23,8 @@ BENCH = command.Bench(
            "nbdkit": ["nbdkit", "--version"]},
     steps=((rows.NAMES, rows.run), (rows_wires.NAMES, rows_wires.run),
            (rows_guest.NAMES, rows_guest.run), (rows_snapshot.NAMES, rows_snapshot.run),
-           (rows_volume.NAMES, rows_volume.run), (rows_beside.NAMES, rows_beside.run)),
+           (rows_volume.NAMES, rows_volume.run), (rows_image.NAMES, rows_image.run),
+           (rows_beside.NAMES, rows_beside.run)),
     setting=rows_beside.BlockSetting, options=rows_beside.OPTIONS)
 
 if __name__ == "__main__":
