@@ -22,10 +22,10 @@ namespace {
 
 using Checks = host::ChainUse::Checks;
 
-// The fastest first. A build of QEMU, a container or a filesystem may refuse any but the last.
-constexpr std::array<std::string_view, 3> kWaysOfIo = {
-    R"(,"cache":{"direct":true},"aio":"io_uring")", R"(,"cache":{"direct":true},"aio":"native")",
-    ""};
+// A build of QEMU, a container or a filesystem may refuse the first. Not io_uring: its writes go on
+// after QEMU is killed, and could land on those of the next one.
+constexpr std::array<std::string_view, 2> kWaysOfIo = {R"(,"cache":{"direct":true},"aio":"native")",
+                                                       ""};
 
 // Older ones shift the entries of the block table
 // (https://gitlab.com/qemu-project/qemu/-/issues/727).

@@ -134,9 +134,9 @@ bool QemuNbd::runs() const noexcept {
 Result<UniqueFd> QemuNbd::listen_in(const std::string& folder) {
   std::string path = folder + "/.strata-qemu-XXXXXX";
   if (mkdtemp(path.data()) == nullptr) return errno_error(errno, "making a folder in " + folder);
-  const UniqueFd place(open(path.c_str(), O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  const UniqueFd parent(open(path.c_str(), O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
   UniqueFd listener(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  const sockaddr_un address = address_through(place, "/socket");
+  const sockaddr_un address = address_through(parent, "/socket");
   if (bind(listener.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0) {
     socket_file_.reset(open(address.sun_path, O_PATH | O_CLOEXEC));
   }
